@@ -376,6 +376,14 @@ pub fn execute(w: &mut State, place: &Place, params: &Value) -> Answer {
         calls::may_update(stack, flag(params, "DisableRollback"))?;
     }
     let mut options = set.params.clone();
+    if let Some(choice) = set.params.get("OnStackFailure") {
+        if params.get("DisableRollback").is_some() {
+            return Err(ApiError::validation(
+                "You can specify either DisableRollback or OnStackFailure, but not both.",
+            ));
+        }
+        options["OnFailure"] = choice.clone();
+    }
     if let (Some(map), Some(own)) = (options.as_object_mut(), params.as_object()) {
         for key in ["ClientRequestToken", "DisableRollback"] {
             map.remove(key);

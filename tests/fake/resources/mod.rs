@@ -3,6 +3,7 @@
 
 pub mod attributes;
 pub mod compute;
+mod inline_policies;
 pub mod network;
 pub mod objects;
 pub mod secrets;

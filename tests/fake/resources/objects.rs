@@ -1,5 +1,6 @@
 //! Objects that need no behaviour of their own: roles, profiles, log groups, alarms, topics, parameters, buckets.
 
+use super::inline_policies;
 use super::table::{Identity, known};
 use super::{Made, Outcome, Request, attributes, handler_error};
 use crate::groups::signals;
@@ -28,6 +29,7 @@ pub fn create(w: &mut State, r: &Request) -> Result<Made, String> {
         );
         return Err(handler_error(w, &message, "GeneralServiceException"));
     }
+    inline_policies::check(w, r, &physical)?;
     store(w, r, &physical);
     let attributes = attributes::of(w, r, &physical);
     let outcome = match r.kind.as_str() {
@@ -94,6 +96,7 @@ pub fn update(w: &mut State, r: &Request, old: &Resource) -> Result<Made, String
         let message = format!("Resource of type '{}' with identifier '{}' was not found.", r.kind, old.physical);
         return Err(handler_error(w, &message, "NotFound"));
     }
+    inline_policies::check(w, r, &old.physical)?;
     let mut kept = r.clone();
     let live = w.region(&r.place).objects[&key].properties.clone();
     for name in w.settings.not_reverted.iter().filter_map(|path| path.strip_prefix("/Properties/")) {

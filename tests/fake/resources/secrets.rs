@@ -31,7 +31,7 @@ fn value(w: &mut State, r: &Request) -> String {
 /// Makes the secret with its first version.
 pub fn create(w: &mut State, r: &Request) -> Result<Made, String> {
     let own = r.text("Name");
-    let name = if own.is_empty() { r.generated_name(w) } else { own };
+    let name = if own.is_empty() { format!("{}-{}", r.logical, w.ids.suffix()) } else { own };
     if w.region(&r.place).secrets.values().any(|s| s.name == name && s.deleted.is_none()) {
         let message = format!(
             "The operation failed because the secret {name} already exists. (Service: SecretsManager, Status Code: 400)"

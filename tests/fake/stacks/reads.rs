@@ -74,7 +74,7 @@ fn describe(stack: &Stack) -> Value {
             object([
                 ("OutputKey", json!(o.key)),
                 ("OutputValue", json!(o.value)),
-                ("Description", if o.description.is_empty() { Value::Null } else { json!(o.description) }),
+                ("Description", if o.description.is_empty() { Value::Null } else { json!(as_stored(&o.description)) }),
                 ("ExportName", json!(o.export)),
             ])
         })
@@ -91,7 +91,7 @@ fn describe(stack: &Stack) -> Value {
         root,
         ("StackId", json!(stack.arn)),
         ("StackName", json!(stack.name)),
-        ("Description", if description.is_empty() { Value::Null } else { json!(description) }),
+        ("Description", if description.is_empty() { Value::Null } else { json!(as_stored(description)) }),
         ("Parameters", json!(parameters)),
         ("CreationTime", json!(stack.created.iso())),
         ("LastUpdatedTime", json!(stack.updated.map(Timestamp::iso))),
@@ -300,7 +300,7 @@ pub fn one_resource(w: &mut State, place: &Place, params: &Value) -> Answer {
     if let Some(map) = detail.as_object_mut() {
         map.insert("StackId".into(), json!(stack.arn));
         map.insert("StackName".into(), json!(stack.name));
-        map.insert("Metadata".into(), json!(found.metadata.to_string()));
+        map.insert("Metadata".into(), json!(as_stored(&found.metadata.to_string())));
     }
     Ok(json!({ "StackResourceDetail": detail }))
 }
@@ -325,7 +325,12 @@ pub fn template(w: &mut State, place: &Place, params: &Value) -> Answer {
     } else {
         crate::changesets::find(w, place, params)?.1.config.template.body
     };
-    Ok(json!({ "TemplateBody": body, "StagesAvailable": ["Original", "Processed"] }))
+    Ok(json!({ "TemplateBody": as_stored(&body), "StagesAvailable": ["Original", "Processed"] }))
+}
+
+/// Returns a text of a template as CloudFormation gives it back: with `?` for each character outside ASCII.
+fn as_stored(text: &str) -> String {
+    text.replace(|character: char| !character.is_ascii(), "?")
 }
 
 /// GetTemplateSummary.
