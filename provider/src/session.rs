@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError, RwLock};
 
+use starburst_core::cluster::inputs::marks;
 use starburst_core::cluster::{self, Plan, Prior};
 use starburst_core::failure::{Failure, FailureKind, Message};
 use starburst_core::path::Path;
@@ -158,6 +159,7 @@ pub fn hide_secrets(connection: &dyn Connection, inputs: &Value) {
         hide(connection, inputs.at(&Path::from(*field)), true);
     }
     hide(connection, inputs, false);
+    marks::secret_texts(inputs).iter().for_each(|text| connection.hide(text));
 }
 
 fn hide(connection: &dyn Connection, value: &Value, secret: bool) {

@@ -19,6 +19,23 @@ const VARIABLES: &[&str] = &[
     "USERPROFILE",
 ];
 
+/// Arguments of Terraform's backends that say where a state is. Others may be credentials.
+const LOCATORS: [&str; 13] = [
+    "address",
+    "bucket",
+    "container_name",
+    "key",
+    "namespace",
+    "organization",
+    "path",
+    "prefix",
+    "schema_name",
+    "secret_suffix",
+    "storage_account_name",
+    "workspace_key_prefix",
+    "workspaces",
+];
+
 /// What of a machine shows where a client keeps its state.
 #[derive(Debug, Clone, Default)]
 pub struct Machine {
@@ -57,7 +74,8 @@ pub fn of(client: Client, machine: &Machine) -> String {
     }
 }
 
-/// Returns the folder of the configuration and the workspace; for a state on this machine its name as well.
+/// Returns the backend and the workspace; the folder of the configuration unless the state is in a bucket; for a state
+/// on this machine its name as well.
 /// Source: Terraform, "Initialize the working directory": the data folder records the active workspace and the backend.
 /// HCP Terraform, "Run environment": `TFC_WORKSPACE_SLUG`; the folder has another name in each of its runs.
 fn of_terraform(machine: &Machine) -> String {
@@ -68,9 +86,15 @@ fn of_terraform(machine: &Machine) -> String {
     let selected = || std::fs::read_to_string(data.join("environment")).ok();
     let workspace = machine.variable("TF_WORKSPACE").map(str::to_owned).or_else(selected).unwrap_or_default();
     let workspace = Some(workspace.trim()).filter(|name| !name.is_empty()).unwrap_or("default");
-    let has_backend = data.join("terraform.tfstate").is_file();
-    let host = if has_backend { "" } else { machine.host.as_str() };
-    format!("terraform:{host}:{workspace}:{}", machine.folder.display())
+    let folder = machine.folder.display();
+    let Ok(recorded) = std::fs::read(data.join("terraform.tfstate")) else {
+        return format!("terraform:{}:{workspace}:{folder}", machine.host);
+    };
+    let recorded: serde_json::Value = serde_json::from_slice(&recorded).unwrap_or_default();
+    let (kind, config) = (&recorded["backend"]["type"], &recorded["backend"]["config"]);
+    let place = LOCATORS.map(|name| config[name].as_str().map_or_else(|| config[name].to_string(), without_secrets));
+    let folder = if config["bucket"].is_string() { String::new() } else { folder.to_string() };
+    format!("terraform:{kind}:{place:?}:{workspace}:{folder}")
 }
 
 /// Returns the address of the backend; for one on this machine its name as well. The URN says the rest.
@@ -111,6 +135,21 @@ mod tests {
     fn machine(folder: &Path, variables: &[(&str, &str)]) -> Machine {
         let variables = variables.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
         Machine { host: "laptop".to_owned(), folder: folder.to_owned(), variables }
+    }
+
+    #[test]
+    fn a_state_in_a_bucket_is_known_by_its_key_in_any_folder() {
+        let of_key = |key: &str| {
+            let folder = tempfile::tempdir().expect("a folder");
+            let recorded = serde_json::json!({ "backend": { "type": "s3", "config": { "bucket": "b", "key": key, "secret_key": "canary" } } });
+            std::fs::create_dir(folder.path().join(".terraform")).expect("the data folder");
+            std::fs::write(folder.path().join(".terraform/terraform.tfstate"), recorded.to_string())
+                .expect("the record");
+            of(Client::Terraform, &Machine { folder: folder.path().to_owned(), ..Machine::default() })
+        };
+        assert_eq!(of_key("dev"), of_key("dev"));
+        assert_ne!(of_key("dev"), of_key("prod"));
+        assert!(!of_key("dev").contains("canary"));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-# Joint template of starburst:PrestoAlluxioCluster, version 3. The plugin fills the parameters; by hand, those
+# Joint template of starburst:PrestoAlluxioCluster, version 4. The plugin fills the parameters; by hand, those
 # without a default are enough for a cluster that nobody but its nodes reaches: see AccessCidrs.
 AWSTemplateFormatVersion: "2010-09-09"
 Description: >-
@@ -7,7 +7,7 @@ Description: >-
   AvailabilityZone no data of the cluster itself outlives its node.
 Metadata:
   # By this the plugin knows its stacks.
-  Starburst: {"TemplateVersion":3}
+  Starburst: {"TemplateVersion":4}
   AWS::CloudFormation::Interface:
     ParameterGroups:
       - Label: {"default":"Where the cluster stands and how its nodes reach AWS."}
@@ -54,9 +54,13 @@ Metadata:
           - AllowExternalAccessOnHttp
           - ExternalAccessCidrs
           - AdditionalCoordinatorConfigurationURI
+          - CoordinatorConfigurationSha256
           - AdditionalWorkersConfigurationURI
+          - WorkerConfigurationSha256
           - BootstrapScriptURI
+          - BootstrapScriptSha256
           - LicenseURI
+          - LicenseSha256
           - ExchangeURI
           - PrestoVersion
           - PrestoPackageURI
@@ -88,6 +92,7 @@ Metadata:
           - ExternalRdbmsMetastorePasswordSecretArn
           - ExternalRdbmsMetastoreDatabaseName
           - MySqlDownloadUrl
+          - MySqlDriverSha256
           - GlueDatabases
       - Label: {"default":"Access to S3 or to S3-compatible storage for the Hive catalog and the root mount."}
         Parameters:
@@ -107,6 +112,7 @@ Metadata:
           - LaunchSuperset
           - SupersetInstanceType
           - SupersetCidrs
+          - SupersetPackageSha256
       - Label: {"default":"Where nodes get their software."}
         Parameters:
           - PackageMirror
@@ -137,6 +143,10 @@ Metadata:
           - MetastoreInstanceType
           - SupersetImageId
           - CatalogSecrets
+          - CatalogPasswords
+          - AlluxioPasswords
+          - PasswordsRevision
+          - AlluxioWebPorts
           - CatalogManagement
           - WorkerThreads
           - ScheduledWorkers1
@@ -369,10 +379,24 @@ Parameters:
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
+  CoordinatorConfigurationSha256:
+    Description: >-
+      SHA-256 of the archive at the `s3://` URI in `AdditionalCoordinatorConfigurationURI`, in hexadecimal. Nodes
+      refuse a file with another one. By default: nodes check only files that the provider uploads.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
   AdditionalWorkersConfigurationURI:
     Description: >-
       Configuration of the workers: the `s3://` URI of a zip archive with `etc/` at its top. By default the
       preconfigured files alone.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  WorkerConfigurationSha256:
+    Description: >-
+      SHA-256 of the archive at the `s3://` URI in `AdditionalWorkersConfigurationURI`, in hexadecimal. Nodes refuse a
+      file with another one. By default: nodes check only files that the provider uploads.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
@@ -383,9 +407,23 @@ Parameters:
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
+  BootstrapScriptSha256:
+    Description: >-
+      SHA-256 of the script at the `s3://` URI in `BootstrapScriptURI`, in hexadecimal. Nodes refuse a file with
+      another one. By default: nodes check only files that the provider uploads.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
   LicenseURI:
     Description: >-
       `s3://` URI of a Starburst licence file, for distributions that need one. By default: none.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  LicenseSha256:
+    Description: >-
+      SHA-256 of the file in `LicenseURI`, in hexadecimal. Nodes refuse a file with another one. By default: nodes do
+      not check it.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
@@ -533,6 +571,13 @@ Parameters:
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
+  MySqlDriverSha256:
+    Description: >-
+      SHA-256 of the driver in `MySqlDownloadUrl`, in hexadecimal. Nodes refuse a file with another one. By default:
+      nodes check only the default driver.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
   GlueDatabases:
     Description: >-
       Names of up to 10 databases of AWS Glue that the nodes may read and change, for `glue` only; `*` stands for any
@@ -624,6 +669,13 @@ Parameters:
       without encryption. A free place holds a loopback network.
     Default: "127.0.0.1/32,127.0.0.2/32"
     Type: "CommaDelimitedList"
+  SupersetPackageSha256:
+    Description: >-
+      SHA-256 of the archive of Superset's Python packages in `PackageMirror`, in hexadecimal. Nodes refuse a file
+      with another one. By default: the mirror's own checksum counts.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
   PackageMirror:
     Description: >-
       `s3://` prefix of a mirror of all software, with a manifest and the SHA-256 of every artefact; needed where the
@@ -732,6 +784,30 @@ Parameters:
       ARNs, separated by commas, of the secrets that CatalogFiles refers to. The name of each variable ends with the
       first eight digits of the ARN's SHA-256.
     Default: ""
+    Type: "String"
+  CatalogPasswords:
+    Description: >-
+      Values of properties of catalogs that contain a password: a JSON object by the name of the variable in
+      CatalogFiles.
+    Default: ""
+    NoEcho: true
+    Type: "String"
+  AlluxioPasswords:
+    Description: >-
+      Properties of Alluxio that contain a password, as KEY=VALUE,KEY=VALUE.
+    Default: ""
+    NoEcho: true
+    Type: "String"
+  PasswordsRevision:
+    Description: >-
+      A counter that changes with CatalogPasswords and AlluxioPasswords; while it is empty, nodes get neither.
+    Default: ""
+    Type: "String"
+  AlluxioWebPorts:
+    Description: >-
+      `open`, or `closed` to all but the nodes: the ports show every property that Alluxio does not know as a
+      credential.
+    Default: "open"
     Type: "String"
   CatalogManagement:
     Description: >-
@@ -866,8 +942,8 @@ Parameters:
     Type: "String"
 
 Mappings:
-  # What every node runs first. The node script itself is in the metadata of the resource NodeScript3, because user data may have
-  # 16,384 bytes; in a template that went with the request it is packed, in PackedNodeScript3. Its SHA-256 stands here, without
+  # What every node runs first. The node script itself is in the metadata of the resource NodeScript4, because user data may have
+  # 16,384 bytes; in a template that went with the request it is packed, in PackedNodeScript4. Its SHA-256 stands here, without
   # comments and empty lines, so that another script is another version of the launch template.
   # The settings of its role come behind it.
   Node:
@@ -884,14 +960,14 @@ Mappings:
         token=$(metadata '-ttl-seconds: 900' api/token -X PUT)
         AWS_DEFAULT_REGION=$(metadata ": $token" meta-data/placement/region)
         for _ in {1..40}; do
-          for resource in NodeScript3 PackedNodeScript3; do
+          for resource in PackedNodeScript4 NodeScript4; do
             aws cloudformation describe-stack-resource --stack-name "$stack" --logical-resource-id $resource \
               --query StackResourceDetail.Metadata --output text |
               python3 -c 'import base64, json, lzma, re
         node = json.load(open(0))["Node"]
         if not node.startswith("#!"): node = lzma.decompress(base64.b85decode(node)).decode()
         open(1, "w").write(re.sub("(?m)^ *(#(?!!).*)?\n", "", node))' >node.sh 2>/dev/null
-            echo 'f81e7e2cf0ad3b3b071f468fb39413ef8db35956a32918c2acbe6288156b0484  node.sh' | sha256sum -c --status && exec bash node.sh boot
+            echo 'c9c5b8da57f02628d87ed0939e3dddaebbbef5ecac16fa95864b833da54436f6  node.sh' | sha256sum -c --status && exec bash node.sh boot
           done
           sleep 15
         done
@@ -1001,6 +1077,7 @@ Conditions:
 
   # Secrets that the stack keeps
   KeepsPassword: {Fn::Not: [{Fn::Equals: [{Ref: ExternalRdbmsMetastorePassword}, ""]}]}
+  HasPasswords: {Fn::Not: [{Fn::Equals: [{Ref: PasswordsRevision}, ""]}]}
   KeepsNodeSecrets:
     Fn::Not:
       - Fn::And:
@@ -1009,6 +1086,7 @@ Conditions:
 
   # Access. The clients' address is read from the first slot while the stack is made, and is a parameter from then on.
   KnowsAddress: {Fn::Not: [{Fn::Equals: [{Ref: ClientAddress}, ""]}]}
+  ShowsAlluxio: {Fn::Equals: [{Ref: AlluxioWebPorts}, open]}
   HasHttps: {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}
   IsOpen: {Fn::Equals: [{Ref: AllowExternalAccessOnHttp}, "yes"]}
   HasPublicAddress: {Fn::And: [{Condition: Full}, {Condition: IsOpen}, {Fn::Equals: [{Ref: SelectedSubnetAutoAssignsPublicIp}, "yes"]}]}
@@ -1147,7 +1225,7 @@ Resources:
 
   # The cluster's own security group. Nodes reach each other on every TCP port. Presto's port, Alluxio's web ports and that of
   # Superset are open to the subnet, and each to the external networks of its own input. With TLS clients reach Presto over
-  # that alone. Superset's port is open whether something listens there or not.
+  # that alone. Superset's port is open whether something listens there or not. Alluxio's are closed if they would show a secret.
   SecurityGroup:
     Type: AWS::EC2::SecurityGroup
     Properties:
@@ -1161,8 +1239,14 @@ Resources:
               ToPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
               SourcePrefixListId: {Ref: Access}
               Description: Presto
-            - {IpProtocol: tcp, FromPort: 19999, ToPort: 19999, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio master}
-            - {IpProtocol: tcp, FromPort: 30000, ToPort: 30000, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio worker}
+            - Fn::If:
+                - ShowsAlluxio
+                - {IpProtocol: tcp, FromPort: 19999, ToPort: 19999, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio master}
+                - {Ref: AWS::NoValue}
+            - Fn::If:
+                - ShowsAlluxio
+                - {IpProtocol: tcp, FromPort: 30000, ToPort: 30000, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio worker}
+                - {Ref: AWS::NoValue}
             - {IpProtocol: tcp, FromPort: 8088, ToPort: 8088, SourcePrefixListId: {Ref: SupersetAccess}, Description: Superset}
           - {Ref: AWS::NoValue}
   # A rule of its own, because a group cannot name itself among its inline rules.
@@ -1247,6 +1331,10 @@ Resources:
                 Resource: "*"
                 Condition: {StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}}
               - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
+              - Fn::If:
+                  - HasPasswords
+                  - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: PropertyPasswords}}
+                  - {Ref: AWS::NoValue}
               # Say how many workers the queries need
               - Fn::If:
                   - Scales
@@ -1312,6 +1400,10 @@ Resources:
           PolicyDocument:
             Statement:
               - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
+              - Fn::If:
+                  - HasPasswords
+                  - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: PropertyPasswords}}
+                  - {Ref: AWS::NoValue}
               - Fn::If:
                   - WorkersRead
                   - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: WorkerReads}}
@@ -1571,6 +1663,12 @@ Resources:
     Condition: KeepsNodeSecrets
     Properties:
       SecretString: {Fn::Sub: "${S3AccessKey}\n${S3SecretKey}\n${AlluxioSecretProperties}"}
+  # Two lines: the properties of catalogs that contain a password, and those of Alluxio.
+  PropertyPasswords:
+    Type: AWS::SecretsManager::Secret
+    Condition: HasPasswords
+    Properties:
+      SecretString: {Fn::Sub: "${CatalogPasswords}\n${AlluxioPasswords}"}
 
   # Coordinators. A slot is an interface with a fixed address and a volume for the Alluxio journal: what outlives a node.
   # The second address of the first slot is the clients': coordinators move it from slot to slot, and never elsewhere.
@@ -1643,6 +1741,8 @@ Resources:
   CoordinatorNode:
     Type: AWS::EC2::LaunchTemplate
     Properties:
+      # CloudFormation gives a launch template no tags of the stack. The policies of `permissions` need this one
+      TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
       LaunchTemplateData:
         ImageId: {Ref: ImageId}
         InstanceType: {Ref: CoordinatorInstanceType}
@@ -1692,16 +1792,22 @@ Resources:
                     metastore_host=${ExternalMetastoreHost}
                     metastore_port=${ExternalMetastorePort}
                     license=${LicenseURI}
+                    license_sha256=${LicenseSha256}
                     exchange=${ExchangeURI}
                     script=${BootstrapScriptURI}
+                    script_sha256=${BootstrapScriptSha256}
                     configuration=${AdditionalCoordinatorConfigurationURI}
+                    configuration_sha256=${CoordinatorConfigurationSha256}
                     catalog_management=${CatalogManagement}
                     catalog_secrets=${CatalogSecrets}
                     catalogs=${List}
+                    passwords=${Passwords}
+                    passwords_revision=${PasswordsRevision}
                     https_port=${PrestoHttpsPort}
                     certificate=${PrestoHttpsCertificateSecretArn}
                     certificate_revision=${CertificateRevision}
                   - NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
+                    Passwords: {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, ""]}
                     List: {Fn::If: [IsLive, {Ref: CatalogList}, {Ref: CatalogFiles}]}
   # One tag lists interface and volume of each slot. Another one names what nodes need for as long as they drain, each other and
   # their ways to AWS: what a resource refers to comes before it and goes after it.
@@ -1764,6 +1870,7 @@ Resources:
   WorkerNode:
     Type: AWS::EC2::LaunchTemplate
     Properties:
+      TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
       LaunchTemplateData:
         ImageId: {Ref: WorkerImageId}
         InstanceType: {Ref: WorkerInstanceType}
@@ -1824,12 +1931,17 @@ Resources:
                     metastore_host=${ExternalMetastoreHost}
                     metastore_port=${ExternalMetastorePort}
                     license=${LicenseURI}
+                    license_sha256=${LicenseSha256}
                     exchange=${ExchangeURI}
                     script=${BootstrapScriptURI}
+                    script_sha256=${BootstrapScriptSha256}
                     configuration=${AdditionalWorkersConfigurationURI}
+                    configuration_sha256=${WorkerConfigurationSha256}
                     catalog_management=${CatalogManagement}
                     catalog_secrets=${CatalogSecrets}
                     catalogs=${List}
+                    passwords=${Passwords}
+                    passwords_revision=${PasswordsRevision}
                     storage=${AlluxioStorageMedium}
                     storage_percent=${AlluxioStoragePercent}
                     volume=${WorkerMountVolume}
@@ -1837,6 +1949,7 @@ Resources:
                   - # No node reads it: CloudFormation replaces the workers only for another launch template
                     Market: {Fn::If: [HasSpot, {Fn::Join: [",", [{Ref: OnDemandPercentage}, {Fn::Join: [",", {Ref: SpotInstanceTypes}]}]]}, ""]}
                     NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
+                    Passwords: {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, ""]}
                     List: {Fn::If: [IsDynamic, {Ref: CatalogList}, {Ref: CatalogFiles}]}
   # After the coordinators: a worker's boot ends when coordinator and master know it, and its drain needs both.
   Workers:
@@ -2047,6 +2160,7 @@ Resources:
     Type: AWS::EC2::LaunchTemplate
     Condition: RunsMetastore
     Properties:
+      TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
       LaunchTemplateData:
         ImageId: {Ref: ImageId}
         InstanceType: {Ref: MetastoreInstanceType}
@@ -2084,6 +2198,7 @@ Resources:
                     password_secret=${PasswordArn}
                     password_revision=${MetastoreSecretsRevision}
                     driver=${MySqlDownloadUrl}
+                    driver_sha256=${MySqlDriverSha256}
                     root_mount=${AlluxioS3RootMount}
                     s3_endpoint=${S3Endpoint}
                     s3_access_key_secret=${S3AccessKeySecretArn}
@@ -2131,6 +2246,7 @@ Resources:
     Type: AWS::EC2::LaunchTemplate
     Condition: HasSuperset
     Properties:
+      TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
       LaunchTemplateData:
         ImageId: {Ref: SupersetImageId}
         InstanceType: {Ref: SupersetInstanceType}
@@ -2159,6 +2275,7 @@ Resources:
                     metrics=${EnableCloudWatchMetrics}
                     session_manager=${SessionManager}
                     mirror=${PackageMirror}
+                    superset_sha256=${SupersetPackageSha256}
                     port=${PrestoHttpPort}
                     metastore=${MetastoreType}
                     password_secret=${SupersetPassword}
@@ -2190,7 +2307,7 @@ Resources:
   # What every node runs: its user data reads it by DescribeStackResource, and compares its digest. A handle that nobody waits
   # for makes nothing. Each version of the template has one of its own, with its number: while nodes are replaced, those of the
   # version before still find theirs.
-  NodeScript3:
+  NodeScript4:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -2208,15 +2325,18 @@ Resources:
         readonly DATA=/var/lib/starburst
         # Names of the settings of each role.
         declare -A NAMES=(
-          [coordinator]='role resource stack logs metrics session_manager mirror count port version presto presto_sha256 alluxio alluxio_sha256 root_mount properties properties_secret s3_endpoint s3_access_key_secret s3_secret_key_secret node_secrets revision shared_secret metastore metastore_host metastore_port license exchange script configuration catalog_management catalog_secrets catalogs https_port certificate certificate_revision'
-          [metastore]='role resource stack logs metrics session_manager mirror metastore host port user database password_secret password_revision driver root_mount s3_endpoint s3_access_key_secret s3_secret_key_secret node_secrets revision'
-          [superset]='role resource stack logs metrics session_manager mirror port metastore password_secret'
-          [worker]='role resource stack logs metrics session_manager mirror count port version presto presto_sha256 alluxio alluxio_sha256 root_mount properties properties_secret s3_endpoint s3_access_key_secret s3_secret_key_secret node_secrets revision shared_secret metastore metastore_host metastore_port license exchange script configuration catalog_management catalog_secrets catalogs storage storage_percent volume market'
+          [coordinator]='role resource stack logs metrics session_manager mirror count port version presto presto_sha256 alluxio alluxio_sha256 root_mount properties properties_secret s3_endpoint s3_access_key_secret s3_secret_key_secret node_secrets revision shared_secret metastore metastore_host metastore_port license license_sha256 exchange script script_sha256 configuration configuration_sha256 catalog_management catalog_secrets catalogs passwords passwords_revision https_port certificate certificate_revision'
+          [metastore]='role resource stack logs metrics session_manager mirror metastore host port user database password_secret password_revision driver driver_sha256 root_mount s3_endpoint s3_access_key_secret s3_secret_key_secret node_secrets revision'
+          [superset]='role resource stack logs metrics session_manager mirror superset_sha256 port metastore password_secret'
+          [worker]='role resource stack logs metrics session_manager mirror count port version presto presto_sha256 alluxio alluxio_sha256 root_mount properties properties_secret s3_endpoint s3_access_key_secret s3_secret_key_secret node_secrets revision shared_secret metastore metastore_host metastore_port license license_sha256 exchange script script_sha256 configuration configuration_sha256 catalog_management catalog_secrets catalogs passwords passwords_revision storage storage_percent volume market'
         )
         declare -A CONF=()
         STEP=start TOKEN=''
 
         log() { printf '%s %s\n' "$(date -u +%FT%TZ)" "$*"; }
+
+        # A URI as logs and tags may show it: without user, password and query.
+        shown() { sed -E 's|://[^/]*@|://|; s|\?.*||' <<<"$1"; }
 
         # The address of the instance metadata service; requests need a token (IMDSv2).
         metadata() {
@@ -2315,27 +2435,71 @@ Resources:
             log 'the group did not take that this node is unhealthy'
         }
 
-        secret() { aws secretsmanager get-secret-value --secret-id "$1" --query SecretString --output text; }
+        # Prints a secret. Its reference is an ARN, or ARN:KEY:STAGE:VERSION as in Amazon ECS. The second argument is the key to take
+        # if the reference names none and the secret is a JSON object with that key, as those of Amazon RDS are.
+        secret() {
+          local key stage version text
+          IFS=: read -r _ _ _ _ _ _ _ key stage version <<<"$1"
+          text=$(aws secretsmanager get-secret-value --secret-id "$(cut -d : -f -7 <<<"$1")" ${stage:+"--version-stage=$stage"} \
+            ${version:+"--version-id=$version"} --query SecretString --output text) || return
+          [[ -n $key${2:-} ]] || { printf '%s\n' "$text" && return; }
+          printf %s "$text" | python3 -X utf8 -c 'import json, sys
+        named, usual = sys.argv[1:]
+        text = sys.stdin.read()
+        try: value = json.loads(text)[named or usual]
+        except (ValueError, KeyError, TypeError): value = sys.exit(f"the secret has no key {named}") if named else text
+        print(value if isinstance(value, str) else json.dumps(value))' "$key" "${2:-}"
+        }
+
+        # Lets a service's user read files that stay root's. Root writes nothing where that user could have put a link.
+        readable_by() {
+          chown -R "root:$(id -g "$1")" "$2"
+          chmod -R g=rX,o= "$2"
+        }
 
         # The user's own: configuration folder and bootstrap script.
 
         user_configuration() {
-          local etc=$1 own=/tmp/configuration input=presto.${CONF[role]}Configuration
+          local etc=$1 own=$HOME_DIR/configuration input=presto.${CONF[role]}Configuration
           [[ -n ${CONF[configuration]} ]] || return 0
-          cp "$etc/access-control.properties" /tmp/access-control 2>/dev/null || true
-          fetch "${CONF[configuration]}" "$own.zip"
+          cp "$etc/access-control.properties" "$own.access" 2>/dev/null || true
+          fetch "${CONF[configuration]}" "$own.zip" "${CONF[configuration_sha256]}"
           unzip -q -o "$own.zip" -d "$own" || fail "$input: ${CONF[configuration]} is no zip archive"
           [[ -d $own/etc ]] || fail "$input: ${CONF[configuration]} has no etc/ at its top"
+          leave_out_computed "$own/etc"
           merge "$own/etc" "$etc"
           # The watch of the node asks over HTTP on its loopback address; a worker that leaves needs its permission.
           ! grep -qE '^ *http-server\.http\.enabled *= *false' "$etc/config.properties" ||
             fail "$input sets http-server.http.enabled=false, and over HTTP the node is watched"
           grep -qxF "http-server.http.port=${CONF[port]}" "$etc/config.properties" ||
             fail "$input sets http-server.http.port: set presto.httpPort instead"
-          if [[ -e /tmp/access-control ]] && { ! cmp -s /tmp/access-control "$etc/access-control.properties" ||
+          if [[ -e "$own.access" ]] && { ! cmp -s "$own.access" "$etc/access-control.properties" ||
             grep -q '^ *access-control.config-files' "$etc/config.properties"; }; then
             fail "$input sets access control, which permits draining: it belongs to presto.coordinatorConfiguration"
           fi
+        }
+
+        # The folder of a single Trino sets properties that differ from node to node. The preview names them too.
+        # A discovery URI with HTTPS stays: it is part of TLS between nodes.
+        leave_out_computed() {
+          local file names='coordinator|discovery\.uri|discovery-server\.enabled|node\.(id|data-dir|internal-address)'
+          for file in "$1"/{config,node}.properties; do
+            [[ ! -e $file ]] || sed -Ei "/https:/b; /^\s*($names)[=:[:space:]]/d" "$file"
+          done
+        }
+
+        # Java does not start without the file of an agent. Called after the bootstrap script, which may install it.
+        leave_out_missing_agents() {
+          local line
+          while IFS= read -r line || [[ -n $line ]]; do
+            if [[ $line =~ ^\ *-(agentpath|javaagent):(/[^=[:space:]]*) && ! -e ${BASH_REMATCH[2]} ]]; then
+              log "jvm.config: the agent ${BASH_REMATCH[2]} does not exist and is left out" >&2
+            else
+              printf '%s\n' "$line"
+            fi
+          done <"$1" >"$HOME_DIR/jvm.config"
+          cat "$HOME_DIR/jvm.config" >"$1"
+          rm "$HOME_DIR/jvm.config"
         }
 
         # Properties of the user come after ours, key by key; lines of jvm.config are added; other files replace.
@@ -2360,7 +2524,7 @@ Resources:
         user_script() {
           local own=$HOME_DIR/user-script.sh
           [[ -n ${CONF[script]} ]] || return 0
-          (umask 077 && input=presto.bootstrapScript fetch "${CONF[script]}" "$own")
+          (umask 077 && input=presto.bootstrapScript fetch "${CONF[script]}" "$own" "${CONF[script_sha256]}")
           bash "$own" "${CONF[role]}" || fail "presto.bootstrapScript ended with status $?"
           rm "$own"
         }
@@ -2368,7 +2532,7 @@ Resources:
         # Packages: fetching with a checksum, unpacking, system packages, Java.
 
         # Fetches URI to FILE and compares the checksum where one is given. With a mirror, a public URI is looked up there by
-        # its last segment, and its checksum in the mirror's SHA256SUMS. The caller names the input behind it in `input`.
+        # its last segment, and the mirror's SHA256SUMS counts only if no checksum is given. The caller names the input in `input`.
         fetch() {
           local uri=$1 file=$2 sha256=${3:-} mirror=${CONF[mirror]:-}
           if [[ -n $mirror && $uri != s3://* ]]; then
@@ -2379,7 +2543,7 @@ Resources:
             fi
             [[ -n $sha256 ]] || fail "the mirror has no checksum of ${uri##*/}"
           fi
-          log "fetching $uri"
+          log "fetching $(shown "$uri")"
           case $uri in
             s3://*) retry 10 15 aws s3 cp --quiet "$uri" "$file" || unread "$uri" "$file" ;;
             # Six repetitions take a minute; a download that stands still for as long is begun anew.
@@ -2387,16 +2551,25 @@ Resources:
           esac
           if [[ -n $sha256 ]]; then
             echo "$sha256  $file" | sha256sum --check --status ||
-              fail "${input:-packages.mirrorUri}: ${uri##*/} has another checksum than ${sha256:0:12}…"
+              fail "${input:-packages.mirrorUri}: $(basename "$(shown "$uri")") has another checksum than ${sha256:0:12}..."
           fi
+          is_as_uploaded "$uri" "$file" || fail "${input:-}: ${uri##*/} was changed in the bucket after its upload"
+        }
+
+        # The plugin names an upload by a digest: the first half of the SHA-256 of its length, in eight bytes, and its content.
+        is_as_uploaded() {
+          [[ $1 =~ ^s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{32})\.(zip|sh)$ ]] || return 0
+          python3 -c 'import hashlib, sys
+        content = sys.stdin.buffer.read()
+        sys.exit(hashlib.sha256(len(content).to_bytes(8, "big") + content).hexdigest()[:32] != sys.argv[1])' "${BASH_REMATCH[1]}" <"$2"
         }
 
         # Ends the boot: a file could not be fetched or unpacked.
         unread() {
           local free
           free=$(df -BM --output=avail "$(dirname "$2")" | awk 'NR == 2 { print int($1) }')
-          ((free >= 64)) || fail "the disk is full: ${1##*/} does not fit; raise ec2.rootVolume.sizeGiB"
-          fail "${input:-packages.mirrorUri}: $1 cannot be read"
+          ((free >= 64)) || fail "the disk is full: $(basename "$(shown "$1")") does not fit; raise ec2.rootVolume.sizeGiB"
+          fail "${input:-packages.mirrorUri}: $(shown "$1") cannot be read"
         }
 
         # A package below TARGET, without its top folder: the one of the user, or the usual one, both as URI and SHA-256. What the
@@ -2404,6 +2577,7 @@ Resources:
         unpack() {
           local target=$1 asked=$2 uri=$2 sha256=$3 file
           [[ -n $asked ]] || uri=$4 sha256=$5
+          [[ $uri != "$4" ]] || sha256=${sha256:-$5}
           if [[ -d $target ]]; then
             [[ -z $asked || $(cat "$target/.package" 2>/dev/null) == "$uri" ]] && return 0
             rm -rf "$target"
@@ -2467,23 +2641,21 @@ Resources:
 
         # The group that the node belongs to, and the slots in the tag of that group: interface and volume of each.
         # Asked of Auto Scaling alone: its endpoint stays until the groups are gone, other than EC2's.
-        group() {
-          aws autoscaling describe-auto-scaling-groups --output text \
-            --query "AutoScalingGroups[?Instances[?InstanceId=='$INSTANCE']].AutoScalingGroupName"
-        }
+        group() { of_group "${CONF[resource]}" "[?Instances[?InstanceId=='$INSTANCE']].AutoScalingGroupName"; }
 
         slots() {
           aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names "$1" --output text \
             --query "AutoScalingGroups[0].Tags[?Key=='starburst:slots'].Value"
         }
 
-        # What a query finds in another group of the stack, which is found by CloudFormation's tags.
+        # What a query finds in a group of the stack. The `aws` command applies it to each page, and AWS may send empty pages:
+        # so the query has to give a list.
         of_group() {
-          timeout "${LIMIT:-300}" aws autoscaling describe-auto-scaling-groups --output text --query \
-            "AutoScalingGroups[?Tags[?Key=='aws:cloudformation:stack-name'&&Value=='${CONF[stack]}']&&Tags[?Key=='aws:cloudformation:logical-id'&&Value=='$1']]$2"
+          timeout "${LIMIT:-300}" aws autoscaling describe-auto-scaling-groups --output text --query "AutoScalingGroups$2" --filters \
+            "Name=tag:aws:cloudformation:stack-name,Values=${CONF[stack]}" "Name=tag:aws:cloudformation:logical-id,Values=$1" | sed '/^$/d'
         }
 
-        slots_of() { of_group "$1" ".Tags[]|[?Key=='starburst:slots'].Value"; }
+        slots_of() { of_group "$1" "[].Tags[]|[?Key=='starburst:slots'].Value"; }
 
         # Lines for these slots, in their order: interface, its own address, its other address or None.
         interfaces() {
@@ -2619,6 +2791,14 @@ Resources:
           log 'this coordinator is a standby'
         }
 
+        # Whether EC2 agrees with instance metadata that the address is gone. Metadata lags after the address was taken. EC2's own
+        # answer can too, so for two minutes it counts only if it names a third slot.
+        lost_clients() {
+          local slot
+          slot=$(clients_slot)
+          [[ $slot != *"$SLOT"* ]] && { ((SECONDS >= SETTLED)) || [[ -n $slot && $slot != "$HOLDER" ]]; }
+        }
+
         # One look of a coordinator, every few seconds. A standby that meets silence for half a minute takes the address: a large heap
         # that is collected is silent for many seconds, too. Those in higher slots wait longer, and begin anew where another one was
         # faster.
@@ -2629,7 +2809,7 @@ Resources:
             SILENT=0
             answer_clients
           elif ((held == 1)) && has_address "$CLIENT"; then
-            leave_clients
+            ! lost_clients || leave_clients
           elif ((held == 2)) || presto_answers "$CLIENT" 2 || ! presto_answers; then
             SILENT=0
           elif ((SILENT == 0)); then
@@ -2639,13 +2819,13 @@ Resources:
             [[ $(clients_slot) == "$HOLDER" ]] || return 0
             log 'the active coordinator is silent: taking its address'
             aws ec2 assign-private-ip-addresses --network-interface-id "$SLOT" --private-ip-addresses "$CLIENT" \
-              --allow-reassignment >/dev/null && answer_clients
+              --allow-reassignment >/dev/null && SETTLED=$((SECONDS + 120)) && answer_clients
           fi
         }
 
         # The slot that holds the address now.
         clients_slot() {
-          aws ec2 describe-network-interfaces --filters "Name=addresses.private-ip-address,Values=$CLIENT" --output text \
+          timeout 30 aws ec2 describe-network-interfaces --filters "Name=addresses.private-ip-address,Values=$CLIENT" --output text \
             --query 'NetworkInterfaces[].NetworkInterfaceId'
         }
 
@@ -2724,7 +2904,8 @@ Resources:
           # The user's own properties come last: they win.
           IFS=',' read -r -a lines <<<"${CONF[properties]}"
           for pair in "${lines[@]}"; do echo "$pair" >>"$conf"; done
-          chown presto "$conf"
+          [[ -z ${CONF[passwords]} ]] || secret "${CONF[passwords]}" | sed 1d | tr ',' '\n' >>"$conf"
+          readable_by presto "$conf"
           umask 022
           # A line for each request, thousands in a second, would go to the log group.
           echo 'log4j.logger.alluxio.web.ProxyWebServer=WARN' >>"${conf%/*}/log4j.properties"
@@ -2811,6 +2992,26 @@ Resources:
           service alluxio-proxy presto "$(alluxio_java "$PROXY_HEAP") alluxio.proxy.AlluxioProxy"
         }
 
+        # Aborts uploads that began more than so many seconds ago, which removes their parts from the table's folder. Alluxio's own
+        # cleaner forgets an upload with the node that began it. Alluxio writes local time, although with a Z.
+        abort_uploads() {
+          local bucket=${CONF[root_mount]#s3://}
+          timeout 1800 python3 - "http://127.0.0.1:39999/api/v1/s3/${bucket%%/*}" "$1" <<'PYTHON'
+        import sys, time, urllib.parse, urllib.request as web, xml.etree.ElementTree as xml
+        bucket, age = sys.argv[1:]
+        def ask(method, path):
+            user = {'Authorization': 'AWS4-HMAC-SHA256 Credential=presto/'}
+            return web.urlopen(web.Request(bucket + path, headers=user, method=method), timeout=60)
+        for upload in xml.parse(ask('GET', '?uploads')).iter('Upload'):
+            key, number = (urllib.parse.quote(upload.findtext(name)) for name in ('Key', 'UploadId'))
+            if time.time() - time.mktime(time.strptime(upload.findtext('Initiated')[:19], '%Y-%m-%dT%H:%M:%S')) < int(age): continue
+            try:
+                ask('DELETE', f'/{key}?uploadId={number}')
+                print(f'aborted the abandoned upload of {key}')
+            except OSError as error: print(f'the abandoned upload of {key} stays: {error}')
+        PYTHON
+        }
+
         # Only the leader answers over HTTP; the others take part in the journal.
         masters_answer() {
           local master
@@ -2886,7 +3087,7 @@ Resources:
           first_catalogs "$etc"
           [[ -z ${CONF[exchange]} ]] || tolerate_faults "$etc"
           if [[ -n ${CONF[license]} ]]; then
-            input=presto.licenseUri fetch "${CONF[license]}" "$etc/starburstdata.license"
+            input=presto.licenseUri fetch "${CONF[license]}" "$etc/starburstdata.license" "${CONF[license_sha256]}"
           fi
           user_configuration "$etc"
           if [[ ${CONF[role]} == coordinator ]]; then
@@ -2894,7 +3095,9 @@ Resources:
             [[ ${CONF[catalog_management]} != dynamic ]] || keep_catalogs "$etc"
           fi
           umask 022
-          chown -R presto "$etc" "$HOME_DIR/data"
+          readable_by presto "$etc"
+          # Trino stores the catalogs that it makes while it runs.
+          chown -R presto "$etc/catalog" "$HOME_DIR/data"
         }
 
         # Where Trino asks for passwords, it refuses the requests for metrics, too, unless they have a user of their own. Not with
@@ -2907,11 +3110,14 @@ Resources:
         }
 
         # Who may create a catalog may send the secrets of others to a server of his own. So nobody may, whatever else the user's rules
-        # or, without any, Trino's allow: the first rule is for this node itself.
+        # or, without any, Trino's allow: the first rule is for this node itself, whose queries nobody sees. A request must pass all
+        # access controls, so what is allowed here is left to the others.
         keep_catalogs() {
           local etc=$1 file=$1/config.properties rules=$1/catalog-rules.properties
           echo '{"catalogs": [{"user": "(?!)", "allow": "owner"}, {"allow": "all"}], "system_information": [{"allow": ["read", "write"]}],
         "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}], "procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
+        "queries": [{"queryOwner": "catalogs-[0-9a-f]{32}", "allow": []}, {"allow": ["execute", "view", "kill"]}],
+        "impersonation": [{"new_user": ".*"}],
         "authorization": [{"new_user": ".*", "allow": true}, {"new_role": ".*", "allow": true}]}' >"$etc/rules.json"
           printf '%s\n' access-control.name=file "security.config-file=$etc/rules.json" security.refresh-period=1s >"$rules"
           if grep -q '^ *access-control.config-files *=' "$file"; then
@@ -2976,10 +3182,13 @@ Resources:
           printf '%s\n' access-control.name=file "security.config-file=$etc/drain.json" >"$etc/access-control.properties"
         }
 
-        # Answers of members of the cluster, to members only: ADDRESS and PATH. The token is the one that they show each other,
+        # Answers of members of the cluster, to members only: ADDRESS and PATH, below /v1 unless it begins with a slash.
+        # The token is the one that they show each other,
         # made from the shared secret. A user's name beside it would be an impersonation, which a coordinator refuses.
         presto_api() {
-          python3 - "http://$1:${CONF[port]}/v1/$2" "$INSTANCE" "$HOME_DIR/presto/etc/config.properties" "$HEADER" "$SIGNED" <<'PYTHON'
+          local path=$2
+          [[ $path == /* ]] || path=/v1/$path
+          python3 - "http://$1:${CONF[port]}$path" "$INSTANCE" "$HOME_DIR/presto/etc/config.properties" "$HEADER" "$SIGNED" <<'PYTHON'
         import base64, hashlib, hmac, json, sys, time, urllib.request
         def part(data): return base64.urlsafe_b64encode(data).rstrip(b'=')
         url, node, file, header, signed = sys.argv[1:]
@@ -2990,7 +3199,7 @@ Resources:
         token = part(b'{"alg":"HS256"}') + b'.' + part(json.dumps({'sub': node, 'exp': int(time.time()) + 60}).encode())
         token += b'.' + part(hmac.digest(key, token, 'sha256'))
         request = urllib.request.Request(url, headers={f'X-{header}-Internal-Bearer': token.decode()})
-        sys.stdout.write(urllib.request.urlopen(request, timeout=10).read().decode())
+        sys.stdout.buffer.write(urllib.request.urlopen(request, timeout=10).read())
         PYTHON
         }
 
@@ -3049,6 +3258,7 @@ Resources:
           [[ ${CONF[role]} == worker || ${CONF[catalog_management]} != dynamic ]] || offer_list
           step 'running the bootstrap script'
           user_script
+          leave_out_missing_agents "$HOME_DIR/presto/etc/jvm.config"
           if [[ ${CONF[role]} == coordinator ]]; then
             step 'asking the under-store and the metastore'
             root_mount_writable
@@ -3059,7 +3269,7 @@ Resources:
           java=$(java_home "$JAVA")
           # After a crash of the machine its number may be another process's.
           service presto presto "/bin/bash -c 'rm -f $HOME_DIR/data/var/run/launcher.pid; . $HOME_DIR/presto/etc/secrets.sh; exec $HOME_DIR/presto/bin/launcher run'" \
-            "JAVA_HOME=$java" "PATH=$java/bin:/usr/bin:/bin"
+            "JAVA_HOME=$java" "PATH=$java/bin:/usr/bin:/bin" LANG=C.UTF-8
           retry 120 5 presto_starts || fail 'Presto does not answer'
           printf '%s\n' "$MASTERS" "$CLIENT" "$HEADER" "$SIGNED" "$METASTORE" >"$HOME_DIR/cluster"
           if [[ ${CONF[role]} == coordinator ]]; then
@@ -3072,10 +3282,17 @@ Resources:
 
         # What lies under the root mount is read through Alluxio's S3 interface on this node, so that tables keep their locations at
         # s3://; all else is read from S3 itself, where the distribution can tell the two apart.
+        # Delta Lake goes past Alluxio, which ignores the condition (If-None-Match) that lets only one of two writers commit.
         properties_s3() {
-          local etc=$1 proxy=http://127.0.0.1:39999/api/v1/s3 files
+          local etc=$1 connector=$2 proxy=http://127.0.0.1:39999/api/v1/s3 files prefix=hive.s3
           for files in $FILES; do echo "fs.$files.enabled=true"; done
-          if [[ $FILES == *native-s3* ]]; then
+          if [[ $connector == delta_lake ]]; then
+            [[ $FILES != *native-s3* ]] || { prefix=s3 && echo "s3.region=$AWS_DEFAULT_REGION"; }
+            echo "$prefix.path-style-access=true"
+            [[ -z ${CONF[s3_endpoint]} ]] || echo "$prefix.endpoint=${CONF[s3_endpoint]}"
+            s3_keys
+            s3_variables $prefix
+          elif [[ $FILES == *native-s3* ]]; then
             # Alluxio answers the end of an upload when it has written the whole file. Who asks again meanwhile has it written again.
             printf '%s\n' s3.path-style-access=true s3.socket-read-timeout=10m \
               "s3.region=$AWS_DEFAULT_REGION" s3.security-mapping.enabled=true "s3.security-mapping.config-file=$etc/s3.json"
@@ -3090,7 +3307,7 @@ Resources:
           fi
         }
 
-        # As variables: a statement that makes a catalog is shown to everybody.
+        # As variables: Trino hides nothing in the text of a statement that makes a catalog.
         s3_variables() {
           [[ -z $S3_ACCESS ]] || printf '%s\n' "$1.aws-access-key=\${ENV:S3_ACCESS}" "$1.aws-secret-key=\${ENV:S3_SECRET}"
         }
@@ -3113,7 +3330,7 @@ Resources:
         # Files of the catalogs in a list: `[NAME]` begins one, `|` ends a line, and `!` stands before what only a node knows. Without
         # the password of its database a catalog is left out, and a line in 3 says so.
         catalogs() {
-          local etc=$1 folder=$2 line name file=/dev/null login password user
+          local etc=$1 folder=$2 line name file=/dev/null login password user connector=''
           while IFS= read -r -d '|' line; do
             case $line in
               '') ;;
@@ -3122,7 +3339,7 @@ Resources:
                 # Another user or secret gives another name: Trino reads a file once. A role that was made just now may be refused.
                 login=$etc/$name.$(digest <<<"$line").login
                 read -r _ password user <<<"$line"
-                if [[ -s $login ]] || password=$(retry 6 5 secret "$password"); then
+                if [[ -s $login ]] || password=$(retry 6 5 secret "$password" password); then
                   [[ -s $login ]] || printf 'connection-user=%s\nconnection-password=%s\n' "$user" "$(java_text "$password")" >"$login"
                   printf '%s\n' credential-provider.type=FILE "connection-credential-file=$login"
                 else
@@ -3131,7 +3348,8 @@ Resources:
                   echo "catalogs.$name is left out: its secret cannot be read" >&3
                 fi
                 ;;
-              !*) "properties_${line:1}" "$etc" ;;
+              !*) "properties_${line:1}" "$etc" "$connector" ;;
+              connector.name=*) connector=${line#*=} && echo "$line" ;;
               *) echo "$line" ;;
             esac >>"$file"
           done <<<"$3"
@@ -3142,7 +3360,7 @@ Resources:
 
         # The cluster's own catalog, and those of the input. Trino gets other secrets than passwords of databases as variables.
         first_catalogs() {
-          local etc=$1 arn line own="[hive]|connector.name=hive|!s3|!metastore|"
+          local etc=$1 arn key line own="[hive]|connector.name=hive|!s3|!metastore|"
           [[ $DISTRIBUTION == trino ]] || own=${own/=hive/=hive-hadoop2}
           case ${CONF[metastore]} in
             none) own='' ;;
@@ -3152,9 +3370,16 @@ Resources:
             s3_keys
             printf 'export S3_ACCESS=%q S3_SECRET=%q\n' "$S3_ACCESS" "$S3_SECRET"
             for arn in ${CONF[catalog_secrets]//,/ }; do
-              printf 'export CATALOG_%s=%q\n' "$(printf %s "$arn" | digest)" "$(secret "$arn" || status "catalogs: $arn cannot be read" >&2)"
+              key=password
+              [[ $arn != *#username ]] || key=username
+              printf 'export CATALOG_%s=%q\n' "$(printf %s "$arn" | digest)" \
+                "$(secret "${arn%#username}" $key || status "catalogs: $arn cannot be read" >&2)"
             done
+            [[ -z ${CONF[passwords]} ]] || secret "${CONF[passwords]}" | python3 -X utf8 -c 'import json, shlex, sys
+        for name, value in json.loads(sys.stdin.readlines()[0].strip() or "{}").items(): print("export", shlex.quote(f"{name}={value}"))'
           } >"$etc/secrets.sh"
+          # Trino would log the values of these variables with the other properties of their catalogs.
+          [[ -z ${CONF[catalog_secrets]}${CONF[passwords]} ]] || printf '%s=WARN\n' Bootstrap io.trino.bootstrap >>"$etc/log.properties"
           LIST=$(catalog_list)
           mkdir "$HOME_DIR/catalogs"
           catalogs "$etc" "$HOME_DIR/catalogs" "$LIST" 3>&1 | while IFS= read -r line; do status "$line"; done
@@ -3170,7 +3395,7 @@ Resources:
           presto_answers && return
           while read -r name; do
             # A file that is gone already was told.
-            [[ $LIST == *"[$name]"* ]] && rm "$HOME_DIR/presto/etc/catalog/$name.properties" 2>/dev/null &&
+            [[ $LIST == *"[$name]"* ]] && runuser -u presto -- rm "$HOME_DIR/presto/etc/catalog/$name.properties" 2>/dev/null &&
               status "catalogs.$name is left out: Presto refuses it"
           done < <(awk '/-- Loading catalog/ { refused = refused name "\n"; name = $(NF - 1) }
             /-- Added catalog/ { name = "" }
@@ -3204,7 +3429,7 @@ Resources:
         # Takes a changed list while Trino runs. Workers only need the logins, and before the coordinators: Trino sends them all else.
         # `catalogs` is what Trino has, and `catalogs.list` the list that it came from.
         look_after_catalogs() {
-          local list had old=$HOME_DIR/catalogs new=$HOME_DIR/catalogs.new etc=$HOME_DIR/presto/etc said told=''
+          local list had old=$HOME_DIR/catalogs new=$HOME_DIR/catalogs.new etc=$HOME_DIR/presto/etc file said told=''
           [[ ${CONF[role]} == coordinator ]] || list_changed || return 0
           list=$(secret "${CONF[catalogs]}") || return 0
           had=$(<"$old.list")
@@ -3216,7 +3441,7 @@ Resources:
           rm -rf "$new"
           mkdir "$new"
           said=$(catalogs "$etc" "$new" "$list" 3>&1)
-          chown -R presto "$etc"
+          for file in "$etc"/*.login "$etc/s3.json"; do [[ ! -e $file ]] || readable_by presto "$file"; done
           if [[ ${CONF[role]} == coordinator ]]; then
             if has_address "$CLIENT"; then
               # Trino begins no statement without a worker.
@@ -3228,10 +3453,10 @@ Resources:
               told=$(change_catalogs "$old" "$new" "$etc/rules.json") || return 0
             elif [[ $list != "$had" ]]; then
               # A standby has no workers, and nobody's queries: it starts with the new files.
-              find "$old" -name '*.properties' -printf '%f\0' | (cd "$etc/catalog" && xargs -0r rm -f)
+              find "$old" -name '*.properties' -printf '%f\0' | (cd "$etc/catalog" && xargs -0r runuser -u presto -- rm -f)
               rm -rf "$old"
               cp -r "$new" "$old"
-              find "$new" -type f -exec install -o presto -m 600 -t "$etc/catalog" {} +
+              tar -C "$new" -c . | runuser -u presto -- tar -C "$etc/catalog" -x
               systemctl restart presto
             fi
             said=$(printf '%s\n' "$said" "$told" | sed '/^$/d' | paste -sd ';')
@@ -3244,7 +3469,7 @@ Resources:
 
         # Drops and creates what differs between two folders, and keeps the first one as Trino is. Then it asks each catalog for its
         # schemas, and prints a line for each one that does not answer. The rules allow the changes to one user, and to nobody
-        # afterwards.
+        # afterwards. Meanwhile nobody may read system information: /v1/resourceGroupState names the users of all running queries.
         change_catalogs() {
           python3 - "$@" "http://127.0.0.1:${CONF[port]}/v1/statement" <<'PYTHON'
         import concurrent.futures, json, os, re, sys, time, urllib.request as web
@@ -3253,6 +3478,7 @@ Resources:
         def allow(name):
             text = json.load(open(rules))
             text['catalogs'][0]['user'] = name
+            text['system_information'][0]['allow'] = [] if name == user else ['read', 'write']
             json.dump(text, open(rules + '.new', 'w'))
             os.chmod(rules + '.new', 0o644)
             os.replace(rules + '.new', rules)
@@ -3267,7 +3493,8 @@ Resources:
                     return 'no answer within a minute'
                 answer = json.load(web.urlopen(web.Request(at, data, head), timeout=99))
                 if 'error' in answer:
-                    said = answer['error']['message'].replace(';', ',')
+                    said = answer['error']['message']
+                    said = re.sub(r'(?i)(?<=://)[^/\s]*@|(?<=password=)\S*', '', said).replace(';', ',')
                     said = re.search(r'1\) (?:Error: )?(.*)', said) or re.match('(?:Error listing schemas for [^:]*: )?(.*)', said)
                     return said[1][:90]
                 at, data = answer.get('nextUri'), None
@@ -3291,12 +3518,13 @@ Resources:
                 else: open(file, 'w').write(new[name])
         old, new = files(had), files(wanted)
         other = {name for name in {*old, *new} if old.get(name) != new.get(name)}
-        if other:
-            try:
+        try:
+            if other:
                 allow(user)
                 time.sleep(2)
                 for name in sorted(other): change(name)
-            finally: allow('(?!)')
+        finally: allow('(?!)')
+        user = 'catalogs-' + os.urandom(16).hex()
         names = sorted(new)
         with concurrent.futures.ThreadPoolExecutor(64) as pool:
             for answer in zip(names, pool.map(lambda name: run(f'SHOW SCHEMAS FROM "{name}"'), names)): tell(*answer)
@@ -3368,8 +3596,8 @@ Resources:
             names+=("${uri##*/}")
             fetch "https://repo1.maven.org/maven2/$uri" "$new/${uri##*/}"
           done
-          (cd "$new" && sha256sum "${names[@]}") | sha256sum | grep -q af223f360182aa5b43fba39957361a7c451d9e3585ccce881a86a6166bd119f4 || fail "a file of the metastore's has another checksum"
-          tar -xf "$new/${names[0]}" -C "$new" --strip-components=1 || unread "${names[0]}" "$new"
+          (cd "$new" && sha256sum "${names[@]}") | sha256sum | grep -q af223f360182aa5b43fba39957361a7c451d9e3585ccce881a86a6166bd119f4 || fail "${CONF[mirror]:+packages.mirrorUri: }a file of the metastore's has another checksum"
+          tar -xf "$new/${names[0]}" -C "$new" --strip-components=1 --no-same-owner || unread "${names[0]}" "$new"
           rm "$new/${names[0]}" "$new"/lib/{guava-19,derby-10.10}*
           mv "$new"/*.jar "$new/lib"
           mv "$new" "$HIVE"
@@ -3378,7 +3606,7 @@ Resources:
         # Secrets stand in files that only the service reads.
         configure_metastore() {
           local password=''
-          [[ -z ${CONF[password_secret]} ]] || password=$(secret "${CONF[password_secret]}")
+          [[ -z ${CONF[password_secret]} ]] || password=$(secret "${CONF[password_secret]}" password)
           s3_keys
           # A file that is there, as the archive's own, would keep its rights.
           rm -f "$HIVE"/conf/{metastore-site.xml,sql}
@@ -3401,7 +3629,7 @@ Resources:
             echo '</configuration>'
           } >"$HIVE/conf/metastore-site.xml"
           printf '%s\n' "url=$URL" "driver=$DRIVER" "user=$USER_NAME" "password=$(java_text "$password")" >"$HIVE/conf/sql"
-          chown -R metastore "$HIVE/conf"
+          readable_by metastore "$HIVE/conf"
           umask 022
         }
 
@@ -3470,7 +3698,7 @@ Resources:
               # The packages hold one already.
               if [[ -n ${CONF[driver]} ]]; then
                 rm -f "$HIVE"/lib/mysql*
-                fetch "${CONF[driver]}" "$HIVE/lib/mysql.jar"
+                input=hiveMetastore.mysqlDriverUri fetch "${CONF[driver]}" "$HIVE/lib/mysql.jar" "${CONF[driver_sha256]}"
               fi
               ;;
           esac
@@ -3501,9 +3729,9 @@ Resources:
           [[ ! -e $SUPERSET/.package ]] || return 0
           python3.11 -m venv --clear "$SUPERSET"
           if [[ -n ${CONF[mirror]} ]]; then
-            fetch superset-6.1.0-wheels.tar "$wheels.tar"
+            fetch superset-6.1.0-wheels.tar "$wheels.tar" "${CONF[superset_sha256]}"
             mkdir -p "$wheels"
-            tar -xf "$wheels.tar" -C "$wheels" || unread superset-6.1.0-wheels.tar "$wheels"
+            tar -xf "$wheels.tar" -C "$wheels" --no-same-owner || unread superset-6.1.0-wheels.tar "$wheels"
             "$pip" install -q --no-index --find-links "$wheels" "${wants[@]}"
             rm -r "$wheels" "$wheels.tar"
           else
@@ -3530,8 +3758,8 @@ Resources:
           uri=trino://superset@$(client_address "$(slots_of Coordinators)"):${CONF[port]}
           [[ ${CONF[metastore]} == none ]] || uri+=/hive
           mkdir -p "$DATA"
-          [[ -s $DATA/key ]] || (umask 077 && head -c 42 /dev/urandom | base64 >"$DATA/key")
           chown -R superset "$DATA"
+          [[ -s $DATA/key ]] || head -c 42 /dev/urandom | base64 | runuser -u superset -- sh -c 'umask 077 && tee "$@"' sh "$DATA/key" >/dev/null
           cat >"$SUPERSET/config.py" <<PYTHON
         SECRET_KEY = open('$DATA/key').read().strip()
         SQLALCHEMY_DATABASE_URI = 'sqlite:///$DATA/superset.db?check_same_thread=false'
@@ -3556,9 +3784,9 @@ Resources:
             db.session.commit()
         PYTHON
           { as_superset superset db upgrade && as_superset superset init &&
-            secret "${CONF[password_secret]}" | as_superset python "$SUPERSET/admin.py" "$uri" "$(cat "$written" 2>/dev/null || true)"; } ||
+            secret "${CONF[password_secret]}" | as_superset python "$SUPERSET/admin.py" "$uri" "$(runuser -u superset -- cat "$written" 2>/dev/null || true)"; } ||
             fail 'the database of Superset cannot be prepared'
-          echo "$uri" >"$written"
+          runuser -u superset -- tee "$written" <<<"$uri" >/dev/null
         }
 
         # What it says while it begins is for nobody, unless it fails.
@@ -3630,13 +3858,52 @@ Resources:
         "metric_namespace":"Starburst","metric_declaration":[{"source_labels":["job"],"label_matcher":".","metric_selectors":["^(trino|Cluster)_"],"dimensions":[["AutoScalingGroupName"]]}]}}}'
         }
 
+        # How many queries a coordinator has, and how much they work. Access rules of the user's can hide queries from Trino's list,
+        # but not from its counters or from the workers' lists of tasks.
+
+        # Prints how many queries were submitted, and how many of them have not ended. Engines without the counters have only the list.
+        query_counts() {
+          local name=trino_execution_name_QueryManager_
+          presto_api "$ADDRESS" "/metrics?name%5B%5D=${name}SubmittedQueries&name%5B%5D=${name}CompletedQueries" 2>/dev/null |
+            awk '/^trino.*SubmittedQueries/ { submitted = $NF; found++ }
+              /^trino.*CompletedQueries/ { completed = $NF; found++ }
+              END { if (found != 2) exit 1; printf "%d %d\n", submitted, (submitted > completed ? submitted - completed : 0) }' ||
+            presto_api "$ADDRESS" query | python3 -c 'import json, sys
+        queries = json.load(sys.stdin)
+        newest = max((query["queryId"] for query in queries), default="0_0_-1")
+        print(int(newest.split("_")[2]) + 1, sum(query["state"] not in ("FINISHED", "FAILED") for query in queries))'
+        }
+
+        # Reads a list of queries or of tasks. Prints how many have not ended, and how many threads these keep busy: the
+        # time that threads worked for each, by the time that it runs.
+        work_of() {
+          python3 -c 'import json, sys
+        def seconds(text): return float(text.rstrip("numshd")) * {"s": 1, "m": 60, "h": 3600, "d": 86400}.get(text.lstrip(".0123456789"), 0)
+        running = [one.get("queryStats") or one["stats"] for one in json.load(sys.stdin)
+          if one.get("taskStatus", one)["state"] not in ("FINISHED", "FAILED", "CANCELED", "ABORTED")]
+        print(len(running), sum(seconds(one["totalScheduledTime"]) / max(1, seconds(one.get("executionTime") or one["elapsedTime"])) for one in running))'
+        }
+
+        # Prints how many threads are busy with this number of queries. If the list shows fewer, up to five workers stand for all.
+        busy_threads() {
+          local listed busy workers worker
+          read -r listed busy <<<"$(presto_api "$ADDRESS" query | work_of)"
+          ((listed < $1)) || { echo "$busy" && return; }
+          workers=$({ presto_api "$ADDRESS" announce || presto_api "$ADDRESS" node; } 2>/dev/null | grep -oP '//\K[0-9.]+' |
+            grep -vxF "$ADDRESS" | sort -u || true)
+          for worker in $(shuf -n 5 <<<"$workers"); do
+            { listed=$(presto_api "$worker" 'task?summarize' 2>/dev/null) && work_of <<<"$listed"; } &
+          done | awk -v workers="$(wc -w <<<"$workers")" '{ busy += $2 } END { print NR ? busy * workers / NR : 0 }'
+        }
+
         # Draining: what a node does when its group lets it go.
 
         # How many running queries need this node: of a worker, those of its tasks.
         queries_left() {
-          presto_api "$ADDRESS" "$1" | python3 -c "import json, sys
-        print(len({i.get('queryId') or i['taskStatus']['taskId'].split('.')[0] for i in json.load(sys.stdin)
-          if i.get('taskStatus', i)['state'] not in ('FINISHED', 'FAILED', 'CANCELED', 'ABORTED')}))"
+          [[ $1 == task ]] || { query_counts | cut -d ' ' -f 2; return; }
+          presto_api "$ADDRESS" task | python3 -c "import json, sys
+        print(len({i['taskStatus']['taskId'].split('.')[0] for i in json.load(sys.stdin)
+          if i['taskStatus']['state'] not in ('FINISHED', 'FAILED', 'CANCELED', 'ABORTED')}))"
         }
 
         # A coordinator of Trino cannot be told to shut down: requests that begin a query are reset, all others go on. Over HTTPS
@@ -3655,6 +3922,8 @@ Resources:
           [[ -e $HOME_DIR/booted ]] || { leave_group "$group" && return 0; }
           read -r limit policy <<<"$(aws autoscaling describe-lifecycle-hooks --auto-scaling-group-name "$group" \
             --lifecycle-hook-names drain --query 'LifecycleHooks[0].NotificationMetadata' --output text)"
+          # Bash would evaluate any other text.
+          [[ $limit =~ ^(0|[1-9][0-9]*)$ ]] || limit=1800
           deadline=$((SECONDS + limit))
           status 'draining'
           if [[ ${CONF[role]} == coordinator ]]; then
@@ -3744,35 +4013,38 @@ Resources:
         }
 
         # Publishes how many workers the queries lack or, with a minus, do not need, where the number of workers follows them: the
-        # group then has a tag with the threads that Presto has on a worker. How many of them a query keeps busy is the time that they
-        # worked for it by the time that it runs. A worker counts as full at four fifths. Where all are full nobody knows how much more
+        # group then has a tag with the threads that Presto has on a worker.
+        # A worker counts as full at four fifths. Where all are full nobody knows how much more
         # there is to do, and as many come as there are queries, at most as many as there are workers. Workers that boot count as there.
         # Where all workers leave when nobody asks, the tag also has the least number of workers otherwise, and the seconds without a
         # query, of which the alarm takes the last five minutes. Without a query none comes: a new coordinator knows of no earlier ones.
         look_after_size() {
-          local group size threads least idle
+          local group size threads least idle submitted queries missing
           ((SECONDS >= SIZED)) || return 0
           SIZED=$((SECONDS + 60))
           read -r group size threads least idle <<<"$(LIMIT=9 of_group Workers \
-            "|[0].[AutoScalingGroupName,DesiredCapacity,Tags[?Key=='starburst:threads'].Value|[0]]")"
+            "[].[AutoScalingGroupName,DesiredCapacity,Tags[?Key=='starburst:threads'].Value|[0]]")"
           [[ $threads == [1-9]* ]] || return 0
           SIZED=$((SECONDS + 8))
+          read -r submitted queries <<<"$(query_counts)"
+          [[ $queries =~ ^[0-9]+$ ]] || return 0
+          [[ "$submitted $queries" == "$SUBMITTED 0" ]] || ACTIVE=$SECONDS SUBMITTED=$submitted
+          # Others may write the tag: its words are arguments, never code.
+          missing=$(python3 -c 'import math, sys
+        size, threads, least, idle, quiet, queries = map(int, sys.argv[2:])
+        busy = float(sys.argv[1]) / threads
+        full = queries and busy >= .9 * size
+        least = least if queries else min(least, size) if quiet < idle - 300 else 0
+        print(max(math.ceil(busy / .8), least, full and min(queries, max(1, 2 * size)) or 0) - size)' \
+            "$(busy_threads "$queries")" "$size" "$threads" "${least:-0}" "${idle:-0}" $((SECONDS - ACTIVE)) "$queries") || return 0
           timeout 9 aws cloudwatch put-metric-data --namespace Starburst --metric-name MissingWorkers --storage-resolution 1 \
-            --dimensions "AutoScalingGroupName=$group" --value "$(presto_api "$ADDRESS" query | python3 -c "import calendar, json, math, sys, time
-        def seconds(text): return float(text.rstrip('numshd')) * {'s': 1, 'm': 60, 'h': 3600, 'd': 86400}.get(text.lstrip('.0123456789'), 0)
-        def ago(text): return time.time() - calendar.timegm(time.strptime(text[:19], '%Y-%m-%dT%H:%M:%S'))
-        every = json.load(sys.stdin)
-        queries = [i['queryStats'] for i in every if i['state'][0] != 'F']
-        busy = sum(seconds(i['totalScheduledTime']) / max(1, seconds(i['executionTime'])) for i in queries) / $threads
-        full = queries and busy >= .9 * $size
-        asked = min([$((SECONDS - ACTIVE)), *(ago(i['queryStats'].get('endTime') or i['queryStats']['createTime']) for i in every)])
-        least = ${least:-0} if queries else min(${least:-0}, $size) if asked < ${idle:-0} - 300 else 0
-        print(max(math.ceil(busy / .8), least, full and min(len(queries), max(1, 2 * $size)) or 0) - $size)")"
+            --dimensions "AutoScalingGroupName=$group" --value "$missing"
         }
 
         # What the boot found out, for the watch, which is a process of its own.
         recall() {
           MASTERS='' CLIENT='' SLOT='' SLOT_NUMBER=0 SILENT=0 SIZED=0 ACTIVE=0 LISTED=0 SICK=$SECONDS HUNG=$SECONDS
+          HOLDER='' SETTLED=0 SUBMITTED=0 CLEANED=0
           [[ ! -e $HOME_DIR/cluster ]] || { read -r MASTERS; read -r CLIENT; read -r HEADER; read -r SIGNED; read -r METASTORE; } <"$HOME_DIR/cluster"
           [[ ! -e $HOME_DIR/slot ]] || { read -r SLOT; read -r ADDRESS; read -r SLOT_NUMBER; } <"$HOME_DIR/slot"
         }
@@ -3795,6 +4067,10 @@ Resources:
               [[ ${CONF[role]} != coordinator || -z $SLOT ]] || look_after_clients || true
               if [[ ${CONF[role]} == coordinator ]]; then
                 if has_address "$CLIENT"; then look_after_size || true; else ACTIVE=$SECONDS; fi
+                if ((SECONDS - CLEANED >= 3600)) && has_address "$CLIENT"; then
+                  CLEANED=$SECONDS
+                  (abort_uploads 86400 &)
+                fi
               fi
               # Beside all else: a database that does not answer may take minutes.
               if [[ ${CONF[catalogs]:-} == arn:* && -z $(jobs -rp) ]] && ((SECONDS >= LISTED)); then

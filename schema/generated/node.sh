@@ -4,14 +4,15 @@ umask 022
 readonly HOME_DIR=/opt/starburst
 readonly DATA=/var/lib/starburst
 declare -A NAMES=(
-  [coordinator]='role resource stack logs metrics session_manager mirror count port version presto presto_sha256 alluxio alluxio_sha256 root_mount properties properties_secret s3_endpoint s3_access_key_secret s3_secret_key_secret node_secrets revision shared_secret metastore metastore_host metastore_port license exchange script configuration catalog_management catalog_secrets catalogs https_port certificate certificate_revision'
-  [metastore]='role resource stack logs metrics session_manager mirror metastore host port user database password_secret password_revision driver root_mount s3_endpoint s3_access_key_secret s3_secret_key_secret node_secrets revision'
-  [superset]='role resource stack logs metrics session_manager mirror port metastore password_secret'
-  [worker]='role resource stack logs metrics session_manager mirror count port version presto presto_sha256 alluxio alluxio_sha256 root_mount properties properties_secret s3_endpoint s3_access_key_secret s3_secret_key_secret node_secrets revision shared_secret metastore metastore_host metastore_port license exchange script configuration catalog_management catalog_secrets catalogs storage storage_percent volume market'
+  [coordinator]='role resource stack logs metrics session_manager mirror count port version presto presto_sha256 alluxio alluxio_sha256 root_mount properties properties_secret s3_endpoint s3_access_key_secret s3_secret_key_secret node_secrets revision shared_secret metastore metastore_host metastore_port license license_sha256 exchange script script_sha256 configuration configuration_sha256 catalog_management catalog_secrets catalogs passwords passwords_revision https_port certificate certificate_revision'
+  [metastore]='role resource stack logs metrics session_manager mirror metastore host port user database password_secret password_revision driver driver_sha256 root_mount s3_endpoint s3_access_key_secret s3_secret_key_secret node_secrets revision'
+  [superset]='role resource stack logs metrics session_manager mirror superset_sha256 port metastore password_secret'
+  [worker]='role resource stack logs metrics session_manager mirror count port version presto presto_sha256 alluxio alluxio_sha256 root_mount properties properties_secret s3_endpoint s3_access_key_secret s3_secret_key_secret node_secrets revision shared_secret metastore metastore_host metastore_port license license_sha256 exchange script script_sha256 configuration configuration_sha256 catalog_management catalog_secrets catalogs passwords passwords_revision storage storage_percent volume market'
 )
 declare -A CONF=()
 STEP=start TOKEN=''
 log() { printf '%s %s\n' "$(date -u +%FT%TZ)" "$*"; }
+shown() { sed -E 's|://[^/]*@|://|; s|\?.*||' <<<"$1"; }
 metadata() {
   local uri=http://169.254.169.254/latest/$1
   [[ -n $TOKEN ]] || new_token
@@ -85,23 +86,58 @@ unhealthy() {
   aws autoscaling set-instance-health --instance-id "$INSTANCE" --health-status Unhealthy ||
     log 'the group did not take that this node is unhealthy'
 }
-secret() { aws secretsmanager get-secret-value --secret-id "$1" --query SecretString --output text; }
+secret() {
+  local key stage version text
+  IFS=: read -r _ _ _ _ _ _ _ key stage version <<<"$1"
+  text=$(aws secretsmanager get-secret-value --secret-id "$(cut -d : -f -7 <<<"$1")" ${stage:+"--version-stage=$stage"} \
+    ${version:+"--version-id=$version"} --query SecretString --output text) || return
+  [[ -n $key${2:-} ]] || { printf '%s\n' "$text" && return; }
+  printf %s "$text" | python3 -X utf8 -c 'import json, sys
+named, usual = sys.argv[1:]
+text = sys.stdin.read()
+try: value = json.loads(text)[named or usual]
+except (ValueError, KeyError, TypeError): value = sys.exit(f"the secret has no key {named}") if named else text
+print(value if isinstance(value, str) else json.dumps(value))' "$key" "${2:-}"
+}
+readable_by() {
+  chown -R "root:$(id -g "$1")" "$2"
+  chmod -R g=rX,o= "$2"
+}
 user_configuration() {
-  local etc=$1 own=/tmp/configuration input=presto.${CONF[role]}Configuration
+  local etc=$1 own=$HOME_DIR/configuration input=presto.${CONF[role]}Configuration
   [[ -n ${CONF[configuration]} ]] || return 0
-  cp "$etc/access-control.properties" /tmp/access-control 2>/dev/null || true
-  fetch "${CONF[configuration]}" "$own.zip"
+  cp "$etc/access-control.properties" "$own.access" 2>/dev/null || true
+  fetch "${CONF[configuration]}" "$own.zip" "${CONF[configuration_sha256]}"
   unzip -q -o "$own.zip" -d "$own" || fail "$input: ${CONF[configuration]} is no zip archive"
   [[ -d $own/etc ]] || fail "$input: ${CONF[configuration]} has no etc/ at its top"
+  leave_out_computed "$own/etc"
   merge "$own/etc" "$etc"
   ! grep -qE '^ *http-server\.http\.enabled *= *false' "$etc/config.properties" ||
     fail "$input sets http-server.http.enabled=false, and over HTTP the node is watched"
   grep -qxF "http-server.http.port=${CONF[port]}" "$etc/config.properties" ||
     fail "$input sets http-server.http.port: set presto.httpPort instead"
-  if [[ -e /tmp/access-control ]] && { ! cmp -s /tmp/access-control "$etc/access-control.properties" ||
+  if [[ -e "$own.access" ]] && { ! cmp -s "$own.access" "$etc/access-control.properties" ||
     grep -q '^ *access-control.config-files' "$etc/config.properties"; }; then
     fail "$input sets access control, which permits draining: it belongs to presto.coordinatorConfiguration"
   fi
+}
+leave_out_computed() {
+  local file names='coordinator|discovery\.uri|discovery-server\.enabled|node\.(id|data-dir|internal-address)'
+  for file in "$1"/{config,node}.properties; do
+    [[ ! -e $file ]] || sed -Ei "/https:/b; /^\s*($names)[=:[:space:]]/d" "$file"
+  done
+}
+leave_out_missing_agents() {
+  local line
+  while IFS= read -r line || [[ -n $line ]]; do
+    if [[ $line =~ ^\ *-(agentpath|javaagent):(/[^=[:space:]]*) && ! -e ${BASH_REMATCH[2]} ]]; then
+      log "jvm.config: the agent ${BASH_REMATCH[2]} does not exist and is left out" >&2
+    else
+      printf '%s\n' "$line"
+    fi
+  done <"$1" >"$HOME_DIR/jvm.config"
+  cat "$HOME_DIR/jvm.config" >"$1"
+  rm "$HOME_DIR/jvm.config"
 }
 merge() {
   local from=$1 to=$2 file name
@@ -122,7 +158,7 @@ merge() {
 user_script() {
   local own=$HOME_DIR/user-script.sh
   [[ -n ${CONF[script]} ]] || return 0
-  (umask 077 && input=presto.bootstrapScript fetch "${CONF[script]}" "$own")
+  (umask 077 && input=presto.bootstrapScript fetch "${CONF[script]}" "$own" "${CONF[script_sha256]}")
   bash "$own" "${CONF[role]}" || fail "presto.bootstrapScript ended with status $?"
   rm "$own"
 }
@@ -136,25 +172,33 @@ fetch() {
     fi
     [[ -n $sha256 ]] || fail "the mirror has no checksum of ${uri##*/}"
   fi
-  log "fetching $uri"
+  log "fetching $(shown "$uri")"
   case $uri in
     s3://*) retry 10 15 aws s3 cp --quiet "$uri" "$file" || unread "$uri" "$file" ;;
     *) curl -sSfL --connect-timeout 20 --speed-time 60 --retry 6 --retry-all-errors -o "$file" "$uri" || unread "$uri" "$file" ;;
   esac
   if [[ -n $sha256 ]]; then
     echo "$sha256  $file" | sha256sum --check --status ||
-      fail "${input:-packages.mirrorUri}: ${uri##*/} has another checksum than ${sha256:0:12}…"
+      fail "${input:-packages.mirrorUri}: $(basename "$(shown "$uri")") has another checksum than ${sha256:0:12}..."
   fi
+  is_as_uploaded "$uri" "$file" || fail "${input:-}: ${uri##*/} was changed in the bucket after its upload"
+}
+is_as_uploaded() {
+  [[ $1 =~ ^s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{32})\.(zip|sh)$ ]] || return 0
+  python3 -c 'import hashlib, sys
+content = sys.stdin.buffer.read()
+sys.exit(hashlib.sha256(len(content).to_bytes(8, "big") + content).hexdigest()[:32] != sys.argv[1])' "${BASH_REMATCH[1]}" <"$2"
 }
 unread() {
   local free
   free=$(df -BM --output=avail "$(dirname "$2")" | awk 'NR == 2 { print int($1) }')
-  ((free >= 64)) || fail "the disk is full: ${1##*/} does not fit; raise ec2.rootVolume.sizeGiB"
-  fail "${input:-packages.mirrorUri}: $1 cannot be read"
+  ((free >= 64)) || fail "the disk is full: $(basename "$(shown "$1")") does not fit; raise ec2.rootVolume.sizeGiB"
+  fail "${input:-packages.mirrorUri}: $(shown "$1") cannot be read"
 }
 unpack() {
   local target=$1 asked=$2 uri=$2 sha256=$3 file
   [[ -n $asked ]] || uri=$4 sha256=$5
+  [[ $uri != "$4" ]] || sha256=${sha256:-$5}
   if [[ -d $target ]]; then
     [[ -z $asked || $(cat "$target/.package" 2>/dev/null) == "$uri" ]] && return 0
     rm -rf "$target"
@@ -200,19 +244,16 @@ watch_over() {
   service starburst-watch root "/bin/bash $HOME_DIR/node.sh watch"
   systemctl enable starburst-watch
 }
-group() {
-  aws autoscaling describe-auto-scaling-groups --output text \
-    --query "AutoScalingGroups[?Instances[?InstanceId=='$INSTANCE']].AutoScalingGroupName"
-}
+group() { of_group "${CONF[resource]}" "[?Instances[?InstanceId=='$INSTANCE']].AutoScalingGroupName"; }
 slots() {
   aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names "$1" --output text \
     --query "AutoScalingGroups[0].Tags[?Key=='starburst:slots'].Value"
 }
 of_group() {
-  timeout "${LIMIT:-300}" aws autoscaling describe-auto-scaling-groups --output text --query \
-    "AutoScalingGroups[?Tags[?Key=='aws:cloudformation:stack-name'&&Value=='${CONF[stack]}']&&Tags[?Key=='aws:cloudformation:logical-id'&&Value=='$1']]$2"
+  timeout "${LIMIT:-300}" aws autoscaling describe-auto-scaling-groups --output text --query "AutoScalingGroups$2" --filters \
+    "Name=tag:aws:cloudformation:stack-name,Values=${CONF[stack]}" "Name=tag:aws:cloudformation:logical-id,Values=$1" | sed '/^$/d'
 }
-slots_of() { of_group "$1" ".Tags[]|[?Key=='starburst:slots'].Value"; }
+slots_of() { of_group "$1" "[].Tags[]|[?Key=='starburst:slots'].Value"; }
 interfaces() {
   local part ids=()
   for part in ${1//,/ }; do
@@ -315,6 +356,11 @@ leave_clients() {
   systemctl restart presto
   log 'this coordinator is a standby'
 }
+lost_clients() {
+  local slot
+  slot=$(clients_slot)
+  [[ $slot != *"$SLOT"* ]] && { ((SECONDS >= SETTLED)) || [[ -n $slot && $slot != "$HOLDER" ]]; }
+}
 look_after_clients() {
   local held=0
   holds_clients || held=$?
@@ -322,7 +368,7 @@ look_after_clients() {
     SILENT=0
     answer_clients
   elif ((held == 1)) && has_address "$CLIENT"; then
-    leave_clients
+    ! lost_clients || leave_clients
   elif ((held == 2)) || presto_answers "$CLIENT" 2 || ! presto_answers; then
     SILENT=0
   elif ((SILENT == 0)); then
@@ -332,11 +378,11 @@ look_after_clients() {
     [[ $(clients_slot) == "$HOLDER" ]] || return 0
     log 'the active coordinator is silent: taking its address'
     aws ec2 assign-private-ip-addresses --network-interface-id "$SLOT" --private-ip-addresses "$CLIENT" \
-      --allow-reassignment >/dev/null && answer_clients
+      --allow-reassignment >/dev/null && SETTLED=$((SECONDS + 120)) && answer_clients
   fi
 }
 clients_slot() {
-  aws ec2 describe-network-interfaces --filters "Name=addresses.private-ip-address,Values=$CLIENT" --output text \
+  timeout 30 aws ec2 describe-network-interfaces --filters "Name=addresses.private-ip-address,Values=$CLIENT" --output text \
     --query 'NetworkInterfaces[].NetworkInterfaceId'
 }
 memory() {
@@ -393,7 +439,8 @@ configure_alluxio() {
   } >"$conf"
   IFS=',' read -r -a lines <<<"${CONF[properties]}"
   for pair in "${lines[@]}"; do echo "$pair" >>"$conf"; done
-  chown presto "$conf"
+  [[ -z ${CONF[passwords]} ]] || secret "${CONF[passwords]}" | sed 1d | tr ',' '\n' >>"$conf"
+  readable_by presto "$conf"
   umask 022
   echo 'log4j.logger.alluxio.web.ProxyWebServer=WARN' >>"${conf%/*}/log4j.properties"
   ln -sfn "${conf%/*}" /etc/alluxio
@@ -463,6 +510,23 @@ start_alluxio() {
   fi
   service alluxio-proxy presto "$(alluxio_java "$PROXY_HEAP") alluxio.proxy.AlluxioProxy"
 }
+abort_uploads() {
+  local bucket=${CONF[root_mount]#s3://}
+  timeout 1800 python3 - "http://127.0.0.1:39999/api/v1/s3/${bucket%%/*}" "$1" <<'PYTHON'
+import sys, time, urllib.parse, urllib.request as web, xml.etree.ElementTree as xml
+bucket, age = sys.argv[1:]
+def ask(method, path):
+    user = {'Authorization': 'AWS4-HMAC-SHA256 Credential=presto/'}
+    return web.urlopen(web.Request(bucket + path, headers=user, method=method), timeout=60)
+for upload in xml.parse(ask('GET', '?uploads')).iter('Upload'):
+    key, number = (urllib.parse.quote(upload.findtext(name)) for name in ('Key', 'UploadId'))
+    if time.time() - time.mktime(time.strptime(upload.findtext('Initiated')[:19], '%Y-%m-%dT%H:%M:%S')) < int(age): continue
+    try:
+        ask('DELETE', f'/{key}?uploadId={number}')
+        print(f'aborted the abandoned upload of {key}')
+    except OSError as error: print(f'the abandoned upload of {key} stays: {error}')
+PYTHON
+}
 masters_answer() {
   local master
   listens "$ADDRESS" 19200 || return 1
@@ -524,7 +588,7 @@ configure_presto() {
   first_catalogs "$etc"
   [[ -z ${CONF[exchange]} ]] || tolerate_faults "$etc"
   if [[ -n ${CONF[license]} ]]; then
-    input=presto.licenseUri fetch "${CONF[license]}" "$etc/starburstdata.license"
+    input=presto.licenseUri fetch "${CONF[license]}" "$etc/starburstdata.license" "${CONF[license_sha256]}"
   fi
   user_configuration "$etc"
   if [[ ${CONF[role]} == coordinator ]]; then
@@ -532,7 +596,8 @@ configure_presto() {
     [[ ${CONF[catalog_management]} != dynamic ]] || keep_catalogs "$etc"
   fi
   umask 022
-  chown -R presto "$etc" "$HOME_DIR/data"
+  readable_by presto "$etc"
+  chown -R presto "$etc/catalog" "$HOME_DIR/data"
 }
 user_of_metrics() {
   local file=$1/config.properties
@@ -544,6 +609,8 @@ keep_catalogs() {
   local etc=$1 file=$1/config.properties rules=$1/catalog-rules.properties
   echo '{"catalogs": [{"user": "(?!)", "allow": "owner"}, {"allow": "all"}], "system_information": [{"allow": ["read", "write"]}],
 "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}], "procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
+"queries": [{"queryOwner": "catalogs-[0-9a-f]{32}", "allow": []}, {"allow": ["execute", "view", "kill"]}],
+"impersonation": [{"new_user": ".*"}],
 "authorization": [{"new_user": ".*", "allow": true}, {"new_role": ".*", "allow": true}]}' >"$etc/rules.json"
   printf '%s\n' access-control.name=file "security.config-file=$etc/rules.json" security.refresh-period=1s >"$rules"
   if grep -q '^ *access-control.config-files *=' "$file"; then
@@ -593,7 +660,9 @@ of_worker() {
   printf '%s\n' access-control.name=file "security.config-file=$etc/drain.json" >"$etc/access-control.properties"
 }
 presto_api() {
-  python3 - "http://$1:${CONF[port]}/v1/$2" "$INSTANCE" "$HOME_DIR/presto/etc/config.properties" "$HEADER" "$SIGNED" <<'PYTHON'
+  local path=$2
+  [[ $path == /* ]] || path=/v1/$path
+  python3 - "http://$1:${CONF[port]}$path" "$INSTANCE" "$HOME_DIR/presto/etc/config.properties" "$HEADER" "$SIGNED" <<'PYTHON'
 import base64, hashlib, hmac, json, sys, time, urllib.request
 def part(data): return base64.urlsafe_b64encode(data).rstrip(b'=')
 url, node, file, header, signed = sys.argv[1:]
@@ -604,7 +673,7 @@ if signed == 'hkdf':
 token = part(b'{"alg":"HS256"}') + b'.' + part(json.dumps({'sub': node, 'exp': int(time.time()) + 60}).encode())
 token += b'.' + part(hmac.digest(key, token, 'sha256'))
 request = urllib.request.Request(url, headers={f'X-{header}-Internal-Bearer': token.decode()})
-sys.stdout.write(urllib.request.urlopen(request, timeout=10).read().decode())
+sys.stdout.buffer.write(urllib.request.urlopen(request, timeout=10).read())
 PYTHON
 }
 presto_answers() { curl -sf -m "${2:-5}" "http://${1:-127.0.0.1}:${CONF[port]}/v1/info" | grep -q '"starting":false'; }
@@ -654,6 +723,7 @@ boot_presto() {
   [[ ${CONF[role]} == worker || ${CONF[catalog_management]} != dynamic ]] || offer_list
   step 'running the bootstrap script'
   user_script
+  leave_out_missing_agents "$HOME_DIR/presto/etc/jvm.config"
   if [[ ${CONF[role]} == coordinator ]]; then
     step 'asking the under-store and the metastore'
     root_mount_writable
@@ -663,7 +733,7 @@ boot_presto() {
   step 'starting Presto'
   java=$(java_home "$JAVA")
   service presto presto "/bin/bash -c 'rm -f $HOME_DIR/data/var/run/launcher.pid; . $HOME_DIR/presto/etc/secrets.sh; exec $HOME_DIR/presto/bin/launcher run'" \
-    "JAVA_HOME=$java" "PATH=$java/bin:/usr/bin:/bin"
+    "JAVA_HOME=$java" "PATH=$java/bin:/usr/bin:/bin" LANG=C.UTF-8
   retry 120 5 presto_starts || fail 'Presto does not answer'
   printf '%s\n' "$MASTERS" "$CLIENT" "$HEADER" "$SIGNED" "$METASTORE" >"$HOME_DIR/cluster"
   if [[ ${CONF[role]} == coordinator ]]; then
@@ -674,9 +744,15 @@ boot_presto() {
   fi
 }
 properties_s3() {
-  local etc=$1 proxy=http://127.0.0.1:39999/api/v1/s3 files
+  local etc=$1 connector=$2 proxy=http://127.0.0.1:39999/api/v1/s3 files prefix=hive.s3
   for files in $FILES; do echo "fs.$files.enabled=true"; done
-  if [[ $FILES == *native-s3* ]]; then
+  if [[ $connector == delta_lake ]]; then
+    [[ $FILES != *native-s3* ]] || { prefix=s3 && echo "s3.region=$AWS_DEFAULT_REGION"; }
+    echo "$prefix.path-style-access=true"
+    [[ -z ${CONF[s3_endpoint]} ]] || echo "$prefix.endpoint=${CONF[s3_endpoint]}"
+    s3_keys
+    s3_variables $prefix
+  elif [[ $FILES == *native-s3* ]]; then
     printf '%s\n' s3.path-style-access=true s3.socket-read-timeout=10m \
       "s3.region=$AWS_DEFAULT_REGION" s3.security-mapping.enabled=true "s3.security-mapping.config-file=$etc/s3.json"
     [[ -z ${CONF[s3_endpoint]} ]] || echo "s3.endpoint=${CONF[s3_endpoint]}"
@@ -703,7 +779,7 @@ catalog_list() {
   fi
 }
 catalogs() {
-  local etc=$1 folder=$2 line name file=/dev/null login password user
+  local etc=$1 folder=$2 line name file=/dev/null login password user connector=''
   while IFS= read -r -d '|' line; do
     case $line in
       '') ;;
@@ -711,7 +787,7 @@ catalogs() {
       '!login '*)
         login=$etc/$name.$(digest <<<"$line").login
         read -r _ password user <<<"$line"
-        if [[ -s $login ]] || password=$(retry 6 5 secret "$password"); then
+        if [[ -s $login ]] || password=$(retry 6 5 secret "$password" password); then
           [[ -s $login ]] || printf 'connection-user=%s\nconnection-password=%s\n' "$user" "$(java_text "$password")" >"$login"
           printf '%s\n' credential-provider.type=FILE "connection-credential-file=$login"
         else
@@ -720,14 +796,15 @@ catalogs() {
           echo "catalogs.$name is left out: its secret cannot be read" >&3
         fi
         ;;
-      !*) "properties_${line:1}" "$etc" ;;
+      !*) "properties_${line:1}" "$etc" "$connector" ;;
+      connector.name=*) connector=${line#*=} && echo "$line" ;;
       *) echo "$line" ;;
     esac >>"$file"
   done <<<"$3"
 }
 java_text() { printf %s "$1" | iconv -f utf-8 -t utf-16be | od -An -v -tx2 --endian=big | tr -d '\n' | sed 's/ /\\u/g'; }
 first_catalogs() {
-  local etc=$1 arn line own="[hive]|connector.name=hive|!s3|!metastore|"
+  local etc=$1 arn key line own="[hive]|connector.name=hive|!s3|!metastore|"
   [[ $DISTRIBUTION == trino ]] || own=${own/=hive/=hive-hadoop2}
   case ${CONF[metastore]} in
     none) own='' ;;
@@ -737,9 +814,15 @@ first_catalogs() {
     s3_keys
     printf 'export S3_ACCESS=%q S3_SECRET=%q\n' "$S3_ACCESS" "$S3_SECRET"
     for arn in ${CONF[catalog_secrets]//,/ }; do
-      printf 'export CATALOG_%s=%q\n' "$(printf %s "$arn" | digest)" "$(secret "$arn" || status "catalogs: $arn cannot be read" >&2)"
+      key=password
+      [[ $arn != *#username ]] || key=username
+      printf 'export CATALOG_%s=%q\n' "$(printf %s "$arn" | digest)" \
+        "$(secret "${arn%#username}" $key || status "catalogs: $arn cannot be read" >&2)"
     done
+    [[ -z ${CONF[passwords]} ]] || secret "${CONF[passwords]}" | python3 -X utf8 -c 'import json, shlex, sys
+for name, value in json.loads(sys.stdin.readlines()[0].strip() or "{}").items(): print("export", shlex.quote(f"{name}={value}"))'
   } >"$etc/secrets.sh"
+  [[ -z ${CONF[catalog_secrets]}${CONF[passwords]} ]] || printf '%s=WARN\n' Bootstrap io.trino.bootstrap >>"$etc/log.properties"
   LIST=$(catalog_list)
   mkdir "$HOME_DIR/catalogs"
   catalogs "$etc" "$HOME_DIR/catalogs" "$LIST" 3>&1 | while IFS= read -r line; do status "$line"; done
@@ -751,7 +834,7 @@ presto_starts() {
   local name
   presto_answers && return
   while read -r name; do
-    [[ $LIST == *"[$name]"* ]] && rm "$HOME_DIR/presto/etc/catalog/$name.properties" 2>/dev/null &&
+    [[ $LIST == *"[$name]"* ]] && runuser -u presto -- rm "$HOME_DIR/presto/etc/catalog/$name.properties" 2>/dev/null &&
       status "catalogs.$name is left out: Presto refuses it"
   done < <(awk '/-- Loading catalog/ { refused = refused name "\n"; name = $(NF - 1) }
     /-- Added catalog/ { name = "" }
@@ -775,7 +858,7 @@ list_changed() {
   return 1
 }
 look_after_catalogs() {
-  local list had old=$HOME_DIR/catalogs new=$HOME_DIR/catalogs.new etc=$HOME_DIR/presto/etc said told=''
+  local list had old=$HOME_DIR/catalogs new=$HOME_DIR/catalogs.new etc=$HOME_DIR/presto/etc file said told=''
   [[ ${CONF[role]} == coordinator ]] || list_changed || return 0
   list=$(secret "${CONF[catalogs]}") || return 0
   had=$(<"$old.list")
@@ -786,7 +869,7 @@ look_after_catalogs() {
   rm -rf "$new"
   mkdir "$new"
   said=$(catalogs "$etc" "$new" "$list" 3>&1)
-  chown -R presto "$etc"
+  for file in "$etc"/*.login "$etc/s3.json"; do [[ ! -e $file ]] || readable_by presto "$file"; done
   if [[ ${CONF[role]} == coordinator ]]; then
     if has_address "$CLIENT"; then
       presto_api "$ADDRESS" "$LISTED" | grep -o '//[0-9.]*' | grep -qvxF "//$ADDRESS" || return 0
@@ -794,10 +877,10 @@ look_after_catalogs() {
       : >"$old.list"
       told=$(change_catalogs "$old" "$new" "$etc/rules.json") || return 0
     elif [[ $list != "$had" ]]; then
-      find "$old" -name '*.properties' -printf '%f\0' | (cd "$etc/catalog" && xargs -0r rm -f)
+      find "$old" -name '*.properties' -printf '%f\0' | (cd "$etc/catalog" && xargs -0r runuser -u presto -- rm -f)
       rm -rf "$old"
       cp -r "$new" "$old"
-      find "$new" -type f -exec install -o presto -m 600 -t "$etc/catalog" {} +
+      tar -C "$new" -c . | runuser -u presto -- tar -C "$etc/catalog" -x
       systemctl restart presto
     fi
     said=$(printf '%s\n' "$said" "$told" | sed '/^$/d' | paste -sd ';')
@@ -815,6 +898,7 @@ user = 'catalogs-' + os.urandom(16).hex()
 def allow(name):
     text = json.load(open(rules))
     text['catalogs'][0]['user'] = name
+    text['system_information'][0]['allow'] = [] if name == user else ['read', 'write']
     json.dump(text, open(rules + '.new', 'w'))
     os.chmod(rules + '.new', 0o644)
     os.replace(rules + '.new', rules)
@@ -829,7 +913,8 @@ def run(sql):
             return 'no answer within a minute'
         answer = json.load(web.urlopen(web.Request(at, data, head), timeout=99))
         if 'error' in answer:
-            said = answer['error']['message'].replace(';', ',')
+            said = answer['error']['message']
+            said = re.sub(r'(?i)(?<=://)[^/\s]*@|(?<=password=)\S*', '', said).replace(';', ',')
             said = re.search(r'1\) (?:Error: )?(.*)', said) or re.match('(?:Error listing schemas for [^:]*: )?(.*)', said)
             return said[1][:90]
         at, data = answer.get('nextUri'), None
@@ -853,12 +938,13 @@ def change(name):
         else: open(file, 'w').write(new[name])
 old, new = files(had), files(wanted)
 other = {name for name in {*old, *new} if old.get(name) != new.get(name)}
-if other:
-    try:
+try:
+    if other:
         allow(user)
         time.sleep(2)
         for name in sorted(other): change(name)
-    finally: allow('(?!)')
+finally: allow('(?!)')
+user = 'catalogs-' + os.urandom(16).hex()
 names = sorted(new)
 with concurrent.futures.ThreadPoolExecutor(64) as pool:
     for answer in zip(names, pool.map(lambda name: run(f'SHOW SCHEMAS FROM "{name}"'), names)): tell(*answer)
@@ -914,15 +1000,15 @@ install_metastore() {
     names+=("${uri##*/}")
     fetch "https://repo1.maven.org/maven2/$uri" "$new/${uri##*/}"
   done
-  (cd "$new" && sha256sum "${names[@]}") | sha256sum | grep -q af223f360182aa5b43fba39957361a7c451d9e3585ccce881a86a6166bd119f4 || fail "a file of the metastore's has another checksum"
-  tar -xf "$new/${names[0]}" -C "$new" --strip-components=1 || unread "${names[0]}" "$new"
+  (cd "$new" && sha256sum "${names[@]}") | sha256sum | grep -q af223f360182aa5b43fba39957361a7c451d9e3585ccce881a86a6166bd119f4 || fail "${CONF[mirror]:+packages.mirrorUri: }a file of the metastore's has another checksum"
+  tar -xf "$new/${names[0]}" -C "$new" --strip-components=1 --no-same-owner || unread "${names[0]}" "$new"
   rm "$new/${names[0]}" "$new"/lib/{guava-19,derby-10.10}*
   mv "$new"/*.jar "$new/lib"
   mv "$new" "$HIVE"
 }
 configure_metastore() {
   local password=''
-  [[ -z ${CONF[password_secret]} ]] || password=$(secret "${CONF[password_secret]}")
+  [[ -z ${CONF[password_secret]} ]] || password=$(secret "${CONF[password_secret]}" password)
   s3_keys
   rm -f "$HIVE"/conf/{metastore-site.xml,sql}
   umask 077
@@ -942,7 +1028,7 @@ configure_metastore() {
     echo '</configuration>'
   } >"$HIVE/conf/metastore-site.xml"
   printf '%s\n' "url=$URL" "driver=$DRIVER" "user=$USER_NAME" "password=$(java_text "$password")" >"$HIVE/conf/sql"
-  chown -R metastore "$HIVE/conf"
+  readable_by metastore "$HIVE/conf"
   umask 022
 }
 sql() {
@@ -1001,7 +1087,7 @@ boot_metastore() {
       port=3306 DRIVER=com.mysql.cj.jdbc.Driver TABLES='information_schema.tables where table_schema=database()'
       if [[ -n ${CONF[driver]} ]]; then
         rm -f "$HIVE"/lib/mysql*
-        fetch "${CONF[driver]}" "$HIVE/lib/mysql.jar"
+        input=hiveMetastore.mysqlDriverUri fetch "${CONF[driver]}" "$HIVE/lib/mysql.jar" "${CONF[driver_sha256]}"
       fi
       ;;
   esac
@@ -1025,9 +1111,9 @@ install_superset() {
   [[ ! -e $SUPERSET/.package ]] || return 0
   python3.11 -m venv --clear "$SUPERSET"
   if [[ -n ${CONF[mirror]} ]]; then
-    fetch superset-6.1.0-wheels.tar "$wheels.tar"
+    fetch superset-6.1.0-wheels.tar "$wheels.tar" "${CONF[superset_sha256]}"
     mkdir -p "$wheels"
-    tar -xf "$wheels.tar" -C "$wheels" || unread superset-6.1.0-wheels.tar "$wheels"
+    tar -xf "$wheels.tar" -C "$wheels" --no-same-owner || unread superset-6.1.0-wheels.tar "$wheels"
     "$pip" install -q --no-index --find-links "$wheels" "${wants[@]}"
     rm -r "$wheels" "$wheels.tar"
   else
@@ -1049,8 +1135,8 @@ configure_superset() {
   uri=trino://superset@$(client_address "$(slots_of Coordinators)"):${CONF[port]}
   [[ ${CONF[metastore]} == none ]] || uri+=/hive
   mkdir -p "$DATA"
-  [[ -s $DATA/key ]] || (umask 077 && head -c 42 /dev/urandom | base64 >"$DATA/key")
   chown -R superset "$DATA"
+  [[ -s $DATA/key ]] || head -c 42 /dev/urandom | base64 | runuser -u superset -- sh -c 'umask 077 && tee "$@"' sh "$DATA/key" >/dev/null
   cat >"$SUPERSET/config.py" <<PYTHON
 SECRET_KEY = open('$DATA/key').read().strip()
 SQLALCHEMY_DATABASE_URI = 'sqlite:///$DATA/superset.db?check_same_thread=false'
@@ -1075,9 +1161,9 @@ with create_app().app_context():
     db.session.commit()
 PYTHON
   { as_superset superset db upgrade && as_superset superset init &&
-    secret "${CONF[password_secret]}" | as_superset python "$SUPERSET/admin.py" "$uri" "$(cat "$written" 2>/dev/null || true)"; } ||
+    secret "${CONF[password_secret]}" | as_superset python "$SUPERSET/admin.py" "$uri" "$(runuser -u superset -- cat "$written" 2>/dev/null || true)"; } ||
     fail 'the database of Superset cannot be prepared'
-  echo "$uri" >"$written"
+  runuser -u superset -- tee "$written" <<<"$uri" >/dev/null
 }
 as_superset() {
   local program=$1
@@ -1134,10 +1220,39 @@ YAML
   scraped=',"metrics_collected":{"prometheus":{"prometheus_config_path":"'$HOME_DIR'/scrape.yaml","log_group_name":"'${CONF[logs]}'","emf_processor":{
 "metric_namespace":"Starburst","metric_declaration":[{"source_labels":["job"],"label_matcher":".","metric_selectors":["^(trino|Cluster)_"],"dimensions":[["AutoScalingGroupName"]]}]}}}'
 }
+query_counts() {
+  local name=trino_execution_name_QueryManager_
+  presto_api "$ADDRESS" "/metrics?name%5B%5D=${name}SubmittedQueries&name%5B%5D=${name}CompletedQueries" 2>/dev/null |
+    awk '/^trino.*SubmittedQueries/ { submitted = $NF; found++ }
+      /^trino.*CompletedQueries/ { completed = $NF; found++ }
+      END { if (found != 2) exit 1; printf "%d %d\n", submitted, (submitted > completed ? submitted - completed : 0) }' ||
+    presto_api "$ADDRESS" query | python3 -c 'import json, sys
+queries = json.load(sys.stdin)
+newest = max((query["queryId"] for query in queries), default="0_0_-1")
+print(int(newest.split("_")[2]) + 1, sum(query["state"] not in ("FINISHED", "FAILED") for query in queries))'
+}
+work_of() {
+  python3 -c 'import json, sys
+def seconds(text): return float(text.rstrip("numshd")) * {"s": 1, "m": 60, "h": 3600, "d": 86400}.get(text.lstrip(".0123456789"), 0)
+running = [one.get("queryStats") or one["stats"] for one in json.load(sys.stdin)
+  if one.get("taskStatus", one)["state"] not in ("FINISHED", "FAILED", "CANCELED", "ABORTED")]
+print(len(running), sum(seconds(one["totalScheduledTime"]) / max(1, seconds(one.get("executionTime") or one["elapsedTime"])) for one in running))'
+}
+busy_threads() {
+  local listed busy workers worker
+  read -r listed busy <<<"$(presto_api "$ADDRESS" query | work_of)"
+  ((listed < $1)) || { echo "$busy" && return; }
+  workers=$({ presto_api "$ADDRESS" announce || presto_api "$ADDRESS" node; } 2>/dev/null | grep -oP '//\K[0-9.]+' |
+    grep -vxF "$ADDRESS" | sort -u || true)
+  for worker in $(shuf -n 5 <<<"$workers"); do
+    { listed=$(presto_api "$worker" 'task?summarize' 2>/dev/null) && work_of <<<"$listed"; } &
+  done | awk -v workers="$(wc -w <<<"$workers")" '{ busy += $2 } END { print NR ? busy * workers / NR : 0 }'
+}
 queries_left() {
-  presto_api "$ADDRESS" "$1" | python3 -c "import json, sys
-print(len({i.get('queryId') or i['taskStatus']['taskId'].split('.')[0] for i in json.load(sys.stdin)
-  if i.get('taskStatus', i)['state'] not in ('FINISHED', 'FAILED', 'CANCELED', 'ABORTED')}))"
+  [[ $1 == task ]] || { query_counts | cut -d ' ' -f 2; return; }
+  presto_api "$ADDRESS" task | python3 -c "import json, sys
+print(len({i['taskStatus']['taskId'].split('.')[0] for i in json.load(sys.stdin)
+  if i['taskStatus']['state'] not in ('FINISHED', 'FAILED', 'CANCELED', 'ABORTED')}))"
 }
 refuse_queries() {
   iptables -I INPUT -p tcp --dport "${CONF[port]}" -m string --algo bm --string 'POST /v1/statement ' \
@@ -1150,6 +1265,7 @@ drain() {
   [[ -e $HOME_DIR/booted ]] || { leave_group "$group" && return 0; }
   read -r limit policy <<<"$(aws autoscaling describe-lifecycle-hooks --auto-scaling-group-name "$group" \
     --lifecycle-hook-names drain --query 'LifecycleHooks[0].NotificationMetadata' --output text)"
+  [[ $limit =~ ^(0|[1-9][0-9]*)$ ]] || limit=1800
   deadline=$((SECONDS + limit))
   status 'draining'
   if [[ ${CONF[role]} == coordinator ]]; then
@@ -1226,27 +1342,29 @@ end_hanging() {
   esac
 }
 look_after_size() {
-  local group size threads least idle
+  local group size threads least idle submitted queries missing
   ((SECONDS >= SIZED)) || return 0
   SIZED=$((SECONDS + 60))
   read -r group size threads least idle <<<"$(LIMIT=9 of_group Workers \
-    "|[0].[AutoScalingGroupName,DesiredCapacity,Tags[?Key=='starburst:threads'].Value|[0]]")"
+    "[].[AutoScalingGroupName,DesiredCapacity,Tags[?Key=='starburst:threads'].Value|[0]]")"
   [[ $threads == [1-9]* ]] || return 0
   SIZED=$((SECONDS + 8))
+  read -r submitted queries <<<"$(query_counts)"
+  [[ $queries =~ ^[0-9]+$ ]] || return 0
+  [[ "$submitted $queries" == "$SUBMITTED 0" ]] || ACTIVE=$SECONDS SUBMITTED=$submitted
+  missing=$(python3 -c 'import math, sys
+size, threads, least, idle, quiet, queries = map(int, sys.argv[2:])
+busy = float(sys.argv[1]) / threads
+full = queries and busy >= .9 * size
+least = least if queries else min(least, size) if quiet < idle - 300 else 0
+print(max(math.ceil(busy / .8), least, full and min(queries, max(1, 2 * size)) or 0) - size)' \
+    "$(busy_threads "$queries")" "$size" "$threads" "${least:-0}" "${idle:-0}" $((SECONDS - ACTIVE)) "$queries") || return 0
   timeout 9 aws cloudwatch put-metric-data --namespace Starburst --metric-name MissingWorkers --storage-resolution 1 \
-    --dimensions "AutoScalingGroupName=$group" --value "$(presto_api "$ADDRESS" query | python3 -c "import calendar, json, math, sys, time
-def seconds(text): return float(text.rstrip('numshd')) * {'s': 1, 'm': 60, 'h': 3600, 'd': 86400}.get(text.lstrip('.0123456789'), 0)
-def ago(text): return time.time() - calendar.timegm(time.strptime(text[:19], '%Y-%m-%dT%H:%M:%S'))
-every = json.load(sys.stdin)
-queries = [i['queryStats'] for i in every if i['state'][0] != 'F']
-busy = sum(seconds(i['totalScheduledTime']) / max(1, seconds(i['executionTime'])) for i in queries) / $threads
-full = queries and busy >= .9 * $size
-asked = min([$((SECONDS - ACTIVE)), *(ago(i['queryStats'].get('endTime') or i['queryStats']['createTime']) for i in every)])
-least = ${least:-0} if queries else min(${least:-0}, $size) if asked < ${idle:-0} - 300 else 0
-print(max(math.ceil(busy / .8), least, full and min(len(queries), max(1, 2 * $size)) or 0) - $size)")"
+    --dimensions "AutoScalingGroupName=$group" --value "$missing"
 }
 recall() {
   MASTERS='' CLIENT='' SLOT='' SLOT_NUMBER=0 SILENT=0 SIZED=0 ACTIVE=0 LISTED=0 SICK=$SECONDS HUNG=$SECONDS
+  HOLDER='' SETTLED=0 SUBMITTED=0 CLEANED=0
   [[ ! -e $HOME_DIR/cluster ]] || { read -r MASTERS; read -r CLIENT; read -r HEADER; read -r SIGNED; read -r METASTORE; } <"$HOME_DIR/cluster"
   [[ ! -e $HOME_DIR/slot ]] || { read -r SLOT; read -r ADDRESS; read -r SLOT_NUMBER; } <"$HOME_DIR/slot"
 }
@@ -1266,6 +1384,10 @@ watch() {
       [[ ${CONF[role]} != coordinator || -z $SLOT ]] || look_after_clients || true
       if [[ ${CONF[role]} == coordinator ]]; then
         if has_address "$CLIENT"; then look_after_size || true; else ACTIVE=$SECONDS; fi
+        if ((SECONDS - CLEANED >= 3600)) && has_address "$CLIENT"; then
+          CLEANED=$SECONDS
+          (abort_uploads 86400 &)
+        fi
       fi
       if [[ ${CONF[catalogs]:-} == arn:* && -z $(jobs -rp) ]] && ((SECONDS >= LISTED)); then
         LISTED=$((SECONDS + pause))

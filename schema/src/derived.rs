@@ -110,6 +110,7 @@ const OPTIONS: &[&Field] = &[
     &alluxio::EXTERNAL_ACCESS_CIDRS,
     &superset::EXTERNAL_ACCESS_CIDRS,
     &superset::INSTANCE_TYPE,
+    &superset::PACKAGE_SHA256,
     &stack::ROLE_ARN,
     &stack::NOTIFICATION_ARNS,
     &stack::TEMPLATE_VERSION,
@@ -129,6 +130,12 @@ impl Derived {
     /// Returns the same for a parameter that no version after this one has.
     const fn until(mut self, version: u32) -> Self {
         self.until = Some(version);
+        self
+    }
+
+    /// Returns the same for a parameter that carries secrets.
+    const fn secret(mut self) -> Self {
+        self.secret = true;
         self
     }
 
@@ -188,6 +195,14 @@ pub static DERIVED: &[Derived] = &[
         "Property files of Trino's further catalogs: `[NAME]` begins a file, and a vertical bar ends each line. Nodes fill in `!s3`, `!glue` and `!metastore`; for `!login ARN USER` they write a file with that user and the password in that secret."),
     row("CatalogSecrets", String, "", &[&catalogs::CATALOGS],
         "ARNs, separated by commas, of the secrets that CatalogFiles refers to. The name of each variable ends with the first eight digits of the ARN's SHA-256."),
+    row("CatalogPasswords", String, "", &[&catalogs::CATALOGS],
+        "Values of properties of catalogs that contain a password: a JSON object by the name of the variable in CatalogFiles.").secret(),
+    row("AlluxioPasswords", String, "", &[&alluxio::PROPERTIES],
+        "Properties of Alluxio that contain a password, as KEY=VALUE,KEY=VALUE.").secret(),
+    row("PasswordsRevision", String, "", &[&catalogs::CATALOGS, &alluxio::PROPERTIES],
+        "A counter that changes with CatalogPasswords and AlluxioPasswords; while it is empty, nodes get neither."),
+    row("AlluxioWebPorts", String, "open", &[&alluxio::PROPERTIES, &alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN],
+        "`open`, or `closed` to all but the nodes: the ports show every property that Alluxio does not know as a credential."),
     row("CatalogManagement", String, "static", &[&presto::VERSION, &presto::PACKAGE_URI],
         "`dynamic` when Trino takes changes of CatalogFiles while it runs; with `static` they replace coordinators and workers."),
     row("CatalogsUseGlue", String, "no", &[&catalogs::CATALOGS, &hive_metastore::TYPE],

@@ -39,7 +39,12 @@ const fn need(id: &'static str, why: &'static str, actions: &'static [&'static s
     Need { id, why, actions, resource: "*", passed_to: None, of_clusters: false }
 }
 
-const STACKS: &str = "arn:*:cloudformation:*:*:stack/*";
+/// All stacks.
+pub const STACKS: &str = "arn:*:cloudformation:*:*:stack/*";
+/// All buckets and their objects.
+pub const BUCKETS: &str = "arn:*:s3:::*";
+/// What the plugin uploads, in any bucket.
+pub const UPLOADS: &str = "arn:*:s3:::*/starburst/*";
 
 /// What the plugin calls itself.
 pub static PLUGIN: &[Need] = &[
@@ -88,6 +93,7 @@ pub static PLUGIN: &[Need] = &[
                 "cloudformation:DetectStackDrift",
                 "cloudformation:DetectStackResourceDrift",
                 "cloudformation:ExecuteChangeSet",
+                "cloudformation:GetStackPolicy",
                 "cloudformation:GetTemplate",
                 "cloudformation:ListChangeSets",
                 "cloudformation:ListStackResources",
@@ -100,22 +106,26 @@ pub static PLUGIN: &[Need] = &[
             ],
         )
     },
-    need(
-        "Sizes",
-        "a worker count that somebody changed, tags of running nodes, and launch template versions that a failed update left",
-        &[
-            "autoscaling:CreateOrUpdateTags",
-            "autoscaling:UpdateAutoScalingGroup",
-            "ec2:CreateTags",
-            "ec2:DeleteLaunchTemplateVersions",
-        ],
-    ),
     Need {
-        resource: "arn:*:s3:::*",
+        of_clusters: true,
+        ..need(
+            "Sizes",
+            "a worker count that somebody changed, tags of running nodes, and launch template versions that a failed update left",
+            &[
+                "autoscaling:CreateOrUpdateTags",
+                "autoscaling:UpdateAutoScalingGroup",
+                "ec2:CreateTags",
+                "ec2:DeleteLaunchTemplateVersions",
+            ],
+        )
+    },
+    Need { resource: BUCKETS, ..need("Buckets", "whether the buckets that inputs name exist", &["s3:ListBucket"]) },
+    Need {
+        resource: UPLOADS,
         ..need(
             "Files",
-            "whether buckets and objects that inputs name exist; local folders go to `stack.assetBucket`, the template goes there or to the bucket of the root mount",
-            &["s3:DeleteObject", "s3:GetObject", "s3:ListBucket", "s3:PutObject"],
+            "local files, and templates that are too large for a request",
+            &["s3:DeleteObject", "s3:GetObject", "s3:PutObject"],
         )
     },
     Need {

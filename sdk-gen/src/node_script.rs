@@ -14,7 +14,7 @@ use crate::artifact::root;
 
 const SOURCES: &str = "provider/core/src/template/bootstrap";
 /// Parts of the node script, in the order in which people read it: the first begins it, the last starts it.
-const PARTS: [&str; 16] = [
+const PARTS: [&str; 17] = [
     "base",
     "configuration",
     "packages",
@@ -28,6 +28,7 @@ const PARTS: [&str; 16] = [
     "metastore",
     "superset",
     "observe",
+    "queries",
     "drain",
     "watch",
     "main",

@@ -1,5 +1,7 @@
 //! Parts of the node script that depend on inputs or on the release of Trino, by running its very functions.
 
+mod trust;
+
 use std::process::Command;
 
 use crate::artifact::root;
@@ -45,7 +47,8 @@ fn nodes_write_the_properties_that_their_release_knows() {
 #[test]
 fn alluxio_reads_s3_over_tls_unless_the_endpoint_is_plain_http() {
     let is_secure = |endpoint: &str| {
-        let settings = format!("CONF[s3_endpoint]={endpoint} CONF[storage]=memory\nchown() {{ :; }}\nln() {{ :; }}");
+        let settings =
+            format!("CONF[s3_endpoint]={endpoint} CONF[storage]=memory\nreadable_by() {{ :; }}\nln() {{ :; }}");
         let steps =
             "conf=$HOME_DIR/alluxio/conf; mkdir -p \"$conf\"; configure_alluxio; cat \"$conf/alluxio-site.properties\"";
         run("worker", &settings, steps).contains("alluxio.underfs.s3.secure.http.enabled=true")
@@ -82,4 +85,68 @@ fn a_catalog_whose_secret_cannot_be_read_is_left_out_by_name() {
         "catalogs.crm is left out: its secret cannot be read\nbench.properties\nshop.properties\nconnection-user=trino\n{password}\n"
     );
     assert_eq!(said, expected);
+}
+
+#[test]
+fn delta_lake_goes_past_the_cache() {
+    let steps = |connector: &str| {
+        format!("catalogs \"$etc\" \"$etc\" '[a]|connector.name={connector}|!s3|'; cat \"$etc/a.properties\"")
+    };
+    for release in [460, 483] {
+        let is_cached = |connector| {
+            let said = run("worker", &format!("release {release}"), &steps(connector));
+            said.contains("39999") || said.contains("security-mapping")
+        };
+        assert!(is_cached("iceberg") && !is_cached("delta_lake"), "{release}");
+    }
+}
+
+#[test]
+fn a_password_is_the_text_of_a_secret_or_one_of_its_keys() {
+    let arn = "arn:aws:secretsmanager:us-east-1:123456789012:secret:rds!db-AbCdEf";
+    let json = r#"{"username": "ada", "password": "wört", "port": 5432}"#;
+    for (text, arguments, wanted) in [
+        ("1e3", " password", "1e3"),
+        (r#"{"type": "key"}"#, " password", r#"{"type": "key"}"#),
+        (json, " password", "wört"),
+        (json, ":username:: password", "ada"),
+        (json, ":port::", "5432"),
+        (json, ":none::", "unread"),
+    ] {
+        let aws = format!("aws() {{ [[ $4 == '{arn}' ]] && echo '{text}'; }}");
+        assert_eq!(run("worker", &aws, &format!("secret '{arn}'{arguments} || echo unread")).trim_end(), wanted);
+    }
+}
+
+#[test]
+fn a_coordinator_keeps_the_address_while_metadata_lags() {
+    for (later, ec2_says, leaves) in
+        [(5, "mine", false), (5, "former", false), (5, "third", true), (300, "mine", false), (300, "former", true)]
+    {
+        let settings = "recall; SLOT=mine; holder=former; has=false
+            holds_clients() { return 1; }; has_address() { $has; }; answer_clients() { has=true; }; aws() { :; }
+            presto_answers() { (($# == 0)); }; clients_slot() { echo $holder; }; leave_clients() { echo leaves; }";
+        let steps = format!(
+            "SECONDS=1; look_after_clients; SECONDS=40; look_after_clients; $has
+            holder={ec2_says} SECONDS=$((40 + {later})); look_after_clients"
+        );
+        assert_eq!(run("coordinator", settings, &steps).contains("leaves"), leaves, "{ec2_says} after {later} s");
+    }
+}
+
+/// A Trino whose rules hide eight queries, which keep 32 threads of each of two workers busy.
+const HIDING: &str = r#"recall; timeout() { shift; "$@"; }; aws() { echo "${@: -1}"; }
+presto_api() { case $2 in
+  /metrics*) printf 'trino_execution_name_QueryManager_%s\n' 'SubmittedQueries 10.0' 'CompletedQueries 2.0' ;;
+  query) echo '[]' ;;
+  announce) echo '["http://10.0.0.5:8080", "http://10.0.0.7:8080", "http://10.0.0.8:8080"]' ;;
+  task*) echo '[{"taskStatus": {"state": "RUNNING"}, "stats": {"totalScheduledTime": "32.00m", "elapsedTime": "1.00m"}}]' ;;
+esac; }"#;
+
+#[test]
+fn scaling_and_draining_count_queries_that_the_list_hides() {
+    assert_eq!(
+        run("coordinator", HIDING, "of_group() { echo workers 2 32; }; look_after_size; queries_left query"),
+        "2\n8\n"
+    );
 }

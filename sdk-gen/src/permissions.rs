@@ -1,12 +1,12 @@
 //! The least policies of the deploying user and of CloudFormation's role, and the page about them, from the table in
 //! `schema/src/permissions.rs`.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod scopes;
 
 use anyhow::Result;
 use serde_json::{Value, json};
 use starburst_core::cluster::node_actions;
-use starburst_schema::permissions::{CLOUD_FORMATION, CLUSTER_TAG, Need, PLUGIN, TYPES};
+use starburst_schema::permissions::{CLOUD_FORMATION, Need, PLUGIN, TYPES};
 
 use crate::artifact::Artifact;
 use crate::template::joint_template;
@@ -24,7 +24,7 @@ pub fn files() -> Result<Vec<Artifact>> {
     let (template, _) = joint_template()?;
     Ok(vec![
         Artifact::new(CALLER, text(&caller())),
-        Artifact::new(RESOURCES, text(&resources())),
+        Artifact::new(RESOURCES, text(&resources(&template))),
         Artifact::new(BOUNDARY, text(&boundary(&template))),
         Artifact::new("docs/reference/permissions.md", page()),
     ])
@@ -43,24 +43,23 @@ fn caller() -> Value {
     policy(PLUGIN.iter().map(statement).collect())
 }
 
-/// Returns what CloudFormation calls: a statement for each service.
-fn resources() -> Value {
-    let mut services: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    for action in TYPES.iter().flat_map(|need| need.actions) {
-        let service = action.split_once(':').map_or(*action, |(service, _)| service);
-        services.entry(service).or_default().insert(action);
-    }
+/// Returns what CloudFormation calls.
+fn resources(template: &Value) -> Value {
+    // One pattern in place of EC2's many listings keeps it within the size of a managed policy.
+    let short = |action: &&'static str| match action.split_once(":Describe") {
+        Some(("ec2", _)) => "ec2:Describe*",
+        Some(("autoscaling", _)) => "autoscaling:Describe*",
+        _ => *action,
+    };
     let mut statements: Vec<Value> = CLOUD_FORMATION.iter().map(statement).collect();
-    statements.extend(services.iter().map(|(service, actions)| {
-        json!({ "Sid": format!("Types{service}"), "Effect": "Allow", "Action": actions, "Resource": "*" })
-    }));
+    statements.extend(scopes::statements(TYPES.iter().flat_map(|need| need.actions).map(short), template));
+    statements.extend(scopes::of_ec2());
     policy(statements)
 }
 
-/// Returns the most that roles of the nodes may have: every action of the template's own, on whatever their policies
-/// name.
+/// Returns the most that roles of the nodes may have.
 fn boundary(template: &Value) -> Value {
-    policy(vec![json!({ "Sid": "Nodes", "Effect": "Allow", "Action": node_actions(template), "Resource": "*" })])
+    policy(scopes::statements(node_actions(template).iter().map(AsRef::as_ref), template))
 }
 
 fn statement(need: &Need) -> Value {
@@ -69,7 +68,7 @@ fn statement(need: &Need) -> Value {
         statement["Condition"] = json!({ "StringEquals": { "iam:PassedToService": service } });
     }
     if need.of_clusters {
-        statement["Condition"] = json!({ "Null": { format!("aws:ResourceTag/{CLUSTER_TAG}"): "false" } });
+        statement["Condition"] = scopes::of_clusters();
     }
     statement
 }
@@ -78,7 +77,8 @@ fn page() -> String {
     let mut page = String::from(
         "<!-- Generated from schema/src/permissions.rs by `cargo run -p sdk-gen -- permissions`. -->\n\
          # Permissions\n\n\
-         These IAM policies allow as little as possible. Each fits into a managed policy.\n\n\
+         These IAM policies read secrets and change resources only if they belong to a cluster: by the tag \
+         `starburst:cluster`, or by the names that CloudFormation gives them. Each fits into a managed policy.\n\n\
          | policy | for |\n| --- | --- |\n\
          | [`caller.json`](../../schema/generated/policies/caller.json) | the user who runs `pulumi` or `terraform`: \
          the AWS calls of the provider |\n\
@@ -88,16 +88,28 @@ fn page() -> String {
          boundary |\n\n\
          `pulumi-resource-starburst permissions caller`, `… permissions resources` and `… permissions boundary` print \
          them.\n\n\
-         ## Limit roles and stacks\n\n\
+         ## What each policy still allows\n\n\
+         | policy | with all options below, it still allows |\n| --- | --- |\n\
+         | `caller` | describing all stacks, networks, launch templates and groups; resizing any cluster and reading the \
+         secrets of its stack; reading the named buckets; everything that the service role may do, through a template |\n\
+         | `resources` | describing all of EC2, including user data; creating instances, interfaces and endpoints in any \
+         subnet and security group, from any image or snapshot; changing any cluster; tagging, and so reading, secrets of \
+         other stacks whose logical IDs are those of the template, such as `SharedSecret` |\n\
+         | `boundary` | the named buckets and secrets; the nodes and secrets of any cluster; all of AWS Glue; Session Manager |\n\n\
+         Clusters are not separated from each other. Use an account for each team that needs this.\n\n\
+         ## Limit roles, stacks and buckets\n\n\
          CloudFormation creates roles for the nodes. A user who can create any role can give it every permission, and \
          a user who can pass any role to an instance has the permissions of that role. These options prevent both:\n\n\
          | option | effect |\n| --- | --- |\n\
          | `--boundary ARN` | roles can only be created and changed with this permissions boundary |\n\
          | `--stacks PREFIX` | allows only stacks whose names begin with this prefix, and their roles |\n\
+         | `--buckets NAME,…` | allows only these buckets. Without it, `caller` lists any bucket and writes below \
+         `starburst/` in it, and `boundary` allows all objects. `stack.template.url` needs its bucket here |\n\
+         | `--secrets ARN,…` | the secrets that your inputs name. Without it, `boundary` allows none of them |\n\
          | `--role ARN` | allows only this service role for CloudFormation |\n\n\
          ```sh\n\
-         pulumi-resource-starburst permissions caller --stacks analytics- --role arn:aws:iam::123456789012:role/cloudformation > caller.json\n\
-         pulumi-resource-starburst permissions boundary > boundary.json\n\
+         pulumi-resource-starburst permissions caller --stacks analytics- --buckets my-bucket --role arn:aws:iam::123456789012:role/cloudformation > caller.json\n\
+         pulumi-resource-starburst permissions boundary --stacks analytics- --buckets my-bucket > boundary.json\n\
          aws iam create-policy --policy-name starburst-caller --policy-document file://caller.json\n\
          aws iam create-policy --policy-name starburst-boundary --policy-document file://boundary.json\n\
          pulumi-resource-starburst permissions resources --stacks analytics- --boundary arn:aws:iam::123456789012:policy/starburst-boundary > resources.json\n\
@@ -105,18 +117,21 @@ fn page() -> String {
          ```\n\n\
          Set `ec2.permissionsBoundaryArn` to the ARN of the boundary. Otherwise AWS refuses to create the roles.\n\n\
          ## Use a service role\n\n\
-         With a service role, users can create resources only through CloudFormation, and updates can take longer than \
+         Give `resources` to a service role, and not to people. Then users can create resources only through CloudFormation, and updates can take longer than \
          their credentials are valid. The role must trust `cloudformation.amazonaws.com`.\n\n\
          ## Adapt the policies to your account\n\n\
-         - Replace `*` in ARNs with your account and region, and `arn:*:s3:::*` with the buckets that your inputs \
-         name.\n\
+         - Replace `*` in ARNs with your account and region.\n\
+         - Launch templates that a custom template or versions 1 to 3 created lack the tag, also after an upgrade. Add it \
+         once: `aws ec2 create-tags --resources lt-… --tags Key=starburst:cluster,Value=STACK`.\n\
+         - `packages mirror` also needs `s3:GetObject` and `s3:PutObject` for the mirror.\n\
          - With `ec2.instanceProfile`, remove all `iam:` actions but `iam:PassRole` from `resources.json`, and limit \
          `iam:PassRole` to the role of the profile.\n\
          - With `ec2.kmsKeyId`, add `kms:CreateGrant`, `kms:DescribeKey`, `kms:GenerateDataKeyWithoutPlaintext` and \
          `kms:ReEncrypt*` for that key.\n\n\
          The output `nodePolicy` of `getJointTemplate` shows what the nodes themselves may do.\n\n\
          Tests compare `caller.json` with the calls that the provider makes to a simulated AWS. `resources.json` \
-         follows the documentation of AWS. It has not been tested on AWS.\n\n\
+         follows the documentation of AWS. No policy has been tested on AWS, nor whether each resource has its tags from \
+         the first call on.\n\n\
          ## AWS calls of the provider\n\n",
     );
     page.push_str("| purpose | actions |\n| --- | --- |\n");
@@ -139,12 +154,49 @@ fn list(actions: &[&str]) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
+
+    #[test]
+    fn secrets_and_machines_of_others_are_out_of_reach() {
+        let (template, _) = joint_template().expect("the template");
+        let verbs = [
+            "GetSecretValue",
+            "GetParameters",
+            "Update",
+            "Delete",
+            "Modify",
+            "Attach",
+            "Detach",
+            "Authorize",
+            "Revoke",
+            "Terminate",
+            "Set",
+            "Tag",
+            "CreateTags",
+            "CreateOrUpdateTags",
+            "CreateSnapshot",
+            "CreateLaunchTemplateVersion",
+        ];
+        for policy in [caller(), resources(&template), boundary(&template)] {
+            let statements = policy["Statement"].as_array().expect("statements").iter();
+            for open in statements.filter(|statement| statement["Resource"] == "*" && statement["Condition"].is_null())
+            {
+                for action in open["Action"].as_array().expect("actions").iter().filter_map(Value::as_str) {
+                    let (service, call) = action.split_once(':').expect("a service");
+                    // The page names these, and the options that limit roles.
+                    let is_named = ["iam", "glue"].contains(&service) || action == "ssm:UpdateInstanceInformation";
+                    assert!(is_named || !verbs.iter().any(|verb| call.starts_with(verb)), "{action}");
+                }
+            }
+        }
+    }
 
     #[test]
     fn each_fits_into_a_managed_policy() {
         let (template, _) = joint_template().expect("the template");
-        for policy in [caller(), resources(), boundary(&template)] {
+        for policy in [caller(), resources(&template), boundary(&template)] {
             let size = policy.to_string().len();
             assert!(size <= MANAGED, "{size}");
         }

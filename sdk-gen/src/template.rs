@@ -41,7 +41,7 @@ pub fn joint_template() -> Result<(Value, NodeScript)> {
     let place = place.filter(|node| node.as_str() == Some(SCRIPT));
     *place.with_context(|| format!("{} has no {SCRIPT} in its metadata", NODE_SCRIPT))? = json!(script.packed);
     let user_data = script.user_data()?;
-    ensure!(user_data.contains(&format!(" {} ", NODE_SCRIPT)), "user data looks for the node script elsewhere");
+    ensure!(user_data.contains(&format!(" {};", NODE_SCRIPT)), "user data looks for the node script elsewhere");
     let template = json!({
         "AWSTemplateFormatVersion": "2010-09-09",
         "Metadata": { "Starburst": { "TemplateVersion": VERSION } },
@@ -93,6 +93,8 @@ pub fn readable(template: &Value, script: &NodeScript) -> Result<String> {
     let resources = indented(&resources.join("\n"), 2).replace(&place, &format!("|\n{}", indented(&script.text, 8)));
     text.push_str(&format!("{resources}\nOutputs:\n{}", indented(&source("outputs")?, 2)));
     is_the_same(&text, template, script)?;
+    let other = text.lines().find(|line| !line.is_ascii());
+    ensure!(other.is_none(), "CloudFormation returns `?` for characters outside ASCII: {other:?}");
     Ok(text)
 }
 

@@ -13,6 +13,7 @@ use crate::node_script::hex;
 const RELEASED: &[(u32, &str)] = &[
     (1, "e9d931f4ec928a09341adf98f3c4969fb9275b94f5a3a5533e9b23a378b04d85"),
     (2, "921a3822a54101036d6aa130972f83aa63c476ee66edb18c17cb81fbaacf204c"),
+    (3, "e7017dbf331755f3ac64c45fdcd6864832c87f504583dce2087658e147bbafb0"),
 ];
 
 /// Resource types that hold state or an address, and the properties whose change replaces them. Source: AWS
@@ -26,8 +27,8 @@ const KEPT: &[(&str, &[&str])] = &[
     ("AWS::Logs::LogGroup", &["LogGroupName"]),
 ];
 
-/// Holds what a parameter says, and can be made again.
-const MADE_AGAIN: &str = "CatalogList";
+/// These hold what parameters say, and can be made again.
+const MADE_AGAIN: [&str; 2] = ["CatalogList", "PropertyPasswords"];
 
 /// Returns what an update from one to the other would replace or remove.
 fn lost(from: &Value, to: &Value) -> Vec<String> {
@@ -35,7 +36,7 @@ fn lost(from: &Value, to: &Value) -> Vec<String> {
     for (id, before) in from["Resources"].as_object().into_iter().flatten() {
         let Some((_, properties)) = KEPT.iter().find(|(kind, _)| before["Type"] == *kind) else { continue };
         let after = &to["Resources"][id];
-        if id == MADE_AGAIN {
+        if MADE_AGAIN.contains(&id.as_str()) {
             continue;
         }
         if after["Type"] != before["Type"] {
@@ -137,4 +138,10 @@ fn what_would_be_lost_is_found() -> Result<()> {
         ensure!(lost.iter().any(|line| line.starts_with(said)), "{pointer}: {lost:?}");
     }
     Ok(())
+}
+
+#[test]
+fn the_tree_of_a_released_version_stays_as_it_is() {
+    let digest = hex(&Sha256::digest(include_str!("../../schema/template-versions/3.json")));
+    assert_eq!(digest, "d80a153efb653e01093700988bfbb38c499475af78879a68845cc73d17fede0a");
 }

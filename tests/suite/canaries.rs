@@ -4,6 +4,7 @@
 
 mod forgotten;
 mod joined;
+mod properties;
 
 use anyhow::{Context, Result, ensure};
 use fake_aws as fake;
@@ -32,6 +33,7 @@ fn with_secrets(word: &str, from: u32) -> Json {
         "type": "postgresql", "host": "db.example.com", "userName": "hive", "databaseName": "hive",
         "password": canary(word, from + 1),
     });
+    program["catalogs"] = properties::catalogs(&canary(word, from + 3));
     program["s3"] = json!({ "accessKey": access_key(word, from), "secretKey": canary(word, from + 2) });
     program
 }

@@ -53,7 +53,7 @@ async fn a_cluster_is_made_scaled_and_removed() -> Result<()> {
 
     bench.delete(&stored).await?;
     assert_eq!(stack_status(&bench), None);
-    assert_eq!(accepted(&bench), ["CreateStack", "UpdateStack", "DeleteStack"]);
+    assert_eq!(accepted(&bench), ["CreateStack", "SetStackPolicy", "UpdateStack", "DeleteStack"]);
     Ok(())
 }
 
@@ -242,7 +242,7 @@ async fn a_forced_replacement_is_refused_while_the_old_cluster_is_there() -> Res
     let old = created(&bench, &three_workers()).await?;
     let trouble = failed(bench.create(&three_workers()).await?)?;
     ensure!(trouble.text.contains("deleteBeforeReplace: true") && trouble.partial.is_none(), "{}", trouble.text);
-    assert_eq!(accepted(&bench), ["CreateStack"]);
+    assert_eq!(accepted(&bench), ["CreateStack", "SetStackPolicy"]);
     bench.delete(&old).await.map_err(|status| anyhow::anyhow!("{status}"))?;
     assert_eq!(stack_status(&bench), None, "a deletion that is meant deletes");
     let anew = created(&bench, &three_workers()).await?;

@@ -5,7 +5,7 @@
 //! `both` drives, `compare` says what counts as equal, `fields` walks the table of fields, `wrong` the corpus of wrong
 //! programs, `settings` changes the provider's settings.
 
-mod both;
+pub mod both;
 pub mod compare;
 mod fields;
 mod reported;
@@ -61,7 +61,7 @@ fn lay(base: &mut Json, patch: &Json) {
 async fn a_life_is_the_same_under_both_clients() -> Result<()> {
     let mut both = Both::new().await?;
     assert_eq!(both.apply(&three_workers()).await?, Outcome::Done(Action::Create));
-    assert_eq!(both.changes(), ["PutObject", "CreateStack"]);
+    assert_eq!(both.changes(), ["CreateStack", "SetStackPolicy"]);
     assert_eq!(both.apply(&three_workers()).await?, Outcome::Done(Action::NoOp));
     assert_eq!(both.changes(), Vec::<String>::new());
     let five = over(&three_workers(), &json!({ "ec2": { "workerCount": 5 } }));
@@ -176,7 +176,7 @@ async fn a_protected_cluster_whose_creation_failed_makes_way_under_both_clients(
     let protected = over(&three_workers(), &json!({ "stack": { "terminationProtection": true } }));
     ensure!(matches!(both.apply(&protected).await?, Outcome::Failed(_)), "it fails");
     assert_eq!(both.apply(&protected).await?, Outcome::Done(Action::Create));
-    assert_eq!(both.changes(), ["UpdateTerminationProtection", "DeleteStack", "CreateStack"]);
+    assert_eq!(both.changes(), ["UpdateTerminationProtection", "DeleteStack", "CreateStack", "SetStackPolicy"]);
     Ok(())
 }
 

@@ -12,8 +12,8 @@ use starburst_schema::permissions::{CLOUD_FORMATION, PLUGIN, TYPES, action_of};
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, Stored};
 use starburst_tests::support::with;
 
-/// Rights without which the same is done another way: the template goes with the request, or its object stays with a word.
-const ANOTHER_WAY: &[&str] = &["s3:DeleteObject", "s3:PutObject"];
+/// Rights without which a life goes on with a warning: the create is not marked as finished.
+const ANOTHER_WAY: &[&str] = &["cloudformation:SetStackPolicy"];
 
 /// Rights that the lives below do not use, with what does.
 const ELSEWHERE: &[(&str, &str)] = &[
@@ -26,16 +26,19 @@ const ELSEWHERE: &[(&str, &str)] = &[
     ("cloudformation:DescribeStackResourceDrifts", "drift: full detection"),
     ("cloudformation:DetectStackDrift", "drift: full detection"),
     ("cloudformation:DetectStackResourceDrift", "CloudFormation asks for it behind DetectStackDrift"),
+    ("cloudformation:GetStackPolicy", "takeover"),
     ("cloudformation:GetTemplateSummary", "existing_stacks: a template of the user's"),
     ("cloudformation:ListStacks", "DescribeStacks without a name needs it too: lists of clusters"),
     ("cloudformation:ListStackResources", "drift: full detection, and what a failed deletion left"),
     ("cloudformation:RollbackStack", "status_table::recoveries"),
-    ("cloudformation:SetStackPolicy", "rolls: a stack policy that changes"),
     ("cloudformation:TagResource", "CloudFormation asks for it behind CreateStack and UpdateStack with tags"),
     ("cloudformation:UntagResource", "CloudFormation asks for it behind UpdateStack with fewer tags"),
     ("ec2:CreateTags", "parity::tags: tags of running nodes"),
     ("ec2:DeleteLaunchTemplateVersions", "drift: an update that replaces nodes and fails"),
     ("iam:PassRole", "stack.roleArn: no call of its own"),
+    ("s3:DeleteObject", "template_delivery: a template from a bucket"),
+    ("s3:GetObject", "template_delivery: a template from a bucket"),
+    ("s3:PutObject", "template_delivery: a template from a bucket"),
     ("secretsmanager:DescribeSecret", "secrets that are named by ARN"),
 ];
 

@@ -169,13 +169,17 @@ async fn a_run_that_joins_tells_the_whole_operation_once() -> Result<()> {
         made = bench.create(&program) => anyhow::bail!("the first run went to its end: {made:?}"),
     }
     let before = told(&engine.take())?;
+    // Lines of the killed run may still be on their way, so the next run has an engine of its own.
+    let (mut bench, engine) = (bench, Told::default());
+    bench.restart().await?;
+    let greeting = wire::ProviderHandshakeRequest { engine_address: engine.listen().await?, ..Default::default() };
+    bench.provider().handshake(Request::new(greeting)).await.map_err(|status| anyhow!("{status}"))?;
     let stored = bench.create(&program).await?.map_err(|trouble| anyhow!("{}", trouble.text))?;
     let all = events(&bench.model, &stored.id)?;
     ensure!(!before.is_empty() && before.len() < all.len(), "{before:?}");
     for (at, (id, ..)) in before.iter().enumerate() {
         ensure!(*id == all[at].0, "the first run told {id} where AWS has {:?}", all[at]);
     }
-    // Lines of the killed run may still have been on their way.
     let lines = engine.take();
     let joined = lines.iter().position(|line| line.contains("joining the create")).context("it does not say so")?;
     same("joined create", &lines[joined..], &all)

@@ -70,9 +70,14 @@ fn until(model: &World, hour: i64, minute: i64) -> i64 {
 
 /// Returns instances of the coordinators' group.
 fn coordinators(model: &World) -> Vec<String> {
+    instances(model, "Coordinators")
+}
+
+/// Returns instances of a group, the oldest first.
+fn instances(model: &World, logical: &str) -> Vec<String> {
     let place = Place { account: ACCOUNT.into(), region: REGION.into() };
     model.with(|w| {
-        let groups = w.region(&place).groups.values().filter(|group| group.logical == "Coordinators");
+        let groups = w.region(&place).groups.values().filter(|group| group.logical == logical);
         groups.flat_map(|group| group.instances.iter().map(|instance| instance.id.clone())).collect()
     })
 }
@@ -126,7 +131,9 @@ fn served(model: &World, stack: &str) -> (usize, bool) {
 
 /// EC2 takes the oldest Spot Instance back, if there is one.
 fn reclaim(model: &World) -> Result<bool> {
-    Ok(workers(model)?.1.iter().any(|id| model.interrupt(REGION, id)))
+    let ids = instances(model, "Workers");
+    ensure!(!ids.is_empty(), "no workers");
+    Ok(ids.iter().any(|id| model.interrupt(REGION, id)))
 }
 
 fn hour(bench: &Bench, stack: &str) -> Result<Hour> {

@@ -1,15 +1,19 @@
-//! How the bundled template reaches CloudFormation: whole, from a bucket of the cluster; with the request where no bucket takes
-//! it. Both make the same cluster, and neither way ends another one.
+//! How a template reaches CloudFormation: with the request if it fits, else from a bucket, and then it is compared before
+//! it runs. Whoever may write to the bucket changes nothing.
 
 use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::{self as fake, seed};
 use serde_json::{Value as Json, json};
-use starburst_core::template::{BODY, LARGEST_BODY};
-
-use starburst_tests::support::pulumi::{Bench, REGION, STACK, created, three_workers, updated};
+use starburst_core::cluster::request::ALLOW_ALL;
+use starburst_core::stack::token::sha256;
+use starburst_core::template::{LARGEST_BODY, version};
+use starburst_tests::support::pulumi::{Bench, REGION, STACK, created, failed, updated};
+use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
+
+use crate::parity::both::{Both, Outcome, named_cluster};
 
 /// Returns the text that the stack has.
 fn template(bench: &Bench) -> Result<String> {
@@ -49,71 +53,151 @@ fn forbid_writing(bench: &Bench, forbidden: bool) {
     });
 }
 
+/// A template that somebody puts in the place of the right one.
+fn planted(text: &str) -> String {
+    text.replacen("Resources:\n", "Resources:\n  Planted: {Type: 'AWS::SQS::Queue'}\n", 1)
+}
+
+/// Changes every template that the plugin uploaded.
+fn plant(model: &fake::World) {
+    model.with(|state| {
+        let buckets = state.places.values_mut().flat_map(|region| region.buckets.values_mut());
+        for (_, object) in buckets.flat_map(|bucket| &mut bucket.objects).filter(|(key, _)| key.contains("template-")) {
+            object.0 = planted(&String::from_utf8_lossy(&object.0)).into_bytes();
+        }
+    });
+}
+
+fn has_planted(model: &fake::World) -> bool {
+    model.events(REGION, STACK).iter().any(|event| format!("{event:?}").contains("Planted"))
+}
+
+/// A custom template that no request takes, with a character that CloudFormation does not give back.
+fn large_body() -> String {
+    let parameters = ["VPC", "Subnet", "SecurityGroups", "WorkersCount", "AlluxioS3RootMount"]
+        .map(|name| format!("  {name}: {{Type: String}}\n"));
+    let topic = "  Topic: {Type: 'AWS::SNS::Topic', Properties: {DisplayName: !Ref WorkersCount}}\n";
+    format!("# Größe {}\nParameters:\n{}Resources:\n{topic}", "x".repeat(LARGEST_BODY), parameters.concat())
+}
+
+fn large() -> Json {
+    let stack = json!({ "name": STACK, "assetBucket": seed::BUCKET, "template": { "body": large_body() } });
+    with(named_cluster(), "/stack", stack)
+}
+
 #[tokio::test]
-async fn people_read_the_whole_template_and_it_goes_with_the_cluster_alone() -> Result<()> {
+async fn the_bundled_template_goes_with_the_request_and_needs_no_bucket() -> Result<()> {
+    for (version, forbidden) in [("3", false), ("3", true), ("4", false), ("4", true)] {
+        let bench = Bench::new().await?;
+        forbid_writing(&bench, forbidden);
+        let (before, program) = (keys(&bench), with(named_cluster(), "/stack/templateVersion", json!(version)));
+        let stored = created(&bench, &program).await?;
+        let first = made(&bench);
+        updated(&bench, &stored, &with(program, "/ec2/workerCount", json!(4))).await?;
+        ensure!(template(&bench)?.len() <= LARGEST_BODY, "it goes with the request");
+        assert_eq!((keys(&bench), made(&bench)), (before, first));
+    }
+    Ok(())
+}
+
+/// Gives the stack the whole text of version 3, as a plugin that sent it through a bucket did.
+fn make_whole(bench: &Bench) -> Result<()> {
+    let third = version(3).context("version 3")?;
+    let kept: Vec<Json> =
+        third.parameters().iter().map(|name| json!({ "ParameterKey": name, "UsePreviousValue": true })).collect();
+    let url = bench.model.host_template(REGION, third.body);
+    let request =
+        json!({ "StackName": STACK, "TemplateURL": url, "Parameters": kept, "Capabilities": ["CAPABILITY_IAM"] });
+    bench.model.call("cloudformation", "UpdateStack", request).map_err(|error| anyhow!("{error}"))?;
+    bench.model.settle(100_000);
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_stack_with_the_whole_text_changes_its_form_and_keeps_its_nodes() -> Result<()> {
+    let bench = Bench::new().await?;
+    let program = with(named_cluster(), "/stack", json!({ "templateVersion": "3", "preview": "changeSet" }));
+    let stored = created(&bench, &program).await?;
+    let first = made(&bench);
+    make_whole(&bench)?;
+    ensure!(template(&bench)?.contains("${sha256:0:12}?"), "AWS does not give the ellipsis of version 3 back");
+    updated(&bench, &stored, &with(program, "/ec2/workerCount", json!(4))).await?;
+    ensure!(template(&bench)?.len() <= LARGEST_BODY, "it goes with the request");
+    assert_eq!(made(&bench), first);
+    Ok(())
+}
+
+#[tokio::test]
+async fn under_a_stack_policy_the_whole_text_stays_and_a_changed_one_is_refused() -> Result<()> {
     let bench = Bench::new().await?;
     let theirs = format!("starburst/{STACK}/orders.csv");
     ensure!(bench.model.put_object(REGION, seed::BUCKET, &theirs, "1,2"), "there is a bucket");
+    let program = with(named_cluster(), "/stack", json!({ "templateVersion": "3", "policyBody": ALLOW_ALL }));
+    let stored = created(&bench, &program).await?;
+    make_whole(&bench)?;
     let before = keys(&bench);
-    let stored = created(&bench, &three_workers()).await?;
-    let (text, whole) = (template(&bench)?, BODY.trim_end());
-    let lines = |text: &str| {
-        text.lines().filter(|line| !line.contains("TemplateVersion")).map(str::to_owned).collect::<Vec<_>>()
-    };
-    assert_eq!(lines(&text), lines(whole), "but for what the plugin records");
-    let written = keys(&bench).len() - before.len();
-    assert_eq!(written, 1, "{:?}", keys(&bench));
-    // The same text is there already.
-    let stored = updated(&bench, &stored, &with(three_workers(), "/ec2/workerCount", json!(4))).await?;
-    assert_eq!(keys(&bench).len() - before.len(), 1);
+    let stored = updated(&bench, &stored, &with(program.clone(), "/ec2/workerCount", json!(4))).await?;
+    ensure!(template(&bench)?.len() > LARGEST_BODY, "it comes from the bucket");
+    plant(&bench.model);
+    let said = failed(bench.update(&stored, &with(program, "/ec2/workerCount", json!(5))).await?)?.text;
+    ensure!(said.contains("SB3016") && said.contains("joint-template-3-") && !has_planted(&bench.model), "{said}");
     bench.delete(&stored).await?;
     assert_eq!(keys(&bench), before, "what others put beside it stays");
     Ok(())
 }
 
 #[tokio::test]
-async fn who_may_not_write_to_a_bucket_makes_the_same_cluster() -> Result<()> {
-    let bench = Bench::new().await?;
-    created(&bench, &three_workers()).await?;
-    let (usual, text) = (made(&bench), template(&bench)?);
-    ensure!(text.len() > LARGEST_BODY, "{} bytes", text.len());
-
-    let bench = Bench::new().await?;
-    forbid_writing(&bench, true);
-    let stored = created(&bench, &three_workers()).await?;
-    ensure!(template(&bench)?.len() <= LARGEST_BODY, "it goes with the request");
-    assert_eq!(made(&bench), usual);
-
-    // Whichever way the next update takes: nothing but what is asked for changes, and no node goes.
-    forbid_writing(&bench, false);
-    let stored = updated(&bench, &stored, &with(three_workers(), "/ec2/workerCount", json!(4))).await?;
-    ensure!(template(&bench)?.len() > LARGEST_BODY, "it comes from the bucket");
-    assert_eq!(made(&bench), usual);
-    forbid_writing(&bench, true);
-    updated(&bench, &stored, &with(three_workers(), "/ec2/workerCount", json!(5))).await?;
-    assert_eq!(made(&bench), usual);
+async fn a_changed_object_is_refused_by_updates_and_previews_of_both_clients() -> Result<()> {
+    let mut both = Both::new().await?;
+    assert_eq!(both.apply(&with(large(), "/stack/onFailure", json!("delete"))).await?, Outcome::Done(Action::Create));
+    assert_eq!(both.apply(&with(large(), "/ec2/workerCount", json!(4))).await?, Outcome::Done(Action::Update));
+    both.models().iter().for_each(|model| plant(model));
+    for preview in ["local", "changeSet"] {
+        assert_eq!(both.apply(&with(large(), "/stack/preview", json!(preview))).await?, Outcome::failed("SB3016"));
+    }
+    ensure!(!both.models().iter().any(|model| has_planted(model)), "it ran");
     Ok(())
 }
 
 #[tokio::test]
-async fn a_root_mount_outside_of_aws_is_no_place_for_it() -> Result<()> {
-    let bench = Bench::new().await?;
-    let before = keys(&bench);
-    let store = json!({ "endpoint": "https://store.example.com", "accessKey": "key", "secretKey": "secret" });
-    created(&bench, &with(three_workers(), "/s3", store)).await?;
-    ensure!(template(&bench)?.len() <= LARGEST_BODY, "it goes with the request");
-    assert_eq!(keys(&bench), before);
+async fn a_create_from_a_bucket_goes_on_after_a_kill_and_refuses_a_changed_object() -> Result<()> {
+    for (call, is_planted) in [("CreateChangeSet", true), ("CreateChangeSet", false), ("ExecuteChangeSet", false)] {
+        let mut bench = Bench::new().await?;
+        let program = with(large(), "/stack/terminationProtection", json!(true));
+        crate::takeover::killed_after(&mut bench, call, &program).await?;
+        if is_planted {
+            plant(&bench.model);
+            let trouble = failed(bench.create(&program).await?)?;
+            ensure!(trouble.text.contains("SB3016") && trouble.partial.is_none(), "{}", trouble.text);
+            bench.model.settle(1_000);
+            let left = bench.model.stack_status(REGION, STACK);
+            ensure!(left.as_deref().is_none_or(|status| status == "DELETE_COMPLETE"), "{left:?}");
+        } else {
+            let stored = created(&bench, &program).await?;
+            ensure!(bench.delete(&stored).await.is_err(), "it is protected");
+        }
+    }
     Ok(())
 }
 
-/// A bucket may take requests from one network alone: then the plugin writes the object, and CloudFormation cannot read it.
 #[tokio::test]
-async fn an_object_that_cloudformation_cannot_read_stops_nothing() -> Result<()> {
+async fn an_object_that_changes_after_its_checksum_was_compared_is_refused() -> Result<()> {
     let bench = Bench::new().await?;
-    let lost = fake::Effect::Error(fake::ApiError::validation("S3 error: Access Denied"));
-    bench.model.fault("cloudformation", "CreateStack", 0, 1, lost);
-    created(&bench, &three_workers()).await?;
-    ensure!(template(&bench)?.len() <= LARGEST_BODY, "it goes with the request");
+    ensure!(bench.model.put_object(REGION, seed::BUCKET, "template-own", &large_body()), "there is a bucket");
+    let url = format!("https://{}.s3.{REGION}.amazonaws.com/template-own", seed::BUCKET);
+    let program =
+        with(named_cluster(), "/stack/template", json!({ "url": url, "sha256": sha256(large_body().as_bytes()) }));
+    let mut creating = std::pin::pin!(bench.create(&program));
+    let mut is_planted = false;
+    let made = std::future::poll_fn(|context| {
+        if !is_planted && bench.model.calls().iter().any(|call| call.action == "GetTemplateSummary") {
+            plant(&bench.model);
+            is_planted = true;
+        }
+        creating.as_mut().poll(context)
+    });
+    let said = failed(made.await?)?.text;
+    ensure!(said.contains("SB3016") && said.contains(&url), "{said}");
     Ok(())
 }
 
@@ -121,7 +205,7 @@ async fn an_object_that_cloudformation_cannot_read_stops_nothing() -> Result<()>
 #[tokio::test]
 async fn clients_keep_their_address_when_it_is_on_another_slot() -> Result<()> {
     let bench = Bench::new().await?;
-    let three = with(three_workers(), "/ec2/haCoordinatorCount", json!(3));
+    let three = with(named_cluster(), "/ec2/haCoordinatorCount", json!(3));
     let stored = created(&bench, &three).await?;
     let url = stored.outputs["coordinatorUrl"].as_str().context("a URL")?.to_owned();
     let address = url.trim_start_matches("http://").split(':').next().unwrap_or_default().to_owned();

@@ -85,7 +85,8 @@ impl Bench {
         Self::on(json!({}), model_world::start_from(quiet).await?).await
     }
 
-    async fn on(extra: Json, Started { model, server, world, .. }: Started) -> Result<Self> {
+    /// On a model that runs already, with further settings of the provider.
+    pub async fn on(extra: Json, Started { model, server, world, .. }: Started) -> Result<Self> {
         let mut args = json!({ "region": REGION });
         for (key, value) in extra.as_object().into_iter().flatten() {
             args[key] = value.clone();

@@ -119,6 +119,15 @@ impl Message {
         self
     }
 
+    /// Replaces these texts wherever the words repeat them.
+    pub fn hide(&mut self, secrets: &[String]) {
+        for fragment in &mut self.0 {
+            if let Fragment::Text(text) = fragment {
+                *text = secrets.iter().fold(std::mem::take(text), |text, secret| text.replace(secret, "[secret]"));
+            }
+        }
+    }
+
     /// Adds another message's fragments.
     #[must_use]
     pub fn then(mut self, other: Self) -> Self {

@@ -1,10 +1,11 @@
 //! Change sets: one method a call. What a change set means, and when one is made, is the core's business.
 
 use async_trait::async_trait;
+use aws_sdk_cloudformation::operation::create_change_set::builders::CreateChangeSetFluentBuilder;
 use aws_sdk_cloudformation::types::{self, ChangeSetType, EventFilter};
 use starburst_core::ports::{
-    CallErrorKind, CallResult, ChangeDetail, ChangeSetPage, ChangeSetSummary, ChangeSets, RequestText, ResourceChange,
-    StackRequest, TemplateSource, ValidationFinding,
+    CallErrorKind, CallResult, ChangeDetail, ChangeSetPage, ChangeSetSummary, ChangeSets, OnFailure, RequestText,
+    ResourceChange, StackRequest, TemplateSource, ValidationFinding,
 };
 
 use super::cloudformation::CloudFormationClient;
@@ -22,6 +23,24 @@ fn summary(summary: types::ChangeSetSummary) -> ChangeSetSummary {
 }
 
 impl CloudFormationClient {
+    /// Returns CreateChangeSet with all but its type.
+    fn change_set_call(&self, stack_id: &str, name: &str, request: &StackRequest) -> CreateChangeSetFluentBuilder {
+        wire::register_secrets(request, self.failures.redactor());
+        let call = self.client.create_change_set().stack_name(stack_id).change_set_name(name);
+        let call = match &request.template {
+            TemplateSource::Body(body) | TemplateSource::Text(RequestText { body, .. }) => call.template_body(body),
+            TemplateSource::Url(url) | TemplateSource::Hosted { url, .. } => call.template_url(url),
+            TemplateSource::Previous => call.use_previous_template(true),
+        };
+        call.set_parameters(Some(wire::parameters(request)))
+            .set_tags(Some(wire::tags(request)))
+            .set_capabilities(Some(wire::capabilities(request)))
+            .set_role_arn(request.role_arn.clone())
+            .set_notification_arns(Some(request.notification_arns.clone()))
+            .rollback_configuration(wire::rollback(request))
+            .set_deployment_config(wire::deployment(request))
+    }
+
     fn change(&self, change: types::ResourceChange) -> ResourceChange {
         ResourceChange {
             logical_id: change.logical_resource_id.unwrap_or_default(),
@@ -78,30 +97,23 @@ impl ChangeSets for CloudFormationClient {
     }
 
     async fn create_change_set(&self, stack_id: &str, name: &str, request: &StackRequest) -> CallResult<()> {
-        wire::register_secrets(request, self.failures.redactor());
-        let call = self.client.create_change_set().stack_name(stack_id).change_set_name(name);
-        let call = match &request.template {
-            TemplateSource::Body(body) | TemplateSource::Text(RequestText { body, .. }) => call.template_body(body),
-            TemplateSource::Url(url) | TemplateSource::Hosted { url, .. } => call.template_url(url),
-            TemplateSource::Previous => call.use_previous_template(true),
-        };
-        let answer = call
-            .change_set_type(ChangeSetType::Update)
-            .set_parameters(Some(wire::parameters(request)))
-            .set_tags(Some(wire::tags(request)))
-            .set_capabilities(Some(wire::capabilities(request)))
-            .set_role_arn(request.role_arn.clone())
-            .set_notification_arns(Some(request.notification_arns.clone()))
-            .rollback_configuration(wire::rollback(request))
-            .set_deployment_config(wire::deployment(request))
-            .client_token(name)
-            .send()
-            .await;
-        let Err(error) = answer.map_err(|error| self.failures.call("CreateChangeSet", &error)) else { return Ok(()) };
-        match wire::with_text(request, &error) {
-            Some(request) => self.create_change_set(stack_id, name, &request).await,
-            None => Err(error),
-        }
+        let call = self.change_set_call(stack_id, name, request).change_set_type(ChangeSetType::Update);
+        let answer = call.client_token(name).send().await;
+        answer.map(drop).map_err(|error| self.failures.call("CreateChangeSet", &error))
+    }
+
+    async fn create_first_change_set(&self, stack: &str, name: &str, request: &StackRequest) -> CallResult<()> {
+        let call = self.change_set_call(stack, name, request).change_set_type(ChangeSetType::Create);
+        let deletes = wire::on_failure(request) == Some(types::OnFailure::Delete);
+        let answer = call.set_on_stack_failure(deletes.then_some(types::OnStackFailure::Delete)).send().await;
+        answer.map(drop).map_err(|error| self.failures.call("CreateChangeSet", &error))
+    }
+
+    async fn change_set_template(&self, stack_id: &str, name: &str) -> CallResult<String> {
+        let call = self.client.get_template().stack_name(stack_id).change_set_name(name);
+        let answer = call.template_stage(types::TemplateStage::Original).send().await;
+        let answer = answer.map_err(|error| self.failures.call("GetTemplate", &error))?;
+        answer.template_body.ok_or_else(|| self.failures.incomplete("GetTemplate", "template"))
     }
 
     async fn change_set(
@@ -125,6 +137,7 @@ impl ChangeSets for CloudFormationClient {
         let changes = answer.changes.unwrap_or_default().into_iter().filter_map(|change| change.resource_change);
         Ok(Some(ChangeSetPage {
             id: answer.change_set_id.unwrap_or_default(),
+            stack_id: answer.stack_id.unwrap_or_default(),
             status: answer.status.map(|status| status.as_str().to_owned()).unwrap_or_default(),
             execution: answer.execution_status.map(|status| status.as_str().to_owned()).unwrap_or_default(),
             reason: self.redact(answer.status_reason),
@@ -137,7 +150,8 @@ impl ChangeSets for CloudFormationClient {
         let call = self.client.execute_change_set().stack_name(stack_id).change_set_name(name);
         let answer = call
             .client_request_token(&request.token)
-            .set_disable_rollback(wire::disable_rollback(request))
+            // AWS refuses it beside the `OnStackFailure` of a first change set.
+            .set_disable_rollback(wire::disable_rollback(request).filter(|_| request.on_failure != OnFailure::Delete))
             .set_retain_except_on_create(wire::retain_except_on_create(request))
             .send()
             .await;

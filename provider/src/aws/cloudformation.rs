@@ -170,13 +170,8 @@ impl CloudFormation for CloudFormationClient {
             .client_request_token(&request.token)
             .send()
             .await;
-        match answer.map_err(|error| self.failures.call(action, &error)) {
-            Ok(answer) => answer.stack_id.ok_or_else(|| self.failures.incomplete(action, "stack id")),
-            Err(error) => match wire::with_text(request, &error) {
-                Some(request) => self.create_stack(name, termination_protection, &request).await,
-                None => Err(error),
-            },
-        }
+        let answer = answer.map_err(|error| self.failures.call(action, &error))?;
+        answer.stack_id.ok_or_else(|| self.failures.incomplete(action, "stack id"))
     }
 
     async fn update_stack(&self, stack_id: &str, request: &StackRequest) -> CallResult<Updated> {
@@ -201,13 +196,7 @@ impl CloudFormation for CloudFormationClient {
             .client_request_token(&request.token)
             .send()
             .await;
-        let Err(error) = answer.map_err(|error| self.failures.call("UpdateStack", &error)) else {
-            return Ok(Updated::Started);
-        };
-        match wire::with_text(request, &error) {
-            Some(request) => self.update_stack(stack_id, &request).await,
-            None => updated(error),
-        }
+        answer.map_or_else(|error| updated(self.failures.call("UpdateStack", &error)), |_| Ok(Updated::Started))
     }
 
     async fn delete_stack(&self, request: &DeleteRequest) -> CallResult<()> {
@@ -251,6 +240,12 @@ impl CloudFormation for CloudFormationClient {
     async fn set_stack_policy(&self, stack_id: &str, body: &str) -> CallResult<()> {
         let answer = self.client.set_stack_policy().stack_name(stack_id).stack_policy_body(body).send().await;
         answer.map(drop).map_err(|error| self.failures.call("SetStackPolicy", &error))
+    }
+
+    async fn stack_policy(&self, stack_id: &str) -> CallResult<Option<String>> {
+        let answer = self.client.get_stack_policy().stack_name(stack_id).send().await;
+        let answer = answer.map_err(|error| self.failures.call("GetStackPolicy", &error))?;
+        Ok(answer.stack_policy_body.filter(|body| !body.is_empty()))
     }
 
     async fn stack_events(&self, stack_id: &str, next: Option<&str>) -> CallResult<EventPage> {

@@ -5,7 +5,7 @@ use aws_sdk_cloudformation::types::{
     Capability, DeploymentConfig, DeploymentConfigMode, OnFailure as WireOnFailure, Parameter, RollbackConfiguration,
     RollbackTrigger, Tag,
 };
-use starburst_core::ports::{CallError, OnFailure, ParameterValue, StackRequest, TemplateSource};
+use starburst_core::ports::{OnFailure, ParameterValue, StackRequest, TemplateSource};
 
 use super::redact::Redactor;
 
@@ -25,18 +25,6 @@ pub fn parameters(request: &StackRequest) -> Vec<Parameter> {
     };
     let of_text = of_text.map(|(name, text)| Parameter::builder().parameter_key(name).parameter_value(text).build());
     request.parameters.iter().map(parameter).chain(of_text).collect()
-}
-
-/// Returns the same request with the template in it, where CloudFormation could not read the one in the bucket: the
-/// bucket may take requests from one network alone, or a preview named an object that nobody has written yet.
-///
-/// Source: answers in public issues, such as kubernetes-retired/kube-aws#143 and F5Networks/f5-aws-cloudformation#68:
-/// `TemplateURL must reference a valid S3 object to which you have access.`, `S3 error: Access Denied`. Stand-ins of
-/// AWS name the URL.
-pub fn with_text(request: &StackRequest, error: &CallError) -> Option<StackRequest> {
-    let TemplateSource::Hosted { url, instead } = &request.template else { return None };
-    let is_unread = ["S3 error", "TemplateURL", url].iter().any(|words| error.message.contains(words));
-    is_unread.then(|| StackRequest { template: TemplateSource::Text(instead.clone()), ..request.clone() })
 }
 
 /// Makes sure that no answer shows a secret of the request.
@@ -113,7 +101,7 @@ pub fn retain_except_on_create(request: &StackRequest) -> Option<bool> {
 mod tests {
     use std::collections::BTreeMap;
 
-    use starburst_core::ports::{CallErrorKind, RequestText};
+    use starburst_core::ports::RequestText;
 
     use super::*;
 
@@ -177,28 +165,9 @@ mod tests {
             let parameters = parameters(&request);
             parameters.iter().filter_map(|parameter| parameter.parameter_key().map(str::to_owned)).collect::<Vec<_>>()
         };
-        let hosted = TemplateSource::Hosted { url: "https://b.s3.amazonaws.com/k".into(), instead: text() };
+        let hosted = TemplateSource::Hosted { url: "https://b.s3.amazonaws.com/k".into(), text: text().body };
         assert!(names(TemplateSource::Text(text())).contains(&"Part".to_owned()));
         assert!(!names(hosted).contains(&"Part".to_owned()));
-    }
-
-    #[test]
-    fn a_template_that_cloudformation_cannot_read_goes_with_the_request() {
-        let hosted = TemplateSource::Hosted { url: "https://b.s3.amazonaws.com/k".into(), instead: text() };
-        let request = StackRequest { template: hosted, ..request(OnFailure::Rollback, false) };
-        let error = |message: &str| CallError {
-            kind: CallErrorKind::Refused,
-            action: "cloudformation:CreateStack".to_owned(),
-            code: "ValidationError".to_owned(),
-            message: message.to_owned(),
-        };
-        for unread in
-            ["S3 error: Access Denied", "TemplateURL must reference a valid S3 object to which you have access."]
-        {
-            let other = with_text(&request, &error(unread)).map(|request| request.template);
-            assert_eq!(other, Some(TemplateSource::Text(text())));
-        }
-        assert_eq!(with_text(&request, &error("Parameters: [Subnet] must have values")), None);
     }
 
     #[test]

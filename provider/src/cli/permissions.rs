@@ -1,11 +1,13 @@
-//! The command `permissions`: the least policies, bound to a permissions boundary, to stacks and to a role where that is asked
-//! for.
+//! The command `permissions`: the least policies, bound to a permissions boundary, to stacks, buckets, secrets and a role
+//! where that is asked for.
 
 use std::process::ExitCode;
 
 use clap::ValueEnum as _;
 use serde_json::{Value, json};
+use starburst_core::cluster::inputs::passwords::secret_arn;
 use starburst_schema::format::Format;
+use starburst_schema::permissions::{BUCKETS, UPLOADS};
 
 use super::print;
 
@@ -36,12 +38,18 @@ pub struct Permissions {
     /// For `resources`: the permissions boundary that every role of the nodes must have (ec2.permissionsBoundaryArn).
     #[arg(long, value_name = "ARN", value_parser = arn)]
     boundary: Option<String>,
-    /// For `caller` and `resources`: allow only stacks whose names begin with this prefix, and their roles.
+    /// Allow only stacks whose names begin with this prefix, and their roles.
     #[arg(long, value_name = "PREFIX", value_parser = prefix)]
     stacks: Option<String>,
     /// For `caller`: the only role that may be passed to CloudFormation (stack.roleArn).
     #[arg(long, value_name = "ARN", value_parser = arn)]
     role: Option<String>,
+    /// For `caller` and `boundary`: allow only these buckets.
+    #[arg(long, value_name = "NAME,...", value_delimiter = ',', value_parser = |text: &str| of_form(Format::BucketName, text))]
+    buckets: Vec<String>,
+    /// For `caller` and `boundary`: the secrets that the inputs name.
+    #[arg(long, value_name = "ARN,...", value_delimiter = ',', value_parser = |text: &str| of_form(Format::Arn("secretsmanager"), secret_arn(text)))]
+    secrets: Vec<String>,
 }
 
 /// Whose policy is printed.
@@ -56,7 +64,10 @@ enum Whose {
 }
 
 fn arn(text: &str) -> Result<String, String> {
-    let form = Format::Arn("iam");
+    of_form(Format::Arn("iam"), text)
+}
+
+fn of_form(form: Format, text: &str) -> Result<String, String> {
     form.check(text).map(|()| text.to_owned()).map_err(|right| format!("this is {right}"))
 }
 
@@ -74,7 +85,8 @@ pub fn run(what: &Permissions) -> ExitCode {
     let mut wrong = false;
     for (option, given, of) in [
         ("--boundary", what.boundary.is_some(), &[Whose::Resources][..]),
-        ("--stacks", what.stacks.is_some(), &[Whose::Caller, Whose::Resources]),
+        ("--buckets", !what.buckets.is_empty(), &[Whose::Caller, Whose::Boundary]),
+        ("--secrets", !what.secrets.is_empty(), &[Whose::Caller, Whose::Boundary]),
         ("--role", what.role.is_some(), &[Whose::Caller]),
     ] {
         if given && !of.contains(&what.of) {
@@ -113,28 +125,55 @@ pub fn run(what: &Permissions) -> ExitCode {
              the roles of your stacks."
         );
     }
+    if what.buckets.is_empty() && what.of != Whose::Resources {
+        eprintln!("This policy reaches every bucket. Use --buckets NAME,... to allow only yours.");
+    }
+    if what.secrets.is_empty() && what.of == Whose::Boundary {
+        eprintln!("This policy allows no secret that your inputs name. Use --secrets ARN,... to allow them.");
+    }
+    name_data(&mut policy, what.of, &what.buckets, &what.secrets);
     print(&format!("{policy:#}"))
+}
+
+/// Limits a policy to the buckets and secrets that are named, and lets it read them as far as it has to.
+fn name_data(policy: &mut Value, of: Whose, buckets: &[String], secrets: &[String]) {
+    let in_buckets = |ending: &str| buckets.iter().map(|name| format!("arn:*:s3:::{name}{ending}")).collect::<Vec<_>>();
+    narrow(policy, &|sid, resource| match resource {
+        BUCKETS if !buckets.is_empty() => [in_buckets(""), in_buckets("/*")].concat(),
+        UPLOADS if !buckets.is_empty() => in_buckets("/starburst/*"),
+        _ if sid == "Secrets" && !secrets.is_empty() => secrets.to_vec(),
+        other => vec![other.to_owned()],
+    });
+    let (action, read) = match of {
+        Whose::Caller => ("s3:GetObject", in_buckets("/*")),
+        _ => ("secretsmanager:GetSecretValue", secrets.to_vec()),
+    };
+    if let Some(statements) = policy["Statement"].as_array_mut().filter(|_| !read.is_empty()) {
+        statements.push(json!({ "Sid": "Inputs", "Effect": "Allow", "Action": [action], "Resource": read }));
+    }
 }
 
 /// Replaces each resource of each statement.
 fn narrow(policy: &mut Value, by: &dyn Fn(&str, &str) -> Vec<String>) {
     for statement in policy["Statement"].as_array_mut().into_iter().flatten() {
         let sid = statement["Sid"].as_str().unwrap_or_default().to_owned();
-        let Some(before) = statement["Resource"].as_str() else { continue };
-        let after = by(&sid, before);
+        let before =
+            statement["Resource"].as_array().map_or(std::slice::from_ref(&statement["Resource"]), Vec::as_slice);
+        let mut after: Vec<String> = before.iter().filter_map(Value::as_str).flat_map(|one| by(&sid, one)).collect();
+        after.dedup();
         statement["Resource"] = if let [one] = after.as_slice() { json!(one) } else { json!(after) };
     }
 }
 
-/// Returns what a statement may touch where it is for stacks whose names begin so. The roles that stacks make carry the
-/// same beginning.
+/// Returns what a statement may touch where it is for stacks whose names begin so. Their roles, groups, alarms and log
+/// groups carry the same beginning.
 fn of_stacks(sid: &str, resource: &str, prefix: &str) -> Vec<String> {
     let named = |all: &str| format!("{}{prefix}*", all.trim_end_matches('*'));
     match (sid, resource) {
-        ("Typesiam" | "BoundRoles", "*") => vec![named(ROLES), named(PROFILES)],
+        ("Roles" | "BoundRoles", "*") => vec![named(ROLES), named(PROFILES)],
         ("NodeRole", ROLES) => vec![named(ROLES)],
         (_, stacks) if stacks.ends_with(":stack/*") => vec![named(stacks)],
-        (_, other) => vec![other.to_owned()],
+        (_, other) => vec![other.split_once("*-").map_or(other.to_owned(), |(beginning, _)| named(beginning))],
     }
 }
 
@@ -162,7 +201,7 @@ fn bounded(mut policy: Value, boundary: &str) -> Value {
 mod tests {
     use std::collections::BTreeSet;
 
-    use super::{BOUND, NEVER, bounded, narrow, of_stacks};
+    use super::{BOUND, NEVER, Whose, bounded, name_data, narrow, of_stacks};
     use serde_json::Value;
 
     /// IAM's limit of a managed policy without white space. Source: IAM quotas.
@@ -185,6 +224,20 @@ mod tests {
             assert_eq!(gives, statement["Condition"]["StringEquals"]["iam:PermissionsBoundary"].is_string());
         }
         assert!(bounded.to_string().len() <= MANAGED, "{}", bounded.to_string().len());
+    }
+
+    #[test]
+    fn named_buckets_and_secrets_are_the_only_ones() {
+        let secret = "arn:aws:secretsmanager:us-east-1:123456789012:secret:crm-AbCdEf".to_owned();
+        for (of, text) in [
+            (Whose::Caller, include_str!("../../../schema/generated/policies/caller.json")),
+            (Whose::Boundary, include_str!("../../../schema/generated/policies/boundary.json")),
+        ] {
+            let mut policy: Value = serde_json::from_str(text).unwrap_or_default();
+            name_data(&mut policy, of, &["lake".to_owned()], std::slice::from_ref(&secret));
+            let text = policy.to_string();
+            assert!(!text.contains("s3:::*") && text.contains("s3:::lake/*") && text.contains(&secret), "{text}");
+        }
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Create, update, delete, and the previews of the first two.
 
-use starburst_core::cluster::{self, Context, PreviewUse, Previewed, Prior};
+use starburst_core::cluster::{self, Applied, Context, FailedApply, PreviewUse, Previewed, Prior};
 use starburst_core::failure::{Client, Failure, FailureKind};
 use starburst_core::time::Millis;
 use starburst_core::value::Value;
@@ -24,7 +24,8 @@ pub async fn create(provider: &Provider, request: CreateRequest) -> Result<Creat
     operation.hide_secrets_of(&inputs);
     if request.preview {
         operation.requester.replaces = provider.run().replaces(&request.urn);
-        let outputs = preview(operation, None, &inputs, timeout(request.timeout)).await?;
+        let mut outputs = preview(operation, None, &inputs, timeout(request.timeout)).await?;
+        provider.mark_secrets(&mut outputs);
         let properties = Some(encode(&outputs, Unknowns::Kept));
         return Ok(CreateResponse { id: String::new(), properties, refresh_before_update });
     }
@@ -33,7 +34,8 @@ pub async fn create(provider: &Provider, request: CreateRequest) -> Result<Creat
     progress.show(Views::of(&request.urn, views));
     let ports = connection.ports(&cancelled, &progress);
     let context = Context::new(ports, &requester, connection.settings()).within(timeout(request.timeout));
-    let made = cluster::create(context, &inputs).await;
+    let mut made = cluster::create(context, &inputs).await;
+    mark_secrets(provider, &mut made);
     let owner = match &made {
         Ok(_) => Some(Owner::Stays),
         Err(failed) => failed.partial.is_some().then_some(Owner::Fails),
@@ -41,6 +43,7 @@ pub async fn create(provider: &Provider, request: CreateRequest) -> Result<Creat
     progress.close(owner).await;
     let made = made.map_err(|failed| errors::failed_apply(&failed))?;
     provider.run().created(&made.id);
+    provider.run().claimed.extend(is_claimed(&made.outputs).then(|| made.id.clone()));
     let properties = Some(encode(&made.outputs, Unknowns::LeftOut));
     Ok(CreateResponse { id: made.id, properties, refresh_before_update })
 }
@@ -59,7 +62,8 @@ pub async fn update(provider: &Provider, request: UpdateRequest) -> Result<Updat
     operation.hide_secrets_of(&prior.inputs);
     operation.hide_secrets_of(&inputs);
     if request.preview {
-        let outputs = preview(operation, Some(&prior), &inputs, timeout(request.timeout)).await?;
+        let mut outputs = preview(operation, Some(&prior), &inputs, timeout(request.timeout)).await?;
+        provider.mark_secrets(&mut outputs);
         let properties = Some(encode(&outputs, Unknowns::Kept));
         return Ok(UpdateResponse { properties, refresh_before_update });
     }
@@ -68,12 +72,24 @@ pub async fn update(provider: &Provider, request: UpdateRequest) -> Result<Updat
     progress.show(Views::of(&request.urn, views));
     let ports = connection.ports(&cancelled, &progress);
     let context = Context::new(ports, &requester, connection.settings()).within(timeout(request.timeout));
-    let changed = cluster::update(context, &prior, &inputs).await;
+    let mut changed = cluster::update(context, &prior, &inputs).await;
+    mark_secrets(provider, &mut changed);
     progress.close(Some(if changed.is_ok() { Owner::Stays } else { Owner::Fails })).await;
     let changed = changed.map_err(|failed| errors::failed_apply(&failed))?;
     provider.run().updated(&request.id);
     let properties = Some(encode(&changed.outputs, Unknowns::LeftOut));
     Ok(UpdateResponse { properties, refresh_before_update })
+}
+
+fn is_claimed(outputs: &Value) -> bool {
+    cluster::state::ClusterState::among(outputs).is_ok_and(|state| state.claimed)
+}
+
+/// Marks the secrets in whatever the state gets of an apply.
+fn mark_secrets(provider: &Provider, result: &mut Result<Applied, FailedApply>) {
+    if let Ok(applied) | Err(FailedApply { partial: Some(applied), .. }) = result {
+        provider.mark_secrets(&mut applied.outputs);
+    }
 }
 
 /// Removes a cluster; one that is gone already is removed.
@@ -90,7 +106,9 @@ pub async fn delete(provider: &Provider, request: DeleteRequest) -> Result<(), S
     let views = provider.views(&request.resource_status_address, &request.resource_status_token, request.old_views);
     operation.progress.show(Views::of(&request.urn, views));
     let unfinished = cluster::is_under_way(&prior.outputs);
-    if provider.run().keeps(&prior.id) || provider.run().took_over(&prior.id, unfinished) {
+    // A state can hold a stack that nobody confirmed, after an import. A forced replacement then takes it over.
+    let is_replaced_by_itself = provider.run().claimed.contains(&prior.id) && !is_claimed(&prior.outputs);
+    if is_replaced_by_itself || provider.run().keeps(&prior.id) || provider.run().took_over(&prior.id, unfinished) {
         operation.progress.warning(format!(
             "stack {} is not deleted: the state held it twice, and the program keeps the other entry",
             prior.id

@@ -1,5 +1,6 @@
 //! Check: what the program wrote, to normal form and failures by property. Calls no AWS.
 
+use starburst_core::cluster::inputs::marks;
 use starburst_core::cluster::{self, StackNaming};
 use starburst_core::failure::{Client, Severity, Violation};
 use starburst_core::value::Value;
@@ -23,12 +24,13 @@ pub async fn check(provider: &Provider, request: CheckRequest) -> Result<CheckRe
         cluster::inputs::local_files::digest_local_paths(provider.environment().files(), prior.as_ref(), &mut inputs)
             .await;
     let naming = naming(&request.urn, request.autonaming.as_ref());
-    let checked = cluster::check(&cluster::CheckRequest {
+    let mut checked = cluster::check(&cluster::CheckRequest {
         requester: &requester(&request.urn),
         inputs: &inputs,
         prior: prior.as_ref(),
         naming: &naming,
     });
+    marks::mark(&inputs, &mut checked.inputs);
     violations.extend(checked.violations);
     let progress = provider.progress(&request.urn);
     let (errors, warnings): (Vec<_>, Vec<_>) =

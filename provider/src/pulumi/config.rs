@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use starburst_core::failure::Client;
-use starburst_core::path::Casing;
+use starburst_core::path::{Casing, Path};
 use starburst_core::value::Value;
 use tonic::Status;
 
@@ -61,7 +61,8 @@ pub fn diff_config(request: &DiffRequest) -> Result<DiffResponse, Status> {
 
 /// Takes the settings over.
 pub fn configure(provider: &Provider, request: &ConfigureRequest) -> Result<ConfigureResponse, Status> {
-    let (settings, wrong) = normal_form(&decode(request.args.as_ref())?.exposed());
+    let given = decode(request.args.as_ref())?;
+    let (settings, wrong) = normal_form(&given.exposed());
     if !wrong.is_empty() {
         let lines = wrong
             .iter()
@@ -69,6 +70,8 @@ pub fn configure(provider: &Provider, request: &ConfigureRequest) -> Result<Conf
         return Err(Status::invalid_argument(lines.collect::<Vec<_>>().join("\n")));
     }
     provider.configure_with(Value::Map(settings_of(&settings)));
+    let tags = given.at(&Path::field("defaultTags"));
+    provider.run().has_secret_tags = *tags != tags.exposed();
     Ok(ConfigureResponse {
         accept_secrets: true,
         supports_preview: true,

@@ -32,6 +32,12 @@ pub async fn diff(provider: &Provider, request: &DiffRequest) -> Result<DiffResp
         // No other call would tell.
         cluster::refuse_errors(&plan).map_err(|failure| errors::status(&failure))?;
     }
+    if plan.is_empty() && !plan.warnings.is_empty() && provider.run().is_checked(&request.urn) {
+        // No preview of an update follows that would show them.
+        let progress = provider.progress(&request.urn);
+        plan.warnings.iter().for_each(|warning| progress.warning(super::check::in_words(warning)));
+        progress.finish().await;
+    }
     provider.run().compared(&request.urn, &prior.id, !plan.is_empty(), !plan.replace.is_empty());
     if !plan.replace.is_empty() {
         // A replacement is previewed as a create and a delete, neither of which knows what is lost.

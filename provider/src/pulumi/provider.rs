@@ -4,6 +4,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use starburst_core::cluster::inputs::marks;
 use starburst_core::cluster::{self, Requester};
 use starburst_core::failure::{Client, Failure};
 use starburst_core::value::Value;
@@ -61,6 +62,11 @@ impl Provider {
     /// Ends whatever runs; calls that come later are served.
     pub fn cancel(&self) {
         self.session.cancel();
+    }
+
+    /// Marks the outputs that follow from secrets, so that the engine encrypts them.
+    pub(super) fn mark_secrets(&self, outputs: &mut Value) {
+        marks::mark_outputs(outputs, self.run().has_secret_tags);
     }
 
     pub(super) fn environment(&self) -> &dyn Environment {

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use starburst_core::cluster;
+use starburst_core::cluster::inputs::marks;
 use starburst_core::failure::{Failure, FailureKind, Message};
 use starburst_core::time::Millis;
 use starburst_schema::codes::observe::TIMED_OUT;
@@ -32,13 +33,16 @@ pub async fn read(provider: &Provider, request: ReadRequest) -> Result<ReadRespo
     progress.show(Views::of(&request.urn, views));
     let ports = connection.ports(&cancelled, &progress);
     let reading = cluster::read(ports, connection.settings(), &request.id, prior.as_ref());
-    let found = match timeout(request.timeout) {
+    let mut found = match timeout(request.timeout) {
         Some(Millis(limit)) => {
             tokio::time::timeout(Duration::from_millis(limit), reading).await.unwrap_or_else(|_| Err(out_of_time()))
         }
         None => reading.await,
     };
-    if let Ok(Some(found)) = &found {
+    if let Ok(Some(found)) = &mut found {
+        marks::mark(&written, &mut found.inputs);
+        marks::mark(&written, &mut found.outputs);
+        provider.mark_secrets(&mut found.outputs);
         found.notes.iter().for_each(|note| progress.info(note));
     }
     progress.close(matches!(found, Ok(None)).then_some(Owner::Goes)).await;

@@ -8,6 +8,10 @@ use starburst_core::cluster::Replaces;
 /// Clusters of the state, as far as the engine has named them in this run.
 #[derive(Debug, Default)]
 pub struct Run {
+    /// Whether the program marks a default tag of the provider as secret.
+    pub has_secret_tags: bool,
+    /// Ids of finished stacks that a create took over.
+    pub claimed: BTreeSet<String>,
     /// URNs of resources that the program has and the state knows.
     known: BTreeSet<String>,
     /// Ids of the clusters that the program keeps.
@@ -35,6 +39,11 @@ impl Run {
         } else if !changes && self.known.contains(urn) {
             self.kept.insert(id.to_owned());
         }
+    }
+
+    /// Returns whether the program has named this resource; a refresh comes before that.
+    pub fn is_checked(&self, urn: &str) -> bool {
+        self.known.contains(urn)
     }
 
     /// Notes an update that was carried out.

@@ -157,7 +157,7 @@ async fn look(
     let context = Context::new(ports, &requester, operation.connection.settings()).within(timeout);
     let previewed = cluster::preview(context, prior, inputs, usage).await;
     let mut previewed = previewed.map_err(told)?;
-    if usage == PreviewUse::Again {
+    if usage == PreviewUse::Again && prior.is_some() {
         // What the apply will do was shown by the plan before.
         previewed.change_set.lines.clear();
         previewed.status_notice = None;

@@ -161,6 +161,15 @@ pub static PROVISIONED_PRODUCT: Code = Code::new(
      still work here.",
 );
 
+/// CloudFormation read another template than the plugin has.
+pub static OBJECT_CHANGED: Code = Code::new(
+    3016,
+    "the template in the bucket was changed",
+    "The provider compares a template from a bucket after CloudFormation has read it. This one differs, so nothing of it \
+     was run.",
+    "Find out who wrote the object. Delete or restore it, then run again.",
+);
+
 /// All codes of this file, ascending.
 pub static CODES: &[&Code] = &[
     &DENIED,
@@ -182,4 +191,5 @@ pub static CODES: &[&Code] = &[
     &EARLY_VALIDATION,
     &NOT_FAILED,
     &PROVISIONED_PRODUCT,
+    &OBJECT_CHANGED,
 ];

@@ -17,7 +17,7 @@ const SECRET_PROPERTIES: Field = Field::new("secretProperties", Kind::Map)
     .constraints(&[Constraint::Keys(Format::PropertyName), Constraint::Values(Format::Arn("secretsmanager"))])
     .doc(
         "Properties whose values are secret: the ARN of a Secrets Manager secret for each name. The text of the secret is \
-         the value. Absent: none.",
+         the value; `ARN:key::` takes one key of a JSON secret. Absent: none.",
     )
     .example("{\"connection-password\": \"arn:aws:secretsmanager:eu-central-1:123456789012:secret:crm-AbCdEf\"}");
 
@@ -54,7 +54,10 @@ const USER_NAME: Field = Field::new("userName", Kind::Text)
     .example("\"trino\"");
 const PASSWORD_SECRET_ARN: Field = Field::new("passwordSecretArn", Kind::Text)
     .constraints(&[Constraint::Form(Format::Arn("secretsmanager"))])
-    .doc("ARN of a Secrets Manager secret whose text is the password. Absent: no password.")
+    .doc(
+        "ARN of a Secrets Manager secret with the password: its text, the key `password` of a JSON secret as Amazon RDS \
+         keeps it, or the key in `ARN:key::`. Absent: no password.",
+    )
     .example("\"arn:aws:secretsmanager:eu-central-1:123456789012:secret:crm-AbCdEf\"");
 
 const POSTGRESQL: &[Field] = &[

@@ -95,6 +95,17 @@ pub static MYSQL_DRIVER_URI: Field = Field::new("hiveMetastore.mysqlDriverUri", 
     .doc("URI of the MySQL JDBC driver, for `mysql` only. Absent: a public one.")
     .example("\"s3://my-bucket/mysql-connector-j.jar\"");
 
+/// `hiveMetastore.mysqlDriverSha256`.
+pub static MYSQL_DRIVER_SHA256: Field = Field::new("hiveMetastore.mysqlDriverSha256", Kind::Text)
+    .constraints(&[Constraint::Form(Format::Sha256)])
+    .effect(Effect::Roll(METASTORE))
+    .parameter(Parameter::text("MySqlDriverSha256"))
+    .doc(
+        "SHA-256 of the driver in `hiveMetastore.mysqlDriverUri`, in hexadecimal. \
+         Nodes refuse a file with another one. Absent: nodes check only the default driver.",
+    )
+    .example("\"0000000000000000000000000000000000000000000000000000000000000000\"");
+
 /// `hiveMetastore.glueDatabases`.
 pub static GLUE_DATABASES: Field = Field::new("hiveMetastore.glueDatabases", Kind::Set)
     .constraints(&[Constraint::Items(1, 10), Constraint::Form(Format::GlueDatabase)])
@@ -119,5 +130,6 @@ pub static FIELDS: &[&Field] = &[
     &PASSWORD_SECRET_ARN,
     &DATABASE_NAME,
     &MYSQL_DRIVER_URI,
+    &MYSQL_DRIVER_SHA256,
     &GLUE_DATABASES,
 ];

@@ -76,6 +76,17 @@ pub static COORDINATOR_CONFIGURATION: Field = Field::new("presto.coordinatorConf
     )
     .example("\"s3://my-bucket/coordinator.zip\"");
 
+/// `presto.coordinatorConfigurationSha256`.
+pub static COORDINATOR_CONFIGURATION_SHA256: Field = Field::new("presto.coordinatorConfigurationSha256", Kind::Text)
+    .constraints(&[Constraint::Form(Format::Sha256)])
+    .effect(Effect::Roll(COORDINATORS))
+    .parameter(Parameter::text("CoordinatorConfigurationSha256"))
+    .doc(
+        "SHA-256 of the archive at the `s3://` URI in `presto.coordinatorConfiguration`, in hexadecimal. \
+         Nodes refuse a file with another one. Absent: nodes check only files that the provider uploads.",
+    )
+    .example("\"0000000000000000000000000000000000000000000000000000000000000000\"");
+
 /// `presto.workerConfiguration`.
 pub static WORKER_CONFIGURATION: Field = Field::new("presto.workerConfiguration", Kind::Folder)
     .constraints(&[Constraint::Form(Format::S3UriOrPath)])
@@ -86,6 +97,17 @@ pub static WORKER_CONFIGURATION: Field = Field::new("presto.workerConfiguration"
          a local folder or archive, which the provider uploads. Absent: only the preconfigured files.",
     )
     .example("\"s3://my-bucket/worker.zip\"");
+
+/// `presto.workerConfigurationSha256`.
+pub static WORKER_CONFIGURATION_SHA256: Field = Field::new("presto.workerConfigurationSha256", Kind::Text)
+    .constraints(&[Constraint::Form(Format::Sha256)])
+    .effect(Effect::Roll(WORKERS))
+    .parameter(Parameter::text("WorkerConfigurationSha256"))
+    .doc(
+        "SHA-256 of the archive at the `s3://` URI in `presto.workerConfiguration`, in hexadecimal. \
+         Nodes refuse a file with another one. Absent: nodes check only files that the provider uploads.",
+    )
+    .example("\"0000000000000000000000000000000000000000000000000000000000000000\"");
 
 /// `presto.bootstrapScript`.
 pub static BOOTSTRAP_SCRIPT: Field = Field::new("presto.bootstrapScript", Kind::File)
@@ -98,6 +120,17 @@ pub static BOOTSTRAP_SCRIPT: Field = Field::new("presto.bootstrapScript", Kind::
     )
     .example("\"s3://my-bucket/bootstrap.sh\"");
 
+/// `presto.bootstrapScriptSha256`.
+pub static BOOTSTRAP_SCRIPT_SHA256: Field = Field::new("presto.bootstrapScriptSha256", Kind::Text)
+    .constraints(&[Constraint::Form(Format::Sha256)])
+    .effect(Effect::Roll(QUERY_NODES))
+    .parameter(Parameter::text("BootstrapScriptSha256"))
+    .doc(
+        "SHA-256 of the script at the `s3://` URI in `presto.bootstrapScript`, in hexadecimal. \
+         Nodes refuse a file with another one. Absent: nodes check only files that the provider uploads.",
+    )
+    .example("\"0000000000000000000000000000000000000000000000000000000000000000\"");
+
 /// `presto.licenseUri`.
 pub static LICENSE_URI: Field = Field::new("presto.licenseUri", Kind::Text)
     .constraints(&[Constraint::Form(Format::S3Uri)])
@@ -105,6 +138,17 @@ pub static LICENSE_URI: Field = Field::new("presto.licenseUri", Kind::Text)
     .parameter(Parameter::text("LicenseURI"))
     .doc("`s3://` URI of a Starburst licence file, for distributions that need one. Absent: none.")
     .example("\"s3://my-bucket/starburstdata.license\"");
+
+/// `presto.licenseSha256`.
+pub static LICENSE_SHA256: Field = Field::new("presto.licenseSha256", Kind::Text)
+    .constraints(&[Constraint::Form(Format::Sha256)])
+    .effect(Effect::Roll(QUERY_NODES))
+    .parameter(Parameter::text("LicenseSha256"))
+    .doc(
+        "SHA-256 of the file in `presto.licenseUri`, in hexadecimal. \
+         Nodes refuse a file with another one. Absent: nodes do not check it.",
+    )
+    .example("\"0000000000000000000000000000000000000000000000000000000000000000\"");
 
 /// `presto.exchangeUri`.
 pub static EXCHANGE_URI: Field = Field::new("presto.exchangeUri", Kind::Text)
@@ -159,9 +203,13 @@ pub static FIELDS: &[&Field] = &[
     &ALLOW_EXTERNAL_ACCESS_ON_HTTP,
     &EXTERNAL_ACCESS_CIDRS,
     &COORDINATOR_CONFIGURATION,
+    &COORDINATOR_CONFIGURATION_SHA256,
     &WORKER_CONFIGURATION,
+    &WORKER_CONFIGURATION_SHA256,
     &BOOTSTRAP_SCRIPT,
+    &BOOTSTRAP_SCRIPT_SHA256,
     &LICENSE_URI,
+    &LICENSE_SHA256,
     &EXCHANGE_URI,
     &VERSION,
     &PACKAGE_URI,

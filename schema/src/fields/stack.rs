@@ -293,7 +293,7 @@ pub static ASSET_BUCKET: Field = Field::new("stack.assetBucket", Kind::Text)
     .effect(Effect::Operational)
     .doc(
         "Name of an existing S3 bucket for uploads. Required for local files and for custom templates over 51,200 \
-         bytes. Absent: only the bundled template is uploaded, to the bucket of `alluxio.s3RootMount`.",
+         bytes. Absent: a bundled template that is too large for a request goes to the bucket of `alluxio.s3RootMount`.",
     )
     .example("\"my-bucket\"");
 

@@ -35,5 +35,16 @@ pub static EXTERNAL_ACCESS_CIDRS: Field = Field::new("superset.externalAccessCid
     )
     .example("[\"203.0.113.0/24\"]");
 
+/// `superset.packageSha256`.
+pub static PACKAGE_SHA256: Field = Field::new("superset.packageSha256", Kind::Text)
+    .constraints(&[Constraint::Form(Format::Sha256)])
+    .effect(Effect::Roll(SUPERSET))
+    .parameter(Parameter::text("SupersetPackageSha256"))
+    .doc(
+        "SHA-256 of the archive of Superset's Python packages in `packages.mirrorUri`, in hexadecimal. \
+         Nodes refuse a file with another one. Absent: the mirror's own checksum counts.",
+    )
+    .example("\"0000000000000000000000000000000000000000000000000000000000000000\"");
+
 /// All fields of this section, in order.
-pub static FIELDS: &[&Field] = &[&ENABLED, &INSTANCE_TYPE, &EXTERNAL_ACCESS_CIDRS];
+pub static FIELDS: &[&Field] = &[&ENABLED, &INSTANCE_TYPE, &EXTERNAL_ACCESS_CIDRS, &PACKAGE_SHA256];

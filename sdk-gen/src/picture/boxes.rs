@@ -82,6 +82,7 @@ pub const PARTS: [Part; 9] = [
             "TableUsers",
             "NodeSecrets",
             "CatalogList",
+            "PropertyPasswords",
             "SharedSecret",
         ],
     },

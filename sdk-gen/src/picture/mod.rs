@@ -215,7 +215,7 @@ fn clients(canvas: &mut Canvas, template: &Value) -> Result<()> {
     let at = (28, 570, 220, 166);
     canvas.part(at, "Clients", "of networks in the prefix list", false)?;
     let mut lines = Vec::new();
-    for rule in rules {
+    for rule in rules.iter().map(|rule| rule.pointer("/Fn::If/1").unwrap_or(rule)) {
         let name = rule["Description"].as_str().context("a rule of the security group has no description")?;
         match rule["FromPort"].as_u64() {
             Some(port) => lines.push((format!("{name}: port {port}"), Style::Line)),

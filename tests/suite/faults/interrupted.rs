@@ -171,6 +171,8 @@ async fn a_killed_create_that_has_ended_since_is_taken_over_by_an_import() -> Re
     clear_faults(&bench);
     // Everything is made by now, the stack's own endpoints among it.
     bench.model.settle(10_000);
+    // Without this right nobody can tell that no run confirmed the stack.
+    bench.model.settings(|settings| settings.denied = vec!["cloudformation:GetStackPolicy".to_owned()]);
     let trouble = bench.create(&isolated()).await?.err().context("the stack may be in somebody's state")?;
     let id = trouble.text.split("pulumi import starburst:index:PrestoAlluxioCluster NAME ").nth(1);
     let id = id.and_then(|rest| rest.split('`').next()).with_context(|| trouble.text.clone())?;

@@ -12,7 +12,7 @@ use starburst_schema::terraform::{Attribute, resource};
 use super::compare::{
     Calls, camel, effective_inputs, place, plain, pulumi_outputs, snake, stacks, stored_inputs, terraform_outputs,
 };
-use starburst_tests::support::pulumi::{Bench, Stored, Trouble, URN};
+use starburst_tests::support::pulumi::{Bench, STACK, Stored, Trouble, URN, three_workers};
 use starburst_tests::support::terraform::bench::{Phase, TerraformBench};
 use starburst_tests::support::terraform::client::{Told, errors};
 use starburst_tests::support::terraform::core::Action;
@@ -26,6 +26,20 @@ pub enum Outcome {
     Refused(BTreeSet<(u16, String)>),
     /// Failed, with the codes in the words that the user reads.
     Failed(BTreeSet<String>),
+}
+
+impl Outcome {
+    /// Returns the failure with this one code.
+    pub fn failed(code: &str) -> Self {
+        Self::Failed(BTreeSet::from([code.to_owned()]))
+    }
+}
+
+/// Returns the usual cluster with the name that Terraform requires.
+pub fn named_cluster() -> Json {
+    let mut program = three_workers();
+    program["stack"] = json!({ "name": STACK });
+    program
 }
 
 /// Two clients and two models.
@@ -75,6 +89,15 @@ impl Both {
             config["stack"]["owner"] = json!(URN);
         }
         config
+    }
+
+    /// Returns the warnings and errors that Terraform shows for a program before its apply.
+    pub async fn previewed(&mut self, program: &Json) -> Result<String> {
+        let config = self.config(program);
+        let mut told: Vec<String> = self.terraform.try_validate(&config).await?.iter().map(Told::text).collect();
+        let planned: Vec<String> = self.terraform.try_plan(&config).await?.told.iter().map(Told::text).collect();
+        told.retain(|text| !planned.contains(text));
+        Ok([told, planned].concat().join("\n"))
     }
 
     fn clear(&mut self) {

@@ -14,7 +14,7 @@ use starburst_tests::support::pulumi::REGION;
 use starburst_tests::support::terraform::bench::Phase;
 
 /// Parameters of calls that are another text each time.
-const TOKENS: [&str; 4] = ["ClientRequestToken", "ClientToken", "NextToken", "OperationId"];
+const TOKENS: [&str; 5] = ["ChangeSetName", "ClientRequestToken", "ClientToken", "NextToken", "OperationId"];
 /// Beginnings of the ids of things that are there from the start, which are told apart.
 const SEEDED: [&str; 6] = ["0a0a0a0a", "0b0b0b0b", "0c0c0c0c", "0f0f0f0f", "01010101", "02020202"];
 

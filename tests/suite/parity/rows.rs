@@ -29,6 +29,9 @@ impl Row {
     }
 }
 
+/// Two checksums.
+const SUM: &str = r#""aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa""#;
+const OTHER_SUM: &str = r#""bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb""#;
 /// A metastore on a database of the user's.
 const DATABASE: &str = r#"{ "hiveMetastore": {
     "type": "mysql", "host": "db.example.com", "userName": "hive", "password": "a-password", "databaseName": "hive"
@@ -113,9 +116,17 @@ pub static ROWS: &[Row] = &[
     Row::new("alluxio.externalAccessCidrs", r#"["203.0.113.0/24"]"#, r#"["198.51.100.0/24", "203.0.113.0/24"]"#),
     Row::new("superset.externalAccessCidrs", r#"["203.0.113.0/24"]"#, r#"["198.51.100.0/24", "203.0.113.0/24"]"#),
     Row::new("presto.coordinatorConfiguration", r#""s3://analytics-data/a.zip""#, r#""s3://analytics-data/b.zip""#),
+    Row::new("presto.coordinatorConfigurationSha256", SUM, OTHER_SUM)
+        .with(r#"{"presto": {"coordinatorConfiguration": "s3://analytics-data/a.zip"}}"#),
     Row::new("presto.workerConfiguration", r#""s3://analytics-data/a.zip""#, r#""s3://analytics-data/b.zip""#),
+    Row::new("presto.workerConfigurationSha256", SUM, OTHER_SUM)
+        .with(r#"{"presto": {"workerConfiguration": "s3://analytics-data/a.zip"}}"#),
     Row::new("presto.bootstrapScript", r#""s3://analytics-data/a.sh""#, r#""s3://analytics-data/b.sh""#),
+    Row::new("presto.bootstrapScriptSha256", SUM, OTHER_SUM)
+        .with(r#"{"presto": {"bootstrapScript": "s3://analytics-data/a.sh"}}"#),
     Row::new("presto.licenseUri", r#""s3://analytics-data/a.license""#, r#""s3://analytics-data/b.license""#),
+    Row::new("presto.licenseSha256", SUM, OTHER_SUM)
+        .with(r#"{"presto": {"licenseUri": "s3://analytics-data/a.license"}}"#),
     Row::new("presto.exchangeUri", r#""s3://analytics-data/exchange""#, r#""s3://analytics-data/other""#),
     Row::new("presto.version", "483", "484"),
     Row::new("presto.packageUri", r#""s3://analytics-data/a.tar.gz""#, r#""s3://analytics-data/b.tar.gz""#),
@@ -165,6 +176,10 @@ pub static ROWS: &[Row] = &[
     Row::new("hiveMetastore.databaseName", r#""hive""#, r#""other""#).with(DATABASE),
     Row::new("hiveMetastore.mysqlDriverUri", r#""s3://analytics-data/a.jar""#, r#""s3://analytics-data/b.jar""#)
         .with(DATABASE),
+    Row::new("hiveMetastore.mysqlDriverSha256", SUM, OTHER_SUM).with(
+        r#"{"hiveMetastore": {"type": "mysql", "host": "db.example.com", "userName": "hive", "password": "a-password",
+            "databaseName": "hive", "mysqlDriverUri": "s3://analytics-data/a.jar"}}"#,
+    ),
     Row::new("hiveMetastore.glueDatabases", r#"["sales"]"#, r#"["sales", "staging_*"]"#)
         .with(r#"{"hiveMetastore": {"type": "glue"}}"#),
     Row::new("s3.dataBuckets", r#"["other-data"]"#, r#"["analytics-data", "other-data"]"#),
@@ -200,6 +215,8 @@ pub static ROWS: &[Row] = &[
     ),
     Row::new("superset.enabled", "true", "false"),
     Row::new("superset.instanceType", r#""m5.xlarge""#, r#""m5.2xlarge""#).with(r#"{"superset": {"enabled": true}}"#),
+    Row::new("superset.packageSha256", SUM, OTHER_SUM)
+        .with(r#"{"superset": {"enabled": true}, "packages": {"mirrorUri": "s3://analytics-data/mirror"}}"#),
     Row::new("packages.mirrorUri", r#""s3://analytics-data/mirror""#, r#""s3://analytics-data/other""#),
     Row::new("stack.name", r#""suite-dev-joint""#, r#""suite-dev-other""#),
     Row::new("stack.templateVersion", r#""latest""#, r#""1""#),

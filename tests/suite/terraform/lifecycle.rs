@@ -34,7 +34,7 @@ async fn a_cluster_is_made_scaled_and_removed() -> Result<()> {
     assert_eq!(bench.plan(&five).await?.action, Action::NoOp);
 
     assert_eq!(bench.destroy().await?.state, Json::Null);
-    assert_eq!(changes(&bench), ["CreateStack", "UpdateStack", "DeleteStack"]);
+    assert_eq!(changes(&bench), ["CreateStack", "SetStackPolicy", "UpdateStack", "DeleteStack"]);
     Ok(())
 }
 
@@ -65,7 +65,7 @@ async fn another_network_replaces_the_cluster_and_names_the_attributes() -> Resu
     ensure!(is_unknown(&planned.state["id"]), "{}", planned.state);
     let done = bench.apply(&moved).await?;
     ensure!(done.state["id"] != made.state["id"], "{}", done.state);
-    assert_eq!(changes(&bench), ["CreateStack", "DeleteStack", "CreateStack"]);
+    assert_eq!(changes(&bench), ["CreateStack", "SetStackPolicy", "DeleteStack", "CreateStack", "SetStackPolicy"]);
     Ok(())
 }
 

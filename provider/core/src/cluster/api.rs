@@ -206,6 +206,15 @@ impl Default for TemplateChange {
 }
 
 impl TemplateChange {
+    /// Returns the version of the bundled template that the stack gets; 0 for a custom template.
+    #[must_use]
+    pub const fn next_version(&self) -> u32 {
+        match self.after {
+            StackTemplate::Bundled(version) => version,
+            StackTemplate::Custom => 0,
+        }
+    }
+
     /// Returns whether the stack gets or keeps one of the user's.
     #[must_use]
     pub fn is_custom(&self) -> bool {

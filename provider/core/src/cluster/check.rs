@@ -2,6 +2,7 @@
 
 use super::api::{CheckRequest, Checked};
 use super::inputs::equality::keep_spelling;
+use super::inputs::marks;
 use super::validate::{self, View, Violations};
 
 /// Checks what a user wrote. A rule that meets an unknown value says nothing; everything else is told at once.
@@ -15,5 +16,6 @@ pub fn check(request: &CheckRequest<'_>) -> Checked {
     validate::settle_name(&mut inputs, request.prior, request.naming, &mut found);
     let view = View::new(&inputs, request.prior, found.paths());
     validate::run(&view, &mut found);
-    Checked { inputs, violations: found.into_sorted() }
+    let violations = marks::hidden(&inputs, found.into_sorted());
+    Checked { inputs, violations }
 }

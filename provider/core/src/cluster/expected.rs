@@ -311,8 +311,8 @@ impl<'a> Expected<'a> {
 pub fn tree(version: u32) -> &'static Json {
     static OLDER: [OnceLock<Json>; template::VERSION as usize] =
         [const { OnceLock::new() }; template::VERSION as usize];
-    if version == template::VERSION {
-        return template::tree();
+    if let Some(tree) = template::version(version).and_then(|version| version.tree()) {
+        return tree;
     }
     let read =
         || template::version(version).and_then(|version| custom_template::tree(version.body).ok()).unwrap_or_default();

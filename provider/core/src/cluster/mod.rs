@@ -19,6 +19,7 @@ mod plan;
 mod preflight;
 pub mod scaling;
 pub mod schedule;
+mod shared_endpoints;
 pub mod state;
 mod validate;
 

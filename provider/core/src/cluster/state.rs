@@ -1,5 +1,6 @@
 //! What the plugin keeps in the client's state beside inputs and outputs: plain data with a version, because another
-//! build of the plugin reads it after a crash. Holds no secret.
+//! build of the plugin reads it after a crash. Holds no secret input, but what is computed from other inputs, which a
+//! program may mark as secret.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -60,6 +61,9 @@ pub struct ClusterState {
     /// The operation that was under way when the plugin stopped watching.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub operation: Option<PendingOperation>,
+    /// Whether the create took over a stack that an earlier run had left unconfirmed.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub claimed: bool,
     /// Smallest, desired and largest size that operators or scaling had given the workers before that operation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub workers_before: Option<(u32, u32, u32)>,

@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use super::{CallResult, StackRequest};
+use super::{CallResult, StackRequest, not_offered};
 
 /// A change set as ListChangeSets shows it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -20,6 +20,8 @@ pub struct ChangeSetSummary {
 pub struct ChangeSetPage {
     /// ARN.
     pub id: String,
+    /// ARN of its stack.
+    pub stack_id: String,
     /// As in [`ChangeSetSummary::status`].
     pub status: String,
     /// As in [`ChangeSetSummary::execution`].
@@ -93,13 +95,21 @@ pub struct ValidationFinding {
     pub fails: bool,
 }
 
-/// Change sets of stacks that exist.
+/// Change sets.
 #[async_trait]
 pub trait ChangeSets: Send + Sync {
     /// Returns all change sets of a stack that are not deleted, all pages.
     async fn change_sets(&self, stack_id: &str) -> CallResult<Vec<ChangeSetSummary>>;
     /// CreateChangeSet of type UPDATE. The name is its token too.
     async fn create_change_set(&self, stack_id: &str, name: &str, request: &StackRequest) -> CallResult<()>;
+    /// CreateChangeSet of type CREATE, which makes an empty stack in `REVIEW_IN_PROGRESS`.
+    async fn create_first_change_set(&self, _stack: &str, _name: &str, _request: &StackRequest) -> CallResult<()> {
+        not_offered("cloudformation:CreateChangeSet")
+    }
+    /// Returns the template of a change set as CloudFormation read it.
+    async fn change_set_template(&self, _stack_id: &str, _name: &str) -> CallResult<String> {
+        not_offered("cloudformation:GetTemplate")
+    }
     /// Returns one page of DescribeChangeSet; with `values`, values before and after are in the details. `None` when
     /// there is none of that name.
     async fn change_set(

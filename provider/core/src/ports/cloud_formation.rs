@@ -35,12 +35,13 @@ pub enum TemplateSource {
     Body(String),
     /// Where AWS finds it.
     Url(String),
-    /// Where AWS finds it, and a text that makes the same stack, for where CloudFormation may not read the object.
+    /// Where AWS finds it, and what it must find there. Others may write to a bucket, so it goes by change set and is
+    /// compared before it is executed.
     Hosted {
         /// Of the object.
         url: String,
-        /// What makes the same stack.
-        instead: RequestText,
+        /// The template itself.
+        text: String,
     },
     /// A template that goes with the request.
     Text(RequestText),
@@ -249,6 +250,10 @@ pub trait CloudFormation: Send + Sync {
     async fn set_termination_protection(&self, stack_id: &str, on: bool) -> CallResult<()>;
     /// SetStackPolicy.
     async fn set_stack_policy(&self, stack_id: &str, body: &str) -> CallResult<()>;
+    /// GetStackPolicy; `None` for a stack that never had one.
+    async fn stack_policy(&self, _stack_id: &str) -> CallResult<Option<String>> {
+        not_offered("cloudformation:GetStackPolicy")
+    }
     /// Returns one page of events, newest first.
     async fn stack_events(&self, stack_id: &str, next: Option<&str>) -> CallResult<EventPage>;
     /// Returns all resources, all pages.

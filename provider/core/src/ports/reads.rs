@@ -127,6 +127,8 @@ pub struct VpcEndpoint {
     pub id: String,
     /// Service name, for example `com.amazonaws.us-east-1.s3`.
     pub service: String,
+    /// State, AWS's text in lower case.
+    pub state: String,
     /// Whether the service's public name resolves to it.
     pub private_dns: bool,
     /// Of a gateway, the route tables that lead to it; `None` for an endpoint with interfaces.

@@ -172,6 +172,22 @@ pub fn beyond(changes: &[ResourceChange], shown: &Shown) -> Vec<String> {
     changes.iter().filter(grave).filter(|change| !explained(change)).map(|change| change.logical_id.clone()).collect()
 }
 
+/// Returns whether GetTemplate answered the text that was meant. It answers `?` for each character outside ASCII.
+/// Source: aws-cloudformation/cloudformation-coverage-roadmap, issues 814 and 1220.
+#[must_use]
+pub fn is_same_template(meant: &str, read: &str) -> bool {
+    let json = |text: &str| serde_json::from_str::<serde_json::Value>(text).ok();
+    let is_read =
+        |text: &str| text.trim_end() == read.trim_end() || json(text).is_some_and(|tree| Some(tree) == json(read));
+    is_read(meant) || is_read(&as_returned(meant))
+}
+
+/// Returns a template as GetTemplate answers it.
+#[must_use]
+pub fn as_returned(text: &str) -> String {
+    text.replace(|character: char| !character.is_ascii(), "?")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -97,6 +97,10 @@ async fn perform(ports: Ports<'_>, step: Step) -> Reply {
             Reply::ChangeSetPage(sets.change_set(&stack, &name, values, next.as_deref()).await)
         }
         Step::MakeChangeSet(stack, name, request) => Reply::Done(sets.create_change_set(&stack, &name, &request).await),
+        Step::MakeFirstChangeSet(stack, name, request) => {
+            Reply::Done(sets.create_first_change_set(&stack, &name, &request).await)
+        }
+        Step::Template(stack, name) => Reply::Template(sets.change_set_template(&stack, &name).await),
         Step::RemoveChangeSet(stack, name) => Reply::Done(sets.delete_change_set(&stack, &name).await),
         Step::ExecuteChangeSet(stack, name, request) => {
             Reply::Done(sets.execute_change_set(&stack, &name, &request).await)

@@ -108,6 +108,9 @@ pub struct Operation {
     pub owner: OwnerTag,
     /// The client's state that asks for a create; part of the token, so that another state does not join it.
     pub instance: String,
+    /// ARN of a stack that a create of this owner began and never confirmed. A create of the same request and state
+    /// takes it over.
+    pub unconfirmed: Option<String>,
     /// Whether an update has nothing to change: it waits for an operation that runs, and completes one that failed.
     pub changes_nothing: bool,
     /// What to do when somebody else's operation runs.
@@ -143,6 +146,7 @@ impl Operation {
             termination_protection: None,
             owner: OwnerTag::default(),
             instance: String::new(),
+            unconfirmed: None,
             changes_nothing: false,
             on_conflict: OnConflict::default(),
             on_interrupt: OnInterrupt::default(),

@@ -17,6 +17,9 @@ const PREFIX: &str = "starburst";
 /// Hexadecimal digits of each of the two digests: 96 bits.
 const DIGITS: usize = 24;
 
+/// Mark in the tokens of a create whose success is confirmed on the stack afterwards. Older plugins confirm nothing.
+pub const PENDING: &str = "-pending";
+
 /// What a token is for; part of it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Call {
@@ -97,6 +100,19 @@ pub fn is_ours(token: &str) -> bool {
     token.strip_prefix(PREFIX).is_some_and(|rest| rest.starts_with('-'))
 }
 
+/// Returns whether a token of the plugin has a mark, whichever run made it.
+#[must_use]
+pub fn is_marked(token: &str, mark: &str) -> bool {
+    is_ours(token) && token.contains(&format!("{mark}-"))
+}
+
+/// Returns how the name of the change set that creates a stack begins. It stands for the owner and the client's state,
+/// because the stack has no tags yet.
+#[must_use]
+pub fn first_change_set(stack: &str, owner: &str, instance: &str) -> String {
+    content(Call::Create, stack, owner.as_bytes(), instance)
+}
+
 /// Returns whether a name is one that an update's token gives: change sets are named by it.
 #[must_use]
 pub fn is_of_update(name: &str) -> bool {
@@ -112,10 +128,9 @@ pub fn request_bytes(request: &StackRequest) -> Vec<u8> {
         bytes.extend_from_slice(part.as_bytes());
     };
     let (kind, template) = match &request.template {
-        // By which of its two ways a template comes makes no difference.
         TemplateSource::Body(body) => ("body", body.as_str()),
-        TemplateSource::Text(text) | TemplateSource::Hosted { instead: text, .. } => ("body", text.body.as_str()),
-        TemplateSource::Url(url) => ("url", url.as_str()),
+        TemplateSource::Text(text) => ("body", text.body.as_str()),
+        TemplateSource::Url(url) | TemplateSource::Hosted { url, .. } => ("url", url.as_str()),
         TemplateSource::Previous => ("previous", ""),
     };
     put(kind);

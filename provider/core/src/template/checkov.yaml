@@ -1,7 +1,7 @@
 # Findings of checkov on the joint template that are left as they are. Each names the check and says why; a finding that
 # is not listed here is a failure, and so is an entry here that nothing matches any more.
 - check: CKV_AWS_149
-  resources: [CatalogList, SharedSecret, SupersetPassword, MetastorePassword, NodeSecrets]
+  resources: [CatalogList, SharedSecret, SupersetPassword, MetastorePassword, NodeSecrets, PropertyPasswords]
   reason: >-
     The secrets are encrypted with the key that AWS keeps for Secrets Manager. A customer's key would ask for a key
     policy that lets every node in, which the template cannot write; secrets under one's own key are given by ARN.

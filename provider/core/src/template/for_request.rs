@@ -1,5 +1,6 @@
-//! The newest version of the bundled template as a request itself can carry it, for where no bucket takes the whole text:
-//! without what this cluster does not have, and without what is there for readers. The node script goes beside it, in
+//! The bundled template as a request itself can carry it, so that no bucket comes between the plugin and CloudFormation:
+//! without what is there for readers, and without as much as necessary of what this cluster does not have.
+//! The node script goes beside it, in
 //! parameters, which do not count as the template's text. From the same parameters it makes the same stack. Knows
 //! conditions, and of the resources the one with the script.
 
@@ -9,7 +10,7 @@ use serde_json::{Value, json};
 use starburst_schema::{DERIVED, Derived, ParameterType};
 
 use super::conditions::Conditions;
-use super::{LARGEST_BODY, NODE_SCRIPT, PACKED, VERSION, compact_yaml, settings, tree};
+use super::{BODY, LARGEST_BODY, PACKED, VERSION, Version, compact_yaml, settings};
 use crate::ports::{ParameterValue, RequestText};
 
 /// What decides how a parameter is filled; the rest of a declaration is for people.
@@ -21,12 +22,52 @@ const LONGEST_ITEMS: usize = 30;
 /// Bytes of a parameter's value. Source: CloudFormation, quotas.
 const LONGEST_VALUE: usize = 4_096;
 
-/// Returns the text that goes with these parameters. What depends on a secret, or on a value that the stack keeps,
-/// stays in the template with its condition. `recorded`: see [`super::Version::with_settings`].
+/// Beginnings of the names of parameters that only the plugin sets. Deciding their conditions makes most clusters fit.
+const OF_PLUGIN: [&str; 6] =
+    ["AvailabilityZone", "PasswordsRevision", "ResourceTypes", "RouteTables", "ScheduledWorkers", "VpcEndpoints"];
+
+/// Which parameters a text is made for. Another value of such a parameter needs another text.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fixed {
+    /// Those of [`OF_PLUGIN`]. All inputs can still be changed in the console.
+    OfPlugin,
+    /// All of them.
+    All,
+}
+
+/// Returns [`Version::for_request`] of the newest version.
 #[must_use]
 pub fn for_request(parameters: &BTreeMap<String, ParameterValue>, recorded: &Value) -> RequestText {
-    let whole = tree();
-    let known = Known { template: whole, parameters };
+    Version { number: VERSION, body: BODY }.for_request(parameters, recorded)
+}
+
+impl Version {
+    /// Returns the text that goes with these parameters. What depends on a secret, or on a value that the stack keeps,
+    /// stays in the template with its condition. `recorded`: see [`Version::with_settings`].
+    #[must_use]
+    pub fn for_request(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value) -> RequestText {
+        let Some(whole) = self.tree() else {
+            return RequestText { body: self.with_settings(recorded), parameters: BTreeMap::new() };
+        };
+        let text = |fixed, room| {
+            let (template, script) = shortened(&Known { template: whole, parameters, fixed }, &self.node_script());
+            let body = settings::record(&compact_yaml::write(&template), self.number, recorded, room);
+            RequestText { body, parameters: script }
+        };
+        let general = text(Fixed::OfPlugin, usize::MAX);
+        if general.body.len() <= LARGEST_BODY { general } else { text(Fixed::All, LARGEST_BODY) }
+    }
+
+    /// Returns names of the parameters that are empty by default, and whose default a shortened text can do without.
+    pub fn empty_by_default(&self) -> impl Iterator<Item = &'static str> {
+        let declared = self.tree().and_then(|tree| tree["Parameters"].as_object()).into_iter().flatten();
+        declared.filter(|(_, parameter)| parameter["Default"] == "").map(|(name, _)| name.as_str())
+    }
+}
+
+/// Returns the template without what these parameters leave out, and the parameters that carry its node script.
+fn shortened(known: &Known<'_>, node_script: &str) -> (Value, BTreeMap<String, String>) {
+    let Known { template: whole, parameters, .. } = *known;
     let mut template = whole.clone();
     for section in ["Resources", "Outputs"] {
         let Some(members) = template[section].as_object_mut() else { continue };
@@ -40,7 +81,7 @@ pub fn for_request(parameters: &BTreeMap<String, ParameterValue>, recorded: &Val
             *member = known.chosen(member);
         }
     }
-    let script = take_script(&mut template);
+    let script = take_script(&mut template, node_script);
     for (parameter, declaration) in template["Parameters"].as_object_mut().into_iter().flatten() {
         if let Some(declaration) = declaration.as_object_mut() {
             // What is sent needs no default.
@@ -55,40 +96,34 @@ pub fn for_request(parameters: &BTreeMap<String, ParameterValue>, recorded: &Val
     if let Some(conditions) = template["Conditions"].as_object_mut() {
         conditions.retain(|name, _| named.contains(name));
     }
-    let body = settings::record(&compact_yaml::write(&template), VERSION, recorded, LARGEST_BODY);
-    RequestText { body, parameters: script }
+    (template, script)
 }
 
 /// Takes the packed node script out of the template, and answers it in parameters that the template then refers to.
-fn take_script(template: &mut Value) -> BTreeMap<String, String> {
+fn take_script(template: &mut Value, node_script: &str) -> BTreeMap<String, String> {
     let mut parts = BTreeMap::new();
-    let Some(mut resource) = template["Resources"].as_object_mut().and_then(|all| all.remove(NODE_SCRIPT)) else {
+    let Some(mut resource) = template["Resources"].as_object_mut().and_then(|all| all.remove(node_script)) else {
         return parts;
     };
     let Some(place) = resource.pointer_mut("/Metadata/Node") else { return parts };
     let script = place.as_str().unwrap_or_default().to_owned();
     // It is ASCII: no character is cut.
     for (at, part) in script.as_bytes().chunks(LONGEST_VALUE).enumerate() {
-        parts.insert(format!("{NODE_SCRIPT}Part{at}"), String::from_utf8_lossy(part).into_owned());
+        parts.insert(format!("{node_script}Part{at}"), String::from_utf8_lossy(part).into_owned());
     }
     *place = json!({ "Fn::Join": ["", parts.keys().map(|name| json!({ "Ref": name })).collect::<Vec<_>>()] });
     for name in parts.keys() {
         template["Parameters"][name] = json!({ "Type": "String" });
     }
-    template["Resources"][format!("{PACKED}{NODE_SCRIPT}")] = resource;
+    template["Resources"][format!("{PACKED}{node_script}")] = resource;
     parts
-}
-
-/// Returns names of the parameters that are empty where nobody gives them.
-pub fn empty_by_default() -> impl Iterator<Item = &'static str> {
-    let declared = tree()["Parameters"].as_object().into_iter().flatten();
-    declared.filter(|(_, parameter)| parameter["Default"] == "").map(|(name, _)| name.as_str())
 }
 
 /// The conditions of a template as far as the parameters that are known decide them.
 struct Known<'a> {
     template: &'a Value,
     parameters: &'a BTreeMap<String, ParameterValue>,
+    fixed: Fixed,
 }
 
 impl Known<'_> {
@@ -104,6 +139,9 @@ impl Known<'_> {
 
     fn text(&self, node: &Value) -> Option<String> {
         if let Some(name) = node["Ref"].as_str() {
+            if self.fixed == Fixed::OfPlugin && !OF_PLUGIN.iter().any(|beginning| name.starts_with(beginning)) {
+                return None;
+            }
             return match self.parameters.get(name) {
                 Some(ParameterValue::Text(text)) => Some(text.clone()),
                 Some(ParameterValue::Secret(_) | ParameterValue::Previous) => None,
@@ -124,7 +162,8 @@ impl Known<'_> {
     /// Returns the value of a reference to a parameter that only the plugin computes, where it is shorter than the
     /// reference.
     fn computed(&self, node: &Value) -> Option<String> {
-        let name = node["Ref"].as_str()?;
+        // The engine raises counters in a request without making its text again.
+        let name = node["Ref"].as_str().filter(|name| !name.ends_with("Revision"))?;
         let is_one = |derived: &&Derived| {
             derived.name == name && !derived.secret && derived.kind != ParameterType::CommaDelimitedList
         };

@@ -28,6 +28,7 @@ const EVERYTHING: &[(&str, &str)] = &[
     ("LaunchSuperset", "yes"),
     ("MetastoreType", "standalone"),
     ("OnDemandPercentage", "30"),
+    ("PasswordsRevision", "1"),
     ("PermissionsBoundary", "arn:aws:iam::123456789012:policy/boundary"),
     ("PrestoHttpsCertificateSecretArn", "arn:aws:secretsmanager:us-east-1:123456789012:secret:tls"),
     ("CoordinatorReads", "arn:aws:s3:::bucket/key"),
@@ -71,8 +72,10 @@ fn text(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string().replace("null", ""), str::to_owned)
 }
 
+/// Returns the shortest text as a tree.
 fn template(parameters: &BTreeMap<String, ParameterValue>) -> Value {
-    tree(&for_request(parameters, &Value::Null).body).expect("a template")
+    let known = super::Known { template: bundled(), parameters, fixed: super::Fixed::All };
+    tree(&super::compact_yaml::write(&super::shortened(&known, "NodeScript4").0)).expect("a template")
 }
 
 fn resources(template: &Value) -> BTreeSet<&str> {
@@ -82,9 +85,9 @@ fn resources(template: &Value) -> BTreeSet<&str> {
 #[test]
 fn a_cluster_with_everything_fits_a_request_with_its_settings() {
     let mut parameters = as_sent(EVERYTHING);
-    let size = for_request(&parameters, &Value::Null).body.len();
-    println!("{size} of {LARGEST_BODY} bytes");
-    assert!(size + SETTINGS <= LARGEST_BODY, "{size} bytes");
+    let setting = "s".repeat(SETTINGS);
+    let body = for_request(&parameters, &serde_json::json!({ "stack.policyBody": setting })).body;
+    assert!(body.len() <= LARGEST_BODY && body.contains(&setting), "{} bytes", body.len());
     // What a later request keeps is decided by CloudFormation. Passwords belong to another metastore, which has no volume.
     for name in ["ExternalRdbmsMetastorePassword", "S3AccessKey", "S3SecretKey", "AlluxioSecretProperties"] {
         parameters.insert(name.to_owned(), ParameterValue::Previous);
@@ -109,10 +112,10 @@ fn it_fits_also_where_no_text_is_empty() {
 fn the_node_script_goes_in_parameters_of_its_own() {
     let text = for_request(&BTreeMap::new(), &Value::Null);
     let template = tree(&text.body).expect("a template");
-    let node = &template["Resources"]["PackedNodeScript3"]["Metadata"]["Node"]["Fn::Join"][1];
+    let node = &template["Resources"]["PackedNodeScript4"]["Metadata"]["Node"]["Fn::Join"][1];
     let names: Vec<&str> = node.as_array().expect("parts").iter().filter_map(|part| part["Ref"].as_str()).collect();
     let whole: String = names.iter().map(|name| text.parameters[*name].as_str()).collect();
-    assert_eq!(bundled()["Resources"]["NodeScript3"]["Metadata"]["Node"], whole);
+    assert_eq!(bundled()["Resources"]["NodeScript4"]["Metadata"]["Node"], whole);
     assert!(text.parameters.iter().all(|(name, part)| part.len() <= 4096 && !template["Parameters"][name].is_null()));
 }
 
@@ -144,10 +147,10 @@ fn it_has_the_resources_that_the_parameters_ask_for_and_those_that_only_aws_can_
     let without: BTreeSet<&str> = resources(all).difference(&resources(&everything)).copied().collect();
     assert_eq!(
         without,
-        BTreeSet::from(["GlueEndpoint", "MetastorePassword", "NodeScript3", "NodeSecrets"]),
+        BTreeSet::from(["GlueEndpoint", "MetastorePassword", "NodeScript4", "NodeSecrets"]),
         "no secret is given"
     );
-    assert!(resources(&everything).contains("PackedNodeScript3"), "CloudFormation updates no handle");
+    assert!(resources(&everything).contains("PackedNodeScript4"), "CloudFormation updates no handle");
     let usual = template(&BTreeMap::new());
     assert!(!resources(&usual).contains("Superset") && resources(&usual).contains("Workers"));
     let hidden = BTreeMap::from([("ExternalRdbmsMetastorePassword".to_owned(), ParameterValue::Previous)]);
@@ -186,4 +189,23 @@ fn it_names_nothing_that_it_does_not_have() {
             assert!(name.starts_with("AWS::") || text.contains(&format!("\"{name}\":")), "{name}");
         }
     }
+}
+
+#[test]
+fn a_usual_cluster_keeps_what_an_update_in_the_console_may_switch_on() {
+    let isolated = [
+        ("AvailabilityZone", "us-east-1a"),
+        ("RouteTables", "rtb-1"),
+        ("VpcEndpoints", "yes,yes,yes,yes,yes,yes,yes,no,no,no"),
+    ];
+    let text = for_request(&as_sent(&isolated), &Value::Null).body;
+    println!("{} of {LARGEST_BODY} bytes", text.len());
+    assert!(text.contains("properties=${AlluxioProperties}") && text.contains("\n Superset: "));
+}
+
+#[test]
+fn counters_of_secrets_stay_parameters() {
+    let worker = template(&texts(&[("SecretsRevision", "1"), ("PasswordsRevision", "1")]))["Resources"]["WorkerNode"]
+        .to_string();
+    assert!(worker.contains("${SecretsRevision}") && worker.contains("${PasswordsRevision}"), "{worker}");
 }

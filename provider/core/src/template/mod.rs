@@ -16,11 +16,11 @@ use std::sync::LazyLock;
 use serde_json::Value;
 use starburst_schema::Role;
 
-pub use for_request::{empty_by_default, for_request};
+pub use for_request::for_request;
 pub use settings::{Bundled, recognise};
 pub use versions::{Version, version};
 
-/// The template as people read it, in the console too: CloudFormation takes it from a bucket.
+/// The template as people read it. It is too large for a request.
 pub const BODY: &str = include_str!("../../../../schema/generated/joint-template.yaml");
 /// Bytes of a template body in a request; [`for_request`] makes one. Source: CloudFormation, quotas.
 pub const LARGEST_BODY: usize = 51_200;
@@ -37,11 +37,13 @@ pub fn tree() -> &'static Value {
 
 /// Its version. A change of the template after a release raises it; the text as released stands under
 /// `schema/template-versions/` then, and never changes.
-pub const VERSION: u32 = 3;
+pub const VERSION: u32 = 4;
+/// The first version whose nodes take passwords from a secret of the stack, and keys of JSON secrets.
+pub const HIDES_PASSWORDS: u32 = 4;
 
 /// Logical id of the resource that has the node script in its metadata; a text for a request has it packed, behind the
 /// prefix [`PACKED`], for CloudFormation updates no resource of this type.
-pub const NODE_SCRIPT: &str = "NodeScript3";
+pub const NODE_SCRIPT: &str = "NodeScript4";
 /// See [`NODE_SCRIPT`].
 pub const PACKED: &str = "Packed";
 
@@ -133,6 +135,7 @@ pub const FIELDS_OF_RESOURCES: &[(&str, &str)] = &[
     ("MetastorePassword", "hiveMetastore.password"),
     ("NodeSecrets", "s3.secretKey"),
     ("CatalogList", "catalogs"),
+    ("PropertyPasswords", "catalogs"),
     ("Slot1", "network.subnetId"),
     ("PublicAddress", "presto.allowExternalAccessOnHttp"),
     ("PublicAddressAssociation", "presto.allowExternalAccessOnHttp"),

@@ -3,6 +3,9 @@
 
 const TABLE: &str = include_str!("bootstrap/releases.txt");
 
+/// The one property of its prefix that belongs to the Hive connector, and not to the removed file system.
+const SURVIVOR: &str = "hive.s3.storage-class-filter";
+
 /// The release that nodes install if the stack names none; `bootstrap/engine.txt` has its package.
 pub const DEFAULT: u32 = 476;
 
@@ -23,22 +26,41 @@ pub fn tells_locations_apart(release: u32) -> bool {
     rows().take_while(|row| row.release <= release).last().is_some_and(|row| row.file_systems.contains("native-s3"))
 }
 
-/// Returns the release that removed a property, if it is not above this one.
+/// Returns the release that removed a property, if it is not above this one. `property` is a name, or `NAME=VALUE`.
 #[must_use]
 pub fn removed(property: &str, release: u32) -> Option<u32> {
-    let lines = TABLE.lines().filter_map(|line| line.strip_prefix("gone ")?.split_once(' '));
-    let is_named = |names: &str| {
-        names.split(' ').any(|name| match name.strip_suffix('*') {
-            Some(beginning) => property.starts_with(beginning),
-            None => property == name,
-        })
-    };
-    let found = lines.filter(|(_, names)| is_named(names)).find_map(|(number, _)| number.parse().ok());
-    found.filter(|number| *number <= release)
+    let has = |names: &str| names.split(' ').any(|pattern| matches(pattern, property));
+    let found = lines("gone ").filter(|(_, names)| has(names)).find_map(|(number, _)| number.parse().ok());
+    found.filter(|number| *number <= release && !matches(SURVIVOR, property))
+}
+
+/// Returns the property that replaces a removed one.
+#[must_use]
+pub fn successor(property: &str) -> Option<&'static str> {
+    lines("now ").find(|(pattern, _)| matches(pattern, property)).map(|(_, successor)| successor)
+}
+
+/// Returns whether the plugin carries the SHA-256 of this release.
+#[must_use]
+pub fn has_checksum(release: u32) -> bool {
+    release == DEFAULT || rows().any(|row| row.release == release && row.sha256 != "-")
+}
+
+/// Returns the first word and the rest of each line of one kind.
+fn lines(kind: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
+    TABLE.lines().filter_map(move |line| line.strip_prefix(kind)?.split_once(' '))
+}
+
+fn matches(pattern: &str, property: &str) -> bool {
+    match pattern.strip_suffix('*') {
+        Some(beginning) => property.starts_with(beginning),
+        None => property == pattern || property.split('=').next() == Some(pattern),
+    }
 }
 
 struct Row {
     release: u32,
+    sha256: &'static str,
     file_systems: &'static str,
 }
 
@@ -47,7 +69,7 @@ fn rows() -> impl Iterator<Item = Row> {
     TABLE.lines().filter_map(|line| {
         let mut columns = line.splitn(6, ' ');
         let release = columns.next()?.parse().ok()?;
-        Some(Row { release, file_systems: columns.nth(4).unwrap_or_default() })
+        Some(Row { release, sha256: columns.nth(3)?, file_systems: columns.next().unwrap_or_default() })
     })
 }
 

@@ -3,7 +3,7 @@
 
 use serde_json::{Map, Value};
 
-use super::{LARGEST_BODY, LARGEST_OBJECT, VERSION, Version};
+use super::{LARGEST_BODY, LARGEST_OBJECT, Version};
 
 /// What a template says of itself.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -19,7 +19,7 @@ impl Version {
     /// fit is left out, the longest values first: an import then proposes the default.
     #[must_use]
     pub fn with_settings(&self, settings: &Value) -> String {
-        let largest = if self.number == VERSION { LARGEST_OBJECT } else { LARGEST_BODY };
+        let largest = if self.body.len() > LARGEST_BODY { LARGEST_OBJECT } else { LARGEST_BODY };
         record(self.body, self.number, settings, largest)
     }
 }

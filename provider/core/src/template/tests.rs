@@ -228,3 +228,9 @@ fn every_drain_hook_has_the_heartbeat_that_the_rules_count_with() {
         assert_eq!(hook["HeartbeatTimeout"], super::DRAIN_HEARTBEAT);
     }
 }
+
+/// CloudFormation returns `?` for any other character, and the node script would no longer have its checksum.
+#[test]
+fn the_template_is_ascii() {
+    assert!(BODY.is_ascii() && JSON.is_ascii());
+}

@@ -2,6 +2,9 @@
 //! another. Knows no cluster.
 
 use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+use serde_json::Value;
 
 use super::{BODY, VERSION};
 
@@ -9,6 +12,7 @@ use super::{BODY, VERSION};
 const OLDER: &[Version] = &[
     Version { number: 1, body: include_str!("../../../../schema/template-versions/1.yaml") },
     Version { number: 2, body: include_str!("../../../../schema/template-versions/2.yaml") },
+    Version { number: 3, body: include_str!("../../../../schema/template-versions/3.yaml") },
 ];
 
 /// One version of the bundled template.
@@ -28,6 +32,26 @@ pub fn version(number: u32) -> Option<Version> {
 }
 
 impl Version {
+    /// Returns it in the form of [`super::JSON`], from which the text for a request is made. `None` for a version
+    /// whose whole text fits a request.
+    #[must_use]
+    pub fn tree(&self) -> Option<&'static Value> {
+        static THIRD: LazyLock<Value> = LazyLock::new(|| {
+            serde_json::from_str(include_str!("../../../../schema/template-versions/3.json")).unwrap_or_default()
+        });
+        match self.number {
+            VERSION => Some(super::tree()),
+            3 => Some(&THIRD),
+            _ => None,
+        }
+    }
+
+    /// Returns the logical id of the resource with its node script.
+    #[must_use]
+    pub fn node_script(&self) -> String {
+        format!("NodeScript{}", self.number)
+    }
+
     /// Returns names of the parameters that it declares.
     #[must_use]
     pub fn parameters(&self) -> BTreeSet<&'static str> {

@@ -278,6 +278,7 @@ impl From<VpcEndpoint> for ports::VpcEndpoint {
         Self {
             id: endpoint.vpc_endpoint_id,
             service: endpoint.service_name,
+            state: endpoint.state.to_lowercase(),
             private_dns: endpoint.private_dns_enabled,
             route_tables: (endpoint.vpc_endpoint_type == "Gateway").then_some(endpoint.route_table_id_set),
             tags: endpoint.tag_set.into_iter().map(|tag| (tag.key, tag.value)).collect(),

@@ -152,6 +152,7 @@ async fn ways_out_of_a_network() {
     assert_eq!(found, [nat, gone]);
     let found = aws.compute.vpc_endpoints("vpc-1").await.expect("an answer");
     let gateway = VpcEndpoint {
+        state: "available".into(),
         id: "vpce-1".into(),
         service: "com.amazonaws.us-east-1.s3".into(),
         private_dns: false,
@@ -159,6 +160,7 @@ async fn ways_out_of_a_network() {
         tags: BTreeMap::new(),
     };
     let interface = VpcEndpoint {
+        state: "available".into(),
         id: "vpce-2".into(),
         service: "com.amazonaws.us-east-1.logs".into(),
         private_dns: true,

@@ -147,6 +147,30 @@ pub static ENDPOINTS_OF_OTHERS: Code = Code::new(
     1164,
     "the nodes use VPC endpoints of another stack",
     "A VPC can have only one endpoint with private DNS names for each service. The existing one belongs to another \
-     stack and is deleted with it.",
+     stack. If that is a cluster, the provider refuses to delete it while this one needs the endpoint.",
     "Delete that stack last, or create the endpoints outside both stacks.",
+);
+
+/// The policies of a role exceed IAM's limit.
+pub static POLICY_TOO_LARGE: Code = Code::new(
+    1174,
+    "the policies of the nodes' role are too large",
+    "IAM allows 10,240 characters for all inline policies of a role. They name each bucket, Glue database and secret.",
+    "Shorten the input that the message names, or bring a role of your own in `ec2.instanceProfile`.",
+);
+
+/// An endpoint is about to go.
+pub static ENDPOINT_LEAVING: Code = Code::new(
+    1175,
+    "a VPC endpoint that the nodes need is being deleted",
+    "The nodes cannot rely on it, and AWS refuses a second endpoint of the service while it exists.",
+    "Wait until it is gone, then run again.",
+);
+
+/// Another cluster needs endpoints that would go.
+pub static ENDPOINTS_IN_USE: Code = Code::new(
+    1176,
+    "another cluster needs the VPC endpoints of this one",
+    "The other cluster has no other way to AWS. Without the endpoints it can neither read S3 nor start a node.",
+    "Delete the other cluster first, or give its subnet a route through a NAT gateway.",
 );

@@ -329,17 +329,17 @@ pub static SECRET_TWICE: Code = Code::new(
 /// A package has no digest.
 pub static PACKAGE_WITHOUT_DIGEST: Code = Code::new(
     1066,
-    "a package has no SHA-256",
-    "Without a SHA-256, the nodes install whatever is at the URI.",
-    "Set the SHA-256 of the package.",
+    "a download has no SHA-256",
+    "Without a SHA-256, whoever can change the file at the URI decides what runs.",
+    "Set the SHA-256 in the input that the message names.",
 );
 
 /// A digest without a package.
 pub static DIGEST_WITHOUT_PACKAGE: Code = Code::new(
     1067,
-    "a SHA-256 has no package",
-    "The default package has its own SHA-256.",
-    "Set the URI of the package, or remove the SHA-256.",
+    "a SHA-256 has no download",
+    "The provider has the SHA-256 of default packages and of local files.",
+    "Set the URI, or remove the SHA-256.",
 );
 
 /// The licence is not used.
@@ -487,4 +487,48 @@ pub static NOT_CACHED: Code = Code::new(
      http://127.0.0.1:39999/api/v1/s3. The cluster's own catalog `hive` does.",
     "Copy the S3 properties from `/opt/starburst/presto/etc/catalog/hive.properties` on a node, or leave the catalog \
      as it is.",
+);
+
+/// A secret is in an input that others can read.
+pub static SECRET_SHOWN: Code = Code::new(
+    1168,
+    "a secret is in an input that is not kept secret",
+    "AWS shows parameters, tags and user data to everybody who may read the stack. Trino repeats connection URLs in \
+     error messages. Terraform stores all arguments in its state.",
+    "Move the secret to the input that the message names.",
+);
+
+/// Alluxio's web ports are closed.
+pub static WEB_PORTS_CLOSED: Code = Code::new(
+    1169,
+    "Alluxio's web ports are closed",
+    "The ports ask for no login, and show every property that Alluxio does not know as a credential. If a secret could \
+     be among these, only the nodes reach the ports.",
+    "Reach the ports through Session Manager or SSH, or use only secret properties that Alluxio hides.",
+);
+
+/// A folder sets what differs from node to node.
+pub static SET_BY_NODE: Code = Code::new(
+    1170,
+    "your Presto configuration has a setting of a single machine",
+    "Each node computes its role, its ID, the address of the coordinator and its heap. All nodes need the same \
+     `node.environment` and shared secret.",
+    "Remove the line from the folder.",
+);
+
+/// A Delta Lake catalog writes through Alluxio.
+pub static COMMITS_UNSAFE: Code = Code::new(
+    1171,
+    "a Delta Lake catalog can lose commits",
+    "Alluxio ignores the condition that lets only one of two writers commit a version of a table.",
+    "Let the catalog use S3 directly, as a `delta` catalog in `catalogs` does.",
+);
+
+/// A placeholder stands for a password that the stack does not have.
+pub static PASSWORD_UNKNOWN: Code = Code::new(
+    1172,
+    "a property has a placeholder instead of its password",
+    "An import cannot read passwords, and writes placeholders. The stack can keep all passwords of an input, but not \
+     some of them.",
+    "Write the real value of the property.",
 );

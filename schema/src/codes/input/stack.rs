@@ -235,3 +235,12 @@ pub static TEMPLATE_CHANGED: Code = Code::new(
     "The object in S3 does not match `stack.template.sha256`, or you may not read it.",
     "Check the new template, then set its SHA-256. `sha256sum FILE` prints it.",
 );
+
+/// The stack has a template version with known faults.
+pub static TEMPLATE_FAULTS: Code = Code::new(
+    1173,
+    "this version of the bundled template has known faults",
+    "A stack keeps its template version until you ask for another one. Version 4 mends faults that can expose secrets \
+     and lose data.",
+    "Set `stack.templateVersion` to `4`. The preview shows which nodes the upgrade replaces.",
+);

@@ -11,7 +11,7 @@ use crate::cluster::inputs::parameters::Uploaded;
 use crate::cluster::preflight::Facts;
 use crate::failure::Failure;
 use crate::path::Path;
-use crate::ports::{Ports, TemplateSource, until_cancelled};
+use crate::ports::{Ports, StackRequest, TemplateSource};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::template::{self, LARGEST_BODY};
 use crate::value::Value;
@@ -28,6 +28,8 @@ struct Packed {
 pub enum Upload {
     /// What is not in the bucket yet is written.
     Yes,
+    /// Only a template is written: a preview by change set, for which CloudFormation reads it.
+    Template,
     /// Nothing is written: a preview.
     No,
 }
@@ -80,7 +82,7 @@ pub async fn places(
     for field in FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder)) {
         if let (Some(before), Some(bucket)) = (before, bucket)
             && let Some(uri) = before.kept(field, inputs, bucket)
-            && (upload == Upload::No || is_there(ports, bucket, uri).await?)
+            && (upload != Upload::Yes || is_there(ports, bucket, uri).await?)
         {
             uploaded.insert(Path::from(*field), uri.clone());
             continue;
@@ -89,19 +91,21 @@ pub async fn places(
         let Some(bucket) = bucket else {
             return Err(unreadable(&packed.path, "there is no bucket to upload it to"));
         };
-        store(ports, bucket, &packed.key, packed.content, upload).await?;
+        if upload == Upload::Yes {
+            store(ports, bucket, &packed.key, packed.content).await?;
+        }
         uploaded.insert(packed.path, format!("s3://{bucket}/{}", packed.key));
     }
     Ok(uploaded)
 }
 
-/// Writes what is not in the bucket yet, if that is wanted.
-async fn store(ports: Ports<'_>, bucket: &str, key: &str, content: Vec<u8>, upload: Upload) -> Result<(), Failure> {
-    let there = upload == Upload::No || ports.objects.exists(bucket, key).await.map_err(|error| from_call(&error))?;
+/// Writes what is not in the bucket yet. An object that is there may have been changed: its readers compare it.
+async fn store(ports: Ports<'_>, bucket: &str, key: &str, content: Vec<u8>) -> Result<(), Failure> {
+    let there = ports.objects.exists(bucket, key).await.map_err(|error| from_call(&error))?;
     if there { Ok(()) } else { ports.objects.put(bucket, key, content).await.map_err(|error| from_call(&error)) }
 }
 
-/// Returns the part of a key that follows from the content.
+/// Returns the part of a key that follows from the content. Nodes compute it again, in `bootstrap/packages.sh`.
 fn name_of(content: &[u8]) -> String {
     let mut digest = crate::stack::token::digest(&[content]);
     digest.truncate(DIGITS);
@@ -137,29 +141,49 @@ pub async fn custom_template<'a>(
     let Some(own) = &facts.own else { return Ok(None) };
     let source = match &own.source {
         Source::Current => TemplateSource::Previous,
-        Source::Url(url) => TemplateSource::Url(url.clone()),
+        Source::Url(url) => match own.pinned.clone() {
+            Some(text) => TemplateSource::Hosted { url: url.clone(), text },
+            None => TemplateSource::Url(url.clone()),
+        },
         Source::Body(body) if body.len() <= LARGEST_BODY => TemplateSource::Body(body.clone()),
         Source::Body(body) => {
             let bucket = text(inputs, &fields::stack::ASSET_BUCKET).unwrap_or_default();
-            let content = body.clone().into_bytes();
-            let key = format!("{}/template-{}", prefix(inputs), name_of(&content));
-            store(ports, &bucket, &key, content, upload).await?;
-            TemplateSource::Url(url_of(ports, &bucket, &ports.identity.region(), &key))
+            let key = format!("{}/template-{}", prefix(inputs), name_of(body.as_bytes()));
+            hosted(ports, &bucket, &key, body.clone(), upload).await?
         }
     };
     Ok(Some((own, source)))
 }
 
-/// Returns the URL of the newest bundled template, with the settings that it records, in a bucket of the cluster.
-/// `None` for an older version, which goes with the request, and where S3 does not take it: then the request carries a
-/// shorter text.
-pub async fn bundled_template(ports: Ports<'_>, inputs: &Value, version: u32, upload: Upload) -> Option<String> {
-    let newest = template::version(version).filter(|_| version == template::VERSION)?;
-    let bucket = bucket(inputs)?;
-    let content = newest.with_settings(&crate::cluster::apply::request::operational(inputs)).into_bytes();
-    let key = format!("{}/{TEMPLATE}{version}-{}.yaml", prefix(inputs), name_of(&content));
-    until_cancelled(ports, store(ports, &bucket, &key, content, upload)).await?.ok()?;
-    Some(url_of(ports, &bucket, &ports.identity.region(), &key))
+/// Sends the whole bundled template through a bucket, if the text for the request is too large or the stack has to
+/// keep the whole one. Where S3 does not take it, the request stays as it is.
+pub async fn host_bundled(
+    ports: Ports<'_>,
+    inputs: &Value,
+    request: &mut StackRequest,
+    (version, whole): (u32, bool),
+    upload: Upload,
+) {
+    let is_needed = matches!(&request.template, TemplateSource::Text(text) if whole || text.body.len() > LARGEST_BODY);
+    let (true, Some(bundled), Some(bucket)) = (is_needed, template::version(version), bucket(inputs)) else { return };
+    let text = bundled.with_settings(&super::request::operational(inputs));
+    let key = format!("{}/{TEMPLATE}{version}-{}.yaml", prefix(inputs), name_of(text.as_bytes()));
+    if let Ok(source) = hosted(ports, &bucket, &key, text, upload).await {
+        request.template = source;
+    }
+}
+
+async fn hosted(
+    ports: Ports<'_>,
+    bucket: &str,
+    key: &str,
+    text: String,
+    upload: Upload,
+) -> Result<TemplateSource, Failure> {
+    if upload != Upload::No {
+        store(ports, bucket, key, text.clone().into_bytes()).await?;
+    }
+    Ok(TemplateSource::Hosted { url: url_of(ports, bucket, &ports.identity.region(), key), text })
 }
 
 /// Returns the bucket for what the plugin itself writes: the one of assets, else that of the root mount, where it is in
@@ -175,13 +199,19 @@ async fn pack(ports: Ports<'_>, field: &Field, value: &Value, prefix: &str) -> R
     let path = Path::from(field);
     let folder = matches!(field.kind, Kind::Folder);
     let Some(entries) = local_entries(ports, &path, value).await? else { return Ok(None) };
-    let (content, ending) = if folder {
-        (ports.files.pack(&entries).map_err(|why| unreadable(&path, &why))?, "zip")
+    let content = if folder {
+        ports.files.pack(&entries).map_err(|why| unreadable(&path, &why))?
     } else {
-        (entries.into_iter().next().map(|entry| entry.content).unwrap_or_default(), "sh")
+        entries.into_iter().next().map(|entry| entry.content).unwrap_or_default()
     };
+    Ok(Some(Packed { path, key: key_of(prefix, field, &content), content }))
+}
+
+/// Returns the key of a local file or folder with this content.
+pub fn key_of(prefix: &str, field: &Field, content: &[u8]) -> String {
     let name = field.path.rsplit('.').next().unwrap_or(field.path);
-    Ok(Some(Packed { path, key: format!("{prefix}/{name}-{}.{ending}", name_of(&content)), content }))
+    let ending = if matches!(field.kind, Kind::Folder) { "zip" } else { "sh" };
+    format!("{prefix}/{name}-{}.{ending}", name_of(content))
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use starburst_schema::fields::stack as stack_fields;
+use starburst_schema::fields::{alluxio, stack as stack_fields};
 use starburst_schema::{Effect, FIELDS};
 
 use super::assets::Upload;
@@ -40,7 +40,7 @@ pub fn is_wanted(inputs: &Value) -> bool {
 /// What early validation refuses, and whatever kept CloudFormation from making or showing it.
 pub async fn preview(update: Update<'_>, facts: &Facts, renew: bool) -> Result<ChangeSetPreview, Failure> {
     let ports = update.context.ports;
-    let (request, _) = unless_cancelled(ports, update_request::build(update, facts, Upload::No)).await?;
+    let (request, _) = unless_cancelled(ports, update_request::build(update, facts, Upload::Template)).await?;
     let fields = diagnosis::fields_of(update.inputs);
     let operation = Operation {
         id: Some(update.prior.id.clone()),
@@ -68,12 +68,18 @@ pub fn shown(plan: &Plan) -> Shown {
     let derived = starburst_schema::DERIVED.iter().map(|derived| derived.name.to_owned());
     let sections: BTreeSet<&str> = changed.iter().map(|path| path.split('.').next().unwrap_or(path)).collect();
     let of_changed = |path: &str| sections.contains(path.split('.').next().unwrap_or(path));
+    // The node script has another resource in each version, and in each of the template's two forms.
+    let scripts = (1..=template::VERSION).filter_map(template::version).map(|version| version.node_script());
+    let scripts = scripts.flat_map(|id| [format!("{}{id}", template::PACKED), id]);
+    let passwords = changed.contains(alluxio::PROPERTIES.path).then(|| "PropertyPasswords".to_owned());
     Shown {
         parameters: parameters.map(|parameter| parameter.name.to_owned()).chain(derived).collect(),
         resources: template::FIELDS_OF_RESOURCES
             .iter()
             .filter(|(_, path)| of_changed(path))
             .map(|(id, _)| (*id).to_owned())
+            .chain(scripts)
+            .chain(passwords)
             .collect(),
     }
 }

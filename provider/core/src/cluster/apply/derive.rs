@@ -7,9 +7,9 @@ use starburst_schema::fields::{alluxio, catalogs as fields, ec2, network, packag
 use starburst_schema::{DERIVED, FIELDS, Field, Role, in_places};
 
 use crate::cluster::api::Plan;
-use crate::cluster::inputs::catalogs;
 use crate::cluster::inputs::effective::{effective, text, texts};
 use crate::cluster::inputs::parameters::{Uploaded, canonical_network, plain_json};
+use crate::cluster::inputs::{catalogs, passwords, web_ports};
 use crate::cluster::plan::{release, rolls};
 use crate::cluster::preflight::{Facts, is_called};
 use crate::cluster::schedule;
@@ -63,7 +63,7 @@ const NONE: &str = "none";
 pub fn derive(from: &DeriveContext<'_>) -> BTreeMap<String, String> {
     let mut all = BTreeMap::new();
     for derived in DERIVED {
-        let passing = PASSING.contains(&derived.name);
+        let passing = PASSING.contains(&derived.name) || from.follows_version(derived.name);
         let kept = from.stored.get(derived.name).filter(|_| !passing && !from.changes(derived.from));
         let value = match kept {
             Some(kept) => Some(kept.clone()),
@@ -118,6 +118,7 @@ impl DeriveContext<'_> {
         let sizes = |role, nodes| rolls::sizes(role, inputs, nodes, self.restarts());
         let workers = sizes(Role::Worker, self.workers.unwrap_or_else(|| rolls::nodes(Role::Worker, inputs)));
         let coordinators = sizes(Role::Coordinator, rolls::nodes(Role::Coordinator, inputs));
+        let for_nodes = || catalogs::for_nodes(inputs, self.plan.template.next_version());
         Some(match name {
             "ResourceTypes" => if self.basic_resources { "basic" } else { "full" }.to_owned(),
             "WorkerThreads" => {
@@ -151,8 +152,8 @@ impl DeriveContext<'_> {
             "ReadableArns" | "CoordinatorReads" | "WorkerReads" | "MetastoreReads" | "SupersetReads" => {
                 self.reads(name)
             }
-            "CatalogFiles" => catalogs::text(inputs),
-            "CatalogSecrets" => catalogs::variables(inputs).into_iter().collect::<Vec<_>>().join(","),
+            "CatalogFiles" => catalogs::text(&for_nodes()),
+            "CatalogSecrets" => catalogs::variables(&for_nodes()).into_iter().collect::<Vec<_>>().join(","),
             "CatalogManagement" => {
                 // Which package it is says nothing of the release.
                 let is_given = |field: &Field| !inputs.at(&Path::from(field)).is_null();
@@ -166,10 +167,42 @@ impl DeriveContext<'_> {
             "RootDeviceName" => self.root_device()?,
             "SupersetImageId" => self.superset_image()?,
             "MetastoreInstanceType" => self.metastore_type().to_owned(),
+            "AlluxioWebPorts" => self.web_ports(name),
+            passwords::REVISION => self.passwords_revision(),
             "OptionsRevision" => self.options_revision(name),
             _ if name.ends_with("Revision") => self.next_revision(name),
             _ => return None,
         })
+    }
+
+    /// Returns whether another template needs another value of a parameter. Catalogs that were given by hand stay.
+    fn follows_version(&self, name: &str) -> bool {
+        let of_catalogs = matches!(name, "CatalogFiles" | "CatalogSecrets" | "CoordinatorReads" | "WorkerReads")
+            && !self.inputs.at(&Path::from(&fields::CATALOGS)).is_null();
+        let template = &self.plan.template;
+        (of_catalogs || name == passwords::REVISION) && template.before.is_some_and(|before| before != template.after)
+    }
+
+    fn passwords_revision(&self) -> String {
+        if self.plan.template.next_version() < template::HIDES_PASSWORDS || passwords::all(self.inputs).is_empty() {
+            return String::new();
+        }
+        let changed = passwords::CARRIERS.iter().any(|(field, _)| self.changes_passwords(field));
+        let kept = self.stored.get(passwords::REVISION).filter(|kept| !kept.is_empty() && !changed);
+        kept.cloned().unwrap_or_else(|| self.next_revision(passwords::REVISION))
+    }
+
+    fn changes_passwords(&self, field: &Field) -> bool {
+        let mut changes = self.plan.changes.iter().filter(|change| change.path == Path::from(field));
+        changes.any(|change| passwords::differ(field, &change.before, &change.after))
+    }
+
+    /// Closed ports open only when a secret changes: an imported stack has secrets that no input shows.
+    fn web_ports(&self, name: &str) -> String {
+        let stays_closed = self.stored.get(name).is_some_and(|ports| ports == "closed")
+            && !self.changes(&[&alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN])
+            && !self.changes_passwords(&alluxio::PROPERTIES);
+        if stays_closed || web_ports::exposing(self.inputs).is_some() { "closed" } else { "open" }.to_owned()
     }
 
     fn restarts(&self) -> bool {
@@ -218,7 +251,7 @@ impl DeriveContext<'_> {
             let uploaded = self.uploaded.get(&path).cloned();
             let Some(text) = uploaded.or_else(|| text(self.inputs, field)) else { continue };
             if text.starts_with("arn:") && text.contains(":secretsmanager:") {
-                arns.insert(text);
+                arns.insert(passwords::secret_arn(&text).to_owned());
             } else if let Some(rest) = text.strip_prefix("s3://") {
                 let all = if field.path == packages::MIRROR_URI.path { "/*" } else { "" };
                 arns.insert(format!("arn:{partition}:s3:::{}{all}", rest.trim_end_matches('/')));

@@ -7,6 +7,7 @@ pub(crate) mod derive;
 #[cfg(test)]
 mod derive_tests;
 mod left_versions;
+pub(crate) mod pending;
 pub(crate) mod preview;
 pub mod request;
 pub(crate) mod revert;
@@ -30,7 +31,7 @@ use super::observe::provisioned_product::{self, Wanted};
 use super::observe::{self, guard, outputs};
 use super::plan::{plan_at, refuse_errors, rolls, template_version};
 use super::state::ClusterState;
-use super::{custom_template, diagnosis, preflight, scaling};
+use super::{custom_template, diagnosis, preflight, scaling, shared_endpoints};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::{Ports, Progress, Stack, StackRequest, until_cancelled};
 use crate::stack::diagnosis::call_failure::from_call;
@@ -50,24 +51,34 @@ pub async fn create(context: Context<'_>, inputs: &Value) -> Result<Applied, Fai
     let Context { ports, requester, timeout, .. } = context;
     let plan = super::plan(None, inputs);
     refuse_errors(&plan)?;
-    let (request, state) = unless_cancelled(ports, first_request(context, inputs, &plan)).await?;
+    let (request, state, unconfirmed) = unless_cancelled(ports, first_request(context, inputs, &plan)).await?;
     // How many resources the conditions of another template leave is not known.
     let resources = (state.template_version != 0)
         .then(|| Expected::count(state.template_version, &request, &ports.identity.region()));
     let mut operation =
         operation(requester, inputs, Goal::Create, None, Some(request), timeout.unwrap_or(DEFAULT_TIMEOUT));
     operation.resources = resources;
+    operation.unconfirmed = unconfirmed.as_ref().map(|stack| stack.id.clone());
     let outcome = stack::run(ports, operation).await;
     let (applied, stack) = conclude(ports, inputs, state, outcome).await?;
-    finished(ports, inputs, &plan, revert::record_template_versions(ports, applied, &stack).await, &stack).await
+    let applied = revert::record_template_versions(ports, applied, &stack).await;
+    let mut result = finished(ports, inputs, &plan, applied, &stack).await;
+    // Last of all: a run that is killed before it leaves a stack that the next one takes over.
+    if unconfirmed.is_some_and(|found| found.id == stack.id) {
+        pending::claim(ports, inputs, &stack.id).await?;
+    } else if let Ok(applied) | Err(FailedApply { partial: Some(applied), .. }) = &mut result {
+        pending::confirm(ports, inputs, &stack, applied).await;
+    }
+    result
 }
 
-/// Checks a new cluster with AWS, and returns the request that creates it and the record that goes with it.
+/// Checks a new cluster with AWS, and returns the request that creates it, the record that goes with it, and the stack
+/// that an earlier create left unconfirmed.
 async fn first_request(
     context: Context<'_>,
     inputs: &Value,
     plan: &Plan,
-) -> Result<(StackRequest, ClusterState), Failure> {
+) -> Result<(StackRequest, ClusterState, Option<Stack>), Failure> {
     let Context { ports, requester, settings, .. } = context;
     let facts = preflight::preflight(context, None, inputs, plan).await?;
     let (uploaded, mut state) =
@@ -86,9 +97,10 @@ async fn first_request(
         basic_resources: settings.basic_resources,
         client_address: None,
     });
+    state.claimed = facts.unconfirmed.as_ref().is_some_and(pending::has_ended);
+    pending::keep_images(facts.unconfirmed.as_ref(), &mut state.derived);
     let own = assets::custom_template(ports, inputs, &facts, Upload::Yes).await?;
-    let hosted = assets::bundled_template(ports, inputs, state.template_version, Upload::Yes).await;
-    let (request, derived) = request::build(&Parts {
+    let (mut request, derived) = request::build(&Parts {
         requester,
         settings,
         inputs,
@@ -98,11 +110,12 @@ async fn first_request(
         newer: None,
         before: &BTreeMap::new(),
         own,
-        hosted,
     });
+    request.policy_body = pending::policy(inputs);
+    assets::host_bundled(ports, inputs, &mut request, (state.template_version, false), Upload::Yes).await;
     request::refuse_too_large(&request)?;
     state.derived = derived;
-    Ok((request, state))
+    Ok((request, state, facts.unconfirmed))
 }
 
 /// Updates the cluster in place. Settings that never touch the stack cause no call at all. By default it may take 60
@@ -121,6 +134,7 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Value) -> Resu
     if !plan.touches_stack() && (state.operation.is_none() || (half_deleted && !plan.is_empty())) {
         return Ok(Applied { id: prior.id.clone(), outputs: echo(inputs, &prior.outputs) });
     }
+    let interrupted = state.operation;
     let Checked { plan, scaled, sends_size, versions, request, state } =
         unless_cancelled(ports, checked(context, prior, inputs, plan)).await?;
     let limit = timeout.unwrap_or_else(|| default_update_timeout(prior, inputs, &plan));
@@ -150,7 +164,10 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Value) -> Resu
     let untouched = matches!(outcome, Outcome::Failed { after_touch: false, .. });
     let concluded = conclude(ports, inputs, state, outcome).await;
     match concluded {
-        Ok((applied, stack)) => {
+        Ok((mut applied, stack)) => {
+            if pending::was_resumed(ports, inputs, interrupted.as_ref(), &stack.id).await {
+                pending::confirm(ports, inputs, &stack, &mut applied).await;
+            }
             // The bounds of a cluster that scales by itself are the template's.
             if let Some(Scaled { group: before, .. }) = scaled.as_ref().filter(|_| scaling::is_external(inputs)) {
                 // Where no parameter carries the size, the update set the template's.
@@ -239,7 +256,9 @@ pub async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> 
     guard::same_region(ports, &prior.id)?;
     unless_cancelled(ports, guard::same_account(ports, settings, Some(&prior.id))).await?;
     provisioned_product::refuse(&prior.id, Wanted::Removal)?;
-    let limit = timeout.unwrap_or(DEFAULT_TIMEOUT);
+    let (limit, began) = (timeout.unwrap_or(DEFAULT_TIMEOUT), ports.clock.now());
+    let waited = unless_cancelled(ports, shared_endpoints::wait_until_unused(ports, prior, began + limit)).await?;
+    let limit = Millis(limit.0.saturating_sub(waited.0));
     let operation = operation(requester, &prior.inputs, Goal::Delete, Some(prior), None, limit);
     let prefix = format!("{}/", assets::prefix(&prior.inputs));
     // No deletion needs the template, and what comes after it is not done again by a run that finds the stack gone.

@@ -4,14 +4,14 @@ use starburst_schema::fields::stack;
 
 use super::assets::Upload;
 use super::update_request::{self, Update};
-use super::{change_set, sizes};
+use super::{change_set, pending, sizes};
 use crate::cluster::api::{ChangeSetPreview, Context, PreviewUse, Previewed, Prior};
 use crate::cluster::inputs::effective::text;
 use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::observe::{self, outputs, status_notice};
 use crate::cluster::plan::{notes, plan_at, refuse_errors};
 use crate::cluster::{custom_template, preflight};
-use crate::failure::Failure;
+use crate::failure::{Failure, Message};
 use crate::ports::until_cancelled;
 use crate::value::Value;
 
@@ -59,6 +59,10 @@ pub async fn preview(
                 unless_cancelled(ports, status_notice::of_update(ports, prior, inputs)).await?
             }
             Some(_) => None,
+            None if facts.unconfirmed.as_ref().is_some_and(pending::has_ended) => Some(Message::new(
+                "an earlier run created this stack and was cut off: the apply takes the stack over if that run had the same \
+                 inputs and state, and changes nothing otherwise",
+            )),
             None => status_notice::of_leftover(facts.leftover.as_deref(), inputs),
         };
         if let Some(prior) = prior.filter(|_| plan.replace.is_empty() && change_set::is_wanted(inputs)) {

@@ -10,6 +10,7 @@ use crate::cluster::api::{Requester, Settings};
 use crate::cluster::custom_template::CustomTemplate;
 use crate::cluster::inputs::effective::{effective, name_of, text, texts};
 use crate::cluster::inputs::parameters::{self, Uploaded, plain_json};
+use crate::cluster::inputs::{marks, passwords};
 use crate::cluster::state::ClusterState;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
@@ -45,8 +46,6 @@ pub struct Parts<'a> {
     pub before: &'a BTreeMap<String, String>,
     /// The template of the user's and where AWS finds it.
     pub own: Option<(&'a CustomTemplate, TemplateSource)>,
-    /// The URL of the newest bundled template, where a bucket has it.
-    pub hosted: Option<String>,
 }
 
 /// Returns the request, and the computed values that the record keeps: beside a template of the user's those alone that
@@ -124,27 +123,21 @@ pub fn policy(inputs: &Value, prior: Option<&Value>) -> Option<String> {
 
 /// Returns the stack's version of the bundled template and the parameters that it declares.
 fn bundled(parts: &Parts<'_>) -> (TemplateSource, BTreeMap<String, ParameterValue>) {
-    let mut all = parameters::from_inputs(parts.inputs, parts.prior, parts.uploaded);
+    let open = passwords::open_inputs(parts.inputs, parts.state.template_version);
+    let mut all = parameters::from_inputs(&open, parts.prior, parts.uploaded);
+    let has_passwords = parts.before.get(passwords::REVISION).is_some_and(|revision| !revision.is_empty());
+    all.extend(passwords::parameters(parts.inputs, parts.prior.filter(|_| has_passwords)));
     for (name, text) in &parts.state.derived {
         all.insert(name.clone(), ParameterValue::Text(text.clone()));
     }
     if let Some(version) = template::version(parts.state.template_version) {
         let declared = version.parameters();
         all.retain(|name, _| declared.contains(name.as_str()));
-        let settings = operational(parts.inputs);
-        if version.number < template::VERSION {
-            return (TemplateSource::Body(version.with_settings(&settings)), all);
-        }
         // What is sent needs no default in the text, whose length is limited.
-        for name in template::empty_by_default() {
+        for name in version.empty_by_default() {
             all.entry(name.to_owned()).or_insert_with(|| ParameterValue::Text(String::new()));
         }
-        let instead = template::for_request(&all, &settings);
-        let template = match &parts.hosted {
-            Some(url) => TemplateSource::Hosted { url: url.clone(), instead },
-            None => TemplateSource::Text(instead),
-        };
-        return (template, all);
+        return (TemplateSource::Text(version.for_request(&all, &operational(parts.inputs))), all);
     }
     let known = parts.newer.clone().unwrap_or_default();
     all.retain(|name, _| known.contains(name));
@@ -220,6 +213,7 @@ pub fn operational(inputs: &Value) -> serde_json::Value {
         if local
             && !elsewhere
             && !transient
+            && !marks::is_marked(inputs, &Path::from(*field))
             && let Some(json) = plain_json(value)
         {
             recorded.insert(field.path.to_owned(), json);

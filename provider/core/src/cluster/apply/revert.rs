@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use starburst_schema::fields::ec2;
+use starburst_schema::fields::ec2::ROLLING_UPDATE_DRAIN_TIMEOUT;
 
 use super::request::{self, CLUSTER_TAG, OWNER_TAG};
 use super::sizes;
@@ -97,6 +98,7 @@ pub async fn record_template_versions(ports: Ports<'_>, applied: Applied, stack:
     let Some(Ok(groups)) = until_cancelled(ports, ports.auto_scaling.stack_groups(&stack.id)).await else {
         return applied;
     };
+    report_draining(ports, &groups);
     // A group that is still foreign keeps the version that was noted before.
     let kept = state.versions.clone();
     state.versions = by_logical_id(&stack.id, groups)
@@ -108,6 +110,20 @@ pub async fn record_template_versions(ports: Ports<'_>, applied: Applied, stack:
         })
         .collect();
     with_state(applied, &state)
+}
+
+/// Says which nodes still drain: CloudFormation ends an update without waiting for them.
+fn report_draining(ports: Ports<'_>, groups: &[Group]) {
+    let nodes = groups.iter().flat_map(|group| &group.instances);
+    let draining = nodes.filter(|node| matches!(node.lifecycle_state.as_str(), "Terminating" | "Terminating:Wait"));
+    let subject = match draining.count() {
+        0 => return,
+        1 => "1 old node is".to_owned(),
+        count => format!("{count} old nodes are"),
+    };
+    let message =
+        Message::new(format!("{subject} still draining; a node ends when its queries are done, at the latest after "));
+    ports.progress.report(Progress::Warning(message.field(&ROLLING_UPDATE_DRAIN_TIMEOUT)));
 }
 
 /// Returns outputs with this record among them.

@@ -7,17 +7,22 @@ use starburst_schema::fields::stack::SECRETS_REFRESH;
 use starburst_schema::{Constraint, DERIVED, Derived, FIELDS, Field, Format};
 
 use crate::cluster::inputs::effective::text;
+use crate::cluster::inputs::passwords;
 use crate::cluster::state::ClusterState;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::{ParameterValue, Ports, Stack, StackRequest};
+use crate::template::HIDES_PASSWORDS;
 use crate::value::Value;
 
 /// Returns derived parameters that count changes of secret inputs, each with the names of the parameters behind it.
 fn counting() -> impl Iterator<Item = (&'static Derived, Vec<&'static str>)> {
-    DERIVED.iter().filter_map(|derived| {
+    DERIVED.iter().filter(|derived| derived.name.ends_with("Revision")).filter_map(|derived| {
         let behind = FIELDS.iter().filter(|field| field.is_secret() && derived.is_from(field.path));
-        let names: Vec<_> = behind.filter_map(|field| field.parameter).map(|parameter| parameter.name).collect();
+        let mut names: Vec<_> = behind.filter_map(|field| field.parameter).map(|parameter| parameter.name).collect();
+        if derived.name == passwords::REVISION {
+            names.extend(passwords::CARRIERS.map(|(_, parameter)| parameter));
+        }
         (!names.is_empty()).then_some((derived, names))
     })
 }
@@ -55,7 +60,7 @@ pub fn note_counters(state: &mut ClusterState, stack: &Stack) {
 /// Returns the inputs without their secrets, so that a request sends them instead of keeping what the stack has.
 #[must_use]
 pub fn without_secrets(inputs: &Value) -> Value {
-    let mut rest = inputs.clone();
+    let mut rest = passwords::open_inputs(inputs, HIDES_PASSWORDS).into_owned();
     for field in FIELDS.iter().filter(|field| field.is_secret()) {
         rest.put(&Path::from(*field), Value::Null);
     }
@@ -65,7 +70,10 @@ pub fn without_secrets(inputs: &Value) -> Value {
 /// Returns fields that name a secret in Secrets Manager, with the ARN that the inputs give.
 pub fn named(inputs: &Value) -> impl Iterator<Item = (&'static Field, String)> {
     let is_secret = |field: &&&Field| field.constraints.contains(&Constraint::Form(Format::Arn("secretsmanager")));
-    FIELDS.iter().filter(is_secret).filter_map(|field| Some((*field, text(inputs, field)?)))
+    FIELDS
+        .iter()
+        .filter(is_secret)
+        .filter_map(|field| Some((*field, passwords::secret_arn(&text(inputs, field)?).to_owned())))
 }
 
 /// Returns the versions of the named secrets that nodes have after an operation: known ones stay while the program

@@ -80,7 +80,6 @@ pub async fn build(update: Update<'_>, facts: &Facts, upload: Upload) -> Result<
     }
     let own = assets::custom_template(ports, inputs, facts, upload).await?;
     state.own(facts.own.as_ref(), template_version::target_version(Some(prior), inputs));
-    let hosted = assets::bundled_template(ports, inputs, state.template_version, upload).await;
     let newer = newer(ports, prior, &state).await?;
     // The bundled template gets the operators' size below, by its own name.
     let sized = live.filter(|_| facts.own.is_some()).map(|live| rolls::at_size(inputs, live));
@@ -95,7 +94,6 @@ pub async fn build(update: Update<'_>, facts: &Facts, upload: Upload) -> Result<
         newer,
         before: &before,
         own,
-        hosted,
     });
     state.derived = derived;
     request.tags.extend(ignored_tags(ports, settings, &prior.id).await?);
@@ -111,8 +109,21 @@ pub async fn build(update: Update<'_>, facts: &Facts, upload: Upload) -> Result<
         request.parameters.insert(parameter.name.to_owned(), ParameterValue::Text(size));
     }
     secrets::count(&mut request, &mut state);
+    let form = (state.template_version, keeps_whole_text(ports, prior, plan).await?);
+    assets::host_bundled(ports, inputs, &mut request, form, upload).await;
     request::refuse_too_large(&request)?;
     Ok((request, state))
+}
+
+/// Returns whether the stack has the whole text of the bundled template and a stack policy. The text for a request has
+/// the node script in another resource, and the policy may forbid deleting the present one.
+async fn keeps_whole_text(ports: Ports<'_>, prior: &Prior, plan: &Plan) -> Result<bool, Failure> {
+    let kept =
+        plan.template.versions().filter(|(had, next)| had == next && request::policy(&prior.inputs, None).is_some());
+    let version = kept.and_then(|(number, _)| template::version(number)).filter(|version| version.tree().is_some());
+    let Some(script) = version.map(|version| version.node_script()) else { return Ok(false) };
+    let stack = ports.cloud_formation.describe_stack(&prior.id).await.map_err(|error| from_call(&error))?;
+    Ok(stack.is_some_and(|stack| !stack.parameters.keys().any(|name| name.starts_with(&script))))
 }
 
 /// Returns tags of the stack that the settings ignore: an update takes away what its request does not name.

@@ -28,6 +28,8 @@ use crate::value::Value;
 pub struct CustomTemplate {
     /// Where it comes from.
     pub source: Source,
+    /// The text behind the URL, if it has the SHA-256 that the program names and is too large for a request.
+    pub pinned: Option<String>,
     /// What it declares.
     pub summary: TemplateSummary,
     /// The text as a tree; `None` where it may not be read or is not understood.
@@ -87,14 +89,15 @@ pub async fn read(
     };
     // What was compared with its digest is what is sent, as far as a request takes it.
     let pinned = !effective(inputs, &fields::TEMPLATE_SHA256).is_null();
-    let source = match (source, text) {
-        (Source::Url(_), Some(text)) if pinned && text.len() <= LARGEST_BODY => Source::Body(text),
-        (source, _) => source,
+    let (source, pinned) = match (source, text.filter(|_| pinned)) {
+        (Source::Url(_), Some(text)) if text.len() <= LARGEST_BODY => (Source::Body(text), None),
+        other => other,
     };
     let secret = called_secret(&summary, prior, inputs);
     let shown = read.as_ref().map(|tree| shown_outputs(tree, &summary, &secret));
     Ok(Some(Ok(CustomTemplate {
         source,
+        pinned,
         summary,
         tree: read,
         on_stack,

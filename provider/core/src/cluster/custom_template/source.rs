@@ -4,6 +4,7 @@ use starburst_schema::fields::stack as fields;
 
 use crate::cluster::inputs::effective::effective;
 use crate::cluster::state::ClusterState;
+use crate::stack::change_set::as_returned;
 use crate::stack::token::sha256;
 use crate::value::Value;
 
@@ -37,5 +38,6 @@ pub fn digest(body: &str) -> String {
 #[must_use]
 pub fn is_as_imported(state: &ClusterState, prior: &Value, inputs: &Value) -> bool {
     let Some(Source::Body(body)) = source(inputs) else { return false };
-    source(prior) == Some(Source::Current) && state.imported_template == Some(digest(&body))
+    let is_imported = |text: &str| state.imported_template == Some(digest(text));
+    source(prior) == Some(Source::Current) && (is_imported(&body) || is_imported(&as_returned(&body)))
 }

@@ -9,15 +9,19 @@ use starburst_schema::fields::catalogs::{ANY, CATALOGS, CONNECTORS};
 use starburst_schema::fields::hive_metastore;
 
 use super::effective::effective;
+use super::passwords;
 use super::properties::escape;
 use crate::path::Path;
 use crate::stack::token::sha256;
+use crate::template::HIDES_PASSWORDS;
 use crate::value::Value;
 
 /// Value of the parameter `CatalogManagement` where Trino takes changes while it runs.
 pub const DYNAMIC: &str = "dynamic";
 /// Properties of the user and the password of a database. Trino reads both from a file if it is told to.
 const LOGIN: [&str; 2] = ["connection-user", "connection-password"];
+/// Behind an ARN: of a JSON secret, nodes take the key `username` instead of `password`.
+const USERNAME: &str = "#username";
 /// The property by which a program says so itself.
 const PROVIDER: &str = "credential-provider.type";
 /// Bytes of the text of all files. It stands in the user data of nodes, which is bounded too.
@@ -36,7 +40,7 @@ pub enum Line {
     Secret(String, String),
     /// User of a database, and the secret with the password. Trino reads them from a file when the catalog is made.
     Login(String, String),
-    /// How tables in S3 are read: through the cache below the root mount, with the cluster's endpoint and keys.
+    /// How tables in S3 are read: through the cache below the root mount, but for Delta Lake, with the cluster's endpoint and keys.
     S3,
     /// Region and warehouse of AWS Glue.
     Glue,
@@ -101,7 +105,7 @@ impl Connector<'_> {
     }
 
     /// Returns names and known values of `properties` or `secretProperties`.
-    fn pairs(&self, key: &str) -> impl Iterator<Item = (&String, &str)> {
+    pub fn pairs(&self, key: &str) -> impl Iterator<Item = (&String, &str)> {
         self.value(key).as_map().into_iter().flatten().filter_map(|(name, value)| Some((name, value.as_text()?)))
     }
 
@@ -187,13 +191,31 @@ fn with_login(mut lines: Vec<Line>) -> Vec<Line> {
         lines.iter().rev().find_map(value)
     };
     let is_secret = lines.iter().any(|line| matches!(line, Line::Secret(name, _) if name == LOGIN[1]));
-    let own_provider = last(&lines, PROVIDER).is_some();
+    let is_user_secret =
+        |line: &Line| matches!(line, Line::Secret(name, arn) if name == LOGIN[0] && arn.ends_with(USERNAME));
+    let own_provider = last(&lines, PROVIDER).is_some() || lines.iter().any(is_user_secret);
     if let Some((user, arn)) = last(&lines, LOGIN[0]).zip(last(&lines, LOGIN[1])).filter(|_| is_secret && !own_provider)
     {
         lines.retain(|line| line.name().is_none_or(|name| !LOGIN.contains(&name)));
         lines.push(Line::Login(user, arn));
     }
     lines
+}
+
+/// Returns the inputs from which [`text`] and [`variables`] are made for the nodes of a template version.
+#[must_use]
+pub fn for_nodes(inputs: &Value, version: u32) -> Value {
+    let mut open = passwords::open_inputs(inputs, version).into_owned();
+    let path = Path::from(&CATALOGS);
+    for one in connectors(inputs.at(&path)).iter().filter(|_| version >= HIDES_PASSWORDS) {
+        for (name, arn) in
+            one.pairs("secretProperties").filter(|(name, _)| name.ends_with("user") || name.ends_with("username"))
+        {
+            let place = path.key(one.catalog).key(one.form).key("secretProperties").key(name);
+            open.put(&place, Value::text(format!("{arn}{USERNAME}")));
+        }
+    }
+    open
 }
 
 /// Returns each catalog with the lines of its file.
@@ -227,7 +249,7 @@ pub fn variables(inputs: &Value) -> BTreeSet<String> {
 pub fn secrets(inputs: &Value) -> BTreeSet<String> {
     let lines = files(inputs).into_iter().flat_map(|(_, lines)| lines);
     let arn = |line| match line {
-        Line::Secret(_, arn) | Line::Login(_, arn) => Some(arn),
+        Line::Secret(_, arn) | Line::Login(_, arn) => Some(passwords::secret_arn(&arn).to_owned()),
         _ => None,
     };
     lines.filter_map(arn).collect()

@@ -5,5 +5,8 @@ pub mod effective;
 pub(crate) mod equality;
 pub(crate) mod instance_types;
 pub mod local_files;
+pub mod marks;
 pub mod parameters;
+pub mod passwords;
 pub(crate) mod properties;
+pub(crate) mod web_ports;

@@ -11,6 +11,7 @@ use crate::cluster::apply::secrets;
 use crate::cluster::custom_template;
 use crate::cluster::inputs::effective::{default_of, effective, uses_custom_template};
 use crate::cluster::inputs::parameters::{self, NO_ECHO};
+use crate::cluster::inputs::passwords;
 use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::observe;
 use crate::cluster::plan::tags;
@@ -18,7 +19,7 @@ use crate::cluster::scaling;
 use crate::cluster::state::{ClusterState, STATE_VERSION};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::path::Path;
-use crate::ports::{Ports, Stack, SummaryOf};
+use crate::ports::{CallResult, Ports, Stack, SummaryOf};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
 use crate::stack::table::{self, Decision};
@@ -75,7 +76,9 @@ async fn look(
         let summary = summary.map_err(|error| from_call(&error))?;
         told = custom_template::refreshed(&stack, &summary, &state, &mut inputs);
     }
+    let mut inputs = passwords::open_inputs(&inputs, state.template_version).into_owned();
     overwrite(&mut inputs, &stack, &state, settings, prior.is_none());
+    passwords::restore(&before, &mut inputs);
     if !is_custom {
         // An update whose run was killed left others than the record says, and they belong to the live inputs.
         let recorded: Vec<String> = state.derived.keys().cloned().collect();
@@ -129,19 +132,20 @@ pub async fn list(ports: Ports<'_>) -> Result<Vec<Listed>, Failure> {
 }
 
 async fn all(ports: Ports<'_>) -> Result<Vec<Listed>, Failure> {
+    let stacks = all_stacks(ports).await.map_err(|error| from_call(&error))?.into_iter();
+    let clusters = stacks.filter(|stack| stack.parent_id.is_none() && stack.tags.contains_key(CLUSTER_TAG));
+    Ok(clusters.map(|stack| Listed { id: stack.id, name: stack.name }).collect())
+}
+
+/// Returns all stacks of the region, by name.
+pub(crate) async fn all_stacks(ports: Ports<'_>) -> CallResult<Vec<Stack>> {
     /// Pages read at most; AWS allows 2,000 stacks per region by default and answers many at once.
     const MOST_PAGES: usize = 500;
     let mut found = Vec::new();
     let mut next: Option<String> = None;
     for _ in 0..MOST_PAGES {
-        let (stacks, more) =
-            ports.cloud_formation.list_stacks(next.as_deref()).await.map_err(|error| from_call(&error))?;
-        found.extend(
-            stacks
-                .into_iter()
-                .filter(|stack| stack.parent_id.is_none() && stack.tags.contains_key(CLUSTER_TAG))
-                .map(|stack| Listed { id: stack.id, name: stack.name }),
-        );
+        let (stacks, more) = ports.cloud_formation.list_stacks(next.as_deref()).await?;
+        found.extend(stacks);
         next = more;
         if next.is_none() {
             break;

@@ -5,9 +5,10 @@ use starburst_schema::fields::{catalogs as fields, presto};
 use starburst_schema::{Effect, Role};
 
 use crate::cluster::api::{Change, Prior};
-use crate::cluster::inputs::catalogs;
 use crate::cluster::inputs::effective::effective;
+use crate::cluster::inputs::{catalogs, passwords};
 use crate::cluster::state::ClusterState;
+use crate::template::HIDES_PASSWORDS;
 use crate::value::Value;
 
 /// Name of the parameter that says how Trino manages its catalogs.
@@ -32,7 +33,12 @@ pub fn set_effects(prior: &Prior, inputs: &Value, changes: &mut [Change]) {
     }
     let state = ClusterState::of(Some(prior)).unwrap_or_default();
     // A running Trino takes no new variables.
-    if !is_dynamic(&state) || catalogs::variables(&prior.inputs) != catalogs::variables(inputs) {
+    let version = state.template_version;
+    let variables = |inputs| {
+        let passwords = (version >= HIDES_PASSWORDS).then(|| passwords::of(inputs, &fields::CATALOGS));
+        (catalogs::variables(&catalogs::for_nodes(inputs, version)), passwords)
+    };
+    if !is_dynamic(&state) || variables(&prior.inputs) != variables(inputs) {
         return;
     }
     let effect = if are_live(&state, inputs) { Effect::InPlace } else { Effect::Roll(&[Role::Coordinator]) };

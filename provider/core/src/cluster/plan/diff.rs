@@ -129,7 +129,10 @@ fn effect(prior: &Prior, inputs: &Value, field: &Field) -> Effect {
             return Effect::Roll(QUERY_NODES);
         }
     }
-    if field.path == superset::INSTANCE_TYPE.path && !both(&superset::ENABLED, &|on| on.as_bool() != Some(false)) {
+    if field.section() == superset::ENABLED.section()
+        && matches!(field.effect, Effect::Roll(_))
+        && !both(&superset::ENABLED, &|on| on.as_bool() != Some(false))
+    {
         return Effect::InPlace;
     }
     field.effect

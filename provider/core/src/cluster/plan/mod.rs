@@ -11,6 +11,7 @@ pub(crate) mod rolling_update;
 pub(crate) mod rolls;
 #[cfg(test)]
 mod rolls_tests;
+mod secrets;
 pub(crate) mod tags;
 pub(crate) mod template_version;
 
@@ -77,6 +78,8 @@ fn creation(inputs: &Value) -> Plan {
     let mut plan = Plan { changes, unknown_outputs, stable_outputs, ..Plan::default() };
     plan.template = template_version::template_change(None, inputs);
     plan.warnings = template_version::unsupported_inputs(&plan.template, inputs);
+    plan.warnings.extend(secrets::violations(None, inputs, plan.template.next_version()));
+    plan.warnings.extend(template_version::known_faults(&plan.template));
     plan.notes = notes::of_creation(inputs, &plan.template);
     plan
 }
@@ -122,6 +125,11 @@ fn change(prior: &Prior, inputs: &Value, mut changes: Vec<Change>, workers: Opti
         ..Plan::default()
     };
     plan.warnings = violations(inputs, &plan);
+    if plan.touches_stack() {
+        let kept = plan.replace.is_empty().then_some(prior);
+        plan.warnings.extend(secrets::violations(kept, inputs, plan.template.next_version()));
+    }
+    plan.warnings.extend(template_version::known_faults(&plan.template).filter(|_| plan.replace.is_empty()));
     plan.notes = notes::of_change(from, to, &plan);
     plan.default_tags = tags::of_settings(prior, inputs, &plan.changes);
     plan

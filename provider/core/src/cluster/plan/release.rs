@@ -32,3 +32,9 @@ pub fn installed(prior: Option<&Prior>, inputs: &Value) -> Option<u32> {
     let kept = prior.inputs.at(&path).as_integer().or_else(|| filled.at(&path).as_integer());
     kept.and_then(|release| u32::try_from(release).ok()).or(Some(releases::DEFAULT))
 }
+
+/// Returns whether an update installs another release.
+#[must_use]
+pub fn changes(prior: Option<&Prior>, inputs: &Value) -> bool {
+    prior.is_some_and(|before| installed(prior, &before.inputs) != installed(prior, inputs))
+}

@@ -2,7 +2,8 @@
 //! it. A stack keeps its version until the program asks for another. Words and compares; calls nothing.
 
 use serde_json::Value as Json;
-use starburst_schema::codes::input::INPUT_NEEDS_VERSION;
+use starburst_schema::codes::input::{INPUT_NEEDS_VERSION, TEMPLATE_FAULTS};
+use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::stack as fields;
 use starburst_schema::outputs::REGION;
 use starburst_schema::{FIELDS, Role};
@@ -12,7 +13,7 @@ use crate::cluster::custom_template::{Source, source};
 use crate::cluster::expected::{Expected, launch_template};
 use crate::cluster::inputs::effective::{effective, text, uses_custom_template};
 use crate::cluster::inputs::equality::same;
-use crate::cluster::inputs::parameters;
+use crate::cluster::inputs::{catalogs, parameters};
 use crate::cluster::state::ClusterState;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
@@ -107,10 +108,10 @@ fn rolls(before: &Expected<'_>, after: &Expected<'_>, group: &str) -> bool {
     ROLLING.iter().any(|name| was[*name] != is[*name]) || before.properties(node) != after.properties(node)
 }
 
-/// Returns what a preview says of versions: what another one changes for this cluster, else that there is a newer one.
+/// Returns what a preview says of versions: what another one changes for this cluster.
 #[must_use]
 pub fn notes(template: &TemplateChange, prior: &Prior, inputs: &Value) -> Vec<Message> {
-    let Some((from, to)) = template.other_version() else { return newer(template).into_iter().collect() };
+    let Some((from, to)) = template.other_version() else { return Vec::new() };
     let versions = format!("the bundled template goes from version {from} to version {to}");
     if template::version(from).is_none() {
         return vec![Message::new(format!("{versions}; what that changes is not known to this version of the plugin"))];
@@ -122,13 +123,32 @@ pub fn notes(template: &TemplateChange, prior: &Prior, inputs: &Value) -> Vec<Me
     }
     let mut notes = vec![Message::new(format!("{versions}; for this cluster that changes:"))];
     notes.extend(lines.into_iter().map(|line| Message::new(format!("  {line}"))));
+    if catalogs::for_nodes(inputs, from).at(&Path::from(&CATALOGS))
+        != catalogs::for_nodes(inputs, to).at(&Path::from(&CATALOGS))
+    {
+        let outage =
+            ": catalogs with a password in a property, or with a secret user, fail until all nodes are replaced";
+        notes.push(Message::of(&CATALOGS).text(outage));
+    }
     notes
 }
 
-fn newer(template: &TemplateChange) -> Option<Message> {
-    let (kept, _) = template.versions().filter(|(kept, _)| *kept < VERSION)?;
-    let told = format!("the stack keeps version {kept} of the bundled template; version {VERSION} is there: ");
-    Some(Message::new(told).field(&fields::TEMPLATE_VERSION).text(format!(" = `{VERSION}` takes it")))
+/// Returns the warning for a stack that stays below the newest version: which of its faults an upgrade mends.
+pub fn known_faults(template: &TemplateChange) -> Option<Violation> {
+    let version = template.next_version();
+    let faults = match version {
+        1 | 2 => "access rules can keep coordinators from draining",
+        3 => {
+            "SQL users can read secrets while catalogs change; Delta tables can lose commits; access rules can break draining and scaling"
+        }
+        _ => return None,
+    };
+    let message = Message::new(format!(
+        "version {version} of the bundled template has faults that version {VERSION} mends: nodes run files from buckets \
+         unchecked; passwords in properties are readable; {faults}"
+    ));
+    let instead = Message::new(format!("write `{VERSION}` to upgrade, which replaces the nodes"));
+    Some(Violation::warning(&TEMPLATE_FAULTS, Path::from(&fields::TEMPLATE_VERSION), message, instead))
 }
 
 /// Returns a line for each resource and output that differs, in the order of their names.

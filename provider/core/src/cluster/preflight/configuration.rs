@@ -1,31 +1,27 @@
 //! What a configuration folder may not hold, and what its catalogs do past the cache. Knows property files; reads nothing.
 
-use starburst_schema::codes::input::{CONFIGURATION_NEEDED, NOT_CACHED, PROPERTY_REMOVED};
+use starburst_schema::codes::input::{COMMITS_UNSAFE, CONFIGURATION_NEEDED, NOT_CACHED};
 use starburst_schema::fields::presto;
 
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::LocalEntry;
-use crate::template::releases;
 use crate::value::Value;
 
-/// Connectors that read files in S3.
-const OF_FILES: &[&str] = &["hive", "hive-hadoop2", "iceberg", "delta_lake", "delta-lake", "hudi"];
+/// Connectors that read files in S3, and may do so through the cache.
+const OF_FILES: &[&str] = &["hive", "hive-hadoop2", "iceberg", "hudi"];
 /// The catalog that the node writes; one of the folder is laid over it.
 const OURS: &str = "etc/catalog/hive.properties";
 /// Alluxio's S3 interface on each node of Presto.
 const CACHE: &str = "127.0.0.1:39999";
 
-/// Applies the rules of one folder, for this release of Trino if it is known.
-pub fn rules(path: &Path, inputs: &Value, release: Option<u32>, entries: &[LocalEntry], found: &mut Violations) {
+/// Applies the rules of one folder.
+pub fn rules(path: &Path, inputs: &Value, entries: &[LocalEntry], found: &mut Violations) {
     let worker = *path == Path::from(&presto::WORKER_CONFIGURATION);
     let port = inputs.at(&Path::from(&presto::HTTP_PORT)).as_integer().unwrap_or(8080).to_string();
     for entry in entries {
         let text = String::from_utf8_lossy(&entry.content);
-        if let Some(release) = release.filter(|_| entry.name.ends_with(".properties")) {
-            removed(path, &entry.name, &text, release, found);
-        }
         match entry.name.as_str() {
             "etc/config.properties" => {
                 for (key, value) in properties(&text) {
@@ -50,15 +46,6 @@ pub fn rules(path: &Path, inputs: &Value, release: Option<u32>, entries: &[Local
     }
 }
 
-fn removed(path: &Path, file: &str, text: &str, release: u32, found: &mut Violations) {
-    for (key, _) in properties(text) {
-        if let Some(since) = releases::removed(key, release) {
-            let message = Message::new(format!("`{file}` sets {key}, which Trino does not know since release {since}"));
-            found.warn_at(&PROPERTY_REMOVED, path.clone(), message, Message::new("remove the property"));
-        }
-    }
-}
-
 fn taken_away(path: &Path, file: &str, what: &str, why: &str, found: &mut Violations) {
     let message = Message::new(format!("`{file}` sets {what}: {why}"));
     let instead = match what.split('=').next() {
@@ -75,6 +62,12 @@ fn past_the_cache(path: &Path, name: &str, text: &str, found: &mut Violations) {
     let of_files = properties(text).any(|(key, value)| key == "connector.name" && OF_FILES.contains(&value));
     // Newer releases of Trino find the interface in a file that the node writes.
     let is_cached = text.contains(CACHE) || text.contains("s3.security-mapping.config-file");
+    let is_delta = properties(text).any(|(key, value)| key == "connector.name" && value.starts_with("delta"));
+    if is_delta && (text.contains(CACHE) || text.contains("etc/s3.json")) {
+        let message =
+            Message::new(format!("`{name}` writes Delta tables through Alluxio, which loses one of two commits"));
+        found.warn_at(&COMMITS_UNSAFE, path.clone(), message, Message::new("let the catalog use S3 directly"));
+    }
     if of_files && !is_cached {
         let message = Message::new(format!("`{name}` reads S3 itself: nothing of it is cached"));
         let instead = Message::new(format!("give it the endpoint http://{CACHE}/api/v1/s3 to read through Alluxio"));
@@ -83,7 +76,7 @@ fn past_the_cache(path: &Path, name: &str, text: &str, found: &mut Violations) {
 }
 
 /// Returns keys and values of a property file.
-fn properties(text: &str) -> impl Iterator<Item = (&str, &str)> {
-    let lines = text.lines().map(str::trim).filter(|line| !line.starts_with('#'));
-    lines.filter_map(|line| line.split_once('=')).map(|(key, value)| (key.trim(), value.trim()))
+pub fn properties(text: &str) -> impl Iterator<Item = (&str, &str)> {
+    let lines = text.lines().map(str::trim).filter(|line| !line.starts_with(['#', '!']));
+    lines.filter_map(|line| line.split_once(['=', ':'])).map(|(key, value)| (key.trim(), value.trim()))
 }

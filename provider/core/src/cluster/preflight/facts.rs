@@ -8,7 +8,7 @@ use crate::cluster::custom_template::{Before, CustomTemplate};
 use crate::cluster::inputs::effective::{effective, texts};
 use crate::cluster::inputs::instance_types::architecture_of;
 use crate::failure::Violation;
-use crate::ports::{Image, InstanceType, RouteTable, Subnet, Vpc, VpcEndpoint};
+use crate::ports::{Image, InstanceType, RouteTable, Stack, Subnet, Vpc, VpcEndpoint};
 use crate::value::Value;
 
 /// What the reads found. `None` and absent entries: not read, not there, or the caller may not read it.
@@ -22,7 +22,7 @@ pub struct Facts {
     pub vpc: Option<Vpc>,
     /// All route tables of the VPC.
     pub route_tables: Option<Vec<RouteTable>>,
-    /// All endpoints of the VPC, the stack's own included.
+    /// All endpoints of the VPC that work or soon will, the stack's own included.
     pub endpoints: Option<Vec<VpcEndpoint>>,
     /// Instance types by name.
     pub instance_types: BTreeMap<String, InstanceType>,
@@ -36,6 +36,8 @@ pub struct Facts {
     pub began: Option<String>,
     /// Status of that stack.
     pub leftover: Option<String>,
+    /// That stack, if no run confirmed it.
+    pub unconfirmed: Option<Stack>,
     /// The template of the user's, where the inputs name one.
     pub own: Option<CustomTemplate>,
     /// The stack as it is, where the inputs exchange its template.

@@ -3,40 +3,37 @@
 use starburst_schema::codes::input::{EMPTY_SCRIPT, FOLDER_WITHOUT_ETC, UNREADABLE_FILE};
 use starburst_schema::{FIELDS, Kind};
 
-use super::{configuration, contents};
-use crate::cluster::api::Prior;
+use super::{Case, configuration, contents, removed, single_machine};
 use crate::cluster::inputs::local_files::local_entries;
 use crate::cluster::plan::release;
 use crate::cluster::validate::Violations;
 use crate::failure::{Failure, Message};
 use crate::path::Path;
 use crate::ports::{LocalEntry, Ports};
-use crate::value::Value;
 
 /// What Presto's configuration lies below.
 const TOP: &str = "etc/";
 
-/// Reads local files and folders that are new, and looks at them.
+/// Reads local files and folders that are new or meet another release or template, and looks at them.
 ///
 /// # Errors
 /// A mistake of the plugin's own; a file that cannot be read is a violation.
-pub async fn rules(
-    ports: Ports<'_>,
-    prior: Option<&Prior>,
-    inputs: &Value,
-    found: &mut Violations,
-) -> Result<(), Failure> {
+pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) -> Result<(), Failure> {
+    let Case { prior, inputs, plan, .. } = *case;
+    let nodes_differ = release::changes(prior, inputs) || plan.template.other_version().is_some();
     for field in FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder)) {
         let path = Path::from(*field);
         let value = inputs.at(&path);
-        if prior.is_some_and(|prior| prior.inputs.at(&path) == value) {
+        if !nodes_differ && prior.is_some_and(|prior| prior.inputs.at(&path) == value) {
             continue;
         }
         match local_entries(ports, &path, value).await {
             Ok(None) => {}
             Ok(Some(entries)) if matches!(field.kind, Kind::Folder) => {
                 folder(&path, &entries, found);
-                configuration::rules(&path, inputs, release::installed(prior, inputs), &entries, found);
+                configuration::rules(&path, inputs, &entries, found);
+                removed::of_folder(case, &path, &entries, found);
+                single_machine::rules(plan.template.next_version(), &path, &entries, found);
                 contents::folder(&path, &entries, found);
             }
             Ok(Some(entries)) => {
@@ -51,6 +48,7 @@ pub async fn rules(
             Err(failure) => return Err(failure),
         }
     }
+    single_machine::compare_roles(ports, case, found).await;
     Ok(())
 }
 

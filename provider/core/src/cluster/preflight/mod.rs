@@ -13,8 +13,11 @@ mod facts;
 mod files;
 mod network;
 mod nodes;
+mod policy_size;
 mod reads;
+mod removed;
 mod scope;
+mod single_machine;
 mod storage;
 mod tags;
 
@@ -27,17 +30,25 @@ mod world;
 pub use facts::Facts;
 pub use network::is_called;
 
+use std::collections::BTreeMap;
+
 use starburst_schema::codes::input::TYPE_NOT_OFFERED;
 use starburst_schema::codes::refused::NAME_TAKEN;
 use starburst_schema::fields::stack;
+use starburst_schema::{FIELDS, Kind};
 
 use self::reads::Readings;
 use self::scope::Scope;
 use super::api::{Context, Plan, Prior, Replaces, Requester, Settings};
 use super::apply::request::{OWNER_TAG, owner_tag};
+use super::apply::{assets, derive, pending};
+use super::inputs::marks;
 use super::observe::guard;
 use super::observe::provisioned_product::{self, Wanted};
-use super::validate::Violations;
+use super::plan::release;
+use super::shared_endpoints;
+use super::state::ClusterState;
+use super::validate::{Violations, is_local};
 use crate::failure::{Advice, Failure, Message, Severity, Violation};
 use crate::path::Path;
 use crate::ports::Stack;
@@ -52,7 +63,31 @@ struct Case<'a> {
     inputs: &'a Value,
     plan: &'a Plan,
     region: String,
+    partition: String,
     read: &'a Readings,
+}
+
+impl Case<'_> {
+    /// Returns the derived parameters as far as rules need them: local files have names of the right length only.
+    fn derived(&self, inputs: &Value) -> BTreeMap<String, String> {
+        let (bucket, prefix) = (assets::bucket(inputs).unwrap_or_default(), assets::prefix(inputs));
+        let files = FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder));
+        let local = files.filter(|field| is_local(inputs.at(&Path::from(**field))));
+        let uploaded =
+            local.map(|field| (Path::from(*field), format!("s3://{bucket}/{}", assets::key_of(&prefix, field, &[]))));
+        derive::derive(&derive::DeriveContext {
+            inputs,
+            facts: &self.read.facts,
+            stored: &ClusterState::of(self.prior).unwrap_or_default().derived,
+            plan: self.plan,
+            stack_id: self.prior.map(|prior| prior.id.as_str()),
+            workers: None,
+            uploaded: &uploaded.collect(),
+            partition: &self.partition,
+            basic_resources: false,
+            client_address: None,
+        })
+    }
 }
 
 /// Checks the rules that need AWS and answers what the reads found: all of it for a create, for an update only what
@@ -84,11 +119,26 @@ pub async fn preflight(
     let scope = if is_custom { scope.of_own_template() } else { scope };
     let mut read = reads::read(ports, inputs, scope).await?;
     read.facts.account = account;
+    if let Some(namesake) = &read.namesake
+        && !matches!(&requester.replaces, Replaces::Only(ids) if ids.contains(&namesake.id))
+        && pending::is_unconfirmed(ports, inputs, requester, namesake).await
+    {
+        read.facts.unconfirmed = Some(namesake.clone());
+    }
     let mut found = Violations::default();
-    let case = Case { prior, inputs, plan, region: ports.identity.region(), read: &read };
+    let case = Case {
+        prior,
+        inputs,
+        plan,
+        region: ports.identity.region(),
+        partition: ports.identity.partition(),
+        read: &read,
+    };
     network::rules(&case, scope, &mut found);
     if !is_custom {
         nodes::rules(&case, &mut found);
+        policy_size::rules(&case, &mut found);
+        removed::of_catalogs(&case, &mut found);
         tags::of_services(settings, inputs, &mut found);
     }
     storage::rules(&case, &mut found);
@@ -100,11 +150,20 @@ pub async fn preflight(
     if !is_custom {
         versions::rules(ports, prior, plan, &mut found).await?;
     }
-    if scope.assets {
-        files::rules(ports, prior, inputs, &mut found).await?;
+    if scope.assets || release::changes(prior, inputs) || plan.template.other_version().is_some() {
+        files::rules(ports, &case, &mut found).await?;
     }
-    let (errors, warnings): (Vec<_>, Vec<_>) =
-        found.into_sorted().into_iter().map(|violation| lenient(settings, violation)).partition(is_error);
+    // A replacement is checked when it deletes: the other clusters may be replaced with it.
+    if let Some(prior) =
+        prior.filter(|_| scope.network && !is_custom && plan.replace.is_empty() && !inputs.has_unknown())
+    {
+        let kept = shared_endpoints::made(case.derived(inputs).get(shared_endpoints::PARAMETER));
+        shared_endpoints::of_change(ports, prior, &kept).await?.into_iter().for_each(|violation| found.push(violation));
+    }
+    let (errors, warnings): (Vec<_>, Vec<_>) = marks::hidden(inputs, found.into_sorted())
+        .into_iter()
+        .map(|violation| lenient(settings, violation))
+        .partition(is_error);
     if !errors.is_empty() {
         return Err(Failure::invalid(errors));
     }
@@ -131,10 +190,10 @@ fn lenient(settings: &Settings, mut violation: Violation) -> Violation {
     violation
 }
 
-/// Refuses a name that a stack has already. Of this very owner, a stack that is being created may be that of a run that
-/// was killed, and one that holds nothing makes way.
+/// Refuses a name that a stack has already. Of this very owner, a stack that is being created or is unconfirmed may be
+/// that of a run that was killed, and one that holds nothing makes way.
 fn name(case: &Case<'_>, requester: &Requester, found: &mut Violations) {
-    let Some(namesake) = &case.read.namesake else { return };
+    let (Some(namesake), None) = (&case.read.namesake, &case.read.facts.unconfirmed) else { return };
     // It goes first, whoever made it: an imported cluster keeps its former owner's tag until its first update.
     if matches!(&requester.replaces, Replaces::Only(ids) if ids.contains(&namesake.id)) {
         return;

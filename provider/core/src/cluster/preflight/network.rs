@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use starburst_schema::Role;
 use starburst_schema::codes::input::{
-    ENDPOINTS_MISSING, ENDPOINTS_OF_OTHERS, GROUP_ABSENT, GROUP_ELSEWHERE, NO_DNS_NAMES, NO_WAY_OUT,
+    ENDPOINT_LEAVING, ENDPOINTS_MISSING, ENDPOINTS_OF_OTHERS, GROUP_ABSENT, GROUP_ELSEWHERE, NO_DNS_NAMES, NO_WAY_OUT,
     ROUTE_TABLE_ABSENT, SUBNET_ABSENT, SUBNET_ELSEWHERE, SUBNET_FULL, VPC_ABSENT,
 };
 use starburst_schema::fields::{ec2, hive_metastore, monitoring, network, packages, stack};
@@ -16,6 +16,7 @@ use crate::cluster::inputs::catalogs;
 use crate::cluster::inputs::effective::{effective, text, texts};
 use crate::cluster::plan::rolls;
 use crate::cluster::scaling;
+use crate::cluster::shared_endpoints::service;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::ports::VpcEndpoint;
@@ -28,6 +29,7 @@ pub fn rules(case: &Case<'_>, scope: Scope, found: &mut Violations) {
     if scope.network {
         vpc_and_subnet(case, found);
         ways_out(case, found);
+        endpoints_leaving(case, found);
         route_tables(case, found);
     }
     groups(case, found);
@@ -126,6 +128,29 @@ fn ways_out(case: &Case<'_>, found: &mut Violations) {
         found.error(&NO_DNS_NAMES, &network::VPC_ID, message, instead);
     }
     endpoints_of_others(case, found);
+}
+
+/// Refuses to make an endpoint while AWS still has the one before it. A create waits for a stack of its own name.
+fn endpoints_leaving(case: &Case<'_>, found: &mut Violations) {
+    let facts = &case.read.facts;
+    let makes = match text(case.inputs, &network::VPC_ENDPOINTS).as_deref() {
+        Some("all") => true,
+        Some("auto") => facts.way_out(case.inputs) == Some(false),
+        _ => false,
+    };
+    let own = text(case.inputs, &stack::NAME);
+    let is_in_the_way = |endpoint: &&VpcEndpoint| {
+        endpoint.tags.get("aws:cloudformation:stack-name").is_none_or(|name| Some(name) != own.as_ref())
+            && template::ENDPOINT_SERVICES.contains(&service(endpoint))
+            && is_called(case.inputs, service(endpoint))
+            && facts.is_served_by(endpoint, case.inputs)
+    };
+    let services: Vec<&str> = case.read.leaving.iter().filter(is_in_the_way).map(service).collect();
+    if makes && !services.is_empty() {
+        let message = Message::new(format!("the VPC's endpoints for {} are being deleted", services.join(", ")));
+        let instead = Message::new("wait until they are gone; the stack then makes its own");
+        found.error(&ENDPOINT_LEAVING, &network::VPC_ENDPOINTS, message, instead);
+    }
 }
 
 /// Warns of endpoints that other stacks own. A second endpoint with private DNS names is refused by AWS, so that the

@@ -14,10 +14,12 @@ use super::facts::Facts;
 use super::scope::Scope;
 use crate::cluster::inputs::effective::{effective, text, texts};
 use crate::cluster::inputs::instance_types::{is_older, nearest_offered, parse, successor};
+use crate::cluster::shared_endpoints::STACK_TAG;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
-use crate::ports::{CallErrorKind, CallResult, Ports, SecurityGroup, Stack};
+use crate::ports::{CallErrorKind, CallResult, Ports, SecurityGroup, Stack, VpcEndpoint};
 use crate::stack::diagnosis::call_failure::from_call;
+use crate::stack::status::StackStatus;
 use crate::value::Value;
 
 /// What rules need beside the facts that last.
@@ -25,6 +27,8 @@ use crate::value::Value;
 pub struct Readings {
     /// What lasts.
     pub facts: Facts,
+    /// Endpoints that are being deleted, alone or with their stack.
+    pub leaving: Vec<VpcEndpoint>,
     /// Security groups that exist, when they were read.
     pub groups: Option<Vec<SecurityGroup>>,
     /// Whether the key pair exists, when it was read.
@@ -109,6 +113,7 @@ pub fn types_of_workers(inputs: &Value) -> impl Iterator<Item = (&'static Field,
 pub async fn read(ports: Ports<'_>, inputs: &Value, scope: Scope) -> Result<Readings, Failure> {
     let mut readings = Readings::default();
     join_network(ports, inputs, scope, &mut readings).await?;
+    sort_endpoints(ports, inputs, &mut readings).await;
     nodes(ports, inputs, scope, &mut readings).await?;
     images(ports, inputs, scope, &mut readings).await?;
     nearest(ports, inputs, &mut readings).await?;
@@ -161,6 +166,26 @@ async fn join_network(ports: Ports<'_>, inputs: &Value, scope: Scope, readings: 
         readings.buckets.extend(found.map(|found| (field, name, found)));
     }
     Ok(())
+}
+
+/// Keeps the endpoints that nodes can rely on. Source of the states: EC2 API reference, `VpcEndpoint`.
+async fn sort_endpoints(ports: Ports<'_>, inputs: &Value, readings: &mut Readings) {
+    const BROKEN: [&str; 4] = ["pendingacceptance", "rejected", "failed", "expired"];
+    let Some(mut all) = readings.facts.endpoints.take() else { return };
+    all.retain(|endpoint| !BROKEN.contains(&endpoint.state.as_str()));
+    // A stack deletes its endpoints last, so they look well for most of its deletion.
+    let relies = readings.facts.way_out(inputs) == Some(false);
+    let owners: BTreeSet<&String> =
+        all.iter().filter(|_| relies).filter_map(|endpoint| endpoint.tags.get(STACK_TAG)).collect();
+    let owners = join_all(owners.into_iter().map(|id| ports.cloud_formation.describe_stack(id))).await;
+    let is_deleting = |stack: &Stack| StackStatus::from(stack.status.as_str()) == StackStatus::DeleteInProgress;
+    let deleting: Vec<String> =
+        owners.into_iter().flatten().flatten().filter(is_deleting).map(|stack| stack.id).collect();
+    let (leaving, staying) = all.into_iter().partition(|endpoint| {
+        endpoint.state == "deleting" || endpoint.tags.get(STACK_TAG).is_some_and(|id| deleting.contains(id))
+    });
+    readings.leaving = leaving;
+    readings.facts.endpoints = Some(staying);
 }
 
 /// A field that names a bucket, the bucket, and what AWS said of it.

@@ -3,6 +3,7 @@
 
 mod alluxio;
 mod catalogs;
+mod checksums;
 mod ec2;
 mod files;
 mod leaf;
@@ -33,7 +34,7 @@ pub use names::settle as settle_name;
 pub use nearest::nearest;
 pub use shape::normalise;
 pub use tags::{against_services, too_many};
-pub use view::View;
+pub use view::{View, is_local};
 pub use violations::Violations;
 
 /// A rule between fields.
@@ -48,6 +49,7 @@ pub static RULES: &[&[Rule]] = &[
     storage::RULES,
     rolling::RULES,
     presto::RULES,
+    checksums::RULES,
     alluxio::RULES,
     metastore::RULES,
     s3::RULES,

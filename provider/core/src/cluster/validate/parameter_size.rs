@@ -2,7 +2,6 @@
 //! bounds of its own, which CloudFormation checks. Knows no field by name but that template.
 
 use starburst_schema::codes::input::TOO_LONG;
-use starburst_schema::fields::stack;
 use starburst_schema::{FIELDS, Field, LONGEST_PARAMETER, Parameter, ParameterEncoding};
 
 use super::{Rule, View, Violations};
@@ -15,8 +14,7 @@ pub static RULES: &[Rule] = &[too_long];
 
 /// Returns bytes that the value of this field can have. The bounds of the table keep user data within its own.
 pub fn max_bytes(view: &View<'_>, field: &Field) -> usize {
-    let own = [&stack::TEMPLATE_URL, &stack::TEMPLATE_BODY, &stack::TEMPLATE_CURRENT];
-    if own.into_iter().all(|template| view.absent(template)) { field.longest() } else { LONGEST_PARAMETER }
+    if view.has_bundled_template() { field.longest() } else { LONGEST_PARAMETER }
 }
 
 /// Lists are measured as they travel, joined by commas. Maps have a rule of their own, and local files travel as the

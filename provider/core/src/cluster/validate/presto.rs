@@ -2,8 +2,8 @@
 
 use starburst_schema::Field;
 use starburst_schema::codes::input::{
-    ACCESS_WITHOUT_NETWORKS, DIGEST_WITHOUT_PACKAGE, HTTPS_WITHOUT_CERTIFICATE, LICENCE_UNUSED, NETWORK_NOT_IPV4,
-    NETWORKS_UNUSED, ONE_ENDPOINT, OPEN_TO_EVERYONE, PACKAGE_WITHOUT_DIGEST, PORTS_COLLIDE, VERSION_AND_PACKAGE,
+    ACCESS_WITHOUT_NETWORKS, HTTPS_WITHOUT_CERTIFICATE, LICENCE_UNUSED, NETWORK_NOT_IPV4, NETWORKS_UNUSED,
+    ONE_ENDPOINT, OPEN_TO_EVERYONE, PORTS_COLLIDE, VERSION_AND_PACKAGE,
 };
 use starburst_schema::fields::{alluxio, hive_metastore, presto, superset};
 
@@ -20,7 +20,6 @@ pub static RULES: &[Rule] = &[
     networks_unused,
     networks_of_version_4,
     open_to_everyone,
-    packages,
     version_and_package,
     licence,
     one_endpoint,
@@ -118,23 +117,6 @@ fn open_to_everyone(view: &View<'_>, found: &mut Violations) {
             "all addresses may connect"
         });
         found.warn(&OPEN_TO_EVERYONE, field, message, guard);
-    }
-}
-
-fn packages(view: &View<'_>, found: &mut Violations) {
-    for (uri, digest) in
-        [(&presto::PACKAGE_URI, &presto::PACKAGE_SHA256), (&alluxio::PACKAGE_URI, &alluxio::PACKAGE_SHA256)]
-    {
-        if view.known(uri) && view.absent(digest) {
-            let message = Message::new("nodes install whatever lies there");
-            found.warn(&PACKAGE_WITHOUT_DIGEST, uri, message, Message::new("write the digest in ").field(digest));
-        }
-        let of_version = uri.path == presto::PACKAGE_URI.path && !view.absent(&presto::VERSION);
-        if view.known(digest) && view.absent(uri) && !of_version {
-            let message = Message::new("the default package has its own digest");
-            let instead = Message::new("write ").field(uri).text(", or remove the digest");
-            found.error(&DIGEST_WITHOUT_PACKAGE, digest, message, instead);
-        }
     }
 }
 

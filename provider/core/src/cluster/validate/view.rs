@@ -1,6 +1,7 @@
 //! What rules between fields see: effective values, with everything that is already wrong counted as unknown, so that
 //! one mistake is told once.
 
+use starburst_schema::fields::stack;
 use starburst_schema::{Field, format};
 
 use crate::cluster::inputs::effective::{default_of, effective};
@@ -114,6 +115,14 @@ impl<'a> View<'a> {
     #[must_use]
     pub fn is_local(&self, field: &Field) -> bool {
         is_local(&self.value(field))
+    }
+
+    /// Returns whether the program names no custom template.
+    #[must_use]
+    pub fn has_bundled_template(&self) -> bool {
+        [&stack::TEMPLATE_URL, &stack::TEMPLATE_BODY, &stack::TEMPLATE_CURRENT]
+            .into_iter()
+            .all(|field| self.absent(field))
     }
 }
 

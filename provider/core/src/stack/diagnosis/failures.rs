@@ -107,6 +107,14 @@ pub(crate) fn does_more(operation: &Operation, beyond: &[String]) -> Failure {
         .hint(Message::new("look at the new preview, then run ").command(Advice::Apply))
 }
 
+/// Says that CloudFormation found another template in the bucket than the one that was meant.
+pub(crate) fn object_changed(url: &str) -> Failure {
+    let url = url.split('?').next().unwrap_or(url);
+    let summary = format!("somebody changed the template at {url}; nothing of it was run");
+    Failure::new(FailureKind::Refused, &refused::OBJECT_CHANGED, Message::new(summary))
+        .hint(Message::new("find out who wrote the object, delete or restore it, then run ").command(Advice::Apply))
+}
+
 /// CloudFormation could not make a change set.
 pub(crate) fn no_change_set(operation: &Operation, reason: &str) -> Failure {
     let reason = if reason.is_empty() { "no reason given" } else { reason };

@@ -1,10 +1,14 @@
 //! From what was read to what is done: the table's decisions become calls and waits. Part of the machine; knows no call's
 //! wire form.
 
+use super::prepare::Purpose;
 use super::step::{self, Reply, Step};
 use super::{Machine, Phase, WaitingFor, secrets};
 use crate::failure::Failure;
-use crate::ports::{CallError, CallErrorKind, CallResult, DeleteRequest, EventPage, OnFailure, Stack, Updated};
+use crate::ports::{
+    CallError, CallErrorKind, CallResult, DeleteRequest, EventPage, OnFailure, Stack, StackRequest, TemplateSource,
+    Updated,
+};
 use crate::stack::change_set::{ChangeSetUse, Prepared};
 use crate::stack::diagnosis::call_failure::from_call_while;
 use crate::stack::diagnosis::hints::Topic;
@@ -115,6 +119,11 @@ impl Machine {
     fn is_ours(&self, stack: &Stack) -> bool {
         let owner = &self.operation.owner;
         !owner.key.is_empty() && stack.tags.get(&owner.key) == Some(&owner.value)
+            || self.is_unconfirmed() && self.status() == StackStatus::ReviewInProgress
+    }
+
+    fn is_unconfirmed(&self) -> bool {
+        self.stack.as_ref().is_some_and(|stack| self.operation.unconfirmed.as_ref() == Some(&stack.id))
     }
 
     pub(super) fn status(&self) -> StackStatus {
@@ -137,7 +146,7 @@ impl Machine {
         if matches!(self.operation.change_set, ChangeSetUse::Preview { .. }) {
             return self.decide_preview(now, &status);
         }
-        if self.sends_secrets(&status, history) {
+        if self.sends_secrets(now, &status, history) {
             return;
         }
         if token::is_for(history.token(), &self.content) && self.join(now, &status, history) {
@@ -151,6 +160,9 @@ impl Machine {
         }
         if self.decisions > MOST_DECISIONS {
             return self.fail(failures::conflict(&self.operation, &status), false);
+        }
+        if self.joins_repair(now, &status, history) {
+            return;
         }
         match table::decide(&status, self.operation.goal) {
             Decision::JoinOrConflict => self.conflict(now, &status, history),
@@ -207,8 +219,8 @@ impl Machine {
 
     /// Joins the operation that an earlier run began; `false` when it has ended in a way that asks for a new one.
     ///
-    /// A create of an earlier run is joined only while it runs. A finished one may be in a client's state: of the run that
-    /// made it, or of one that is being replaced.
+    /// A create of an earlier run is joined while it runs, or if it was never confirmed. A confirmed one may be in a
+    /// client's state: of the run that made it, or of one that is being replaced.
     fn join(&mut self, now: Timestamp, status: &StackStatus, history: &History) -> bool {
         let joins = match self.operation.goal {
             Goal::Create => {
@@ -218,7 +230,9 @@ impl Machine {
                     || follows && !status.is_busy();
                 // The reply to this run's own call was lost.
                 let is_own_call = !self.token.is_empty() && self.token == history.token();
-                *status == StackStatus::CreateInProgress || follows && status.is_busy() || ended && is_own_call
+                *status == StackStatus::CreateInProgress
+                    || follows && status.is_busy()
+                    || ended && (is_own_call || self.is_unconfirmed())
             }
             Goal::Update => status.is_busy() || *status == StackStatus::UpdateComplete,
             Goal::Delete | Goal::Observe => false,
@@ -243,6 +257,32 @@ impl Machine {
         )));
         self.watch(now, WaitingFor::Own, Feed::with(history.operation()), false);
         true
+    }
+
+    /// Waits for a rollback that this run or an earlier one asked for, so that the stack takes the update; `false` if
+    /// none is under way.
+    fn joins_repair(&mut self, now: Timestamp, status: &StackStatus, history: &History) -> bool {
+        let is_newest = |call| token::is_for(history.token(), &self.repair_content(call));
+        let continues = is_newest(Call::Continue);
+        if self.operation.goal != Goal::Update || !(continues || is_newest(Call::Rollback)) {
+            return false;
+        }
+        // A continuation that failed again is diagnosed and not repeated, unless it is an earlier run's.
+        self.continued |= continues && (status.is_busy() || self.token == history.token());
+        if status.is_busy() {
+            self.await_repair(now);
+        }
+        status.is_busy()
+    }
+
+    fn repair_content(&self, call: Call) -> String {
+        let skip = if call == Call::Continue { self.operation.recovery.skip.join(",") } else { String::new() };
+        token::content(call, self.stack_id.as_deref().unwrap_or_default(), skip.as_bytes(), "")
+    }
+
+    fn await_repair(&mut self, now: Timestamp) {
+        self.may_have_changed_stack = true;
+        self.watch(now, WaitingFor::Rest, Feed::after(self.boundary.clone()), false);
     }
 
     fn conflict(&mut self, now: Timestamp, status: &StackStatus, history: &History) {
@@ -273,7 +313,7 @@ impl Machine {
             return self.fail(failures::rolled_back_meanwhile(&self.operation), false);
         }
         match decision {
-            Decision::Create => self.create(),
+            Decision::Create => self.create(now),
             // It holds nothing, and protection is for what does.
             Decision::DeleteThenCreate if self.stack.as_ref().is_some_and(|stack| stack.termination_protection) => {
                 self.phase = Phase::Mutate(Step::Protect(id, false));
@@ -285,13 +325,13 @@ impl Machine {
                 self.fail(failures::express_stays(&self.operation, status), false);
             }
             Decision::RollBackThenUpdate => {
-                let content = token::content(Call::Rollback, &id, &[], "");
-                self.phase = Phase::Mutate(Step::Rollback(id, token::token(&content, &self.before)));
+                self.token = token::token(&self.repair_content(Call::Rollback), &self.before);
+                self.phase = Phase::Mutate(Step::Rollback(id, self.token.clone()));
             }
             Decision::ContinueThenUpdate if !self.continued => {
                 let skip = self.operation.recovery.skip.clone();
-                let content = token::content(Call::Continue, &id, skip.join(",").as_bytes(), "");
-                self.phase = Phase::Mutate(Step::Continue(id, skip, token::token(&content, &self.before)));
+                self.token = token::token(&self.repair_content(Call::Continue), &self.before);
+                self.phase = Phase::Mutate(Step::Continue(id, skip, self.token.clone()));
             }
             Decision::Delete | Decision::DeleteRetaining => self.delete(&id, Call::Delete),
             Decision::Nothing => self.finish(Outcome::Deleted),
@@ -310,23 +350,26 @@ impl Machine {
         }
     }
 
-    fn create(&mut self) {
+    fn create(&mut self, now: Timestamp) {
         let Some(mut request) = self.operation.request.clone() else { return self.fail(failures::no_request(), false) };
         let mut before = self.dead.clone().unwrap_or_default();
         if self.salt > 0 {
             before.push_str(&format!("+{}", self.salt));
         }
-        request.token = token::token(&self.content, &before);
+        request.token = token::token(&format!("{}{}", self.content, token::PENDING), &before);
         self.token.clone_from(&request.token);
+        if matches!(request.template, TemplateSource::Hosted { .. }) {
+            return self.prepare(now, request, Purpose::Create);
+        }
         let protected = self.operation.termination_protection.unwrap_or(false);
         self.phase = Phase::Mutate(Step::Create(self.operation.name.clone(), protected, Box::new(request)));
     }
 
     /// Creates the stack again under a new token: AWS answered with one that is long gone.
-    pub(super) fn create_anew(&mut self) {
+    pub(super) fn create_anew(&mut self, now: Timestamp) {
         self.stack_id = None;
         self.salt += 1;
-        self.create();
+        self.create(now);
     }
 
     fn update(&mut self, now: Timestamp, id: &str) {
@@ -335,7 +378,15 @@ impl Machine {
         request.token = token::token(&self.content, &format!("{}{salt}", self.before));
         self.token.clone_from(&request.token);
         if self.operation.change_set != ChangeSetUse::No {
-            return self.prepare(now, request);
+            return self.prepare(now, request, Purpose::Previewed);
+        }
+        self.send_update(now, id, request);
+    }
+
+    /// Sends an update that no preview made a change set for.
+    pub(super) fn send_update(&mut self, now: Timestamp, id: &str, request: StackRequest) {
+        if matches!(request.template, TemplateSource::Hosted { .. }) {
+            return self.prepare(now, request, Purpose::Update);
         }
         self.phase = Phase::Mutate(Step::Update(id.to_owned(), Box::new(request)));
     }
@@ -366,12 +417,7 @@ impl Machine {
             {
                 self.look_again_after(now, &error);
             }
-            (Step::Create(..), Reply::Created(Ok(id))) => {
-                self.may_have_changed_stack = true;
-                self.stack_id = Some(id);
-                self.stack = None;
-                self.watch(now, WaitingFor::Own, Feed::after(None), true);
-            }
+            (Step::Create(..), Reply::Created(Ok(id))) => self.creating(now, id),
             (Step::Create(..), Reply::Created(Err(error)))
                 if matches!(error.kind, CallErrorKind::AlreadyExists | CallErrorKind::TokenReused) && self.salt < 3 =>
             {
@@ -393,15 +439,21 @@ impl Machine {
                 self.phase = Phase::Look;
             }
             (step @ (Step::Continue(..) | Step::Rollback(..)), Reply::Done(Ok(()))) => {
-                self.may_have_changed_stack = true;
                 self.continued |= matches!(step, Step::Continue(..));
-                self.watch(now, WaitingFor::Rest, Feed::after(self.boundary.clone()), false);
+                self.await_repair(now);
             }
             (step, Reply::Created(Err(error)) | Reply::Updated(Err(error)) | Reply::Done(Err(error))) => {
                 self.refused(now, &step, &error);
             }
             (step, _) => self.phase = Phase::Mutate(step),
         }
+    }
+
+    pub(super) fn creating(&mut self, now: Timestamp, id: String) {
+        self.may_have_changed_stack = true;
+        self.stack_id = Some(id);
+        self.stack = None;
+        self.watch(now, WaitingFor::Own, Feed::after(None), true);
     }
 
     fn deleting(&mut self, now: Timestamp, id: String) {

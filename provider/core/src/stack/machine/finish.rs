@@ -25,7 +25,8 @@ impl Machine {
         let told = self.feed.status().filter(StackStatus::is_terminal);
         let is_gone = status.class() == Class::Absent;
         let is_old = told.is_some_and(|told| told != status && !(is_gone && told.class() == Class::Absent));
-        if status.is_busy() || is_old && self.attempts < MOST_STALE {
+        let has_not_begun = aim == WaitingFor::Own && status.class() == Class::Review;
+        if status.is_busy() || (is_old || has_not_begun) && self.attempts < MOST_STALE {
             // The description lags behind the events: soon again, and after a while less often.
             self.attempts += 1;
             self.phase = Phase::Confirm(aim);

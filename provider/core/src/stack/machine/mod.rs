@@ -52,7 +52,7 @@ enum Phase {
     History { history: History, next: Option<String> },
     /// A mutating call is due.
     Mutate(Step),
-    /// The update goes by change set.
+    /// The operation goes by change set.
     Prepare(Box<Preparing>),
     /// CloudFormation is at work.
     Watch { aim: WaitingFor, next: Option<String>, fresh: bool },

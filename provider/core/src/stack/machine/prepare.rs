@@ -1,17 +1,19 @@
-//! An update by change set: earlier ones are found or removed, one is made and read to its last page, and executed or
-//! told. Part of the machine; begins where the table says `update`.
+//! An operation by change set: earlier ones are found or removed, one is made and read to its last page, and executed or
+//! told. A template from a bucket is compared first. Part of the machine.
 
 use super::decide::has_moved;
 use super::step::{self, Reply, Step};
 use super::{Machine, Phase, WaitingFor};
 use crate::ports::{
-    CallError, CallErrorKind, CallResult, ChangeSetPage, ChangeSetSummary, StackRequest, ValidationFinding,
+    CallError, CallErrorKind, CallResult, ChangeSetPage, ChangeSetSummary, DeleteRequest, StackRequest, TemplateSource,
+    ValidationFinding,
 };
 use crate::stack::change_set::{self, ChangeSet, ChangeSetUse, Prepared, Readiness};
 use crate::stack::diagnosis::call_failure::from_call_while;
 use crate::stack::diagnosis::failures;
 use crate::stack::events::Feed;
-use crate::stack::operation::Outcome;
+use crate::stack::operation::{Operation, Outcome};
+use crate::stack::token::{self, Call};
 use crate::time::{Millis, Timestamp};
 
 /// Calls made anew at most when AWS is busy or no answer comes.
@@ -20,6 +22,17 @@ const MOST_ATTEMPTS: u32 = 6;
 const MOST_PAGES: usize = 600;
 /// How long a change set that is being made is looked at every second; then less often.
 const SOON: Millis = Millis(15_000);
+
+/// Why an operation goes by change set.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// A preview shows the change set, and the apply executes it.
+    Previewed,
+    /// The template of an update comes from a bucket.
+    Update,
+    /// The template of a new stack comes from a bucket.
+    Create,
+}
 
 /// Where the making is.
 #[derive(Debug, Clone, PartialEq)]
@@ -32,6 +45,8 @@ pub(super) enum Stage {
     Make,
     /// DescribeChangeSet until it is made, then page by page.
     Read { values: bool, next: Option<String> },
+    /// GetTemplate, for the text that CloudFormation found in the bucket.
+    Compare,
     /// What early validation found.
     Findings,
     /// A change set that is of no use goes; then the attempt ends this way.
@@ -47,9 +62,12 @@ pub(super) enum End {
     Failed(crate::failure::Failure),
 }
 
-/// An update by change set on its way.
+/// An operation by change set on its way.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Preparing {
+    purpose: Purpose,
+    /// ARN of the stack, once the change set was read.
+    stack_id: String,
     stage: Stage,
     set: ChangeSet,
     request: Box<StackRequest>,
@@ -70,9 +88,19 @@ impl Preparing {
         match &self.stage {
             Stage::List => Step::ChangeSets(stack),
             Stage::Remove { left, .. } => Step::RemoveChangeSet(stack, left.first().cloned().unwrap_or(name)),
+            Stage::Make if self.purpose == Purpose::Create => {
+                Step::MakeFirstChangeSet(stack, name, self.request.clone())
+            }
             Stage::Make => Step::MakeChangeSet(stack, name, self.request.clone()),
             Stage::Read { values, next } => Step::ChangeSet(stack, name, *values, next.clone()),
             Stage::Findings => Step::Findings(self.set.id.clone()),
+            Stage::Compare => Step::Template(stack, name),
+            // The empty stack goes with its change set.
+            Stage::Discard(_) if self.purpose == Purpose::Create => Step::Delete(DeleteRequest {
+                stack_id: self.stack_id.clone(),
+                token: token::token(&token::content(Call::Delete, &self.stack_id, &[], ""), ""),
+                ..DeleteRequest::default()
+            }),
             Stage::Discard(_) => Step::RemoveChangeSet(stack, name),
             Stage::Execute => Step::ExecuteChangeSet(stack, name, self.request.clone()),
         }
@@ -85,10 +113,22 @@ impl Machine {
     }
 
     /// Begins the way by change set. The name is the token of the update: what is asked, and of which state of the stack.
-    pub(super) fn prepare(&mut self, now: Timestamp, request: StackRequest) {
-        let set = ChangeSet { name: request.token.clone(), ..ChangeSet::default() };
+    pub(super) fn prepare(&mut self, now: Timestamp, request: StackRequest, purpose: Purpose) {
+        let name = request.token.clone();
+        let (name, stage) = match purpose {
+            Purpose::Previewed => (name, Stage::List),
+            // One that a killed run left may have other secrets.
+            Purpose::Update => (name.clone(), Stage::Remove { left: vec![name], then_make: true }),
+            Purpose::Create => {
+                let Operation { name: stack, owner, instance, .. } = &self.operation;
+                (token::token(&token::first_change_set(stack, &owner.value, instance), &name), Stage::Make)
+            }
+        };
+        let set = ChangeSet { name, ..ChangeSet::default() };
         self.phase = Phase::Prepare(Box::new(Preparing {
-            stage: Stage::List,
+            purpose,
+            stack_id: String::new(),
+            stage,
             set,
             request: Box::new(request),
             began: now,
@@ -110,7 +150,8 @@ impl Machine {
             Reply::ChangeSets(Ok(all)) => self.listed(preparing, &all),
             Reply::ChangeSetPage(Ok(page)) => self.page(now, preparing, page),
             Reply::Findings(answer) => self.findings(preparing, answer),
-            Reply::ChangeSets(Err(error)) | Reply::ChangeSetPage(Err(error)) => {
+            Reply::Template(Ok(read)) => self.compared(preparing, &read),
+            Reply::Template(Err(error)) | Reply::ChangeSets(Err(error)) | Reply::ChangeSetPage(Err(error)) => {
                 self.prepare_again(now, preparing, &error);
             }
             Reply::Done(answer) => self.done(now, preparing, answer),
@@ -132,7 +173,7 @@ impl Machine {
             _ if own.available => {
                 // An earlier preview made it, perhaps with other secrets.
                 self.goes_on_with("");
-                self.go(preparing, Stage::Execute);
+                self.compare(preparing);
             }
             _ if own.moved => self.fail(failures::moved(&self.operation), false),
             // One of that name that cannot be executed would be in the way.
@@ -173,6 +214,7 @@ impl Machine {
                 preparing.unseen = true;
                 self.make_or_read(preparing, false);
             }
+            (Stage::Execute, Ok(())) if preparing.purpose == Purpose::Create => self.creating(now, preparing.stack_id),
             (Stage::Execute, Ok(())) => {
                 self.may_have_changed_stack = true;
                 self.watch(now, WaitingFor::Own, Feed::after(self.boundary.clone()), false);
@@ -224,8 +266,13 @@ impl Machine {
                 return self.fail(failures::no_change_set(&self.operation, "it is not there after it was made"), false);
             }
             self.call_at(now + Millis(1_000));
-            return self.go(preparing, Stage::List);
+            let again = if preparing.purpose == Purpose::Previewed { Stage::List } else { Stage::Make };
+            return self.go(preparing, again);
         };
+        preparing.stack_id.clone_from(&page.stack_id);
+        if preparing.purpose == Purpose::Create {
+            self.operation.unconfirmed = Some(page.stack_id.clone());
+        }
         preparing.readiness = change_set::readiness(&page);
         preparing.set.id.clone_from(&page.id);
         preparing.reason.clone_from(&page.reason);
@@ -241,7 +288,8 @@ impl Machine {
                 self.call_at(now + every);
             }
             Readiness::Ready => self.take_page(preparing, page),
-            Readiness::Nothing => self.go(preparing, Stage::Discard(Box::new(End::NothingToDo))),
+            // The old template in the place of the new one would change nothing, too.
+            Readiness::Nothing => self.compare(preparing),
             Readiness::Invalid => self.go(preparing, Stage::Findings),
             Readiness::Unusable => {
                 let failure = failures::no_change_set(&self.operation, &preparing.reason);
@@ -264,16 +312,42 @@ impl Machine {
 
     /// Judges the change set once all pages are read.
     fn read(&mut self, preparing: Box<Preparing>) {
-        if self.previews() {
-            return self.go(preparing, Stage::Findings);
-        }
-        let ChangeSetUse::Execute(shown) = &self.operation.change_set else { return };
-        let beyond = if preparing.unseen { change_set::beyond(&preparing.set.changes, shown) } else { Vec::new() };
+        let beyond = match &self.operation.change_set {
+            ChangeSetUse::Execute(shown) if preparing.unseen => change_set::beyond(&preparing.set.changes, shown),
+            _ => Vec::new(),
+        };
         if beyond.is_empty() {
-            return self.go(preparing, Stage::Execute);
+            return self.compare(preparing);
         }
         let failure = failures::does_more(&self.operation, &beyond);
         self.go(preparing, Stage::Discard(Box::new(End::Failed(failure))));
+    }
+
+    /// Reads a template from a bucket back before its change set is shown or executed.
+    fn compare(&mut self, preparing: Box<Preparing>) {
+        match preparing.request.template {
+            TemplateSource::Hosted { .. } => self.go(preparing, Stage::Compare),
+            _ => self.accept(preparing),
+        }
+    }
+
+    fn compared(&mut self, preparing: Box<Preparing>, read: &str) {
+        match &preparing.request.template {
+            TemplateSource::Hosted { url, text } if !change_set::is_same_template(text, read) => {
+                let failure = failures::object_changed(url);
+                self.go(preparing, Stage::Discard(Box::new(End::Failed(failure))));
+            }
+            _ => self.accept(preparing),
+        }
+    }
+
+    fn accept(&mut self, preparing: Box<Preparing>) {
+        let stage = match preparing.readiness {
+            Readiness::Nothing => Stage::Discard(Box::new(End::NothingToDo)),
+            _ if self.previews() => Stage::Findings,
+            _ => Stage::Execute,
+        };
+        self.go(preparing, stage);
     }
 
     /// Reads the findings of early validation. Findings that may not be read are no reason to fail: the change set

@@ -3,7 +3,7 @@
 //! CloudFormation compares, and answers that there is nothing to do where they are the same. Where they were others,
 //! the parameters that count changes of secrets are raised, so that nodes read the new ones. Part of the machine.
 
-use super::step::{self, Step};
+use super::step;
 use super::{Machine, Phase};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::{ParameterValue, Stack, StackRequest};
@@ -11,7 +11,8 @@ use crate::stack::events::History;
 use crate::stack::operation::{Goal, Operation};
 use crate::stack::status::StackStatus;
 use crate::stack::table::{self, Decision};
-use crate::stack::token;
+use crate::stack::token::{self, PENDING, is_marked};
+use crate::time::Timestamp;
 
 /// Mark in the token of a request that compares secrets.
 const COMPARES: &str = "-secrets";
@@ -56,11 +57,6 @@ pub(super) fn follows_a_create(token: &str, content: &str, status: &StackStatus)
     marked && updates
 }
 
-/// Returns whether a token is of such a request, whichever run made it.
-fn is_marked(token: &str, mark: &str) -> bool {
-    token::is_ours(token) && token.contains(&format!("{mark}-"))
-}
-
 /// Returns the value after this one, of a parameter that counts.
 fn next(value: Option<&String>) -> String {
     let last = value.and_then(|text| text.parse::<u64>().ok()).unwrap_or(0);
@@ -98,7 +94,7 @@ impl Machine {
     }
 
     /// Sends the request that is due; `false` where none is, or the stack takes no update now.
-    pub(super) fn sends_secrets(&mut self, status: &StackStatus, history: &History) -> bool {
+    pub(super) fn sends_secrets(&mut self, now: Timestamp, status: &StackStatus, history: &History) -> bool {
         let newest = history.token();
         let raises = match self.comparison {
             Comparison::Nothing | Comparison::Joined { .. } => return false,
@@ -118,7 +114,8 @@ impl Machine {
         let (Some(stack), Some(request)) = (self.stack.clone(), self.operation.request.clone()) else { return false };
         let mut request = self.counted(request, &stack, raises);
         let mark = if raises { RAISES } else { COMPARES };
-        request.token = token::token(&format!("{}{mark}", self.content), &self.before);
+        let pending = if is_marked(&self.token, PENDING) { PENDING } else { "" };
+        request.token = token::token(&format!("{}{pending}{mark}", self.content), &self.before);
         self.token.clone_from(&request.token);
         if raises {
             self.report(step::info(format!(
@@ -130,7 +127,7 @@ impl Machine {
         self.operation.goal = Goal::Update;
         self.operation.resources = None;
         self.stack_id = Some(stack.id.clone());
-        self.phase = Phase::Mutate(Step::Update(stack.id, Box::new(request)));
+        self.send_update(now, &stack.id, request);
         true
     }
 

@@ -43,6 +43,10 @@ pub enum Step {
     ChangeSet(String, String, bool, Option<String>),
     /// CreateChangeSet: ARN, name, request. The stack itself is left alone.
     MakeChangeSet(String, String, Box<StackRequest>),
+    /// CreateChangeSet for a stack that does not exist: its name, the change set's name, request. It makes no resource.
+    MakeFirstChangeSet(String, String, Box<StackRequest>),
+    /// GetTemplate of a change set: ARN and name.
+    Template(String, String),
     /// DeleteChangeSet: ARN and name. The stack itself is left alone.
     RemoveChangeSet(String, String),
     /// ExecuteChangeSet: ARN, name, request.
@@ -65,6 +69,8 @@ impl Step {
                 | Self::ChangeSets(_)
                 | Self::ChangeSet(..)
                 | Self::MakeChangeSet(..)
+                | Self::MakeFirstChangeSet(..)
+                | Self::Template(..)
                 | Self::RemoveChangeSet(..)
                 | Self::Findings(_)
         )
@@ -88,6 +94,8 @@ pub enum Reply {
     ChangeSets(CallResult<Vec<ChangeSetSummary>>),
     /// To [`Step::ChangeSet`].
     ChangeSetPage(CallResult<Option<ChangeSetPage>>),
+    /// To [`Step::Template`].
+    Template(CallResult<String>),
     /// To [`Step::Findings`].
     Findings(CallResult<Vec<ValidationFinding>>),
     /// To [`Step::Groups`].

@@ -63,7 +63,7 @@ impl Machine {
             PageResult::Complete(new) => new,
         };
         if fresh && self.is_replay() {
-            return self.create_anew();
+            return self.create_anew(now);
         }
         if !new.is_empty() {
             self.heard = now;

@@ -258,3 +258,19 @@ fn only_what_failed_can_be_left_out() {
     assert!(text.contains("SB3014") && text.contains("only what failed: B"), "{text}");
     assert!(world.state().accepted.is_empty());
 }
+
+#[test]
+fn the_lost_reply_of_a_rollback_is_recognised() {
+    for (status, action, accepted) in [
+        ("UPDATE_FAILED", "RollbackStack", "rollback"),
+        ("UPDATE_ROLLBACK_FAILED", "ContinueUpdateRollback", "continue A"),
+    ] {
+        let rolled =
+            vec![(0, "@", "UPDATE_ROLLBACK_IN_PROGRESS", "User Initiated"), (90, "@", "UPDATE_ROLLBACK_COMPLETE", "")];
+        let world = World::new(vec![rolled, updated()]);
+        world.state().faulty.insert(action, (super::world::Fault::LostReply, 1));
+        let (outcome, _) = update_of(&world, status);
+        assert!(matches!(outcome, Outcome::Succeeded { .. }), "{outcome:?}");
+        assert_eq!(world.state().accepted, [accepted, "update"]);
+    }
+}

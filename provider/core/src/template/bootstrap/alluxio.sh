@@ -56,7 +56,8 @@ configure_alluxio() {
   # The user's own properties come last: they win.
   IFS=',' read -r -a lines <<<"${CONF[properties]}"
   for pair in "${lines[@]}"; do echo "$pair" >>"$conf"; done
-  chown presto "$conf"
+  [[ -z ${CONF[passwords]} ]] || secret "${CONF[passwords]}" | sed 1d | tr ',' '\n' >>"$conf"
+  readable_by presto "$conf"
   umask 022
   # A line for each request, thousands in a second, would go to the log group.
   echo 'log4j.logger.alluxio.web.ProxyWebServer=WARN' >>"${conf%/*}/log4j.properties"
@@ -141,6 +142,26 @@ start_alluxio() {
     retry 120 5 alluxio_answers "$ADDRESS:30000" worker || fail 'the Alluxio worker does not answer'
   fi
   service alluxio-proxy presto "$(alluxio_java "$PROXY_HEAP") alluxio.proxy.AlluxioProxy"
+}
+
+# Aborts uploads that began more than so many seconds ago, which removes their parts from the table's folder. Alluxio's own
+# cleaner forgets an upload with the node that began it. Alluxio writes local time, although with a Z.
+abort_uploads() {
+  local bucket=${CONF[root_mount]#s3://}
+  timeout 1800 python3 - "http://127.0.0.1:39999/api/v1/s3/${bucket%%/*}" "$1" <<'PYTHON'
+import sys, time, urllib.parse, urllib.request as web, xml.etree.ElementTree as xml
+bucket, age = sys.argv[1:]
+def ask(method, path):
+    user = {'Authorization': 'AWS4-HMAC-SHA256 Credential=presto/'}
+    return web.urlopen(web.Request(bucket + path, headers=user, method=method), timeout=60)
+for upload in xml.parse(ask('GET', '?uploads')).iter('Upload'):
+    key, number = (urllib.parse.quote(upload.findtext(name)) for name in ('Key', 'UploadId'))
+    if time.time() - time.mktime(time.strptime(upload.findtext('Initiated')[:19], '%Y-%m-%dT%H:%M:%S')) < int(age): continue
+    try:
+        ask('DELETE', f'/{key}?uploadId={number}')
+        print(f'aborted the abandoned upload of {key}')
+    except OSError as error: print(f'the abandoned upload of {key} stays: {error}')
+PYTHON
 }
 
 # Only the leader answers over HTTP; the others take part in the journal.

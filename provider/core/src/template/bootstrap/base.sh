@@ -19,6 +19,9 @@ STEP=start TOKEN=''
 
 log() { printf '%s %s\n' "$(date -u +%FT%TZ)" "$*"; }
 
+# A URI as logs and tags may show it: without user, password and query.
+shown() { sed -E 's|://[^/]*@|://|; s|\?.*||' <<<"$1"; }
+
 # The address of the instance metadata service; requests need a token (IMDSv2).
 metadata() {
   local uri=http://169.254.169.254/latest/$1
@@ -116,4 +119,24 @@ unhealthy() {
     log 'the group did not take that this node is unhealthy'
 }
 
-secret() { aws secretsmanager get-secret-value --secret-id "$1" --query SecretString --output text; }
+# Prints a secret. Its reference is an ARN, or ARN:KEY:STAGE:VERSION as in Amazon ECS. The second argument is the key to take
+# if the reference names none and the secret is a JSON object with that key, as those of Amazon RDS are.
+secret() {
+  local key stage version text
+  IFS=: read -r _ _ _ _ _ _ _ key stage version <<<"$1"
+  text=$(aws secretsmanager get-secret-value --secret-id "$(cut -d : -f -7 <<<"$1")" ${stage:+"--version-stage=$stage"} \
+    ${version:+"--version-id=$version"} --query SecretString --output text) || return
+  [[ -n $key${2:-} ]] || { printf '%s\n' "$text" && return; }
+  printf %s "$text" | python3 -X utf8 -c 'import json, sys
+named, usual = sys.argv[1:]
+text = sys.stdin.read()
+try: value = json.loads(text)[named or usual]
+except (ValueError, KeyError, TypeError): value = sys.exit(f"the secret has no key {named}") if named else text
+print(value if isinstance(value, str) else json.dumps(value))' "$key" "${2:-}"
+}
+
+# Lets a service's user read files that stay root's. Root writes nothing where that user could have put a link.
+readable_by() {
+  chown -R "root:$(id -g "$1")" "$2"
+  chmod -R g=rX,o= "$2"
+}

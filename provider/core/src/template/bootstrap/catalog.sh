@@ -1,9 +1,16 @@
 # What lies under the root mount is read through Alluxio's S3 interface on this node, so that tables keep their locations at
 # s3://; all else is read from S3 itself, where the distribution can tell the two apart.
+# Delta Lake goes past Alluxio, which ignores the condition (If-None-Match) that lets only one of two writers commit.
 properties_s3() {
-  local etc=$1 proxy=http://127.0.0.1:39999/api/v1/s3 files
+  local etc=$1 connector=$2 proxy=http://127.0.0.1:39999/api/v1/s3 files prefix=hive.s3
   for files in $FILES; do echo "fs.$files.enabled=true"; done
-  if [[ $FILES == *native-s3* ]]; then
+  if [[ $connector == delta_lake ]]; then
+    [[ $FILES != *native-s3* ]] || { prefix=s3 && echo "s3.region=$AWS_DEFAULT_REGION"; }
+    echo "$prefix.path-style-access=true"
+    [[ -z ${CONF[s3_endpoint]} ]] || echo "$prefix.endpoint=${CONF[s3_endpoint]}"
+    s3_keys
+    s3_variables $prefix
+  elif [[ $FILES == *native-s3* ]]; then
     # Alluxio answers the end of an upload when it has written the whole file. Who asks again meanwhile has it written again.
     printf '%s\n' s3.path-style-access=true s3.socket-read-timeout=10m \
       "s3.region=$AWS_DEFAULT_REGION" s3.security-mapping.enabled=true "s3.security-mapping.config-file=$etc/s3.json"
@@ -18,7 +25,7 @@ properties_s3() {
   fi
 }
 
-# As variables: a statement that makes a catalog is shown to everybody.
+# As variables: Trino hides nothing in the text of a statement that makes a catalog.
 s3_variables() {
   [[ -z $S3_ACCESS ]] || printf '%s\n' "$1.aws-access-key=\${ENV:S3_ACCESS}" "$1.aws-secret-key=\${ENV:S3_SECRET}"
 }
@@ -41,7 +48,7 @@ catalog_list() {
 # Files of the catalogs in a list: `[NAME]` begins one, `|` ends a line, and `!` stands before what only a node knows. Without
 # the password of its database a catalog is left out, and a line in 3 says so.
 catalogs() {
-  local etc=$1 folder=$2 line name file=/dev/null login password user
+  local etc=$1 folder=$2 line name file=/dev/null login password user connector=''
   while IFS= read -r -d '|' line; do
     case $line in
       '') ;;
@@ -50,7 +57,7 @@ catalogs() {
         # Another user or secret gives another name: Trino reads a file once. A role that was made just now may be refused.
         login=$etc/$name.$(digest <<<"$line").login
         read -r _ password user <<<"$line"
-        if [[ -s $login ]] || password=$(retry 6 5 secret "$password"); then
+        if [[ -s $login ]] || password=$(retry 6 5 secret "$password" password); then
           [[ -s $login ]] || printf 'connection-user=%s\nconnection-password=%s\n' "$user" "$(java_text "$password")" >"$login"
           printf '%s\n' credential-provider.type=FILE "connection-credential-file=$login"
         else
@@ -59,7 +66,8 @@ catalogs() {
           echo "catalogs.$name is left out: its secret cannot be read" >&3
         fi
         ;;
-      !*) "properties_${line:1}" "$etc" ;;
+      !*) "properties_${line:1}" "$etc" "$connector" ;;
+      connector.name=*) connector=${line#*=} && echo "$line" ;;
       *) echo "$line" ;;
     esac >>"$file"
   done <<<"$3"
@@ -70,7 +78,7 @@ java_text() { printf %s "$1" | iconv -f utf-8 -t utf-16be | od -An -v -tx2 --end
 
 # The cluster's own catalog, and those of the input. Trino gets other secrets than passwords of databases as variables.
 first_catalogs() {
-  local etc=$1 arn line own="[hive]|connector.name=hive|!s3|!metastore|"
+  local etc=$1 arn key line own="[hive]|connector.name=hive|!s3|!metastore|"
   [[ $DISTRIBUTION == trino ]] || own=${own/=hive/=hive-hadoop2}
   case ${CONF[metastore]} in
     none) own='' ;;
@@ -80,9 +88,16 @@ first_catalogs() {
     s3_keys
     printf 'export S3_ACCESS=%q S3_SECRET=%q\n' "$S3_ACCESS" "$S3_SECRET"
     for arn in ${CONF[catalog_secrets]//,/ }; do
-      printf 'export CATALOG_%s=%q\n' "$(printf %s "$arn" | digest)" "$(secret "$arn" || status "catalogs: $arn cannot be read" >&2)"
+      key=password
+      [[ $arn != *#username ]] || key=username
+      printf 'export CATALOG_%s=%q\n' "$(printf %s "$arn" | digest)" \
+        "$(secret "${arn%#username}" $key || status "catalogs: $arn cannot be read" >&2)"
     done
+    [[ -z ${CONF[passwords]} ]] || secret "${CONF[passwords]}" | python3 -X utf8 -c 'import json, shlex, sys
+for name, value in json.loads(sys.stdin.readlines()[0].strip() or "{}").items(): print("export", shlex.quote(f"{name}={value}"))'
   } >"$etc/secrets.sh"
+  # Trino would log the values of these variables with the other properties of their catalogs.
+  [[ -z ${CONF[catalog_secrets]}${CONF[passwords]} ]] || printf '%s=WARN\n' Bootstrap io.trino.bootstrap >>"$etc/log.properties"
   LIST=$(catalog_list)
   mkdir "$HOME_DIR/catalogs"
   catalogs "$etc" "$HOME_DIR/catalogs" "$LIST" 3>&1 | while IFS= read -r line; do status "$line"; done
@@ -98,7 +113,7 @@ presto_starts() {
   presto_answers && return
   while read -r name; do
     # A file that is gone already was told.
-    [[ $LIST == *"[$name]"* ]] && rm "$HOME_DIR/presto/etc/catalog/$name.properties" 2>/dev/null &&
+    [[ $LIST == *"[$name]"* ]] && runuser -u presto -- rm "$HOME_DIR/presto/etc/catalog/$name.properties" 2>/dev/null &&
       status "catalogs.$name is left out: Presto refuses it"
   done < <(awk '/-- Loading catalog/ { refused = refused name "\n"; name = $(NF - 1) }
     /-- Added catalog/ { name = "" }
@@ -132,7 +147,7 @@ list_changed() {
 # Takes a changed list while Trino runs. Workers only need the logins, and before the coordinators: Trino sends them all else.
 # `catalogs` is what Trino has, and `catalogs.list` the list that it came from.
 look_after_catalogs() {
-  local list had old=$HOME_DIR/catalogs new=$HOME_DIR/catalogs.new etc=$HOME_DIR/presto/etc said told=''
+  local list had old=$HOME_DIR/catalogs new=$HOME_DIR/catalogs.new etc=$HOME_DIR/presto/etc file said told=''
   [[ ${CONF[role]} == coordinator ]] || list_changed || return 0
   list=$(secret "${CONF[catalogs]}") || return 0
   had=$(<"$old.list")
@@ -144,7 +159,7 @@ look_after_catalogs() {
   rm -rf "$new"
   mkdir "$new"
   said=$(catalogs "$etc" "$new" "$list" 3>&1)
-  chown -R presto "$etc"
+  for file in "$etc"/*.login "$etc/s3.json"; do [[ ! -e $file ]] || readable_by presto "$file"; done
   if [[ ${CONF[role]} == coordinator ]]; then
     if has_address "$CLIENT"; then
       # Trino begins no statement without a worker.
@@ -156,10 +171,10 @@ look_after_catalogs() {
       told=$(change_catalogs "$old" "$new" "$etc/rules.json") || return 0
     elif [[ $list != "$had" ]]; then
       # A standby has no workers, and nobody's queries: it starts with the new files.
-      find "$old" -name '*.properties' -printf '%f\0' | (cd "$etc/catalog" && xargs -0r rm -f)
+      find "$old" -name '*.properties' -printf '%f\0' | (cd "$etc/catalog" && xargs -0r runuser -u presto -- rm -f)
       rm -rf "$old"
       cp -r "$new" "$old"
-      find "$new" -type f -exec install -o presto -m 600 -t "$etc/catalog" {} +
+      tar -C "$new" -c . | runuser -u presto -- tar -C "$etc/catalog" -x
       systemctl restart presto
     fi
     said=$(printf '%s\n' "$said" "$told" | sed '/^$/d' | paste -sd ';')
@@ -172,7 +187,7 @@ look_after_catalogs() {
 
 # Drops and creates what differs between two folders, and keeps the first one as Trino is. Then it asks each catalog for its
 # schemas, and prints a line for each one that does not answer. The rules allow the changes to one user, and to nobody
-# afterwards.
+# afterwards. Meanwhile nobody may read system information: /v1/resourceGroupState names the users of all running queries.
 change_catalogs() {
   python3 - "$@" "http://127.0.0.1:${CONF[port]}/v1/statement" <<'PYTHON'
 import concurrent.futures, json, os, re, sys, time, urllib.request as web
@@ -181,6 +196,7 @@ user = 'catalogs-' + os.urandom(16).hex()
 def allow(name):
     text = json.load(open(rules))
     text['catalogs'][0]['user'] = name
+    text['system_information'][0]['allow'] = [] if name == user else ['read', 'write']
     json.dump(text, open(rules + '.new', 'w'))
     os.chmod(rules + '.new', 0o644)
     os.replace(rules + '.new', rules)
@@ -195,7 +211,8 @@ def run(sql):
             return 'no answer within a minute'
         answer = json.load(web.urlopen(web.Request(at, data, head), timeout=99))
         if 'error' in answer:
-            said = answer['error']['message'].replace(';', ',')
+            said = answer['error']['message']
+            said = re.sub(r'(?i)(?<=://)[^/\s]*@|(?<=password=)\S*', '', said).replace(';', ',')
             said = re.search(r'1\) (?:Error: )?(.*)', said) or re.match('(?:Error listing schemas for [^:]*: )?(.*)', said)
             return said[1][:90]
         at, data = answer.get('nextUri'), None
@@ -219,12 +236,13 @@ def change(name):
         else: open(file, 'w').write(new[name])
 old, new = files(had), files(wanted)
 other = {name for name in {*old, *new} if old.get(name) != new.get(name)}
-if other:
-    try:
+try:
+    if other:
         allow(user)
         time.sleep(2)
         for name in sorted(other): change(name)
-    finally: allow('(?!)')
+finally: allow('(?!)')
+user = 'catalogs-' + os.urandom(16).hex()
 names = sorted(new)
 with concurrent.futures.ThreadPoolExecutor(64) as pool:
     for answer in zip(names, pool.map(lambda name: run(f'SHOW SCHEMAS FROM "{name}"'), names)): tell(*answer)

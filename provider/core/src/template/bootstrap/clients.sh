@@ -40,6 +40,14 @@ leave_clients() {
   log 'this coordinator is a standby'
 }
 
+# Whether EC2 agrees with instance metadata that the address is gone. Metadata lags after the address was taken. EC2's own
+# answer can too, so for two minutes it counts only if it names a third slot.
+lost_clients() {
+  local slot
+  slot=$(clients_slot)
+  [[ $slot != *"$SLOT"* ]] && { ((SECONDS >= SETTLED)) || [[ -n $slot && $slot != "$HOLDER" ]]; }
+}
+
 # One look of a coordinator, every few seconds. A standby that meets silence for half a minute takes the address: a large heap
 # that is collected is silent for many seconds, too. Those in higher slots wait longer, and begin anew where another one was
 # faster.
@@ -50,7 +58,7 @@ look_after_clients() {
     SILENT=0
     answer_clients
   elif ((held == 1)) && has_address "$CLIENT"; then
-    leave_clients
+    ! lost_clients || leave_clients
   elif ((held == 2)) || presto_answers "$CLIENT" 2 || ! presto_answers; then
     SILENT=0
   elif ((SILENT == 0)); then
@@ -60,12 +68,12 @@ look_after_clients() {
     [[ $(clients_slot) == "$HOLDER" ]] || return 0
     log 'the active coordinator is silent: taking its address'
     aws ec2 assign-private-ip-addresses --network-interface-id "$SLOT" --private-ip-addresses "$CLIENT" \
-      --allow-reassignment >/dev/null && answer_clients
+      --allow-reassignment >/dev/null && SETTLED=$((SECONDS + 120)) && answer_clients
   fi
 }
 
 # The slot that holds the address now.
 clients_slot() {
-  aws ec2 describe-network-interfaces --filters "Name=addresses.private-ip-address,Values=$CLIENT" --output text \
+  timeout 30 aws ec2 describe-network-interfaces --filters "Name=addresses.private-ip-address,Values=$CLIENT" --output text \
     --query 'NetworkInterfaces[].NetworkInterfaceId'
 }

@@ -2,9 +2,10 @@
 
 # How many running queries need this node: of a worker, those of its tasks.
 queries_left() {
-  presto_api "$ADDRESS" "$1" | python3 -c "import json, sys
-print(len({i.get('queryId') or i['taskStatus']['taskId'].split('.')[0] for i in json.load(sys.stdin)
-  if i.get('taskStatus', i)['state'] not in ('FINISHED', 'FAILED', 'CANCELED', 'ABORTED')}))"
+  [[ $1 == task ]] || { query_counts | cut -d ' ' -f 2; return; }
+  presto_api "$ADDRESS" task | python3 -c "import json, sys
+print(len({i['taskStatus']['taskId'].split('.')[0] for i in json.load(sys.stdin)
+  if i['taskStatus']['state'] not in ('FINISHED', 'FAILED', 'CANCELED', 'ABORTED')}))"
 }
 
 # A coordinator of Trino cannot be told to shut down: requests that begin a query are reset, all others go on. Over HTTPS
@@ -23,6 +24,8 @@ drain() {
   [[ -e $HOME_DIR/booted ]] || { leave_group "$group" && return 0; }
   read -r limit policy <<<"$(aws autoscaling describe-lifecycle-hooks --auto-scaling-group-name "$group" \
     --lifecycle-hook-names drain --query 'LifecycleHooks[0].NotificationMetadata' --output text)"
+  # Bash would evaluate any other text.
+  [[ $limit =~ ^(0|[1-9][0-9]*)$ ]] || limit=1800
   deadline=$((SECONDS + limit))
   status 'draining'
   if [[ ${CONF[role]} == coordinator ]]; then

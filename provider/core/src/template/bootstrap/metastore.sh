@@ -19,8 +19,8 @@ install_metastore() {
     names+=("${uri##*/}")
     fetch "https://repo1.maven.org/maven2/$uri" "$new/${uri##*/}"
   done
-  (cd "$new" && sha256sum "${names[@]}") | sha256sum | grep -q METASTORE_CHECKSUM || fail "a file of the metastore's has another checksum"
-  tar -xf "$new/${names[0]}" -C "$new" --strip-components=1 || unread "${names[0]}" "$new"
+  (cd "$new" && sha256sum "${names[@]}") | sha256sum | grep -q METASTORE_CHECKSUM || fail "${CONF[mirror]:+packages.mirrorUri: }a file of the metastore's has another checksum"
+  tar -xf "$new/${names[0]}" -C "$new" --strip-components=1 --no-same-owner || unread "${names[0]}" "$new"
   rm "$new/${names[0]}" "$new"/lib/{guava-19,derby-10.10}*
   mv "$new"/*.jar "$new/lib"
   mv "$new" "$HIVE"
@@ -29,7 +29,7 @@ install_metastore() {
 # Secrets stand in files that only the service reads.
 configure_metastore() {
   local password=''
-  [[ -z ${CONF[password_secret]} ]] || password=$(secret "${CONF[password_secret]}")
+  [[ -z ${CONF[password_secret]} ]] || password=$(secret "${CONF[password_secret]}" password)
   s3_keys
   # A file that is there, as the archive's own, would keep its rights.
   rm -f "$HIVE"/conf/{metastore-site.xml,sql}
@@ -52,7 +52,7 @@ configure_metastore() {
     echo '</configuration>'
   } >"$HIVE/conf/metastore-site.xml"
   printf '%s\n' "url=$URL" "driver=$DRIVER" "user=$USER_NAME" "password=$(java_text "$password")" >"$HIVE/conf/sql"
-  chown -R metastore "$HIVE/conf"
+  readable_by metastore "$HIVE/conf"
   umask 022
 }
 
@@ -121,7 +121,7 @@ boot_metastore() {
       # The packages hold one already.
       if [[ -n ${CONF[driver]} ]]; then
         rm -f "$HIVE"/lib/mysql*
-        fetch "${CONF[driver]}" "$HIVE/lib/mysql.jar"
+        input=hiveMetastore.mysqlDriverUri fetch "${CONF[driver]}" "$HIVE/lib/mysql.jar" "${CONF[driver_sha256]}"
       fi
       ;;
   esac

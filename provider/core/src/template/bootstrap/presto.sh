@@ -53,7 +53,7 @@ configure_presto() {
   first_catalogs "$etc"
   [[ -z ${CONF[exchange]} ]] || tolerate_faults "$etc"
   if [[ -n ${CONF[license]} ]]; then
-    input=presto.licenseUri fetch "${CONF[license]}" "$etc/starburstdata.license"
+    input=presto.licenseUri fetch "${CONF[license]}" "$etc/starburstdata.license" "${CONF[license_sha256]}"
   fi
   user_configuration "$etc"
   if [[ ${CONF[role]} == coordinator ]]; then
@@ -61,7 +61,9 @@ configure_presto() {
     [[ ${CONF[catalog_management]} != dynamic ]] || keep_catalogs "$etc"
   fi
   umask 022
-  chown -R presto "$etc" "$HOME_DIR/data"
+  readable_by presto "$etc"
+  # Trino stores the catalogs that it makes while it runs.
+  chown -R presto "$etc/catalog" "$HOME_DIR/data"
 }
 
 # Where Trino asks for passwords, it refuses the requests for metrics, too, unless they have a user of their own. Not with
@@ -74,11 +76,14 @@ user_of_metrics() {
 }
 
 # Who may create a catalog may send the secrets of others to a server of his own. So nobody may, whatever else the user's rules
-# or, without any, Trino's allow: the first rule is for this node itself.
+# or, without any, Trino's allow: the first rule is for this node itself, whose queries nobody sees. A request must pass all
+# access controls, so what is allowed here is left to the others.
 keep_catalogs() {
   local etc=$1 file=$1/config.properties rules=$1/catalog-rules.properties
   echo '{"catalogs": [{"user": "(?!)", "allow": "owner"}, {"allow": "all"}], "system_information": [{"allow": ["read", "write"]}],
 "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}], "procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
+"queries": [{"queryOwner": "catalogs-[0-9a-f]{32}", "allow": []}, {"allow": ["execute", "view", "kill"]}],
+"impersonation": [{"new_user": ".*"}],
 "authorization": [{"new_user": ".*", "allow": true}, {"new_role": ".*", "allow": true}]}' >"$etc/rules.json"
   printf '%s\n' access-control.name=file "security.config-file=$etc/rules.json" security.refresh-period=1s >"$rules"
   if grep -q '^ *access-control.config-files *=' "$file"; then
@@ -143,10 +148,13 @@ of_worker() {
   printf '%s\n' access-control.name=file "security.config-file=$etc/drain.json" >"$etc/access-control.properties"
 }
 
-# Answers of members of the cluster, to members only: ADDRESS and PATH. The token is the one that they show each other,
+# Answers of members of the cluster, to members only: ADDRESS and PATH, below /v1 unless it begins with a slash.
+# The token is the one that they show each other,
 # made from the shared secret. A user's name beside it would be an impersonation, which a coordinator refuses.
 presto_api() {
-  python3 - "http://$1:${CONF[port]}/v1/$2" "$INSTANCE" "$HOME_DIR/presto/etc/config.properties" "$HEADER" "$SIGNED" <<'PYTHON'
+  local path=$2
+  [[ $path == /* ]] || path=/v1/$path
+  python3 - "http://$1:${CONF[port]}$path" "$INSTANCE" "$HOME_DIR/presto/etc/config.properties" "$HEADER" "$SIGNED" <<'PYTHON'
 import base64, hashlib, hmac, json, sys, time, urllib.request
 def part(data): return base64.urlsafe_b64encode(data).rstrip(b'=')
 url, node, file, header, signed = sys.argv[1:]
@@ -157,7 +165,7 @@ if signed == 'hkdf':
 token = part(b'{"alg":"HS256"}') + b'.' + part(json.dumps({'sub': node, 'exp': int(time.time()) + 60}).encode())
 token += b'.' + part(hmac.digest(key, token, 'sha256'))
 request = urllib.request.Request(url, headers={f'X-{header}-Internal-Bearer': token.decode()})
-sys.stdout.write(urllib.request.urlopen(request, timeout=10).read().decode())
+sys.stdout.buffer.write(urllib.request.urlopen(request, timeout=10).read())
 PYTHON
 }
 
@@ -216,6 +224,7 @@ boot_presto() {
   [[ ${CONF[role]} == worker || ${CONF[catalog_management]} != dynamic ]] || offer_list
   step 'running the bootstrap script'
   user_script
+  leave_out_missing_agents "$HOME_DIR/presto/etc/jvm.config"
   if [[ ${CONF[role]} == coordinator ]]; then
     step 'asking the under-store and the metastore'
     root_mount_writable
@@ -226,7 +235,7 @@ boot_presto() {
   java=$(java_home "$JAVA")
   # After a crash of the machine its number may be another process's.
   service presto presto "/bin/bash -c 'rm -f $HOME_DIR/data/var/run/launcher.pid; . $HOME_DIR/presto/etc/secrets.sh; exec $HOME_DIR/presto/bin/launcher run'" \
-    "JAVA_HOME=$java" "PATH=$java/bin:/usr/bin:/bin"
+    "JAVA_HOME=$java" "PATH=$java/bin:/usr/bin:/bin" LANG=C.UTF-8
   retry 120 5 presto_starts || fail 'Presto does not answer'
   printf '%s\n' "$MASTERS" "$CLIENT" "$HEADER" "$SIGNED" "$METASTORE" >"$HOME_DIR/cluster"
   if [[ ${CONF[role]} == coordinator ]]; then

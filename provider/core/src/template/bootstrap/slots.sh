@@ -2,23 +2,21 @@
 
 # The group that the node belongs to, and the slots in the tag of that group: interface and volume of each.
 # Asked of Auto Scaling alone: its endpoint stays until the groups are gone, other than EC2's.
-group() {
-  aws autoscaling describe-auto-scaling-groups --output text \
-    --query "AutoScalingGroups[?Instances[?InstanceId=='$INSTANCE']].AutoScalingGroupName"
-}
+group() { of_group "${CONF[resource]}" "[?Instances[?InstanceId=='$INSTANCE']].AutoScalingGroupName"; }
 
 slots() {
   aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names "$1" --output text \
     --query "AutoScalingGroups[0].Tags[?Key=='starburst:slots'].Value"
 }
 
-# What a query finds in another group of the stack, which is found by CloudFormation's tags.
+# What a query finds in a group of the stack. The `aws` command applies it to each page, and AWS may send empty pages:
+# so the query has to give a list.
 of_group() {
-  timeout "${LIMIT:-300}" aws autoscaling describe-auto-scaling-groups --output text --query \
-    "AutoScalingGroups[?Tags[?Key=='aws:cloudformation:stack-name'&&Value=='${CONF[stack]}']&&Tags[?Key=='aws:cloudformation:logical-id'&&Value=='$1']]$2"
+  timeout "${LIMIT:-300}" aws autoscaling describe-auto-scaling-groups --output text --query "AutoScalingGroups$2" --filters \
+    "Name=tag:aws:cloudformation:stack-name,Values=${CONF[stack]}" "Name=tag:aws:cloudformation:logical-id,Values=$1" | sed '/^$/d'
 }
 
-slots_of() { of_group "$1" ".Tags[]|[?Key=='starburst:slots'].Value"; }
+slots_of() { of_group "$1" "[].Tags[]|[?Key=='starburst:slots'].Value"; }
 
 # Lines for these slots, in their order: interface, its own address, its other address or None.
 interfaces() {

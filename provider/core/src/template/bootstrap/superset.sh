@@ -12,9 +12,9 @@ install_superset() {
   [[ ! -e $SUPERSET/.package ]] || return 0
   python3.11 -m venv --clear "$SUPERSET"
   if [[ -n ${CONF[mirror]} ]]; then
-    fetch superset-6.1.0-wheels.tar "$wheels.tar"
+    fetch superset-6.1.0-wheels.tar "$wheels.tar" "${CONF[superset_sha256]}"
     mkdir -p "$wheels"
-    tar -xf "$wheels.tar" -C "$wheels" || unread superset-6.1.0-wheels.tar "$wheels"
+    tar -xf "$wheels.tar" -C "$wheels" --no-same-owner || unread superset-6.1.0-wheels.tar "$wheels"
     "$pip" install -q --no-index --find-links "$wheels" "${wants[@]}"
     rm -r "$wheels" "$wheels.tar"
   else
@@ -41,8 +41,8 @@ configure_superset() {
   uri=trino://superset@$(client_address "$(slots_of Coordinators)"):${CONF[port]}
   [[ ${CONF[metastore]} == none ]] || uri+=/hive
   mkdir -p "$DATA"
-  [[ -s $DATA/key ]] || (umask 077 && head -c 42 /dev/urandom | base64 >"$DATA/key")
   chown -R superset "$DATA"
+  [[ -s $DATA/key ]] || head -c 42 /dev/urandom | base64 | runuser -u superset -- sh -c 'umask 077 && tee "$@"' sh "$DATA/key" >/dev/null
   cat >"$SUPERSET/config.py" <<PYTHON
 SECRET_KEY = open('$DATA/key').read().strip()
 SQLALCHEMY_DATABASE_URI = 'sqlite:///$DATA/superset.db?check_same_thread=false'
@@ -67,9 +67,9 @@ with create_app().app_context():
     db.session.commit()
 PYTHON
   { as_superset superset db upgrade && as_superset superset init &&
-    secret "${CONF[password_secret]}" | as_superset python "$SUPERSET/admin.py" "$uri" "$(cat "$written" 2>/dev/null || true)"; } ||
+    secret "${CONF[password_secret]}" | as_superset python "$SUPERSET/admin.py" "$uri" "$(runuser -u superset -- cat "$written" 2>/dev/null || true)"; } ||
     fail 'the database of Superset cannot be prepared'
-  echo "$uri" >"$written"
+  runuser -u superset -- tee "$written" <<<"$uri" >/dev/null
 }
 
 # What it says while it begins is for nobody, unless it fails.

@@ -1,6 +1,6 @@
 #!/bin/bash
-# What every node runs first. The node script itself is in the metadata of the resource NodeScript3, because user data may have
-# 16,384 bytes; in a template that went with the request it is packed, in PackedNodeScript3. Its SHA-256 stands here, without
+# What every node runs first. The node script itself is in the metadata of the resource NodeScript4, because user data may have
+# 16,384 bytes; in a template that went with the request it is packed, in PackedNodeScript4. Its SHA-256 stands here, without
 # comments and empty lines, so that another script is another version of the launch template.
 mkdir -p /opt/starburst
 cd /opt/starburst || exit
@@ -14,7 +14,7 @@ token=$(metadata '-ttl-seconds: 900' api/token -X PUT)
 # shellcheck disable=SC2034
 AWS_DEFAULT_REGION=$(metadata ": $token" meta-data/placement/region)
 for _ in {1..40}; do
-  for resource in NodeScript3 PackedNodeScript3; do
+  for resource in PackedNodeScript4 NodeScript4; do
     aws cloudformation describe-stack-resource --stack-name "$stack" --logical-resource-id $resource \
       --query StackResourceDetail.Metadata --output text |
       python3 -c 'import base64, json, lzma, re

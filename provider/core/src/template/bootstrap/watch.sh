@@ -43,35 +43,38 @@ end_hanging() {
 }
 
 # Publishes how many workers the queries lack or, with a minus, do not need, where the number of workers follows them: the
-# group then has a tag with the threads that Presto has on a worker. How many of them a query keeps busy is the time that they
-# worked for it by the time that it runs. A worker counts as full at four fifths. Where all are full nobody knows how much more
+# group then has a tag with the threads that Presto has on a worker.
+# A worker counts as full at four fifths. Where all are full nobody knows how much more
 # there is to do, and as many come as there are queries, at most as many as there are workers. Workers that boot count as there.
 # Where all workers leave when nobody asks, the tag also has the least number of workers otherwise, and the seconds without a
 # query, of which the alarm takes the last five minutes. Without a query none comes: a new coordinator knows of no earlier ones.
 look_after_size() {
-  local group size threads least idle
+  local group size threads least idle submitted queries missing
   ((SECONDS >= SIZED)) || return 0
   SIZED=$((SECONDS + 60))
   read -r group size threads least idle <<<"$(LIMIT=9 of_group Workers \
-    "|[0].[AutoScalingGroupName,DesiredCapacity,Tags[?Key=='starburst:threads'].Value|[0]]")"
+    "[].[AutoScalingGroupName,DesiredCapacity,Tags[?Key=='starburst:threads'].Value|[0]]")"
   [[ $threads == [1-9]* ]] || return 0
   SIZED=$((SECONDS + 8))
+  read -r submitted queries <<<"$(query_counts)"
+  [[ $queries =~ ^[0-9]+$ ]] || return 0
+  [[ "$submitted $queries" == "$SUBMITTED 0" ]] || ACTIVE=$SECONDS SUBMITTED=$submitted
+  # Others may write the tag: its words are arguments, never code.
+  missing=$(python3 -c 'import math, sys
+size, threads, least, idle, quiet, queries = map(int, sys.argv[2:])
+busy = float(sys.argv[1]) / threads
+full = queries and busy >= .9 * size
+least = least if queries else min(least, size) if quiet < idle - 300 else 0
+print(max(math.ceil(busy / .8), least, full and min(queries, max(1, 2 * size)) or 0) - size)' \
+    "$(busy_threads "$queries")" "$size" "$threads" "${least:-0}" "${idle:-0}" $((SECONDS - ACTIVE)) "$queries") || return 0
   timeout 9 aws cloudwatch put-metric-data --namespace Starburst --metric-name MissingWorkers --storage-resolution 1 \
-    --dimensions "AutoScalingGroupName=$group" --value "$(presto_api "$ADDRESS" query | python3 -c "import calendar, json, math, sys, time
-def seconds(text): return float(text.rstrip('numshd')) * {'s': 1, 'm': 60, 'h': 3600, 'd': 86400}.get(text.lstrip('.0123456789'), 0)
-def ago(text): return time.time() - calendar.timegm(time.strptime(text[:19], '%Y-%m-%dT%H:%M:%S'))
-every = json.load(sys.stdin)
-queries = [i['queryStats'] for i in every if i['state'][0] != 'F']
-busy = sum(seconds(i['totalScheduledTime']) / max(1, seconds(i['executionTime'])) for i in queries) / $threads
-full = queries and busy >= .9 * $size
-asked = min([$((SECONDS - ACTIVE)), *(ago(i['queryStats'].get('endTime') or i['queryStats']['createTime']) for i in every)])
-least = ${least:-0} if queries else min(${least:-0}, $size) if asked < ${idle:-0} - 300 else 0
-print(max(math.ceil(busy / .8), least, full and min(len(queries), max(1, 2 * $size)) or 0) - $size)")"
+    --dimensions "AutoScalingGroupName=$group" --value "$missing"
 }
 
 # What the boot found out, for the watch, which is a process of its own.
 recall() {
   MASTERS='' CLIENT='' SLOT='' SLOT_NUMBER=0 SILENT=0 SIZED=0 ACTIVE=0 LISTED=0 SICK=$SECONDS HUNG=$SECONDS
+  HOLDER='' SETTLED=0 SUBMITTED=0 CLEANED=0
   [[ ! -e $HOME_DIR/cluster ]] || { read -r MASTERS; read -r CLIENT; read -r HEADER; read -r SIGNED; read -r METASTORE; } <"$HOME_DIR/cluster"
   [[ ! -e $HOME_DIR/slot ]] || { read -r SLOT; read -r ADDRESS; read -r SLOT_NUMBER; } <"$HOME_DIR/slot"
 }
@@ -94,6 +97,10 @@ watch() {
       [[ ${CONF[role]} != coordinator || -z $SLOT ]] || look_after_clients || true
       if [[ ${CONF[role]} == coordinator ]]; then
         if has_address "$CLIENT"; then look_after_size || true; else ACTIVE=$SECONDS; fi
+        if ((SECONDS - CLEANED >= 3600)) && has_address "$CLIENT"; then
+          CLEANED=$SECONDS
+          (abort_uploads 86400 &)
+        fi
       fi
       # Beside all else: a database that does not answer may take minutes.
       if [[ ${CONF[catalogs]:-} == arn:* && -z $(jobs -rp) ]] && ((SECONDS >= LISTED)); then

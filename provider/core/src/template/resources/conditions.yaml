@@ -97,6 +97,7 @@ HasSupersetVolume: {Fn::And: [{Condition: HasZone}, {Condition: HasSuperset}]}
 
 # Secrets that the stack keeps
 KeepsPassword: {Fn::Not: [{Fn::Equals: [{Ref: ExternalRdbmsMetastorePassword}, ""]}]}
+HasPasswords: {Fn::Not: [{Fn::Equals: [{Ref: PasswordsRevision}, ""]}]}
 KeepsNodeSecrets:
   Fn::Not:
     - Fn::And:
@@ -105,6 +106,7 @@ KeepsNodeSecrets:
 
 # Access. The clients' address is read from the first slot while the stack is made, and is a parameter from then on.
 KnowsAddress: {Fn::Not: [{Fn::Equals: [{Ref: ClientAddress}, ""]}]}
+ShowsAlluxio: {Fn::Equals: [{Ref: AlluxioWebPorts}, open]}
 HasHttps: {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}
 IsOpen: {Fn::Equals: [{Ref: AllowExternalAccessOnHttp}, "yes"]}
 HasPublicAddress: {Fn::And: [{Condition: Full}, {Condition: IsOpen}, {Fn::Equals: [{Ref: SelectedSubnetAutoAssignsPublicIp}, "yes"]}]}

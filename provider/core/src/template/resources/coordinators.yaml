@@ -69,6 +69,8 @@ Journal5:
 CoordinatorNode:
   Type: AWS::EC2::LaunchTemplate
   Properties:
+    # CloudFormation gives a launch template no tags of the stack. The policies of `permissions` need this one
+    TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
     LaunchTemplateData:
       ImageId: {Ref: ImageId}
       InstanceType: {Ref: CoordinatorInstanceType}
@@ -118,16 +120,22 @@ CoordinatorNode:
                   metastore_host=${ExternalMetastoreHost}
                   metastore_port=${ExternalMetastorePort}
                   license=${LicenseURI}
+                  license_sha256=${LicenseSha256}
                   exchange=${ExchangeURI}
                   script=${BootstrapScriptURI}
+                  script_sha256=${BootstrapScriptSha256}
                   configuration=${AdditionalCoordinatorConfigurationURI}
+                  configuration_sha256=${CoordinatorConfigurationSha256}
                   catalog_management=${CatalogManagement}
                   catalog_secrets=${CatalogSecrets}
                   catalogs=${List}
+                  passwords=${Passwords}
+                  passwords_revision=${PasswordsRevision}
                   https_port=${PrestoHttpsPort}
                   certificate=${PrestoHttpsCertificateSecretArn}
                   certificate_revision=${CertificateRevision}
                 - NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
+                  Passwords: {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, ""]}
                   List: {Fn::If: [IsLive, {Ref: CatalogList}, {Ref: CatalogFiles}]}
 # One tag lists interface and volume of each slot. Another one names what nodes need for as long as they drain, each other and
 # their ways to AWS: what a resource refers to comes before it and goes after it.

@@ -23,6 +23,10 @@ Role:
               Resource: "*"
               Condition: {StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}}
             - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
+            - Fn::If:
+                - HasPasswords
+                - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: PropertyPasswords}}
+                - {Ref: AWS::NoValue}
             # Say how many workers the queries need
             - Fn::If:
                 - Scales
@@ -88,6 +92,10 @@ WorkerRole:
         PolicyDocument:
           Statement:
             - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
+            - Fn::If:
+                - HasPasswords
+                - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: PropertyPasswords}}
+                - {Ref: AWS::NoValue}
             - Fn::If:
                 - WorkersRead
                 - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: WorkerReads}}

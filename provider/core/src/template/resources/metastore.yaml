@@ -13,6 +13,7 @@ MetastoreNode:
   Type: AWS::EC2::LaunchTemplate
   Condition: RunsMetastore
   Properties:
+    TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
     LaunchTemplateData:
       ImageId: {Ref: ImageId}
       InstanceType: {Ref: MetastoreInstanceType}
@@ -50,6 +51,7 @@ MetastoreNode:
                   password_secret=${PasswordArn}
                   password_revision=${MetastoreSecretsRevision}
                   driver=${MySqlDownloadUrl}
+                  driver_sha256=${MySqlDriverSha256}
                   root_mount=${AlluxioS3RootMount}
                   s3_endpoint=${S3Endpoint}
                   s3_access_key_secret=${S3AccessKeySecretArn}

@@ -1,7 +1,7 @@
 # What every node runs: its user data reads it by DescribeStackResource, and compares its digest. A handle that nobody waits
 # for makes nothing. Each version of the template has one of its own, with its number: while nodes are replaced, those of the
 # version before still find theirs.
-NodeScript3:
+NodeScript4:
   Type: AWS::CloudFormation::WaitConditionHandle
   Metadata:
     Node: NODE_SCRIPT

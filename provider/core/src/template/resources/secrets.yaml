@@ -26,3 +26,9 @@ NodeSecrets:
   Condition: KeepsNodeSecrets
   Properties:
     SecretString: {Fn::Sub: "${S3AccessKey}\n${S3SecretKey}\n${AlluxioSecretProperties}"}
+# Two lines: the properties of catalogs that contain a password, and those of Alluxio.
+PropertyPasswords:
+  Type: AWS::SecretsManager::Secret
+  Condition: HasPasswords
+  Properties:
+    SecretString: {Fn::Sub: "${CatalogPasswords}\n${AlluxioPasswords}"}

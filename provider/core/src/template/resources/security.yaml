@@ -1,6 +1,6 @@
 # The cluster's own security group. Nodes reach each other on every TCP port. Presto's port, Alluxio's web ports and that of
 # Superset are open to the subnet, and each to the external networks of its own input. With TLS clients reach Presto over
-# that alone. Superset's port is open whether something listens there or not.
+# that alone. Superset's port is open whether something listens there or not. Alluxio's are closed if they would show a secret.
 SecurityGroup:
   Type: AWS::EC2::SecurityGroup
   Properties:
@@ -14,8 +14,14 @@ SecurityGroup:
             ToPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
             SourcePrefixListId: {Ref: Access}
             Description: Presto
-          - {IpProtocol: tcp, FromPort: 19999, ToPort: 19999, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio master}
-          - {IpProtocol: tcp, FromPort: 30000, ToPort: 30000, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio worker}
+          - Fn::If:
+              - ShowsAlluxio
+              - {IpProtocol: tcp, FromPort: 19999, ToPort: 19999, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio master}
+              - {Ref: AWS::NoValue}
+          - Fn::If:
+              - ShowsAlluxio
+              - {IpProtocol: tcp, FromPort: 30000, ToPort: 30000, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio worker}
+              - {Ref: AWS::NoValue}
           - {IpProtocol: tcp, FromPort: 8088, ToPort: 8088, SourcePrefixListId: {Ref: SupersetAccess}, Description: Superset}
         - {Ref: AWS::NoValue}
 # A rule of its own, because a group cannot name itself among its inline rules.

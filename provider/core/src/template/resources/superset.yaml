@@ -13,6 +13,7 @@ SupersetNode:
   Type: AWS::EC2::LaunchTemplate
   Condition: HasSuperset
   Properties:
+    TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
     LaunchTemplateData:
       ImageId: {Ref: SupersetImageId}
       InstanceType: {Ref: SupersetInstanceType}
@@ -41,6 +42,7 @@ SupersetNode:
                   metrics=${EnableCloudWatchMetrics}
                   session_manager=${SessionManager}
                   mirror=${PackageMirror}
+                  superset_sha256=${SupersetPackageSha256}
                   port=${PrestoHttpPort}
                   metastore=${MetastoreType}
                   password_secret=${SupersetPassword}

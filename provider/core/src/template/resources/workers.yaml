@@ -2,6 +2,7 @@
 WorkerNode:
   Type: AWS::EC2::LaunchTemplate
   Properties:
+    TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
     LaunchTemplateData:
       ImageId: {Ref: WorkerImageId}
       InstanceType: {Ref: WorkerInstanceType}
@@ -62,12 +63,17 @@ WorkerNode:
                   metastore_host=${ExternalMetastoreHost}
                   metastore_port=${ExternalMetastorePort}
                   license=${LicenseURI}
+                  license_sha256=${LicenseSha256}
                   exchange=${ExchangeURI}
                   script=${BootstrapScriptURI}
+                  script_sha256=${BootstrapScriptSha256}
                   configuration=${AdditionalWorkersConfigurationURI}
+                  configuration_sha256=${WorkerConfigurationSha256}
                   catalog_management=${CatalogManagement}
                   catalog_secrets=${CatalogSecrets}
                   catalogs=${List}
+                  passwords=${Passwords}
+                  passwords_revision=${PasswordsRevision}
                   storage=${AlluxioStorageMedium}
                   storage_percent=${AlluxioStoragePercent}
                   volume=${WorkerMountVolume}
@@ -75,6 +81,7 @@ WorkerNode:
                 - # No node reads it: CloudFormation replaces the workers only for another launch template
                   Market: {Fn::If: [HasSpot, {Fn::Join: [",", [{Ref: OnDemandPercentage}, {Fn::Join: [",", {Ref: SpotInstanceTypes}]}]]}, ""]}
                   NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
+                  Passwords: {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, ""]}
                   List: {Fn::If: [IsDynamic, {Ref: CatalogList}, {Ref: CatalogFiles}]}
 # After the coordinators: a worker's boot ends when coordinator and master know it, and its drain needs both.
 Workers:

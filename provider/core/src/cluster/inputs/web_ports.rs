@@ -1,0 +1,39 @@
+//! Whether Alluxio's web ports would show a secret. They list all properties, and hide only the credentials that Alluxio
+//! knows by name. Source: Alluxio 2.9.4, `PropertyKey` with `DisplayType.CREDENTIALS`.
+
+use starburst_schema::Field;
+use starburst_schema::fields::alluxio::{PROPERTIES, SECRET_PROPERTIES, SECRET_PROPERTIES_SECRET_ARN};
+
+use super::passwords;
+use crate::path::Path;
+use crate::value::Value;
+
+fn is_hidden(name: &str) -> bool {
+    let is_word = |word: &str| !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+    let name = name.strip_prefix("alluxio.master.mount.table.root.option.").unwrap_or(name);
+    match name.split('.').collect::<Vec<_>>()[..] {
+        ["s3a" | "aws", "accessKeyId" | "secretKey"]
+        | ["fs", "gcs", "accessKeyId" | "secretAccessKey"]
+        | ["fs", "oss", "accessKeyId" | "accessKeySecret"]
+        | ["fs", "cos", "access" | "secret", "key"]
+        | ["fs", "kodo", "accesskey" | "secretkey"]
+        | ["fs", "obs", "accessKey" | "secretKey"]
+        | ["fs", "swift", "user" | "tenant" | "password"]
+        | ["fs", "azure", "account", "oauth2", "client", "secret"] => true,
+        ["fs", "azure", "account", "key", account, "dfs" | "blob", "core", "windows", "net"]
+        | ["fs", "adl", "account", account, "oauth2", "credential"] => is_word(account),
+        _ => false,
+    }
+}
+
+/// Returns the first input with a secret that the ports would show, or might: only nodes read a secret by its ARN.
+pub fn exposing(inputs: &Value) -> Option<&'static Field> {
+    let secret = inputs.at(&Path::from(&SECRET_PROPERTIES));
+    [
+        (&SECRET_PROPERTIES, secret.as_map().is_some_and(|map| !map.keys().all(|name| is_hidden(name)))),
+        (&SECRET_PROPERTIES_SECRET_ARN, !inputs.at(&Path::from(&SECRET_PROPERTIES_SECRET_ARN)).is_null()),
+        (&PROPERTIES, passwords::of(inputs, &PROPERTIES).iter().any(|password| !is_hidden(&password.name))),
+    ]
+    .into_iter()
+    .find_map(|(field, is_shown)| is_shown.then_some(field))
+}

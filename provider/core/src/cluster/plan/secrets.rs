@@ -1,0 +1,97 @@
+//! What a preview says about secrets that cannot stay hidden, and about what it costs to hide them. Repeats no value.
+
+use starburst_schema::codes::input::{INPUT_NEEDS_VERSION, PASSWORD_UNKNOWN, SECRET_SHOWN, WEB_PORTS_CLOSED};
+use starburst_schema::fields::{alluxio, catalogs, stack};
+use starburst_schema::{Effect, Kind};
+
+use crate::cluster::api::Prior;
+use crate::cluster::inputs::marks::{self, Leaf};
+use crate::cluster::inputs::passwords::{self, CARRIERS, Password};
+use crate::cluster::inputs::web_ports;
+use crate::failure::{Message, Violation};
+use crate::path::{Path, Step};
+use crate::template::HIDES_PASSWORDS;
+use crate::value::Value;
+
+/// Returns the violations of inputs that go to this version of the bundled template; 0 is a custom template.
+pub fn violations(prior: Option<&Prior>, inputs: &Value, version: u32) -> Vec<Violation> {
+    let hides = version >= HIDES_PASSWORDS;
+    let mut found = shown(inputs, hides);
+    found.extend(placeholders(prior.filter(|_| hides), inputs));
+    if let Some(field) = web_ports::exposing(inputs).filter(|_| hides) {
+        let message =
+            "only the nodes reach Alluxio's web ports 19999 and 30000, which could show a secret of this input";
+        let instead = Message::new("forward them by Session Manager or SSH");
+        found.push(Violation::warning(&WEB_PORTS_CLOSED, Path::from(field), Message::new(message), instead));
+    }
+    if (1..HIDES_PASSWORDS).contains(&version) {
+        marks::walk(inputs, &Path::root(), &mut |path, text| {
+            if text.starts_with("arn:") && text.contains(":secretsmanager:") && passwords::secret_arn(&text) != text {
+                let message =
+                    Message::new(format!("nodes of template version {version} cannot read a key of a secret"));
+                let instead =
+                    Message::new("write ").field(&stack::TEMPLATE_VERSION).text(format!(" = `{HIDES_PASSWORDS}`"));
+                found.push(Violation::warning(&INPUT_NEEDS_VERSION, path.clone(), message, instead));
+            }
+        });
+    }
+    found
+}
+
+fn shown(inputs: &Value, hides: bool) -> Vec<Violation> {
+    let hidden = if hides { passwords::all(inputs) } else { Vec::new() };
+    let mut found: Vec<Violation> = Vec::new();
+    for leaf in marks::secret_leaves(inputs).into_iter().filter(reaches_aws) {
+        let whole = Path::from(leaf.field);
+        let (path, message) = if hidden.iter().any(|password| password.path == leaf.path) {
+            (
+                &leaf.path,
+                "this secret reaches the nodes through Secrets Manager, but error messages can repeat it, and Terraform's state holds it",
+            )
+        } else {
+            let path = if marks::is_marked(inputs, &whole) { &whole } else { &leaf.path };
+            (path, "this value is secret, and AWS shows it to everybody who may read the stack")
+        };
+        if !found.iter().any(|told| told.path == *path) {
+            found.push(Violation::warning(&SECRET_SHOWN, path.clone(), Message::new(message), remedy(&leaf)));
+        }
+    }
+    found
+}
+
+fn reaches_aws(leaf: &Leaf) -> bool {
+    let is_local = matches!(leaf.field.kind, Kind::File | Kind::Folder) && !leaf.text.starts_with("s3://");
+    !is_local && leaf.field.effect != Effect::Operational
+}
+
+/// Names the input that takes such a secret.
+fn remedy(leaf: &Leaf) -> Message {
+    let write = Message::new("write the secret in ");
+    match leaf.path.steps() {
+        [_, Step::Key(catalog), Step::Key(form), ..] if leaf.field.path == catalogs::CATALOGS.path => {
+            let secret = Path::from(leaf.field).key(catalog).key(form).key("secretProperties");
+            Message::new("keep the secret itself in Secrets Manager, and write its ARN in ").path(&secret)
+        }
+        _ if leaf.field.path == alluxio::PROPERTIES.path => write.field(&alluxio::SECRET_PROPERTIES),
+        _ if leaf.path.is_within(stack::TEMPLATE_PREFIX) => write.field(&stack::TEMPLATE_SECRET_PARAMETERS),
+        _ if leaf.field.path.ends_with("Uri") => Message::new("write an `s3://` URI, which nodes read with their role"),
+        _ => Message::new("write no secret in this input"),
+    }
+}
+
+/// Refuses placeholders unless the stack has their values, and keeps all passwords of their input.
+fn placeholders(prior: Option<&Prior>, inputs: &Value) -> Vec<Violation> {
+    let mut found = Vec::new();
+    for (field, _) in CARRIERS {
+        let now = passwords::of(inputs, field);
+        if prior.is_some_and(|prior| passwords::of(&prior.inputs, field) == now) {
+            continue;
+        }
+        found.extend(now.into_iter().filter(Password::is_kept).map(|password| {
+            let message =
+                Message::new("this is the placeholder of a password, and this change needs the password itself");
+            Violation::error(&PASSWORD_UNKNOWN, password.path, message, Message::new("write the real value"))
+        }));
+    }
+    found
+}

@@ -1,0 +1,74 @@
+//! The size of the inline policies of the coordinators' role, which has the most. Calls nothing.
+
+use starburst_schema::Field;
+use starburst_schema::codes::input::POLICY_TOO_LARGE;
+use starburst_schema::fields::{catalogs, ec2, hive_metastore, s3};
+
+use super::Case;
+use crate::cluster::expected::Expected;
+use crate::cluster::inputs::effective::name_of;
+use crate::cluster::inputs::parameters::{self, Uploaded};
+use crate::cluster::validate::Violations;
+use crate::failure::Message;
+use crate::path::Path;
+use crate::ports::{ParameterValue, Stack};
+use crate::value::Value;
+
+/// Characters of all inline policies of a role together, without white space. Source: IAM quotas.
+const LIMIT: usize = 10_240;
+/// Logical id of the role.
+const ROLE: &str = "Role";
+/// Inputs whose entries the policies name one by one.
+static LISTS: [&Field; 3] = [&hive_metastore::GLUE_DATABASES, &s3::DATA_BUCKETS, &catalogs::CATALOGS];
+
+/// Refuses inputs with which IAM would refuse the role, at the input that takes most room.
+pub fn rules(case: &Case<'_>, found: &mut Violations) {
+    let written = || LISTS.into_iter().filter(|field| !case.inputs.at(&Path::from(*field)).is_null());
+    let Some(all) = written().next().map(|_| size(case, case.inputs)).filter(|all| *all > LIMIT) else { return };
+    let shares = written().map(|field| {
+        let mut without = case.inputs.clone();
+        without.put(&Path::from(field), Value::Null);
+        (all.saturating_sub(size(case, &without)), field)
+    });
+    let Some((share, field)) = shares.max_by_key(|(share, _)| *share) else { return };
+    let message = Message::new(format!(
+        "the policies of the coordinators' role would have {all} characters, and IAM allows {LIMIT}; this input takes {share}"
+    ));
+    let fewer = if field.path == hive_metastore::GLUE_DATABASES.path {
+        "write patterns such as `sales_*`"
+    } else {
+        "write fewer entries"
+    };
+    let instead = Message::new(fewer).text(", or bring a role of your own in ").field(&ec2::INSTANCE_PROFILE);
+    found.error(&POLICY_TOO_LARGE, field, message, instead);
+}
+
+fn size(case: &Case<'_>, inputs: &Value) -> usize {
+    let mut texts = case.derived(inputs);
+    for (name, value) in parameters::from_inputs(inputs, None, &Uploaded::new()) {
+        if let ParameterValue::Text(text) | ParameterValue::Secret(text) = value {
+            texts.insert(name, text);
+        }
+    }
+    // Zeros stand for the account and for the random parts of names, which have fixed lengths.
+    let arn =
+        |service: &str, rest: String| format!("arn:{}:{service}:{}:{:012}:{rest}", case.partition, case.region, 0);
+    let name = name_of(inputs).unwrap_or_default();
+    let stack =
+        Stack { id: arn("cloudformation", format!("stack/{name}/{:036}", 0)), parameters: texts, ..Stack::default() };
+    let expected = Expected::new(case.plan.template.next_version(), &stack, &case.region);
+    let resources = expected.resources();
+    let mut policies = Vec::new();
+    for (id, kind) in &resources {
+        if id == ROLE {
+            policies.extend(expected.properties(id)["Policies"].as_array().cloned().unwrap_or_default());
+        } else if kind == "AWS::IAM::Policy" {
+            policies.push(expected.properties(id));
+        }
+    }
+    let mut text: String = policies.iter().map(|policy| policy["PolicyDocument"].to_string()).collect();
+    for (id, _) in resources.iter().filter(|(_, kind)| *kind == "AWS::SecretsManager::Secret") {
+        text = text.replace(&format!("${{{id}}}"), &arn("secretsmanager", format!("secret:{id}-{:012}-{:06}", 0, 0)));
+    }
+    text.replace("${LogGroup.Arn}", &arn("logs", format!("log-group:{name}-LogGroup-{:012}:*", 0))).len()
+}

@@ -1,0 +1,146 @@
+//! Properties and options of Java that an older Trino took and the installed one refuses, in folders and in `catalogs`.
+
+use starburst_schema::codes::input::PROPERTY_REMOVED;
+use starburst_schema::fields::catalogs::CATALOGS;
+use starburst_schema::fields::presto;
+
+use super::Case;
+use super::configuration::properties;
+use crate::cluster::inputs::catalogs;
+use crate::cluster::plan::release;
+use crate::cluster::validate::Violations;
+use crate::failure::{Message, Violation};
+use crate::path::Path;
+use crate::ports::LocalEntry;
+use crate::template::releases;
+
+/// The release that removed the file systems of Hadoop for object storage. Before it they had to be switched on.
+const WITHOUT_HADOOP: u32 = 481;
+/// The first release that nodes run on Java 25.
+const ON_JAVA_25: u32 = 447;
+/// Options with which Java 25 does not start; each was tried with 25.0.3.
+const JAVA_OPTIONS: [&str; 11] = [
+    "AggressiveOpts",
+    "G1UsePreventiveGC",
+    "GCLockerRetryAllocationCount",
+    "MaxPermSize",
+    "PrintGCApplicationStoppedTime",
+    "PrintGCDateStamps",
+    "PrintGCTimeStamps",
+    "UseBiasedLocking",
+    "UseConcMarkSweepGC",
+    "UseGCLogFileRotation",
+    "java.security.manager=allow",
+];
+
+/// Applies the rules to the files of a configuration folder.
+pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
+    let Some(release) = release::installed(case.prior, case.inputs) else { return };
+    // A bootstrap script may still correct the files.
+    let is_final = case.inputs.at(&Path::from(&presto::BOOTSTRAP_SCRIPT)).is_null();
+    for entry in entries {
+        let (name, text) = (entry.name.as_str(), String::from_utf8_lossy(&entry.content));
+        let problems: Vec<Problem> = if name == "etc/jvm.config" && release >= ON_JAVA_25 {
+            of_java(&text)
+        } else if name == "etc/config.properties" || name.starts_with("etc/catalog/") && name.ends_with(".properties") {
+            let all: Vec<_> = properties(&text).collect();
+            let switches = Switches::of(&all, name == "etc/catalog/hive.properties");
+            all.iter().filter_map(|property| problem(*property, switches, release)).collect()
+        } else {
+            continue;
+        };
+        for problem in problems {
+            found.push(violation(case, path, &format!("`{name}`"), problem, is_final));
+        }
+    }
+}
+
+/// Applies the rules to the input `catalogs`.
+pub fn of_catalogs(case: &Case<'_>, found: &mut Violations) {
+    let Some(release) = release::installed(case.prior, case.inputs) else { return };
+    let field = Path::from(&CATALOGS);
+    for connector in catalogs::connectors(case.inputs.at(&field)) {
+        let place = field.key(connector.catalog).key(connector.form);
+        let switches = Switches::of(
+            &connector.pairs("properties").map(|(name, value)| (name.as_str(), value)).collect::<Vec<_>>(),
+            connector.has_metastore(),
+        );
+        let named =
+            case.inputs.at(&place.key("name")).as_text().map(|name| (place.key("name"), ("connector.name", name)));
+        let written = ["properties", "secretProperties"].into_iter().flat_map(|key| {
+            let map = place.key(key);
+            connector.pairs(key).map(move |(name, value)| (map.key(name), (name.as_str(), value)))
+        });
+        for (path, property) in named.into_iter().chain(written) {
+            if let Some(problem) = problem(property, switches, release) {
+                found.push(violation(case, &path, "the catalog", problem, true));
+            }
+        }
+    }
+}
+
+/// What is set and why it is refused, and what to write instead.
+type Problem = (String, String);
+
+/// Properties of a file that decide whether others are known.
+#[derive(Clone, Copy)]
+struct Switches {
+    hadoop: bool,
+    native_s3: bool,
+    old_discovery: bool,
+}
+
+impl Switches {
+    /// `has_s3`: whether the node switches the S3 file system on.
+    fn of(all: &[(&str, &str)], has_s3: bool) -> Self {
+        let is_on =
+            |wanted: &str| all.iter().any(|(name, value)| *name == wanted && value.eq_ignore_ascii_case("true"));
+        Self {
+            hadoop: is_on("fs.hadoop.enabled"),
+            native_s3: has_s3 || is_on("fs.native-s3.enabled") || is_on("fs.s3.enabled"),
+            old_discovery: all.iter().any(|(name, _)| *name == "discovery.type"),
+        }
+    }
+}
+
+fn problem((name, value): (&str, &str), switches: Switches, release: u32) -> Option<Problem> {
+    let whole = format!("{name}={value}");
+    let needs_hadoop = releases::removed(name, WITHOUT_HADOOP) == Some(WITHOUT_HADOOP);
+    let why = match releases::removed(&whole, release) {
+        Some(_) if name.starts_with("discovery.") && switches.old_discovery => return None,
+        Some(since) => format!("does not know since release {since}"),
+        None if needs_hadoop && !switches.hadoop && releases::tells_locations_apart(release) => {
+            "knows only with fs.hadoop.enabled=true".to_owned()
+        }
+        None => return None,
+    };
+    // A value is repeated only if the table names it: others may be secret.
+    let what = if needs_hadoop || releases::removed(name, release).is_some() { name } else { &whole };
+    let instead = match releases::successor(&whole) {
+        Some(successor) if needs_hadoop && !switches.native_s3 => {
+            format!("write {successor}, and fs.native-s3.enabled=true")
+        }
+        Some(successor) => format!("write {successor}"),
+        None => "remove the property".to_owned(),
+    };
+    Some((format!("{what}, which Trino {why}"), instead))
+}
+
+fn of_java(text: &str) -> Vec<Problem> {
+    let options = || text.lines().map(str::trim).filter(|line| line.starts_with('-'));
+    let ignores = options().any(|line| line == "-XX:+IgnoreUnrecognizedVMOptions");
+    let read = options().filter(|line| !(ignores && line.starts_with("-XX:")));
+    let refused = read.filter_map(|line| JAVA_OPTIONS.iter().find(|option| line.contains(**option)));
+    refused
+        .map(|option| (format!("{option}, with which Java 25 does not start"), "remove the line".to_owned()))
+        .collect()
+}
+
+/// Returns an error, or a warning where the setting may work: in another package or template, or as it did so far.
+fn violation(case: &Case<'_>, path: &Path, subject: &str, (what, instead): Problem, is_final: bool) -> Violation {
+    let is_trino = !case.plan.template.is_custom() && case.inputs.at(&Path::from(&presto::PACKAGE_URI)).is_null();
+    let is_new = release::changes(case.prior, case.inputs)
+        || case.prior.is_none_or(|prior| prior.inputs.at(path).exposed() != case.inputs.at(path).exposed());
+    let make = if is_final && is_trino && is_new { Violation::error } else { Violation::warning };
+    make(&PROPERTY_REMOVED, path.clone(), Message::new(format!("{subject} sets {what}")), Message::new(instead))
+}

@@ -1,0 +1,94 @@
+//! Settings in the `etc` folder of a Trino on one machine that do not suit the nodes of a cluster.
+
+use starburst_schema::Field;
+use starburst_schema::codes::input::SET_BY_NODE;
+use starburst_schema::fields::presto::{BOOTSTRAP_SCRIPT, COORDINATOR_CONFIGURATION, WORKER_CONFIGURATION};
+
+use super::Case;
+use super::configuration::properties;
+use crate::cluster::inputs::local_files::local_entries;
+use crate::cluster::validate::Violations;
+use crate::failure::{Message, Violation};
+use crate::path::Path;
+use crate::ports::{LocalEntry, Ports};
+use crate::value::Value;
+
+/// The first version of the bundled template whose nodes leave these settings out, in `bootstrap/configuration.sh`.
+const CORRECTS: u32 = 4;
+/// Properties that each node computes, beside `coordinator`.
+const COMPUTED: [&str; 5] =
+    ["discovery.uri", "discovery-server.enabled", "node.id", "node.data-dir", "node.internal-address"];
+/// Properties that all nodes must agree on, each with the value that nodes write; that of the secret is not known.
+const SHARED: [(&str, &str); 2] = [("node.environment", "cluster"), ("internal-communication.shared-secret", "")];
+/// The files that have them.
+const FILES: [&str; 2] = ["etc/config.properties", "etc/node.properties"];
+
+/// Warns once for each file of a folder, for a version of the bundled template. 0 is a custom template.
+pub fn rules(version: u32, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
+    if version == 0 {
+        return;
+    }
+    let outcome = if version >= CORRECTS { "nodes leave that out" } else { "that can keep nodes from starting" };
+    let other_role = (*path == Path::from(&WORKER_CONFIGURATION)).to_string();
+    for entry in entries {
+        let text = String::from_utf8_lossy(&entry.content);
+        let mut warn = |what: String, instead: &str| {
+            let message = Message::new(format!("`{}` sets {what}", entry.name));
+            found.warn_at(&SET_BY_NODE, path.clone(), message, Message::new(instead));
+        };
+        if FILES.contains(&entry.name.as_str()) {
+            let computed = properties(&text).filter_map(|(name, value)| match name {
+                "coordinator" => (value == other_role).then(|| format!("{name}={value}")),
+                _ => (COMPUTED.contains(&name) && !value.contains("https:")).then(|| name.to_owned()),
+            });
+            let names = computed.collect::<Vec<_>>().join(", ");
+            if !names.is_empty() {
+                warn(format!("{names}, which each node computes: {outcome}"), "remove these lines");
+            }
+        } else if entry.name == "etc/jvm.config" {
+            for option in text.lines().filter_map(|line| line.trim().split('=').next()) {
+                if option.starts_with("-Xmx") {
+                    warn(
+                        format!("{option} in place of the heap that suits the instance type"),
+                        "remove it unless you mean that",
+                    );
+                } else if option.starts_with("-agentpath:/") || option.starts_with("-javaagent:/") {
+                    warn(format!("{option}: without this file, {outcome}"), "remove it unless the nodes have the file");
+                }
+            }
+        }
+    }
+}
+
+/// Refuses folders that give coordinators and workers different values of a property that they must share.
+pub async fn compare_roles(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
+    if case.plan.template.is_custom() {
+        return;
+    }
+    let Some(coordinators) = settings(ports, case.inputs, &COORDINATOR_CONFIGURATION).await else { return };
+    let Some(workers) = settings(ports, case.inputs, &WORKER_CONFIGURATION).await else { return };
+    // A bootstrap script may still correct the files.
+    let make =
+        if case.inputs.at(&Path::from(&BOOTSTRAP_SCRIPT)).is_null() { Violation::error } else { Violation::warning };
+    for (name, usual) in SHARED {
+        let [of_coordinators, of_workers] = [&coordinators, &workers]
+            .map(|text| properties(text).filter(|(key, _)| *key == name).last().map_or(usual, |(_, value)| value));
+        if of_coordinators != of_workers {
+            let field = if of_workers == usual { &COORDINATOR_CONFIGURATION } else { &WORKER_CONFIGURATION };
+            let message = Message::new(format!("coordinators and workers differ in {name}, so no worker can join"));
+            let instead = Message::new("remove the property, or set the same value in both folders");
+            found.push(make(&SET_BY_NODE, Path::from(field), message, instead));
+        }
+    }
+}
+
+/// Returns the text of a folder's [`FILES`]; `None` for a folder that is not on this machine.
+async fn settings(ports: Ports<'_>, inputs: &Value, field: &Field) -> Option<String> {
+    let path = Path::from(field);
+    if inputs.at(&path).is_null() {
+        return Some(String::new());
+    }
+    let entries = local_entries(ports, &path, inputs.at(&path)).await.ok()??;
+    let files = entries.iter().filter(|entry| FILES.contains(&entry.name.as_str()));
+    Some(files.map(|entry| String::from_utf8_lossy(&entry.content)).collect::<Vec<_>>().join("\n"))
+}

@@ -1,0 +1,78 @@
+//! Rules of checksums: each download that the plugin does not know should have one, and each one needs its download.
+
+use starburst_schema::Field;
+use starburst_schema::codes::input::{DIGEST_WITHOUT_PACKAGE, PACKAGE_WITHOUT_DIGEST};
+use starburst_schema::fields::{alluxio, hive_metastore, packages, presto, stack, superset};
+
+use super::{Rule, View, Violations};
+use crate::failure::Message;
+use crate::template::releases;
+
+/// The rules.
+pub static RULES: &[Rule] = &[downloads, release, superset_from_mirror, template];
+
+/// What nodes download, each with the input for its SHA-256.
+static DOWNLOADS: [(&Field, &Field); 7] = [
+    (&presto::PACKAGE_URI, &presto::PACKAGE_SHA256),
+    (&alluxio::PACKAGE_URI, &alluxio::PACKAGE_SHA256),
+    (&presto::COORDINATOR_CONFIGURATION, &presto::COORDINATOR_CONFIGURATION_SHA256),
+    (&presto::WORKER_CONFIGURATION, &presto::WORKER_CONFIGURATION_SHA256),
+    (&presto::BOOTSTRAP_SCRIPT, &presto::BOOTSTRAP_SCRIPT_SHA256),
+    (&presto::LICENSE_URI, &presto::LICENSE_SHA256),
+    (&hive_metastore::MYSQL_DRIVER_URI, &hive_metastore::MYSQL_DRIVER_SHA256),
+];
+
+fn warn_without(view: &View<'_>, (source, digest): (&Field, &Field), why: &str, found: &mut Violations) {
+    if view.absent(digest) {
+        found.warn(
+            &PACKAGE_WITHOUT_DIGEST,
+            source,
+            Message::new(why),
+            Message::new("write the digest in ").field(digest),
+        );
+    }
+}
+
+fn refuse_unused((source, digest): (&Field, &Field), why: &str, found: &mut Violations) {
+    let instead = Message::new("write a URI in ").field(source).text(", or remove the digest");
+    found.error(&DIGEST_WITHOUT_PACKAGE, digest, Message::new(why), instead);
+}
+
+fn downloads(view: &View<'_>, found: &mut Violations) {
+    for (uri, digest) in DOWNLOADS {
+        // The nodes of a custom template check what that template says.
+        if view.known(uri) && !view.is_local(uri) && view.has_bundled_template() {
+            warn_without(view, (uri, digest), "nodes take whatever is at this URI", found);
+        }
+        let of_version = uri.path == presto::PACKAGE_URI.path && !view.absent(&presto::VERSION);
+        if view.known(digest) && (view.absent(uri) || view.is_local(uri)) && !of_version {
+            refuse_unused((uri, digest), "default packages and local files have their own digest", found);
+        }
+    }
+}
+
+fn release(view: &View<'_>, found: &mut Violations) {
+    let release = view.integer(&presto::VERSION).and_then(|release| u32::try_from(release).ok());
+    if release.is_some_and(|release| !releases::has_checksum(release)) && view.absent(&presto::PACKAGE_URI) {
+        let why = "the provider has no SHA-256 of this release, so nodes install whatever they download";
+        warn_without(view, (&presto::VERSION, &presto::PACKAGE_SHA256), why, found);
+    }
+}
+
+/// Users build this archive themselves, so the plugin cannot know its checksum.
+fn superset_from_mirror(view: &View<'_>, found: &mut Violations) {
+    let pair = (&packages::MIRROR_URI, &superset::PACKAGE_SHA256);
+    if view.known(pair.0) && view.flag(&superset::ENABLED) == Some(true) {
+        warn_without(view, pair, "Superset's node installs whatever archive the mirror has", found);
+    }
+    if view.absent(pair.0) && view.known(pair.1) {
+        refuse_unused(pair, "without a mirror, Superset's packages have their own digests", found);
+    }
+}
+
+fn template(view: &View<'_>, found: &mut Violations) {
+    if view.known(&stack::TEMPLATE_URL) {
+        let why = "CloudFormation runs whatever is at this URL";
+        warn_without(view, (&stack::TEMPLATE_URL, &stack::TEMPLATE_SHA256), why, found);
+    }
+}

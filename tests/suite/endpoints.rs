@@ -1,0 +1,101 @@
+//! Two clusters in an isolated subnet share the VPC endpoints of the first one.
+
+use anyhow::{Context, Result, anyhow, ensure};
+use fake_aws::{self as fake, seed};
+use serde_json::{Value as Json, json};
+use starburst_tests::support::pulumi::{Bench, REGION, created, failed};
+use starburst_tests::support::terraform::core::Action;
+use starburst_tests::support::with;
+
+use crate::parity::both::{Both, Outcome, named_cluster};
+
+fn isolated(name: &str) -> Json {
+    let mut program = with(named_cluster(), "/network/subnetId", json!(seed::ISOLATED_SUBNET));
+    program["ec2"] =
+        json!({ "workerCount": 1, "workerInstanceType": "r5.4xlarge", "coordinatorInstanceType": "r5.4xlarge" });
+    program["packages"] = json!({ "mirrorUri": "s3://analytics-data/packages" });
+    program["monitoring"] = json!({ "cloudWatchMetrics": true });
+    with(program, "/stack/name", json!(name))
+}
+
+fn begin_deletion(model: &fake::World, name: &str) -> Result<()> {
+    model.call("cloudformation", "DeleteStack", json!({ "StackName": name })).map_err(|error| anyhow!("{error}"))?;
+    assert_eq!(model.stack_status(REGION, name).as_deref(), Some("DELETE_IN_PROGRESS"));
+    Ok(())
+}
+
+fn own_endpoints(bench: &Bench, name: &str) -> Result<String> {
+    let stacks = bench
+        .model
+        .call("cloudformation", "DescribeStacks", json!({ "StackName": name }))
+        .map_err(|error| anyhow!("{error}"))?;
+    let mut parameters = stacks["Stacks"][0]["Parameters"].as_array().into_iter().flatten();
+    Ok(parameters.find(|one| one["ParameterKey"] == "VpcEndpoints").context("the parameter")?["ParameterValue"]
+        .to_string())
+}
+
+#[tokio::test]
+async fn endpoints_stay_for_as_long_as_another_cluster_needs_them() -> Result<()> {
+    let mut both = Both::new().await?;
+    assert_eq!(both.apply(&isolated("first")).await?, Outcome::Done(Action::Create));
+    created(&both.pulumi, &isolated("second")).await?;
+    let (first, second) = (both.terraform.stored(), both.config(&isolated("second")));
+    both.terraform.store(None);
+    both.terraform.apply(&second).await?;
+    both.terraform.store(first);
+
+    assert_eq!(both.try_destroy().await?, Outcome::failed("SB1176"));
+    let fewer = with(isolated("first"), "/monitoring/cloudWatchMetrics", json!(false));
+    ensure!(both.previewed(&fewer).await?.contains("the nodes of second cannot reach AWS"), "the other one is named");
+    assert_eq!(both.apply(&fewer).await?, Outcome::failed("SB1176"));
+    // A client destroys both at once.
+    both.models().iter().try_for_each(|model| begin_deletion(model, "second"))?;
+    both.destroy().await
+}
+
+#[tokio::test]
+async fn a_cluster_with_a_way_out_holds_nothing_back() -> Result<()> {
+    let bench = Bench::new().await?;
+    let first = created(&bench, &isolated("first")).await?;
+    created(&bench, &named_cluster()).await?;
+    Ok(bench.delete(&first).await?)
+}
+
+#[tokio::test]
+async fn endpoints_of_a_stack_that_is_being_deleted_do_not_count() -> Result<()> {
+    let bench = Bench::new().await?;
+    created(&bench, &isolated("first")).await?;
+    begin_deletion(&bench.model, "first")?;
+    // Reads of CloudFormation lag behind a change.
+    bench.model.advance_to(bench.model.now().plus_ms(5000));
+    let said = failed(bench.create(&isolated("second")).await?)?.text;
+    ensure!(said.contains("SB1175"), "{said}");
+    bench.model.settle(100_000);
+    created(&bench, &isolated("second")).await?;
+    ensure!(own_endpoints(&bench, "second")?.contains("yes,yes,yes"), "it has its own");
+    Ok(())
+}
+
+#[tokio::test]
+async fn only_endpoints_that_work_count() -> Result<()> {
+    let bench = Bench::new().await?;
+    created(&bench, &isolated("first")).await?;
+    let inputs = bench.checked(None, &with(isolated("second"), "/network/vpcEndpoints", json!("none"))).await?;
+    for (state, counts) in [
+        ("pending", true),
+        ("Partial", true),
+        ("deleting", false),
+        ("failed", false),
+        ("Rejected", false),
+        ("expired", false),
+        ("pendingAcceptance", false),
+    ] {
+        bench.model.with(|world| {
+            let endpoints = world.places.values_mut().flat_map(|region| region.kind("vpc-endpoint").values_mut());
+            endpoints.for_each(|endpoint| endpoint["state"] = json!(state));
+        });
+        let said = bench.create_with(&inputs, true).await?.err().map(|trouble| trouble.text).unwrap_or_default();
+        assert_eq!(said.contains("has no endpoints for"), !counts, "{state}: {said}");
+    }
+    Ok(())
+}

@@ -1,0 +1,165 @@
+//! What a preview says before a node or IAM would fail, and about what stays unchecked.
+
+use anyhow::{Result, anyhow, ensure};
+use fake_aws::{self as fake, seed};
+use serde_json::{Value as Json, json};
+use starburst_tests::support::pulumi::{REGION, STACK, created};
+use starburst_tests::support::terraform::core::Action;
+use starburst_tests::support::with;
+
+use crate::parity::both::{Both, Outcome, named_cluster};
+
+fn says(said: &str, words: &[&str]) -> Result<()> {
+    let missing: Vec<_> = words.iter().filter(|word| !said.contains(**word)).collect();
+    ensure!(missing.is_empty(), "{missing:?} is not in:\n{said}");
+    Ok(())
+}
+
+/// Returns a cluster whose nodes all get a folder with these files.
+fn with_folder(files: &[(&str, &str)]) -> Result<(tempfile::TempDir, Json)> {
+    let folder = tempfile::tempdir()?;
+    std::fs::create_dir_all(folder.path().join("etc/catalog"))?;
+    files.iter().try_for_each(|(name, text)| std::fs::write(folder.path().join("etc").join(name), text))?;
+    let presto = json!({ "coordinatorConfiguration": folder.path(), "workerConfiguration": folder.path() });
+    Ok((folder, with(with(named_cluster(), "/presto", presto), "/stack/assetBucket", json!(seed::BUCKET))))
+}
+
+#[tokio::test]
+async fn the_folder_of_a_single_trino_is_corrected_with_a_warning() -> Result<()> {
+    let (_folder, program) = with_folder(&[
+        ("config.properties", "coordinator=true\ndiscovery.uri = http://localhost:8080\n"),
+        ("node.properties", "node.environment=test\nnode.id: one\nnode.data-dir=/data/trino\n"),
+        ("jvm.config", "-Xmx2G\n-agentpath:/usr/lib/trino/bin/libjvmkill.so\n"),
+        ("catalog/lake.properties", "connector.name=delta_lake\ns3.endpoint=http://127.0.0.1:39999/api/v1/s3\n"),
+    ])?;
+    let mut both = Both::instant().await?;
+    says(
+        &both.previewed(&program).await?,
+        &["coordinator=true", "discovery.uri", "node.id", "node.data-dir", "-Xmx2G", "-agentpath", "SB1171"],
+    )?;
+    let one_sided = with(program.clone(), "/presto/workerConfiguration", Json::Null);
+    assert_eq!(both.apply(&one_sided).await?, Outcome::failed("SB1170"));
+    created(&both.pulumi, &program).await.map(drop)
+}
+
+#[tokio::test]
+async fn settings_of_an_older_trino_are_refused_all_at_once() -> Result<()> {
+    let (_folder, mut program) = with_folder(&[
+        (
+            "catalog/lake.properties",
+            "connector.name=hive-hadoop2\nhive.metastore=glue-v1\nhive.s3.aws-secret-key=canary\nhive.s3.storage-class-filter=READ_ALL\n",
+        ),
+        ("jvm.config", "-XX:GCLockerRetryAllocationCount=32\n"),
+    ])?;
+    program["catalogs"] =
+        json!({ "sales": { "hive": { "metastore": "glue", "properties": { "hive.s3.max-connections": "9" } } } });
+    let mut both = Both::instant().await?;
+    for release in [476, 483] {
+        program["presto"]["version"] = json!(release);
+        let said = both.previewed(&program).await?;
+        says(
+            &said,
+            &["hive-hadoop2", "glue-v1", " s3.aws-secret-key, and fs.native-s3", " s3.max-connections", "GCLocker"],
+        )?;
+        ensure!(!said.contains("canary") && !said.contains("storage-class-filter"), "{said}");
+        assert_eq!(both.apply(&program).await?, Outcome::failed("SB1167"));
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_download_without_a_checksum_names_the_input_for_it() -> Result<()> {
+    let mut program = named_cluster();
+    let uri = "s3://analytics-data/file.zip";
+    program["presto"] =
+        json!({ "version": 480, "bootstrapScript": uri, "coordinatorConfiguration": uri, "workerConfiguration": uri });
+    program["superset"] = json!({ "enabled": true });
+    program["packages"] = json!({ "mirrorUri": "s3://analytics-data/mirror" });
+    let mut both = Both::instant().await?;
+    says(
+        &both.previewed(&program).await?,
+        &[
+            "presto.package_sha256",
+            "script_sha256",
+            "coordinator_configuration_sha256",
+            "worker_configuration_sha256",
+            "superset.package_sha256",
+        ],
+    )?;
+    let known = both.previewed(&with(named_cluster(), "/presto", json!({ "version": 483 }))).await?;
+    ensure!(!known.contains("SB1066"), "{known}");
+    Ok(())
+}
+
+#[tokio::test]
+async fn an_older_template_is_told_once_until_it_is_upgraded() -> Result<()> {
+    for version in ["1", "2", "3"] {
+        let mut both = Both::instant().await?;
+        let program = with(named_cluster(), "/stack/templateVersion", json!(version));
+        both.apply(&program).await?;
+        for (pointer, value, times) in [
+            ("/ec2/workerCount", json!(3), 1),
+            ("/ec2/workerCount", json!(4), 1),
+            ("/stack/templateVersion", json!("4"), 0),
+        ] {
+            let said = both.previewed(&with(program.clone(), pointer, value)).await?;
+            assert_eq!(said.matches("that version 4 mends").count(), times, "{said}");
+        }
+    }
+    Ok(())
+}
+
+/// The simulator has IAM's limit, so each cluster that the preview lets pass shows that its count is not too low.
+#[tokio::test]
+async fn policies_that_iam_would_refuse_are_refused_at_their_longest_input() -> Result<()> {
+    let buckets: Vec<String> = (0..10).map(|number| format!("b{number:061}")).collect();
+    let of_length = |length: usize| {
+        let databases: Vec<String> = (0..10).map(|number| format!("d{number:0length$}")).collect();
+        let program = with(named_cluster(), "/s3", json!({ "dataBuckets": buckets }));
+        with(program, "/hiveMetastore", json!({ "type": "glue", "glueDatabases": databases }))
+    };
+    let mut both = Both::instant().await?;
+    for model in both.models() {
+        model.with(|state| {
+            let place = fake::state::Place { account: fake::world::ACCOUNT.to_owned(), region: REGION.to_owned() };
+            state.region(&place).buckets.extend(buckets.iter().map(|name| (name.clone(), Default::default())));
+        });
+    }
+    says(&both.previewed(&of_length(63)).await?, &["SB1174", "glue_databases"])?;
+    for length in (40..63).rev() {
+        let outcome = both.apply(&of_length(length)).await?;
+        if outcome != Outcome::failed("SB1174") {
+            assert_eq!(outcome, Outcome::Done(Action::Create));
+            return is_refused_by_iam(&both.pulumi.model, &of_length(length + 1));
+        }
+    }
+    anyhow::bail!("no length passes")
+}
+
+/// Sets the databases of a program past the plugin: the count is not too high either.
+fn is_refused_by_iam(model: &fake::World, program: &Json) -> Result<()> {
+    let call = |action, request| model.call("cloudformation", action, request).map_err(|error| anyhow!("{error}"));
+    let names: Vec<String> = serde_json::from_value(program["hiveMetastore"]["glueDatabases"].clone())?;
+    let stack = call("DescribeStacks", json!({ "StackName": STACK }))?;
+    let parameters =
+        stack["Stacks"][0]["Parameters"].as_array().into_iter().flatten().map(|one| match &one["ParameterKey"] {
+            key if key == "GlueDatabases" => json!({ "ParameterKey": key, "ParameterValue": names.join(",") }),
+            key => json!({ "ParameterKey": key, "UsePreviousValue": true }),
+        });
+    let parameters: Vec<Json> = parameters.collect();
+    call(
+        "UpdateStack",
+        json!({ "StackName": STACK, "UsePreviousTemplate": true, "Parameters": parameters, "Capabilities": ["CAPABILITY_IAM"] }),
+    )?;
+    model.settle(100_000);
+    says(&format!("{:?}", model.events(REGION, STACK)), &["Maximum policy size"])
+}
+
+#[tokio::test]
+async fn an_apply_says_that_old_nodes_still_drain() -> Result<()> {
+    let mut both = Both::new().await?;
+    let (three, one) =
+        (both.config(&named_cluster()), both.config(&with(named_cluster(), "/ec2/workerCount", json!(1))));
+    both.terraform.apply(&three).await?;
+    says(&format!("{:?}", both.terraform.apply(&one).await?.told), &["2 old nodes are still draining"])
+}
