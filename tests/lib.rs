@@ -3,5 +3,6 @@
 //! Nothing of the plugin may depend on this crate.
 
 pub mod demo;
+pub mod output;
 pub mod real;
 pub mod support;

@@ -73,20 +73,20 @@ fn terraform(aws: Aws) -> Result<()> {
 
 #[test]
 fn pulumi_on_the_model_of_aws() -> Result<()> {
-    or_skip("change_sets_by_pulumi_on_the_model_of_aws", pulumi(Aws::Model))
+    or_skip(pulumi(Aws::Model))
 }
 
 #[test]
 fn pulumi_on_ministack() -> Result<()> {
-    or_skip("change_sets_by_pulumi_on_ministack", pulumi(Aws::Ministack))
+    or_skip(pulumi(Aws::Ministack))
 }
 
 #[test]
 fn opentofu_on_the_model_of_aws() -> Result<()> {
-    or_skip("change_sets_by_opentofu_on_the_model_of_aws", terraform(Aws::Model))
+    or_skip(terraform(Aws::Model))
 }
 
 #[test]
 fn opentofu_on_ministack() -> Result<()> {
-    or_skip("change_sets_by_opentofu_on_ministack", terraform(Aws::Ministack))
+    or_skip(terraform(Aws::Ministack))
 }

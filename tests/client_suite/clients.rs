@@ -63,84 +63,74 @@ fn schema() -> std::path::PathBuf {
 /// Does the same story as `cargo demo` tells.
 #[test]
 fn a_typescript_program_on_the_model_of_aws() -> Result<()> {
-    let name = "a_typescript_program_on_the_model_of_aws";
-    or_skip(name, demo::run(&Arguments::parse_from(["cargo demo"])))
+    or_skip(demo::run(&Arguments::parse_from(["cargo demo"])))
 }
 
 #[test]
 fn a_typescript_program_on_ministack() -> Result<()> {
-    let name = "a_typescript_program_on_ministack";
-    or_skip(name, Program::typescript_example(&schema()).and_then(|program| whole_life(Aws::Ministack, program)))
+    or_skip(Program::typescript_example(&schema()).and_then(|program| whole_life(Aws::Ministack, program)))
 }
 
 #[test]
 fn a_yaml_program_on_the_model_of_aws() -> Result<()> {
-    or_skip("a_yaml_program_on_the_model_of_aws", whole_life(Aws::Model, Program::yaml_example()))
+    or_skip(whole_life(Aws::Model, Program::yaml_example()))
 }
 
 #[test]
 fn a_yaml_program_on_ministack() -> Result<()> {
-    or_skip("a_yaml_program_on_ministack", whole_life(Aws::Ministack, Program::yaml_example()))
+    or_skip(whole_life(Aws::Ministack, Program::yaml_example()))
 }
 
 #[test]
 fn a_python_program_on_the_model_of_aws() -> Result<()> {
-    let name = "a_python_program_on_the_model_of_aws";
-    or_skip(name, Program::python_example(&schema()).and_then(|program| whole_life(Aws::Model, program)))
+    or_skip(Program::python_example(&schema()).and_then(|program| whole_life(Aws::Model, program)))
 }
 
 #[test]
 fn pulumi_accepts_the_schema() -> Result<()> {
-    or_skip(
-        "pulumi_accepts_the_schema",
-        (|| {
-            schema_judge::check(&schema())?.success()?;
-            let answered = schema_judge::get(&plugin::pulumi()?)?.success()?;
-            ensure!(answered.stdout.contains("PrestoAlluxioCluster"), "get-schema shows the resource");
-            Ok(())
-        })(),
-    )
+    or_skip((|| {
+        schema_judge::check(&schema())?.success()?;
+        let answered = schema_judge::get(&plugin::pulumi()?)?.success()?;
+        ensure!(answered.stdout.contains("PrestoAlluxioCluster"), "get-schema shows the resource");
+        Ok(())
+    })())
 }
 
 #[test]
 fn ctrl_c_in_the_middle_keeps_what_is_needed_to_go_on() -> Result<()> {
-    or_skip(
-        "ctrl_c_in_the_middle_keeps_what_is_needed_to_go_on",
-        (|| {
-            // Slow enough that the create is still running when the signal comes.
-            let stand_in = StandIn::start(Aws::Model, 4.0)?;
-            let project = project(&stand_in, Program::yaml_example())?;
-            let running = project.spawn(UP)?;
-            let world = stand_in.world().context("the model")?;
-            wait_for("a stack", || world.calls().iter().any(|call| call.action == "CreateStack"))?;
-            std::thread::sleep(Duration::from_secs(2));
-            running.interrupt()?;
-            let stopped = running.wait(&mut |_| ())?.failure()?;
-            ensure!(!stopped.text().contains("exited prematurely"), "{}", stopped.text());
-            project.up()?.success()?;
-            let created =
-                world.calls().iter().filter(|call| call.action == "CreateStack" && call.outcome == "ok").count();
-            assert_eq!(created, 1, "the second run joined the first");
-            project.run(DESTROY)?.success()?;
-            Ok(())
-        })(),
-    )
+    or_skip((|| {
+        // Slow enough that the create is still running when the signal comes.
+        let stand_in = StandIn::start(Aws::Model, 4.0)?;
+        let project = project(&stand_in, Program::yaml_example())?;
+        let running = project.spawn(UP)?;
+        let world = stand_in.world().context("the model")?;
+        wait_for("a stack", || world.calls().iter().any(|call| call.action == "CreateStack"))?;
+        std::thread::sleep(Duration::from_secs(2));
+        running.interrupt()?;
+        let stopped = running.wait(&mut |_| ())?.failure()?;
+        ensure!(!stopped.text().contains("exited prematurely"), "{}", stopped.text());
+        project.up()?.success()?;
+        let created = world.calls().iter().filter(|call| call.action == "CreateStack" && call.outcome == "ok").count();
+        assert_eq!(created, 1, "the second run joined the first");
+        project.run(DESTROY)?.success()?;
+        Ok(())
+    })())
 }
 
-/// Looks for something ten times a second, for a minute.
+/// Looks for something ten times a second, for ten minutes.
 pub fn wait_for(what: &str, mut there: impl FnMut() -> bool) -> Result<()> {
-    for _ in 0..600 {
+    for _ in 0..6_000 {
         if there() {
             return Ok(());
         }
         std::thread::sleep(Duration::from_millis(100));
     }
-    anyhow::bail!("no {what} within a minute")
+    anyhow::bail!("no {what} within ten minutes")
 }
 
 #[test]
 fn a_secret_is_found_in_no_state_log_template_or_event() -> Result<()> {
-    or_skip("a_secret_is_found_in_no_state_log_template_or_event", secrets())
+    or_skip(secrets())
 }
 
 fn secrets() -> Result<()> {

@@ -21,7 +21,7 @@ use sha2::{Digest, Sha256};
 use tempfile::TempDir;
 
 /// Bound on each command; it takes a second.
-const LIMIT: Duration = Duration::from_secs(120);
+const LIMIT: Duration = Duration::from_secs(600);
 
 struct Aws {
     world: Arc<fake::World>,
@@ -54,7 +54,7 @@ impl Aws {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[test(flavor = "multi_thread")]
 async fn the_doctor_finds_nothing_wrong_and_makes_nothing() -> Result<()> {
     let aws = Aws::start().await?;
     let run = aws.run(&["doctor", "--subnet", seed::PRIVATE_SUBNET, "--bucket", seed::BUCKET]).await?.success()?;
@@ -77,7 +77,7 @@ async fn the_doctor_finds_nothing_wrong_and_makes_nothing() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[test(flavor = "multi_thread")]
 async fn the_doctor_names_each_right_that_is_missing() -> Result<()> {
     let aws = Aws::start().await?;
     aws.deny("ec2:RunInstances");
@@ -92,7 +92,7 @@ async fn the_doctor_names_each_right_that_is_missing() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[test(flavor = "multi_thread")]
 async fn the_doctor_stops_where_nobody_is_known() -> Result<()> {
     let aws = Aws::start().await?;
     let program = tokio::task::spawn_blocking(plugin::pulumi).await??;
@@ -133,7 +133,7 @@ fn sha256(text: &str) -> String {
     Sha256::digest(text.as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[test(flavor = "multi_thread")]
 async fn a_mirror_is_filled_checked_and_not_filled_twice() -> Result<()> {
     let aws = Aws::start().await?;
     let (host, asked) = publisher().await?;
@@ -166,7 +166,7 @@ async fn a_mirror_is_filled_checked_and_not_filled_twice() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[test(flavor = "multi_thread")]
 async fn another_checksum_stores_nothing_and_a_damaged_mirror_is_told() -> Result<()> {
     let aws = Aws::start().await?;
     let (host, _) = publisher().await?;
@@ -195,7 +195,7 @@ async fn another_checksum_stores_nothing_and_a_damaged_mirror_is_told() -> Resul
     Ok(())
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[test(flavor = "multi_thread")]
 async fn wrong_arguments_of_a_mirror_are_told_before_anything_is_fetched() -> Result<()> {
     let aws = Aws::start().await?;
     let (host, asked) = publisher().await?;

@@ -124,5 +124,5 @@ fn site() -> Result<()> {
 
 #[test]
 fn the_site_builds_and_shows_in_a_browser() -> Result<()> {
-    or_skip("the_site_builds_and_shows_in_a_browser", site())
+    or_skip(site())
 }

@@ -31,7 +31,7 @@ fn folder(runtime: &str, files: &[(&str, &str)]) -> Result<TempDir> {
 #[test]
 fn a_yaml_program_runs() -> Result<()> {
     let text = "name: empty\nruntime: yaml\nconfig:\n  greeting: { type: string }\noutputs:\n  said: ${greeting}\n";
-    or_skip("a_yaml_program_runs", pulumi_runs(Program::Yaml(text.to_owned())))
+    or_skip(pulumi_runs(Program::Yaml(text.to_owned())))
 }
 
 #[test]
@@ -41,7 +41,7 @@ fn a_typescript_program_runs() -> Result<()> {
     let package = r#"{"name":"empty","main":"index.ts"}"#;
     let folder = folder("nodejs", &[("index.ts", program), ("tsconfig.json", settings), ("package.json", package)])?;
     let program = Program::TypeScript { folder: folder.path().to_path_buf(), sdk: None };
-    or_skip("a_typescript_program_runs", pulumi_runs(program))
+    or_skip(pulumi_runs(program))
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn a_python_program_runs() -> Result<()> {
     let program = "import pulumi\npulumi.export('said', pulumi.Config().require('greeting'))\n";
     let folder = folder("python", &[("__main__.py", program)])?;
     let program = Program::Python { folder: folder.path().to_path_buf(), sdk: None };
-    or_skip("a_python_program_runs", pulumi_runs(program))
+    or_skip(pulumi_runs(program))
 }
 
 /// `apply`, an output, an empty plan and `destroy` of a module that needs no provider of anybody's.
@@ -69,17 +69,17 @@ fn terraform_runs(client: Client) -> Result<()> {
 
 #[test]
 fn opentofu_runs() -> Result<()> {
-    or_skip("opentofu_runs", terraform_runs(Client::Tofu))
+    or_skip(terraform_runs(Client::Tofu))
 }
 
 #[test]
 fn an_old_terraform_runs() -> Result<()> {
-    or_skip("an_old_terraform_runs", terraform_runs(Client::Terraform15))
+    or_skip(terraform_runs(Client::Terraform15))
 }
 
 #[test]
 fn a_recent_terraform_runs() -> Result<()> {
-    or_skip("a_recent_terraform_runs", terraform_runs(Client::Terraform115))
+    or_skip(terraform_runs(Client::Terraform115))
 }
 
 #[test]
@@ -96,5 +96,5 @@ fn a_schema_with_an_unknown_type_is_refused() -> Result<()> {
             .failure()?;
         Ok(())
     };
-    or_skip("a_schema_with_an_unknown_type_is_refused", refused())
+    or_skip(refused())
 }

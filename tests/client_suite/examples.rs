@@ -93,20 +93,20 @@ fn runs(name: &str, config: &[(&str, &str)], secrets: &[(&str, &str)]) -> Result
 fn a_network_of_ones_own() -> Result<()> {
     let config =
         [("subnetId", seed::PRIVATE_SUBNET), ("instanceProfile", "analytics-nodes"), ("clients[0]", "10.0.0.0/8")];
-    or_skip("a_network_of_ones_own", runs("bring-your-own-network", &config, &[]))
+    or_skip(runs("bring-your-own-network", &config, &[]))
 }
 
 #[test]
 fn a_subnet_without_a_way_out() -> Result<()> {
     let config = [("subnetId", seed::ISOLATED_SUBNET), ("mirrorUri", "s3://analytics-data/packages")];
-    or_skip("a_subnet_without_a_way_out", runs("private-subnet", &config, &[]))
+    or_skip(runs("private-subnet", &config, &[]))
 }
 
 #[test]
 fn a_store_that_speaks_s3() -> Result<()> {
     let config = [("subnetId", seed::PUBLIC_SUBNET), ("endpoint", "https://store.example.com:9000")];
     let secrets = [("accessKey", "AKIAEXAMPLEOFASTORE0"), ("secretKey", CANARY)];
-    or_skip("a_store_that_speaks_s3", runs("s3-compatible", &config, &secrets))
+    or_skip(runs("s3-compatible", &config, &secrets))
 }
 
 /// The secret of the database behind a catalog.
@@ -116,7 +116,7 @@ const DATABASE_SECRET: &str = "arn:aws:secretsmanager:us-east-1:123456789012:sec
 fn catalogs_of_three_connectors() -> Result<()> {
     let config =
         [("subnetId", seed::PUBLIC_SUBNET), ("databaseHost", "db.example.com"), ("passwordSecretArn", DATABASE_SECRET)];
-    or_skip("catalogs_of_three_connectors", runs("catalogs/pulumi", &config, &[]))
+    or_skip(runs("catalogs/pulumi", &config, &[]))
 }
 
 /// Returns the same life with a program of Terraform. `own`: its variables beside those that all have; `made` looks at
@@ -155,24 +155,24 @@ fn catalogs(client: Client) -> Result<()> {
 
 #[test]
 fn catalogs_of_three_connectors_by_opentofu() -> Result<()> {
-    or_skip("catalogs_of_three_connectors_by_opentofu", catalogs(Client::Tofu))
+    or_skip(catalogs(Client::Tofu))
 }
 
 #[test]
 fn catalogs_of_three_connectors_by_terraform() -> Result<()> {
-    or_skip("catalogs_of_three_connectors_by_terraform", catalogs(Client::Terraform115))
+    or_skip(catalogs(Client::Terraform115))
 }
 
 #[test]
 fn three_coordinators() -> Result<()> {
     let config = [("subnetId", seed::PUBLIC_SUBNET), ("alarmTopicArn", "arn:aws:sns:us-east-1:123456789012:analytics")];
-    or_skip("three_coordinators", runs("high-availability", &config, &[]))
+    or_skip(runs("high-availability", &config, &[]))
 }
 
 #[test]
 fn workers_that_follow_the_queries() -> Result<()> {
     let config = [("subnetId", seed::PUBLIC_SUBNET), ("exchangeUri", EXCHANGE)];
-    or_skip("workers_that_follow_the_queries", runs("elastic", &config, &[]))
+    or_skip(runs("elastic", &config, &[]))
 }
 
 fn elastic(client: Client) -> Result<()> {
@@ -181,12 +181,12 @@ fn elastic(client: Client) -> Result<()> {
 
 #[test]
 fn workers_that_follow_the_queries_by_opentofu() -> Result<()> {
-    or_skip("workers_that_follow_the_queries_by_opentofu", elastic(Client::Tofu))
+    or_skip(elastic(Client::Tofu))
 }
 
 #[test]
 fn workers_that_follow_the_queries_by_terraform() -> Result<()> {
-    or_skip("workers_that_follow_the_queries_by_terraform", elastic(Client::Terraform115))
+    or_skip(elastic(Client::Terraform115))
 }
 
 fn of_the_vendor() -> Result<()> {
@@ -209,7 +209,7 @@ fn of_the_vendor() -> Result<()> {
 
 #[test]
 fn a_template_of_the_vendors() -> Result<()> {
-    or_skip("a_template_of_the_vendors", of_the_vendor())
+    or_skip(of_the_vendor())
 }
 
 fn postgresql(client: Client) -> Result<()> {
@@ -223,10 +223,10 @@ fn postgresql(client: Client) -> Result<()> {
 
 #[test]
 fn a_metastore_in_postgresql_by_opentofu() -> Result<()> {
-    or_skip("a_metastore_in_postgresql_by_opentofu", postgresql(Client::Tofu))
+    or_skip(postgresql(Client::Tofu))
 }
 
 #[test]
 fn a_metastore_in_postgresql_by_terraform() -> Result<()> {
-    or_skip("a_metastore_in_postgresql_by_terraform", postgresql(Client::Terraform115))
+    or_skip(postgresql(Client::Terraform115))
 }

@@ -46,7 +46,7 @@ fn parameter(bench: &Bench, stack: &str, name: &str) -> Result<String> {
     Ok(found["ParameterValue"].as_str().unwrap_or_default().to_owned())
 }
 
-#[tokio::test]
+#[test]
 async fn a_cluster_of_an_own_template_lives() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &vendor()).await?;
@@ -81,7 +81,7 @@ async fn a_cluster_of_an_own_template_lives() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_running_stack_of_every_shape_is_adopted_with_an_empty_plan() -> Result<()> {
     for (shape, parameters) in SHAPES {
         let bench = Bench::new().await?;
@@ -105,7 +105,7 @@ async fn a_running_stack_of_every_shape_is_adopted_with_an_empty_plan() -> Resul
 }
 
 /// Somebody changed the stack in the console before anybody thought of a program.
-#[tokio::test]
+#[test]
 async fn a_stack_that_was_last_changed_in_the_console_is_adopted_with_an_empty_plan() -> Result<()> {
     for shape in SHAPES.iter().map(|(shape, _)| Some(*shape)).chain([None]) {
         let bench = Bench::new().await?;
@@ -139,7 +139,7 @@ async fn a_stack_that_was_last_changed_in_the_console_is_adopted_with_an_empty_p
 }
 
 /// However many resources there are.
-#[tokio::test]
+#[test]
 async fn a_stack_with_two_hundred_resources_is_imported_with_few_calls() -> Result<()> {
     let bench = Bench::new().await?;
     let topics: String = (0..190).map(|at| format!("  Topic{at}: {{ Type: 'AWS::SNS::Topic' }}\n")).collect();
@@ -172,7 +172,7 @@ async fn changes_and_drift(bench: &Bench, shape: &str, imported: Stored) -> Resu
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_template_in_a_bucket_is_used_and_a_large_body_goes_through_one() -> Result<()> {
     let bench = Bench::new().await?;
     let text = template(VENDOR_BEFORE);
@@ -195,7 +195,7 @@ async fn a_template_in_a_bucket_is_used_and_a_large_body_goes_through_one() -> R
 }
 
 /// In place: groups that both templates name alike stay the same groups, and get new nodes.
-#[tokio::test]
+#[test]
 async fn a_cluster_can_leave_its_own_template_for_the_bundled_one() -> Result<()> {
     let bench = Bench::new().await?;
     let mut wanted = vendor();
@@ -214,7 +214,7 @@ async fn a_cluster_can_leave_its_own_template_for_the_bundled_one() -> Result<()
 }
 
 /// The object behind a URL may change at any time: what a change set was made of is what the apply carries out.
-#[tokio::test]
+#[test]
 async fn a_change_set_holds_the_template_that_was_previewed() -> Result<()> {
     let bench = Bench::new().await?;
     launched::store(&bench.model, "joint.yaml", &template(VENDOR_BEFORE));
@@ -263,7 +263,7 @@ fn a_template_is_looked_at_without_aws() -> Result<()> {
 }
 
 /// Service Catalog launched the bundled template: the cluster is read and imported, and touched by nobody but it.
-#[tokio::test]
+#[test]
 async fn a_provisioned_product_is_imported_and_left_to_service_catalog() -> Result<()> {
     const PRODUCT: &str = "SC-123456789012-pp-4u2wj6rtdb3hm";
     let bench = Bench::new().await?;
@@ -285,7 +285,7 @@ async fn a_provisioned_product_is_imported_and_left_to_service_catalog() -> Resu
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_stack_without_a_cluster_is_not_imported() -> Result<()> {
     let bench = Bench::new().await?;
     launched::launch_text(&bench.model, "buckets", "Resources: { Topic: { Type: 'AWS::SNS::Topic' } }", &[])?;
@@ -295,7 +295,7 @@ async fn a_stack_without_a_cluster_is_not_imported() -> Result<()> {
 }
 
 /// A cluster of the bundled template is recognised as before, whatever it is imported beside.
-#[tokio::test]
+#[test]
 async fn the_bundled_template_is_no_template_of_the_users() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &starburst_tests::support::pulumi::three_workers()).await?;

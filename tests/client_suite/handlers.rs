@@ -14,7 +14,7 @@ fn the_model_knows_what_the_registrys_schemas_list() -> Result<()> {
         assert_eq!(json!(*HANDLERS), judges::handlers(&types)?);
         Ok(())
     };
-    or_skip("the_model_knows_what_the_registrys_schemas_list", check())
+    or_skip(check())
 }
 
 #[test]

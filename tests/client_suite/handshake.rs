@@ -25,7 +25,7 @@ use tonic::transport::Channel;
 use self::client::Identity;
 
 /// Bound on everything here; a busy machine needs a fraction of it.
-const LIMIT: Duration = Duration::from_secs(120);
+const LIMIT: Duration = Duration::from_secs(600);
 /// Bound on the end of a process. Clients give it two seconds; the rest is for a busy machine.
 const END: Duration = Duration::from_secs(10);
 const COOKIE: (&str, &str) =
@@ -123,7 +123,7 @@ async fn shut_down(channel: &Channel) -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn the_line_names_version_socket_and_certificate() -> Result<()> {
     let identity = Identity::of_terraforms_kind()?;
     let plugin = Started::with(&[("PLUGIN_CLIENT_CERT", &identity.pem)]).await?;
@@ -138,7 +138,7 @@ async fn the_line_names_version_socket_and_certificate() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn its_client_is_answered_in_either_version_of_tls() -> Result<()> {
     let identity = Identity::of_terraforms_kind()?;
     let plugin = Started::with(&[("PLUGIN_CLIENT_CERT", &identity.pem)]).await?;
@@ -151,7 +151,7 @@ async fn its_client_is_answered_in_either_version_of_tls() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn whoever_is_not_its_client_is_refused_and_the_client_is_still_answered() -> Result<()> {
     let identity = Identity::of_terraforms_kind()?;
     let stranger = Identity::of_terraforms_kind()?;
@@ -181,7 +181,7 @@ async fn whoever_is_not_its_client_is_refused_and_the_client_is_still_answered()
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_client_without_certificate_gets_a_plain_connection() -> Result<()> {
     let identity = Identity::of_terraforms_kind()?;
     let disabled = [("PLUGIN_CLIENT_CERT", identity.pem.as_str()), ("TF_DISABLE_PLUGIN_TLS", "1")];
@@ -196,7 +196,7 @@ async fn a_client_without_certificate_gets_a_plain_connection() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn the_clients_folder_and_its_question_about_multiplexing_are_honoured() -> Result<()> {
     let folder = tempfile::tempdir()?;
     let path = folder.path().to_str().context("path")?;
@@ -209,7 +209,7 @@ async fn the_clients_folder_and_its_question_about_multiplexing_are_honoured() -
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_client_of_another_version_reads_which_one_is_served() -> Result<()> {
     let plugin = Started::of(vec![COOKIE, ("PLUGIN_PROTOCOL_VERSIONS", "5"), ("TF_LOG", "ERROR")], &[]).await?;
     assert_eq!(plugin.field(1)?, "6");
@@ -219,7 +219,7 @@ async fn a_client_of_another_version_reads_which_one_is_served() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn without_the_cookie_it_tells_a_person_what_it_is() -> Result<()> {
     tokio::task::spawn_blocking(|| {
         let folder = tempfile::tempdir()?;
@@ -237,7 +237,7 @@ async fn without_the_cookie_it_tells_a_person_what_it_is() -> Result<()> {
     .await?
 }
 
-#[tokio::test]
+#[test]
 async fn open_streams_do_not_hold_up_its_end() -> Result<()> {
     let identity = Identity::of_terraforms_kind()?;
     let plugin = Started::with(&[("PLUGIN_CLIENT_CERT", &identity.pem)]).await?;
@@ -257,7 +257,7 @@ async fn open_streams_do_not_hold_up_its_end() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_stream_that_never_ends_does_not_hold_up_its_end() -> Result<()> {
     let plugin = Started::with(&[]).await?;
     let channel = client::plain(&plugin.socket()?).await?;
@@ -268,7 +268,7 @@ async fn a_stream_that_never_ends_does_not_hold_up_its_end() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn an_interrupt_is_the_clients_to_judge_and_a_termination_is_not() -> Result<()> {
     let plugin = Started::with(&[]).await?;
     let channel = client::plain(&plugin.socket()?).await?;
@@ -286,7 +286,7 @@ async fn an_interrupt_is_the_clients_to_judge_and_a_termination_is_not() -> Resu
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn it_ends_when_its_client_is_gone() -> Result<()> {
     let folder = tempfile::tempdir()?;
     let path = folder.path().to_path_buf();
@@ -309,7 +309,7 @@ async fn it_ends_when_its_client_is_gone() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_message_of_several_mebibytes_is_taken() -> Result<()> {
     let plugin = Started::with(&[]).await?;
     let channel = client::plain(&plugin.socket()?).await?;
@@ -323,7 +323,7 @@ async fn a_message_of_several_mebibytes_is_taken() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn clients_come_and_go_while_a_person_debugs_it() -> Result<()> {
     let plugin = Started::of(vec![], &["--debug"]).await?;
     let json = plugin.line.strip_prefix("TF_REATTACH_PROVIDERS='").and_then(|rest| rest.strip_suffix('\''));

@@ -28,12 +28,12 @@ type Kill = (&'static str, u32, Effect);
 
 #[test]
 fn pulumi_goes_on_when_its_plugin_was_killed() -> Result<()> {
-    or_skip("pulumi_goes_on_when_its_plugin_was_killed", pulumi().map(drop))
+    or_skip(pulumi().map(drop))
 }
 
 #[test]
 fn opentofu_goes_on_when_its_plugin_was_killed() -> Result<()> {
-    or_skip("opentofu_goes_on_when_its_plugin_was_killed", tofu().map(drop))
+    or_skip(tofu().map(drop))
 }
 
 fn pulumi() -> Result<usize> {

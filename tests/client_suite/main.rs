@@ -1,5 +1,8 @@
 //! Scenarios with real clients, executables and judges, by theme. What needs none of them is in `suite`.
 
+#[macro_use]
+extern crate test_attribute;
+
 mod change_sets;
 mod clients;
 mod clusters_of_real_nodes;
@@ -20,8 +23,13 @@ mod record;
 mod registry;
 mod release;
 mod released;
+mod runner;
 mod template;
 mod template_values;
 mod terraform_clients;
 mod watch;
 mod wire;
+
+fn main() -> std::process::ExitCode {
+    runner::main()
+}

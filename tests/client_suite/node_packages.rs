@@ -13,7 +13,7 @@ const LIMIT: Duration = Duration::from_secs(300);
 
 #[test]
 fn the_mirror_holds_every_package_with_its_checksum() -> Result<()> {
-    or_skip("the_mirror_holds_every_package_with_its_checksum", holds_every_package())
+    or_skip(holds_every_package())
 }
 
 fn holds_every_package() -> Result<()> {
@@ -31,7 +31,7 @@ fn holds_every_package() -> Result<()> {
 
 #[test]
 fn the_archive_of_alluxio_has_the_layout_of_the_published_one() -> Result<()> {
-    or_skip("the_archive_of_alluxio_has_the_layout_of_the_published_one", has_the_layout())
+    or_skip(has_the_layout())
 }
 
 fn has_the_layout() -> Result<()> {

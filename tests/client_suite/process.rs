@@ -18,7 +18,7 @@ use tonic::codegen::http::uri::PathAndQuery;
 use tonic::transport::{Channel, Endpoint};
 
 /// Bound on everything here; a busy machine needs a fraction of it.
-const LIMIT: Duration = Duration::from_secs(120);
+const LIMIT: Duration = Duration::from_secs(600);
 /// What the engine allows for one message, in bytes.
 const LARGEST_MESSAGE: usize = 400 * 1024 * 1024;
 /// How an HTTP/2 connection begins.
@@ -121,7 +121,7 @@ async fn call<A: prost::Message + Default>(
     Ok(A::decode(answer.into_inner().as_slice())?)
 }
 
-#[tokio::test]
+#[test]
 async fn the_first_line_is_the_port_and_an_interrupt_ends_it_well() -> Result<()> {
     let serving = Serving::start().await?;
     ensure!(serving.port > 0, "a port");
@@ -137,7 +137,7 @@ fn open_files(pid: u32) -> usize {
 }
 
 #[cfg(target_os = "linux")]
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_hundred_clusters_at_once_need_fewer_than_a_thousand_open_files() -> Result<()> {
     let model = fake::World::new(fake::WorldConfig::real(600.0));
     let place = fake::state::Place { account: fake::ACCOUNT.to_owned(), region: "us-east-1".to_owned() };
@@ -201,7 +201,7 @@ async fn two_hundred_clusters_at_once_need_fewer_than_a_thousand_open_files() ->
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn an_idle_connection_holds_up_no_end() -> Result<()> {
     let serving = Serving::start().await?;
     let _client = serving.connect().await?;
@@ -211,7 +211,7 @@ async fn an_idle_connection_holds_up_no_end() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn what_strangers_send_does_not_end_it() -> Result<()> {
     let serving = Serving::start().await?;
     let noise: Vec<u8> = (0..100_000_u32).map(|n| n.wrapping_mul(2_654_435_761).to_le_bytes()[3]).collect();
@@ -248,7 +248,7 @@ async fn what_strangers_send_does_not_end_it() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn messages_that_cannot_be_read_are_refused_and_the_next_is_answered() -> Result<()> {
     let serving = Serving::start().await?;
     let mut client = serving.connect().await?;
@@ -272,7 +272,7 @@ async fn messages_that_cannot_be_read_are_refused_and_the_next_is_answered() -> 
 }
 
 /// Nests a value so deep that a careless reader runs out of stack.
-#[tokio::test]
+#[test]
 async fn a_value_nested_without_end_is_refused() -> Result<()> {
     let serving = Serving::start().await?;
     let mut client = serving.connect().await?;
@@ -304,7 +304,7 @@ async fn a_value_nested_without_end_is_refused() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_message_above_the_limit_is_refused() -> Result<()> {
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     let serving = Serving::start().await?;

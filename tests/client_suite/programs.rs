@@ -3,7 +3,7 @@
 //! modules of Terraform do.
 
 mod modules;
-mod states;
+pub mod states;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -117,7 +117,7 @@ fn options_of_resources() -> Result<()> {
 
 #[test]
 fn options_of_resources_hold_over_two_regions() -> Result<()> {
-    or_skip("options_of_resources_hold_over_two_regions", options_of_resources())
+    or_skip(options_of_resources())
 }
 
 fn references() -> Result<()> {
@@ -137,7 +137,7 @@ fn references() -> Result<()> {
 
 #[test]
 fn another_stack_reads_the_coordinators_url() -> Result<()> {
-    or_skip("another_stack_reads_the_coordinators_url", references())
+    or_skip(references())
 }
 
 /// Runs a program of the Automation API that makes, previews and destroys one cluster, and prints what it saw as JSON.
@@ -163,7 +163,7 @@ fn automation_in_typescript() -> Result<()> {
 
 #[test]
 fn the_automation_api_drives_it_in_typescript() -> Result<()> {
-    or_skip("the_automation_api_drives_it_in_typescript", automation_in_typescript())
+    or_skip(automation_in_typescript())
 }
 
 fn automation_in_python() -> Result<()> {
@@ -174,7 +174,7 @@ fn automation_in_python() -> Result<()> {
 
 #[test]
 fn the_automation_api_drives_it_in_python() -> Result<()> {
-    or_skip("the_automation_api_drives_it_in_python", automation_in_python())
+    or_skip(automation_in_python())
 }
 
 fn mocks_in_typescript() -> Result<()> {
@@ -196,7 +196,7 @@ fn mocks_in_typescript() -> Result<()> {
 
 #[test]
 fn a_program_is_tested_with_mocks_in_typescript() -> Result<()> {
-    or_skip("a_program_is_tested_with_mocks_in_typescript", mocks_in_typescript())
+    or_skip(mocks_in_typescript())
 }
 
 fn mocks_in_python() -> Result<()> {
@@ -210,7 +210,7 @@ fn mocks_in_python() -> Result<()> {
 
 #[test]
 fn a_program_is_tested_with_mocks_in_python() -> Result<()> {
-    or_skip("a_program_is_tested_with_mocks_in_python", mocks_in_python())
+    or_skip(mocks_in_python())
 }
 
 /// Returns ten clusters in one program.
@@ -251,5 +251,5 @@ fn one_process() -> Result<()> {
 
 #[test]
 fn ten_clusters_share_one_plugin() -> Result<()> {
-    or_skip("ten_clusters_share_one_plugin", one_process())
+    or_skip(one_process())
 }

@@ -55,5 +55,5 @@ fn first_cluster() -> Result<()> {
 
 #[test]
 fn the_first_cluster_of_the_readme_is_made_and_destroyed_by_its_own_commands() -> Result<()> {
-    or_skip("the_first_cluster_of_the_readme_is_made_and_destroyed_by_its_own_commands", first_cluster())
+    or_skip(first_cluster())
 }

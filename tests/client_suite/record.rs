@@ -32,8 +32,8 @@ impl Record {
     pub fn check(&self, name: &str, check: impl FnOnce() -> Result<()>) -> Result<()> {
         let wants_all = std::env::var_os(CHECKS).is_some_and(|wanted| wanted == "all");
         if !wants_all && !self.is_due(name)? {
-            let why = format!("it passed with the same files; {CHECKS}=all runs it all the same");
-            return Err(Missing::new("a change of what it tests", why).into());
+            let why = format!("nothing that it checks has changed since it passed; {CHECKS}=all runs it anyway");
+            return Err(Missing::because(why).into());
         }
         check()?;
         self.note(name)

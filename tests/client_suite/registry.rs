@@ -41,7 +41,7 @@ fn copied() -> Result<TempDir> {
 
 #[test]
 fn a_registry_accepts_the_pages_and_misses_each_that_is_taken_away() -> Result<()> {
-    or_skip("a_registry_accepts_the_pages_and_misses_each_that_is_taken_away", judged())
+    or_skip(judged())
 }
 
 fn judged() -> Result<()> {
@@ -70,7 +70,7 @@ fn judged() -> Result<()> {
 
 #[test]
 fn everything_in_hcl_is_formatted_as_the_client_does_it() -> Result<()> {
-    or_skip("everything_in_hcl_is_formatted_as_the_client_does_it", formatted())
+    or_skip(formatted())
 }
 
 fn formatted() -> Result<()> {
@@ -87,22 +87,20 @@ fn formatted() -> Result<()> {
 
 #[test]
 fn the_program_that_imports_by_name_is_valid_for_every_client() -> Result<()> {
-    let name = "the_program_that_imports_by_name_is_valid_for_every_client";
     for client in Client::ALL {
         let run = || {
             let folder = place::workspace().join("examples/terraform/import/by-name");
             TerraformProject::new(ProjectOptions::of_folder(client, &folder)?)?.validate()?.success()?;
             Ok(())
         };
-        or_skip(name, run())?;
+        or_skip(run())?;
     }
     Ok(())
 }
 
 #[test]
 fn the_module_and_the_programs_that_use_the_provider_of_aws_are_valid_and_the_modules_own_tests_pass() -> Result<()> {
-    let name = "the_module_and_the_programs_that_use_the_provider_of_aws_are_valid_and_the_modules_own_tests_pass";
-    or_skip(name, beside_the_provider_of_aws())
+    or_skip(beside_the_provider_of_aws())
 }
 
 fn beside_the_provider_of_aws() -> Result<()> {

@@ -81,7 +81,7 @@ fn made_twice() -> Result<()> {
 
 #[test]
 fn the_same_sources_give_the_same_files() -> Result<()> {
-    or_skip("the_same_sources_give_the_same_files", made_twice())
+    or_skip(made_twice())
 }
 
 /// Returns a command that sees an empty home and the path of programs alone.
@@ -116,7 +116,7 @@ fn by_pulumi() -> Result<()> {
 
 #[test]
 fn pulumi_installs_the_tarball_and_starts_it() -> Result<()> {
-    or_skip("pulumi_installs_the_tarball_and_starts_it", by_pulumi())
+    or_skip(by_pulumi())
 }
 
 /// Returns the zip as it is, or unpacked: both are layouts of a filesystem mirror.
@@ -178,12 +178,12 @@ fn every_client(unpacked: bool) -> Result<()> {
 
 #[test]
 fn every_client_installs_the_zip_from_a_mirror() -> Result<()> {
-    or_skip("every_client_installs_the_zip_from_a_mirror", every_client(false))
+    or_skip(every_client(false))
 }
 
 #[test]
 fn every_client_installs_the_unpacked_zip_from_a_mirror() -> Result<()> {
-    or_skip("every_client_installs_the_unpacked_zip_from_a_mirror", every_client(true))
+    or_skip(every_client(true))
 }
 
 /// On a machine without the programs that generate: one sentence each, before anything is begun.
@@ -234,7 +234,7 @@ fn by_npm() -> Result<()> {
 
 #[test]
 fn npm_installs_the_tarball_and_a_strict_program_compiles() -> Result<()> {
-    or_skip("npm_installs_the_tarball_and_a_strict_program_compiles", by_npm())
+    or_skip(by_npm())
 }
 
 fn by_pip() -> Result<()> {
@@ -258,28 +258,25 @@ fn by_pip() -> Result<()> {
 
 #[test]
 fn pip_installs_the_wheel() -> Result<()> {
-    or_skip("pip_installs_the_wheel", by_pip())
+    or_skip(by_pip())
 }
 
 #[test]
 fn a_signable_list_covers_what_a_registry_serves() -> Result<()> {
-    or_skip(
-        "a_signable_list_covers_what_a_registry_serves",
-        (|| {
-            let all = sums(files()?)?;
-            let list = fs::read_to_string(files()?.join(format!("terraform-provider-starburst_{VERSION}_SHA256SUMS")))?;
-            let manifest = format!("terraform-provider-starburst_{VERSION}_manifest.json");
-            for file in [format!("terraform-provider-starburst_{VERSION}_{PLATFORM}.zip"), manifest.clone()] {
-                let line = format!("{}  {file}\n", all.get(&file).with_context(|| format!("no {file}"))?);
-                ensure!(list.contains(&line), "{list}");
-            }
-            let manifest: Json = serde_json::from_str(&fs::read_to_string(files()?.join(manifest))?)?;
-            assert_eq!(manifest["metadata"]["protocol_versions"][0], "6.0");
-            let os = PLATFORM.replace('_', "-");
-            let bill = fs::read_to_string(files()?.join(format!("starburst-v{VERSION}-{os}.cdx.json")))?;
-            let bill: Json = serde_json::from_str(&bill)?;
-            ensure!(bill["components"].as_array().is_some_and(|all| all.len() > 100), "a bill without materials");
-            Ok(())
-        })(),
-    )
+    or_skip((|| {
+        let all = sums(files()?)?;
+        let list = fs::read_to_string(files()?.join(format!("terraform-provider-starburst_{VERSION}_SHA256SUMS")))?;
+        let manifest = format!("terraform-provider-starburst_{VERSION}_manifest.json");
+        for file in [format!("terraform-provider-starburst_{VERSION}_{PLATFORM}.zip"), manifest.clone()] {
+            let line = format!("{}  {file}\n", all.get(&file).with_context(|| format!("no {file}"))?);
+            ensure!(list.contains(&line), "{list}");
+        }
+        let manifest: Json = serde_json::from_str(&fs::read_to_string(files()?.join(manifest))?)?;
+        assert_eq!(manifest["metadata"]["protocol_versions"][0], "6.0");
+        let os = PLATFORM.replace('_', "-");
+        let bill = fs::read_to_string(files()?.join(format!("starburst-v{VERSION}-{os}.cdx.json")))?;
+        let bill: Json = serde_json::from_str(&bill)?;
+        ensure!(bill["components"].as_array().is_some_and(|all| all.len() > 100), "a bill without materials");
+        Ok(())
+    })())
 }

@@ -1,5 +1,7 @@
-//! States and stacks that a released plugin made go on with this one. The released executable is no part of the repository:
-//! `STARBURST_RELEASED_PLUGIN` names one of version 0.1.0.
+//! States and stacks that a released plugin made go on with this one. Every run continues recorded ones. The released
+//! executables are no part of the repository: `STARBURST_RELEASED_PLUGIN` names one.
+
+mod recorded;
 
 use std::path::{Path, PathBuf};
 
@@ -23,6 +25,14 @@ fn released() -> Result<PathBuf> {
     Ok(std::env::var_os(VARIABLE).map(PathBuf::from).ok_or_else(|| Missing::new("a released plugin", why))?)
 }
 
+/// Where the state and the stack come from.
+enum Origin {
+    /// This released executable makes them.
+    Plugin(PathBuf),
+    /// They were recorded with this template version.
+    Recording(u32),
+}
+
 /// Puts an executable in the place of the plugin.
 fn install(executable: &Path, folder: &Path) -> Result<()> {
     let place = folder.join(plugin::PULUMI_PLUGIN);
@@ -36,25 +46,35 @@ fn install(executable: &Path, folder: &Path) -> Result<()> {
 
 #[test]
 fn a_released_state_of_pulumi_goes_on() -> Result<()> {
-    or_skip("a_released_state_of_pulumi_goes_on", by_pulumi())
+    or_skip(released().map(Origin::Plugin).and_then(by_pulumi))
 }
 
-fn by_pulumi() -> Result<()> {
-    let released = released()?;
+#[test]
+fn recorded_states_and_stacks_of_pulumi_go_on() -> Result<()> {
+    or_skip(recorded::VERSIONS.map(Origin::Recording).into_iter().try_for_each(by_pulumi))
+}
+
+fn by_pulumi(origin: Origin) -> Result<()> {
     let stand_in = StandIn::start(Aws::Model, SPEED)?;
     let folder = tempfile::tempdir()?;
-    install(&released, folder.path())?;
+    install(&if let Origin::Plugin(released) = &origin { released.clone() } else { plugin::pulumi()? }, folder.path())?;
     let options = Options::new(Program::yaml_example());
     let project =
         PulumiProject::with(Options { plugin: Some(folder.path().to_path_buf()), env: stand_in.env(), ..options })?;
     let ids: Vec<_> = stand_in.ids.iter().map(|(key, value)| (key.as_str(), value.as_str())).collect();
     project.config_set_all(&ids)?;
-    project.up()?.success()?;
+    if let Origin::Recording(version) = origin {
+        project.stack_import(&recorded::replay(&stand_in, version, "pulumi")?)?.success()?;
+    } else {
+        project.up()?.success()?;
+        recorded::record(&stand_in, "pulumi", &project.stack_export()?)?;
+    }
     let name = project.outputs()?["stackName"].as_str().context("no output stackName")?.to_owned();
     let made = stand_in.stack(&name)?.context("there is no stack")?.id;
 
     install(&plugin::pulumi()?, folder.path())?;
-    project.preview(&["--expect-no-changes"])?.success()?;
+    let said = project.preview(&["--expect-no-changes"])?.success()?.text();
+    ensure!(said.contains("SB1173"), "the faults of its template version are not told:\n{said}");
     project.refresh()?.success()?;
     project.preview(&["--expect-no-changes"])?.success()?;
 
@@ -78,11 +98,15 @@ fn by_pulumi() -> Result<()> {
 
 #[test]
 fn a_released_state_of_terraform_goes_on() -> Result<()> {
-    or_skip("a_released_state_of_terraform_goes_on", by_terraform())
+    or_skip(released().map(Origin::Plugin).and_then(by_terraform))
 }
 
-fn by_terraform() -> Result<()> {
-    let released = released()?;
+#[test]
+fn recorded_states_and_stacks_of_terraform_go_on() -> Result<()> {
+    or_skip(recorded::VERSIONS.map(Origin::Recording).into_iter().try_for_each(by_terraform))
+}
+
+fn by_terraform(origin: Origin) -> Result<()> {
     let stand_in = StandIn::start(Aws::Model, SPEED)?;
     let project = |plugin: Option<PathBuf>| -> Result<TerraformProject> {
         let folder = real_clients::place::workspace().join("examples/terraform/quickstart");
@@ -91,10 +115,22 @@ fn by_terraform() -> Result<()> {
         project.set_variables(&json!(variables(&stand_in)))?;
         Ok(project)
     };
-    let (before, after) = (project(Some(released))?, project(None)?);
-    before.apply(&[])?.success()?;
-    std::fs::copy(before.folder().join("terraform.tfstate"), after.folder().join("terraform.tfstate"))?;
-    assert_eq!(after.planned()?, Planned::Empty);
+    let state = match origin {
+        Origin::Recording(version) => recorded::replay(&stand_in, version, "terraform")?,
+        Origin::Plugin(released) => {
+            let before = project(Some(released))?;
+            before.apply(&[])?.success()?;
+            let state = serde_json::from_str(&before.state_file())?;
+            recorded::record(&stand_in, "terraform", &state)?;
+            state
+        }
+    };
+    let after = project(None)?;
+    let without_state = after.apply(&[])?;
+    ensure!(!without_state.status.success() && without_state.text().contains("SB3002"), "{without_state}");
+    std::fs::write(after.folder().join("terraform.tfstate"), state.to_string())?;
+    assert_eq!(after.plan(&["-refresh=false", "-detailed-exitcode"])?.status.code(), Some(0));
+    crate::programs::states::no_change(&after)?;
     let mut more = json!(variables(&stand_in));
     more["worker_count"] = json!(4);
     after.set_variables(&more)?;

@@ -52,7 +52,7 @@ fn said(finding: &judges::Finding) -> String {
 
 /// Runs a linter if the template, the linters or their tests have changed.
 pub fn lint_if_due(name: &str, lint: impl FnOnce() -> Result<()>) -> Result<()> {
-    or_skip(name, LINTED.check(name, lint))
+    or_skip(LINTED.check(name, lint))
 }
 
 #[test]
@@ -165,7 +165,7 @@ fn without_conditions() -> Result<(tempfile::TempDir, PathBuf)> {
 
 #[test]
 fn shellcheck_finds_nothing_in_the_script_of_the_nodes() -> Result<()> {
-    or_skip("shellcheck_finds_nothing_in_the_script_of_the_nodes", check_script())
+    or_skip(check_script())
 }
 
 fn check_script() -> Result<()> {
@@ -266,7 +266,7 @@ fn the_template_launches_by_hand_with_all_that_it_offers() -> Result<()> {
 
 #[test]
 fn ministack_launches_the_template_by_hand_and_removes_it() -> Result<()> {
-    or_skip("ministack_launches_the_template_by_hand_and_removes_it", on_ministack())
+    or_skip(on_ministack())
 }
 
 fn on_ministack() -> Result<()> {
@@ -338,7 +338,7 @@ async fn rested(clients: &Clients, stack_id: &str) -> Result<Option<Stack>> {
     anyhow::bail!("{stack_id} does not come to rest")
 }
 
-#[tokio::test]
+#[test]
 async fn the_template_is_told_with_its_types_and_the_policy_of_its_nodes() -> Result<()> {
     let bench = Bench::new().await?;
     let (told, failures) = bench.invoke("starburst:index:getJointTemplate", &json!({})).await?;
@@ -379,7 +379,7 @@ async fn the_template_is_told_with_its_types_and_the_policy_of_its_nodes() -> Re
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_cluster_is_told_as_it_is_now() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = bench.create(&three_workers()).await?.map_err(|trouble| anyhow!("create: {}", trouble.text))?;
@@ -399,7 +399,7 @@ async fn a_cluster_is_told_as_it_is_now() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_cluster_that_is_not_there_is_named() -> Result<()> {
     let bench = Bench::new().await?;
     for (id, expected) in [("no-such-stack", "there is no stack no-such-stack"), ("", "is required")] {

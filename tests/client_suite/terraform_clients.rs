@@ -76,47 +76,47 @@ fn whole_life(client: Client, aws: Aws) -> Result<()> {
 /// Does the same story as `cargo demo --terraform` tells.
 #[test]
 fn opentofu_on_the_model_of_aws() -> Result<()> {
-    or_skip("opentofu_on_the_model_of_aws", demo::run(&Arguments::parse_from(["cargo demo", "--terraform"])))
+    or_skip(demo::run(&Arguments::parse_from(["cargo demo", "--terraform"])))
 }
 
 #[test]
 fn opentofu_on_ministack() -> Result<()> {
-    or_skip("opentofu_on_ministack", whole_life(Client::Tofu, Aws::Ministack))
+    or_skip(whole_life(Client::Tofu, Aws::Ministack))
 }
 
 #[test]
 fn an_old_terraform_on_the_model_of_aws() -> Result<()> {
-    or_skip("an_old_terraform_on_the_model_of_aws", whole_life(Client::Terraform15, Aws::Model))
+    or_skip(whole_life(Client::Terraform15, Aws::Model))
 }
 
 #[test]
 fn an_old_terraform_on_ministack() -> Result<()> {
-    or_skip("an_old_terraform_on_ministack", whole_life(Client::Terraform15, Aws::Ministack))
+    or_skip(whole_life(Client::Terraform15, Aws::Ministack))
 }
 
 #[test]
 fn a_recent_terraform_on_the_model_of_aws() -> Result<()> {
-    or_skip("a_recent_terraform_on_the_model_of_aws", whole_life(Client::Terraform115, Aws::Model))
+    or_skip(whole_life(Client::Terraform115, Aws::Model))
 }
 
 #[test]
 fn a_recent_terraform_on_ministack() -> Result<()> {
-    or_skip("a_recent_terraform_on_ministack", whole_life(Client::Terraform115, Aws::Ministack))
+    or_skip(whole_life(Client::Terraform115, Aws::Ministack))
 }
 
 /// Returns a test's body with a client, on the model.
-fn on_model(name: &str, client: Client, body: impl FnOnce(&StandIn, &TerraformProject) -> Result<()>) -> Result<()> {
+fn on_model(client: Client, body: impl FnOnce(&StandIn, &TerraformProject) -> Result<()>) -> Result<()> {
     let run = || {
         let stand_in = StandIn::start(Aws::Model, SPEED)?;
         let project = quickstart(client, &stand_in)?;
         body(&stand_in, &project)
     };
-    or_skip(name, run())
+    or_skip(run())
 }
 
 #[test]
 fn a_cluster_that_was_taken_away_is_made_anew() -> Result<()> {
-    on_model("a_cluster_that_was_taken_away_is_made_anew", Client::Tofu, |stand_in, project| {
+    on_model(Client::Tofu, |stand_in, project| {
         project.apply(&[])?.success()?;
         let world = stand_in.world().context("the model")?;
         world.remove_stack(starburst_tests::demo::stand_in::REGION, STACK);
@@ -131,7 +131,7 @@ fn a_cluster_that_was_taken_away_is_made_anew() -> Result<()> {
 
 #[test]
 fn a_change_of_the_subnet_replaces_the_old_cluster_first() -> Result<()> {
-    on_model("a_change_of_the_subnet_replaces_the_old_cluster_first", Client::Terraform115, |stand_in, project| {
+    on_model(Client::Terraform115, |stand_in, project| {
         project.apply(&[])?.success()?;
         let other = fake_aws::seed::PRIVATE_SUBNET;
         project.set_variables(&with(stand_in, json!({ "subnet_id": other })))?;
@@ -146,9 +146,8 @@ fn a_change_of_the_subnet_replaces_the_old_cluster_first() -> Result<()> {
 
 #[test]
 fn an_import_with_generated_configuration_changes_nothing() -> Result<()> {
-    let name = "an_import_with_generated_configuration_changes_nothing";
     for client in Client::ALL {
-        on_model(name, client, |stand_in, made| {
+        on_model(client, |stand_in, made| {
             made.apply(&[])?.success()?;
             let id = stand_in.stack(STACK)?.context("there is no stack")?.id;
             let mut ids = vec![format!("id = \"{STACK}\""), format!("id = \"{id}\"")];
@@ -185,7 +184,6 @@ const PROVIDERS: &str =
 
 #[test]
 fn ctrl_c_in_the_middle_of_a_create_is_a_warning_and_the_next_apply_goes_on() -> Result<()> {
-    let name = "ctrl_c_in_the_middle_of_a_create_is_a_warning_and_the_next_apply_goes_on";
     let run = || {
         // Slow enough that the create is still running when the signal comes.
         let stand_in = StandIn::start(Aws::Model, 8.0)?;
@@ -207,7 +205,7 @@ fn ctrl_c_in_the_middle_of_a_create_is_a_warning_and_the_next_apply_goes_on() ->
         assert_eq!(created, 1, "the second run joined the first");
         Ok(())
     };
-    or_skip(name, run())
+    or_skip(run())
 }
 
 /// Returns what the quick start says of its cluster beside what every module here does.
@@ -243,14 +241,13 @@ fn every_mistake_is_told_at_its_line_before_anything_is_called() -> Result<()> {
             ensure!(stand_in.world().context("the model")?.calls().is_empty(), "nothing is called");
             Ok(())
         };
-        or_skip("every_mistake_is_told_at_its_line_before_anything_is_called", run())?;
+        or_skip(run())?;
     }
     Ok(())
 }
 
 #[test]
 fn a_write_only_secret_is_in_no_state_plan_log_or_call_and_old_clients_say_why() -> Result<()> {
-    let name = "a_write_only_secret_is_in_no_state_plan_log_or_call_and_old_clients_say_why";
     let metastore = |version: u32| {
         format!(
             "  ec2 = {{ worker_count = 2 }}\n  hive_metastore = {{\n    type = \"postgresql\"\n    host = \"db.example.com\"\n    user_name = \"hive\"\n    database_name = \"hive\"\n    password_wo = \"{CANARY}-{version}\"\n    password_wo_version = {version}\n  }}"
@@ -282,14 +279,13 @@ fn a_write_only_secret_is_in_no_state_plan_log_or_call_and_old_clients_say_why()
         ensure!(told.contains("1.11"), "an old client is told which one it takes:\n{told}");
         Ok(())
     };
-    or_skip(name, run())
+    or_skip(run())
 }
 
 #[test]
 fn functions_data_sources_and_the_schema_are_there() -> Result<()> {
-    let name = "functions_data_sources_and_the_schema_are_there";
     for client in Client::ALL {
-        on_model(name, client, |stand_in, made| {
+        on_model(client, |stand_in, made| {
             made.apply(&[])?.success()?;
             let functions = if client.can(Feature::Functions) {
                 "output \"parsed\" { value = provider::starburst::parse_alluxio_properties(\"a.b=1\\nc=2\") }\noutput \"named\" { value = provider::starburst::stack_name_from_arn(data.starburst_presto_alluxio_cluster.it.stack_id) }\n"
@@ -317,7 +313,7 @@ fn functions_data_sources_and_the_schema_are_there() -> Result<()> {
 
 #[test]
 fn clusters_are_listed_where_the_client_can() -> Result<()> {
-    on_model("clusters_are_listed_where_the_client_can", Client::Terraform115, |_, project| {
+    on_model(Client::Terraform115, |_, project| {
         project.apply(&[])?.success()?;
         let query = "list \"starburst_presto_alluxio_cluster\" \"all\" {\n  provider = starburst\n}\n";
         project.write("all.tfquery.hcl", query)?;
@@ -329,9 +325,8 @@ fn clusters_are_listed_where_the_client_can() -> Result<()> {
 
 #[test]
 fn the_clients_own_tests_run_against_the_plugin() -> Result<()> {
-    let name = "the_clients_own_tests_run_against_the_plugin";
     for client in Client::ALL.into_iter().filter(|client| client.can(Feature::Tests)) {
-        on_model(name, client, |stand_in, project| {
+        on_model(client, |stand_in, project| {
             let test = "run \"creates\" {\n  assert {\n    condition     = output.stack_name == \"joint-dev\"\n    error_message = \"another name\"\n  }\n}\nrun \"scales\" {\n  variables { worker_count = 4 }\n  assert {\n    condition     = starburst_presto_alluxio_cluster.analytics.ec2.worker_count == 4\n    error_message = \"another count\"\n  }\n}\n";
             project.write("cluster.tftest.hcl", test)?;
             let run = project.run(&["test", "-no-color"])?.success()?;
@@ -348,7 +343,6 @@ fn the_clients_own_tests_run_against_the_plugin() -> Result<()> {
 
 #[test]
 fn create_before_destroy_with_the_same_name_touches_nothing() -> Result<()> {
-    let name = "create_before_destroy_with_the_same_name_touches_nothing";
     let run = || {
         let stand_in = StandIn::start(Aws::Model, SPEED)?;
         let first = "  ec2 = { worker_count = 2 }\n  lifecycle { create_before_destroy = true }";
@@ -374,5 +368,5 @@ fn create_before_destroy_with_the_same_name_touches_nothing() -> Result<()> {
         assert_eq!(stand_in.stack(STACK)?.context("the stack is there")?.id, id);
         Ok(())
     };
-    or_skip(name, run())
+    or_skip(run())
 }

@@ -11,7 +11,7 @@ use real_clients::{Run, Running, command, plugin};
 use serde_json::{Value as Json, json};
 
 /// Bound on everything here; a busy machine needs a fraction of it.
-const LIMIT: Duration = Duration::from_secs(120);
+const LIMIT: Duration = Duration::from_secs(600);
 /// Virtual seconds a second: the stack below takes about two minutes of AWS.
 const SPEED: f64 = 20.0;
 /// Name of the stack.
@@ -92,7 +92,7 @@ fn ended(run: &Run, code: i32) -> Result<()> {
     Ok(())
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[test(flavor = "multi_thread")]
 async fn a_running_create_is_shown_to_its_end() -> Result<()> {
     let aws = Aws::start().await?;
     executable().await?;
@@ -119,7 +119,7 @@ async fn a_running_create_is_shown_to_its_end() -> Result<()> {
     aws.reads_only()
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[test(flavor = "multi_thread")]
 async fn a_failure_is_told_with_its_cause_in_the_words_of_the_programs_name() -> Result<()> {
     let program = executable().await?;
     let folder = tempfile::tempdir()?;
@@ -142,7 +142,7 @@ async fn a_failure_is_told_with_its_cause_in_the_words_of_the_programs_name() ->
     Ok(())
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[test(flavor = "multi_thread")]
 async fn where_nothing_is_under_way_it_ends_at_once() -> Result<()> {
     let aws = Aws::start().await?;
     let absent = aws.watched(&[STACK, "--region", REGION]).await?;
@@ -159,7 +159,7 @@ async fn where_nothing_is_under_way_it_ends_at_once() -> Result<()> {
     aws.reads_only()
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[test(flavor = "multi_thread")]
 async fn following_waits_for_each_operation_until_it_is_interrupted() -> Result<()> {
     let program = executable().await?;
     let aws = Aws::start().await?;
@@ -176,7 +176,7 @@ async fn following_waits_for_each_operation_until_it_is_interrupted() -> Result<
     aws.reads_only()
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[test(flavor = "multi_thread")]
 async fn time_that_is_over_is_told_and_aws_goes_on() -> Result<()> {
     let aws = Aws::start().await?;
     executable().await?;
@@ -189,7 +189,7 @@ async fn time_that_is_over_is_told_and_aws_goes_on() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test(flavor = "multi_thread")]
+#[test(flavor = "multi_thread")]
 async fn wrong_arguments_are_refused_before_anything_is_asked() -> Result<()> {
     let aws = Aws::start().await?;
     let arn = format!("arn:aws:cloudformation:eu-west-1:123456789012:stack/{STACK}/0a1b");

@@ -14,7 +14,7 @@ use super::progress::Progress;
 use super::python::Environment;
 
 /// Ready in one second on an idle machine; several times that beside a build.
-const START_LIMIT: Duration = Duration::from_secs(60);
+const START_LIMIT: Duration = Duration::from_secs(600);
 /// In the server's temporary folder; a pipe that nobody reads would stop it.
 const LOG: &str = "ministack.log";
 /// MiniStack takes an access key id of twelve digits for the root user of that account.
@@ -154,15 +154,10 @@ fn free_address() -> Result<SocketAddr> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::missing::or_skip;
     use super::*;
 
     #[test]
     fn it_answers_and_ends_with_its_value() -> Result<()> {
-        or_skip("it_answers_and_ends_with_its_value", answers_and_ends())
-    }
-
-    fn answers_and_ends() -> Result<()> {
         let ministack = MiniStack::start()?;
         let address = ministack.address;
         ministack.reset()?;

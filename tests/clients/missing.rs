@@ -1,30 +1,30 @@
 //! A prerequisite that this machine does not have, as a value that a test can tell from a failure.
 //! It must not decide whether a test may be skipped; that is said where the test stands.
 
+use std::cell::Cell;
 use std::fmt;
-use std::io::Write;
 
 use anyhow::Result;
 
 /// A program or a feature of the machine that is needed and not there.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Missing {
-    /// What is not there, as a person would look for it: `go`, `node`.
-    pub what: String,
-    /// Why it is needed and what to do about it.
-    pub why: String,
-}
+pub struct Missing(String);
 
 impl Missing {
-    /// Says that `what` is not there, and why it is needed.
+    /// Says that `what` is needed, as a person would look for it (`go`, `node`), and why or how to get it.
     pub fn new(what: impl Into<String>, why: impl Into<String>) -> Self {
-        Self { what: what.into(), why: why.into() }
+        Self(format!("this needs {}: {}", what.into(), why.into()))
+    }
+
+    /// Gives any other reason not to run, as a sentence.
+    pub fn because(reason: impl Into<String>) -> Self {
+        Self(reason.into())
     }
 }
 
 impl fmt::Display for Missing {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} is not there: {}", self.what, self.why)
+        f.write_str(&self.0)
     }
 }
 
@@ -33,17 +33,28 @@ impl std::error::Error for Missing {}
 /// Returns the line `SKIPPED name: reason` when the error says that a prerequisite is missing; none for every other
 /// error, which is a failure of the test.
 pub fn skipped(name: &str, error: &anyhow::Error) -> Option<String> {
-    error.chain().find_map(|cause| cause.downcast_ref::<Missing>()).map(|missing| format!("SKIPPED {name}: {missing}"))
+    cause(error).map(|missing| format!("SKIPPED {name}: {missing}"))
 }
 
-/// Does the same result, but none of its errors that say that a prerequisite is missing: the line of [`skipped`] is
-/// printed instead, past the test runner's capture, so that nothing is skipped in silence.
-pub fn or_skip(name: &str, result: Result<()>) -> Result<()> {
-    let Err(error) = result else { return Ok(()) };
-    let Some(line) = skipped(name, &error) else { return Err(error) };
-    // Nothing can be told where standard error is closed.
-    let _ = writeln!(std::io::stderr(), "{line}");
+fn cause(error: &anyhow::Error) -> Option<&Missing> {
+    error.chain().find_map(|cause| cause.downcast_ref())
+}
+
+thread_local! {
+    static SKIPPED: Cell<Option<Missing>> = const { Cell::new(None) };
+}
+
+/// Returns the result of a test that may be skipped. A missing prerequisite is no error: the runner gets it from
+/// [`take_skipped`].
+pub fn or_skip(result: Result<()>) -> Result<()> {
+    let Some(missing) = result.as_ref().err().and_then(cause) else { return result };
+    SKIPPED.set(Some(missing.clone()));
     Ok(())
+}
+
+/// Returns why the test on this thread was skipped, wholly or in part.
+pub fn take_skipped() -> Option<Missing> {
+    SKIPPED.take()
 }
 
 #[cfg(test)]
@@ -56,7 +67,7 @@ mod tests {
         let error = Err::<(), _>(Missing::new("go", "it builds the client")).context("preparing").unwrap_err();
         assert_eq!(
             skipped("lifecycle", &error).as_deref(),
-            Some("SKIPPED lifecycle: go is not there: it builds the client")
+            Some("SKIPPED lifecycle: this needs go: it builds the client")
         );
     }
 

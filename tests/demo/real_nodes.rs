@@ -112,7 +112,7 @@ impl Story {
         let url = self.cluster.coordinator()?;
         let (asked, done) = std::thread::scope(|scope| {
             let asked = scope.spawn(|| ask(&url, &over));
-            let done = self.act(UP);
+            let done = self.act(UP).and_then(|()| self.cluster.until_drained());
             over.store(true, Ordering::Relaxed);
             (asked.join(), done)
         });

@@ -3,6 +3,8 @@
 use std::io::IsTerminal;
 use std::time::{Duration, Instant};
 
+use crate::output::say;
+
 /// The demo's screen.
 pub struct Screen {
     colour: bool,
@@ -21,40 +23,40 @@ impl Screen {
     /// Begins a step; the command is what a user would type.
     pub fn step(&mut self, title: &str, command: &str) {
         self.step += 1;
-        println!("\n{}", self.paint("1", &format!("{}. {title}", self.step)));
+        say(format!("\n{}", self.paint("1", &format!("{}. {title}", self.step))));
         if !command.is_empty() {
-            println!("   {}", self.paint("36", &format!("$ {command}")));
+            say(format!("   {}", self.paint("36", &format!("$ {command}"))));
         }
     }
 
     /// One line of the client.
     pub fn line(&self, text: &str) {
         if !text.trim().is_empty() {
-            println!("   {} {text}", self.paint("2", "│"));
+            say(format!("   {} {text}", self.paint("2", "│")));
         }
     }
 
     /// What was found to be so.
     pub fn found(&mut self, what: &str, fact: &str, took: Duration) {
-        println!("   {} {fact}", self.paint("32", "✓"));
+        say(format!("   {} {fact}", self.paint("32", "✓")));
         self.done.push((what.to_owned(), fact.to_owned(), took));
     }
 
     /// What this world leaves out, and why.
     pub fn left_out(&mut self, what: &str, why: &str) {
-        println!("   {} left out: {what}: {why}", self.paint("33", "–"));
+        say(format!("   {} left out: {what}: {why}", self.paint("33", "–")));
         self.done.push((what.to_owned(), format!("left out: {why}"), Duration::ZERO));
     }
 
     /// The table at the end.
     pub fn summary(&self, headline: &str) {
-        println!("\n{}", self.paint("1", headline));
+        say(format!("\n{}", self.paint("1", headline)));
         let width = self.done.iter().map(|(what, ..)| what.chars().count()).max().unwrap_or(0);
         for (what, fact, took) in &self.done {
             let seconds = if took.is_zero() { "      –".to_owned() } else { format!("{:5.1} s", took.as_secs_f64()) };
-            println!("  {what:<width$}  {seconds}  {fact}");
+            say(format!("  {what:<width$}  {seconds}  {fact}"));
         }
-        println!("  {:<width$}  {:5.1} s", "all", self.started.elapsed().as_secs_f64());
+        say(format!("  {:<width$}  {:5.1} s", "all", self.started.elapsed().as_secs_f64()));
     }
 
     fn paint(&self, code: &str, text: &str) -> String {

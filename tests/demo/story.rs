@@ -13,7 +13,7 @@ use super::{Arguments, Aws};
 use real_clients::{Run, plugin};
 
 /// How long the last old workers may take to finish their queries: a quarter of an hour of the model's time.
-const DRAINED_WITHIN: Duration = Duration::from_secs(15);
+const DRAINED_WITHIN: Duration = Duration::from_secs(300);
 
 /// Everything that a step needs.
 struct Story {

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
-use super::{RealWorld, query, s3, world};
+use super::{RealWorld, Wait, query, s3, world};
 use fake_aws::seed;
 use real_clients::pulumi::{DESTROY, UP};
 use real_clients::{Line, Options, Program, PulumiProject, Run, node_packages, plugin};
@@ -104,6 +104,21 @@ impl Cluster {
         all.filter_map(|instance| instance["instanceId"].as_str().map(str::to_owned)).collect()
     }
 
+    /// Waits until no node drains any more. An update ends before its old nodes have left.
+    pub fn until_drained(&self) -> Result<()> {
+        let is_draining = || {
+            self.world.model.with(|state| {
+                let groups = state.places.values().flat_map(|region| region.groups.values());
+                groups.flat_map(|group| &group.instances).any(|instance| instance.state.starts_with("Terminating"))
+            })
+        };
+        let mut wait = Wait::new(&self.world);
+        while is_draining() {
+            wait.pause("old nodes do not leave")?;
+        }
+        Ok(())
+    }
+
     /// Where clients reach the cluster, as the stack says.
     pub fn coordinator(&self) -> Result<String> {
         let outputs = self.project.outputs()?;
@@ -120,6 +135,7 @@ impl Cluster {
         let rows = self.query(COUNT)?;
         self.say("a query is answered");
         ensure!(rows == [json!([15_000])], "the tiny orders are 15,000, and not {rows:?}");
+        self.until_drained()?;
         let running = self.nodes("worker").len();
         ensure!(running == workers, "{workers} workers are wanted, and {running} run");
         Ok(())

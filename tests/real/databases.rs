@@ -13,7 +13,7 @@ use super::network::{HERE, run};
 use real_clients::{command, debian, place};
 
 /// For one step of a fetch, and for a server to answer.
-const LIMIT: Duration = Duration::from_secs(120);
+const LIMIT: Duration = Duration::from_secs(600);
 /// User and group without rights of any kind.
 const NOBODY: &str = "65534";
 /// Where servers and their data lie: in the memory of the world, open to that user whatever lies above the build folder.

@@ -45,7 +45,7 @@ pub fn again(arguments: &[&str], limit: Duration) -> Result<Run> {
         .arg(std::env::current_exe().context("finding this program")?)
         .args(arguments)
         .env(FOLDER, folder.path());
-    Running::spawn(&mut command, limit)?.wait(&mut |line| println!("{}", line.text))
+    Running::spawn(&mut command, limit)?.wait(&mut |line| crate::output::say(line.text.clone()))
 }
 
 /// What the machine must have.

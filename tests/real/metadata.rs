@@ -23,6 +23,8 @@ use fake_aws::{Timestamp, World, machines};
 const ROLE: &str = "nodes";
 /// Longest life of a token in seconds.
 const LONGEST: u64 = 21_600;
+/// How long after its first reading a new address of a known interface stays hidden.
+const LAG: Duration = Duration::from_secs(10);
 
 /// What the service answers from.
 struct Service {
@@ -31,11 +33,13 @@ struct Service {
     vault: Arc<Vault>,
     /// Tokens with the address that got them and their end.
     tokens: Mutex<BTreeMap<String, (IpAddr, Instant)>>,
+    /// Addresses by instance and interface, each with the time from which it is shown.
+    shown: Mutex<BTreeMap<String, Vec<(String, Instant)>>>,
 }
 
 /// Starts the service on its address.
 pub async fn start(model: Arc<World>, place: Place, vault: Arc<Vault>) -> Result<Web> {
-    let service = Arc::new(Service { model, place, vault, tokens: Mutex::default() });
+    let service = Arc::new(Service { model, place, vault, tokens: Mutex::default(), shown: Mutex::default() });
     serve(SocketAddr::from((METADATA, 80)), move |peer, request| {
         let service = Arc::clone(&service);
         async move { service.answer(peer, &request) }
@@ -92,13 +96,22 @@ impl Service {
     /// The private addresses of an interface of the instance, one a line: `…/macs/MAC/local-ipv4s`.
     fn addresses(&self, instance: &str, path: &str) -> Option<String> {
         let hardware = path.strip_prefix("meta-data/network/interfaces/macs/")?.strip_suffix("/local-ipv4s")?;
-        self.model.with(|w| {
+        let present = self.model.with(|w| {
             let mut all = w.region(&self.place).kind("network-interface").iter();
             let own = |(id, interface): &(&String, &Value)| {
                 network::hardware(id) == hardware && machines::holder(interface) == instance
             };
-            all.find(own).map(|(_, interface)| addresses(interface).join("\n"))
-        })
+            all.find(own).map(|(_, interface)| addresses(interface))
+        })?;
+        let now = Instant::now();
+        let mut shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = shown.entry(format!("{instance} {hardware}")).or_default();
+        let of_new = if known.is_empty() { now } else { now + LAG };
+        let since = |address: &String| known.iter().find(|(old, _)| old == address).map_or(of_new, |(_, since)| *since);
+        *known = present.iter().map(|address| (address.clone(), since(address))).collect();
+        let visible: Vec<&str> =
+            known.iter().filter(|(_, since)| *since <= now).map(|(address, _)| address.as_str()).collect();
+        Some(visible.join("\n"))
     }
 
     fn look(&self, instance: &Value, path: &str) -> Option<String> {

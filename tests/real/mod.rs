@@ -25,8 +25,10 @@ pub mod query;
 pub mod s3;
 pub mod table;
 pub mod thrift;
+mod wait;
 pub mod web;
 pub mod world;
 
 pub use inside::inside;
+pub use wait::Wait;
 pub use world::{Options, RealWorld};

@@ -203,6 +203,15 @@ impl RealWorld {
         out
     }
 
+    /// Returns the size of all logs of node scripts, which grows while nodes boot, drain or change.
+    #[must_use]
+    pub fn logged_bytes(&self) -> u64 {
+        let nodes = std::fs::read_dir(self.base.join("nodes")).into_iter().flatten().flatten();
+        let files =
+            nodes.flat_map(|node| ["init.log", "node.log", "disk/opt/node.log"].map(|name| node.path().join(name)));
+        files.filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum()
+    }
+
     /// What every node logged so far, for a failure's message.
     #[must_use]
     pub fn logs(&self) -> String {

@@ -27,7 +27,7 @@ resources:
 
 #[test]
 fn a_preview_finds_drift_by_itself_and_the_cluster_is_listed() -> Result<()> {
-    or_skip("a_preview_finds_drift_by_itself_and_the_cluster_is_listed", drift())
+    or_skip(drift())
 }
 
 fn drift() -> Result<()> {

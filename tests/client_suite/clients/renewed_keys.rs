@@ -35,7 +35,7 @@ const KEYS: [&str; 3] = ["AKIAFIRST00000000001", "ASIAEXPIRED000000001", "AKIASE
 
 #[test]
 fn renewed_keys_reach_a_refresh_and_a_destroy_by_what_the_hint_says() -> Result<()> {
-    or_skip("renewed_keys_reach_a_refresh_and_a_destroy_by_what_the_hint_says", renewed())
+    or_skip(renewed())
 }
 
 fn renewed() -> Result<()> {

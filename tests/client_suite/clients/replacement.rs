@@ -22,7 +22,7 @@ fn cluster(project: &PulumiProject) -> Result<(String, String)> {
 
 #[test]
 fn a_forced_replacement_makes_a_new_cluster_or_touches_nothing() -> Result<()> {
-    or_skip("a_forced_replacement_makes_a_new_cluster_or_touches_nothing", replaced())
+    or_skip(replaced())
 }
 
 fn replaced() -> Result<()> {

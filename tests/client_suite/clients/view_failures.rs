@@ -35,7 +35,7 @@ fn status(project: &PulumiProject, name: &str) -> Result<String> {
 
 #[test]
 fn a_kept_failure_is_seen_in_the_views_and_destroyed_with_them() -> Result<()> {
-    or_skip("a_kept_failure_is_seen_in_the_views_and_destroyed_with_them", kept_failure())
+    or_skip(kept_failure())
 }
 
 fn kept_failure() -> Result<()> {
@@ -53,7 +53,7 @@ fn kept_failure() -> Result<()> {
 
 #[test]
 fn what_a_cleanup_leaves_behind_fails_no_update() -> Result<()> {
-    or_skip("what_a_cleanup_leaves_behind_fails_no_update", cleanup())
+    or_skip(cleanup())
 }
 
 fn cleanup() -> Result<()> {
@@ -92,7 +92,7 @@ fn urns_of_views(project: &PulumiProject) -> Result<Vec<String>> {
 
 #[test]
 fn an_alias_does_not_end_the_engine_and_its_views_can_be_taken_out() -> Result<()> {
-    or_skip("an_alias_does_not_end_the_engine_and_its_views_can_be_taken_out", aliased())
+    or_skip(aliased())
 }
 
 fn aliased() -> Result<()> {

@@ -32,7 +32,7 @@ fn names(project: &PulumiProject) -> Result<Vec<String>> {
 
 #[test]
 fn resources_of_the_stack_are_views_where_they_are_asked_for() -> Result<()> {
-    or_skip("resources_of_the_stack_are_views_where_they_are_asked_for", life_with_views())
+    or_skip(life_with_views())
 }
 
 fn life_with_views() -> Result<()> {
@@ -75,7 +75,7 @@ fn life_with_views() -> Result<()> {
 
 #[test]
 fn views_go_with_a_cluster_that_is_found_gone() -> Result<()> {
-    or_skip("views_go_with_a_cluster_that_is_found_gone", gone_with_views())
+    or_skip(gone_with_views())
 }
 
 fn gone_with_views() -> Result<()> {

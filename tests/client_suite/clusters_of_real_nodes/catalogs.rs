@@ -1,6 +1,8 @@
 //! Catalogs that come, change and go while real nodes run: PostgreSQL and MariaDB, a wrong password, and what a database
 //! that cannot be reached does to the others. No node is replaced, and no password is shown.
 
+mod safety;
+
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -21,7 +23,7 @@ const PASSWORD: &str = r#"it's a "\u0041" & $HOME ü"#;
 
 /// The usual program with a release of Trino by its number, and without configuration folders, which may hold rules that
 /// forbid a change. A script makes the heaps small, and lets workers leave soon.
-fn of_release(base: &Path, wanted: Wanted, release: u32) -> Result<String> {
+pub fn of_release(base: &Path, wanted: Wanted, release: u32) -> Result<String> {
     let script = base.join("small.sh");
     let text = "cd /opt/starburst/presto/etc && echo -Xmx1400M >>jvm.config\n\
                 [[ $1 == coordinator ]] || echo shutdown.grace-period=10s >>config.properties\n";
@@ -60,9 +62,14 @@ fn change(cluster: &Cluster, catalogs: &serde_json::Value) -> Result<(String, In
     let file = cluster.project.folder().join("Pulumi.yaml");
     let text = std::fs::read_to_string(&file)?;
     let line = text.lines().find(|line| line.starts_with("      catalogs: ")).context("the program has catalogs")?;
+    // A catalog with a password in a property stays: another one would replace the nodes.
+    let mut catalogs = catalogs.clone();
+    if line.contains(safety::CANARY) {
+        catalogs["by_url"] = by_url();
+    }
     std::fs::write(&file, text.replace(line, &format!("      catalogs: {catalogs}")))?;
     let begun = Instant::now();
-    let run = cluster.command(UP, &mut |_| {})?;
+    let run = safety::watched(cluster, || cluster.command(UP, &mut |_| {}))?;
     cluster.say(&format!("pulumi up with {} catalogs", catalogs.as_object().map_or(0, serde_json::Map::len)));
     Ok((run.text(), begun))
 }
@@ -78,6 +85,12 @@ fn put_iceberg_table(world: &RealWorld) -> Result<()> {
         }
     }
     Ok(())
+}
+
+/// A catalog whose password is part of its URL.
+fn by_url() -> serde_json::Value {
+    let url = format!("jdbc:postgresql://{HERE}/crm?user=by_url&password={}", safety::CANARY);
+    json!({ "connector": { "name": "postgresql", "properties": { "connection-url": url } } })
 }
 
 /// A catalog that takes such a table.
@@ -147,15 +160,17 @@ fn takes(cluster: &Cluster, catalogs: &serde_json::Value, sql: &str, count: u32)
     Ok(())
 }
 
+/// Gets what a cluster of this release needs.
+pub fn needs_of(release: u32) -> Result<()> {
+    node_packages::release(release)?;
+    plugin::folder()?;
+    tools::pulumi().map(drop)
+}
+
 /// With a standby, which takes the changes too. The servers of these releases are put together from few connectors
 /// ([`node_packages::release`]), and none for databases.
 fn on(name: &str, release: u32, metastore: &'static str, body: impl Fn(&Cluster) -> Result<()>) -> Result<()> {
-    let needs = || {
-        node_packages::release(release)?;
-        plugin::folder()?;
-        tools::pulumi()?;
-        Ok(())
-    };
+    let needs = || needs_of(release);
     super::in_a_long_world_with(&format!("catalogs::{name}"), MEMORY + 2, needs, |base| {
         let wanted = Wanted { coordinators: 2, workers: 1, metastore };
         let text = of_release(base, wanted, release)?;
@@ -182,7 +197,10 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
     };
     super::in_a_world_with("catalogs::catalogs_change_while_the_cluster_runs", MEMORY, needs, |base| {
         let wanted = Wanted { coordinators: 1, workers: 1, metastore: "standalone" };
-        let text = of_release(base, wanted, 476)?;
+        let key = format!("properties: {{ fs.azure.account.key.lake.dfs.core.windows.net: {}, ", safety::CANARY);
+        let text = of_release(base, wanted, 476)?
+            .replace("catalogs: {}", &format!("catalogs: {}", json!({ "by_url": by_url() })))
+            .replace("properties: { ", &key);
         let world = RealWorld::start(base, &real::Options::default())?;
         put_iceberg_table(&world)?;
         let postgresql = Database::start(Kind::PostgreSql, &databases::find(Kind::PostgreSql)?)?;
@@ -191,7 +209,8 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
         postgresql.sql("", &format!("create role trino login password '{quoted}'"))?;
         postgresql.sql("", "create database crm owner trino")?;
         postgresql.sql("crm", "create table customers as select generate_series(1, 700) as id")?;
-        postgresql.sql("crm", "grant select on customers to trino")?;
+        postgresql.sql("", &format!("create role by_url login password '{}'", safety::CANARY))?;
+        postgresql.sql("crm", "grant select on customers to trino, by_url")?;
         mariadb.sql(
             "",
             "create database shop; create table shop.orders (id int); insert into shop.orders values (1), (2)",
@@ -202,20 +221,24 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
         let cluster = Cluster::of(world, wanted, text)?;
         cluster.act(UP)?;
         let nodes = cluster.nodes("");
-        let (right, wrong) = (secret(&cluster, "right", PASSWORD)?, secret(&cluster, "wrong", "guess")?);
+        let rows = cluster.query("SELECT count(*) FROM by_url.public.customers")?;
+        ensure!(rows == [json!([700])], "a password in a property does not arrive: {rows:?}");
+        let of_rds = json!({ "username": "trino", "password": PASSWORD }).to_string();
+        let by_key = secret(&cluster, "keys", &json!({ "shop": PASSWORD }).to_string())? + ":shop::";
+        let (right, wrong) = (secret(&cluster, "rds!db-crm", &of_rds)?, secret(&cluster, "wrong", "guess")?);
         let database = |arn: &str| {
             json!({ "postgresql": {
                 "host": HERE.to_string(), "database": "crm", "userName": "trino", "passwordSecretArn": arn,
             } })
         };
-        let shop = json!({ "mysql": { "host": HERE.to_string(), "userName": "trino", "passwordSecretArn": right } });
+        let shop = json!({ "mysql": { "host": HERE.to_string(), "userName": "trino", "passwordSecretArn": by_key } });
         let count = "SELECT count(*) FROM crm.public.customers";
 
         let (said, begun) = change(
             &cluster,
             &json!({
                 "crm": database(&right), "shop": shop, "bench": { "tpch": {} },
-                "lake": lake(),
+                "lake": lake(), "events": { "delta": { "properties": { "delta.enable-non-concurrent-writes": "true" } } },
             }),
         )?;
         let rows = cluster.query(count)?;
@@ -227,6 +250,8 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
             "a connector without inputs"
         );
         read_iceberg_table(&cluster)?;
+        safety::delta_commits_stay(&cluster)?;
+        safety::abandoned_parts_go(&cluster)?;
 
         let nowhere = json!({ "mysql": { "host": "nowhere.invalid", "userName": "trino" } });
         let refused = json!({ "memory": { "properties": { "memory.nonsense": "1" } } });
@@ -244,9 +269,7 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
         let catalogs = cluster.query("SHOW CATALOGS")?;
         ensure!(!catalogs.contains(&json!(["away"])) && catalogs.contains(&json!(["crm"])), "{catalogs:?}");
 
-        let shown = cluster.query("SELECT query, \"user\" FROM system.runtime.queries")?;
-        let shown = serde_json::to_string(&shown)?;
-        ensure!(shown.contains("CREATE CATALOG") && !shown.contains("it's a"), "statements show a password: {shown}");
+        safety::nothing_is_shown(&cluster)?;
         let refused =
             cluster.query("CREATE CATALOG mine USING memory").err().context("anybody may create a catalog")?;
         ensure!(format!("{refused:#}").contains("Cannot create catalog"), "{refused:#}");

@@ -9,6 +9,7 @@ use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::seed;
 use real_clients::pulumi::UP;
 use serde_json::{Value, json};
+use starburst_tests::real::Wait;
 use starburst_tests::real::cluster::{Cluster, Wanted, program};
 use starburst_tests::real::query::query;
 use starburst_tests::real::{self, RealWorld};
@@ -16,7 +17,7 @@ use starburst_tests::support::pulumi::REGION;
 
 /// Queries at a time.
 const AT_A_TIME: usize = 4;
-/// For a query, and for each change of the number of workers.
+/// For a query.
 const LIMIT: Duration = Duration::from_secs(900);
 /// Where the files of the table lie, beside the root mount, so that no cache answers.
 const PREFIX: &str = "slow/visits";
@@ -55,9 +56,9 @@ fn workers(cluster: &Cluster) -> Vec<String> {
 /// Waits for something, and says how long that took.
 fn until(cluster: &Cluster, what: &str, is_so: impl Fn() -> bool) -> Result<()> {
     let begun = Instant::now();
+    let mut wait = Wait::new(&cluster.world);
     while !is_so() {
-        ensure!(begun.elapsed() < LIMIT, "{what}: not within {} s\n{}", LIMIT.as_secs(), cluster.world.logs());
-        std::thread::sleep(Duration::from_secs(1));
+        wait.pause(&format!("not so: {what}"))?;
     }
     cluster.say(&format!("{what}: after {} s", begun.elapsed().as_secs()));
     Ok(())

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use starburst_tests::real;
+use starburst_tests::real::Wait;
 
 use starburst_tests::real::cluster::{Cluster, Wanted};
 
@@ -13,8 +14,6 @@ use starburst_tests::real::cluster::{Cluster, Wanted};
 const MEMORY: u64 = 12;
 /// For a query that may meet nobody.
 const ANSWER: Duration = Duration::from_secs(10);
-/// Within this it must have happened on a busy machine; what it took is printed.
-const LIMIT: Duration = Duration::from_secs(300);
 
 #[test]
 fn a_standby_takes_over_from_a_coordinator_that_dies_hangs_or_is_removed() -> Result<()> {
@@ -57,6 +56,9 @@ fn takeovers(cluster: &Cluster, url: &str, address: &str) -> Result<()> {
         let took = silence(cluster, url)?;
         ensure!(cluster.world.holder(address) != active, "the address stayed on {active}");
         cluster.say(&format!("the active coordinator {name}: {took} s until a query succeeded"));
+        let log = cluster.world.on(&cluster.world.holder(address), "cat", &["/opt/starburst/node.log"])?;
+        let (_, since) = log.rsplit_once("taking its address").context("the new coordinator says what it did")?;
+        ensure!(!since.contains("is a standby"), "it gave the address up while its metadata lagged:{since}");
         if how == "STOP" {
             cluster.world.on(&active, "systemctl", &["kill", "-s", "CONT", "presto"])?;
             std::thread::sleep(Duration::from_secs(20));
@@ -73,6 +75,7 @@ fn takeovers(cluster: &Cluster, url: &str, address: &str) -> Result<()> {
 /// Seconds until a query is answered that fails at first; the first question comes at once.
 fn silence(cluster: &Cluster, url: &str) -> Result<u64> {
     let begun = Instant::now();
+    let mut wait = Wait::new(&cluster.world);
     let mut failed = false;
     loop {
         match ask(url) {
@@ -80,8 +83,7 @@ fn silence(cluster: &Cluster, url: &str) -> Result<u64> {
             Ok(()) => {}
             Err(_) => failed = true,
         }
-        ensure!(begun.elapsed() < LIMIT, "no query succeeds\n{}", cluster.world.logs());
-        std::thread::sleep(Duration::from_millis(500));
+        wait.pause("no query succeeds")?;
     }
 }
 
@@ -94,7 +96,7 @@ fn ask(url: &str) -> Result<()> {
 
 /// Waits until three coordinators are up again.
 fn standbys(cluster: &Cluster, address: &str) -> Result<()> {
-    let begun = Instant::now();
+    let mut wait = Wait::new(&cluster.world);
     loop {
         let nodes = cluster.nodes("coordinator");
         let up = nodes.iter().filter(|id| {
@@ -104,7 +106,6 @@ fn standbys(cluster: &Cluster, address: &str) -> Result<()> {
         if up.count() == 3 && !cluster.world.holder(address).is_empty() {
             return Ok(());
         }
-        ensure!(begun.elapsed() < LIMIT, "the coordinators do not come back\n{}", cluster.world.logs());
-        std::thread::sleep(Duration::from_secs(2));
+        wait.pause("the coordinators do not come back")?;
     }
 }

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
@@ -11,12 +10,11 @@ use real_clients::node_packages;
 use serde_json::{Value, json};
 use starburst_core::cluster::custom_template::mentioned;
 use starburst_core::template::NODE_SCRIPT;
+use starburst_tests::real::Wait;
 use starburst_tests::real::databases::{self, Database, Kind};
 use starburst_tests::real::{self, RealWorld, thrift};
 
 const STACK: &str = "meta";
-/// For one boot, or for a metastore that systemd starts again.
-const LIMIT: Duration = Duration::from_secs(240);
 /// Memory of one metastore, one database and the world, in GiB.
 const MEMORY: u64 = 3;
 /// Every character that shells, XML, properties and Hadoop's configuration read as something else.
@@ -86,13 +84,12 @@ impl Node {
 
     /// What `look` gives once it gives something; what the node logged where it does not in time.
     fn wait<T>(&self, what: &str, mut look: impl FnMut() -> Result<Option<T>>) -> Result<T> {
-        let deadline = Instant::now() + LIMIT;
+        let mut wait = Wait::new(&self.world);
         loop {
             if let Some(found) = look()? {
                 return Ok(found);
             }
-            ensure!(Instant::now() < deadline, "{what} is not there in time:\n{}", self.world.logs());
-            std::thread::sleep(Duration::from_millis(200));
+            wait.pause(&format!("{what} is not there"))?;
         }
     }
 

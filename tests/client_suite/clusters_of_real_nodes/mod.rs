@@ -8,6 +8,7 @@ mod catalogs;
 mod elastic;
 mod failing;
 mod failover;
+mod hidden_queries;
 mod https;
 mod measured;
 mod metastore;
@@ -46,7 +47,7 @@ fn in_time() -> Result<()> {
     }
     let why =
         format!("clusters of real nodes took {} minutes already; {FULL}=full runs all of them", spent.as_secs() / 60);
-    Err(Missing::new("time for another one", why).into())
+    Err(Missing::because(why).into())
 }
 
 /// This module, as names of tests begin.
@@ -83,9 +84,8 @@ fn in_a_world_with(
     let run = || {
         let is_inside = real::inside::folder().is_some();
         if !is_inside && !is_full() && passed::is_longer(name) && !passed::RECORD.is_due(name)? {
-            let why =
-                format!("it passed with this template, these scripts and stand-ins; {FULL}=full runs it all the same");
-            return Err(Missing::new("a change of what it tests", why).into());
+            let why = format!("nothing that it tests has changed since it passed; {FULL}=full runs it anyway");
+            return Err(Missing::because(why).into());
         }
         // Two cores boot no two clusters; nodes that install nothing disturb nobody.
         static ALONE: Mutex<()> = Mutex::new(());
@@ -110,12 +110,12 @@ fn in_a_world_with(
         real::inside(&format!("{HERE}::{name}"), LIMIT, body)?;
         if !is_inside && passed::is_longer(name) { passed::RECORD.note(name) } else { Ok(()) }
     };
-    or_skip(name, run())
+    or_skip(run())
 }
 
 /// The same for a long form, which takes many minutes.
 fn in_a_long_world(name: &str, memory: u64, body: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
-    if is_full() { in_a_world(name, memory, body) } else { of_the_full_form(name) }
+    if is_full() { in_a_world(name, memory, body) } else { of_the_full_form() }
 }
 
 /// The same; `needs` gets what is needed while there is a network.
@@ -125,11 +125,11 @@ fn in_a_long_world_with(
     needs: impl FnOnce() -> Result<()>,
     body: impl FnOnce(&Path) -> Result<()>,
 ) -> Result<()> {
-    if is_full() { in_a_world_with(name, memory, needs, body) } else { of_the_full_form(name) }
+    if is_full() { in_a_world_with(name, memory, needs, body) } else { of_the_full_form() }
 }
 
-fn of_the_full_form(name: &str) -> Result<()> {
-    or_skip(name, Err(Missing::new("STARBURST_REAL_NODES=full", "this form takes ten minutes or more").into()))
+fn of_the_full_form() -> Result<()> {
+    or_skip(Err(Missing::because(format!("it takes many minutes; {FULL}=full runs it")).into()))
 }
 
 /// Lets this thread, and all that it starts, run before the other tests: nothing takes as long as a cluster.
@@ -158,5 +158,5 @@ fn shellcheck_finds_nothing_in_the_stand_ins_of_the_image() -> Result<()> {
         }
         Ok(())
     };
-    or_skip("shellcheck_finds_nothing_in_the_stand_ins_of_the_image", check())
+    or_skip(check())
 }

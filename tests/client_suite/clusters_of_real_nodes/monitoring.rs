@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::groups::Instance;
@@ -14,6 +14,7 @@ use fake_aws::{self as fake, ACCOUNT, World, seed};
 use real_clients::or_skip;
 use serde_json::{Value, json};
 use starburst_core::template::{BODY, COORDINATORS, WORKERS};
+use starburst_tests::real::Wait;
 use starburst_tests::real::{self, RealWorld, world::REGION};
 
 const STACK: &str = "watched";
@@ -111,14 +112,13 @@ fn logged(model: &World, stream: &str) -> Vec<String> {
 
 /// Waits until a list is empty.
 fn until_none<T: std::fmt::Debug>(world: &RealWorld, what: &str, left: impl Fn() -> Result<Vec<T>>) -> Result<()> {
-    let deadline = Instant::now() + LIMIT / 2;
+    let mut wait = Wait::new(world);
     loop {
         let missing = left()?;
         if missing.is_empty() {
             return Ok(());
         }
-        ensure!(Instant::now() < deadline, "{what}: {missing:#?}\n{}", world.logs());
-        std::thread::sleep(Duration::from_millis(500));
+        wait.pause(&format!("{what}: {missing:#?}"))?;
     }
 }
 
@@ -199,7 +199,7 @@ fn every_widget_shows_what_nodes_publish_and_every_log_arrives() -> Result<()> {
         real::image::find()?;
         real::inside(&format!("{}::monitoring::{name}", super::HERE), LIMIT, watched)
     };
-    or_skip(name, run())
+    or_skip(run())
 }
 
 /// The joint template on the model alone, complete.

@@ -1,7 +1,6 @@
 //! One node without Trino and Alluxio: what the world gives a machine. Its user data checks and signals by itself.
 
 use std::path::Path;
-use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 use base64::Engine as _;
@@ -9,10 +8,10 @@ use base64::engine::general_purpose::STANDARD;
 use fake_aws::seed;
 use real_clients::place;
 use serde_json::{Value, json};
+use starburst_tests::real::Wait;
 use starburst_tests::real::{self, RealWorld};
 
 const STACK: &str = "one";
-const LIMIT: Duration = Duration::from_secs(120);
 
 /// What every script begins and ends with: the first command that fails is named in the node's status tag.
 fn user_data(checks: &str) -> String {
@@ -71,14 +70,13 @@ fn call(world: &RealWorld, action: &str, parameters: Value) -> Result<Value> {
 
 /// The stack's status once nothing moves.
 fn rest(world: &RealWorld) -> Result<String> {
-    let deadline = Instant::now() + LIMIT;
+    let mut wait = Wait::new(world);
     loop {
         let status = world.model.stack_status(real::world::REGION, STACK).unwrap_or_default();
         if !status.ends_with("IN_PROGRESS") {
             return Ok(status);
         }
-        ensure!(Instant::now() < deadline, "the stack stays {status}:\n{}", world.logs());
-        std::thread::sleep(Duration::from_millis(200));
+        wait.pause(&format!("the stack stays {status}"))?;
     }
 }
 

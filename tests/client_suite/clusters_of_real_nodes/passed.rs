@@ -28,8 +28,8 @@ pub fn is_longer(name: &str) -> bool {
     LONGER.contains(&name)
 }
 
-#[test]
-#[ignore = "looks at the record once the longer forms had their turn; .ci/run asks for it"]
+/// Looks at the record once the longer forms had their turn; `.ci/run` asks for it.
+#[test(on_request)]
 fn every_longer_form_passed_since_the_last_change_of_what_it_tests() -> Result<()> {
     let due = LONGER.into_iter().filter(|name| RECORD.is_due(name).unwrap_or(true)).collect::<Vec<_>>();
     ensure!(

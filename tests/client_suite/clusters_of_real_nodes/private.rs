@@ -1,19 +1,16 @@
 //! Nodes without a way out: they boot through the endpoints that their stack makes, and fail in time without any.
 
-use std::time::{Duration, Instant};
-
 use anyhow::{Context, Result, ensure};
 use fake_aws::{ACCOUNT, seed, state::Place};
 use real_clients::pulumi::{DESTROY, UP};
 use serde_json::json;
+use starburst_tests::real::Wait;
 use starburst_tests::real::cluster::{Cluster, Wanted};
 use starburst_tests::real::world::REGION;
 
 /// A coordinator and a worker.
 const MEMORY: u64 = 6;
 const SMALL: Wanted = Wanted { coordinators: 1, workers: 1, metastore: "none" };
-/// Until the first node is launched, on a busy machine.
-const LAUNCH: Duration = Duration::from_secs(180);
 
 #[test]
 fn a_cluster_without_a_way_out_boots_through_the_endpoints_that_its_stack_makes() -> Result<()> {
@@ -56,10 +53,9 @@ fn nodes_that_lose_every_way_to_aws_fail_within_their_boot_time() -> Result<()> 
 
 /// Takes the route to the outside away as soon as the first node is launched.
 fn cut_off(cluster: &Cluster) -> Result<()> {
-    let begun = Instant::now();
+    let mut wait = Wait::new(&cluster.world);
     while cluster.world.instances().is_empty() {
-        ensure!(begun.elapsed() < LAUNCH, "no node is launched");
-        std::thread::sleep(Duration::from_millis(100));
+        wait.pause("no node is launched")?;
     }
     cluster.world.model.with(|w| {
         let place = Place { account: ACCOUNT.to_owned(), region: REGION.to_owned() };

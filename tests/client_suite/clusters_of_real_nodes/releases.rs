@@ -2,7 +2,6 @@
 //! nodes sign what they ask each other, and in the file systems of the catalog `hive`.
 
 use std::path::Path;
-use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use real_clients::pulumi::UP;
@@ -14,8 +13,6 @@ use starburst_tests::real::{self, RealWorld};
 
 /// A coordinator, a metastore, and two workers at most.
 const MEMORY: u64 = 11;
-/// For a worker without queries: the drain timeout of the program, and its end.
-const DRAIN: Duration = Duration::from_secs(7 * 60);
 
 #[test]
 fn the_newest_release_reads_tables_through_the_cache_and_its_workers_drain() -> Result<()> {
@@ -72,16 +69,9 @@ fn one_leaves(cluster: &Cluster) -> Result<()> {
     let before = cluster.nodes("worker");
     cluster.project.config_set("workerCount", "1")?;
     cluster.act(UP)?;
-    // The update ends before the worker has left.
-    let begun = Instant::now();
-    let left = loop {
-        let after = cluster.nodes("worker");
-        if let Some(left) = before.iter().find(|id| !after.contains(id)) {
-            break left;
-        }
-        ensure!(begun.elapsed() < DRAIN, "no worker leaves:\n{}", cluster.world.logs());
-        std::thread::sleep(Duration::from_secs(2));
-    };
+    cluster.until_drained()?;
+    let after = cluster.nodes("worker");
+    let Some(left) = before.iter().find(|id| !after.contains(id)) else { anyhow::bail!("no worker left") };
     let log = cluster.world.log(left);
     ensure!(log.contains("status: drained"), "{left} did not drain:\n{log}");
     let rows = cluster.query("SELECT count(*) FROM tpch.tiny.nation")?;

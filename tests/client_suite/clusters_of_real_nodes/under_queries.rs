@@ -82,6 +82,7 @@ fn come_and_go(cluster: &Cluster) -> Result<Vec<String>> {
         let before = cluster.nodes("worker");
         cluster.project.config_set(key, value)?;
         cluster.act(UP)?;
+        cluster.until_drained()?;
         let after = cluster.nodes("worker");
         left.extend(before.into_iter().filter(|id| !after.contains(id)));
     }

@@ -77,7 +77,7 @@ fn user_data_lays_out_the_configuration_and_the_script_that_it_was_made_with() -
         assert_eq!(script, fs::read_to_string(place::workspace().join("schema/generated/node.sh"))?);
         assert_eq!(node.calls().lines().count(), 1, "one call: {}", node.calls());
         assert!(
-            node.calls().contains(&format!("--stack-name analytics --logical-resource-id {NODE_SCRIPT}")),
+            node.calls().contains(&format!("--stack-name analytics --logical-resource-id Packed{NODE_SCRIPT}")),
             "{}",
             node.calls()
         );

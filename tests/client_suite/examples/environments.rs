@@ -95,7 +95,7 @@ fn compare(stand_in: &StandIn) -> Result<String> {
 
 #[test]
 fn two_environments_at_once_never_touch_each_other() -> Result<()> {
-    or_skip("two_environments_at_once_never_touch_each_other", beside_each_other())
+    or_skip(beside_each_other())
 }
 
 fn refused_beforehand() -> Result<()> {
@@ -120,7 +120,7 @@ fn refused_beforehand() -> Result<()> {
 
 #[test]
 fn a_wrong_account_and_a_name_of_others_are_refused_before_anything_is_made() -> Result<()> {
-    or_skip("a_wrong_account_and_a_name_of_others_are_refused_before_anything_is_made", refused_beforehand())
+    or_skip(refused_beforehand())
 }
 
 /// Returns values of the variables of an environment, with ids of the model in place of the file's.
@@ -172,5 +172,5 @@ fn by_terraform() -> Result<()> {
 
 #[test]
 fn environments_of_one_module() -> Result<()> {
-    or_skip("environments_of_one_module", by_terraform())
+    or_skip(by_terraform())
 }

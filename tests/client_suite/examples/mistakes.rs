@@ -49,20 +49,20 @@ fn of_the_network_example() -> Result<()> {
         ("instanceProfile", "analytics-nodes"),
         ("clients[0]", "10.0.0.0/33"),
     ];
-    or_skip("of_the_network_example", pulumi("bring-your-own-network", &config, &[]))
+    or_skip(pulumi("bring-your-own-network", &config, &[]))
 }
 
 #[test]
 fn of_the_private_subnet() -> Result<()> {
     let config = [("subnetId", seed::ISOLATED_SUBNET), ("mirrorUri", "https://mirror.example.com/packages")];
-    or_skip("of_the_private_subnet", pulumi("private-subnet", &config, &[]))
+    or_skip(pulumi("private-subnet", &config, &[]))
 }
 
 #[test]
 fn of_the_store() -> Result<()> {
     let config = [("subnetId", seed::PUBLIC_SUBNET), ("endpoint", "store.example.com:9000")];
     let secrets = [("accessKey", "AKIAEXAMPLEOFASTORE0"), ("secretKey", "never-shown")];
-    or_skip("of_the_store", pulumi("s3-compatible", &config, &secrets))
+    or_skip(pulumi("s3-compatible", &config, &secrets))
 }
 
 #[test]
@@ -73,20 +73,20 @@ fn of_the_catalogs() -> Result<()> {
         ("databaseHost", "db.example.com:5432"),
         ("passwordSecretArn", DATABASE_SECRET),
     ];
-    or_skip("of_the_catalogs", pulumi("catalogs/pulumi", &config, &[]))
+    or_skip(pulumi("catalogs/pulumi", &config, &[]))
 }
 
 #[test]
 fn of_the_highly_available() -> Result<()> {
     let config = [("subnetId", seed::OTHER_SUBNET), ("alarmTopicArn", "analytics")];
-    or_skip("of_the_highly_available", pulumi("high-availability", &config, &[]))
+    or_skip(pulumi("high-availability", &config, &[]))
 }
 
 #[test]
 fn of_the_elastic() -> Result<()> {
     // The cluster starts with two workers, and in the morning it has four.
     let config = [("subnetId", seed::PUBLIC_SUBNET), ("exchangeUri", EXCHANGE), ("maxWorkers", "1")];
-    or_skip("of_the_elastic", pulumi("elastic", &config, &[]))
+    or_skip(pulumi("elastic", &config, &[]))
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn of_an_environment() -> Result<()> {
         ("workerCount", "0"),
         ("workerInstanceType", "r5.4xlarg"),
     ];
-    or_skip("of_an_environment", pulumi("multi-environment/pulumi", &config, &[]))
+    or_skip(pulumi("multi-environment/pulumi", &config, &[]))
 }
 
 fn postgresql() -> Result<()> {
@@ -116,5 +116,5 @@ fn postgresql() -> Result<()> {
 
 #[test]
 fn of_the_metastore() -> Result<()> {
-    or_skip("of_the_metastore", postgresql())
+    or_skip(postgresql())
 }

@@ -33,7 +33,7 @@ const RECORD: Record = Record {
 
 /// Judges the examples if they, the SDKs or the judges have changed since.
 fn judged(name: &str, judge: impl FnOnce() -> Result<()>) -> Result<()> {
-    or_skip(name, RECORD.check(name, judge))
+    or_skip(RECORD.check(name, judge))
 }
 
 /// Bound on each judge; `go vet` compiles Pulumi's SDK the first time.

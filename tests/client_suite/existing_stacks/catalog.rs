@@ -66,10 +66,9 @@ async fn by_pulumi() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_product_of_the_bundled_template_is_made_by_pulumi_and_its_cluster_taken_over() -> Result<()> {
-    let name = "a_product_of_the_bundled_template_is_made_by_pulumi_and_its_cluster_taken_over";
-    or_skip(name, by_pulumi().await)
+    or_skip(by_pulumi().await)
 }
 
 /// Planned with the official provider of AWS; no stand-in here has the calls of Service Catalog.
@@ -92,5 +91,5 @@ fn by_terraform() -> Result<()> {
 
 #[test]
 fn a_product_of_the_bundled_template_is_planned_by_terraform() -> Result<()> {
-    or_skip("a_product_of_the_bundled_template_is_planned_by_terraform", by_terraform())
+    or_skip(by_terraform())
 }

@@ -71,12 +71,12 @@ fn by_terraform(client: Client) -> Result<()> {
 
 #[test]
 fn opentofu_imports_every_shape_with_generated_configuration() -> Result<()> {
-    or_skip("opentofu_imports_every_shape_with_generated_configuration", by_terraform(Client::Tofu))
+    or_skip(by_terraform(Client::Tofu))
 }
 
 #[test]
 fn terraform_imports_every_shape_with_generated_configuration() -> Result<()> {
-    or_skip("terraform_imports_every_shape_with_generated_configuration", by_terraform(Client::Terraform115))
+    or_skip(by_terraform(Client::Terraform115))
 }
 
 fn by_pulumi() -> Result<()> {
@@ -148,7 +148,7 @@ pub fn with_plugin(project: &PulumiProject, mut program: serde_json::Value) -> R
 
 #[test]
 fn pulumi_imports_every_shape_and_the_program_of_its_inputs_changes_nothing() -> Result<()> {
-    or_skip("pulumi_imports_every_shape_and_the_program_of_its_inputs_changes_nothing", by_pulumi())
+    or_skip(by_pulumi())
 }
 
 /// A company's own template on a stand-in that nobody here wrote: made, found unchanged, scaled, taken over, destroyed.
@@ -186,5 +186,5 @@ fn on_ministack() -> Result<()> {
 
 #[test]
 fn opentofu_makes_a_cluster_of_a_plain_template_on_ministack() -> Result<()> {
-    or_skip("opentofu_makes_a_cluster_of_a_plain_template_on_ministack", on_ministack())
+    or_skip(on_ministack())
 }

@@ -34,7 +34,7 @@ fn scale(bench: &Bench, group: &str, desired: i64) -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_group_that_was_scaled_by_hand_is_shown_on_its_input_and_taken_back() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &vendor()).await?;
@@ -51,7 +51,7 @@ async fn a_group_that_was_scaled_by_hand_is_shown_on_its_input_and_taken_back() 
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn the_size_of_a_parameter_that_only_the_template_knows_is_taken_back_too() -> Result<()> {
     let bench = Bench::new().await?;
     let parameters = SHAPES.iter().find(|(shape, _)| *shape == PLAIN).context("the shape")?.1;
@@ -66,7 +66,7 @@ async fn the_size_of_a_parameter_that_only_the_template_knows_is_taken_back_too(
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_size_of_operators_stays_through_an_update() -> Result<()> {
     let bench = Bench::new().await?;
     let mut wanted = vendor();
@@ -83,7 +83,7 @@ async fn a_size_of_operators_stays_through_an_update() -> Result<()> {
 }
 
 /// Many templates of this family scale their workers themselves: that is no drift.
-#[tokio::test]
+#[test]
 async fn a_group_with_scaling_of_its_own_is_left_to_it() -> Result<()> {
     let bench = Bench::new().await?;
     let policy = "  More:\n    Type: AWS::AutoScaling::ScalingPolicy\n    Properties: { AutoScalingGroupName: !Ref Workers, AdjustmentType: ChangeInCapacity, ScalingAdjustment: 1 }\nOutputs:";
@@ -106,7 +106,7 @@ async fn a_group_with_scaling_of_its_own_is_left_to_it() -> Result<()> {
 }
 
 /// CloudFormation's own detection knows every template.
-#[tokio::test]
+#[test]
 async fn a_full_detection_tells_what_no_input_says() -> Result<()> {
     let bench = Bench::new().await?;
     let mut wanted = vendor();
@@ -122,7 +122,7 @@ async fn a_full_detection_tells_what_no_input_says() -> Result<()> {
 }
 
 /// A template with one group has its workers there, whatever it is called.
-#[tokio::test]
+#[test]
 async fn a_size_of_operators_stays_where_the_only_group_has_another_name() -> Result<()> {
     let bench = Bench::new().await?;
     let parameters = SHAPES.iter().find(|(shape, _)| *shape == PLAIN).context("the shape")?.1;

@@ -36,7 +36,7 @@ fn says(text: &str, parts: &[&str]) -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_template_that_cannot_be_used_is_refused_before_anything_is_made() -> Result<()> {
     let bench = Bench::new().await?;
     let url = |key: &str| json!({ "url": format!("https://analytics-data.s3.amazonaws.com/{key}") });
@@ -59,7 +59,7 @@ async fn a_template_that_cannot_be_used_is_refused_before_anything_is_made() -> 
     says(&refused(&bench, &wanted).await?, &["SB1157", "CAPABILITY_IAM", "AWS::IAM::Role"])
 }
 
-#[tokio::test]
+#[test]
 async fn a_template_without_permission_says_which_is_missing() -> Result<()> {
     let bench = Bench::new().await?;
     store(&bench.model, "joint.yaml", &template(VENDOR_BEFORE));
@@ -69,7 +69,7 @@ async fn a_template_without_permission_says_which_is_missing() -> Result<()> {
 }
 
 /// CloudFormation finds a bucket of another region by a host without one; a host with the wrong region is corrected.
-#[tokio::test]
+#[test]
 async fn a_template_in_another_regions_bucket_is_used_by_its_right_name() -> Result<()> {
     let bench = Bench::new().await?;
     let there = Place { account: ACCOUNT.into(), region: "eu-central-1".into() };
@@ -93,7 +93,7 @@ async fn a_template_in_another_regions_bucket_is_used_by_its_right_name() -> Res
 }
 
 /// The digest in the program says which content is meant: other content is refused, and a new digest brings it.
-#[tokio::test]
+#[test]
 async fn content_that_changed_behind_a_url_is_refused_until_its_digest_is_written() -> Result<()> {
     let bench = Bench::new().await?;
     let digest = starburst_core::stack::token::sha256;
@@ -128,7 +128,7 @@ Outputs:",
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn macros_need_their_capability() -> Result<()> {
     let bench = Bench::new().await?;
     let text = format!("Transform: AWS::LanguageExtensions\n{}", template(VENDOR_BEFORE));
@@ -137,7 +137,7 @@ async fn macros_need_their_capability() -> Result<()> {
 }
 
 /// An image by the name of a public parameter, as many templates have it.
-#[tokio::test]
+#[test]
 async fn a_parameter_of_systems_manager_is_filled_by_name() -> Result<()> {
     const IMAGE: &str = "/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64";
     let bench = Bench::new().await?;

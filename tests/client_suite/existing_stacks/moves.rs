@@ -51,12 +51,12 @@ fn by_terraform(client: Client) -> Result<()> {
 
 #[test]
 fn stacks_of_the_aws_provider_move_with_opentofu() -> Result<()> {
-    or_skip("stacks_of_the_aws_provider_move_with_opentofu", by_terraform(Client::Tofu))
+    or_skip(by_terraform(Client::Tofu))
 }
 
 #[test]
 fn stacks_of_the_aws_provider_move_with_terraform() -> Result<()> {
-    or_skip("stacks_of_the_aws_provider_move_with_terraform", by_terraform(Client::Terraform115))
+    or_skip(by_terraform(Client::Terraform115))
 }
 
 const OLD: &str = "aws:cloudformation/stack:Stack";
@@ -112,5 +112,5 @@ fn by_pulumi() -> Result<()> {
 
 #[test]
 fn a_stack_of_pulumis_aws_provider_becomes_a_cluster() -> Result<()> {
-    or_skip("a_stack_of_pulumis_aws_provider_becomes_a_cluster", by_pulumi())
+    or_skip(by_pulumi())
 }

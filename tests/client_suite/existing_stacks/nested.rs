@@ -51,7 +51,7 @@ async fn bench() -> Result<Bench> {
     Ok(bench)
 }
 
-#[tokio::test]
+#[test]
 async fn a_cluster_in_a_nested_stack_lives() -> Result<()> {
     let bench = bench().await?;
     let stored = created(&bench, &wanted()).await?;
@@ -70,7 +70,7 @@ async fn a_cluster_in_a_nested_stack_lives() -> Result<()> {
     bench.delete(&stored).await.map_err(|status| anyhow!("{status}"))
 }
 
-#[tokio::test]
+#[test]
 async fn a_failure_inside_is_told_with_its_first_cause_and_its_input() -> Result<()> {
     let bench = bench().await?;
     let mut wrong = wanted();
@@ -86,7 +86,7 @@ async fn a_failure_inside_is_told_with_its_first_cause_and_its_input() -> Result
 }
 
 /// What was acknowledged counts inside, and CloudFormation asks for the rest when it gets there.
-#[tokio::test]
+#[test]
 async fn a_capability_that_only_the_nested_stack_needs_is_named_with_its_input() -> Result<()> {
     let bench = bench().await?;
     let mut without = wanted();

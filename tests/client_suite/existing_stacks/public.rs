@@ -134,17 +134,17 @@ fn is_looked_at() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_cluster_of_the_public_template_lives() -> Result<()> {
-    or_skip("a_cluster_of_the_public_template_lives", lives().await)
+    or_skip(lives().await)
 }
 
-#[tokio::test]
+#[test]
 async fn a_stack_of_the_public_template_is_taken_over() -> Result<()> {
-    or_skip("a_stack_of_the_public_template_is_taken_over", is_taken_over().await)
+    or_skip(is_taken_over().await)
 }
 
 #[test]
 fn the_public_template_is_looked_at_without_aws() -> Result<()> {
-    or_skip("the_public_template_is_looked_at_without_aws", is_looked_at())
+    or_skip(is_looked_at())
 }

@@ -25,7 +25,7 @@ fn vendor() -> Json {
     })
 }
 
-#[tokio::test]
+#[test]
 async fn a_cluster_of_an_own_template_lives() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     let made = bench.apply(&vendor()).await?;
@@ -40,7 +40,7 @@ async fn a_cluster_of_an_own_template_lives() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn what_the_template_lacks_is_told_with_the_path_of_hcl() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     let mut wanted = vendor();
@@ -60,7 +60,7 @@ async fn what_the_template_lacks_is_told_with_the_path_of_hcl() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_running_stack_of_every_shape_is_imported_and_nothing_is_to_do() -> Result<()> {
     for (shape, parameters) in SHAPES {
         let mut bench = TerraformBench::new().await?;
@@ -77,7 +77,7 @@ async fn a_running_stack_of_every_shape_is_imported_and_nothing_is_to_do() -> Re
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_stack_of_every_shape_moves_from_the_provider_of_aws_and_nothing_is_to_do() -> Result<()> {
     for (shape, parameters) in SHAPES {
         let mut bench = TerraformBench::new().await?;

@@ -57,7 +57,7 @@ async fn is_settled(bench: &Bench, stored: &Stored, wanted: &Json) -> Result<()>
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_stack_keeps_its_version_byte_for_byte_until_another_is_written() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &at(Some("1"))).await?;
@@ -87,7 +87,7 @@ async fn a_stack_keeps_its_version_byte_for_byte_until_another_is_written() -> R
     is_settled(&bench, &stored, &wanted).await
 }
 
-#[tokio::test]
+#[test]
 async fn drift_of_an_older_version_is_seen_against_that_version() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &at(Some("1"))).await?;
@@ -99,7 +99,7 @@ async fn drift_of_an_older_version_is_seen_against_that_version() -> Result<()> 
     Ok(())
 }
 
-#[tokio::test]
+#[test]
 async fn a_stack_of_an_older_version_is_imported_and_stays() -> Result<()> {
     let bench = Bench::new().await?;
     created(&bench, &at(Some("1"))).await?;
@@ -114,7 +114,7 @@ async fn a_stack_of_an_older_version_is_imported_and_stays() -> Result<()> {
 }
 
 /// What an older plugin does with the stack of a newer one.
-#[tokio::test]
+#[test]
 async fn a_version_that_this_plugin_does_not_know_is_kept_with_its_parameters() -> Result<()> {
     let bench = Bench::new().await?;
     let newer = template::BODY.replace(&format!("\"TemplateVersion\":{VERSION}"), "\"TemplateVersion\":99").replacen(
@@ -234,10 +234,10 @@ fn by_terraform(client: Client) -> Result<()> {
 
 #[test]
 fn pulumi_upgrades_and_goes_back() -> Result<()> {
-    or_skip("pulumi_upgrades_and_goes_back", by_pulumi())
+    or_skip(by_pulumi())
 }
 
 #[test]
 fn opentofu_upgrades_and_goes_back() -> Result<()> {
-    or_skip("opentofu_upgrades_and_goes_back", by_terraform(Client::Tofu))
+    or_skip(by_terraform(Client::Tofu))
 }

@@ -60,12 +60,12 @@ fn life(client: Client) -> Result<()> {
 
 #[test]
 fn a_module_lives_in_opentofu() -> Result<()> {
-    or_skip("a_module_lives_in_opentofu", life(Client::Tofu))
+    or_skip(life(Client::Tofu))
 }
 
 #[test]
 fn a_module_lives_in_terraform() -> Result<()> {
-    or_skip("a_module_lives_in_terraform", life(Client::Terraform115))
+    or_skip(life(Client::Terraform115))
 }
 
 const MOCKED: &str = r#"
@@ -124,5 +124,5 @@ fn mocked(client: Client) -> Result<()> {
 
 #[test]
 fn a_module_is_tested_with_mocks_in_opentofu() -> Result<()> {
-    or_skip("a_module_is_tested_with_mocks_in_opentofu", mocked(Client::Tofu))
+    or_skip(mocked(Client::Tofu))
 }

@@ -16,7 +16,7 @@ use starburst_tests::demo::stand_in::StandIn;
 
 use super::{SPEED, project, sources};
 
-const RECORD: &str = "STARBURST_RECORD_STATES";
+pub const RECORD: &str = "STARBURST_RECORD_STATES";
 
 /// Returns versions with states, and the file of a client in each.
 fn recorded(file: &str, present: &str) -> Result<Vec<PathBuf>> {
@@ -34,7 +34,7 @@ fn recorded(file: &str, present: &str) -> Result<Vec<PathBuf>> {
 
 /// Returns the state, about the cluster that is there: its stack has the same name, and a number of its own in the end
 /// of its ARN.
-fn about(state: &str, arn: &str) -> Result<String> {
+pub fn about(state: &str, arn: &str) -> Result<String> {
     let (name, _) = arn.rsplit_once('/').context("an ARN ends in a number")?;
     let begun = state.find(name).with_context(|| format!("the recorded state is about another stack than {name}"))?;
     let recorded = state.get(begun..begun + arn.len()).context("the ARN in the state is cut off")?;
@@ -62,12 +62,12 @@ fn of_pulumi() -> Result<()> {
 
 #[test]
 fn a_state_of_pulumi_gives_an_empty_preview() -> Result<()> {
-    or_skip("a_state_of_pulumi_gives_an_empty_preview", of_pulumi())
+    or_skip(of_pulumi())
 }
 
 /// With a refresh the outputs may differ: the addresses of the cluster that is there are those of this run, in the order
 /// in which its nodes came up.
-fn no_change(project: &TerraformProject) -> Result<()> {
+pub fn no_change(project: &TerraformProject) -> Result<()> {
     let run = project.plan(&["-out=plan.bin"])?.success()?;
     let plan: Json = serde_json::from_str(&project.run(&["show", "-json", "plan.bin"])?.success()?.stdout)?;
     let changes = plan["resource_changes"].as_array().context("a plan names its resources")?;
@@ -96,5 +96,5 @@ fn of_terraform() -> Result<()> {
 
 #[test]
 fn a_state_of_terraform_gives_an_empty_plan() -> Result<()> {
-    or_skip("a_state_of_terraform_gives_an_empty_plan", of_terraform())
+    or_skip(of_terraform())
 }

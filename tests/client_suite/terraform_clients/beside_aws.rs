@@ -13,9 +13,8 @@ use super::{ADDRESS, SPEED, STACK, cluster_lines, module, on_model};
 
 #[test]
 fn a_stack_of_the_aws_provider_moves_into_a_cluster() -> Result<()> {
-    let name = "a_stack_of_the_aws_provider_moves_into_a_cluster";
     for client in Client::ALL.into_iter().filter(|client| client.can(Feature::MoveAcrossTypes)) {
-        on_model(name, client, |stand_in, made| {
+        on_model(client, |stand_in, made| {
             made.apply(&[])?.success()?;
             let id = stand_in.stack(STACK)?.context("there is no stack")?.id;
             let moved = format!(
@@ -128,5 +127,5 @@ fn the_module_of_a_team_lives_on_ministack() -> Result<()> {
         ensure!(stand_in.stack("analytics-dev")?.is_none(), "the stack is still there");
         Ok(())
     };
-    or_skip("the_module_of_a_team_lives_on_ministack", run())
+    or_skip(run())
 }

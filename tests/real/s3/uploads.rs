@@ -1,5 +1,7 @@
 //! Writing calls on objects: whole, as a copy, in parts. Part of the S3 of the nodes.
 
+use std::sync::Mutex;
+
 use http::request::Parts;
 
 use super::store::etag;
@@ -18,6 +20,11 @@ impl S3 {
         let upload = call.get("uploadId");
         match (parts.method.as_str(), upload.is_empty()) {
             ("PUT", true) => {
+                static CONDITIONAL: Mutex<()> = Mutex::new(());
+                let only_new = parts.headers.contains_key("if-none-match").then(|| CONDITIONAL.lock());
+                if only_new.is_some() && self.store.get(&call.bucket, &call.key).is_some() {
+                    return Err((412, "PreconditionFailed"));
+                }
                 let object = self.store.put(&call.bucket, &call.key, &body).map_err(|_| BROKEN)?;
                 Ok(written(&object.etag, copy))
             }

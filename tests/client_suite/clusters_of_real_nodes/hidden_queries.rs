@@ -1,0 +1,129 @@
+//! Access rules of the user's that hide queries and allow impersonation, in a folder that comes from a single Trino.
+//! Scaling and draining still see the queries, in an account with hundreds of groups.
+
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context, Result, anyhow, ensure};
+use fake_aws::seed;
+use real_clients::pulumi::UP;
+use serde_json::json;
+use starburst_tests::real::cluster::{Cluster, Wanted};
+use starburst_tests::real::query::{query, query_as};
+use starburst_tests::real::{self, RealWorld, Wait};
+
+/// A coordinator and a worker.
+const MEMORY: u64 = 6;
+const LIMIT: Duration = Duration::from_secs(600);
+const RULES: &str =
+    r#"{"queries": [{"allow": ["execute"]}], "impersonation": [{"original_user": "superset", "new_user": "ada"}]}"#;
+/// Keeps the worker's threads busy for longer than the test runs.
+const LONG: &str = "SELECT count(*) FROM tpch.sf100000.lineitem WHERE comment LIKE '%none%'";
+
+fn program(base: &Path, wanted: Wanted) -> Result<String> {
+    let folder = base.join("single");
+    std::fs::create_dir_all(folder.join("etc/catalog"))?;
+    for (name, text) in [
+        ("config.properties", "coordinator=false\ndiscovery.uri=http://localhost:1\n"),
+        ("node.properties", "node.id=one\nnode.data-dir=/var/trino\n"),
+        ("jvm.config", "-agentpath:/usr/lib/trino/bin/libjvmkill.so\n"),
+        ("catalog/tpch.properties", "connector.name=tpch\n"),
+        ("access-control.properties", "access-control.name=file\nsecurity.config-file=etc/own.json\n"),
+        ("own.json", RULES),
+    ] {
+        std::fs::write(folder.join("etc").join(name), text)?;
+    }
+    let presto = format!("      presto:\n        coordinatorConfiguration: '{}'\n", folder.display());
+    let ec2 = "      ec2:\n        autoScaling: { minWorkers: 1, maxWorkers: 1 }\n";
+    let text = super::catalogs::of_release(base, wanted, 483)?;
+    Ok(text.replacen("      presto:\n", &presto, 1).replacen("      ec2:\n", ec2, 1))
+}
+
+/// Gives the account groups of others, which fill the first pages of every list.
+fn crowd(world: &RealWorld) -> Result<()> {
+    let data = json!({ "LaunchTemplateData": { "ImageId": seed::IMAGE_X86, "InstanceType": "t3.large" } });
+    let mut resources = json!({ "L": { "Type": "AWS::EC2::LaunchTemplate", "Properties": data } });
+    for number in 0..200 {
+        resources[format!("G{number}")] = json!({ "Type": "AWS::AutoScaling::AutoScalingGroup", "Properties": {
+            "MinSize": 0, "MaxSize": 0, "VPCZoneIdentifier": [seed::PUBLIC_SUBNET],
+            "LaunchTemplate": { "LaunchTemplateId": { "Ref": "L" }, "Version": "1" },
+        } });
+    }
+    let request = json!({ "StackName": "a", "TemplateBody": json!({ "Resources": resources }).to_string() });
+    world.model.call("cloudformation", "CreateStack", request).map(drop).map_err(|error| anyhow!("{error}"))
+}
+
+/// Waits until the coordinator says that so many workers are missing.
+fn until_missing(cluster: &Cluster, is_right: impl Fn(f64) -> bool) -> Result<()> {
+    cluster.world.model.clear_calls();
+    let mut wait = Wait::new(&cluster.world);
+    loop {
+        let calls = cluster.world.model.calls().into_iter().filter(|call| call.action == "PutMetricData");
+        let value = |call: fake_aws::CallRecord| {
+            call.params["MetricData"][0]["Value"].to_string().trim_matches('"').parse().ok()
+        };
+        let said: Vec<f64> = calls.filter_map(value).collect();
+        if said.iter().copied().any(&is_right) {
+            return Ok(());
+        }
+        ensure!(said.len() < 12, "the coordinator keeps saying {said:?}\n{}", cluster.world.logs());
+        wait.pause("the coordinator does not measure")?;
+    }
+}
+
+fn until_logged(cluster: &Cluster, node: &str, words: &[&str]) -> Result<String> {
+    let mut wait = Wait::new(&cluster.world);
+    loop {
+        let log = cluster.world.log(node);
+        if words.iter().any(|word| log.contains(word)) {
+            return Ok(log);
+        }
+        wait.pause(&format!("{node} does not say {words:?}"))?;
+    }
+}
+
+/// While the long query runs: scaling sees its work, and the coordinator's drain waits for it.
+fn under_the_query(cluster: &Cluster, coordinator: &str) -> Result<()> {
+    until_missing(cluster, |missing| missing >= 0.0)?;
+    cluster.say("scaling sees the hidden query");
+    let request = json!({ "InstanceId": coordinator, "ShouldDecrementDesiredCapacity": false });
+    let asked = cluster.world.model.call("autoscaling", "TerminateInstanceInAutoScalingGroup", request);
+    asked.map_err(|error| anyhow!("{error}"))?;
+    let log = until_logged(cluster, coordinator, &["status: draining, ", "status: drained"])?;
+    ensure!(log.contains("draining, 1 query left"), "the drain does not wait for the one query:\n{log}");
+    Ok(())
+}
+
+#[test]
+fn scaling_and_draining_see_queries_that_rules_hide() -> Result<()> {
+    let name = "hidden_queries::scaling_and_draining_see_queries_that_rules_hide";
+    super::in_a_long_world_with(
+        name,
+        MEMORY,
+        || super::catalogs::needs_of(483),
+        |base| {
+            let wanted = Wanted { coordinators: 1, workers: 1, metastore: "none" };
+            let cluster =
+                Cluster::of(RealWorld::start(base, &real::Options::default())?, wanted, program(base, wanted)?)?;
+            crowd(&cluster.world)?;
+            cluster.act(UP)?;
+            ensure!(
+                cluster.world.model.stack_status(real::world::REGION, "a").as_deref() == Some("CREATE_COMPLETE"),
+                "the other groups"
+            );
+            let url = cluster.coordinator()?;
+            let as_ada =
+                |login: &str| query_as(&["-u", login, "-H", "X-Trino-User: ada"], &url, "SELECT current_user", LIMIT);
+            ensure!(as_ada("superset:")? == [json!(["ada"])], "the user's rule lets Superset act for Ada");
+            ensure!(as_ada("ben:").is_err(), "and nobody else");
+            ensure!(query(&url, "NO SQL", LIMIT).is_err(), "a query that never starts must not count as running");
+            until_missing(&cluster, |missing| missing < 0.0)?;
+
+            let coordinator = cluster.nodes("coordinator").pop().context("a coordinator")?;
+            // The query ends with this world.
+            std::thread::spawn(move || query(&url, LONG, LIMIT));
+            under_the_query(&cluster, &coordinator)?;
+            cluster.world.end().map(drop)
+        },
+    )
+}

@@ -1,0 +1,114 @@
+//! The runner of these tests. Rust's own cannot skip a test that has begun, and would count it as passed. This one
+//! counts it as ignored, with its reason.
+
+use std::process::ExitCode;
+use std::time::Instant;
+
+use anyhow::{Result, anyhow, ensure};
+use libtest_mimic::{Arguments, Completion, Trial};
+use real_clients::{Missing, missing, place};
+use starburst_tests::output;
+
+/// What `tests/times` passes to have the time of each test printed.
+const REPORT_TIME: &str = "--report-time";
+
+/// A function with the attribute `#[test]`.
+pub struct Test {
+    /// Its path, from the name of the crate on.
+    pub path: &'static str,
+    /// Whether it runs only with `--ignored`.
+    pub on_request: bool,
+    /// Runs it.
+    pub run: fn() -> Result<()>,
+}
+
+inventory::collect!(Test);
+
+/// What a test may return.
+pub trait Outcome {
+    /// Returns it as a result.
+    fn into_result(self) -> Result<()>;
+}
+
+impl Outcome for () {
+    fn into_result(self) -> Result<()> {
+        Ok(())
+    }
+}
+
+impl Outcome for Result<()> {
+    fn into_result(self) -> Result<()> {
+        self
+    }
+}
+
+/// Runs the tests that the command line selects. Like Rust's runner, it takes several filters.
+pub fn main() -> ExitCode {
+    let (mut options, mut filters) = (Vec::<String>::new(), Vec::new());
+    for word in std::env::args().filter(|word| word != REPORT_TIME) {
+        let takes_value = |option: &String| {
+            ["--skip", "--test-threads", "--color", "--format", "--logfile", "-Z"].contains(&option.as_str())
+        };
+        if word.starts_with('-') || options.last().is_none_or(takes_value) {
+            options.push(word)
+        } else {
+            filters.push(word)
+        }
+    }
+    let mut arguments = Arguments::from_iter(options);
+    arguments.test_threads = arguments.test_threads.or_else(|| std::env::var("RUST_TEST_THREADS").ok()?.parse().ok());
+    let selects = |filter: &String, name: &str| if arguments.exact { name == filter } else { name.contains(filter) };
+    let mut trials: Vec<Trial> = inventory::iter::<Test>().map(trial).collect();
+    trials.retain(|trial| filters.is_empty() || filters.iter().any(|filter| selects(filter, trial.name())));
+    trials.sort_by(|one, other| one.name().cmp(other.name()));
+    libtest_mimic::run(&arguments, trials).exit_code()
+}
+
+fn trial(test: &'static Test) -> Trial {
+    let name = test.path.split_once("::").map_or(test.path, |(_, name)| name);
+    let run = move || {
+        let begun = Instant::now();
+        let completion = complete(name, test.run);
+        if std::env::args().any(|word| word == REPORT_TIME) {
+            let word = if completion.is_ok() { "ok" } else { "FAILED" };
+            println!("test {name} ... {word} <{:.3}s>", begun.elapsed().as_secs_f64());
+        }
+        completion.map_err(|error| format!("{error:?}").into())
+    };
+    Trial::ignorable_test(name, run).with_ignored_flag(test.on_request)
+}
+
+/// Runs a test on a thread of its own, so that its priority and its children end with it.
+fn complete(name: &str, run: fn() -> Result<()>) -> Result<Completion> {
+    let shows = std::env::args().any(|word| word == "--nocapture" || word == "--show-output");
+    let body = move || {
+        let (result, said) = if shows { (run(), String::new()) } else { output::kept(run) };
+        result.map_err(|error| anyhow!("{said}\n{error:?}"))?;
+        Ok(missing::take_skipped().map_or(Completion::Completed, Completion::ignored_with))
+    };
+    let thread = std::thread::Builder::new().name(name.to_owned()).spawn(body)?;
+    thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+}
+
+#[test]
+fn a_skipped_test_is_not_counted_as_passed() -> Result<()> {
+    let skips = || missing::or_skip(Err(Missing::because("it needs a program").into()));
+    let skipped = complete("skips", skips)?;
+    ensure!(matches!(skipped, Completion::Ignored { reason: Some(reason) } if reason == "it needs a program"));
+    ensure!(matches!(complete("passes", || Ok(()))?, Completion::Completed));
+    Ok(())
+}
+
+/// Tokio's attribute registers a test with Rust's runner, so that it would never run here.
+#[test]
+fn no_test_is_hidden_from_this_runner() -> Result<()> {
+    for entry in walkdir::WalkDir::new(place::workspace().join("tests/client_suite")) {
+        let path = entry?.into_path();
+        if path.extension().is_some_and(|extension| extension == "rs") {
+            let is_hidden =
+                std::fs::read_to_string(&path)?.lines().any(|line| line.trim().starts_with("#[tokio::test"));
+            ensure!(!is_hidden, "{}: write #[test], also before an async function", path.display());
+        }
+    }
+    Ok(())
+}
