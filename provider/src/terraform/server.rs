@@ -37,6 +37,15 @@ async fn guarded<T>(work: impl Future<Output = T>, after_panic: impl FnOnce(Vec<
     Ok(Response::new(answered.unwrap_or_else(|_| after_panic(vec![diagnostics::after_panic()]))))
 }
 
+/// A response in which the client hides no warning behind a similar one.
+macro_rules! joined {
+    ($response:expr) => {{
+        let mut response = $response;
+        diagnostics::join_similar(&mut response.diagnostics);
+        response
+    }};
+}
+
 /// The answer of a call for a type that there is, else a refusal.
 macro_rules! typed {
     ($request:expr, $answer:ident, |$inner:ident| $work:expr) => {{
@@ -45,7 +54,7 @@ macro_rules! typed {
         guarded(
             async {
                 match known_type(&$inner.type_name) {
-                    Ok(()) => $work,
+                    Ok(()) => joined!($work),
                     Err(diagnostics) => refused(diagnostics),
                 }
             },
@@ -58,7 +67,8 @@ macro_rules! typed {
 /// The answer of a call whose response holds diagnostics.
 macro_rules! answered {
     ($answer:ident, $work:expr) => {
-        guarded(async { $work }, |diagnostics| wire::$answer::Response { diagnostics, ..Default::default() }).await
+        guarded(async { joined!($work) }, |diagnostics| wire::$answer::Response { diagnostics, ..Default::default() })
+            .await
     };
 }
 
@@ -149,7 +159,7 @@ impl Service for Provider {
         if let Err(diagnostics) = known_type(&inner.type_name) {
             return Ok(Response::new(refused(diagnostics)));
         }
-        guarded(apply::apply(self, inner), refused).await
+        guarded(async { joined!(apply::apply(self, inner).await) }, refused).await
     }
     async fn import_resource_state(
         &self,

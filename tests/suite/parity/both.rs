@@ -94,8 +94,13 @@ impl Both {
     /// Returns the warnings and errors that Terraform shows for a program before its apply.
     pub async fn previewed(&mut self, program: &Json) -> Result<String> {
         let config = self.config(program);
-        let mut told: Vec<String> = self.terraform.try_validate(&config).await?.iter().map(Told::text).collect();
-        let planned: Vec<String> = self.terraform.try_plan(&config).await?.told.iter().map(Told::text).collect();
+        // Of the warnings with one summary, the clients print only the first.
+        let printed = |all: &[Told]| -> Vec<String> {
+            let mut seen = std::collections::BTreeSet::new();
+            all.iter().filter(|told| told.is_error || seen.insert(&told.summary)).map(Told::text).collect()
+        };
+        let mut told = printed(&self.terraform.try_validate(&config).await?);
+        let planned = printed(&self.terraform.try_plan(&config).await?.told);
         told.retain(|text| !planned.contains(text));
         Ok([told, planned].concat().join("\n"))
     }

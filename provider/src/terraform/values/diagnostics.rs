@@ -1,6 +1,8 @@
 //! What users read: violations and failures as diagnostics with the path of their attribute. Knows how to word, and
 //! decides nothing.
 
+use std::collections::BTreeMap;
+
 use starburst_core::failure::{Client, Failure, FailureKind, Message, Severity, Violation};
 use starburst_core::path::{Path, Step};
 use starburst_core::value::Value;
@@ -79,6 +81,20 @@ pub fn warnings(lines: Vec<String>) -> Vec<Diagnostic> {
         None => warning("Presto and Alluxio cluster", line),
     };
     lines.into_iter().map(split).collect()
+}
+
+/// Joins the warnings that have one summary. The clients print only the first of them, and count the others.
+pub fn join_similar(diagnostics: &mut Vec<Diagnostic>) {
+    let mut first_of: BTreeMap<String, usize> = BTreeMap::new();
+    for diagnostic in std::mem::take(diagnostics) {
+        let end = diagnostics.len();
+        let is_warning = diagnostic.severity() == WireSeverity::Warning;
+        let place = if is_warning { *first_of.entry(diagnostic.summary.clone()).or_insert(end) } else { end };
+        match diagnostics.get_mut(place) {
+            Some(first) => first.detail.extend(["\n\n", &diagnostic.detail]),
+            None => diagnostics.push(diagnostic),
+        }
+    }
 }
 
 /// Returns an object of the client's; one that cannot be read is told.
