@@ -226,6 +226,7 @@ fn policies_are_printed() -> Result<()> {
         (&["resources", "--boundary", boundary, "--stacks", "analytics-"], "role/analytics-*"),
         (&["caller", "--role", "arn:aws:iam::123456789012:role/cfn", "--stacks", "analytics-"], "stack/analytics-*"),
         (&["boundary"], "ec2:AttachVolume"),
+        (&["boundary", "--stacks", "analytics-", "--buckets", "data,logs"], "arn:*:s3:::logs/*"),
     ] {
         let run = print(arguments)?.success()?;
         let policy: serde_json::Value = serde_json::from_str(&run.stdout)?;
@@ -241,7 +242,7 @@ fn policies_are_printed() -> Result<()> {
     }
     for (arguments, reason) in [
         (["caller", "--boundary", boundary], "belongs to `permissions resources`"),
-        (["boundary", "--stacks", "analytics-"], "belongs to `permissions caller` and `permissions resources`"),
+        (["resources", "--buckets", "data"], "belongs to `permissions caller` and `permissions boundary`"),
         (["resources", "--boundary", "nodes"], "this is"),
         (["resources", "--stacks", "my stacks"], "letters, digits and dashes"),
     ] {

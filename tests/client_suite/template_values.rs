@@ -8,7 +8,7 @@ use real_clients::judges;
 use serde_json::{Value as Json, json};
 use starburst_core::cluster::custom_template::tree;
 use starburst_core::ports::ParameterValue;
-use starburst_core::template::for_request;
+use starburst_core::template;
 
 use crate::template::lint_if_due;
 
@@ -100,7 +100,7 @@ impl Plain {
         let mut given: BTreeMap<String, String> =
             PLACE.iter().chain(values).map(|(name, text)| ((*name).to_owned(), (*text).to_owned())).collect();
         let sent = given.iter().map(|(name, text)| (name.clone(), ParameterValue::Text(text.clone()))).collect();
-        let text = for_request(&sent, &Json::Null);
+        let text = template::version(template::VERSION).context("the newest version")?.shortest(&sent, &Json::Null);
         given.extend(text.parameters);
         let mut template = tree(&text.body).map_err(anyhow::Error::msg)?;
         let conditions = template["Conditions"].as_object().map_or(0, serde_json::Map::len);

@@ -45,6 +45,13 @@ fn version(number: u32) -> Result<String> {
     Ok(without_record(template::version(number).context("a version")?.body))
 }
 
+/// The newest version is too large for a request: the stack has its shorter text, with the resource of its node script.
+fn has_newest(world: &fake::World, stack: &str) -> Result<()> {
+    let text = definitions(world, stack)?;
+    ensure!(text.contains(&format!("PackedNodeScript{VERSION}: ")), "the stack has another text: {text:.300}");
+    Ok(())
+}
+
 fn updates(world: &fake::World) -> usize {
     world.calls().iter().filter(|call| call.action == "UpdateStack").count()
 }
@@ -75,10 +82,8 @@ async fn a_stack_keeps_its_version_byte_for_byte_until_another_is_written() -> R
 
     wanted["stack"] = json!({ "templateVersion": "latest" });
     let stored = updated(&bench, &stored, &wanted).await?;
-    assert_eq!(
-        (&stored.outputs["templateVersion"], definitions(&bench.model, STACK)?),
-        (&json!(VERSION), version(VERSION)?)
-    );
+    assert_eq!(stored.outputs["templateVersion"], VERSION);
+    has_newest(&bench.model, STACK)?;
     is_settled(&bench, &stored, &wanted).await?;
 
     wanted["stack"] = json!({ "templateVersion": "1" });
@@ -143,16 +148,14 @@ async fn a_version_that_this_plugin_does_not_know_is_kept_with_its_parameters() 
     // To leave it for a version that this plugin has is a choice.
     wanted["stack"]["templateVersion"] = json!(VERSION.to_string());
     let stored = updated(&bench, &stored, &wanted).await?;
-    assert_eq!(
-        (&stored.outputs["templateVersion"], definitions(&bench.model, STACK)?),
-        (&json!(VERSION), version(VERSION)?)
-    );
+    assert_eq!(stored.outputs["templateVersion"], VERSION);
+    has_newest(&bench.model, STACK)?;
     Ok(())
 }
 
 /// What a preview of the way from version 1 to the newest says, beside the versions themselves.
 const FORESEEN: &[&str] = &[
-    "the bundled template goes from version 1 to version 3; for this cluster that changes:",
+    "the bundled template goes from version 1 to version 4; for this cluster that changes:",
     "CoordinatorsMissing (AWS::CloudWatch::Alarm): OKActions",
     "WorkersMissing (AWS::CloudWatch::Alarm): ComparisonOperator, Dimensions, MetricName, Metrics, Namespace, OKActions",
 ];
@@ -194,10 +197,10 @@ fn by_pulumi() -> Result<()> {
     write("        templateVersion: latest\n")?;
     says(&project.preview(&["--diff"])?.success()?.text(), FORESEEN)?;
     project.up()?.success()?;
-    assert_eq!(definitions(world(&stand_in)?, &name)?, version(VERSION)?);
+    has_newest(world(&stand_in)?, &name)?;
     project.preview(&["--expect-no-changes"])?.success()?;
     write("        templateVersion: \"1\"\n")?;
-    says(&project.preview(&["--diff"])?.success()?.text(), &["goes from version 3 to version 1"])?;
+    says(&project.preview(&["--diff"])?.success()?.text(), &["goes from version 4 to version 1"])?;
     project.up()?.success()?;
     assert_eq!(definitions(world(&stand_in)?, &name)?, version(1)?);
     project.destroy()?.success()?;
@@ -223,9 +226,9 @@ fn by_terraform(client: Client) -> Result<()> {
     write("    template_version = \"latest\"\n")?;
     says(&project.plan(&["-out", "saved"])?.success()?.text(), FORESEEN)?;
     project.apply(&["saved"])?.success()?;
-    assert_eq!(definitions(world(&stand_in)?, &name)?, version(VERSION)?);
+    has_newest(world(&stand_in)?, &name)?;
     write("    template_version = \"1\"\n")?;
-    says(&project.plan(&[])?.success()?.text(), &["goes from version 3 to version 1"])?;
+    says(&project.plan(&[])?.success()?.text(), &["goes from version 4 to version 1"])?;
     project.apply(&[])?.success()?;
     assert_eq!(definitions(world(&stand_in)?, &name)?, version(1)?);
     project.destroy()?.success()?;

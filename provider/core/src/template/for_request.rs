@@ -1,8 +1,7 @@
 //! The bundled template as a request itself can carry it, so that no bucket comes between the plugin and CloudFormation:
-//! without what is there for readers, and without as much as necessary of what this cluster does not have.
-//! The node script goes beside it, in
-//! parameters, which do not count as the template's text. From the same parameters it makes the same stack. Knows
-//! conditions, and of the resources the one with the script.
+//! without what is there for readers. What this cluster does not have is left out as far as the size demands. The node
+//! script goes beside it, in parameters, which do not count as the template's text. From the same parameters it makes
+//! the same stack. Knows conditions, and of the resources the one with the script.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -46,16 +45,24 @@ impl Version {
     /// stays in the template with its condition. `recorded`: see [`Version::with_settings`].
     #[must_use]
     pub fn for_request(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value) -> RequestText {
+        let general = self.text(parameters, recorded, Fixed::OfPlugin);
+        if general.body.len() <= LARGEST_BODY { general } else { self.shortest(parameters, recorded) }
+    }
+
+    /// Returns the text that holds for these very values of all parameters.
+    #[must_use]
+    pub fn shortest(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value) -> RequestText {
+        self.text(parameters, recorded, Fixed::All)
+    }
+
+    fn text(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value, fixed: Fixed) -> RequestText {
         let Some(whole) = self.tree() else {
             return RequestText { body: self.with_settings(recorded), parameters: BTreeMap::new() };
         };
-        let text = |fixed, room| {
-            let (template, script) = shortened(&Known { template: whole, parameters, fixed }, &self.node_script());
-            let body = settings::record(&compact_yaml::write(&template), self.number, recorded, room);
-            RequestText { body, parameters: script }
-        };
-        let general = text(Fixed::OfPlugin, usize::MAX);
-        if general.body.len() <= LARGEST_BODY { general } else { text(Fixed::All, LARGEST_BODY) }
+        let (template, script) = shortened(&Known { template: whole, parameters, fixed }, &self.node_script());
+        let room = if fixed == Fixed::All { LARGEST_BODY } else { usize::MAX };
+        let body = settings::record(&compact_yaml::write(&template), self.number, recorded, room);
+        RequestText { body, parameters: script }
     }
 
     /// Returns names of the parameters that are empty by default, and whose default a shortened text can do without.
