@@ -185,6 +185,14 @@ fn judged() -> Result<()> {
         std::fs::write(&file, Plain::template(values)?.to_string())?;
         files.push(file);
     }
+    // The text of a usual request, with its conditions.
+    let place = PLACE.iter().map(|(name, text)| ((*name).to_owned(), ParameterValue::Text((*text).to_owned())));
+    let sent = folder.path().join("request.yaml");
+    let newest = template::version(template::VERSION).context("the newest version")?;
+    let empty = newest.empty_by_default();
+    let parameters = empty.map(|name| (name.to_owned(), ParameterValue::Text(String::new()))).chain(place).collect();
+    std::fs::write(&sent, template::for_request(&parameters, &Json::Null).body)?;
+    files.push(sent);
     // What holds this up: a fault in a value is seen.
     let wrong = folder.path().join("wrong.json");
     std::fs::write(&wrong, Plain::template(&[("RootVolumeType", "gp7")])?.to_string())?;
@@ -198,7 +206,7 @@ fn judged() -> Result<()> {
     );
     let told = |finding: &&judges::Finding| {
         let number = finding.file.rsplit('/').next().and_then(|name| name.split('.').next()?.parse::<usize>().ok());
-        let name = number.and_then(|number| CLUSTERS.get(number)).map_or("?", |(name, _)| name);
+        let name = number.and_then(|number| CLUSTERS.get(number)).map_or("the request", |(name, _)| name);
         format!("{name}: {} {}: {}", finding.rule, finding.place, finding.message)
     };
     ensure!(rest.is_empty(), "cfn-lint finds errors:\n{}", rest.iter().map(told).collect::<Vec<_>>().join("\n"));
