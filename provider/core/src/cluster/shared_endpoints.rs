@@ -3,14 +3,15 @@
 
 use starburst_schema::FIELDS;
 use starburst_schema::codes::input::{ENDPOINTS_IN_USE, NOT_CHECKED};
-use starburst_schema::fields::network;
+use starburst_schema::fields::{ec2, hive_metastore, monitoring, network};
 
 use super::api::Prior;
-use super::inputs::effective::{text, uses_custom_template};
-use super::inputs::parameters;
+use super::inputs::effective::{effective, text, uses_custom_template};
+use super::inputs::{catalogs, parameters};
 use super::observe::read::all_stacks;
-use super::preflight::{Facts, is_called};
+use super::preflight::facts::Facts;
 use super::request::CLUSTER_TAG;
+use super::scaling;
 use super::state::ClusterState;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
@@ -39,6 +40,17 @@ pub fn made(places: Option<&String>) -> Vec<&'static str> {
 /// Returns the last part of the name of an endpoint's service.
 pub fn service(endpoint: &VpcEndpoint) -> &str {
     endpoint.service.rsplit('.').next().unwrap_or_default()
+}
+
+/// Returns whether the nodes of these inputs call a service.
+pub fn is_called(inputs: &Value, service: &str) -> bool {
+    let on = |field| effective(inputs, field).as_bool() == Some(true);
+    match service {
+        "monitoring" => on(&monitoring::CLOUD_WATCH_METRICS) || scaling::range(inputs).is_some(),
+        "glue" => text(inputs, &hive_metastore::TYPE).as_deref() == Some("glue") || catalogs::use_glue(inputs),
+        "ssm" | "ssmmessages" => on(&ec2::SESSION_MANAGER),
+        _ => true,
+    }
 }
 
 /// Returns the violation of a change after which the cluster has endpoints only for the services in `kept`.

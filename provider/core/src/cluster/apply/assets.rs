@@ -8,7 +8,7 @@ use crate::cluster::custom_template::{CustomTemplate, Source, url_of};
 use crate::cluster::inputs::effective::text;
 use crate::cluster::inputs::local_files::{local_entries, unreadable};
 use crate::cluster::inputs::parameters::Uploaded;
-use crate::cluster::preflight::Facts;
+use crate::cluster::preflight::facts::Facts;
 use crate::failure::Failure;
 use crate::path::Path;
 use crate::ports::{Ports, StackRequest, TemplateSource};

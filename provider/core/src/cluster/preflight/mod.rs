@@ -9,7 +9,7 @@ mod custom_template_tests;
 mod duration;
 #[cfg(test)]
 mod duration_tests;
-mod facts;
+pub(super) mod facts;
 mod files;
 mod network;
 mod nodes;
@@ -28,7 +28,6 @@ mod versions;
 mod world;
 
 pub use facts::Facts;
-pub use network::is_called;
 
 use std::collections::BTreeMap;
 

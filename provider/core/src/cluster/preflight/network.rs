@@ -7,16 +7,14 @@ use starburst_schema::codes::input::{
     ENDPOINT_LEAVING, ENDPOINTS_MISSING, ENDPOINTS_OF_OTHERS, GROUP_ABSENT, GROUP_ELSEWHERE, NO_DNS_NAMES, NO_WAY_OUT,
     ROUTE_TABLE_ABSENT, SUBNET_ABSENT, SUBNET_ELSEWHERE, SUBNET_FULL, VPC_ABSENT,
 };
-use starburst_schema::fields::{ec2, hive_metastore, monitoring, network, packages, stack};
+use starburst_schema::fields::{ec2, network, packages, stack};
 
 use super::Case;
 use super::scope::Scope;
 use crate::cluster::api::Roll;
-use crate::cluster::inputs::catalogs;
 use crate::cluster::inputs::effective::{effective, text, texts};
 use crate::cluster::plan::rolls;
-use crate::cluster::scaling;
-use crate::cluster::shared_endpoints::service;
+use crate::cluster::shared_endpoints::{is_called, service};
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::ports::VpcEndpoint;
@@ -172,17 +170,6 @@ fn endpoints_of_others(case: &Case<'_>, found: &mut Violations) {
         let instead =
             Message::new(format!("delete {name} last, or make endpoints that belong to neither and write `none`"));
         found.warn(&ENDPOINTS_OF_OTHERS, &network::VPC_ENDPOINTS, message, instead);
-    }
-}
-
-/// Returns whether the nodes of these inputs call a service.
-pub fn is_called(inputs: &Value, service: &str) -> bool {
-    let on = |field| effective(inputs, field).as_bool() == Some(true);
-    match service {
-        "monitoring" => on(&monitoring::CLOUD_WATCH_METRICS) || scaling::range(inputs).is_some(),
-        "glue" => text(inputs, &hive_metastore::TYPE).as_deref() == Some("glue") || catalogs::use_glue(inputs),
-        "ssm" | "ssmmessages" => on(&ec2::SESSION_MANAGER),
-        _ => true,
     }
 }
 
