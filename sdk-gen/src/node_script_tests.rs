@@ -22,7 +22,8 @@ fn run(role: &str, settings: &str, steps: &str) -> String {
         mkdir \"$etc\""
     );
     let all = format!("{functions}\n{node}\n{settings}\n{steps}\n");
-    let done = Command::new("bash").args(["-c", &all]).output().unwrap();
+    // A node's services lack this variable. With it, the lines of Python programs that share a pipe get mixed.
+    let done = Command::new("bash").args(["-c", &all]).env_remove("PYTHONUNBUFFERED").output().unwrap();
     assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
     String::from_utf8(done.stdout).unwrap()
 }
