@@ -163,12 +163,12 @@ impl Node {
     fn keeps_its_secret(&self) -> Result<()> {
         let words = "u0041 a|<secret>|lt;secret>";
         let seen = format!(
-            "{{ ps -eo args; cat /opt/starburst/node.log /var/log/*.log; }} | grep -aE \"{words}\" | grep -v grep; find /opt/starburst /var/lib/starburst /etc/systemd -type f -perm /077 -exec grep -lE \"{words}\" {{}} +; true"
+            "{{ ps -eo args; cat /opt/starburst/node.log /var/log/*.log; }} | grep -aE \"{words}\" | grep -v grep; find /opt/starburst /var/lib/starburst /etc/systemd -type f \\( -perm /007 -o -perm /070 ! -group metastore \\) -exec grep -lE \"{words}\" {{}} +; true"
         );
         let seen = self.on(&seen)?;
         ensure!(seen.is_empty(), "the password is seen: {seen}");
-        let mode = self.on("stat -c '%a %U' /opt/starburst/metastore/conf/metastore-site.xml")?;
-        ensure!(mode == "600 metastore\n", "{mode}");
+        let mode = self.on("stat -c '%a %U:%G' /opt/starburst/metastore/conf/metastore-site.xml")?;
+        ensure!(mode == "640 root:metastore\n", "{mode}");
         Ok(())
     }
 
