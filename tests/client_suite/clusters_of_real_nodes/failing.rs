@@ -49,12 +49,9 @@ fn a_bootstrap_script_that_fails_is_named_with_its_status() -> Result<()> {
 fn a_root_mount_that_cannot_be_written_fails_before_alluxio_starts() -> Result<()> {
     let name = "failing::a_root_mount_that_cannot_be_written_fails_before_alluxio_starts";
     super::in_a_long_world(name, MEMORY, |base| {
-        fails(
-            base,
-            "s3://analytics-data/alluxio",
-            "s3://somebody-elses/alluxio",
-            &["alluxio.s3RootMount", "cannot be written"],
-        )
+        // The nodes' role may write to any root mount. Keys that S3 does not know may not.
+        let wrong = "accessKey: AKIAAAAAAAAAAAAAAAAA, secretKey: made-up, endpoint:";
+        fails(base, "endpoint:", wrong, &["alluxio.s3RootMount", "cannot be written"])
     })
 }
 
