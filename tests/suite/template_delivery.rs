@@ -101,15 +101,15 @@ async fn the_bundled_template_goes_with_the_request_and_needs_no_bucket() -> Res
 }
 
 /// Gives the stack the whole text of version 3, as a plugin that sent it through a bucket did.
-fn make_whole(bench: &Bench) -> Result<()> {
+fn make_whole(model: &fake::World) -> Result<()> {
     let third = version(3).context("version 3")?;
     let kept: Vec<Json> =
         third.parameters().iter().map(|name| json!({ "ParameterKey": name, "UsePreviousValue": true })).collect();
-    let url = bench.model.host_template(REGION, third.body);
+    let url = model.host_template(REGION, third.body);
     let request =
         json!({ "StackName": STACK, "TemplateURL": url, "Parameters": kept, "Capabilities": ["CAPABILITY_IAM"] });
-    bench.model.call("cloudformation", "UpdateStack", request).map_err(|error| anyhow!("{error}"))?;
-    bench.model.settle(100_000);
+    model.call("cloudformation", "UpdateStack", request).map_err(|error| anyhow!("{error}"))?;
+    model.settle(100_000);
     Ok(())
 }
 
@@ -119,7 +119,7 @@ async fn a_stack_with_the_whole_text_changes_its_form_and_keeps_its_nodes() -> R
     let program = with(named_cluster(), "/stack", json!({ "templateVersion": "3", "preview": "changeSet" }));
     let stored = created(&bench, &program).await?;
     let first = made(&bench);
-    make_whole(&bench)?;
+    make_whole(&bench.model)?;
     ensure!(template(&bench)?.contains("${sha256:0:12}?"), "AWS does not give the ellipsis of version 3 back");
     updated(&bench, &stored, &with(program, "/ec2/workerCount", json!(4))).await?;
     ensure!(template(&bench)?.len() <= LARGEST_BODY, "it goes with the request");
@@ -134,7 +134,7 @@ async fn under_a_stack_policy_the_whole_text_stays_and_a_changed_one_is_refused(
     ensure!(bench.model.put_object(REGION, seed::BUCKET, &theirs, "1,2"), "there is a bucket");
     let program = with(named_cluster(), "/stack", json!({ "templateVersion": "3", "policyBody": ALLOW_ALL }));
     let stored = created(&bench, &program).await?;
-    make_whole(&bench)?;
+    make_whole(&bench.model)?;
     let before = keys(&bench);
     let stored = updated(&bench, &stored, &with(program.clone(), "/ec2/workerCount", json!(4))).await?;
     ensure!(template(&bench)?.len() > LARGEST_BODY, "it comes from the bucket");
@@ -143,6 +143,20 @@ async fn under_a_stack_policy_the_whole_text_stays_and_a_changed_one_is_refused(
     ensure!(said.contains("SB3016") && said.contains("joint-template-3-") && !has_planted(&bench.model), "{said}");
     bench.delete(&stored).await?;
     assert_eq!(keys(&bench), before, "what others put beside it stays");
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_bucket_that_refuses_the_template_is_named_with_its_reason() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let stack = json!({ "name": STACK, "templateVersion": "3", "policyBody": ALLOW_ALL });
+    let program = with(named_cluster(), "/stack", stack);
+    both.apply(&program).await?;
+    make_whole(&both.terraform.model)?;
+    both.terraform.model.settings(|settings| settings.denied = vec!["s3:PutObject".to_owned()]);
+    let config = both.config(&with(program, "/ec2/workerCount", json!(4)));
+    let said = format!("{:?}", both.terraform.apply(&config).await?.told);
+    ensure!(said.contains("did not take the template") && said.contains("s3:PutObject"), "{said}");
     Ok(())
 }
 

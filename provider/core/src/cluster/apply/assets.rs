@@ -4,14 +4,15 @@ use std::collections::BTreeMap;
 
 use starburst_schema::{FIELDS, Field, Kind, fields};
 
+use super::request;
 use crate::cluster::custom_template::{CustomTemplate, Source, url_of};
 use crate::cluster::inputs::effective::text;
 use crate::cluster::inputs::local_files::{local_entries, unreadable};
 use crate::cluster::inputs::parameters::Uploaded;
 use crate::cluster::preflight::facts::Facts;
-use crate::failure::Failure;
+use crate::failure::{Failure, Message};
 use crate::path::Path;
-use crate::ports::{Ports, StackRequest, TemplateSource};
+use crate::ports::{Ports, Progress, StackRequest, TemplateSource};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::template::{self, LARGEST_BODY};
 use crate::value::Value;
@@ -156,20 +157,35 @@ pub async fn custom_template<'a>(
 }
 
 /// Sends the whole bundled template through a bucket, if the text for the request is too large or the stack has to
-/// keep the whole one. Where S3 does not take it, the request stays as it is.
+/// keep the `whole` one. A request that fits goes as it is if S3 refuses, with a warning.
+///
+/// # Errors
+/// The text is too large for the request, and no bucket took it.
 pub async fn host_bundled(
     ports: Ports<'_>,
     inputs: &Value,
     request: &mut StackRequest,
-    (version, whole): (u32, bool),
+    version: u32,
+    whole: bool,
     upload: Upload,
-) {
-    let is_needed = matches!(&request.template, TemplateSource::Text(text) if whole || text.body.len() > LARGEST_BODY);
-    let (true, Some(bundled), Some(bucket)) = (is_needed, template::version(version), bucket(inputs)) else { return };
-    let text = bundled.with_settings(&super::request::operational(inputs));
+) -> Result<(), Failure> {
+    let fits = request::refuse_too_large(request);
+    let is_needed = matches!(request.template, TemplateSource::Text(_)) && (whole || fits.is_err());
+    let (true, Some(bundled), Some(bucket)) = (is_needed, template::version(version), bucket(inputs)) else {
+        return fits;
+    };
+    let text = bundled.with_settings(&request::operational(inputs));
     let key = format!("{}/{TEMPLATE}{version}-{}.yaml", prefix(inputs), name_of(text.as_bytes()));
-    if let Ok(source) = hosted(ports, &bucket, &key, text, upload).await {
-        request.template = source;
+    match hosted(ports, &bucket, &key, text, upload).await {
+        Ok(source) => {
+            request.template = source;
+            Ok(())
+        }
+        Err(refused) => {
+            let warning = Message::new(format!("bucket {bucket} did not take the template: ")).then(refused.summary);
+            ports.progress.report(Progress::Warning(warning));
+            fits
+        }
     }
 }
 

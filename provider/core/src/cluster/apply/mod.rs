@@ -112,8 +112,7 @@ async fn first_request(
         own,
     });
     request.policy_body = pending::policy(inputs);
-    assets::host_bundled(ports, inputs, &mut request, (state.template_version, false), Upload::Yes).await;
-    request::refuse_too_large(&request)?;
+    assets::host_bundled(ports, inputs, &mut request, state.template_version, false, Upload::Yes).await?;
     state.derived = derived;
     Ok((request, state, facts.unconfirmed))
 }

@@ -109,9 +109,8 @@ pub async fn build(update: Update<'_>, facts: &Facts, upload: Upload) -> Result<
         request.parameters.insert(parameter.name.to_owned(), ParameterValue::Text(size));
     }
     secrets::count(&mut request, &mut state);
-    let form = (state.template_version, keeps_whole_text(ports, prior, plan).await?);
-    assets::host_bundled(ports, inputs, &mut request, form, upload).await;
-    request::refuse_too_large(&request)?;
+    let whole = keeps_whole_text(ports, prior, plan).await?;
+    assets::host_bundled(ports, inputs, &mut request, state.template_version, whole, upload).await?;
     Ok((request, state))
 }
 
