@@ -12,7 +12,7 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 use starburst_core::ports::{CloudFormation as _, DeleteRequest, OnFailure, ParameterValue, StackRequest};
 use starburst_core::ports::{Stack, TemplateSource};
-use starburst_core::template::{BODY, COORDINATORS, JSON, METASTORE, SUPERSET, VERSION, WORKERS, for_request};
+use starburst_core::template::{BODY, COORDINATORS, JSON, METASTORE, NEWEST, SUPERSET, VERSION, WORKERS};
 use starburst_provider::aws::{self, Aws as Clients, AwsConfig, StaticKeys};
 use starburst_tests::demo::Aws;
 use starburst_tests::demo::stand_in::{REGION, StandIn};
@@ -279,7 +279,7 @@ fn on_ministack() -> Result<()> {
     parameters.insert("ResourceTypes".to_owned(), "basic".to_owned());
     let parameters = parameters.into_iter().map(|(name, value)| (name, ParameterValue::Text(value))).collect();
     let request = StackRequest {
-        template: TemplateSource::Text(for_request(&parameters, &Json::Null)),
+        template: TemplateSource::Text(NEWEST.for_request(&parameters, &Json::Null)),
         parameters,
         tags: BTreeMap::new(),
         capabilities: vec!["CAPABILITY_IAM".to_owned()],

@@ -191,7 +191,7 @@ fn judged() -> Result<()> {
     let newest = template::version(template::VERSION).context("the newest version")?;
     let empty = newest.empty_by_default();
     let parameters = empty.map(|name| (name.to_owned(), ParameterValue::Text(String::new()))).chain(place).collect();
-    std::fs::write(&sent, template::for_request(&parameters, &Json::Null).body)?;
+    std::fs::write(&sent, template::NEWEST.for_request(&parameters, &Json::Null).body)?;
     files.push(sent);
     // What holds this up: a fault in a value is seen.
     let wrong = folder.path().join("wrong.json");

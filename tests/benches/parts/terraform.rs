@@ -249,7 +249,7 @@ resource "aws_cloudformation_stack" "joint" {{
 "#,
         ids["vpc_id"], ids["subnet_id"], ids["s3_root_mount"]
     );
-    let joint = starburst_core::template::for_request(&BTreeMap::new(), &serde_json::Value::Null).body;
+    let joint = starburst_core::template::NEWEST.for_request(&BTreeMap::new(), &serde_json::Value::Null).body;
     let files = [("main.tf", text.as_str()), ("joint.yaml", joint.as_str())];
     TerraformProject::new(ProjectOptions {
         env: stand_in.env(),

@@ -65,6 +65,14 @@ pub enum Replaces {
     Unknown,
 }
 
+impl Replaces {
+    /// Returns whether the client says that the cluster with this ARN is replaced.
+    #[must_use]
+    pub fn names(&self, id: &str) -> bool {
+        matches!(self, Self::Only(ids) if ids.contains(id))
+    }
+}
+
 impl Default for Replaces {
     fn default() -> Self {
         Self::Only(BTreeSet::new())

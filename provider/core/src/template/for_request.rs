@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use starburst_schema::{DERIVED, Derived, ParameterType};
 
 use super::conditions::Conditions;
-use super::{BODY, LARGEST_BODY, PACKED, VERSION, Version, compact_yaml, settings};
+use super::{LARGEST_BODY, PACKED, Version, compact_yaml, settings};
 use crate::ports::{ParameterValue, RequestText};
 
 /// What decides how a parameter is filled; the rest of a declaration is for people.
@@ -32,12 +32,6 @@ enum Fixed {
     OfPlugin,
     /// All of them.
     All,
-}
-
-/// Returns [`Version::for_request`] of the newest version.
-#[must_use]
-pub fn for_request(parameters: &BTreeMap<String, ParameterValue>, recorded: &Value) -> RequestText {
-    Version { number: VERSION, body: BODY }.for_request(parameters, recorded)
 }
 
 impl Version {

@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use super::{LARGEST_BODY, for_request};
+use super::LARGEST_BODY;
 use crate::cluster::custom_template::{mentioned, tree};
 use crate::ports::ParameterValue;
+use crate::template::NEWEST;
 use crate::template::tree as bundled;
 
 /// Room for the settings that are recorded in the metadata, some ten of them; what does not fit is left out.
@@ -86,14 +87,14 @@ fn resources(template: &Value) -> BTreeSet<&str> {
 fn a_cluster_with_everything_fits_a_request_with_its_settings() {
     let mut parameters = as_sent(EVERYTHING);
     let setting = "s".repeat(SETTINGS);
-    let body = for_request(&parameters, &serde_json::json!({ "stack.policyBody": setting })).body;
+    let body = NEWEST.for_request(&parameters, &serde_json::json!({ "stack.policyBody": setting })).body;
     assert!(body.len() <= LARGEST_BODY && body.contains(&setting), "{} bytes", body.len());
     // What a later request keeps is decided by CloudFormation. Passwords belong to another metastore, which has no volume.
     for name in ["ExternalRdbmsMetastorePassword", "S3AccessKey", "S3SecretKey", "AlluxioSecretProperties"] {
         parameters.insert(name.to_owned(), ParameterValue::Previous);
     }
     parameters.extend(texts(&[("MetastoreType", "postgresql")]));
-    let text = for_request(&parameters, &Value::Null).body;
+    let text = NEWEST.for_request(&parameters, &Value::Null).body;
     assert!(text.len() <= LARGEST_BODY, "{} bytes", text.len());
 }
 
@@ -104,13 +105,13 @@ fn it_fits_also_where_no_text_is_empty() {
     for (_, value) in parameters.iter_mut().filter(empty) {
         *value = ParameterValue::Text("given".to_owned());
     }
-    let size = for_request(&parameters, &Value::Null).body.len();
+    let size = NEWEST.for_request(&parameters, &Value::Null).body.len();
     assert!(size <= LARGEST_BODY, "{size} bytes");
 }
 
 #[test]
 fn the_node_script_goes_in_parameters_of_its_own() {
-    let text = for_request(&BTreeMap::new(), &Value::Null);
+    let text = NEWEST.for_request(&BTreeMap::new(), &Value::Null);
     let template = tree(&text.body).expect("a template");
     let node = &template["Resources"]["PackedNodeScript4"]["Metadata"]["Node"]["Fn::Join"][1];
     let names: Vec<&str> = node.as_array().expect("parts").iter().filter_map(|part| part["Ref"].as_str()).collect();
@@ -198,7 +199,7 @@ fn a_usual_cluster_keeps_what_an_update_in_the_console_may_switch_on() {
         ("RouteTables", "rtb-1"),
         ("VpcEndpoints", "yes,yes,yes,yes,yes,yes,yes,no,no,no"),
     ];
-    let text = for_request(&as_sent(&isolated), &Value::Null).body;
+    let text = NEWEST.for_request(&as_sent(&isolated), &Value::Null).body;
     println!("{} of {LARGEST_BODY} bytes", text.len());
     assert!(text.contains("properties=${AlluxioProperties}") && text.contains("\n Superset: "));
 }

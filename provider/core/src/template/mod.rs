@@ -16,9 +16,8 @@ use std::sync::LazyLock;
 use serde_json::Value;
 use starburst_schema::Role;
 
-pub use for_request::for_request;
 pub use settings::{Bundled, recognise};
-pub use versions::{Version, version};
+pub use versions::{NEWEST, Version, version};
 
 /// The template as people read it. It is too large for a request.
 pub const BODY: &str = include_str!("../../../../schema/generated/joint-template.yaml");

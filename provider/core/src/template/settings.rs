@@ -82,7 +82,7 @@ mod tests {
     fn settings_that_do_not_fit_a_request_are_left_out_longest_first() {
         let policy = "p".repeat(super::LARGEST_BODY);
         let settings = serde_json::json!({ "stack.policyBody": policy, "stack.onConflict": "wait" });
-        let body = crate::template::for_request(&std::collections::BTreeMap::new(), &settings).body;
+        let body = crate::template::NEWEST.for_request(&std::collections::BTreeMap::new(), &settings).body;
         assert!(body.len() <= super::LARGEST_BODY, "{} bytes", body.len());
         let bundled = recognise(&body).unwrap_or_default();
         assert_eq!(serde_json::Value::Object(bundled.settings), serde_json::json!({ "stack.onConflict": "wait" }));

@@ -15,6 +15,9 @@ const OLDER: &[Version] = &[
     Version { number: 3, body: include_str!("../../../../schema/template-versions/3.yaml") },
 ];
 
+/// The version that new clusters get.
+pub const NEWEST: Version = Version { number: VERSION, body: BODY };
+
 /// One version of the bundled template.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Version {
@@ -27,8 +30,7 @@ pub struct Version {
 /// Returns the version of a number; `None` for one that this build does not carry.
 #[must_use]
 pub fn version(number: u32) -> Option<Version> {
-    let newest = (number == VERSION).then_some(Version { number: VERSION, body: BODY });
-    newest.or_else(|| OLDER.iter().find(|version| version.number == number).copied())
+    OLDER.iter().copied().chain([NEWEST]).find(|version| version.number == number)
 }
 
 impl Version {

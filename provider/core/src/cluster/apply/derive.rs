@@ -251,7 +251,7 @@ impl DeriveContext<'_> {
             let path = Path::from(field);
             let uploaded = self.uploaded.get(&path).cloned();
             let Some(text) = uploaded.or_else(|| text(self.inputs, field)) else { continue };
-            if text.starts_with("arn:") && text.contains(":secretsmanager:") {
+            if passwords::is_reference(&text) {
                 arns.insert(passwords::secret_arn(&text).to_owned());
             } else if let Some(rest) = text.strip_prefix("s3://") {
                 let all = if field.path == packages::MIRROR_URI.path { "/*" } else { "" };

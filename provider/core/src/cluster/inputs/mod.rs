@@ -1,6 +1,7 @@
 //! What a program says: effective values, the template parameters that carry them, files and properties of the user's.
 
 pub(crate) mod catalogs;
+pub(crate) mod connectors;
 pub mod effective;
 pub(crate) mod equality;
 pub(crate) mod instance_types;

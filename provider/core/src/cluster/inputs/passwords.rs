@@ -8,6 +8,7 @@ use starburst_schema::Field;
 use starburst_schema::fields::alluxio::PROPERTIES;
 use starburst_schema::fields::catalogs::CATALOGS;
 
+use super::connectors::connectors;
 use crate::path::{Casing, Path};
 use crate::ports::ParameterValue;
 use crate::stack::token::sha256;
@@ -74,7 +75,7 @@ pub fn among(field: &Field, value: &Value) -> Vec<Password> {
     if field.path == PROPERTIES.path {
         maps.push((path, value));
     } else if field.path == CATALOGS.path {
-        maps.extend(super::catalogs::connectors(value).into_iter().map(|one| {
+        maps.extend(connectors(value).into_iter().map(|one| {
             (path.key(one.catalog).key(one.form).key("properties"), one.fields.at(&Path::field("properties")))
         }));
     }
@@ -150,6 +151,12 @@ pub fn parameters(inputs: &Value, prior: Option<&Value>) -> impl Iterator<Item =
         };
         ((*parameter).to_owned(), value)
     })
+}
+
+/// Returns whether a text names a secret of Secrets Manager.
+#[must_use]
+pub fn is_reference(text: &str) -> bool {
+    text.starts_with("arn:") && text.contains(":secretsmanager:")
 }
 
 /// Returns the ARN in a reference to a secret, which may go on with `:KEY:STAGE:VERSION` as in Amazon ECS.

@@ -1,5 +1,7 @@
 //! What a preview says about secrets that cannot stay hidden, and about what it costs to hide them. Repeats no value.
 
+use std::collections::BTreeSet;
+
 use starburst_schema::codes::input::{INPUT_NEEDS_VERSION, PASSWORD_UNKNOWN, SECRET_SHOWN, WEB_PORTS_CLOSED};
 use starburst_schema::fields::{alluxio, catalogs, stack};
 use starburst_schema::{Effect, Kind};
@@ -26,7 +28,7 @@ pub fn violations(prior: Option<&Prior>, inputs: &Value, version: u32) -> Vec<Vi
     }
     if (1..HIDES_PASSWORDS).contains(&version) {
         marks::walk(inputs, &Path::root(), &mut |path, text| {
-            if text.starts_with("arn:") && text.contains(":secretsmanager:") && passwords::secret_arn(&text) != text {
+            if passwords::is_reference(&text) && passwords::secret_arn(&text) != text {
                 let message =
                     Message::new(format!("nodes of template version {version} cannot read a key of a secret"));
                 let instead =
@@ -39,11 +41,12 @@ pub fn violations(prior: Option<&Prior>, inputs: &Value, version: u32) -> Vec<Vi
 }
 
 fn shown(inputs: &Value, hides: bool) -> Vec<Violation> {
-    let hidden = if hides { passwords::all(inputs) } else { Vec::new() };
+    let hidden: BTreeSet<Path> = passwords::all(inputs).into_iter().map(|password| password.path).collect();
+    let mut warned = BTreeSet::new();
     let mut found: Vec<Violation> = Vec::new();
     for leaf in marks::secret_leaves(inputs).into_iter().filter(reaches_aws) {
         let whole = Path::from(leaf.field);
-        let (path, message) = if hidden.iter().any(|password| password.path == leaf.path) {
+        let (path, message) = if hides && hidden.contains(&leaf.path) {
             (
                 &leaf.path,
                 "this secret reaches the nodes through Secrets Manager, but error messages can repeat it, and Terraform's state holds it",
@@ -52,7 +55,7 @@ fn shown(inputs: &Value, hides: bool) -> Vec<Violation> {
             let path = if marks::is_marked(inputs, &whole) { &whole } else { &leaf.path };
             (path, "this value is secret, and AWS shows it to everybody who may read the stack")
         };
-        if !found.iter().any(|told| told.path == *path) {
+        if warned.insert(path.clone()) {
             found.push(Violation::warning(&SECRET_SHOWN, path.clone(), Message::new(message), remedy(&leaf)));
         }
     }

@@ -1,11 +1,12 @@
 //! Rules of local files and folders. Reads them; calls no AWS.
 
+use std::collections::BTreeMap;
+
 use starburst_schema::codes::input::{EMPTY_SCRIPT, FOLDER_WITHOUT_ETC, UNREADABLE_FILE};
 use starburst_schema::{FIELDS, Kind};
 
 use super::{Case, configuration, contents, removed, single_machine};
 use crate::cluster::inputs::local_files::local_entries;
-use crate::cluster::plan::release;
 use crate::cluster::validate::Violations;
 use crate::failure::{Failure, Message};
 use crate::path::Path;
@@ -20,7 +21,8 @@ const TOP: &str = "etc/";
 /// A mistake of the plugin's own; a file that cannot be read is a violation.
 pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) -> Result<(), Failure> {
     let Case { prior, inputs, plan, .. } = *case;
-    let nodes_differ = release::changes(prior, inputs) || plan.template.other_version().is_some();
+    let nodes_differ = case.nodes_differ();
+    let mut shared = BTreeMap::new();
     for field in FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder)) {
         let path = Path::from(*field);
         let value = inputs.at(&path);
@@ -35,6 +37,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
                 removed::of_folder(case, &path, &entries, found);
                 single_machine::rules(plan.template.next_version(), &path, &entries, found);
                 contents::folder(&path, &entries, found);
+                shared.insert(path, single_machine::shared_settings(&entries));
             }
             Ok(Some(entries)) => {
                 script(&path, &entries, found);
@@ -48,7 +51,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
             Err(failure) => return Err(failure),
         }
     }
-    single_machine::compare_roles(ports, case, found).await;
+    single_machine::compare_roles(ports, case, &shared, found).await;
     Ok(())
 }
 

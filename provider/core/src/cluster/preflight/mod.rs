@@ -67,6 +67,11 @@ struct Case<'a> {
 }
 
 impl Case<'_> {
+    /// Returns whether the nodes get another release of Trino or another version of the template.
+    fn nodes_differ(&self) -> bool {
+        release::changes(self.prior, self.inputs) || self.plan.template.other_version().is_some()
+    }
+
     /// Returns the derived parameters as far as rules need them: local files have names of the right length only.
     fn derived(&self, inputs: &Value) -> BTreeMap<String, String> {
         let (bucket, prefix) = (assets::bucket(inputs).unwrap_or_default(), assets::prefix(inputs));
@@ -119,7 +124,7 @@ pub async fn preflight(
     let mut read = reads::read(ports, inputs, scope).await?;
     read.facts.account = account;
     if let Some(namesake) = &read.namesake
-        && !matches!(&requester.replaces, Replaces::Only(ids) if ids.contains(&namesake.id))
+        && !requester.replaces.names(&namesake.id)
         && pending::is_unconfirmed(ports, inputs, requester, namesake).await
     {
         read.facts.unconfirmed = Some(namesake.clone());
@@ -149,7 +154,7 @@ pub async fn preflight(
     if !is_custom {
         versions::rules(ports, prior, plan, &mut found).await?;
     }
-    if scope.assets || release::changes(prior, inputs) || plan.template.other_version().is_some() {
+    if scope.assets || case.nodes_differ() {
         files::rules(ports, &case, &mut found).await?;
     }
     // A replacement is checked when it deletes: the other clusters may be replaced with it.
@@ -194,7 +199,7 @@ fn lenient(settings: &Settings, mut violation: Violation) -> Violation {
 fn name(case: &Case<'_>, requester: &Requester, found: &mut Violations) {
     let (Some(namesake), None) = (&case.read.namesake, &case.read.facts.unconfirmed) else { return };
     // It goes first, whoever made it: an imported cluster keeps its former owner's tag until its first update.
-    if matches!(&requester.replaces, Replaces::Only(ids) if ids.contains(&namesake.id)) {
+    if requester.replaces.names(&namesake.id) {
         return;
     }
     if namesake.tags.get(OWNER_TAG).is_some_and(|owner| *owner == owner_tag(&requester.owner)) {

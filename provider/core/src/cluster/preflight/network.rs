@@ -158,7 +158,7 @@ fn endpoints_of_others(case: &Case<'_>, found: &mut Violations) {
     let facts = &case.read.facts;
     let is_used = |endpoint: &&VpcEndpoint| {
         let is_called = |service| is_called(case.inputs, service);
-        endpoint.service.rsplit('.').next().is_some_and(is_called) && facts.is_served_by(endpoint, case.inputs)
+        is_called(service(endpoint)) && facts.is_served_by(endpoint, case.inputs)
     };
     let all = facts.endpoints.iter().flatten().filter(is_used);
     let stacks: BTreeSet<&String> =
@@ -175,7 +175,7 @@ fn endpoints_of_others(case: &Case<'_>, found: &mut Violations) {
 
 fn endpoints_missing(case: &Case<'_>, found: &mut Violations) {
     let Some(endpoints) = &case.read.facts.endpoints else { return };
-    let there: BTreeSet<&str> = endpoints.iter().filter_map(|endpoint| endpoint.service.rsplit('.').next()).collect();
+    let there: BTreeSet<&str> = endpoints.iter().map(service).collect();
     let missing: Vec<&str> = template::ENDPOINT_SERVICES
         .iter()
         .copied()

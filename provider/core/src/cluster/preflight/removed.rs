@@ -6,7 +6,7 @@ use starburst_schema::fields::presto;
 
 use super::Case;
 use super::configuration::properties;
-use crate::cluster::inputs::catalogs;
+use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::plan::release;
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
@@ -59,7 +59,7 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
 pub fn of_catalogs(case: &Case<'_>, found: &mut Violations) {
     let Some(release) = release::installed(case.prior, case.inputs) else { return };
     let field = Path::from(&CATALOGS);
-    for connector in catalogs::connectors(case.inputs.at(&field)) {
+    for connector in connectors(case.inputs.at(&field)) {
         let place = field.key(connector.catalog).key(connector.form);
         let switches = Switches::of(
             &connector.pairs("properties").map(|(name, value)| (name.as_str(), value)).collect::<Vec<_>>(),

@@ -1,5 +1,7 @@
 //! Settings in the `etc` folder of a Trino on one machine that do not suit the nodes of a cluster.
 
+use std::collections::BTreeMap;
+
 use starburst_schema::Field;
 use starburst_schema::codes::input::SET_BY_NODE;
 use starburst_schema::fields::presto::{BOOTSTRAP_SCRIPT, COORDINATOR_CONFIGURATION, WORKER_CONFIGURATION};
@@ -60,13 +62,14 @@ pub fn rules(version: u32, path: &Path, entries: &[LocalEntry], found: &mut Viol
     }
 }
 
-/// Refuses folders that give coordinators and workers different values of a property that they must share.
-pub async fn compare_roles(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
+/// Refuses folders that give coordinators and workers different values of a property that they must share. `read`: the
+/// [`shared_settings`] of the folders that were read already.
+pub async fn compare_roles(ports: Ports<'_>, case: &Case<'_>, read: &BTreeMap<Path, String>, found: &mut Violations) {
     if case.plan.template.is_custom() {
         return;
     }
-    let Some(coordinators) = settings(ports, case.inputs, &COORDINATOR_CONFIGURATION).await else { return };
-    let Some(workers) = settings(ports, case.inputs, &WORKER_CONFIGURATION).await else { return };
+    let Some(coordinators) = settings(ports, case.inputs, &COORDINATOR_CONFIGURATION, read).await else { return };
+    let Some(workers) = settings(ports, case.inputs, &WORKER_CONFIGURATION, read).await else { return };
     // A bootstrap script may still correct the files.
     let make =
         if case.inputs.at(&Path::from(&BOOTSTRAP_SCRIPT)).is_null() { Violation::error } else { Violation::warning };
@@ -82,13 +85,20 @@ pub async fn compare_roles(ports: Ports<'_>, case: &Case<'_>, found: &mut Violat
     }
 }
 
-/// Returns the text of a folder's [`FILES`]; `None` for a folder that is not on this machine.
-async fn settings(ports: Ports<'_>, inputs: &Value, field: &Field) -> Option<String> {
+/// Returns the [`shared_settings`] of a folder; `None` for a folder that is not on this machine.
+async fn settings(ports: Ports<'_>, inputs: &Value, field: &Field, read: &BTreeMap<Path, String>) -> Option<String> {
     let path = Path::from(field);
     if inputs.at(&path).is_null() {
         return Some(String::new());
     }
-    let entries = local_entries(ports, &path, inputs.at(&path)).await.ok()??;
+    match read.get(&path) {
+        Some(text) => Some(text.clone()),
+        None => Some(shared_settings(&local_entries(ports, &path, inputs.at(&path)).await.ok()??)),
+    }
+}
+
+/// Returns the text of a folder's [`FILES`].
+pub fn shared_settings(entries: &[LocalEntry]) -> String {
     let files = entries.iter().filter(|entry| FILES.contains(&entry.name.as_str()));
-    Some(files.map(|entry| String::from_utf8_lossy(&entry.content)).collect::<Vec<_>>().join("\n"))
+    files.map(|entry| String::from_utf8_lossy(&entry.content)).collect::<Vec<_>>().join("\n")
 }

@@ -7,7 +7,8 @@ use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::hive_metastore;
 
 use super::{Rule, View, Violations};
-use crate::cluster::inputs::catalogs::{self, Connector, LONGEST, LONGEST_ARNS, Line};
+use crate::cluster::inputs::catalogs::{self, LONGEST, LONGEST_ARNS, Line};
+use crate::cluster::inputs::connectors::{Connector, connectors};
 use crate::failure::Message;
 use crate::path::Path;
 use crate::value::Value;
@@ -63,7 +64,7 @@ fn metastores(view: &View<'_>, found: &mut Violations) {
         return;
     }
     let catalogs = view.value(&CATALOGS);
-    for connector in catalogs::connectors(&catalogs).iter().filter(|one| one.takes_clusters_metastore()) {
+    for connector in connectors(&catalogs).iter().filter(|one| one.takes_clusters_metastore()) {
         let message = Message::new("the cluster has no metastore that knows the tables");
         let instead = Message::new("write `glue`, or choose a ").field(&hive_metastore::TYPE);
         found.error_at(&CATALOG_METASTORE, place(connector).key("metastore"), message, instead);
@@ -79,7 +80,7 @@ fn written<'a>(connector: &Connector<'a>, key: &str) -> Vec<(&'a String, &'a Val
 
 fn twice(view: &View<'_>, found: &mut Violations) {
     let catalogs = view.value(&CATALOGS);
-    for connector in catalogs::connectors(&catalogs) {
+    for connector in connectors(&catalogs) {
         let own = connector.own_lines("");
         let is_own = |name: &str| own.iter().filter_map(Line::name).any(|own| own == name);
         let plain = written(&connector, "properties");
@@ -99,7 +100,7 @@ fn twice(view: &View<'_>, found: &mut Violations) {
 /// Refuses secrets in the open; a reference such as `${ENV:NAME}` is none.
 fn in_the_open(view: &View<'_>, found: &mut Violations) {
     let catalogs = view.value(&CATALOGS);
-    for connector in catalogs::connectors(&catalogs) {
+    for connector in connectors(&catalogs) {
         for (name, value, path) in written(&connector, "properties") {
             let is_secret = SECRET_ENDINGS.iter().any(|ending| name.to_lowercase().ends_with(ending));
             if is_secret && !value.as_text().is_some_and(|text| text.starts_with("${")) {

@@ -6,7 +6,8 @@ use starburst_schema::fields::{catalogs, hive_metastore as hive};
 
 use super::alluxio::exactly_one_form;
 use super::{Rule, View, Violations};
-use crate::cluster::inputs::catalogs::{Connector, Line, connectors};
+use crate::cluster::inputs::catalogs::Line;
+use crate::cluster::inputs::connectors::{Connector, connectors};
 use crate::cluster::inputs::effective::effective;
 use crate::failure::Message;
 

@@ -1,0 +1,29 @@
+//! The connectors in the input `catalogs`, as the program writes them.
+
+use starburst_schema::fields::catalogs::CONNECTORS;
+
+use crate::path::Path;
+use crate::value::Value;
+
+/// One connector of a catalog, as the program writes it.
+#[derive(Debug, Clone, Copy)]
+pub struct Connector<'a> {
+    /// Name of the catalog.
+    pub catalog: &'a str,
+    /// Key of the connector.
+    pub form: &'static str,
+    /// What is written below it.
+    pub fields: &'a Value,
+}
+
+/// Returns the connectors of all catalogs that are known, by the names of the catalogs.
+#[must_use]
+pub fn connectors(catalogs: &Value) -> Vec<Connector<'_>> {
+    let all = catalogs.as_map().into_iter().flatten();
+    let each = all.flat_map(|(catalog, forms)| {
+        let written = CONNECTORS.iter().map(|form| (form.name, forms.at(&Path::root().key(form.name))));
+        let written = written.filter(|(_, fields)| fields.as_map().is_some());
+        written.map(|(form, fields)| Connector { catalog, form, fields })
+    });
+    each.collect()
+}
