@@ -4,5 +4,6 @@
 
 pub mod demo;
 pub mod output;
+pub mod peer;
 pub mod real;
 pub mod support;

@@ -1,7 +1,6 @@
 //! The plugin under Terraform: start, schema, and whole commands beside the official provider of AWS, which holds the
 //! same template as an `aws_cloudformation_stack` on the same stand-in.
 
-use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -18,6 +17,7 @@ use starburst_provider::terraform::wire::provider_client::ProviderClient;
 use starburst_tests::demo::Aws;
 use starburst_tests::demo::driver::variables;
 use starburst_tests::demo::stand_in::StandIn;
+use starburst_tests::peer;
 use tempfile::TempDir;
 
 use super::{CALLS, STARTS, Table};
@@ -105,16 +105,16 @@ struct Took(Duration, u64);
 fn beside(built: &Path, mirror: &Path, table: &mut Table) -> Result<()> {
     let stand_in = StandIn::start(Aws::Model, SPEED)?;
     let ours = ours(&stand_in, built)?;
-    let theirs = theirs(&stand_in, mirror)?;
+    let theirs = peer::project(&stand_in, mirror)?;
     let (mut own, mut peer) = (Commands::default(), Commands::default());
     for _ in 0..COMMANDS {
         own.round(&ours)?;
         peer.round(&theirs)?;
     }
     for (name, own, peer, mark) in [
-        ("no-change plan", &own.plan, &peer.plan, 20.0),
-        ("create", &own.create, &peer.create, 15.0),
-        ("update", &own.update, &peer.update, 15.0),
+        ("no-change plan", &own.plan, &peer.plan, 50.0),
+        ("create", &own.create, &peer.create, 25.0),
+        ("update", &own.update, &peer.update, 25.0),
     ] {
         let (mine, other) = (median(own), median(peer));
         let ratio = other.as_secs_f64() / mine.as_secs_f64();
@@ -129,7 +129,7 @@ fn beside(built: &Path, mirror: &Path, table: &mut Table) -> Result<()> {
     table.row(
         "peak memory of the provider",
         &format!("{mine:.1} MB against {other:.0} MB: 1/{:.0}", other / mine),
-        "≤ 1/20",
+        "≤ 1/25",
     );
     let size = |path: &Path| -> Result<f64> { Ok(std::fs::metadata(path)?.len() as f64 / 1e6) };
     let (mine, other) = (size(built)?, size(&executable(mirror)?)?);
@@ -212,50 +212,6 @@ fn ours(stand_in: &StandIn, built: &Path) -> Result<TerraformProject> {
         TerraformProject::new(ProjectOptions { env: stand_in.env(), plugin: Some(built.to_path_buf()), ..options })?;
     project.set_variables(&json!(variables(stand_in)))?;
     Ok(project)
-}
-
-/// Returns the same template and parameters in a stack of the official provider.
-fn theirs(stand_in: &StandIn, mirror: &Path) -> Result<TerraformProject> {
-    let ids = variables(stand_in);
-    let endpoint = stand_in.env().into_iter().find(|(name, _)| name == "AWS_ENDPOINT_URL").context("the endpoint")?.1;
-    let groups = ids["security_group_ids"].as_array().and_then(|groups| groups[0].as_str()).unwrap_or_default();
-    let text = format!(
-        r#"terraform {{
-  required_providers {{
-    aws = {{ source = "registry.terraform.io/hashicorp/aws" }}
-  }}
-}}
-provider "aws" {{
-  skip_credentials_validation = true
-  skip_requesting_account_id  = true
-  skip_metadata_api_check     = true
-  skip_region_validation      = true
-  endpoints {{ cloudformation = "{endpoint}" }}
-}}
-variable "tag" {{}}
-resource "aws_cloudformation_stack" "joint" {{
-  name          = "peer-dev"
-  template_body = file("joint.yaml")
-  capabilities  = ["CAPABILITY_IAM"]
-  parameters = {{
-    VPC                = {}
-    Subnet             = {}
-    SecurityGroups     = "{groups}"
-    WorkersCount       = 3
-    AlluxioS3RootMount = {}
-  }}
-  tags = {{ environment = var.tag }}
-}}
-"#,
-        ids["vpc_id"], ids["subnet_id"], ids["s3_root_mount"]
-    );
-    let joint = starburst_core::template::NEWEST.for_request(&BTreeMap::new(), &serde_json::Value::Null).body;
-    let files = [("main.tf", text.as_str()), ("joint.yaml", joint.as_str())];
-    TerraformProject::new(ProjectOptions {
-        env: stand_in.env(),
-        mirror: Some(mirror.to_path_buf()),
-        ..ProjectOptions::new(Client::Tofu, &files)
-    })
 }
 
 /// Returns the peer's executable in its mirror.

@@ -1,0 +1,87 @@
+//! The program that the benchmark compares the plugin with: the bundled template as an `aws_cloudformation_stack` of the
+//! official AWS provider.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use anyhow::{Context, Result};
+use real_clients::terraform::ProjectOptions;
+use real_clients::{Client, TerraformProject};
+use serde_json::{Value as Json, json};
+use starburst_core::ports::RequestText;
+use starburst_core::template::NEWEST;
+
+use crate::demo::driver::variables;
+use crate::demo::stand_in::StandIn;
+
+const STACK: &str = "peer-dev";
+const CAPABILITIES: [&str; 1] = ["CAPABILITY_IAM"];
+
+/// Returns the template with all its parameters, also those that carry the node script.
+fn request(stand_in: &StandIn) -> RequestText {
+    let ids = variables(stand_in);
+    let mut request = NEWEST.for_request(&BTreeMap::new(), &Json::Null);
+    for (name, value) in [
+        ("VPC", &ids["vpc_id"]),
+        ("Subnet", &ids["subnet_id"]),
+        ("SecurityGroups", &ids["security_group_ids"][0]),
+        ("WorkersCount", &json!("3")),
+        ("AlluxioS3RootMount", &ids["s3_root_mount"]),
+    ] {
+        request.parameters.insert(name.to_owned(), value.as_str().unwrap_or_default().to_owned());
+    }
+    request
+}
+
+/// Returns the program, whose variable `tag` changes the stack in place. `mirror` holds the AWS provider.
+pub fn project(stand_in: &StandIn, mirror: &Path) -> Result<TerraformProject> {
+    let endpoint = stand_in.env().into_iter().find(|(name, _)| name == "AWS_ENDPOINT_URL").context("the endpoint")?.1;
+    let RequestText { body, parameters } = request(stand_in);
+    let program = json!({
+        "terraform": { "required_providers": { "aws": { "source": "registry.terraform.io/hashicorp/aws" } } },
+        "provider": { "aws": {
+            "skip_credentials_validation": true,
+            "skip_requesting_account_id": true,
+            "skip_metadata_api_check": true,
+            "skip_region_validation": true,
+            "endpoints": { "cloudformation": endpoint },
+        } },
+        "variable": { "tag": {} },
+        "resource": { "aws_cloudformation_stack": { "joint": {
+            "name": STACK,
+            "template_body": "${file(\"joint.yaml\")}",
+            "capabilities": CAPABILITIES,
+            "parameters": parameters,
+            "tags": { "environment": "${var.tag}" },
+        } } },
+    });
+    TerraformProject::new(ProjectOptions {
+        env: stand_in.env(),
+        mirror: Some(mirror.to_path_buf()),
+        ..ProjectOptions::new(Client::Tofu, &[("main.tf.json", &program.to_string()), ("joint.yaml", &body)])
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use anyhow::anyhow;
+
+    use super::*;
+    use crate::demo::Aws;
+    use crate::demo::stand_in::REGION;
+
+    #[test]
+    fn the_stack_of_the_peer_can_be_created() -> Result<()> {
+        let stand_in = StandIn::start(Aws::Model, 600.0)?;
+        let model = stand_in.world().context("the simulator")?;
+        let RequestText { body, parameters } = request(&stand_in);
+        let parameters: Vec<Json> =
+            parameters.iter().map(|(name, value)| json!({ "ParameterKey": name, "ParameterValue": value })).collect();
+        let create =
+            json!({ "StackName": STACK, "TemplateBody": body, "Parameters": parameters, "Capabilities": CAPABILITIES });
+        model.call("cloudformation", "CreateStack", create).map_err(|error| anyhow!("{error}"))?;
+        model.settle(100_000);
+        assert_eq!(model.stack_status(REGION, STACK).as_deref(), Some("CREATE_COMPLETE"));
+        Ok(())
+    }
+}
