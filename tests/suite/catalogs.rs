@@ -73,11 +73,12 @@ async fn what_a_running_trino_cannot_take_replaces_nodes_as_the_preview_says() -
     let inputs = bench.checked(Some(&stored.inputs), &with_catalogs(secret)).await?;
     let plan = |inputs: &Json| {
         let value = starburst_core::value::Value::from(inputs);
-        let prior = starburst_core::cluster::Prior {
-            id: stored.id.clone(),
-            inputs: starburst_core::value::Value::from(&stored.inputs),
-            outputs: starburst_core::value::Value::from(&stored.outputs),
-        };
+        let prior = starburst_core::cluster::Prior::new(
+            stored.id.clone(),
+            starburst_core::value::Value::from(&stored.inputs),
+            starburst_core::value::Value::from(&stored.outputs),
+        )
+        .expect("a known form");
         starburst_core::cluster::plan(Some(&prior), &value).rolls.iter().map(|roll| roll.role).collect::<Vec<_>>()
     };
     assert_eq!(plan(&inputs).len(), 2, "coordinators and workers get a new variable");

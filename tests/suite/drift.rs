@@ -68,14 +68,14 @@ impl Drifting {
         let config = Value::from(&json!({ "region": REGION }));
         let connection = started.world.connect(&config).await.map_err(|failure| anyhow!("{failure:?}"))?;
         let requester = Requester::new(Client::Pulumi, starburst_tests::support::pulumi::URN);
-        let prior = Prior { id: String::new(), inputs: Value::Null, outputs: Value::Null };
+        let prior = Prior::new(String::new(), Value::Null, Value::Null).expect("a known form");
         let mut made = Self { started, connection, requester, said: Said::default(), prior, notes: Vec::new() };
         let inputs = made.checked(&program())?;
         let ports = made.connection.ports(&Never, &made.said);
         let applied =
             cluster::create(cluster::Context::new(ports, &made.requester, made.connection.settings()), &inputs).await;
         let applied = applied.map_err(|failed| anyhow!("create: {:?}", failed.failure))?;
-        made.prior = Prior { id: applied.id, inputs, outputs: applied.outputs };
+        made.prior = Prior::new(applied.id, inputs, applied.outputs).expect("a known form");
         Ok(made)
     }
 
@@ -95,7 +95,7 @@ impl Drifting {
         let read = cluster::read(ports, self.connection.settings(), &self.prior.id, Some(&self.prior)).await;
         let read = read.map_err(|failure| anyhow!("read: {failure:?}"))?.context("it is gone")?;
         self.notes = read.notes.iter().map(|note| note.render(Client::Pulumi)).collect();
-        self.prior = Prior { id: read.id, inputs: read.inputs, outputs: read.outputs };
+        self.prior = Prior::new(read.id, read.inputs, read.outputs).expect("a known form");
         let plan = cluster::plan(Some(&self.prior), program);
         let paths = plan.changes.iter().map(|change| change.path.render(Casing::Camel)).collect();
         let drift = |note: &&String| note.starts_with("drift: ") && !note.contains("resources compared");
@@ -132,11 +132,11 @@ impl Drifting {
         let done = cluster::update(context, &self.prior, program).await;
         let done = done.map_err(|failed| {
             if let Some(partial) = failed.partial {
-                self.prior = Prior { id: partial.id, inputs: program.clone(), outputs: partial.outputs };
+                self.prior = Prior::new(partial.id, program.clone(), partial.outputs).expect("a known form");
             }
             anyhow!("update: {:?}", failed.failure)
         })?;
-        self.prior = Prior { id: done.id, inputs: program.clone(), outputs: done.outputs };
+        self.prior = Prior::new(done.id, program.clone(), done.outputs).expect("a known form");
         Ok(())
     }
 }

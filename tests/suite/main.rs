@@ -10,6 +10,7 @@ mod faults;
 mod generate;
 mod kill_matrix;
 mod lifecycle;
+mod newer_record;
 mod ownership;
 mod parity;
 mod permissions;

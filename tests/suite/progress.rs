@@ -214,7 +214,7 @@ async fn every_event_is_in_the_progress_file_once_and_in_order() -> Result<()> {
     let created = events(&started.model, &made.id)?;
     same("create", &new_lines()?, &created)?;
 
-    let prior = Prior { id: made.id, inputs, outputs: made.outputs };
+    let prior = Prior::new(made.id, inputs, made.outputs).expect("a known form");
     let (inputs, sink) = (checked(&roll), file());
     let changed =
         cluster::update(cluster::Context::new(connection.ports(&Never, &sink), &requester, settings), &prior, &inputs)
@@ -224,7 +224,7 @@ async fn every_event_is_in_the_progress_file_once_and_in_order() -> Result<()> {
     same("roll", &new_lines()?, &rolled[created.len()..])?;
 
     started.model.fail_resource("AWS::Logs::LogGroup", Phase::Update, "quota", 1);
-    let prior = Prior { id: changed.id, inputs, outputs: changed.outputs };
+    let prior = Prior::new(changed.id, inputs, changed.outputs).expect("a known form");
     let (inputs, sink) = (checked(&fails), file());
     let failed =
         cluster::update(cluster::Context::new(connection.ports(&Never, &sink), &requester, settings), &prior, &inputs)

@@ -72,7 +72,7 @@ impl Roll {
         let ports = connection.ports(&lines, &lines);
         let made = cluster::create(cluster::Context::new(ports, &requester(), connection.settings()), &inputs).await;
         let made = made.map_err(|failed| anyhow!("{}", failed.failure.render(Client::Pulumi)))?;
-        let prior = Prior { id: made.id, inputs, outputs: made.outputs };
+        let prior = Prior::new(made.id, inputs, made.outputs).expect("a known form");
         Ok(Self { started, connection, prior })
     }
 
@@ -128,11 +128,11 @@ impl Roll {
         let updated = cluster::update(context, &self.prior, after).await;
         let updated = updated.map_err(|failed| {
             if let Some(partial) = failed.partial {
-                self.prior = Prior { id: partial.id, inputs: after.clone(), outputs: partial.outputs };
+                self.prior = Prior::new(partial.id, after.clone(), partial.outputs).expect("a known form");
             }
             anyhow!("update: {}", failed.failure.render(Client::Pulumi))
         })?;
-        self.prior = Prior { id: updated.id, inputs: after.clone(), outputs: updated.outputs };
+        self.prior = Prior::new(updated.id, after.clone(), updated.outputs).expect("a known form");
         let lines = lines.0.into_inner().map_err(|_| anyhow!("poisoned"))?;
         Ok((previewed.plan, lines))
     }

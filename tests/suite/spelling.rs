@@ -74,7 +74,7 @@ fn another_spelling_is_no_change_and_the_first_one_stays() {
         let path = Path::from(*field);
         let example: Json = serde_json::from_str(field.example).expect(field.path);
         let first = checked(&program(field, &example), None);
-        let prior = Prior { id: "arn".to_owned(), inputs: first.clone(), outputs: Value::Null };
+        let prior = Prior::new("arn", first.clone(), Value::Null).expect("a known form");
         for other in spellings(field, &example) {
             let next = checked(&program(field, &other), Some(&first));
             assert_eq!(next.at(&path).exposed(), first.at(&path).exposed(), "{}: {other}", field.path);

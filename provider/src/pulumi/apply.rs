@@ -9,10 +9,10 @@ use tonic::Status;
 use super::check::in_words;
 use super::decode::decode;
 use super::encode::{Unknowns, encode};
-use super::errors;
 use super::provider::{Operation, Provider, known_type};
 use super::views::{Owner, Views};
 use super::wire::{CreateRequest, CreateResponse, DeleteRequest, UpdateRequest, UpdateResponse};
+use super::{errors, import};
 
 /// Makes a cluster, or previews one.
 pub async fn create(provider: &Provider, request: CreateRequest) -> Result<CreateResponse, Status> {
@@ -43,7 +43,7 @@ pub async fn create(provider: &Provider, request: CreateRequest) -> Result<Creat
     progress.close(owner).await;
     let made = made.map_err(|failed| errors::failed_apply(&failed))?;
     provider.run().created(&made.id);
-    provider.run().claimed.extend(is_claimed(&made.outputs).then(|| made.id.clone()));
+    provider.run().claimed.extend(made.record.claimed.then(|| made.id.clone()));
     let properties = Some(encode(&made.outputs, Unknowns::LeftOut));
     Ok(CreateResponse { id: made.id, properties, refresh_before_update })
 }
@@ -51,11 +51,7 @@ pub async fn create(provider: &Provider, request: CreateRequest) -> Result<Creat
 /// Changes a cluster, or previews the change.
 pub async fn update(provider: &Provider, request: UpdateRequest) -> Result<UpdateResponse, Status> {
     known_type(&request.r#type, &request.urn)?;
-    let prior = Prior {
-        id: request.id.clone(),
-        inputs: decode(request.old_inputs.as_ref())?,
-        outputs: decode(request.olds.as_ref())?,
-    };
+    let prior = import::stored(&request.id, request.old_inputs.as_ref(), request.olds.as_ref())?;
     let inputs = decode(request.news.as_ref())?;
     let refresh_before_update = cluster::is_wanted_before_updates(&inputs);
     let operation = provider.operation_in(&request.urn, &inputs).await.map_err(|failure| errors::status(&failure))?;
@@ -81,10 +77,6 @@ pub async fn update(provider: &Provider, request: UpdateRequest) -> Result<Updat
     Ok(UpdateResponse { properties, refresh_before_update })
 }
 
-fn is_claimed(outputs: &Value) -> bool {
-    cluster::state::ClusterState::among(outputs).is_ok_and(|state| state.claimed)
-}
-
 /// Marks the secrets in whatever the state gets of an apply.
 fn mark_secrets(provider: &Provider, result: &mut Result<Applied, FailedApply>) {
     if let Ok(applied) | Err(FailedApply { partial: Some(applied), .. }) = result {
@@ -95,19 +87,15 @@ fn mark_secrets(provider: &Provider, result: &mut Result<Applied, FailedApply>) 
 /// Removes a cluster; one that is gone already is removed.
 pub async fn delete(provider: &Provider, request: DeleteRequest) -> Result<(), Status> {
     known_type(&request.r#type, &request.urn)?;
-    let prior = Prior {
-        id: request.id.clone(),
-        inputs: decode(request.old_inputs.as_ref())?,
-        outputs: decode(request.properties.as_ref())?,
-    };
+    let prior = import::stored(&request.id, request.old_inputs.as_ref(), request.properties.as_ref())?;
     let mut operation =
         provider.operation_in(&request.urn, &prior.inputs).await.map_err(|failure| errors::status(&failure))?;
     operation.hide_secrets_of(&prior.inputs);
     let views = provider.views(&request.resource_status_address, &request.resource_status_token, request.old_views);
     operation.progress.show(Views::of(&request.urn, views));
-    let unfinished = cluster::is_under_way(&prior.outputs);
+    let unfinished = prior.is_under_way();
     // A state can hold a stack that nobody confirmed, after an import. A forced replacement then takes it over.
-    let is_replaced_by_itself = provider.run().claimed.contains(&prior.id) && !is_claimed(&prior.outputs);
+    let is_replaced_by_itself = provider.run().claimed.contains(&prior.id) && !prior.record.claimed;
     if is_replaced_by_itself || provider.run().keeps(&prior.id) || provider.run().took_over(&prior.id, unfinished) {
         operation.progress.warning(format!(
             "stack {} is not deleted: the state held it twice, and the program keeps the other entry",

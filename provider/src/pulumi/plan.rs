@@ -2,26 +2,22 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use starburst_core::cluster::{self, Plan, Prior};
+use starburst_core::cluster::{self, Plan};
 use starburst_core::path::{Casing, Path, Step};
 use starburst_core::value::Value;
 use tonic::Status;
 
 use super::decode::decode;
-use super::errors;
 use super::provider::{Provider, known_type};
 use super::wire::diff_response::DiffChanges;
 use super::wire::property_diff::Kind;
 use super::wire::{DiffRequest, DiffResponse, PropertyDiff};
+use super::{errors, import};
 
 /// Returns what the change of inputs does.
 pub async fn diff(provider: &Provider, request: &DiffRequest) -> Result<DiffResponse, Status> {
     known_type(&request.r#type, &request.urn)?;
-    let prior = Prior {
-        id: request.id.clone(),
-        inputs: decode(request.old_inputs.as_ref())?,
-        outputs: decode(request.olds.as_ref())?,
-    };
+    let prior = import::stored(&request.id, request.old_inputs.as_ref(), request.olds.as_ref())?;
     let mut inputs = decode(request.news.as_ref())?;
     // An up has done so already, and a refresh has not.
     for path in request.ignore_changes.iter().filter_map(|text| Path::parse(text)) {

@@ -167,7 +167,7 @@ fn same_name(name: &str) -> Diagnostic {
 }
 
 async fn update(provider: &Provider, stored: &Value, asked: &Asked) -> Result<wire::Response, Refused> {
-    let prior = asked::prior(stored, &asked.private, Some(&asked.config));
+    let prior = asked::prior(stored, &asked.private, Some(&asked.config))?;
     let inputs = inputs(provider, asked, Some(&prior.inputs)).await?;
     let operation = opened(provider, &inputs).await?;
     operation.hide_secrets_of(&prior.inputs);
@@ -192,7 +192,7 @@ async fn update(provider: &Provider, stored: &Value, asked: &Asked) -> Result<wi
 }
 
 async fn delete(provider: &Provider, stored: &Value, known: Private) -> Result<wire::Response, Refused> {
-    let prior = asked::prior(stored, &known, None);
+    let prior = asked::prior(stored, &known, None)?;
     if known.superseded {
         let detail = format!("Stack {} goes on as the object that took its place; nothing was deleted.", prior.id);
         return Ok(nothing(vec![diagnostics::warning("The replaced object is forgotten", detail)]));
@@ -237,7 +237,7 @@ async fn opened(provider: &Provider, inputs: &Value) -> Result<Operation, Refuse
 
 /// Returns the state after a create or update: what the plan promised, and what it left open.
 fn answer(asked: &Asked, inputs: &Value, applied: &Applied, private: Private) -> wire::Response {
-    let filled = cluster::computed_values(inputs, &applied.outputs);
+    let filled = cluster::computed_values(inputs, &applied.record);
     let state = planned::settled(&CLUSTER, &asked.planned, &applied.id, &applied.outputs, &filled);
     let private = tree::describing(private.recording(&applied.outputs), inputs, Some(&asked.config), &CLUSTER);
     kept(&state, &private, Vec::new())

@@ -14,12 +14,10 @@ use super::wire::deferred::Reason;
 use super::wire::{ClientCapabilities, Deferred, Diagnostic};
 
 /// Returns the cluster behind a stored state, as the core knows it.
-pub fn prior(stored: &Value, private: &Private, config: Option<&Value>) -> Prior {
-    Prior {
-        id: stored.at(&Path::root().key("id")).as_text().unwrap_or_default().to_owned(),
-        inputs: tree::prior_inputs(stored, private, config, &CLUSTER),
-        outputs: private.with_record(tree::outputs(stored)),
-    }
+pub fn prior(stored: &Value, private: &Private, config: Option<&Value>) -> Result<Prior, Vec<Diagnostic>> {
+    let id = stored.at(&Path::root().key("id")).as_text().unwrap_or_default();
+    Prior::new(id, tree::prior_inputs(stored, private, config, &CLUSTER), private.with_record(tree::outputs(stored)))
+        .map_err(|failure| diagnostics::failure(&failure, &CLUSTER))
 }
 
 /// Returns what stands for a provider that cannot reach AWS before other resources exist, where the client takes that.

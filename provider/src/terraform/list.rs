@@ -65,6 +65,6 @@ async fn object(operation: &super::provider::Operation, listed: &Listed) -> Resu
         let detail = format!("Stack {} was deleted while the list was made.", listed.name);
         return Err(vec![diagnostics::warning("A cluster is gone", detail)]);
     };
-    let filled = cluster::computed_values(&found.inputs, &found.outputs);
+    let filled = cluster::computed_values(&found.inputs, &found.record);
     Ok(tree::observed(&CLUSTER, &Value::Null, &found.inputs, &found.outputs, &filled))
 }

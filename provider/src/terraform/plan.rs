@@ -56,7 +56,7 @@ async fn planned(provider: &Provider, request: &wire::Request) -> Result<wire::R
     }
     let config = object(request.config.as_ref())?.unwrap_or_default();
     let private = private::parse(&request.prior_private)?;
-    let prior = stored.as_ref().map(|stored| asked::prior(stored, &private, Some(&config)));
+    let prior = stored.as_ref().map(|stored| asked::prior(stored, &private, Some(&config))).transpose()?;
     let inputs = tree::inputs(&config, &CLUSTER);
     let checked = check::checked(provider, inputs, prior.as_ref().map(|prior| &prior.inputs)).await;
     let errors = checked.errors();
@@ -67,7 +67,7 @@ async fn planned(provider: &Provider, request: &wire::Request) -> Result<wire::R
     if let Some(prior) = &prior {
         provider.run().made(&prior.id, &private.apply);
     }
-    let resumes = prior.as_ref().is_some_and(|prior| cluster::is_under_way(&prior.outputs));
+    let resumes = prior.as_ref().is_some_and(Prior::is_under_way);
     let timeout = asked::timeout(&config, if prior.is_some() { "update" } else { "create" })?;
     // A client plans once more on its way to the apply. With create_before_destroy an error would then leave the old cluster
     // to be destroyed by the next run, while one of the apply itself gives it back.

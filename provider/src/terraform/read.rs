@@ -46,7 +46,7 @@ async fn observed(provider: &Provider, request: &wire::Request) -> Result<wire::
     if was_killed {
         known = tree::describing(known, &Value::Null, None, &CLUSTER);
     }
-    let prior = asked::prior(&stored, &known, None);
+    let prior = asked::prior(&stored, &known, None)?;
     let operation =
         provider.operation(&prior.inputs).await.map_err(|failure| diagnostics::failure(&failure, &CLUSTER))?;
     operation.hide_secrets_of(&prior.inputs);
@@ -64,7 +64,7 @@ async fn observed(provider: &Provider, request: &wire::Request) -> Result<wire::
 }
 
 fn answer(found: &ReadCluster, stored: &Value, known: &Private, diagnostics: Vec<Diagnostic>) -> wire::Response {
-    let filled = cluster::computed_values(&found.inputs, &found.outputs);
+    let filled = cluster::computed_values(&found.inputs, &found.record);
     let state = tree::observed(&CLUSTER, stored, &found.inputs, &found.outputs, &filled);
     let private = tree::describing(known.clone().recording(&found.outputs), &found.inputs, None, &CLUSTER);
     wire::Response {

@@ -73,7 +73,7 @@ pub fn batches(model: &World, logical: &str, from: usize) -> Vec<usize> {
 /// Returns what the core plans for checked inputs.
 pub fn planned(stored: &Stored, inputs: &Json) -> Plan {
     let prior =
-        Prior { id: stored.id.clone(), inputs: Value::from(&stored.inputs), outputs: Value::from(&stored.outputs) };
+        Prior::new(stored.id.clone(), Value::from(&stored.inputs), Value::from(&stored.outputs)).expect("a known form");
     plan(Some(&prior), &Value::from(inputs))
 }
 

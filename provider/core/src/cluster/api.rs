@@ -4,16 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use starburst_schema::{Effect, Role};
 
+use super::state::{ClusterState, STATE_KEY};
 use crate::failure::{Client, Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::Ports;
 use crate::template;
 use crate::time::Millis;
 use crate::value::Value;
-
-/// Name of the hidden output in which the plugin keeps what a later run needs and AWS does not give back. Clients do
-/// not show keys that begin with two underscores.
-pub const STATE_KEY: &str = "__state";
 
 /// What the provider's configuration means for a cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -122,6 +119,24 @@ pub struct Prior {
     pub inputs: Value,
     /// Outputs, [`STATE_KEY`] included.
     pub outputs: Value,
+    /// The record among the outputs.
+    pub record: ClusterState,
+}
+
+impl Prior {
+    /// Reads what a client has stored. This is the only place that parses the record.
+    ///
+    /// # Errors
+    /// A newer plugin wrote the record in a form that this one does not know.
+    pub fn new(id: impl Into<String>, inputs: Value, outputs: Value) -> Result<Self, Failure> {
+        Ok(Self { id: id.into(), inputs, record: ClusterState::read(&outputs)?, outputs })
+    }
+
+    /// Returns whether an earlier run left an operation under way.
+    #[must_use]
+    pub const fn is_under_way(&self) -> bool {
+        self.record.operation.is_some()
+    }
 }
 
 /// One field that changes.
@@ -349,6 +364,16 @@ pub struct Applied {
     pub id: String,
     /// Outputs, [`STATE_KEY`] included.
     pub outputs: Value,
+    /// The record among the outputs. [`Applied::change_record`] keeps both the same.
+    pub record: ClusterState,
+}
+
+impl Applied {
+    /// Changes the record, also among the outputs.
+    pub fn change_record(&mut self, change: impl FnOnce(&mut ClusterState)) {
+        change(&mut self.record);
+        self.outputs.put(&Path::root().key(STATE_KEY), self.record.to_value());
+    }
 }
 
 /// An operation that did not end well.
@@ -376,6 +401,8 @@ pub struct ReadCluster {
     pub inputs: Value,
     /// Outputs, [`STATE_KEY`] included.
     pub outputs: Value,
+    /// The record among the outputs.
+    pub record: ClusterState,
     /// What the user should know: what was not checked, a newer image, a stuck status.
     pub notes: Vec<Message>,
     /// What the next apply does about a stack that is at work or failed; `None` for one that is ready, and for an

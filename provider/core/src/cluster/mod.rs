@@ -36,6 +36,7 @@ pub use observe::lookup::lookup;
 pub use observe::read::{list, read};
 pub use observe::size_change::last_size_change;
 pub use observe::{guard, outputs};
-pub use plan::computed_values::{computed_values, is_under_way, may_change};
+pub use plan::computed_values::{computed_values, may_change};
 pub use plan::{plan, plan_under, refuse_errors};
+pub use state::STATE_KEY;
 pub use validate::text_of;

@@ -12,7 +12,6 @@ use super::observe::read::all_stacks;
 use super::preflight::facts::Facts;
 use super::request::CLUSTER_TAG;
 use super::scaling;
-use super::state::ClusterState;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::{CallErrorKind, CallResult, Ports, Progress, Stack, Subnet, VpcEndpoint};
@@ -121,7 +120,7 @@ async fn checked_users(
 
 /// Returns the other clusters that have no way out and call a service through an endpoint that would go.
 async fn users(ports: Ports<'_>, prior: &Prior, kept: &[&str]) -> CallResult<Vec<Stack>> {
-    let had = made(ClusterState::of(Some(prior)).unwrap_or_default().derived.get(PARAMETER));
+    let had = made(prior.record.derived.get(PARAMETER));
     let loses_some = uses_custom_template(&prior.inputs) || had.iter().any(|service| !kept.contains(service));
     let Some(vpc) = text(&prior.inputs, &network::VPC_ID).filter(|_| loses_some) else { return Ok(Vec::new()) };
     let mut going = ports.compute.vpc_endpoints(&vpc).await?;

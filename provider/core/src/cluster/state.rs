@@ -5,11 +5,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
+use starburst_schema::codes;
 
-use super::api::{Prior, STATE_KEY};
-use super::custom_template::CustomTemplate;
+use crate::failure::{Failure, FailureKind, Message};
+use crate::path::Path;
 use crate::stack::PendingOperation;
 use crate::value::Value;
+
+/// Name of the hidden output in which the plugin keeps what a later run needs and AWS does not give back. Clients do
+/// not show keys that begin with two underscores.
+pub const STATE_KEY: &str = "__state";
 
 /// The newest form that this build writes.
 pub const STATE_VERSION: u32 = 1;
@@ -75,33 +80,20 @@ fn is_zero(number: &u64) -> bool {
 }
 
 impl ClusterState {
-    /// Returns the record in a prior; an empty one where there is none (an import), `Err` with the version for one that
-    /// a newer plugin wrote.
+    /// Reads the record among the outputs of a client's state. It is empty where there is none, as for an import.
     ///
     /// # Errors
-    /// The version, when it is newer than this build knows.
-    pub fn of(prior: Option<&Prior>) -> Result<Self, u32> {
-        Self::among(prior.map_or(&Value::Null, |prior| &prior.outputs))
-    }
-
-    /// Returns the same record, looked for among outputs.
-    ///
-    /// # Errors
-    /// See [`ClusterState::of`].
-    pub fn among(outputs: &Value) -> Result<Self, u32> {
-        let Some(text) = outputs.as_map().and_then(|outputs| outputs.get(STATE_KEY)).and_then(Value::as_text) else {
+    /// A newer plugin wrote it in a form that this one does not know.
+    pub(super) fn read(outputs: &Value) -> Result<Self, Failure> {
+        let Some(text) = outputs.at(&Path::root().key(STATE_KEY)).as_text() else {
             return Ok(Self { version: STATE_VERSION, ..Self::default() });
         };
-        let state: Self = serde_json::from_str(text).unwrap_or_default();
-        if state.version > STATE_VERSION { Err(state.version) } else { Ok(state) }
-    }
-
-    /// Notes which template the next operation leaves the stack with: the user's, else this version of the bundled one.
-    pub fn own(&mut self, own: Option<&CustomTemplate>, version: u32) {
-        self.template_version = if own.is_some() { 0 } else { version };
-        self.shown_outputs = own.and_then(|own| own.shown.clone());
-        self.secret_parameters = own.map(|own| own.secret.clone()).unwrap_or_default();
-        self.imported_template = None;
+        // The version comes first: the other fields of a newer form may have other types.
+        let json: serde_json::Value = serde_json::from_str(text).unwrap_or_default();
+        match json["version"].as_u64() {
+            Some(version) if version > u64::from(STATE_VERSION) => Err(newer_state(version)),
+            _ => Ok(serde_json::from_value(json).unwrap_or_default()),
+        }
     }
 
     /// Returns the form in which it stands among the outputs: one text, so that no client reformats it.
@@ -109,4 +101,15 @@ impl ClusterState {
     pub fn to_value(&self) -> Value {
         Value::Text(serde_json::to_string(self).unwrap_or_default())
     }
+}
+
+fn newer_state(version: u64) -> Failure {
+    Failure::new(
+        FailureKind::Refused,
+        &codes::refused::NEWER_STATE,
+        Message::new(format!(
+            "the state was written in form {version}, and this version of the plugin reads form {STATE_VERSION} and older"
+        )),
+    )
+    .hint(Message::new("install the plugin version that wrote the state, or a newer one"))
 }

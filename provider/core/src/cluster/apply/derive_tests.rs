@@ -307,7 +307,7 @@ fn the_template_rolls_as_the_preview_says() {
                 assert!(number("WorkersMinInService") < number(WORKER_MAXIMUM), "AWS refuses it otherwise");
                 let mut after = before.clone();
                 after.put(&Path::field("ec2.workerInstanceType"), Value::text("r5.xlarge"));
-                let prior = Prior { id: STACK_ID.to_owned(), inputs: before, outputs: Value::Null };
+                let prior = Prior::new(STACK_ID, before, Value::Null).expect("a known form");
                 let plan = crate::cluster::plan(Some(&prior), &after);
                 let roll = plan.rolls.first().expect("a roll");
                 let said = (roll.batch_size, roll.batches, roll.floor, roll.largest);

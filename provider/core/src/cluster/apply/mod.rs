@@ -30,7 +30,7 @@ use super::interruption::unless_cancelled;
 use super::observe::provisioned_product::{self, Wanted};
 use super::observe::{self, guard, outputs};
 use super::plan::{plan_at, refuse_errors, rolls, template_version};
-use super::state::ClusterState;
+use super::state::{ClusterState, STATE_KEY};
 use super::{custom_template, diagnosis, preflight, scaling, shared_endpoints};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::{Ports, Progress, Stack, StackRequest, until_cancelled};
@@ -83,7 +83,7 @@ async fn first_request(
     let facts = preflight::preflight(context, None, inputs, plan).await?;
     let (uploaded, mut state) =
         update_request::prepare(ports, inputs, None, ClusterState::default(), Upload::Yes).await?;
-    state.own(facts.own.as_ref(), template_version::target_version(None, inputs));
+    update_request::note_template(&mut state, facts.own.as_ref(), template_version::target_version(None, inputs));
     state.default_tags = Some(settings.default_tags.clone());
     state.derived = derive::derive(&derive::DeriveContext {
         inputs,
@@ -124,16 +124,19 @@ async fn first_request(
 /// See [`FailedApply`]. An update that AWS rolled back keeps the old values in the client's state.
 pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Value) -> Result<Applied, FailedApply> {
     let Context { ports, requester, settings, timeout } = context;
-    let state = ClusterState::of(Some(prior)).map_err(crate::cluster::observe::read::newer_state)?;
+    let interrupted = prior.record.operation.as_ref();
     guard::same_region(ports, &prior.id)?;
     let plan = super::plan_under(Some(settings), Some(prior), inputs);
     refuse_errors(&plan)?;
     // A deletion that failed takes what it shall leave from the client's state, and no update leads out of it.
-    let half_deleted = state.operation.as_ref().is_some_and(|operation| operation.status == "DELETE_FAILED");
-    if !plan.touches_stack() && (state.operation.is_none() || (half_deleted && !plan.is_empty())) {
-        return Ok(Applied { id: prior.id.clone(), outputs: echo(inputs, &prior.outputs) });
+    let half_deleted = interrupted.is_some_and(|operation| operation.status == "DELETE_FAILED");
+    if !plan.touches_stack() && (interrupted.is_none() || (half_deleted && !plan.is_empty())) {
+        return Ok(Applied {
+            id: prior.id.clone(),
+            outputs: echo(inputs, &prior.outputs),
+            record: prior.record.clone(),
+        });
     }
-    let interrupted = state.operation;
     let Checked { plan, scaled, sends_size, versions, request, state } =
         unless_cancelled(ports, checked(context, prior, inputs, plan)).await?;
     let limit = timeout.unwrap_or_else(|| default_update_timeout(prior, inputs, &plan));
@@ -164,7 +167,7 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Value) -> Resu
     let concluded = conclude(ports, inputs, state, outcome).await;
     match concluded {
         Ok((mut applied, stack)) => {
-            if pending::was_resumed(ports, inputs, interrupted.as_ref(), &stack.id).await {
+            if pending::was_resumed(ports, inputs, interrupted, &stack.id).await {
                 pending::confirm(ports, inputs, &stack, &mut applied).await;
             }
             // The bounds of a cluster that scales by itself are the template's.
@@ -239,8 +242,7 @@ async fn finished(
     applied: Applied,
     stack: &Stack,
 ) -> Result<Applied, FailedApply> {
-    let state = ClusterState::among(&applied.outputs).unwrap_or_default();
-    match catalogs::wait(ports, inputs, plan, &state, stack).await {
+    match catalogs::wait(ports, inputs, plan, &applied.record, stack).await {
         Ok(()) => Ok(applied),
         Err(failure) => Err(FailedApply { failure, partial: Some(applied) }),
     }
@@ -321,7 +323,7 @@ fn operation(
             retain: texts(inputs, &stack_fields::RECOVERY_RETAIN_RESOURCES),
         },
         fields: diagnosis::fields_of(inputs),
-        stub: ClusterState::of(prior).ok().and_then(|state| state.operation),
+        stub: prior.and_then(|prior| prior.record.operation.clone()),
         ..Operation::new(goal, text(inputs, &stack_fields::NAME).unwrap_or_default())
     }
 }
@@ -377,20 +379,19 @@ const fn keeps_partial(kind: FailureKind) -> bool {
 fn partial(ports: Ports<'_>, inputs: &Value, state: &ClusterState, stack: &Stack) -> Applied {
     let mut computed = observe::known(&stack.name, &ports.identity.region());
     computed.insert(starburst_schema::outputs::STACK_ID, Value::text(stack.id.as_str()));
-    Applied { id: stack.id.clone(), outputs: outputs::assemble(inputs, stack, &computed, state) }
+    Applied { id: stack.id.clone(), outputs: outputs::assemble(inputs, stack, &computed, state), record: state.clone() }
 }
 
 async fn applied(ports: Ports<'_>, inputs: &Value, state: &ClusterState, stack: &Stack) -> Applied {
     let computed = observe::computed(ports, stack, state).await;
-    Applied { id: stack.id.clone(), outputs: outputs::assemble(inputs, stack, &computed, state) }
+    Applied { id: stack.id.clone(), outputs: outputs::assemble(inputs, stack, &computed, state), record: state.clone() }
 }
 
 /// New inputs over old outputs: for changes that never touch the stack.
 fn echo(inputs: &Value, outputs: &Value) -> Value {
     let mut all = inputs.as_map().cloned().unwrap_or_default();
     for (key, value) in outputs.as_map().into_iter().flatten() {
-        let is_output =
-            key == super::api::STATE_KEY || starburst_schema::OUTPUTS.iter().any(|output| output.name == key);
+        let is_output = key == STATE_KEY || starburst_schema::OUTPUTS.iter().any(|output| output.name == key);
         if is_output {
             all.insert(key.clone(), value.clone());
         }

@@ -10,9 +10,7 @@ use serde_json::Value as Json;
 use starburst_schema::codes::refused::NAME_TAKEN;
 
 use super::request::{self, ALLOW_ALL, OWNER_TAG};
-use super::revert::with_state;
 use crate::cluster::api::{Applied, Requester};
-use crate::cluster::state::ClusterState;
 use crate::failure::{Advice, Failure, FailureKind, Message};
 use crate::ports::{CallErrorKind, Ports, Progress, Stack, until_cancelled};
 use crate::stack::PendingOperation;
@@ -93,10 +91,11 @@ pub async fn confirm(ports: Ports<'_>, inputs: &Value, stack: &Stack, applied: &
     let warning = format!("the stack policy was not set, so the create is not marked as finished: {why}");
     ports.progress.report(Progress::Warning(Message::new(warning)));
     let is_owed = !is_denied || request::policy(inputs, None).is_some();
-    if let (Ok(mut state), true) = (ClusterState::among(&applied.outputs), is_owed) {
+    if is_owed {
         let token = token::token(&(token::content(Call::Create, &stack.name, &[], "") + PENDING), "");
-        state.operation = Some(PendingOperation { token, ..PendingOperation::left(stack) });
-        *applied = with_state(applied.clone(), &state);
+        applied.change_record(|record| {
+            record.operation = Some(PendingOperation { token, ..PendingOperation::left(stack) })
+        });
     }
 }
 

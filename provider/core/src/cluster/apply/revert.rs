@@ -9,7 +9,7 @@ use starburst_schema::fields::ec2::ROLLING_UPDATE_DRAIN_TIMEOUT;
 
 use super::request::{self, CLUSTER_TAG, OWNER_TAG};
 use super::sizes;
-use crate::cluster::api::{Applied, FailedApply, Prior, STATE_KEY};
+use crate::cluster::api::{Applied, FailedApply, Prior};
 use crate::cluster::diagnosis::fields_of;
 use crate::cluster::expected::Expected;
 use crate::cluster::inputs::effective::{effective, text};
@@ -43,25 +43,27 @@ const EXECUTING: Millis = Millis::from_seconds(12 * 60 * 60);
 pub async fn finish_update(
     ports: Ports<'_>,
     inputs: &Value,
-    applied: Applied,
+    mut applied: Applied,
     stack: &Stack,
     deadline: Option<Timestamp>,
 ) -> Result<Applied, FailedApply> {
-    let state = ClusterState::among(&applied.outputs).unwrap_or_default();
-    let finished =
-        until_cancelled(ports, finish(ports, inputs, state.clone(), stack, deadline)).await.unwrap_or_else(|| {
+    let finished = until_cancelled(ports, finish(ports, inputs, applied.record.clone(), stack, deadline))
+        .await
+        .unwrap_or_else(|| {
             Err(interrupted(
                 "the run was cancelled while sizes and tags of the groups were compared; the next one goes on",
             ))
         });
     match finished {
-        Ok(state) => Ok(record_template_versions(ports, with_state(applied, &state), stack).await),
+        Ok(state) => {
+            applied.change_record(|record| *record = state);
+            Ok(record_template_versions(ports, applied, stack).await)
+        }
         Err(failure) => {
-            let mut state = state;
             if matches!(failure.kind, FailureKind::Interrupted | FailureKind::TimedOut) {
-                state.operation = Some(PendingOperation::left(stack));
+                applied.change_record(|record| record.operation = Some(PendingOperation::left(stack)));
             }
-            Err(FailedApply { failure, partial: Some(with_state(applied, &state)) })
+            Err(FailedApply { failure, partial: Some(applied) })
         }
     }
 }
@@ -93,23 +95,23 @@ async fn finish(
 
 /// Notes which launch template versions the groups have now, so that a refresh can tell a foreign one. A group that
 /// cannot be read is noted by the next refresh.
-pub async fn record_template_versions(ports: Ports<'_>, applied: Applied, stack: &Stack) -> Applied {
-    let Ok(mut state) = ClusterState::among(&applied.outputs) else { return applied };
+pub async fn record_template_versions(ports: Ports<'_>, mut applied: Applied, stack: &Stack) -> Applied {
     let Some(Ok(groups)) = until_cancelled(ports, ports.auto_scaling.stack_groups(&stack.id)).await else {
         return applied;
     };
     report_draining(ports, &groups);
     // A group that is still foreign keeps the version that was noted before.
-    let kept = state.versions.clone();
-    state.versions = by_logical_id(&stack.id, groups)
+    let ClusterState { versions: kept, drifted, .. } = &applied.record;
+    let versions = by_logical_id(&stack.id, groups)
         .into_iter()
         .map(|(id, group)| {
-            let foreign = state.drifted.contains(&id);
+            let foreign = drifted.contains(&id);
             let old = kept.get(&id).filter(|_| foreign).cloned();
             (id, old.unwrap_or(group.launch_template_version))
         })
         .collect();
-    with_state(applied, &state)
+    applied.change_record(|record| record.versions = versions);
+    applied
 }
 
 /// Says which nodes still drain: CloudFormation ends an update without waiting for them.
@@ -126,13 +128,6 @@ fn report_draining(ports: Ports<'_>, groups: &[Group]) {
     ports.progress.report(Progress::Warning(message.field(&ROLLING_UPDATE_DRAIN_TIMEOUT)));
 }
 
-/// Returns outputs with this record among them.
-pub fn with_state(applied: Applied, state: &ClusterState) -> Applied {
-    let mut outputs = applied.outputs.as_map().cloned().unwrap_or_default();
-    outputs.insert(STATE_KEY.to_owned(), state.to_value());
-    Applied { outputs: Value::Map(outputs), ..applied }
-}
-
 /// Restores the sizes of groups. A roll that failed can leave the group larger than it was: CloudFormation raises it
 /// for the time of the roll and may not lower it again. What cannot be restored is told, and does not hide why the
 /// update failed.
@@ -141,7 +136,7 @@ pub async fn restore_sizes(ports: Ports<'_>, prior: &Prior) {
         let stack = ports.cloud_formation.describe_stack(&prior.id).await.map_err(|error| error.message)?;
         match stack {
             Some(stack) => {
-                let version = ClusterState::of(Some(prior)).unwrap_or_default().template_version;
+                let version = prior.record.template_version;
                 let set = set_groups(ports, &prior.inputs, version, &stack).await;
                 set.map_err(|failure| failure.summary.render(Client::Pulumi))
             }

@@ -3,14 +3,12 @@
 use starburst_schema::Role;
 use starburst_schema::fields::ec2;
 
-use super::revert;
 use crate::cluster::api::{FailedApply, Plan, Prior};
 use crate::cluster::inputs::effective::effective;
 use crate::cluster::observe::{size_change, stack_groups};
 use crate::cluster::plan::rolls;
 use crate::cluster::scaling::{self, is_external};
 use crate::cluster::schedule;
-use crate::cluster::state::ClusterState;
 use crate::failure::{Client, Failure, Message};
 use crate::ports::{Group, Ports, Progress, Stack, until_cancelled};
 use crate::stack::diagnosis::call_failure::from_call;
@@ -45,7 +43,7 @@ pub async fn scaled(ports: Ports<'_>, prior: &Prior, inputs: &Value, plan: &Plan
     let Some(group) = stack_groups::workers(ports, &stack).await? else { return Ok(None) };
     let busy = StackStatus::from(stack.status.as_str()).is_busy();
     let known = stored(&stack);
-    let state = ClusterState::of(Some(prior)).unwrap_or_default();
+    let state = &prior.record;
     let group = match state.workers_before.filter(|_| state.operation.is_some()) {
         Some(sizes) if busy => as_before(group, sizes, !plan.replaces_workers(), known.filter(|_| is_external(inputs))),
         // Bounds that the template did not leave are newer ones of the operators.
@@ -84,10 +82,9 @@ fn stored(stack: &Stack) -> Option<u32> {
 #[must_use]
 pub fn remembered(failed: FailedApply, before: Option<&Scaled>) -> FailedApply {
     let Some(Scaled { group, .. }) = before else { return failed };
-    let partial = failed.partial.map(|applied| {
-        let mut state = ClusterState::among(&applied.outputs).unwrap_or_default();
-        state.workers_before = Some((group.min, group.desired, group.max));
-        revert::with_state(applied, &state)
+    let partial = failed.partial.map(|mut applied| {
+        applied.change_record(|record| record.workers_before = Some((group.min, group.desired, group.max)));
+        applied
     });
     FailedApply { partial, ..failed }
 }

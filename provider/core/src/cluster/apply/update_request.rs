@@ -11,6 +11,7 @@ use super::request::{self, Parts};
 use super::sizes::Scaled;
 use super::{derive, secrets};
 use crate::cluster::api::{Context, Plan, Prior, Settings};
+use crate::cluster::custom_template::CustomTemplate;
 use crate::cluster::inputs::effective::text;
 use crate::cluster::inputs::parameters::{self, Uploaded};
 use crate::cluster::plan::{rolls, tags, template_version};
@@ -47,7 +48,7 @@ pub struct Update<'a> {
 pub async fn build(update: Update<'_>, facts: &Facts, upload: Upload) -> Result<(StackRequest, ClusterState), Failure> {
     let Update { context: Context { ports, requester, settings, .. }, prior, inputs, plan, scaled } = update;
     let live = scaled.and_then(|scaled| scaled.wanted);
-    let state = ClusterState::of(Some(prior)).map_err(crate::cluster::observe::read::newer_state)?;
+    let state = prior.record.clone();
     // Where an earlier run may have given the stack other secrets, all are sent again.
     let open = state.operation.as_ref().is_some_and(|stub| stub.secrets_open);
     let known = open.then(|| secrets::without_secrets(&prior.inputs));
@@ -79,7 +80,7 @@ pub async fn build(update: Update<'_>, facts: &Facts, upload: Upload) -> Result<
         state.derived.insert(template::WORKER_MAXIMUM.to_owned(), written.unwrap_or(room).max(room).to_string());
     }
     let own = assets::custom_template(ports, inputs, facts, upload).await?;
-    state.own(facts.own.as_ref(), template_version::target_version(Some(prior), inputs));
+    note_template(&mut state, facts.own.as_ref(), template_version::target_version(Some(prior), inputs));
     let newer = newer(ports, prior, &state).await?;
     // The bundled template gets the operators' size below, by its own name.
     let sized = live.filter(|_| facts.own.is_some()).map(|live| rolls::at_size(inputs, live));
@@ -180,4 +181,12 @@ pub async fn prepare(
     state.uploaded =
         uploaded.iter().map(|(path, uri)| (path.render(crate::path::Casing::Camel), uri.clone())).collect();
     Ok((uploaded, state))
+}
+
+/// Notes which template the next operation leaves the stack with: the user's, else this version of the bundled one.
+pub fn note_template(state: &mut ClusterState, custom: Option<&CustomTemplate>, version: u32) {
+    state.template_version = if custom.is_some() { 0 } else { version };
+    state.shown_outputs = custom.and_then(|custom| custom.shown.clone());
+    state.secret_parameters = custom.map(|custom| custom.secret.clone()).unwrap_or_default();
+    state.imported_template = None;
 }

@@ -7,7 +7,6 @@ use starburst_schema::fields::stack as fields;
 
 use super::names::{self, Sources};
 use crate::cluster::api::Prior;
-use crate::cluster::state::ClusterState;
 use crate::path::Path;
 use crate::ports::{TemplateParameter, TemplateSummary};
 use crate::value::Value;
@@ -17,7 +16,7 @@ use crate::value::Value;
 #[must_use]
 pub fn called_secret(summary: &TemplateSummary, prior: Option<&Prior>, inputs: &Value) -> BTreeSet<String> {
     let sources = Sources::of(summary, inputs);
-    let before = ClusterState::of(prior).unwrap_or_default().secret_parameters;
+    let before = prior.map(|prior| prior.record.secret_parameters.clone()).unwrap_or_default();
     let under = |field: &Field, name: &str| !inputs.at(&Path::from(field).key(name)).is_null();
     let by_input = |field: &Field| field.is_secret() && !inputs.at(&Path::from(field)).is_null();
     let is_secret = |parameter: &&TemplateParameter| {

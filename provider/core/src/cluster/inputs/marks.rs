@@ -5,7 +5,7 @@ use starburst_schema::{FIELDS, Field, OUTPUTS};
 
 use super::parameters::scalar;
 use super::passwords;
-use crate::cluster::api::STATE_KEY;
+use crate::cluster::state::STATE_KEY;
 use crate::failure::Violation;
 use crate::path::{Path, Step};
 use crate::value::Value;

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use starburst_schema::{OUTPUTS, Output, OutputKind};
 
-use crate::cluster::api::{Plan, STATE_KEY};
-use crate::cluster::state::ClusterState;
+use crate::cluster::api::Plan;
+use crate::cluster::state::{ClusterState, STATE_KEY};
 use crate::ports::Stack;
 use crate::value::Value;
 

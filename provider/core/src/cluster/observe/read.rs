@@ -1,22 +1,19 @@
 //! What is there: refresh, import, list. Starts from the given inputs and overwrites what AWS answers differently.
 
-use starburst_schema::codes;
 use starburst_schema::fields::{ec2, stack as stack_fields, superset};
-use starburst_schema::{FIELDS, Field, ParameterEncoding};
+use starburst_schema::{FIELDS, Field, ParameterEncoding, codes};
 
 use super::{drift, guard, newer_image, provisioned_product, status_notice};
-use crate::cluster::api::{Listed, Prior, ReadCluster, STATE_KEY, Settings};
+use crate::cluster::api::{Listed, Prior, ReadCluster, Settings};
 use crate::cluster::apply::request::{CLUSTER_TAG, OWNER_TAG};
 use crate::cluster::apply::secrets;
-use crate::cluster::custom_template;
 use crate::cluster::inputs::effective::{default_of, effective, uses_custom_template};
 use crate::cluster::inputs::parameters::{self, NO_ECHO};
 use crate::cluster::inputs::passwords;
 use crate::cluster::interruption::unless_cancelled;
-use crate::cluster::observe;
 use crate::cluster::plan::tags;
-use crate::cluster::scaling;
-use crate::cluster::state::{ClusterState, STATE_VERSION};
+use crate::cluster::state::{ClusterState, STATE_KEY, STATE_VERSION};
+use crate::cluster::{custom_template, observe, scaling};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::path::Path;
 use crate::ports::{CallResult, Ports, Stack, SummaryOf};
@@ -56,7 +53,7 @@ async fn look(
         guard::same_account(ports, settings, Some(id)).await?;
         return Ok(None);
     };
-    let mut state = ClusterState::of(prior).map_err(newer_state)?;
+    let mut state = prior.map(|prior| prior.record.clone()).unwrap_or_default();
     let mut inputs = match prior {
         Some(prior) => {
             if prior.outputs.at(&Path::root().key(STATE_KEY)).is_null() {
@@ -107,7 +104,7 @@ async fn look(
             + usize::from(effective(&inputs, &superset::ENABLED).as_bool() == Some(true));
         notes.extend(newer_image::notes(ports, &inputs, &stack, MOST_CALLS.saturating_sub(made)).await);
     }
-    Ok(Some(ReadCluster { id: stack.id.clone(), inputs, outputs, notes, unfinished }))
+    Ok(Some(ReadCluster { id: stack.id.clone(), inputs, outputs, record: state, notes, unfinished }))
 }
 
 /// Notes in the record that the stack is at work or failed, so that the next apply goes on from there although its values
@@ -159,17 +156,6 @@ pub(crate) async fn all_stacks(ports: Ports<'_>) -> CallResult<Vec<Stack>> {
 /// holds nothing: for the user's state it is as good as gone, and the next create removes it.
 fn is_gone(stack: &Stack) -> bool {
     table::decide(&StackStatus::from(stack.status.as_str()), Goal::Observe) == Decision::Gone
-}
-
-pub(crate) fn newer_state(version: u32) -> Failure {
-    Failure::new(
-        FailureKind::Refused,
-        &codes::refused::NEWER_STATE,
-        Message::new(format!(
-            "the state was written in form {version}, and this version of the plugin reads form {STATE_VERSION} and older"
-        )),
-    )
-    .hint(Message::new("install the plugin version that wrote the state, or a newer one"))
 }
 
 /// Records the derived parameters of these names as the stack has them.

@@ -31,16 +31,16 @@ pub fn set_effects(prior: &Prior, inputs: &Value, changes: &mut [Change]) {
     if of_catalogs.peek().is_none() {
         return;
     }
-    let state = ClusterState::of(Some(prior)).unwrap_or_default();
+    let state = &prior.record;
     // A running Trino takes no new variables.
     let version = state.template_version;
     let variables = |inputs| {
         let passwords = (version >= HIDES_PASSWORDS).then(|| passwords::of(inputs, &fields::CATALOGS));
         (catalogs::variables(&catalogs::for_nodes(inputs, version)), passwords)
     };
-    if !is_dynamic(&state) || variables(&prior.inputs) != variables(inputs) {
+    if !is_dynamic(state) || variables(&prior.inputs) != variables(inputs) {
         return;
     }
-    let effect = if are_live(&state, inputs) { Effect::InPlace } else { Effect::Roll(&[Role::Coordinator]) };
+    let effect = if are_live(state, inputs) { Effect::InPlace } else { Effect::Roll(&[Role::Coordinator]) };
     of_catalogs.for_each(|change| change.effect = effect);
 }

@@ -9,14 +9,13 @@ use crate::cluster::state::ClusterState;
 use crate::path::Path;
 use crate::value::Value;
 
-/// Returns values of the computed fields that `inputs` leaves out, from the record among the outputs; the empty object
+/// Returns values of the computed fields that `inputs` leaves out, from the record; the empty object
 /// where none is known.
 #[must_use]
-pub fn computed_values(inputs: &Value, outputs: &Value) -> Value {
-    let state = ClusterState::among(outputs).unwrap_or_default();
+pub fn computed_values(inputs: &Value, record: &ClusterState) -> Value {
     let mut filled = Value::Map(std::collections::BTreeMap::new());
     for field in FIELDS.iter().filter(|field| field.computed && inputs.at(&Path::from(**field)).is_null()) {
-        let stored = field.parameter.and_then(|parameter| state.derived.get(parameter.name));
+        let stored = field.parameter.and_then(|parameter| record.derived.get(parameter.name));
         if let Some(text) = stored {
             filled.put(&Path::from(*field), parameters::decode(field, text));
         }
@@ -33,10 +32,4 @@ pub fn may_change(plan: &Plan, field: &Field) -> bool {
 fn is_image(field: &Field) -> bool {
     let images = crate::template::IMAGE_PARAMETERS;
     field.parameter.is_some_and(|parameter| images.iter().any(|(_, image)| *image == parameter.name))
-}
-
-/// Returns whether the record among the outputs names an operation that an earlier run left under way.
-#[must_use]
-pub fn is_under_way(outputs: &Value) -> bool {
-    ClusterState::among(outputs).is_ok_and(|state| state.operation.is_some())
 }

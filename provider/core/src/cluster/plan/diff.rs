@@ -12,7 +12,6 @@ use crate::cluster::custom_template::is_as_imported;
 use crate::cluster::inputs::effective::effective;
 use crate::cluster::inputs::equality::same;
 use crate::cluster::inputs::parameters;
-use crate::cluster::state::ClusterState;
 use crate::path::Path;
 use crate::value::Value;
 
@@ -77,7 +76,7 @@ fn version_change(prior: &Prior, inputs: &Value, field: &'static Field, (had, ne
 /// Returns whether the change only undoes what somebody did outside of the program to a resource that is no node: the
 /// stack has the program's value already.
 fn is_brought_back(prior: &Prior, field: &Field, after: &Value) -> bool {
-    let state = ClusterState::of(Some(prior)).unwrap_or_default();
+    let state = &prior.record;
     let deployed = state.drifted_inputs.get(field.path);
     deployed.is_some() && parameters::encode(field, after).as_ref() == deployed
 }
@@ -106,7 +105,7 @@ fn resolved(prior: &Prior, field: &Field) -> Value {
         path if path == ec2::WORKER_IMAGE_ID.path => {
             prior.outputs.at(&Path::field(outputs::IMAGE_IDS).key("worker")).clone()
         }
-        _ => computed_values(&prior.inputs, &prior.outputs).at(&Path::from(field)).clone(),
+        _ => computed_values(&prior.inputs, &prior.record).at(&Path::from(field)).clone(),
     }
 }
 
@@ -119,7 +118,7 @@ fn effect(prior: &Prior, inputs: &Value, field: &Field) -> Effect {
         wanted(&effective(&prior.inputs, other)) && wanted(&effective(inputs, other))
     };
     if [fields::stack::TEMPLATE_BODY.path, fields::stack::TEMPLATE_CURRENT.path].contains(&field.path)
-        && is_as_imported(&ClusterState::of(Some(prior)).unwrap_or_default(), &prior.inputs, inputs)
+        && is_as_imported(&prior.record, &prior.inputs, inputs)
     {
         return Effect::Operational;
     }

@@ -5,8 +5,9 @@ use starburst_schema::fields::stack::TEMPLATE_PREFIX;
 use starburst_schema::outputs::STACK_ID;
 use starburst_schema::{Effect, FIELDS, Field, Kind, OUTPUTS, Reach, Role};
 
-use crate::cluster::api::{Plan, Prior, STATE_KEY};
+use crate::cluster::api::{Plan, Prior};
 use crate::cluster::plan;
+use crate::cluster::state::STATE_KEY;
 use crate::failure::{Client, Severity};
 use crate::path::{Casing, Path};
 use crate::value::{FileSource, FileValue, Value};
@@ -33,7 +34,7 @@ pub(crate) fn prior(inputs: Value) -> Prior {
         &json!({ "imageIds": { "coordinator": "ami-00000001", "worker": "ami-00000001" }, "region": "eu-central-1" }),
     );
     outputs.put(&Path::field(STATE_KEY), Value::text("{}"));
-    Prior { id: "arn:aws:cloudformation:eu-central-1:123456789012:stack/joint/1".into(), inputs, outputs }
+    Prior::new("arn:aws:cloudformation:eu-central-1:123456789012:stack/joint/1", inputs, outputs).expect("a known form")
 }
 
 pub(crate) fn between(before: Value, after: &Value) -> Plan {

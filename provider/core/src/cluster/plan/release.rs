@@ -28,7 +28,7 @@ pub fn installed(prior: Option<&Prior>, inputs: &Value) -> Option<u32> {
         return u32::try_from(written.as_integer()?).ok();
     }
     let Some(prior) = prior else { return of_new_cluster(inputs).or(Some(releases::DEFAULT)) };
-    let filled = computed_values(inputs, &prior.outputs);
+    let filled = computed_values(inputs, &prior.record);
     let kept = prior.inputs.at(&path).as_integer().or_else(|| filled.at(&path).as_integer());
     kept.and_then(|release| u32::try_from(release).ok()).or(Some(releases::DEFAULT))
 }

@@ -27,7 +27,7 @@ pub fn is_ignored(settings: &Settings, key: &str) -> bool {
 pub fn add_change(settings: Option<&Settings>, prior: &Prior, inputs: &Value, changes: &mut Vec<Change>) {
     let field = &stack_fields::TAGS;
     let path = Path::from(field);
-    let recorded = ClusterState::of(Some(prior)).ok().and_then(|state| state.default_tags);
+    let recorded = prior.record.default_tags.clone();
     let Some(recorded) = recorded.filter(|_| changes.iter().all(|change| change.path != path)) else { return };
     let before = together(&recorded, &prior.inputs);
     let after = match settings {
@@ -115,7 +115,7 @@ mod tests {
         let mut outputs = Value::Map(BTreeMap::new());
         outputs.put(&Path::root().key(crate::cluster::STATE_KEY), record.to_value());
         let inputs = Value::from(&inputs);
-        plan_under(settings, Some(&Prior { id: String::new(), inputs: inputs.clone(), outputs }), &inputs)
+        plan_under(settings, Some(&Prior::new(String::new(), inputs.clone(), outputs).expect("a known form")), &inputs)
     }
 
     fn paths(plan: &Plan) -> Vec<(String, Effect)> {

@@ -14,7 +14,6 @@ use crate::cluster::expected::{Expected, launch_template};
 use crate::cluster::inputs::effective::{effective, text, uses_custom_template};
 use crate::cluster::inputs::equality::same;
 use crate::cluster::inputs::{catalogs, parameters};
-use crate::cluster::state::ClusterState;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::{ParameterValue, Stack};
@@ -55,7 +54,7 @@ fn template_of(prior: &Prior) -> StackTemplate {
     if uses_custom_template(&prior.inputs) {
         return StackTemplate::Custom;
     }
-    StackTemplate::Bundled(ClusterState::of(Some(prior)).unwrap_or_default().template_version)
+    StackTemplate::Bundled(prior.record.template_version)
 }
 
 /// Returns inputs that are carried by a parameter which the version to be does not have.
@@ -191,7 +190,7 @@ fn parts(before: &Json, after: &Json) -> Vec<String> {
 
 /// Returns the stack as it will be described, as far as that is known: its parameters decide which resources there are.
 fn described(prior: &Prior, inputs: &Value) -> (Stack, String) {
-    let state = ClusterState::of(Some(prior)).unwrap_or_default();
+    let state = &prior.record;
     let mut texts = state.derived.clone();
     let uploaded = parameters::Uploaded::new();
     for (name, value) in parameters::from_inputs(inputs, None, &uploaded) {

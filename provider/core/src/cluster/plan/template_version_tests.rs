@@ -4,7 +4,7 @@ use serde_json::json;
 use starburst_schema::{Effect, Role};
 
 use super::{differences, lacking_among, rolls, target_version, template_change};
-use crate::cluster::api::{Prior, STATE_KEY};
+use crate::cluster::api::Prior;
 use crate::cluster::expected::Expected;
 use crate::cluster::plan;
 use crate::cluster::plan::plan_tests::{base, lines, prior, with};
@@ -17,8 +17,7 @@ use crate::value::Value;
 /// Returns a cluster whose stack has this version.
 fn at(version: u32, inputs: Value) -> Prior {
     let mut prior = prior(inputs);
-    let state = json!({ "version": 1, "templateVersion": version });
-    prior.outputs.put(&Path::field(STATE_KEY), Value::text(state.to_string()));
+    prior.record.template_version = version;
     prior
 }
 

@@ -143,7 +143,7 @@ fn another_template_may_not_turn_a_resource_into_another_type() {
         status: "CREATE_COMPLETE".into(),
     };
     let world = World { resources: vec![one], ..world() };
-    let prior = Prior { id: ARN.into(), inputs: inputs(&[]), outputs: Value::from(&json!({ "stackId": ARN })) };
+    let prior = Prior::new(ARN, inputs(&[]), Value::from(&json!({ "stackId": ARN }))).expect("a known form");
     // The bundled template has a role of that name, and so has this one with a comment more.
     for other in [("stack.template", json!(null)), ("stack.template.body", json!(format!("{VENDOR}# more\n")))] {
         assert_eq!(told(run(&world, Some(&prior), &inputs(&[other]))), [(1162, "stack.template".to_owned())]);
@@ -337,7 +337,7 @@ fn a_preview_shows_the_mapping_and_what_becomes_of_nodes() {
     );
     assert!(said.iter().any(|line| line.contains("the template's default: m5.large")), "{said:#?}");
     assert!(!said.iter().any(|line| line.contains("acknowledged")), "{said:#?}");
-    let prior = Prior { id: ARN.into(), inputs: inputs(&[]), outputs: Value::from(&json!({ "stackId": ARN })) };
+    let prior = Prior::new(ARN, inputs(&[]), Value::from(&json!({ "stackId": ARN }))).expect("a known form");
     let said = lines(Some(&prior), &inputs(&[("ec2.workerInstanceType", json!("r5.4xlarge"))]));
     assert!(said.iter().any(|line| line.contains("replaces the whole group")), "{said:#?}");
     // The size of a group is no property of its nodes.
@@ -348,7 +348,7 @@ fn a_preview_shows_the_mapping_and_what_becomes_of_nodes() {
 #[test]
 fn another_template_in_place_is_told_and_can_be_prevented() {
     let world = world();
-    let prior = Prior { id: ARN.into(), inputs: inputs(&[]), outputs: Value::from(&json!({ "stackId": ARN })) };
+    let prior = Prior::new(ARN, inputs(&[]), Value::from(&json!({ "stackId": ARN }))).expect("a known form");
     let bundled = |more: &[(&str, Json)]| {
         let mut all = vec![("stack.template", json!(null))];
         all.extend(more.iter().cloned());

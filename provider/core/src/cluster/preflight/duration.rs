@@ -4,9 +4,9 @@ use starburst_schema::codes::input::{LONGER_THAN_CREDENTIALS, LONGER_THAN_TIMEOU
 use starburst_schema::fields::{ec2, stack};
 
 use super::Case;
+use crate::cluster::api::Prior;
 use crate::cluster::inputs::effective::text;
 use crate::cluster::plan::rolls;
-use crate::cluster::state::ClusterState;
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Severity, Violation};
 use crate::path::Path;
@@ -41,7 +41,7 @@ fn credentials(case: &Case<'_>, ports: Ports<'_>, (likely, at_most): (Millis, Mi
     }
     let left = expiry - now;
     // What an interrupted run began goes on either way: to follow it to its end takes no more than that.
-    let goes_on = ClusterState::of(case.prior).is_ok_and(|state| state.operation.is_some());
+    let goes_on = case.prior.is_some_and(Prior::is_under_way);
     let severity = match () {
         () if likely > left && !goes_on => Severity::Error,
         () if at_most > left => Severity::Warning,

@@ -4,8 +4,7 @@ use serde_json::{Value as Json, json};
 
 use super::tests::{ARN, inputs, prior, requester, run, told, world};
 use super::world::now;
-use crate::cluster::api::{Context, PreviewUse, Prior, STATE_KEY, Settings};
-use crate::cluster::state::ClusterState;
+use crate::cluster::api::{Context, PreviewUse, Prior, Settings};
 use crate::cluster::{plan, preview};
 use crate::failure::Client;
 use crate::path::Path;
@@ -49,9 +48,8 @@ fn a_roll_that_outlives_the_credentials_is_refused_or_warned_of() {
         status: "UPDATE_IN_PROGRESS".into(),
         secrets_open: false,
     };
-    let record = ClusterState { operation: Some(began), ..ClusterState::of(Some(&prior())).unwrap_or_default() };
     let mut interrupted = prior();
-    interrupted.outputs.put(&Path::field(STATE_KEY), record.to_value());
+    interrupted.record.operation = Some(began);
     let mut world = world();
     world.expiry = Some(Timestamp(60_000));
     let goes_on = run(&world, Some(&interrupted), &rolling(&[]));

@@ -46,7 +46,6 @@ use super::observe::guard;
 use super::observe::provisioned_product::{self, Wanted};
 use super::plan::release;
 use super::shared_endpoints;
-use super::state::ClusterState;
 use super::validate::{Violations, is_local};
 use crate::failure::{Advice, Failure, Message, Severity, Violation};
 use crate::path::Path;
@@ -82,7 +81,7 @@ impl Case<'_> {
         derive::derive(&derive::DeriveContext {
             inputs,
             facts: &self.read.facts,
-            stored: &ClusterState::of(self.prior).unwrap_or_default().derived,
+            stored: self.prior.map_or(&BTreeMap::new(), |prior| &prior.record.derived),
             plan: self.plan,
             stack_id: self.prior.map(|prior| prior.id.as_str()),
             workers: None,

@@ -94,11 +94,12 @@ pub(super) fn told(result: Result<Previewed, Failure>) -> Vec<(u16, String)> {
 }
 
 pub(super) fn prior() -> Prior {
-    Prior {
-        id: ARN.into(),
-        inputs: inputs(&[]),
-        outputs: Value::from(&json!({ "stackId": ARN, "coordinatorUrl": "http://10.0.0.5:8080", "stackOutputs": {} })),
-    }
+    Prior::new(
+        ARN,
+        inputs(&[]),
+        Value::from(&json!({ "stackId": ARN, "coordinatorUrl": "http://10.0.0.5:8080", "stackOutputs": {} })),
+    )
+    .expect("a known form")
 }
 
 /// A world, what is written over valid inputs, and the violation that follows.

@@ -6,7 +6,6 @@ use starburst_schema::fields::stack;
 
 use crate::cluster::api::{Plan, Prior};
 use crate::cluster::observe::stack_groups::by_logical_id;
-use crate::cluster::state::ClusterState;
 use crate::cluster::validate::Violations;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
@@ -30,7 +29,7 @@ pub async fn rules(
     else {
         return Ok(());
     };
-    let state = ClusterState::of(Some(prior)).unwrap_or_default();
+    let state = &prior.record;
     let groups = match ports.auto_scaling.stack_groups(&prior.id).await {
         Ok(groups) => by_logical_id(&prior.id, groups),
         Err(error) => return not_read(&error, found),

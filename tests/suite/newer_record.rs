@@ -1,0 +1,55 @@
+//! A record that a newer plugin wrote is refused by every call of both clients, before AWS is asked.
+
+use anyhow::{Context, Result, ensure};
+use serde_json::{Value as Json, json};
+use starburst_core::cluster::STATE_KEY;
+use starburst_tests::support::pulumi::{self, Bench, created};
+use starburst_tests::support::terraform::bench::TerraformBench;
+use starburst_tests::support::{terraform, with};
+
+/// The second one has a field of another type, so that it cannot be read as today's form.
+const RECORDS: [&str; 2] = [r#"{"version":2}"#, r#"{"version":2,"derived":[1]}"#];
+
+fn refused(call: &str, answer: impl std::fmt::Debug) -> Result<()> {
+    let said = format!("{answer:?}");
+    ensure!(said.contains("the state was written in form 2"), "{call}: {said}");
+    Ok(())
+}
+
+#[tokio::test]
+async fn pulumi_refuses_it_in_every_call() -> Result<()> {
+    let bench = Bench::instant().await?;
+    let mut stored = created(&bench, &pulumi::three_workers()).await?;
+    let inputs = with(stored.inputs.clone(), "/ec2/workerCount", json!(4));
+    bench.model.clear_calls();
+    for record in RECORDS {
+        stored.outputs[STATE_KEY] = json!(record);
+        refused("diff", bench.diff(&stored, &inputs).await)?;
+        refused("preview", bench.update_with(&stored, &inputs, true).await)?;
+        refused("update", bench.update_with(&stored, &inputs, false).await)?;
+        refused("refresh", bench.refresh(&stored).await)?;
+        refused("delete", bench.delete(&stored).await)?;
+    }
+    assert_eq!(bench.model.calls().len(), 0);
+    Ok(())
+}
+
+#[tokio::test]
+async fn terraform_refuses_it_in_every_command() -> Result<()> {
+    let mut bench = TerraformBench::instant().await?;
+    let config = terraform::three_workers();
+    bench.apply(&config).await?;
+    let mut stored = bench.stored().context("a state")?;
+    bench.model.clear_calls();
+    for record in RECORDS {
+        let private: Json = serde_json::from_slice(&stored.private)?;
+        stored.private = serde_json::to_vec(&with(private, "/record", json!(record)))?;
+        bench.store(Some(stored.clone()));
+        refused("plan", bench.try_plan(&config).await?.told)?;
+        refused("apply", bench.try_apply(&config).await?.told)?;
+        refused("refresh", bench.try_refresh().await?.told)?;
+        refused("destroy", bench.try_destroy().await?.told)?;
+    }
+    assert_eq!(bench.model.calls().len(), 0);
+    Ok(())
+}
