@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError, RwLock};
 
 use starburst_core::cluster::inputs::marks;
-use starburst_core::cluster::{self, Plan, Prior};
+use starburst_core::cluster::{self, Inputs, Plan, Prior};
 use starburst_core::failure::{Failure, FailureKind, Message};
 use starburst_core::path::Path;
 use starburst_core::ports::Cancellation;
@@ -102,14 +102,13 @@ impl Session {
 
     /// Returns what a change does under the present settings. Calls nothing, and opens no connection.
     #[must_use]
-    pub fn plan(&self, prior: Option<&Prior>, inputs: &Value) -> Plan {
+    pub fn plan(&self, prior: Option<&Prior>, inputs: &Inputs) -> Plan {
         let Some(configured) = self.current() else { return cluster::plan(prior, inputs) };
         let unknown = |name: &str| configured.config.at(&Path::field(name)).has_unknown();
         let settings = (!unknown("defaultTags") && !unknown("ignoreTags"))
             .then(|| system_environment::settings(&configured.config));
         let mut plan = cluster::plan_under(settings.as_ref(), prior, inputs);
-        let region = system_environment::region(&configured.config)
-            .filter(|_| inputs.at(&Path::from(&fields::REGION)).is_null());
+        let region = system_environment::region(&configured.config).filter(|_| !inputs.is_written(&fields::REGION));
         if let (Some(prior), Some(region)) = (prior, region) {
             plan.warnings.extend(cluster::guard::elsewhere(&prior.id, &region));
         }
@@ -121,7 +120,7 @@ impl Session {
     ///
     /// # Errors
     /// What the configuration lacks, and a session that was never configured.
-    pub async fn connection(&self, inputs: &Value) -> Result<Arc<dyn Connection>, Failure> {
+    pub async fn connection(&self, inputs: &Inputs) -> Result<Arc<dyn Connection>, Failure> {
         let Some(configured) = self.current() else {
             return Err(Failure::new(
                 FailureKind::Bug,
@@ -129,7 +128,7 @@ impl Session {
                 Message::new("the provider was asked to work before it was configured"),
             ));
         };
-        match inputs.at(&Path::from(&fields::REGION)).as_text().filter(|region| !region.is_empty()) {
+        match inputs.written(&fields::REGION).as_text().filter(|region| !region.is_empty()) {
             Some(region) => self.connection_in(&configured, region).await,
             None => Ok(configured
                 .connection
@@ -154,9 +153,9 @@ impl Session {
 }
 
 /// Keeps every secret of these inputs out of AWS's words, whether or not the program wrapped it.
-pub fn hide_secrets(connection: &dyn Connection, inputs: &Value) {
+pub fn hide_secrets(connection: &dyn Connection, inputs: &Inputs) {
     for field in FIELDS.iter().filter(|field| field.is_secret()) {
-        hide(connection, inputs.at(&Path::from(*field)), true);
+        hide(connection, inputs.written(field), true);
     }
     hide(connection, inputs, false);
     marks::secret_texts(inputs).iter().for_each(|text| connection.hide(text));

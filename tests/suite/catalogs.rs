@@ -4,6 +4,7 @@
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
 use serde_json::{Value as Json, json};
+use starburst_core::cluster::Inputs;
 use starburst_tests::support::model_world::nodes;
 use starburst_tests::support::pulumi::{Bench, created, three_workers, updated};
 use starburst_tests::support::terraform::bench::TerraformBench;
@@ -72,7 +73,7 @@ async fn what_a_running_trino_cannot_take_replaces_nodes_as_the_preview_says() -
     let stored = created(&bench, &three_workers()).await?;
     let inputs = bench.checked(Some(&stored.inputs), &with_catalogs(secret)).await?;
     let plan = |inputs: &Json| {
-        let value = starburst_core::value::Value::from(inputs);
+        let value = Inputs::from(inputs);
         let prior = starburst_core::cluster::Prior::new(
             stored.id.clone(),
             starburst_core::value::Value::from(&stored.inputs),

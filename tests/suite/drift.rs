@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::{self as fake, seed};
 use serde_json::{Value as Json, json};
-use starburst_core::cluster::{self, CheckRequest, Prior, Requester, StackNaming};
+use starburst_core::cluster::{self, CheckRequest, Inputs, Prior, Requester, StackNaming};
 use starburst_core::failure::Client;
 use starburst_core::path::Casing;
 use starburst_core::ports::{Progress, ProgressSink};
@@ -18,8 +18,7 @@ use starburst_provider::environment::Connection;
 
 use self::edits::{EDITS, Edit, Nodes, Outside, Shown};
 use starburst_tests::support::model_world::{self, Never, Started};
-use starburst_tests::support::pulumi::three_workers;
-use starburst_tests::support::pulumi::{Bench, REGION, STACK};
+use starburst_tests::support::pulumi::{Bench, REGION, STACK, three_workers};
 use starburst_tests::support::terraform::bench::TerraformBench;
 
 /// What was said on the way.
@@ -79,7 +78,7 @@ impl Drifting {
         Ok(made)
     }
 
-    fn checked(&self, program: &Json) -> Result<Value> {
+    fn checked(&self, program: &Json) -> Result<Inputs> {
         let naming = StackNaming::Propose(STACK.to_owned());
         let inputs = Value::from(program);
         let request = CheckRequest { requester: &self.requester, inputs: &inputs, prior: None, naming: &naming };
@@ -90,7 +89,7 @@ impl Drifting {
     }
 
     /// Returns a refresh: what a plan shows afterwards, and the notes on drift.
-    async fn refresh(&mut self, program: &Value) -> Result<(Vec<String>, Vec<String>)> {
+    async fn refresh(&mut self, program: &Inputs) -> Result<(Vec<String>, Vec<String>)> {
         let ports = self.connection.ports(&Never, &self.said);
         let read = cluster::read(ports, self.connection.settings(), &self.prior.id, Some(&self.prior)).await;
         let read = read.map_err(|failure| anyhow!("read: {failure:?}"))?.context("it is gone")?;
@@ -122,11 +121,11 @@ impl Drifting {
         Ok(())
     }
 
-    async fn apply(&mut self, program: &Value) -> Result<()> {
+    async fn apply(&mut self, program: &Inputs) -> Result<()> {
         self.apply_within(program, None).await
     }
 
-    async fn apply_within(&mut self, program: &Value, limit: Option<Millis>) -> Result<()> {
+    async fn apply_within(&mut self, program: &Inputs, limit: Option<Millis>) -> Result<()> {
         let ports = self.connection.ports(&Never, &self.said);
         let context = cluster::Context::new(ports, &self.requester, self.connection.settings()).within(limit);
         let done = cluster::update(context, &self.prior, program).await;

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::{self as fake, seed};
 use serde_json::{Value as Json, json};
-use starburst_core::cluster::{self, PreviewUse, Prior, Requester};
+use starburst_core::cluster::{self, Inputs, PreviewUse, Prior, Requester};
 use starburst_core::failure::Client;
 use starburst_core::path::Path;
 use starburst_core::ports::{Cancellation, Progress, ProgressSink};
@@ -46,10 +46,10 @@ struct Roll {
     prior: Prior,
 }
 
-fn inputs(ec2: Json) -> Value {
+fn inputs(ec2: Json) -> Inputs {
     let mut ec2 = ec2;
     ec2["workerCount"] = json!(3);
-    Value::from(&json!({
+    Inputs::from(&json!({
         "network": {
             "vpcId": seed::VPC, "subnetId": seed::PUBLIC_SUBNET, "securityGroupIds": [seed::SECURITY_GROUP],
         },
@@ -113,11 +113,11 @@ impl Roll {
     }
 
     /// Previews and updates: the preview, and the lines of both.
-    async fn update(&mut self, after: &Value) -> Result<(cluster::Plan, Vec<String>)> {
+    async fn update(&mut self, after: &Inputs) -> Result<(cluster::Plan, Vec<String>)> {
         self.update_within(after, None).await
     }
 
-    async fn update_within(&mut self, after: &Value, limit: Option<Millis>) -> Result<(cluster::Plan, Vec<String>)> {
+    async fn update_within(&mut self, after: &Inputs, limit: Option<Millis>) -> Result<(cluster::Plan, Vec<String>)> {
         let (lines, settings) = (Lines::default(), self.connection.settings());
         let ports = self.connection.ports(&lines, &lines);
         let requester = requester();
@@ -229,7 +229,7 @@ async fn each_node_of_a_roll_is_told_and_costs_little() -> Result<()> {
 
 /// Returns a cluster whose workers operators scaled to this smallest, desired and largest size, and its program with another
 /// instance type in this input.
-async fn of_operators((min, desired, max): (usize, usize, usize), changed: &str) -> Result<(Roll, Value)> {
+async fn of_operators((min, desired, max): (usize, usize, usize), changed: &str) -> Result<(Roll, Inputs)> {
     let external = json!({ "workerScaling": "external" });
     let roll = Roll::of(external.clone()).await?;
     roll.scaled_to(min, desired, max)?;

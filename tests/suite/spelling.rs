@@ -1,7 +1,7 @@
 //! Programs in another spelling: values of one meaning, as people, editors and other programs write them.
 
 use serde_json::{Value as Json, json};
-use starburst_core::cluster::{CheckRequest, Prior, Requester, StackNaming, check, plan};
+use starburst_core::cluster::{CheckRequest, Inputs, Prior, Requester, StackNaming, check, plan};
 use starburst_core::failure::Client;
 use starburst_core::path::Path;
 use starburst_core::value::Value;
@@ -58,7 +58,7 @@ pub fn otherwise(program: &Json, choice: usize) -> Json {
     })
 }
 
-fn checked(inputs: &Value, prior: Option<&Value>) -> Value {
+fn checked(inputs: &Value, prior: Option<&Inputs>) -> Inputs {
     let naming = StackNaming::Propose("joint".to_owned());
     check(&CheckRequest { requester: &Requester::new(Client::Terraform, "urn"), inputs, prior, naming: &naming }).inputs
 }

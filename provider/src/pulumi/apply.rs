@@ -1,6 +1,6 @@
 //! Create, update, delete, and the previews of the first two.
 
-use starburst_core::cluster::{self, Applied, Context, FailedApply, PreviewUse, Previewed, Prior};
+use starburst_core::cluster::{self, Applied, Context, FailedApply, Inputs, PreviewUse, Previewed, Prior};
 use starburst_core::failure::{Client, Failure, FailureKind};
 use starburst_core::time::Millis;
 use starburst_core::value::Value;
@@ -17,7 +17,7 @@ use super::{errors, import};
 /// Makes a cluster, or previews one.
 pub async fn create(provider: &Provider, request: CreateRequest) -> Result<CreateResponse, Status> {
     known_type(&request.r#type, &request.urn)?;
-    let inputs = decode(request.properties.as_ref())?;
+    let inputs = Inputs::from(decode(request.properties.as_ref())?);
     let refresh_before_update = cluster::is_wanted_before_updates(&inputs);
     let mut operation =
         provider.operation_in(&request.urn, &inputs).await.map_err(|failure| errors::status(&failure))?;
@@ -52,7 +52,7 @@ pub async fn create(provider: &Provider, request: CreateRequest) -> Result<Creat
 pub async fn update(provider: &Provider, request: UpdateRequest) -> Result<UpdateResponse, Status> {
     known_type(&request.r#type, &request.urn)?;
     let prior = import::stored(&request.id, request.old_inputs.as_ref(), request.olds.as_ref())?;
-    let inputs = decode(request.news.as_ref())?;
+    let inputs = Inputs::from(decode(request.news.as_ref())?);
     let refresh_before_update = cluster::is_wanted_before_updates(&inputs);
     let operation = provider.operation_in(&request.urn, &inputs).await.map_err(|failure| errors::status(&failure))?;
     operation.hide_secrets_of(&prior.inputs);
@@ -123,7 +123,7 @@ pub async fn delete(provider: &Provider, request: DeleteRequest) -> Result<(), S
 async fn preview(
     operation: Operation,
     prior: Option<&Prior>,
-    inputs: &Value,
+    inputs: &Inputs,
     timeout: Option<Millis>,
 ) -> Result<Value, Status> {
     let Operation { connection, cancelled, progress, requester } = operation;

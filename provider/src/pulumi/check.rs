@@ -1,7 +1,7 @@
 //! Check: what the program wrote, to normal form and failures by property. Calls no AWS.
 
 use starburst_core::cluster::inputs::marks;
-use starburst_core::cluster::{self, StackNaming};
+use starburst_core::cluster::{self, Inputs, StackNaming};
 use starburst_core::failure::{Client, Severity, Violation};
 use starburst_core::value::Value;
 use tonic::Status;
@@ -17,7 +17,7 @@ use super::wire::{CheckFailure, CheckRequest, CheckResponse};
 pub async fn check(provider: &Provider, request: CheckRequest) -> Result<CheckResponse, Status> {
     known_type(&request.r#type, &request.urn)?;
     let prior = request.olds.as_ref().filter(|olds| !olds.fields.is_empty());
-    let prior = prior.map(|olds| decode(Some(olds))).transpose()?;
+    let prior = prior.map(|olds| decode(Some(olds)).map(Inputs::from)).transpose()?;
     provider.run().checked(&request.urn, prior.is_some());
     let mut inputs = without_hidden(decode(request.news.as_ref())?);
     let mut violations =

@@ -54,7 +54,7 @@ pub fn failed_apply(failed: &FailedApply) -> Status {
         reasons,
         inputs: None,
         // The inputs stand among the outputs.
-        refresh_before_update: is_wanted_before_updates(&partial.outputs),
+        refresh_before_update: is_wanted_before_updates(&partial.outputs.clone().into()),
     };
     partly(code(failed.failure.kind), text, &details)
 }

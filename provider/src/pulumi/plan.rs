@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use starburst_core::cluster::{self, Plan};
+use starburst_core::cluster::{self, Inputs, Plan};
 use starburst_core::path::{Casing, Path, Step};
 use starburst_core::value::Value;
 use tonic::Status;
@@ -18,7 +18,7 @@ use super::{errors, import};
 pub async fn diff(provider: &Provider, request: &DiffRequest) -> Result<DiffResponse, Status> {
     known_type(&request.r#type, &request.urn)?;
     let prior = import::stored(&request.id, request.old_inputs.as_ref(), request.olds.as_ref())?;
-    let mut inputs = decode(request.news.as_ref())?;
+    let mut inputs = Inputs::from(decode(request.news.as_ref())?);
     // An up has done so already, and a refresh has not.
     for path in request.ignore_changes.iter().filter_map(|text| Path::parse(text)) {
         inputs.put(&path, prior.inputs.at(&path).clone());

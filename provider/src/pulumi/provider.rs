@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use starburst_core::cluster::inputs::marks;
-use starburst_core::cluster::{self, Requester};
+use starburst_core::cluster::{Inputs, Requester};
 use starburst_core::failure::{Client, Failure};
 use starburst_core::value::Value;
 use tonic::Status;
@@ -95,14 +95,14 @@ impl Provider {
 
     /// Returns everything that a call for this URN may reach, in the provider's region.
     pub(super) async fn operation(&self, urn: &str) -> Result<Operation, Failure> {
-        self.operation_in(urn, &Value::Null).await
+        self.operation_in(urn, &Inputs::default()).await
     }
 
     /// Returns the same in the region that the inputs of a cluster name, if they do.
-    pub(super) async fn operation_in(&self, urn: &str, inputs: &Value) -> Result<Operation, Failure> {
+    pub(super) async fn operation_in(&self, urn: &str, inputs: &Inputs) -> Result<Operation, Failure> {
         let cancelled = self.session.cancellation();
         let connection = self.session.connection(inputs).await?;
-        let stack = cluster::inputs::effective::name_of(inputs).unwrap_or_default();
+        let stack = inputs.stack_name().unwrap_or_default();
         let requester =
             Requester { state_location: self.environment().state_location(Client::Pulumi), ..requester(urn) };
         Ok(Operation { connection, cancelled, progress: self.engine.progress(urn, &stack), requester })
@@ -111,7 +111,7 @@ impl Provider {
 
 impl Operation {
     /// Keeps every secret of these inputs out of AWS's words.
-    pub(super) fn hide_secrets_of(&self, inputs: &Value) {
+    pub(super) fn hide_secrets_of(&self, inputs: &Inputs) {
         hide_secrets(self.connection.as_ref(), inputs);
     }
 }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use starburst_core::cluster;
+use starburst_core::cluster::Inputs;
 use starburst_core::cluster::inputs::marks;
 use starburst_core::failure::{Failure, FailureKind, Message};
 use starburst_core::time::Millis;
@@ -23,7 +24,7 @@ pub async fn read(provider: &Provider, request: ReadRequest) -> Result<ReadRespo
     known_type(&request.r#type, &request.urn)?;
     let prior = import::prior(&request.id, request.inputs.as_ref(), request.properties.as_ref())?;
     // A lookup knows nothing of the cluster but what the program wrote beside the id: the region may be among it.
-    let written = decode(request.inputs.as_ref())?;
+    let written = Inputs::from(decode(request.inputs.as_ref())?);
     let operation = provider.operation_in(&request.urn, &written).await.map_err(|failure| errors::status(&failure))?;
     if let Some(prior) = &prior {
         operation.hide_secrets_of(&prior.inputs);

@@ -1,6 +1,6 @@
 //! ApplyResourceChange: create, update, delete. An answer always says what exists now, also when it is an error.
 
-use starburst_core::cluster::{self, Applied, Context, FailedApply};
+use starburst_core::cluster::{self, Applied, Context, FailedApply, Inputs};
 use starburst_core::failure::{Advice, Failure, FailureKind, Message};
 use starburst_core::path::{Casing, Path};
 use starburst_core::value::Value;
@@ -71,7 +71,7 @@ async fn carried_out(provider: &Provider, request: &wire::Request) -> Result<wir
 }
 
 /// Checks the configuration, which is known by now, and that local files are what the plan was made of.
-async fn inputs(provider: &Provider, asked: &Asked, prior: Option<&Value>) -> Result<Value, Refused> {
+async fn inputs(provider: &Provider, asked: &Asked, prior: Option<&Inputs>) -> Result<Inputs, Refused> {
     let inputs = tree::inputs(&asked.config, &CLUSTER);
     let checked = check::checked(provider, inputs, prior).await;
     let errors = checked.errors();
@@ -83,7 +83,7 @@ async fn inputs(provider: &Provider, asked: &Asked, prior: Option<&Value>) -> Re
 }
 
 /// Returns local files whose content is not that of the plan.
-fn changed_files(inputs: &Value, planned: &Value, attributes: &[Attribute]) -> Vec<Diagnostic> {
+fn changed_files(inputs: &Inputs, planned: &Value, attributes: &[Attribute]) -> Vec<Diagnostic> {
     let mut changed = Vec::new();
     for attribute in attributes {
         let promised = planned.at(&Path::root().key(&attribute.key));
@@ -109,7 +109,7 @@ async fn create(provider: &Provider, asked: &Asked) -> Result<wire::Response, Re
     let limit = asked::timeout(&asked.config, "create")?;
     let name = operation.stack_name(&inputs);
     if !provider.run().claim(&name) {
-        return Err(vec![same_name(&cluster::inputs::effective::name_of(&inputs).unwrap_or_default())]);
+        return Err(vec![same_name(&inputs.stack_name().unwrap_or_default())]);
     }
     let requester = provider.requester(&inputs);
     let context = Context::new(operation.ports(), &requester, operation.connection.settings()).within(limit);
@@ -229,14 +229,14 @@ fn same_stack(id: &str) -> Diagnostic {
     diagnostics::error("create_before_destroy cannot work with the same stack name", detail)
 }
 
-async fn opened(provider: &Provider, inputs: &Value) -> Result<Operation, Refused> {
+async fn opened(provider: &Provider, inputs: &Inputs) -> Result<Operation, Refused> {
     let operation = provider.operation(inputs).await.map_err(|failure| diagnostics::failure(&failure, &CLUSTER))?;
     operation.hide_secrets_of(inputs);
     Ok(operation)
 }
 
 /// Returns the state after a create or update: what the plan promised, and what it left open.
-fn answer(asked: &Asked, inputs: &Value, applied: &Applied, private: Private) -> wire::Response {
+fn answer(asked: &Asked, inputs: &Inputs, applied: &Applied, private: Private) -> wire::Response {
     let filled = cluster::computed_values(inputs, &applied.record);
     let state = planned::settled(&CLUSTER, &asked.planned, &applied.id, &applied.outputs, &filled);
     let private = tree::describing(private.recording(&applied.outputs), inputs, Some(&asked.config), &CLUSTER);

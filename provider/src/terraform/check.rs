@@ -1,6 +1,6 @@
 //! Validation: what a configuration says, to normal form and diagnostics by attribute. Calls no AWS.
 
-use starburst_core::cluster::{self, StackNaming};
+use starburst_core::cluster::{self, Inputs, StackNaming};
 use starburst_core::failure::{Severity, Violation};
 use starburst_core::value::Value;
 
@@ -16,7 +16,7 @@ const WRITE_ONLY_CLIENTS: &str = "Terraform 1.11 and OpenTofu 1.11";
 /// Inputs in normal form, local files with their digest, and what there is to correct.
 pub struct Checked {
     /// Inputs for the core.
-    pub inputs: Value,
+    pub inputs: Inputs,
     /// All violations, errors and warnings.
     pub violations: Vec<Violation>,
 }
@@ -29,7 +29,7 @@ impl Checked {
 }
 
 /// Checks inputs against the rules that need no AWS. `prior`: the inputs of a cluster that exists.
-pub async fn checked(provider: &Provider, mut inputs: Value, prior: Option<&Value>) -> Checked {
+pub async fn checked(provider: &Provider, mut inputs: Inputs, prior: Option<&Inputs>) -> Checked {
     let mut violations =
         cluster::inputs::local_files::digest_local_paths(provider.environment().files(), prior, &mut inputs).await;
     let checked = against_rules(&inputs, prior);
@@ -37,7 +37,7 @@ pub async fn checked(provider: &Provider, mut inputs: Value, prior: Option<&Valu
     Checked { inputs: checked.inputs, violations }
 }
 
-fn against_rules(inputs: &Value, prior: Option<&Value>) -> cluster::Checked {
+fn against_rules(inputs: &Inputs, prior: Option<&Inputs>) -> cluster::Checked {
     let requester = identity::requester(inputs);
     cluster::check(&cluster::CheckRequest { requester: &requester, inputs, prior, naming: &StackNaming::Required })
 }

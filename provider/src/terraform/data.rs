@@ -1,6 +1,7 @@
 //! Data sources: a cluster as it is now, and the bundled template.
 
 use starburst_core::cluster;
+use starburst_core::cluster::Inputs;
 use starburst_core::path::Path;
 use starburst_core::value::Value;
 use starburst_schema::terraform::others::STACK_NAME;
@@ -8,9 +9,8 @@ use starburst_schema::terraform::{Attribute, CLUSTER, JOINT_TEMPLATE};
 
 use super::asked;
 use super::provider::Provider;
-use super::values::diagnostics;
 use super::values::encode::encode;
-use super::values::shapes;
+use super::values::{diagnostics, shapes};
 use super::wire::{Diagnostic, DynamicValue, read_data_source as wire, validate_data_resource_config};
 
 /// Returns the attributes of a data source; none for one that there is not.
@@ -74,7 +74,7 @@ async fn found(provider: &Provider, request: &wire::Request) -> Result<DynamicVa
     let path = Path::root().key(STACK_NAME);
     let asked = config.at(&path).as_text().unwrap_or_default().to_owned();
     let told = |failure| diagnostics::failure(&failure, attributes);
-    let operation = provider.operation(&Value::Null).await.map_err(told)?;
+    let operation = provider.operation(&Inputs::default()).await.map_err(told)?;
     let found = cluster::lookup(operation.ports(), operation.connection.settings(), &asked).await.map_err(told)?;
     let Some(Value::Map(mut cluster)) = found else {
         let detail = format!("stack_name: there is no stack {asked} in this account and region.");

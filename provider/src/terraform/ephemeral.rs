@@ -1,5 +1,6 @@
 //! The ephemeral resource: a secret that is read when it is needed and stored nowhere.
 
+use starburst_core::cluster::Inputs;
 use starburst_core::failure::Message;
 use starburst_core::path::Path;
 use starburst_core::stack::diagnosis::call_failure::from_call;
@@ -63,7 +64,7 @@ async fn password(provider: &Provider, request: &wire::Request) -> Result<Dynami
     let path = Path::root().key(SECRET_ARN);
     let arn = config.at(&path).as_text().unwrap_or_default().to_owned();
     let told = |failure| diagnostics::failure(&failure, &ATTRIBUTES);
-    let operation = provider.operation(&Value::Null).await.map_err(told)?;
+    let operation = provider.operation(&Inputs::default()).await.map_err(told)?;
     let read = operation.ports().secrets.value(&arn).await.map_err(|error| told(from_call(&error)))?;
     let Some(text) = read else {
         let detail = Message::new(format!("secret_arn: there is no secret {arn}, or it holds no text."));

@@ -1,8 +1,8 @@
 //! GenerateResourceConfig: the configuration that a stored state needs. What a program need not write is left out:
 //! defaults, what the plugin fills in, outputs, secrets.
 
-use starburst_core::cluster::inputs::effective::{default_of, uses_custom_template};
-use starburst_core::cluster::same;
+use starburst_core::cluster::inputs::effective::default_of;
+use starburst_core::cluster::{Inputs, same};
 use starburst_core::path::Path;
 use starburst_core::value::Value;
 use starburst_schema::terraform::{Attribute, Mode, Part};
@@ -16,7 +16,7 @@ use super::wire::generate_resource_config as wire;
 pub fn generate(request: &wire::Request) -> wire::Response {
     match diagnostics::decoded(request.state.as_ref(), &CLUSTER) {
         Ok(state) => {
-            let config = state.map(|state| written(&CLUSTER, &state, uses_custom_template(&state)));
+            let config = state.map(Inputs::from).map(|state| written(&CLUSTER, &state, state.uses_custom_template()));
             wire::Response { config: Some(encode(config.as_ref(), &CLUSTER)), diagnostics: Vec::new() }
         }
         Err(diagnostics) => wire::Response { config: None, diagnostics },

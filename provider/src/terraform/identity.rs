@@ -1,6 +1,6 @@
 //! Who is who: the owner of a stack, and the identity by which clients know a resource. Knows neither state nor plan.
 
-use starburst_core::cluster::{self, Requester};
+use starburst_core::cluster::{self, Inputs, Requester};
 use starburst_core::failure::Client;
 use starburst_core::path::Path;
 use starburst_core::value::Value;
@@ -20,7 +20,7 @@ fn attributes() -> [Attribute; 1] {
 
 /// Returns who asks for a cluster of these inputs: what the user wrote, else the stack's name, because Terraform does
 /// not tell a provider the address of a resource.
-pub fn requester(inputs: &Value) -> Requester {
+pub fn requester(inputs: &Inputs) -> Requester {
     Requester::new(Client::Terraform, cluster::request::owner_of(inputs))
 }
 

@@ -25,7 +25,7 @@ pub async fn list(provider: &Provider, request: &wire::Request) -> Vec<wire::Eve
     };
     let region = config.as_map().and_then(|map| map.get(LIST_REGION)).cloned().unwrap_or_default();
     let inputs = Value::Map(std::iter::once((LIST_REGION.to_owned(), region)).collect());
-    let operation = match provider.operation(&inputs).await {
+    let operation = match provider.operation(&inputs.into()).await {
         Ok(operation) => operation,
         Err(failure) => return refused(diagnostics::failure(&failure, &LIST)),
     };

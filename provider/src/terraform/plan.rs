@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use starburst_core::cluster::{self, Context, Plan, PreviewUse, Previewed, Prior, Replaces, Requester};
+use starburst_core::cluster::{self, Context, Inputs, Plan, PreviewUse, Previewed, Prior, Replaces, Requester};
 use starburst_core::failure::{Failure, Severity};
 use starburst_core::path::Path;
 use starburst_core::time::Millis;
@@ -140,7 +140,7 @@ fn destruction(provider: &Provider, stored: Option<&Value>, request: &wire::Requ
 async fn look(
     provider: &Provider,
     prior: Option<&Prior>,
-    inputs: &Value,
+    inputs: &Inputs,
     change: &Plan,
     (timeout, replaces): (Option<Millis>, Replaces),
 ) -> Result<Option<Previewed>, Refused> {

@@ -1,8 +1,7 @@
 //! The state that a plan promises: what the configuration writes, the table's defaults, what the plugin filled in
 //! before, outputs as far as they are known. Every known value of it is kept by the apply.
 
-use starburst_core::cluster::inputs::effective::default_under;
-use starburst_core::cluster::{Plan, may_change, same};
+use starburst_core::cluster::{Inputs, Plan, may_change, same};
 use starburst_core::path::Path;
 use starburst_core::value::Value;
 use starburst_schema::fields::presto;
@@ -19,7 +18,7 @@ pub struct From<'a> {
     /// The stored state; `None` for a create.
     pub prior: Option<&'a Value>,
     /// Checked inputs; local files have their digest.
-    pub inputs: &'a Value,
+    pub inputs: &'a Inputs,
     /// What the change does.
     pub plan: &'a Plan,
     /// Outputs as the core foresees them; `None` where it was not asked.
@@ -74,7 +73,7 @@ impl From<'_> {
         if !config.is_null() {
             return if !prior.is_null() && same(field, prior, config) { prior.clone() } else { config.clone() };
         }
-        let default = default_under(self.inputs, field);
+        let default = self.inputs.default_for(field);
         if !default.is_null() {
             return if same(field, prior, &default) { prior.clone() } else { default };
         }
@@ -114,7 +113,7 @@ impl From<'_> {
     }
 
     fn digest(&self, field: &'static Field) -> Value {
-        match self.inputs.at(&Path::from(field)).peeled() {
+        match self.inputs.written(field).peeled() {
             Value::File(file) => Value::text(file.hash.as_str()),
             Value::Unknown => Value::Unknown,
             _ => Value::Null,

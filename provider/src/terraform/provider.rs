@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use starburst_core::cluster::{self, PreviewUse, Requester};
+use starburst_core::cluster::{Inputs, PreviewUse, Requester};
 use starburst_core::failure::{Client, Failure};
 use starburst_core::ports::Ports;
 use starburst_core::value::Value;
@@ -41,16 +41,12 @@ impl Operation {
     }
 
     /// Returns region and name of the stack that these inputs describe.
-    pub(super) fn stack_name(&self, inputs: &Value) -> String {
-        format!(
-            "{}/{}",
-            self.ports().identity.region(),
-            cluster::inputs::effective::name_of(inputs).unwrap_or_default()
-        )
+    pub(super) fn stack_name(&self, inputs: &Inputs) -> String {
+        format!("{}/{}", self.ports().identity.region(), inputs.stack_name().unwrap_or_default())
     }
 
     /// Keeps every secret of these inputs out of AWS's words.
-    pub(super) fn hide_secrets_of(&self, inputs: &Value) {
+    pub(super) fn hide_secrets_of(&self, inputs: &Inputs) {
         hide_secrets(self.connection.as_ref(), inputs);
     }
 
@@ -77,10 +73,10 @@ impl Provider {
     }
 
     /// Returns everything that a call for a cluster of these inputs may reach.
-    pub(super) async fn operation(&self, inputs: &Value) -> Result<Operation, Failure> {
+    pub(super) async fn operation(&self, inputs: &Inputs) -> Result<Operation, Failure> {
         let cancelled = self.session.cancellation();
         let connection = self.session.connection(inputs).await?;
-        let name = cluster::inputs::effective::name_of(inputs).unwrap_or_default();
+        let name = inputs.stack_name().unwrap_or_default();
         Ok(Operation { connection, cancelled, progress: ProgressFile::from_env(&name, Client::Terraform) })
     }
 
@@ -96,7 +92,7 @@ impl Provider {
     }
 
     /// Returns who asks for a cluster of these inputs.
-    pub(super) fn requester(&self, inputs: &Value) -> Requester {
+    pub(super) fn requester(&self, inputs: &Inputs) -> Requester {
         Requester {
             state_location: self.environment().state_location(Client::Terraform),
             ..identity::requester(inputs)

@@ -1,7 +1,7 @@
 //! ReadResource: refresh, and the second half of an import or move. Starts from the stored state and overwrites what
 //! AWS answers differently.
 
-use starburst_core::cluster::{self, Prior, ReadCluster};
+use starburst_core::cluster::{self, Inputs, Prior, ReadCluster};
 use starburst_core::path::Path;
 use starburst_core::value::Value;
 
@@ -44,7 +44,7 @@ async fn observed(provider: &Provider, request: &wire::Request) -> Result<wire::
     let name = stored.at(&Path::root().key(starburst_schema::outputs::STACK_NAME));
     let was_killed = request.private.is_empty() && !name.is_null();
     if was_killed {
-        known = tree::describing(known, &Value::Null, None, &CLUSTER);
+        known = tree::describing(known, &Inputs::default(), None, &CLUSTER);
     }
     let prior = asked::prior(&stored, &known, None)?;
     let operation =

@@ -9,7 +9,7 @@ use fake_aws::groups::Instance;
 use fake_aws::state::Place;
 use fake_aws::{ACCOUNT, World};
 use serde_json::Value as Json;
-use starburst_core::cluster::{Plan, Prior, plan};
+use starburst_core::cluster::{Inputs, Plan, Prior, plan};
 use starburst_core::value::Value;
 use starburst_schema::Role;
 
@@ -74,7 +74,7 @@ pub fn batches(model: &World, logical: &str, from: usize) -> Vec<usize> {
 pub fn planned(stored: &Stored, inputs: &Json) -> Plan {
     let prior =
         Prior::new(stored.id.clone(), Value::from(&stored.inputs), Value::from(&stored.outputs)).expect("a known form");
-    plan(Some(&prior), &Value::from(inputs))
+    plan(Some(&prior), &Inputs::from(inputs))
 }
 
 /// Returns a cluster with these inputs under load, in one of the two ways in which CloudFormation treats terminating

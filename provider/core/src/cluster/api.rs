@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use starburst_schema::{Effect, Role};
 
+use super::inputs::effective::Inputs;
 use super::state::{ClusterState, STATE_KEY};
 use crate::failure::{Client, Failure, Message, Violation};
 use crate::path::Path;
@@ -95,7 +96,7 @@ pub struct CheckRequest<'a> {
     /// What the user wrote.
     pub inputs: &'a Value,
     /// The checked inputs of the last run; `None` for a new cluster and for a replacement.
-    pub prior: Option<&'a Value>,
+    pub prior: Option<&'a Inputs>,
     /// Where an absent stack name comes from.
     pub naming: &'a StackNaming,
 }
@@ -105,7 +106,7 @@ pub struct CheckRequest<'a> {
 pub struct Checked {
     /// Normal form: only what the user wrote (plus the stack's name), sets sorted, secrets wrapped, numbers as
     /// numbers. Defaults are not written in: they are part of the table.
-    pub inputs: Value,
+    pub inputs: Inputs,
     /// Everything to correct, in the order of the table; warnings last.
     pub violations: Vec<Violation>,
 }
@@ -116,7 +117,7 @@ pub struct Prior {
     /// ARN of the stack.
     pub id: String,
     /// Checked inputs.
-    pub inputs: Value,
+    pub inputs: Inputs,
     /// Outputs, [`STATE_KEY`] included.
     pub outputs: Value,
     /// The record among the outputs.
@@ -128,8 +129,8 @@ impl Prior {
     ///
     /// # Errors
     /// A newer plugin wrote the record in a form that this one does not know.
-    pub fn new(id: impl Into<String>, inputs: Value, outputs: Value) -> Result<Self, Failure> {
-        Ok(Self { id: id.into(), inputs, record: ClusterState::read(&outputs)?, outputs })
+    pub fn new(id: impl Into<String>, inputs: impl Into<Inputs>, outputs: Value) -> Result<Self, Failure> {
+        Ok(Self { id: id.into(), inputs: inputs.into(), record: ClusterState::read(&outputs)?, outputs })
     }
 
     /// Returns whether an earlier run left an operation under way.
@@ -398,7 +399,7 @@ pub struct ReadCluster {
     pub id: String,
     /// Inputs in the normal form of `check`: the given ones, overwritten with live values where these differ; for an
     /// import, those that differ from the defaults.
-    pub inputs: Value,
+    pub inputs: Inputs,
     /// Outputs, [`STATE_KEY`] included.
     pub outputs: Value,
     /// The record among the outputs.

@@ -1,6 +1,7 @@
 //! Inputs to normal form and violations, without any IO.
 
 use super::api::{CheckRequest, Checked};
+use super::inputs::effective::Inputs;
 use super::inputs::equality::keep_spelling;
 use super::inputs::marks;
 use super::validate::{self, View, Violations};
@@ -9,7 +10,7 @@ use super::validate::{self, View, Violations};
 #[must_use]
 pub fn check(request: &CheckRequest<'_>) -> Checked {
     let mut found = Violations::default();
-    let mut inputs = validate::normalise(request.requester.client, request.inputs, &mut found);
+    let mut inputs = Inputs::from(validate::normalise(request.requester.client, request.inputs, &mut found));
     if let Some(prior) = request.prior {
         keep_spelling(prior, &mut inputs);
     }

@@ -3,10 +3,10 @@
 use starburst_schema::FIELDS;
 use starburst_schema::fields::{ec2, hive_metastore, network, presto, stack as fields, superset};
 
+use super::inputs::effective::Inputs;
 use crate::path::Path;
 use crate::stack::{Fields, Topic};
 use crate::template;
-use crate::value::Value;
 
 /// The groups and the role of their nodes, as `node.conf` of the bootstrap has it.
 const ROLES: &[(&str, &str)] = &[
@@ -18,7 +18,7 @@ const ROLES: &[(&str, &str)] = &[
 
 /// Returns the same for a program: what it gives a template of its own by name is known by its value.
 #[must_use]
-pub fn fields_of(inputs: &Value) -> Fields {
+pub fn fields_of(inputs: &Inputs) -> Fields {
     let path = Path::from(&fields::TEMPLATE_PARAMETERS);
     let given = inputs.at(&path).as_map().into_iter().flatten();
     let texts = given.filter_map(|(name, value)| Some((value.as_text()?.to_owned(), path.clone().key(name))));
@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn an_error_names_the_parameter_that_the_program_wrote() {
-        let written = |template: serde_json::Value| Value::from(&json!({ "stack": { "template": template } }));
+        let written = |template: serde_json::Value| Inputs::from(&json!({ "stack": { "template": template } }));
         let event = StackEvent {
             logical_id: "Worker".to_owned(),
             resource_type: "AWS::EC2::Instance".to_owned(),
@@ -97,7 +97,7 @@ mod tests {
             reason: "The subnet ID 'subnet-0aa1' does not exist".to_owned(),
             ..StackEvent::default()
         };
-        let named = |inputs: &Value| {
+        let named = |inputs: &Inputs| {
             let found = diagnose(std::slice::from_ref(&event), &Evidence::default(), &fields_of(inputs));
             found
                 .causes

@@ -28,6 +28,7 @@ pub use apply::preview::preview;
 pub use apply::{create, delete, request, update};
 pub use check::check;
 pub use diagnosis::fields_of_resources;
+pub use inputs::effective::Inputs;
 pub use inputs::equality::same;
 pub use inputs::properties::{escape as escape_property, parse_alluxio_properties, stack_name_from_arn};
 pub use joint_template::{joint_template, node_actions};

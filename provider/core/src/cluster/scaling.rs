@@ -6,9 +6,8 @@ use std::collections::BTreeSet;
 use starburst_schema::Field;
 use starburst_schema::fields::ec2;
 
-use super::inputs::effective::effective;
+use super::inputs::effective::Inputs;
 use super::schedule;
-use crate::value::Value;
 
 /// Logical ids of the alarms that change the number of workers, and what each of them says.
 const ALARMS: &[(&str, &str)] = &[("QueriesWait", "queries wait"), ("WorkersIdle", "workers are idle")];
@@ -24,49 +23,49 @@ pub struct Range {
 
 /// Returns the bounds of a cluster that scales by itself. `None` for any other, and where they are not known yet.
 #[must_use]
-pub fn range(inputs: &Value) -> Option<Range> {
+pub fn range(inputs: &Inputs) -> Option<Range> {
     let usual = usual_floor(inputs)?;
     let least = if stops_idle(inputs) { 0 } else { usual };
     Some(Range { least, most: bound(inputs, &ec2::AUTO_SCALING_MAX_WORKERS)? })
 }
 
-fn bound(inputs: &Value, field: &Field) -> Option<u32> {
-    u32::try_from(effective(inputs, field).as_integer()?).ok()
+fn bound(inputs: &Inputs, field: &Field) -> Option<u32> {
+    u32::try_from(inputs.integer(field)?).ok()
 }
 
 /// Returns the least number of workers at times that the schedule does not name, while somebody asks.
 #[must_use]
-pub fn usual_floor(inputs: &Value) -> Option<u32> {
+pub fn usual_floor(inputs: &Inputs) -> Option<u32> {
     bound(inputs, &ec2::AUTO_SCALING_MIN_WORKERS)
 }
 
 /// Returns whether all workers leave when nobody asks.
 #[must_use]
-pub fn stops_idle(inputs: &Value) -> bool {
-    !effective(inputs, &ec2::AUTO_SCALING_IDLE_STOP).is_null()
+pub fn stops_idle(inputs: &Inputs) -> bool {
+    !inputs.is_absent(&ec2::AUTO_SCALING_IDLE_STOP)
 }
 
 /// Returns the least sizes that a group which scales by itself can have: the usual one, and those of the schedule.
 #[must_use]
-pub fn floors(inputs: &Value) -> BTreeSet<u32> {
+pub fn floors(inputs: &Inputs) -> BTreeSet<u32> {
     range(inputs).map(|range| range.least).into_iter().chain(schedule::floors(inputs)).collect()
 }
 
 /// Returns whether the number of workers is the operators'.
 #[must_use]
-pub fn is_external(inputs: &Value) -> bool {
-    effective(inputs, &ec2::WORKER_SCALING).as_text() == Some("external")
+pub fn is_external(inputs: &Inputs) -> bool {
+    inputs.is(&ec2::WORKER_SCALING, "external")
 }
 
 /// Returns whether somebody else than the program sets the number of workers: an update keeps it then.
 #[must_use]
-pub fn is_scaled(inputs: &Value) -> bool {
+pub fn is_scaled(inputs: &Inputs) -> bool {
     is_external(inputs) || range(inputs).is_some()
 }
 
 /// Returns this number of workers as far as the bounds allow it.
 #[must_use]
-pub fn within(inputs: &Value, workers: u32) -> u32 {
+pub fn within(inputs: &Inputs, workers: u32) -> u32 {
     range(inputs).map_or(workers, |range| workers.min(range.most).max(range.least.min(range.most)))
 }
 
@@ -131,10 +130,10 @@ mod tests {
     use serde_json::json;
 
     use super::{Range, is_scaled, last_change, range, within};
-    use crate::value::Value;
+    use crate::cluster::Inputs;
 
-    fn scaled(least: u32, most: u32) -> Value {
-        Value::from(&json!({ "ec2": { "autoScaling": { "minWorkers": least, "maxWorkers": most } } }))
+    fn scaled(least: u32, most: u32) -> Inputs {
+        Inputs::from(&json!({ "ec2": { "autoScaling": { "minWorkers": least, "maxWorkers": most } } }))
     }
 
     #[test]
@@ -142,7 +141,7 @@ mod tests {
         let inputs = scaled(2, 6);
         assert_eq!(range(&inputs), Some(Range { least: 2, most: 6 }));
         assert_eq!([1, 2, 5, 9].map(|workers| within(&inputs, workers)), [2, 2, 5, 6]);
-        let fixed = Value::from(&json!({ "ec2": { "workerCount": 3 } }));
+        let fixed = Inputs::from(&json!({ "ec2": { "workerCount": 3 } }));
         assert_eq!((within(&fixed, 9), is_scaled(&fixed), is_scaled(&inputs)), (9, false, true));
     }
 

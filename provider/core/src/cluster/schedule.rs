@@ -9,7 +9,7 @@ use croner::Cron;
 use croner::parser::{CronParser, Seconds, Year};
 use starburst_schema::fields::ec2;
 
-use super::inputs::effective::effective;
+use super::inputs::effective::Inputs;
 use super::scaling;
 use crate::path::Path;
 use crate::time::{Millis, Timestamp};
@@ -39,8 +39,8 @@ pub struct Entry {
 
 /// Returns the times of the schedule; `None` in the place of one that is not known yet.
 #[must_use]
-pub fn entries(inputs: &Value) -> Vec<Option<Entry>> {
-    entries_of(&effective(inputs, &ec2::AUTO_SCALING_SCHEDULE))
+pub fn entries(inputs: &Inputs) -> Vec<Option<Entry>> {
+    entries_of(&inputs.value(&ec2::AUTO_SCALING_SCHEDULE))
 }
 
 /// Returns the same from the value of the input.
@@ -125,7 +125,7 @@ fn occurrences(entry: &Entry) -> Option<impl Iterator<Item = DateTime<Utc>>> {
 
 /// Returns the least size that the group gets at a time. Where all workers leave when nobody asks, a number that is not above the
 /// usual one is left to the coordinator.
-fn least(inputs: &Value, entry: &Entry) -> u32 {
+fn least(inputs: &Inputs, entry: &Entry) -> u32 {
     let usual = scaling::usual_floor(inputs).unwrap_or_default();
     if scaling::stops_idle(inputs) && entry.workers <= usual { 0 } else { entry.workers }
 }
@@ -133,7 +133,7 @@ fn least(inputs: &Value, entry: &Entry) -> u32 {
 /// Returns the least size that the schedule gives the group now: by the newest of its times since the cluster was made. `None`
 /// where none has come.
 #[must_use]
-pub fn in_force(inputs: &Value, made: Timestamp, now: Timestamp) -> Option<u32> {
+pub fn in_force(inputs: &Inputs, made: Timestamp, now: Timestamp) -> Option<u32> {
     let now = DateTime::from_timestamp_millis(i64::try_from(now.0).ok()?)?;
     let last = |entry: &Entry| {
         let (cron, zone) = (recurrence(&entry.recurrence)?, zone(&entry.zone)?);
@@ -145,7 +145,7 @@ pub fn in_force(inputs: &Value, made: Timestamp, now: Timestamp) -> Option<u32> 
 
 /// Returns the largest of the least sizes that the schedule gives the group within this time from now.
 #[must_use]
-pub fn coming(inputs: &Value, now: Timestamp, within: Millis) -> Option<u32> {
+pub fn coming(inputs: &Inputs, now: Timestamp, within: Millis) -> Option<u32> {
     let now = DateTime::from_timestamp_millis(i64::try_from(now.0).ok()?)?;
     let until = now.checked_add_signed(TimeDelta::milliseconds(i64::try_from(within.0).ok()?))?;
     let comes = |entry: &&Entry| {
@@ -157,14 +157,14 @@ pub fn coming(inputs: &Value, now: Timestamp, within: Millis) -> Option<u32> {
 
 /// Returns the least sizes that the schedule gives the group.
 #[must_use]
-pub fn floors(inputs: &Value) -> BTreeSet<u32> {
+pub fn floors(inputs: &Inputs) -> BTreeSet<u32> {
     entries(inputs).iter().flatten().map(|entry| least(inputs, entry)).collect()
 }
 
 /// Returns the parameter of each place, empty for a free one. A time that had a place keeps it, and one that can meet a former time
 /// takes the place of that: CloudFormation deletes last, and two actions must not have the same next time for a moment.
 #[must_use]
-pub fn places(inputs: &Value, before: &[&str]) -> Vec<String> {
+pub fn places(inputs: &Inputs, before: &[&str]) -> Vec<String> {
     let group = |entry: Entry| Entry { workers: least(inputs, &entry), ..entry };
     let mut wanted: Vec<Entry> = entries(inputs).into_iter().flatten().map(group).collect();
     let former: Vec<Option<Entry>> = before.iter().map(|text| read(text)).collect();
@@ -197,20 +197,20 @@ mod tests {
     use serde_json::{Value as Json, json};
 
     use super::{Entry, coincide, coming, floors, in_force, places, recurrence, zone};
+    use crate::cluster::Inputs;
     use crate::time::{Millis, Timestamp};
-    use crate::value::Value;
 
     fn at(recurrence: &str, zone: &str) -> Entry {
         Entry { recurrence: recurrence.to_owned(), zone: zone.to_owned(), workers: 1 }
     }
 
-    fn inputs(idle_stop: &Json, schedule: &[(&str, u32)]) -> Value {
+    fn inputs(idle_stop: &Json, schedule: &[(&str, u32)]) -> Inputs {
         let schedule: Vec<Json> = schedule
             .iter()
             .map(|(recurrence, workers)| json!({ "recurrence": recurrence, "minWorkers": workers }))
             .collect();
         let scaling = json!({ "minWorkers": 1, "maxWorkers": 9, "idleStop": idle_stop, "schedule": schedule });
-        Value::from(&json!({ "ec2": { "autoScaling": scaling } }))
+        Inputs::from(&json!({ "ec2": { "autoScaling": scaling } }))
     }
 
     #[test]

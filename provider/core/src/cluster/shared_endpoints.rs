@@ -6,7 +6,7 @@ use starburst_schema::codes::input::{ENDPOINTS_IN_USE, NOT_CHECKED};
 use starburst_schema::fields::{ec2, hive_metastore, monitoring, network};
 
 use super::api::Prior;
-use super::inputs::effective::{effective, text, uses_custom_template};
+use super::inputs::effective::Inputs;
 use super::inputs::{catalogs, parameters};
 use super::observe::read::all_stacks;
 use super::preflight::facts::Facts;
@@ -19,7 +19,6 @@ use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
 use crate::template::ENDPOINT_SERVICES;
 use crate::time::{Millis, Timestamp};
-use crate::value::Value;
 
 /// The parameter that says which endpoints a stack of the bundled template makes.
 pub const PARAMETER: &str = "VpcEndpoints";
@@ -42,11 +41,11 @@ pub fn service(endpoint: &VpcEndpoint) -> &str {
 }
 
 /// Returns whether the nodes of these inputs call a service.
-pub fn is_called(inputs: &Value, service: &str) -> bool {
-    let on = |field| effective(inputs, field).as_bool() == Some(true);
+pub fn is_called(inputs: &Inputs, service: &str) -> bool {
+    let on = |field| inputs.is_on(field);
     match service {
         "monitoring" => on(&monitoring::CLOUD_WATCH_METRICS) || scaling::range(inputs).is_some(),
-        "glue" => text(inputs, &hive_metastore::TYPE).as_deref() == Some("glue") || catalogs::use_glue(inputs),
+        "glue" => inputs.is(&hive_metastore::TYPE, "glue") || catalogs::use_glue(inputs),
         "ssm" | "ssmmessages" => on(&ec2::SESSION_MANAGER),
         _ => true,
     }
@@ -121,8 +120,8 @@ async fn checked_users(
 /// Returns the other clusters that have no way out and call a service through an endpoint that would go.
 async fn users(ports: Ports<'_>, prior: &Prior, kept: &[&str]) -> CallResult<Vec<Stack>> {
     let had = made(prior.record.derived.get(PARAMETER));
-    let loses_some = uses_custom_template(&prior.inputs) || had.iter().any(|service| !kept.contains(service));
-    let Some(vpc) = text(&prior.inputs, &network::VPC_ID).filter(|_| loses_some) else { return Ok(Vec::new()) };
+    let loses_some = prior.inputs.uses_custom_template() || had.iter().any(|service| !kept.contains(service));
+    let Some(vpc) = prior.inputs.text(&network::VPC_ID).filter(|_| loses_some) else { return Ok(Vec::new()) };
     let mut going = ports.compute.vpc_endpoints(&vpc).await?;
     going.retain(|endpoint| endpoint.tags.get(STACK_TAG) == Some(&prior.id) && !kept.contains(&service(endpoint)));
     if going.is_empty() {
@@ -140,8 +139,8 @@ async fn users(ports: Ports<'_>, prior: &Prior, kept: &[&str]) -> CallResult<Vec
     });
     stacks.retain(|stack| {
         let inputs = inputs_of(stack);
-        facts.subnet = text(&inputs, &network::SUBNET_ID).map(|id| Subnet { id, ..Subnet::default() });
-        text(&inputs, &network::VPC_ID).as_ref() == Some(&vpc)
+        facts.subnet = inputs.text(&network::SUBNET_ID).map(|id| Subnet { id, ..Subnet::default() });
+        inputs.text(&network::VPC_ID).as_ref() == Some(&vpc)
             && facts.way_out(&inputs) == Some(false)
             && going
                 .iter()
@@ -151,12 +150,12 @@ async fn users(ports: Ports<'_>, prior: &Prior, kept: &[&str]) -> CallResult<Vec
 }
 
 /// Returns the inputs that the parameters of a stack stand for.
-fn inputs_of(stack: &Stack) -> Value {
-    let mut inputs = Value::default();
+fn inputs_of(stack: &Stack) -> Inputs {
+    let mut inputs = Inputs::default();
     for (field, parameter) in FIELDS.iter().filter_map(|field| Some((*field, field.parameter?))) {
         let mut names = std::iter::once(&parameter.name).chain(parameter.aliases);
         if let Some(live) = names.find_map(|name| stack.parameters.get(*name)) {
-            inputs.put(&Path::from(field), parameters::decode(field, live));
+            inputs.set(field, parameters::decode(field, live));
         }
     }
     inputs

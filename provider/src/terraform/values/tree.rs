@@ -1,8 +1,7 @@
 //! Between the attributes of a client and the inputs and outputs of the core: both are trees with camelCase keys, and a
 //! client's has every attribute, null or not. Knows the parts of the attributes and no single field.
 
-use starburst_core::cluster::inputs::effective::default_under;
-use starburst_core::cluster::same;
+use starburst_core::cluster::{Inputs, same};
 use starburst_core::path::{Casing, Path};
 use starburst_core::value::{FileSource, FileValue, Value};
 use starburst_schema::terraform::{Attribute, Part};
@@ -88,8 +87,8 @@ pub fn forms<'a>(config: &'a Value, attributes: &'a [Attribute]) -> Vec<Forms<'a
 
 /// Returns the inputs that a configuration writes: secrets wrapped, in whichever form they came.
 #[must_use]
-pub fn inputs(config: &Value, attributes: &[Attribute]) -> Value {
-    let mut inputs = Value::Map(std::collections::BTreeMap::new());
+pub fn inputs(config: &Value, attributes: &[Attribute]) -> Inputs {
+    let mut inputs = Inputs::default();
     walk(config, attributes, &mut |attribute, value| {
         // An optional variable of a module is often an empty text.
         if value.is_null() || is_empty(value) {
@@ -99,9 +98,9 @@ pub fn inputs(config: &Value, attributes: &[Attribute]) -> Value {
             Part::Input(field) | Part::Region(field) => {
                 // Objects of a list have all their attributes here; a program writes the keys that it needs.
                 let value = value.without_nulls();
-                inputs.put(&Path::from(field), if field.is_secret() { value.secret() } else { value });
+                inputs.set(field, if field.is_secret() { value.secret() } else { value });
             }
-            Part::WriteOnly(field) => inputs.put(&Path::from(field), value.clone().secret()),
+            Part::WriteOnly(field) => inputs.set(field, value.clone().secret()),
             _ => {}
         }
     });
@@ -115,7 +114,7 @@ fn is_empty(value: &Value) -> bool {
 /// Returns the inputs behind a stored state: without what the plugin filled in, files with their digest. `config` is
 /// what the program says now: a secret whose write-only form keeps its version counts as unchanged.
 #[must_use]
-pub fn prior_inputs(state: &Value, private: &Private, config: Option<&Value>, attributes: &[Attribute]) -> Value {
+pub fn prior_inputs(state: &Value, private: &Private, config: Option<&Value>, attributes: &[Attribute]) -> Inputs {
     let mut prior = inputs(state, attributes);
     for field in FIELDS.iter().filter(|field| private.is_filled(field)) {
         prior.put(&Path::from(*field), Value::Null);
@@ -209,14 +208,14 @@ pub fn output(part: Part, outputs: &Value) -> Value {
 /// Returns the state after a read: live inputs over what was stored. A text that means the same stays as the user wrote
 /// it.
 #[must_use]
-pub fn observed(attributes: &[Attribute], stored: &Value, inputs: &Value, outputs: &Value, filled: &Value) -> Value {
+pub fn observed(attributes: &[Attribute], stored: &Value, inputs: &Inputs, outputs: &Value, filled: &Value) -> Value {
     let of = |attribute: &Attribute| {
         let before = stored.at(&Path::root().key(&attribute.key));
         let value = match attribute.role {
             Part::Section => section(attribute, before, inputs, outputs, filled),
             Part::Input(field) => input(field, before, inputs, filled),
             Part::Region(field) => outputs.at(&Path::from(field)).clone(),
-            Part::Digest(field) => match inputs.at(&Path::from(field)).peeled() {
+            Part::Digest(field) => match inputs.written(field).peeled() {
                 Value::File(_) => before.clone(),
                 _ => Value::Null,
             },
@@ -230,7 +229,7 @@ pub fn observed(attributes: &[Attribute], stored: &Value, inputs: &Value, output
     Value::Map(attributes.iter().map(of).collect())
 }
 
-fn section(attribute: &Attribute, before: &Value, inputs: &Value, outputs: &Value, filled: &Value) -> Value {
+fn section(attribute: &Attribute, before: &Value, inputs: &Inputs, outputs: &Value, filled: &Value) -> Value {
     let value = observed(attribute.children(), before, inputs, outputs, filled);
     if before.is_null() && is_hollow(&value) { Value::Null } else { value }
 }
@@ -245,7 +244,7 @@ pub fn is_hollow(value: &Value) -> bool {
     }
 }
 
-fn input(field: &'static Field, before: &Value, inputs: &Value, filled: &Value) -> Value {
+fn input(field: &'static Field, before: &Value, inputs: &Inputs, filled: &Value) -> Value {
     let path = Path::from(field);
     let live = inputs.at(&path);
     if matches!(live.peeled(), Value::File(_)) {
@@ -254,7 +253,7 @@ fn input(field: &'static Field, before: &Value, inputs: &Value, filled: &Value) 
     if live.is_null() && is_empty(before) {
         return before.clone();
     }
-    let mut value = if live.is_null() { default_under(inputs, field) } else { live.exposed() };
+    let mut value = if live.is_null() { inputs.default_for(field) } else { live.exposed() };
     if value.is_null() {
         value = filled.at(&path).clone();
     }
@@ -264,8 +263,8 @@ fn input(field: &'static Field, before: &Value, inputs: &Value, filled: &Value) 
 /// Returns a private state that lists what these inputs leave to the plugin and, where there is a configuration, the
 /// secrets that it gives in their write-only form.
 #[must_use]
-pub fn describing(private: Private, inputs: &Value, config: Option<&Value>, attributes: &[Attribute]) -> Private {
-    let left = FIELDS.iter().filter(|field| field.computed && inputs.at(&Path::from(**field)).is_null());
+pub fn describing(private: Private, inputs: &Inputs, config: Option<&Value>, attributes: &[Attribute]) -> Private {
+    let left = FIELDS.iter().filter(|field| field.computed && !inputs.is_written(field));
     let filled = left.map(|field| field.path.to_owned()).collect();
     let given = |config| {
         let forms = forms(config, attributes).into_iter().filter(|form| !form.write_only.is_null());

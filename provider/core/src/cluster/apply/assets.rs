@@ -6,7 +6,7 @@ use starburst_schema::{FIELDS, Field, Kind, fields};
 
 use super::request;
 use crate::cluster::custom_template::{CustomTemplate, Source, url_of};
-use crate::cluster::inputs::effective::text;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::local_files::{local_entries, unreadable};
 use crate::cluster::inputs::parameters::Uploaded;
 use crate::cluster::preflight::facts::Facts;
@@ -37,23 +37,23 @@ pub enum Upload {
 
 /// Returns where the assets of a cluster lie in its bucket.
 #[must_use]
-pub fn prefix(inputs: &Value) -> String {
-    format!("starburst/{}", crate::cluster::inputs::effective::name_of(inputs).unwrap_or_default())
+pub fn prefix(inputs: &Inputs) -> String {
+    format!("starburst/{}", inputs.stack_name().unwrap_or_default())
 }
 
 /// What the last run uploaded, and for which inputs.
 #[derive(Clone, Copy)]
 pub struct Before<'a> {
     /// The inputs of the last run.
-    pub inputs: &'a Value,
+    pub inputs: &'a Inputs,
     /// URIs by the path of their field.
     pub uploaded: &'a BTreeMap<String, String>,
 }
 
 impl<'a> Before<'a> {
     /// Returns where a file lies that has not changed since: nodes keep what they have, however it was packed.
-    fn kept(&self, field: &Field, inputs: &Value, bucket: &str) -> Option<&'a String> {
-        let hash = |inputs: &Value| match inputs.at(&Path::from(field)).peeled() {
+    fn kept(&self, field: &Field, inputs: &Inputs, bucket: &str) -> Option<&'a String> {
+        let hash = |inputs: &Inputs| match inputs.written(field).peeled() {
             Value::File(file) if !file.hash.is_empty() => Some(file.hash.clone()),
             _ => None,
         };
@@ -74,7 +74,7 @@ async fn is_there(ports: Ports<'_>, bucket: &str, uri: &str) -> Result<bool, Fai
 /// A file that cannot be read, and whatever kept S3 from taking it. Nothing else was touched by then.
 pub async fn places(
     ports: Ports<'_>,
-    inputs: &Value,
+    inputs: &Inputs,
     before: Option<Before<'_>>,
     (bucket, prefix): (Option<&str>, &str),
     upload: Upload,
@@ -88,7 +88,7 @@ pub async fn places(
             uploaded.insert(Path::from(*field), uri.clone());
             continue;
         }
-        let Some(packed) = pack(ports, field, inputs.at(&Path::from(*field)), prefix).await? else { continue };
+        let Some(packed) = pack(ports, field, inputs.written(field), prefix).await? else { continue };
         let Some(bucket) = bucket else {
             return Err(unreadable(&packed.path, "there is no bucket to upload it to"));
         };
@@ -135,7 +135,7 @@ const DIGITS: usize = 32;
 /// Whatever kept S3 from taking it.
 pub async fn custom_template<'a>(
     ports: Ports<'_>,
-    inputs: &Value,
+    inputs: &Inputs,
     facts: &'a Facts,
     upload: Upload,
 ) -> Result<Option<(&'a CustomTemplate, TemplateSource)>, Failure> {
@@ -148,7 +148,7 @@ pub async fn custom_template<'a>(
         },
         Source::Body(body) if body.len() <= LARGEST_BODY => TemplateSource::Body(body.clone()),
         Source::Body(body) => {
-            let bucket = text(inputs, &fields::stack::ASSET_BUCKET).unwrap_or_default();
+            let bucket = inputs.text(&fields::stack::ASSET_BUCKET).unwrap_or_default();
             let key = format!("{}/template-{}", prefix(inputs), name_of(body.as_bytes()));
             hosted(ports, &bucket, &key, body.clone(), upload).await?
         }
@@ -163,7 +163,7 @@ pub async fn custom_template<'a>(
 /// The text is too large for the request, and no bucket took it.
 pub async fn host_bundled(
     ports: Ports<'_>,
-    inputs: &Value,
+    inputs: &Inputs,
     request: &mut StackRequest,
     version: u32,
     whole: bool,
@@ -204,10 +204,10 @@ async fn hosted(
 
 /// Returns the bucket for what the plugin itself writes: the one of assets, else that of the root mount, where it is in
 /// AWS.
-pub fn bucket(inputs: &Value) -> Option<String> {
-    let given = text(inputs, &fields::stack::ASSET_BUCKET);
-    let is_elsewhere = text(inputs, &fields::s3::ENDPOINT).is_some();
-    let mount = text(inputs, &fields::alluxio::S3_ROOT_MOUNT).filter(|_| !is_elsewhere);
+pub fn bucket(inputs: &Inputs) -> Option<String> {
+    let given = inputs.text(&fields::stack::ASSET_BUCKET);
+    let is_elsewhere = inputs.text(&fields::s3::ENDPOINT).is_some();
+    let mount = inputs.text(&fields::alluxio::S3_ROOT_MOUNT).filter(|_| !is_elsewhere);
     given.or_else(|| mount?.strip_prefix("s3://")?.split('/').next().map(str::to_owned)).filter(|name| !name.is_empty())
 }
 

@@ -4,6 +4,7 @@
 use starburst_schema::fields::catalogs::CATALOGS;
 
 use crate::cluster::api::Plan;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::interrupted;
 use crate::cluster::observe::{drift, stack_groups};
 use crate::cluster::plan::catalogs::are_live;
@@ -13,7 +14,6 @@ use crate::ports::{Ports, Progress, Stack, until_cancelled};
 use crate::stack::token;
 use crate::template::{CATALOGS_TAG, COORDINATORS, WORKERS};
 use crate::time::{Millis, Timestamp};
-use crate::value::Value;
 
 /// How long coordinators are waited for. They look every 10 seconds, and give the workers 10 more.
 const LONGEST: Millis = Millis::from_seconds(120);
@@ -26,7 +26,7 @@ const DIGITS: usize = 8;
 /// A cancellation.
 pub async fn wait(
     ports: Ports<'_>,
-    inputs: &Value,
+    inputs: &Inputs,
     plan: &Plan,
     state: &ClusterState,
     stack: &Stack,

@@ -10,7 +10,7 @@ use super::assets::Upload;
 use super::update_request::{self, Update};
 use crate::cluster::api::{ChangeSetPreview, Plan};
 use crate::cluster::diagnosis;
-use crate::cluster::inputs::effective::{name_of, text};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::preflight::Facts;
 use crate::failure::{Failure, Message};
@@ -19,7 +19,6 @@ use crate::ports::{ChangeDetail, ResourceChange};
 use crate::stack::{self, ChangeSetUse, Fields, Goal, Operation, Outcome, Prepared, Shown};
 use crate::template;
 use crate::time::Millis;
-use crate::value::Value;
 
 /// How long the making of a change set may take: seconds as a rule.
 const TIMEOUT: Millis = Millis::from_seconds(10 * 60);
@@ -30,8 +29,8 @@ const MOST_DETAILS: usize = 6;
 
 /// Returns whether these inputs ask for it.
 #[must_use]
-pub fn is_wanted(inputs: &Value) -> bool {
-    text(inputs, &stack_fields::PREVIEW).as_deref() == Some("changeSet")
+pub fn is_wanted(inputs: &Inputs) -> bool {
+    inputs.is(&stack_fields::PREVIEW, "changeSet")
 }
 
 /// Makes or finds the change set of an update, and words it. `renew`: whether it may be made anew.
@@ -48,7 +47,7 @@ pub async fn preview(update: Update<'_>, facts: &Facts, renew: bool) -> Result<C
         timeout: TIMEOUT,
         fields: fields.clone(),
         change_set: ChangeSetUse::Preview { renew },
-        ..Operation::new(Goal::Update, name_of(update.inputs).unwrap_or_default())
+        ..Operation::new(Goal::Update, update.inputs.stack_name().unwrap_or_default())
     };
     match stack::run(ports, operation).await {
         Outcome::Previewed { prepared, .. } => Ok(preview_of(&prepared, &fields)),

@@ -7,7 +7,7 @@ use starburst_schema::fields::{alluxio, catalogs as fields, ec2, network, packag
 use starburst_schema::{DERIVED, FIELDS, Field, Role, in_places};
 
 use crate::cluster::api::Plan;
-use crate::cluster::inputs::effective::{effective, text, texts};
+use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::parameters::{Uploaded, canonical_network, plain_json};
 use crate::cluster::inputs::{catalogs, passwords, web_ports};
 use crate::cluster::plan::{release, rolls};
@@ -18,12 +18,11 @@ use crate::path::Path;
 use crate::ports::VpcEndpoint;
 use crate::stack::token;
 use crate::template;
-use crate::value::Value;
 
 /// What derived parameters are computed from.
 pub struct DeriveContext<'a> {
     /// Checked inputs.
-    pub inputs: &'a Value,
+    pub inputs: &'a Inputs,
     /// What the reads found.
     pub facts: &'a Facts,
     /// What was computed before.
@@ -83,7 +82,7 @@ pub fn derive(from: &DeriveContext<'_>) -> BTreeMap<String, String> {
     from.fill_in(&network::SUBNET_AUTO_ASSIGNS_PUBLIC_IP, &mut all, |facts| {
         facts.subnet.as_ref().map(|subnet| yes_no(subnet.assigns_public_ip))
     });
-    if from.inputs.at(&Path::from(&presto::PACKAGE_URI)).is_null() {
+    if !from.inputs.is_written(&presto::PACKAGE_URI) {
         from.fill_in(&presto::VERSION, &mut all, |facts| from.release(facts).map(|release| release.to_string()));
     }
     from.fill_in_image(&ec2::IMAGE_ID, &ec2::COORDINATOR_INSTANCE_TYPE, &mut all);
@@ -123,7 +122,7 @@ impl DeriveContext<'_> {
         Some(match name {
             "ResourceTypes" => if self.basic_resources { "basic" } else { "full" }.to_owned(),
             "WorkerThreads" => {
-                let worker = text(inputs, &ec2::WORKER_INSTANCE_TYPE)?;
+                let worker = inputs.text(&ec2::WORKER_INSTANCE_TYPE)?;
                 let known = self.facts.instance_types.get(&worker).filter(|known| known.vcpus > 0)?;
                 (known.vcpus * THREADS_OF_A_CPU).to_string()
             }
@@ -138,7 +137,7 @@ impl DeriveContext<'_> {
             }
             "BootTimeout" => format!("PT{}S", rolls::boot_timeout(inputs).seconds()),
             "DrainTimeout" => rolls::drain_timeout(inputs).seconds().to_string(),
-            "OnDrainTimeout" => text(inputs, &ec2::ROLLING_UPDATE_ON_DRAIN_TIMEOUT)?,
+            "OnDrainTimeout" => inputs.text(&ec2::ROLLING_UPDATE_ON_DRAIN_TIMEOUT)?,
             "AvailabilityZone" => self.facts.subnet.as_ref()?.zone.clone(),
             "VpcCidr" => self.facts.vpc.as_ref()?.cidr.clone(),
             "MoreVpcCidrs" => in_places(&self.facts.vpc.as_ref()?.more_cidrs, template::MORE_VPC_CIDRS),
@@ -148,7 +147,7 @@ impl DeriveContext<'_> {
             "RouteTables" => self.route_tables(),
             "VpcEndpoints" => self.endpoints(),
             "InstanceProfileIsArn" => {
-                yes_no(text(inputs, &ec2::INSTANCE_PROFILE).is_some_and(|profile| profile.starts_with("arn:")))
+                yes_no(inputs.text(&ec2::INSTANCE_PROFILE).is_some_and(|profile| profile.starts_with("arn:")))
             }
             "ReadableArns" | "CoordinatorReads" | "WorkerReads" | "MetastoreReads" | "SupersetReads" => {
                 self.reads(name)
@@ -157,13 +156,13 @@ impl DeriveContext<'_> {
             "CatalogSecrets" => catalogs::variables(&for_nodes()).into_iter().collect::<Vec<_>>().join(","),
             "CatalogManagement" => {
                 // Which package it is says nothing of the release.
-                let is_given = |field: &Field| !inputs.at(&Path::from(field)).is_null();
+                let is_given = |field: &Field| inputs.is_written(field);
                 let known =
                     is_given(&presto::VERSION) || !is_given(&presto::PACKAGE_URI) && self.release(self.facts).is_some();
                 if known { catalogs::DYNAMIC } else { "static" }.to_owned()
             }
             "CatalogsUseGlue" => yes_no(catalogs::use_glue(inputs)),
-            "WorkerMountVolume" => yes_no(!inputs.at(&Path::from(&ec2::WORKER_VOLUME_SIZE_GIB)).is_null()),
+            "WorkerMountVolume" => yes_no(inputs.is_written(&ec2::WORKER_VOLUME_SIZE_GIB)),
             "LastingKey" => self.lasting_key(),
             "RootDeviceName" => self.root_device()?,
             "SupersetImageId" => self.superset_image()?,
@@ -179,7 +178,7 @@ impl DeriveContext<'_> {
     /// Returns whether another template needs another value of a parameter. Catalogs that were given by hand stay.
     fn follows_version(&self, name: &str) -> bool {
         let of_catalogs = matches!(name, "CatalogFiles" | "CatalogSecrets" | "CoordinatorReads" | "WorkerReads")
-            && !self.inputs.at(&Path::from(&fields::CATALOGS)).is_null();
+            && self.inputs.is_written(&fields::CATALOGS);
         let template = &self.plan.template;
         (of_catalogs || name == passwords::REVISION) && template.before.is_some_and(|before| before != template.after)
     }
@@ -214,8 +213,8 @@ impl DeriveContext<'_> {
     /// template takes from its own parameter; free places keep loopback networks. A prefix list takes no network twice:
     /// where the subnet is also the first one, a loopback network stands in its place.
     fn access_networks(&self) -> String {
-        let open = effective(self.inputs, &presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP).as_bool() == Some(true);
-        let written = if open { texts(self.inputs, &presto::EXTERNAL_ACCESS_CIDRS) } else { Vec::new() };
+        let open = self.inputs.is_on(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP);
+        let written = if open { self.inputs.texts(&presto::EXTERNAL_ACCESS_CIDRS) } else { Vec::new() };
         let mut written = written.into_iter();
         // The template's own place: the first network, or the loopback network that stands in for it.
         let own = written.next().unwrap_or_else(|| "127.0.0.1/32".to_owned());
@@ -232,7 +231,7 @@ impl DeriveContext<'_> {
         let lists =
             [(&alluxio::EXTERNAL_ACCESS_CIDRS, "127.0.0.8/32"), (&superset::EXTERNAL_ACCESS_CIDRS, "127.0.0.9/32")];
         let places = lists.map(|(field, spare)| {
-            let written: Vec<String> = texts(self.inputs, field).iter().map(|own| canonical_network(own)).collect();
+            let written: Vec<String> = self.inputs.texts(field).iter().map(|own| canonical_network(own)).collect();
             let subnet = subnet.clone().filter(|subnet| !written.contains(&canonical_network(subnet)));
             subnet.unwrap_or_else(|| spare.to_owned())
         });
@@ -250,7 +249,7 @@ impl DeriveContext<'_> {
         for field in behind(name) {
             let path = Path::from(field);
             let uploaded = self.uploaded.get(&path).cloned();
-            let Some(text) = uploaded.or_else(|| text(self.inputs, field)) else { continue };
+            let Some(text) = uploaded.or_else(|| self.inputs.text(field)) else { continue };
             if passwords::is_reference(&text) {
                 arns.insert(passwords::secret_arn(&text).to_owned());
             } else if let Some(rest) = text.strip_prefix("s3://") {
@@ -268,7 +267,7 @@ impl DeriveContext<'_> {
 
     /// Returns which endpoints the stack makes, by position.
     fn endpoints(&self) -> String {
-        let wanted = text(self.inputs, &network::VPC_ENDPOINTS).unwrap_or_default();
+        let wanted = self.inputs.text(&network::VPC_ENDPOINTS).unwrap_or_default();
         // Where the caller may not read the routes, a subnet with public addresses is taken to have a way out.
         let public = self.facts.public_addresses(self.inputs).unwrap_or(false);
         let way_out = self.facts.way_out(self.inputs).unwrap_or(public);
@@ -300,8 +299,8 @@ impl DeriveContext<'_> {
         let field = &ec2::KMS_KEY_ID;
         let mut changes = self.plan.changes.iter().filter(|_| self.stack_id.is_some());
         let before = changes.find(|change| change.path == Path::from(field)).map(|change| &change.before);
-        let key = before.unwrap_or_else(|| self.inputs.at(&Path::from(field))).as_text().map(str::to_owned);
-        key.or_else(|| effective(&Value::Null, field).as_text().map(str::to_owned)).unwrap_or_default()
+        let key = before.unwrap_or_else(|| self.inputs.written(field)).as_text().map(str::to_owned);
+        key.or_else(|| default_of(field).as_text().map(str::to_owned)).unwrap_or_default()
     }
 
     /// Returns the release of Trino for a new cluster, and for one that gives up a package of its own.
@@ -317,11 +316,11 @@ impl DeriveContext<'_> {
 
     /// Superset's image, where the image of the others is of another architecture.
     fn superset_image(&self) -> Option<String> {
-        if effective(self.inputs, &superset::ENABLED).as_bool() != Some(true) {
+        if self.inputs.value(&superset::ENABLED).as_bool() != Some(true) {
             return None;
         }
         let wanted = self.architecture(&superset::INSTANCE_TYPE);
-        let written = text(self.inputs, &ec2::IMAGE_ID);
+        let written = self.inputs.text(&ec2::IMAGE_ID);
         let suits = |id: &String| self.facts.images.get(id).is_some_and(|image| image.architecture == wanted);
         written.filter(suits).or_else(|| self.facts.newest_images.get(&wanted).map(|image| image.id.clone()))
     }
@@ -337,8 +336,7 @@ impl DeriveContext<'_> {
     /// outside and is set back is a change too. The same run again gives the same value, so that it recognises its own
     /// operation.
     fn options_revision(&self, name: &str) -> String {
-        let inputs: Vec<_> =
-            behind(name).map(|field| (field.path, plain_json(&effective(self.inputs, field)))).collect();
+        let inputs: Vec<_> = behind(name).map(|field| (field.path, plain_json(&self.inputs.value(field)))).collect();
         let before = self.stored.get(name).map(String::as_str).unwrap_or_default();
         let written = serde_json::json!([before, inputs]).to_string();
         token::digest(&[written.as_bytes()]).chars().take(REVISION_LENGTH).collect()
@@ -347,7 +345,7 @@ impl DeriveContext<'_> {
     /// Returns the parameter of a computed field, where the program leaves it to the plugin.
     fn fill_in(&self, field: &Field, all: &mut BTreeMap<String, String>, compute: impl Fn(&Facts) -> Option<String>) {
         let Some(parameter) = field.parameter else { return };
-        if !self.inputs.at(&Path::from(field)).is_null() {
+        if self.inputs.is_written(field) {
             return;
         }
         let stored = self.stored.get(parameter.name).cloned();
@@ -360,10 +358,10 @@ impl DeriveContext<'_> {
     /// one of that architecture is kept already.
     fn fill_in_image(&self, field: &Field, instance_type: &Field, all: &mut BTreeMap<String, String>) {
         let Some(parameter) = field.parameter else { return };
-        if !self.inputs.at(&Path::from(field)).is_null() {
+        if self.inputs.is_written(field) {
             return;
         }
-        let of_all = if field.path == ec2::WORKER_IMAGE_ID.path { text(self.inputs, &ec2::IMAGE_ID) } else { None };
+        let of_all = if field.path == ec2::WORKER_IMAGE_ID.path { self.inputs.text(&ec2::IMAGE_ID) } else { None };
         if let Some(id) = of_all {
             all.insert(parameter.name.to_owned(), id);
             return;
@@ -382,7 +380,7 @@ impl DeriveContext<'_> {
     }
 
     fn architecture(&self, instance_type: &Field) -> String {
-        text(self.inputs, instance_type).map_or_else(|| "x86_64".to_owned(), |name| self.facts.architecture(&name))
+        self.inputs.text(instance_type).map_or_else(|| "x86_64".to_owned(), |name| self.facts.architecture(&name))
     }
 
     /// Returns the metastore's node: small, of the coordinators' architecture, because they share an image.

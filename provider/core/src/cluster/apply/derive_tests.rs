@@ -7,6 +7,7 @@ use starburst_schema::{DERIVED, Effect};
 
 use super::derive::{DeriveContext, derive};
 use crate::cluster::api::{Change, Plan};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::Uploaded;
 use crate::cluster::preflight::Facts;
 use crate::path::Path;
@@ -50,8 +51,8 @@ fn facts() -> Facts {
 }
 
 /// Returns the least that a cluster needs, and what `extra` puts at dotted paths.
-fn inputs(extra: &[(&str, Json)]) -> Value {
-    let mut inputs = Value::from(&json!({ "ec2": { "workerCount": 3 } }));
+fn inputs(extra: &[(&str, Json)]) -> Inputs {
+    let mut inputs = Inputs::from(&json!({ "ec2": { "workerCount": 3 } }));
     for (path, json) in extra {
         inputs.put(&Path::field(path), Value::from(json));
     }
@@ -59,7 +60,12 @@ fn inputs(extra: &[(&str, Json)]) -> Value {
 }
 
 /// Derives as an update does when there is something stored, else as a create.
-fn run(inputs: &Value, facts: &Facts, stored: &BTreeMap<String, String>, changed: &[&str]) -> BTreeMap<String, String> {
+fn run(
+    inputs: &Inputs,
+    facts: &Facts,
+    stored: &BTreeMap<String, String>,
+    changed: &[&str],
+) -> BTreeMap<String, String> {
     let change = |path: &&str| Change {
         path: Path::field(path),
         before: Value::Null,
@@ -81,7 +87,7 @@ fn run(inputs: &Value, facts: &Facts, stored: &BTreeMap<String, String>, changed
     })
 }
 
-fn created(inputs: &Value, facts: &Facts) -> BTreeMap<String, String> {
+fn created(inputs: &Inputs, facts: &Facts) -> BTreeMap<String, String> {
     run(inputs, facts, &BTreeMap::new(), &[])
 }
 

@@ -25,13 +25,13 @@ use self::sizes::Scaled;
 use self::update_request::Update;
 use super::api::{Applied, Context, FailedApply, Plan, Prior, Requester};
 use super::expected::Expected;
-use super::inputs::effective::{effective, text, texts};
 use super::interruption::unless_cancelled;
 use super::observe::provisioned_product::{self, Wanted};
 use super::observe::{self, guard, outputs};
 use super::plan::{plan_at, refuse_errors, rolls, template_version};
 use super::state::{ClusterState, STATE_KEY};
 use super::{custom_template, diagnosis, preflight, scaling, shared_endpoints};
+use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::{Ports, Progress, Stack, StackRequest, until_cancelled};
 use crate::stack::diagnosis::call_failure::from_call;
@@ -47,7 +47,7 @@ const DEFAULT_TIMEOUT: Millis = Millis::from_seconds(60 * 60);
 /// # Errors
 /// See [`FailedApply`]. A create that AWS rolled back leaves nothing in the client's state; one that was interrupted
 /// leaves what the next run needs to join it.
-pub async fn create(context: Context<'_>, inputs: &Value) -> Result<Applied, FailedApply> {
+pub async fn create(context: Context<'_>, inputs: &Inputs) -> Result<Applied, FailedApply> {
     let Context { ports, requester, timeout, .. } = context;
     let plan = super::plan(None, inputs);
     refuse_errors(&plan)?;
@@ -76,7 +76,7 @@ pub async fn create(context: Context<'_>, inputs: &Value) -> Result<Applied, Fai
 /// that an earlier create left unconfirmed.
 async fn first_request(
     context: Context<'_>,
-    inputs: &Value,
+    inputs: &Inputs,
     plan: &Plan,
 ) -> Result<(StackRequest, ClusterState, Option<Stack>), Failure> {
     let Context { ports, requester, settings, .. } = context;
@@ -122,7 +122,7 @@ async fn first_request(
 ///
 /// # Errors
 /// See [`FailedApply`]. An update that AWS rolled back keeps the old values in the client's state.
-pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Value) -> Result<Applied, FailedApply> {
+pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Result<Applied, FailedApply> {
     let Context { ports, requester, settings, timeout } = context;
     let interrupted = prior.record.operation.as_ref();
     guard::same_region(ports, &prior.id)?;
@@ -214,7 +214,7 @@ struct Checked {
 }
 
 /// Checks an update with AWS, and returns what is sent.
-async fn checked(context: Context<'_>, prior: &Prior, inputs: &Value, mut plan: Plan) -> Result<Checked, Failure> {
+async fn checked(context: Context<'_>, prior: &Prior, inputs: &Inputs, mut plan: Plan) -> Result<Checked, Failure> {
     let Context { ports, settings, .. } = context;
     let scaled = sizes::scaled(ports, prior, inputs, &plan).await?;
     if let Some(found) = &scaled {
@@ -237,7 +237,7 @@ async fn checked(context: Context<'_>, prior: &Prior, inputs: &Value, mut plan: 
 /// Waits for what the nodes do after the stack is as asked.
 async fn finished(
     ports: Ports<'_>,
-    inputs: &Value,
+    inputs: &Inputs,
     plan: &Plan,
     applied: Applied,
     stack: &Stack,
@@ -268,14 +268,14 @@ pub async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> 
     match stack::run(ports, operation).await {
         Outcome::Failed { failure, .. } => Err(failure),
         _ => {
-            let bucket = text(&prior.inputs, &stack_fields::ASSET_BUCKET);
+            let bucket = prior.inputs.text(&stack_fields::ASSET_BUCKET);
             until_cancelled(ports, remove_assets(ports, bucket, &prefix, &prefix)).await;
             Ok(())
         }
     }
 }
 
-fn default_update_timeout(prior: &Prior, inputs: &Value, plan: &Plan) -> Millis {
+fn default_update_timeout(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Millis {
     let (_, Millis(at_most)) = rolls::estimate(prior, inputs, plan);
     Millis(DEFAULT_TIMEOUT.0.max(at_most + at_most / 2))
 }
@@ -295,43 +295,42 @@ async fn remove_assets(ports: Ports<'_>, bucket: Option<String>, prefix: &str, b
 
 fn operation(
     requester: &Requester,
-    inputs: &Value,
+    inputs: &Inputs,
     goal: Goal,
     prior: Option<&Prior>,
     request: Option<StackRequest>,
     timeout: Millis,
 ) -> Operation {
-    let flag = |field: &starburst_schema::Field, wanted: &str| text(inputs, field).as_deref() == Some(wanted);
-    let protect = effective(inputs, &stack_fields::TERMINATION_PROTECTION).as_bool().unwrap_or(false);
+    let protect = inputs.is_on(&stack_fields::TERMINATION_PROTECTION);
     Operation {
         id: prior.map(|prior| prior.id.clone()),
         counters: request.as_ref().map(secrets::counters).unwrap_or_default(),
         request,
-        role_arn: text(inputs, &stack_fields::ROLE_ARN),
+        role_arn: inputs.text(&stack_fields::ROLE_ARN),
         termination_protection: (goal != Goal::Delete).then_some(protect),
         owner: OwnerTag { key: OWNER_TAG.to_owned(), value: owner_tag(&requester.owner) },
         instance: requester.state_location.clone(),
-        on_conflict: if flag(&stack_fields::ON_CONFLICT, "wait") { OnConflict::Wait } else { OnConflict::Fail },
-        on_interrupt: if flag(&stack_fields::ON_INTERRUPT, "cancelUpdate") {
+        on_conflict: if inputs.is(&stack_fields::ON_CONFLICT, "wait") { OnConflict::Wait } else { OnConflict::Fail },
+        on_interrupt: if inputs.is(&stack_fields::ON_INTERRUPT, "cancelUpdate") {
             OnInterrupt::CancelUpdate
         } else {
             OnInterrupt::Detach
         },
         timeout,
         recovery: Recovery {
-            skip: texts(inputs, &stack_fields::RECOVERY_SKIP_RESOURCES),
-            retain: texts(inputs, &stack_fields::RECOVERY_RETAIN_RESOURCES),
+            skip: inputs.texts(&stack_fields::RECOVERY_SKIP_RESOURCES),
+            retain: inputs.texts(&stack_fields::RECOVERY_RETAIN_RESOURCES),
         },
         fields: diagnosis::fields_of(inputs),
         stub: prior.and_then(|prior| prior.record.operation.clone()),
-        ..Operation::new(goal, text(inputs, &stack_fields::NAME).unwrap_or_default())
+        ..Operation::new(goal, inputs.text(&stack_fields::NAME).unwrap_or_default())
     }
 }
 
 /// From an outcome to outputs and the stack behind them, or to a failure with what exists.
 async fn conclude(
     ports: Ports<'_>,
-    inputs: &Value,
+    inputs: &Inputs,
     mut state: ClusterState,
     outcome: Outcome,
 ) -> Result<(Applied, Stack), FailedApply> {
@@ -376,19 +375,19 @@ const fn keeps_partial(kind: FailureKind) -> bool {
 }
 
 /// Returns what a later run needs, from what is known without another call.
-fn partial(ports: Ports<'_>, inputs: &Value, state: &ClusterState, stack: &Stack) -> Applied {
+fn partial(ports: Ports<'_>, inputs: &Inputs, state: &ClusterState, stack: &Stack) -> Applied {
     let mut computed = observe::known(&stack.name, &ports.identity.region());
     computed.insert(starburst_schema::outputs::STACK_ID, Value::text(stack.id.as_str()));
     Applied { id: stack.id.clone(), outputs: outputs::assemble(inputs, stack, &computed, state), record: state.clone() }
 }
 
-async fn applied(ports: Ports<'_>, inputs: &Value, state: &ClusterState, stack: &Stack) -> Applied {
+async fn applied(ports: Ports<'_>, inputs: &Inputs, state: &ClusterState, stack: &Stack) -> Applied {
     let computed = observe::computed(ports, stack, state).await;
     Applied { id: stack.id.clone(), outputs: outputs::assemble(inputs, stack, &computed, state), record: state.clone() }
 }
 
 /// New inputs over old outputs: for changes that never touch the stack.
-fn echo(inputs: &Value, outputs: &Value) -> Value {
+fn echo(inputs: &Inputs, outputs: &Value) -> Value {
     let mut all = inputs.as_map().cloned().unwrap_or_default();
     for (key, value) in outputs.as_map().into_iter().flatten() {
         let is_output = key == STATE_KEY || starburst_schema::OUTPUTS.iter().any(|output| output.name == key);

@@ -11,19 +11,19 @@ use starburst_schema::codes::refused::NAME_TAKEN;
 
 use super::request::{self, ALLOW_ALL, OWNER_TAG};
 use crate::cluster::api::{Applied, Requester};
+use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Advice, Failure, FailureKind, Message};
 use crate::ports::{CallErrorKind, Ports, Progress, Stack, until_cancelled};
 use crate::stack::PendingOperation;
 use crate::stack::status::StackStatus;
 use crate::stack::token::{self, Call, PENDING};
 use crate::template::IMAGE_PARAMETERS;
-use crate::value::Value;
 
 /// Characters of a stack policy. Source: CloudFormation API, `StackPolicyBody`.
 const LONGEST_POLICY: usize = 16_384;
 
 /// Returns the policy that a stack is created with: the program's with its last statement twice, which means the same.
-pub fn policy(inputs: &Value) -> Option<String> {
+pub fn policy(inputs: &Inputs) -> Option<String> {
     let written = request::policy(inputs, None)?;
     Some(marked(&written).map_or(written, |policy| policy.to_string()))
 }
@@ -43,7 +43,7 @@ pub fn has_ended(stack: &Stack) -> bool {
 }
 
 /// Returns whether a create of this owner began the stack and did not confirm it; `false` if AWS does not say.
-pub async fn is_unconfirmed(ports: Ports<'_>, inputs: &Value, requester: &Requester, stack: &Stack) -> bool {
+pub async fn is_unconfirmed(ports: Ports<'_>, inputs: &Inputs, requester: &Requester, stack: &Stack) -> bool {
     let owner = &request::owner_tag(&requester.owner);
     let status = StackStatus::from(stack.status.as_str());
     if status == StackStatus::ReviewInProgress {
@@ -59,7 +59,7 @@ pub async fn is_unconfirmed(ports: Ports<'_>, inputs: &Value, requester: &Reques
     newest.iter().find(|event| event.is_of_stack()).is_some_and(|event| token::is_marked(&event.token, PENDING))
 }
 
-async fn lacks_final_policy(ports: Ports<'_>, inputs: &Value, stack_id: &str) -> bool {
+async fn lacks_final_policy(ports: Ports<'_>, inputs: &Inputs, stack_id: &str) -> bool {
     let first = request::policy(inputs, None).and_then(|written| marked(&written));
     let is_first = |live: String| first.is_some() && serde_json::from_str(&live).ok() == first;
     ports.cloud_formation.stack_policy(stack_id).await.is_ok_and(|live| live.is_none_or(is_first))
@@ -76,7 +76,7 @@ pub fn keep_images(unconfirmed: Option<&Stack>, derived: &mut BTreeMap<String, S
 }
 
 /// Sets the final policy. The error says why not, and whether the caller lacks the permission.
-async fn set_final_policy(ports: Ports<'_>, inputs: &Value, stack_id: &str) -> Result<(), (String, bool)> {
+async fn set_final_policy(ports: Ports<'_>, inputs: &Inputs, stack_id: &str) -> Result<(), (String, bool)> {
     let policy = request::policy(inputs, None).unwrap_or_else(|| ALLOW_ALL.to_owned());
     match until_cancelled(ports, ports.cloud_formation.set_stack_policy(stack_id, &policy)).await {
         Some(set) => set.map_err(|error| (error.message, error.kind == CallErrorKind::Denied)),
@@ -86,7 +86,7 @@ async fn set_final_policy(ports: Ports<'_>, inputs: &Value, stack_id: &str) -> R
 
 /// Confirms a create that this run saw to its end. The cluster works without that, so a failure is a warning. The
 /// record then notes the create as unfinished, and the next update confirms it.
-pub async fn confirm(ports: Ports<'_>, inputs: &Value, stack: &Stack, applied: &mut Applied) {
+pub async fn confirm(ports: Ports<'_>, inputs: &Inputs, stack: &Stack, applied: &mut Applied) {
     let Err((why, is_denied)) = set_final_policy(ports, inputs, &stack.id).await else { return };
     let warning = format!("the stack policy was not set, so the create is not marked as finished: {why}");
     ports.progress.report(Progress::Warning(Message::new(warning)));
@@ -103,7 +103,7 @@ pub async fn confirm(ports: Ports<'_>, inputs: &Value, stack: &Stack, applied: &
 ///
 /// # Errors
 /// The policy cannot be set. Then the earlier run may have failed to set it too, and a state may have the cluster.
-pub async fn claim(ports: Ports<'_>, inputs: &Value, stack_id: &str) -> Result<(), Failure> {
+pub async fn claim(ports: Ports<'_>, inputs: &Inputs, stack_id: &str) -> Result<(), Failure> {
     set_final_policy(ports, inputs, stack_id).await.map_err(|(why, _)| {
         let summary = format!("the stack of an earlier run was not taken over, because its policy was not set: {why}");
         let import = Advice::Import(stack_id.to_owned());
@@ -115,7 +115,7 @@ pub async fn claim(ports: Ports<'_>, inputs: &Value, stack_id: &str) -> Result<(
 /// Returns whether an update has completed an interrupted create, which it then has to confirm.
 pub async fn was_resumed(
     ports: Ports<'_>,
-    inputs: &Value,
+    inputs: &Inputs,
     interrupted: Option<&PendingOperation>,
     stack_id: &str,
 ) -> bool {

@@ -6,14 +6,13 @@ use super::assets::Upload;
 use super::update_request::{self, Update};
 use super::{change_set, pending, sizes};
 use crate::cluster::api::{ChangeSetPreview, Context, PreviewUse, Previewed, Prior};
-use crate::cluster::inputs::effective::text;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::observe::{self, outputs, status_notice};
 use crate::cluster::plan::{notes, plan_at, refuse_errors};
 use crate::cluster::{custom_template, preflight};
 use crate::failure::{Failure, Message};
 use crate::ports::until_cancelled;
-use crate::value::Value;
 
 /// Previews a create (no prior) or an update; makes read-only calls, and none when nothing changes but operational
 /// settings. Where a change set is asked for, an update makes one, which leaves the stack alone.
@@ -23,7 +22,7 @@ use crate::value::Value;
 pub async fn preview(
     context: Context<'_>,
     prior: Option<&Prior>,
-    inputs: &Value,
+    inputs: &Inputs,
     usage: PreviewUse,
 ) -> Result<Previewed, Failure> {
     let Context { ports, settings, .. } = context;
@@ -71,7 +70,7 @@ pub async fn preview(
         }
         warnings = facts.warnings;
     }
-    let name = text(inputs, &stack::NAME).unwrap_or_default();
+    let name = inputs.text(&stack::NAME).unwrap_or_default();
     let known = observe::known(&name, &ports.identity.region());
     let outputs = outputs::planned_outputs(inputs, prior.map(|prior| &prior.outputs), &plan, &known);
     Ok(Previewed { outputs, plan, warnings, status_notice, change_set })

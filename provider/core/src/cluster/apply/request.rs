@@ -8,7 +8,7 @@ use starburst_schema::{Effect, FIELDS};
 
 use crate::cluster::api::{Requester, Settings};
 use crate::cluster::custom_template::CustomTemplate;
-use crate::cluster::inputs::effective::{effective, name_of, text, texts};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::{self, Uploaded, plain_json};
 use crate::cluster::inputs::{marks, passwords};
 use crate::cluster::state::ClusterState;
@@ -32,9 +32,9 @@ pub struct Parts<'a> {
     /// The provider's configuration.
     pub settings: &'a Settings,
     /// Checked inputs.
-    pub inputs: &'a Value,
+    pub inputs: &'a Inputs,
     /// Checked inputs of the last run.
-    pub prior: Option<&'a Value>,
+    pub prior: Option<&'a Inputs>,
     /// Where uploaded files lie.
     pub uploaded: &'a Uploaded,
     /// The record with derived parameters and template version.
@@ -56,7 +56,7 @@ pub fn build(parts: &Parts<'_>) -> (StackRequest, BTreeMap<String, String>) {
     let mut derived = parts.state.derived.clone();
     let (template, parameters, capabilities) = match &parts.own {
         Some((own, source)) => {
-            let given = texts(inputs, &stack_fields::TEMPLATE_CAPABILITIES);
+            let given = inputs.texts(&stack_fields::TEMPLATE_CAPABILITIES);
             let mapped = own.mapped(inputs, parts.prior, parts.uploaded, &parts.state.derived);
             derived = mapped.computed(&parts.state.derived, parts.before);
             (source.clone(), mapped.parameters(), given)
@@ -71,19 +71,19 @@ pub fn build(parts: &Parts<'_>) -> (StackRequest, BTreeMap<String, String>) {
         parameters,
         tags: tags(parts),
         capabilities,
-        role_arn: text(inputs, &stack_fields::ROLE_ARN),
-        notification_arns: texts(inputs, &stack_fields::NOTIFICATION_ARNS),
+        role_arn: inputs.text(&stack_fields::ROLE_ARN),
+        notification_arns: inputs.texts(&stack_fields::NOTIFICATION_ARNS),
         policy_body: policy(inputs, parts.prior),
         rollback_triggers: triggers(inputs),
-        monitoring_minutes: effective(inputs, &stack_fields::ROLLBACK_MONITORING_TIME_MINUTES)
-            .as_integer()
+        monitoring_minutes: inputs
+            .integer(&stack_fields::ROLLBACK_MONITORING_TIME_MINUTES)
             .and_then(|minutes| u16::try_from(minutes).ok()),
-        on_failure: match text(inputs, &stack_fields::ON_FAILURE).as_deref() {
+        on_failure: match inputs.text(&stack_fields::ON_FAILURE).as_deref() {
             Some("keep") => OnFailure::Keep,
             Some("delete") => OnFailure::Delete,
             _ => OnFailure::Rollback,
         },
-        express: text(inputs, &stack_fields::DEPLOYMENT_MODE).as_deref() == Some("express"),
+        express: inputs.is(&stack_fields::DEPLOYMENT_MODE, "express"),
         secrets_revision: parts.state.secrets_revision,
         token: String::new(),
     };
@@ -116,8 +116,8 @@ pub const ALLOW_ALL: &str = r#"{"Statement":[{"Effect":"Allow","Action":"Update:
 
 /// Returns the stack policy that these inputs ask for; where only those of before have one, one that allows everything.
 #[must_use]
-pub fn policy(inputs: &Value, prior: Option<&Value>) -> Option<String> {
-    let of = |inputs: &Value| text(inputs, &stack_fields::POLICY_BODY);
+pub fn policy(inputs: &Inputs, prior: Option<&Inputs>) -> Option<String> {
+    let of = |inputs: &Inputs| inputs.text(&stack_fields::POLICY_BODY);
     of(inputs).or_else(|| prior.and_then(of).map(|_| ALLOW_ALL.to_owned()))
 }
 
@@ -159,7 +159,7 @@ pub fn capabilities() -> Vec<String> {
 #[must_use]
 pub fn tags(parts: &Parts<'_>) -> BTreeMap<String, String> {
     let mut tags = parts.settings.default_tags.clone();
-    if let Some(own) = effective(parts.inputs, &stack_fields::TAGS).as_map() {
+    if let Some(own) = parts.inputs.value(&stack_fields::TAGS).as_map() {
         for (key, value) in own {
             if let Some(text) = value.as_text() {
                 tags.insert(key.clone(), text.to_owned());
@@ -167,15 +167,15 @@ pub fn tags(parts: &Parts<'_>) -> BTreeMap<String, String> {
         }
     }
     tags.insert(OWNER_TAG.to_owned(), owner_tag(&parts.requester.owner));
-    tags.insert(CLUSTER_TAG.to_owned(), text(parts.inputs, &stack_fields::NAME).unwrap_or_default());
+    tags.insert(CLUSTER_TAG.to_owned(), parts.inputs.text(&stack_fields::NAME).unwrap_or_default());
     tags
 }
 
 /// Returns who owns a cluster whose client does not say: what the user wrote, else the name of the stack.
 #[must_use]
-pub fn owner_of(inputs: &Value) -> String {
-    let named = || format!("terraform:{}", name_of(inputs).unwrap_or_default());
-    text(inputs, &stack_fields::OWNER).unwrap_or_else(named)
+pub fn owner_of(inputs: &Inputs) -> String {
+    let named = || format!("terraform:{}", inputs.stack_name().unwrap_or_default());
+    inputs.text(&stack_fields::OWNER).unwrap_or_else(named)
 }
 
 /// Returns an owner as a tag value: characters that tags refuse become `_`, and whatever had to change ends in a
@@ -195,7 +195,7 @@ pub fn owner_tag(owner: &str) -> String {
 
 /// Returns inputs that the stack itself does not hold, as JSON for the template's metadata: an import finds them there.
 #[must_use]
-pub fn operational(inputs: &Value) -> serde_json::Value {
+pub fn operational(inputs: &Inputs) -> serde_json::Value {
     let mut recorded = serde_json::Map::new();
     for field in FIELDS {
         let local = field.parameter.is_none() && !field.is_secret();
@@ -209,7 +209,7 @@ pub fn operational(inputs: &Value) -> serde_json::Value {
         ]
         .contains(&field.path);
         let transient = field.path.starts_with(fields::stack::TEMPLATE_PREFIX) && field.effect != Effect::Operational;
-        let value = inputs.at(&Path::from(*field));
+        let value = inputs.written(field);
         if local
             && !elsewhere
             && !transient
@@ -222,8 +222,8 @@ pub fn operational(inputs: &Value) -> serde_json::Value {
     serde_json::Value::Object(recorded)
 }
 
-fn triggers(inputs: &Value) -> Vec<RollbackTrigger> {
-    let listed = effective(inputs, &stack_fields::ROLLBACK_TRIGGERS);
+fn triggers(inputs: &Inputs) -> Vec<RollbackTrigger> {
+    let listed = inputs.value(&stack_fields::ROLLBACK_TRIGGERS);
     let of = |trigger: &Value, key: &str| trigger.at(&Path::root().key(key)).as_text().map(str::to_owned);
     listed
         .as_list()

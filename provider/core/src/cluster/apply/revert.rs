@@ -12,7 +12,7 @@ use super::sizes;
 use crate::cluster::api::{Applied, FailedApply, Prior};
 use crate::cluster::diagnosis::fields_of;
 use crate::cluster::expected::Expected;
-use crate::cluster::inputs::effective::{effective, text};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::interrupted;
 use crate::cluster::observe::stack_groups::by_logical_id;
 use crate::cluster::observe::{drift, stack_groups};
@@ -26,7 +26,6 @@ use crate::stack::status::StackStatus;
 use crate::stack::{Followed, Follower, PendingOperation};
 use crate::template;
 use crate::time::{Millis, Timestamp};
-use crate::value::Value;
 
 /// Names of drift-aware change sets begin so. Each has a name of its own: that of a deleted or executed one is not free.
 const NAME: &str = "starburst-revert";
@@ -42,7 +41,7 @@ const EXECUTING: Millis = Millis::from_seconds(12 * 60 * 60);
 /// A call that was refused, or a cancellation or the deadline, after which the next run goes on; the stack itself is as asked.
 pub async fn finish_update(
     ports: Ports<'_>,
-    inputs: &Value,
+    inputs: &Inputs,
     mut applied: Applied,
     stack: &Stack,
     deadline: Option<Timestamp>,
@@ -71,7 +70,7 @@ pub async fn finish_update(
 /// Returns the new record.
 async fn finish(
     ports: Ports<'_>,
-    inputs: &Value,
+    inputs: &Inputs,
     mut state: ClusterState,
     stack: &Stack,
     deadline: Option<Timestamp>,
@@ -160,12 +159,12 @@ pub async fn restore_policy(ports: Ports<'_>, prior: &Prior) {
 }
 
 /// Sets sizes and tags of all groups to what program and template say, where they differ.
-async fn set_groups(ports: Ports<'_>, inputs: &Value, version: u32, stack: &Stack) -> Result<(), Failure> {
+async fn set_groups(ports: Ports<'_>, inputs: &Inputs, version: u32, stack: &Stack) -> Result<(), Failure> {
     let Ok(drift::StackGroups { groups, .. }) = drift::groups_of(ports, stack).await? else { return Ok(()) };
     let region = ports.identity.region();
     let expected = drift::expected(ports, stack, version, inputs, &region).await?;
     let expected = expected.unwrap_or_else(|| Expected::new(version, stack, &region));
-    let fixed = text(inputs, &ec2::WORKER_SCALING).as_deref() == Some("fixed");
+    let fixed = inputs.is(&ec2::WORKER_SCALING, "fixed");
     for (logical_id, group) in &groups {
         let wanted = match (drift::is_workers(&expected, &groups, group), expected.is_own()) {
             (true, _) if !fixed => None,
@@ -189,12 +188,12 @@ async fn set_groups(ports: Ports<'_>, inputs: &Value, version: u32, stack: &Stac
 
 /// Returns what the program says of the workers' group: of one that scales by itself the bounds alone. A time of the schedule that
 /// came during the update may have been left out by EC2 Auto Scaling, or overwritten by CloudFormation.
-fn worker_sizes(inputs: &Value, stack: &Stack, group: &Group, now: Timestamp) -> Option<(u32, u32, u32)> {
+fn worker_sizes(inputs: &Inputs, stack: &Stack, group: &Group, now: Timestamp) -> Option<(u32, u32, u32)> {
     if let Some(Range { least, most }) = scaling::range(inputs) {
         let least = schedule::in_force(inputs, stack.created, now).unwrap_or(least);
         return Some((least, scaling::within(inputs, group.desired).max(least), most));
     }
-    let wanted = effective(inputs, &ec2::WORKER_COUNT).as_integer().and_then(|count| u32::try_from(count).ok())?;
+    let wanted = inputs.count(&ec2::WORKER_COUNT)?;
     let written = stack.parameters.get(template::WORKER_MAXIMUM).and_then(|text| text.parse().ok());
     Some((wanted, wanted, written.unwrap_or(group.max).max(wanted)))
 }
@@ -233,7 +232,7 @@ async fn set_tags(
 /// CloudFormation leaves as they are, or `None` if the drift is still there. Both are told.
 async fn revert(
     ports: Ports<'_>,
-    inputs: &Value,
+    inputs: &Inputs,
     stack: &Stack,
     state: &ClusterState,
     deadline: Option<Timestamp>,

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use starburst_schema::fields::stack::SECRETS_REFRESH;
 use starburst_schema::{Constraint, DERIVED, Derived, FIELDS, Field, Format};
 
-use crate::cluster::inputs::effective::text;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::passwords;
 use crate::cluster::state::ClusterState;
 use crate::failure::Message;
@@ -59,7 +59,7 @@ pub fn note_counters(state: &mut ClusterState, stack: &Stack) {
 
 /// Returns the inputs without their secrets, so that a request sends them instead of keeping what the stack has.
 #[must_use]
-pub fn without_secrets(inputs: &Value) -> Value {
+pub fn without_secrets(inputs: &Inputs) -> Inputs {
     let mut rest = passwords::open_inputs(inputs, HIDES_PASSWORDS).into_owned();
     for field in FIELDS.iter().filter(|field| field.is_secret()) {
         rest.put(&Path::from(*field), Value::Null);
@@ -68,23 +68,23 @@ pub fn without_secrets(inputs: &Value) -> Value {
 }
 
 /// Returns fields that name a secret in Secrets Manager, with the ARN that the inputs give.
-pub fn named(inputs: &Value) -> impl Iterator<Item = (&'static Field, String)> {
+pub fn named(inputs: &Inputs) -> impl Iterator<Item = (&'static Field, String)> {
     let is_secret = |field: &&&Field| field.constraints.contains(&Constraint::Form(Format::Arn("secretsmanager")));
     FIELDS
         .iter()
         .filter(is_secret)
-        .filter_map(|field| Some((*field, passwords::secret_arn(&text(inputs, field)?).to_owned())))
+        .filter_map(|field| Some((*field, passwords::secret_arn(&inputs.text(field)?).to_owned())))
 }
 
 /// Returns the versions of the named secrets that nodes have after an operation: known ones stay while the program
 /// names the same secret and asks for no newer version.
 pub async fn versions(
     ports: Ports<'_>,
-    inputs: &Value,
-    prior: Option<&Value>,
+    inputs: &Inputs,
+    prior: Option<&Inputs>,
     known: &BTreeMap<String, String>,
 ) -> BTreeMap<String, String> {
-    let same = |field: &Field| prior.is_some_and(|prior| text(prior, field) == text(inputs, field));
+    let same = |field: &Field| prior.is_some_and(|prior| prior.text(field) == inputs.text(field));
     let mut versions = BTreeMap::new();
     for (field, arn) in named(inputs) {
         let version = match known.get(field.path).filter(|_| same(field) && same(&SECRETS_REFRESH)) {
@@ -98,7 +98,7 @@ pub async fn versions(
 
 /// Returns one note for each named secret that has another version than nodes read. A secret that nobody looked at yet
 /// is noted in the record; one that may not be looked at is passed over.
-pub async fn rotated(ports: Ports<'_>, inputs: &Value, state: &mut ClusterState) -> Vec<Message> {
+pub async fn rotated(ports: Ports<'_>, inputs: &Inputs, state: &mut ClusterState) -> Vec<Message> {
     let mut notes = Vec::new();
     for (field, arn) in named(inputs) {
         let Some(live) = ports.secrets.version(&arn).await.ok().flatten() else { continue };
@@ -127,7 +127,7 @@ mod tests {
 
     /// Returns a create with one secret, and all counters.
     fn request(path: &str, secret: &Json) -> StackRequest {
-        let mut inputs = Value::Null;
+        let mut inputs = Inputs::default();
         inputs.put(&Path::field(path), Value::from(secret).secret());
         let mut parameters = parameters::from_inputs(&inputs, None, &parameters::Uploaded::new());
         parameters.extend(DERIVED.iter().map(|derived| (derived.name.to_owned(), ParameterValue::Text("1".into()))));

@@ -4,7 +4,7 @@ use starburst_schema::Role;
 use starburst_schema::fields::ec2;
 
 use crate::cluster::api::{FailedApply, Plan, Prior};
-use crate::cluster::inputs::effective::effective;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::observe::{size_change, stack_groups};
 use crate::cluster::plan::rolls;
 use crate::cluster::scaling::{self, is_external};
@@ -15,7 +15,6 @@ use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
 use crate::template;
 use crate::time::{Millis, Timestamp};
-use crate::value::Value;
 
 /// A worker group whose size scaling or operators set, before an update or after it.
 pub struct Scaled {
@@ -34,7 +33,7 @@ pub struct Scaled {
 ///
 /// # Errors
 /// Whatever kept AWS from answering.
-pub async fn scaled(ports: Ports<'_>, prior: &Prior, inputs: &Value, plan: &Plan) -> Result<Option<Scaled>, Failure> {
+pub async fn scaled(ports: Ports<'_>, prior: &Prior, inputs: &Inputs, plan: &Plan) -> Result<Option<Scaled>, Failure> {
     if !scaling::is_scaled(inputs) && !scaling::is_scaled(&prior.inputs) {
         return Ok(None);
     }
@@ -95,7 +94,7 @@ const BEGINNING: Millis = Millis::from_seconds(5 * 60);
 /// Returns how many workers the schedule wants until it is their turn. CloudFormation gets the number at the beginning of an update,
 /// and changes the workers after all other nodes: by then the schedule may have raised the least size, and EC2 Auto Scaling refuses
 /// a smaller number.
-fn scheduled(prior: &Prior, inputs: &Value, plan: &Plan, now: Timestamp) -> Option<u32> {
+fn scheduled(prior: &Prior, inputs: &Inputs, plan: &Plan, now: Timestamp) -> Option<u32> {
     let others = plan.rolls.iter().filter(|roll| roll.role != Role::Worker).map(|roll| roll.at_most);
     let restart = (!plan.restart.is_empty()).then(|| rolls::of_restart(Role::Coordinator, prior, inputs).1);
     let before = others.chain(restart).map(|part| part.0).sum::<u64>() + BEGINNING.0;
@@ -103,9 +102,9 @@ fn scheduled(prior: &Prior, inputs: &Value, plan: &Plan, now: Timestamp) -> Opti
 }
 
 /// Returns what a preview and an update say of a size that is not the program's. Why scaling chose it is one call.
-pub async fn kept(ports: Ports<'_>, prior: &Prior, inputs: &Value, scaled: &Scaled) -> Option<Message> {
+pub async fn kept(ports: Ports<'_>, prior: &Prior, inputs: &Inputs, scaled: &Scaled) -> Option<Message> {
     let Scaled { group, wanted: Some(wanted), stored, .. } = scaled else { return None };
-    let written = effective(&prior.inputs, &ec2::WORKER_COUNT).as_integer();
+    let written = prior.inputs.integer(&ec2::WORKER_COUNT);
     if written == Some(i64::from(group.desired)) && *wanted == group.desired {
         return None;
     }
@@ -130,7 +129,7 @@ pub async fn kept(ports: Ports<'_>, prior: &Prior, inputs: &Value, scaled: &Scal
 ///
 /// # Errors
 /// Whatever kept AWS from it.
-pub async fn make_room(ports: Ports<'_>, inputs: &Value, scaled: &Scaled) -> Result<bool, Failure> {
+pub async fn make_room(ports: Ports<'_>, inputs: &Inputs, scaled: &Scaled) -> Result<bool, Failure> {
     let Scaled { group, wanted, busy, .. } = scaled;
     let workers = wanted.unwrap_or_else(|| rolls::nodes(Role::Worker, inputs));
     let most = rolls::sizes(Role::Worker, inputs, workers, false).max;

@@ -12,7 +12,7 @@ use super::sizes::Scaled;
 use super::{derive, secrets};
 use crate::cluster::api::{Context, Plan, Prior, Settings};
 use crate::cluster::custom_template::CustomTemplate;
-use crate::cluster::inputs::effective::text;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::{self, Uploaded};
 use crate::cluster::plan::{rolls, tags, template_version};
 use crate::cluster::preflight::Facts;
@@ -23,7 +23,6 @@ use crate::path::Path;
 use crate::ports::{ParameterValue, Ports, StackRequest};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::template;
-use crate::value::Value;
 
 /// What an update is made from.
 #[derive(Clone, Copy)]
@@ -33,7 +32,7 @@ pub struct Update<'a> {
     /// The cluster as the client's state knows it.
     pub prior: &'a Prior,
     /// Checked inputs.
-    pub inputs: &'a Value,
+    pub inputs: &'a Inputs,
     /// What they change.
     pub plan: &'a Plan,
     /// The worker group, where scaling or operators set its size.
@@ -56,10 +55,9 @@ pub async fn build(update: Update<'_>, facts: &Facts, upload: Upload) -> Result<
     state.default_tags = Some(settings.default_tags.clone());
     let before = state.derived.clone();
     // Without its line in the program, the release of Trino stays what it was.
-    if let (Some(parameter), Some(release)) = (
-        presto::VERSION.parameter,
-        parameters::encode(&presto::VERSION, prior.inputs.at(&Path::from(&presto::VERSION))),
-    ) {
+    if let (Some(parameter), Some(release)) =
+        (presto::VERSION.parameter, parameters::encode(&presto::VERSION, prior.inputs.written(&presto::VERSION)))
+    {
         state.derived.insert(parameter.name.to_owned(), release);
     }
     state.derived = derive::derive(&derive::DeriveContext {
@@ -163,12 +161,12 @@ async fn newer(ports: Ports<'_>, prior: &Prior, state: &ClusterState) -> Result<
 /// Files that cannot be read, and whatever kept S3 from taking them.
 pub async fn prepare(
     ports: Ports<'_>,
-    inputs: &Value,
-    prior: Option<&Value>,
+    inputs: &Inputs,
+    prior: Option<&Inputs>,
     mut state: ClusterState,
     upload: Upload,
 ) -> Result<(Uploaded, ClusterState), Failure> {
-    let bucket = text(inputs, &stack_fields::ASSET_BUCKET);
+    let bucket = inputs.text(&stack_fields::ASSET_BUCKET);
     let before = prior.map(|inputs| assets::Before { inputs, uploaded: &state.uploaded });
     let places = (bucket.as_deref(), assets::prefix(inputs));
     let uploaded = assets::places(ports, inputs, before, (places.0, &places.1), upload).await?;

@@ -6,6 +6,7 @@ use starburst_schema::{DERIVED, Field};
 use super::names::{self, Sources};
 use super::thrift;
 use super::values::{fit, ours};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::{self, NO_ECHO};
 use crate::cluster::state::ClusterState;
 use crate::cluster::validate::takes;
@@ -18,16 +19,16 @@ use crate::value::Value;
 #[must_use]
 pub fn is_a_cluster(summary: &TemplateSummary) -> bool {
     summary.resource_types.iter().any(|kind| kind == "AWS::AutoScaling::AutoScalingGroup")
-        || !Sources::of(summary, &Value::Null).is_empty()
+        || !Sources::of(summary, &Inputs::default()).is_empty()
 }
 
 /// Reads the inputs of a stack that no program describes yet, and in the record what the plugin computes for such a
 /// template.
-pub fn adopted(stack: &Stack, summary: &TemplateSummary, inputs: &mut Value, state: &mut ClusterState) {
-    inputs.put(&Path::from(&fields::TEMPLATE_CURRENT), Value::Bool(true));
+pub fn adopted(stack: &Stack, summary: &TemplateSummary, inputs: &mut Inputs, state: &mut ClusterState) {
+    inputs.set(&fields::TEMPLATE_CURRENT, Value::Bool(true));
     if !stack.capabilities.is_empty() {
         let given = stack.capabilities.iter().map(Value::text).collect();
-        inputs.put(&Path::from(&fields::TEMPLATE_CAPABILITIES), Value::List(given));
+        inputs.set(&fields::TEMPLATE_CAPABILITIES, Value::List(given));
     }
     let sources = Sources::of(summary, inputs);
     for parameter in &summary.parameters {
@@ -48,7 +49,7 @@ pub fn adopted(stack: &Stack, summary: &TemplateSummary, inputs: &mut Value, sta
 
 /// Puts live values where they differ from what the inputs say of a stack that has this template. Answers what is to be
 /// told of secrets, whose values no client shows.
-pub fn refreshed(stack: &Stack, summary: &TemplateSummary, state: &ClusterState, inputs: &mut Value) -> Vec<Message> {
+pub fn refreshed(stack: &Stack, summary: &TemplateSummary, state: &ClusterState, inputs: &mut Inputs) -> Vec<Message> {
     let sources = Sources::of(summary, inputs);
     let mut notes = Vec::new();
     for parameter in &summary.parameters {
@@ -81,14 +82,14 @@ fn is_same(parameter: &TemplateParameter, text: &str, live: &str) -> bool {
 }
 
 /// Returns whether the inputs hold a value for a parameter.
-fn is_written(parameter: &TemplateParameter, sources: &[&'static str], inputs: &Value) -> bool {
+fn is_written(parameter: &TemplateParameter, sources: &[&'static str], inputs: &Inputs) -> bool {
     let by_name = [&fields::TEMPLATE_PARAMETERS, &fields::TEMPLATE_SECRET_PARAMETERS];
     by_name.iter().any(|field| !inputs.at(&Path::from(*field).key(&parameter.name)).is_null())
-        || sources.iter().filter_map(|name| names::field(name)).any(|field| !inputs.at(&Path::from(field)).is_null())
+        || sources.iter().filter_map(|name| names::field(name)).any(|field| inputs.is_written(field))
 }
 
 /// Returns whether a parameter carries a secret, whatever the template says of it.
-fn is_secret(parameter: &TemplateParameter, sources: &[&'static str], inputs: &Value) -> bool {
+fn is_secret(parameter: &TemplateParameter, sources: &[&'static str], inputs: &Inputs) -> bool {
     !inputs.at(&Path::from(&fields::TEMPLATE_SECRET_PARAMETERS).key(&parameter.name)).is_null()
         || sources.iter().filter_map(|name| names::field(name)).any(Field::is_secret)
 }
@@ -108,7 +109,7 @@ fn described(
     parameter: &TemplateParameter,
     sources: &[&'static str],
     state: &ClusterState,
-    inputs: &Value,
+    inputs: &Inputs,
 ) -> Option<String> {
     let by_name = [&fields::TEMPLATE_PARAMETERS, &fields::TEMPLATE_SECRET_PARAMETERS];
     let mut extra = by_name.iter().map(|field| inputs.at(&Path::from(*field).key(&parameter.name)));
@@ -118,7 +119,7 @@ fn described(
     let written = sources.iter().filter_map(|name| names::field(name)).find_map(|field| {
         let text = match state.uploaded.get(field.path) {
             Some(uri) => uri.clone(),
-            None => parameters::encode(field, inputs.at(&Path::from(field)))?,
+            None => parameters::encode(field, inputs.written(field))?,
         };
         let text = thrift::whole(field, parameter, inputs, &text);
         Some(fit(Some(field), &text, parameter).unwrap_or(text))
@@ -128,7 +129,7 @@ fn described(
 }
 
 /// Puts a value among the secret ones, which are one secret together.
-fn put_secret(parameter: &TemplateParameter, value: Value, inputs: &mut Value) {
+fn put_secret(parameter: &TemplateParameter, value: Value, inputs: &mut Inputs) {
     let path = Path::from(&fields::TEMPLATE_SECRET_PARAMETERS);
     let mut all = inputs.at(&path).exposed();
     all.put(&Path::root().key(&parameter.name), value);
@@ -137,7 +138,7 @@ fn put_secret(parameter: &TemplateParameter, value: Value, inputs: &mut Value) {
 }
 
 /// Puts a live value where it belongs: into every input of the parameter, else under its own name.
-fn put(parameter: &TemplateParameter, live: &str, sources: &[&'static str], inputs: &mut Value) {
+fn put(parameter: &TemplateParameter, live: &str, sources: &[&'static str], inputs: &mut Inputs) {
     if thrift::put(parameter, live, inputs) {
         return;
     }
@@ -158,7 +159,7 @@ fn put(parameter: &TemplateParameter, live: &str, sources: &[&'static str], inpu
     if understood {
         for (field, value) in values {
             let value = if is_default { Value::Null } else { value };
-            inputs.put(&Path::from(field), if field.is_secret() && !value.is_null() { value.secret() } else { value });
+            inputs.set(field, if field.is_secret() && !value.is_null() { value.secret() } else { value });
         }
     } else if !sources.iter().any(|name| is_derived(name)) {
         let value = if is_default { Value::Null } else { Value::text(live) };
@@ -168,7 +169,6 @@ fn put(parameter: &TemplateParameter, live: &str, sources: &[&'static str], inpu
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
 
     use serde_json::json;
 
@@ -188,7 +188,7 @@ Resources: {}
         Stack { parameters: parameters.into(), ..Stack::default() }
     }
 
-    fn refresh(stack: &Stack, state: &ClusterState, inputs: &Value) -> (Value, usize) {
+    fn refresh(stack: &Stack, state: &ClusterState, inputs: &Inputs) -> (Inputs, usize) {
         let mut after = inputs.clone();
         let summary = summary_of(&tree(TEMPLATE).expect("a template"));
         let notes = refreshed(stack, &summary, state, &mut after);
@@ -197,10 +197,10 @@ Resources: {}
         (after, notes.len())
     }
 
-    fn program() -> Value {
-        let mut inputs = Value::from(&json!({ "stack": { "template": { "current": true } } }));
+    fn program() -> Inputs {
+        let mut inputs = Inputs::from(&json!({ "stack": { "template": { "current": true } } }));
         let words = Value::from(&json!({ "Word": "canary-1" }));
-        inputs.put(&Path::from(&fields::TEMPLATE_SECRET_PARAMETERS), words.secret());
+        inputs.set(&fields::TEMPLATE_SECRET_PARAMETERS, words.secret());
         inputs.put(&Path::field("s3.secretKey"), Value::text("canary-2").secret());
         inputs
     }
@@ -221,14 +221,14 @@ Resources: {}
         assert_eq!(words, Value::from(&json!({ "Word": "canary-3" })));
         assert_eq!(after.at(&Path::field("s3.secretKey")).as_text(), Some("canary-4"));
         // Given in a form that no client stores: it comes into no state by way of the stack.
-        let bare = Value::from(&json!({ "stack": { "template": { "current": true } } }));
+        let bare = Inputs::from(&json!({ "stack": { "template": { "current": true } } }));
         assert_eq!(refresh(&stack("canary-1", "canary-2"), &state, &bare), (bare.clone(), 0));
     }
 
     #[test]
     fn an_import_takes_a_known_secret_for_one() {
         let summary = summary_of(&tree(TEMPLATE).expect("a template"));
-        let (mut inputs, mut state) = (Value::Map(BTreeMap::new()), ClusterState::default());
+        let (mut inputs, mut state) = (Inputs::default(), ClusterState::default());
         adopted(&stack("plain", "canary-2"), &summary, &mut inputs, &mut state);
         assert!(!format!("{inputs:?}").contains("canary"), "{inputs:?}");
         assert_eq!(state.secret_parameters.into_iter().collect::<Vec<_>>(), ["S3SecretKey"]);

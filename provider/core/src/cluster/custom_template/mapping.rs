@@ -10,6 +10,7 @@ use super::reading::CustomTemplate;
 use super::thrift;
 use super::values::fit;
 use crate::cluster::api::Prior;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::{self, Uploaded, scalar};
 use crate::path::Path;
 use crate::ports::{ParameterValue, TemplateParameter, TemplateSummary};
@@ -19,9 +20,9 @@ use crate::value::Value;
 #[derive(Clone, Copy)]
 pub struct Given<'a> {
     /// Checked inputs.
-    pub inputs: &'a Value,
+    pub inputs: &'a Inputs,
     /// Checked inputs of the last run.
-    pub prior: Option<&'a Value>,
+    pub prior: Option<&'a Inputs>,
     /// Values of written inputs, by the bundled template's names.
     pub written: &'a BTreeMap<String, ParameterValue>,
     /// Values that the plugin computed, by the bundled template's names.
@@ -107,8 +108,8 @@ impl CustomTemplate {
     #[must_use]
     pub fn mapped(
         &self,
-        inputs: &Value,
-        prior: Option<&Value>,
+        inputs: &Inputs,
+        prior: Option<&Inputs>,
         uploaded: &Uploaded,
         derived: &BTreeMap<String, String>,
     ) -> Mapped<'_> {
@@ -119,7 +120,7 @@ impl CustomTemplate {
     /// Returns the same before anything is uploaded or computed: where files will lie is not known, and computed values
     /// are names.
     #[must_use]
-    pub fn planned_mapping(&self, inputs: &Value, prior: Option<&Prior>) -> Mapped<'_> {
+    pub fn planned_mapping(&self, inputs: &Inputs, prior: Option<&Prior>) -> Mapped<'_> {
         self.mapped(inputs, prior.map(|prior| &prior.inputs), &Uploaded::new(), &computable())
     }
 }
@@ -168,7 +169,7 @@ fn row<'a>(
 
 /// Returns whether an input filled the parameter before that is taken away, or that other aliases lead elsewhere. A
 /// required one that is absent means that the stack keeps what it has.
-fn was_filled(before: &[&'static str], prior: &Value, inputs: &Value) -> bool {
+fn was_filled(before: &[&'static str], prior: &Inputs, inputs: &Inputs) -> bool {
     let written = |value: &Value, field: &Field| !value.at(&Path::from(field)).is_null();
     let mut fields = before.iter().filter_map(|name| names::field(name)).filter(|field| written(prior, field));
     fields.any(|field| !field.required || written(inputs, field))
@@ -199,7 +200,7 @@ impl<'a> Row<'a> {
 
 /// Returns what the program says of the parameter by its own name.
 fn extra<'a>(parameter: &'a TemplateParameter, given: Given<'_>) -> Vec<Row<'a>> {
-    let at = |inputs: &Value, field: &Field| inputs.at(&Path::from(field).key(&parameter.name)).exposed();
+    let at = |inputs: &Inputs, field: &Field| inputs.at(&Path::from(field).key(&parameter.name)).exposed();
     let mut rows = Vec::new();
     if let Some(text) = scalar(&at(given.inputs, &fields::TEMPLATE_PARAMETERS)) {
         rows.push(Row::fitted(parameter, Filler::Given, None, &text, parameter.no_echo));
@@ -243,8 +244,7 @@ fn computed<'a>(
 ) -> Option<Row<'a>> {
     let text = given.derived.get(name)?;
     let derived = DERIVED.iter().find(|derived| derived.name == name);
-    let written =
-        derived.is_some_and(|derived| derived.from.iter().any(|field| !given.inputs.at(&Path::from(*field)).is_null()));
+    let written = derived.is_some_and(|derived| derived.from.iter().any(|field| given.inputs.is_written(field)));
     let wanted = if asked { written } else { parameter.default.is_none() };
     wanted.then(|| Row::fitted(parameter, Filler::Derived(name), None, text, derived.is_some_and(|it| it.secret)))
 }

@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use starburst_schema::fields::stack as fields;
 use starburst_schema::{DERIVED, FIELDS, Field};
 
+use crate::cluster::inputs::effective::Inputs;
 use crate::path::Path;
 use crate::ports::{TemplateParameter, TemplateSummary};
-use crate::value::Value;
 
 /// Returns names of parameters in the bundled template, those of derived ones included.
 pub fn canonical() -> impl Iterator<Item = &'static str> {
@@ -24,14 +24,14 @@ pub fn field(canonical: &str) -> Option<&'static Field> {
 
 /// Returns the user's name for a parameter of the bundled template.
 #[must_use]
-pub fn alias(inputs: &Value, canonical: &str) -> Option<String> {
+pub fn alias(inputs: &Inputs, canonical: &str) -> Option<String> {
     let path = Path::from(&fields::TEMPLATE_PARAMETER_ALIASES).key(canonical);
     inputs.at(&path).as_text().map(str::to_owned)
 }
 
 /// Returns the template's parameter for one of the bundled template.
 #[must_use]
-pub fn target<'a>(summary: &'a TemplateSummary, inputs: &Value, canonical: &str) -> Option<&'a TemplateParameter> {
+pub fn target<'a>(summary: &'a TemplateSummary, inputs: &Inputs, canonical: &str) -> Option<&'a TemplateParameter> {
     if let Some(alias) = alias(inputs, canonical) {
         return summary.parameter(&alias);
     }
@@ -41,7 +41,7 @@ pub fn target<'a>(summary: &'a TemplateSummary, inputs: &Value, canonical: &str)
 
 /// Returns the bundled template's name of each parameter that has one; the first, where several inputs share one.
 #[must_use]
-pub fn known_names(summary: &TemplateSummary, inputs: &Value) -> BTreeMap<String, String> {
+pub fn known_names(summary: &TemplateSummary, inputs: &Inputs) -> BTreeMap<String, String> {
     let first = |(name, all): (String, Vec<&'static str>)| Some((name, (*all.first()?).to_owned()));
     Sources::of(summary, inputs).0.into_iter().filter_map(first).collect()
 }
@@ -53,7 +53,7 @@ pub struct Sources(BTreeMap<String, Vec<&'static str>>);
 impl Sources {
     /// Under the aliases of these inputs.
     #[must_use]
-    pub fn of(summary: &TemplateSummary, inputs: &Value) -> Self {
+    pub fn of(summary: &TemplateSummary, inputs: &Inputs) -> Self {
         let mut all: BTreeMap<String, Vec<&'static str>> = BTreeMap::new();
         for name in canonical() {
             if let Some(found) = target(summary, inputs, name) {

@@ -10,10 +10,9 @@ use super::reading::CustomTemplate;
 use super::source::{Source, source};
 use super::{names, table};
 use crate::cluster::api::{Plan, Prior};
-use crate::cluster::inputs::effective::effective;
+use crate::cluster::inputs::effective::Inputs;
 use crate::failure::Message;
 use crate::path::Path;
-use crate::value::Value;
 
 /// Where the template comes from.
 const SOURCES: &[&Field] =
@@ -24,7 +23,12 @@ const MAPPING: &[&Field] =
 
 /// Returns the lines; none for the bundled template.
 #[must_use]
-pub fn preview_notes(own: Option<&CustomTemplate>, prior: Option<&Prior>, inputs: &Value, plan: &Plan) -> Vec<Message> {
+pub fn preview_notes(
+    own: Option<&CustomTemplate>,
+    prior: Option<&Prior>,
+    inputs: &Inputs,
+    plan: &Plan,
+) -> Vec<Message> {
     let Some(own) = own else { return Vec::new() };
     let mut lines = Vec::new();
     let other = prior.is_some() && is_exchanged(inputs, plan);
@@ -50,8 +54,8 @@ pub fn preview_notes(own: Option<&CustomTemplate>, prior: Option<&Prior>, inputs
 
 /// CloudFormation sets the capacity of the template with every change of a group. Source: AWS CloudFormation user guide,
 /// UpdatePolicy attribute, AutoScalingScheduledAction.
-fn reset(group: &str, inputs: &Value) -> Option<Message> {
-    let fixed = effective(inputs, &ec2::WORKER_SCALING).as_text() != Some("external");
+fn reset(group: &str, inputs: &Inputs) -> Option<Message> {
+    let fixed = inputs.value(&ec2::WORKER_SCALING).as_text() != Some("external");
     let text = format!(
         "group {group} is scaled by your template itself, and an update that changes it sets its capacity back; "
     );
@@ -61,7 +65,7 @@ fn reset(group: &str, inputs: &Value) -> Option<Message> {
 /// Returns whether a plan gives a stack another template than the one that it has. To keep what the stack has is no
 /// change of it.
 #[must_use]
-pub fn is_exchanged(inputs: &Value, plan: &Plan) -> bool {
+pub fn is_exchanged(inputs: &Inputs, plan: &Plan) -> bool {
     plan.changes.iter().any(|change| is_within(&change.path, SOURCES)) && source(inputs) != Some(Source::Current)
 }
 
@@ -70,7 +74,7 @@ fn is_within(path: &Path, fields: &[&Field]) -> bool {
 }
 
 /// Returns names of the template's parameters that the plan changes.
-fn changed(own: &CustomTemplate, inputs: &Value, plan: &Plan) -> BTreeSet<String> {
+fn changed(own: &CustomTemplate, inputs: &Inputs, plan: &Plan) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for change in &plan.changes {
         let field = FIELDS.iter().find(|field| Path::from(**field) == change.path);

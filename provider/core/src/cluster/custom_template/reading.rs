@@ -14,14 +14,13 @@ use super::summary::summary_of;
 use super::text::{self, Tree};
 use super::yaml::Surprise;
 use crate::cluster::api::Prior;
-use crate::cluster::inputs::effective::{effective, text};
+use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::{CallErrorKind, CallResult, Ports, SummaryOf, TemplateSummary};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::token::sha256;
 use crate::template::LARGEST_BODY;
-use crate::value::Value;
 
 /// A template of the user's as it was read.
 #[derive(Debug, Clone, PartialEq)]
@@ -47,7 +46,7 @@ pub struct CustomTemplate {
 impl CustomTemplate {
     /// Returns whether the template has a parameter for a field.
     #[must_use]
-    pub fn takes(&self, inputs: &Value, field: &Field) -> bool {
+    pub fn takes(&self, inputs: &Inputs, field: &Field) -> bool {
         field.parameter.is_some_and(|parameter| names::target(&self.summary, inputs, parameter.name).is_some())
     }
 }
@@ -60,7 +59,7 @@ impl CustomTemplate {
 pub async fn read(
     ports: Ports<'_>,
     prior: Option<&Prior>,
-    inputs: &Value,
+    inputs: &Inputs,
 ) -> Result<Option<Result<CustomTemplate, Violation>>, Failure> {
     let Some(source) = source(inputs) else { return Ok(None) };
     let text = match text_of(ports, &source, prior, inputs).await {
@@ -88,7 +87,7 @@ pub async fn read(
         None => None,
     };
     // What was compared with its digest is what is sent, as far as a request takes it.
-    let pinned = !effective(inputs, &fields::TEMPLATE_SHA256).is_null();
+    let pinned = !inputs.is_absent(&fields::TEMPLATE_SHA256);
     let (source, pinned) = match (source, text.filter(|_| pinned)) {
         (Source::Url(_), Some(text)) if text.len() <= LARGEST_BODY => (Source::Body(text), None),
         other => other,
@@ -112,10 +111,10 @@ async fn text_of(
     ports: Ports<'_>,
     source: &Source,
     prior: Option<&Prior>,
-    inputs: &Value,
+    inputs: &Inputs,
 ) -> Result<Option<String>, Violation> {
     let url = match (source, prior) {
-        (Source::Body(body), _) if body.len() > LARGEST_BODY && text(inputs, &fields::ASSET_BUCKET).is_none() => {
+        (Source::Body(body), _) if body.len() > LARGEST_BODY && inputs.text(&fields::ASSET_BUCKET).is_none() => {
             let size = body.len();
             let message = Message::new(format!("the template has {size} bytes, and a request takes {LARGEST_BODY}"));
             let instead = Message::new("write ").field(&fields::ASSET_BUCKET).text(", through which up to 1 MB goes");
@@ -131,7 +130,7 @@ async fn text_of(
         (Source::Url(url), _) => url,
     };
     let found = object(ports, url).await;
-    let pin = effective(inputs, &fields::TEMPLATE_SHA256);
+    let pin = inputs.value(&fields::TEMPLATE_SHA256);
     let Some(pin) = pin.as_text() else { return Ok(found) };
     let Some(found) = found else { return Err(not_the_same("it may not be read: allow s3:GetObject")) };
     let digest = sha256(found.as_bytes());

@@ -7,9 +7,9 @@ use super::names::{self, Sources};
 use super::policies::on_change;
 use super::summary::summary_of;
 use super::text::Tree;
+use crate::cluster::inputs::effective::Inputs;
 use crate::failure::Message;
 use crate::ports::{TemplateParameter, TemplateSummary};
-use crate::value::Value;
 
 /// Returns lines under headings: parameters and what fills each, inputs without a parameter, capabilities, groups,
 /// outputs.
@@ -18,7 +18,7 @@ pub fn report(tree: &Tree) -> Vec<Message> {
     let summary = summary_of(tree);
     let mut lines = vec![Message::new("Parameters, and what fills each:")];
     let width = summary.parameters.iter().map(|parameter| parameter.name.chars().count()).max().unwrap_or(0);
-    let sources = Sources::of(&summary, &Value::Null);
+    let sources = Sources::of(&summary, &Inputs::default());
     let each = |parameter| indented(line(parameter, sources.get(parameter), width));
     lines.extend(summary.parameters.iter().map(each));
     lines.extend(section("Inputs that reach no parameter:", lost(&summary)));
@@ -72,7 +72,7 @@ fn line(parameter: &TemplateParameter, sources: &[&'static str], width: usize) -
 
 /// Returns inputs of the cluster that this template has no parameter for.
 fn lost(summary: &TemplateSummary) -> Vec<Message> {
-    let there = |name: &str| names::target(summary, &Value::Null, name).is_some();
+    let there = |name: &str| names::target(summary, &Inputs::default(), name).is_some();
     let carried = FIELDS.iter().filter_map(|field| Some((*field, field.parameter?)));
     carried.filter(|(_, parameter)| !there(parameter.name)).map(|(field, _)| Message::of(field)).collect()
 }

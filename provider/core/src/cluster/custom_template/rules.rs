@@ -10,15 +10,14 @@ use super::mapping::{Filler, Mapped, Row};
 use super::names::{self, Sources};
 use super::reading::CustomTemplate;
 use super::thrift;
-use crate::cluster::inputs::effective::{default_of, texts};
+use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::validate::{Violations, nearest};
 use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::{ParameterValue, TemplateParameter};
-use crate::value::Value;
 
 /// Applies all rules of a template as it was read.
-pub fn violations(own: &CustomTemplate, mapped: &Mapped<'_>, inputs: &Value, found: &mut Violations) {
+pub fn violations(own: &CustomTemplate, mapped: &Mapped<'_>, inputs: &Inputs, found: &mut Violations) {
     for field in FIELDS.iter().filter(|field| !has_place(own, inputs, field)) {
         without_parameter(own, field, found);
     }
@@ -30,8 +29,8 @@ pub fn violations(own: &CustomTemplate, mapped: &Mapped<'_>, inputs: &Value, fou
 }
 
 /// Returns whether what is written in a field reaches the stack.
-fn has_place(own: &CustomTemplate, inputs: &Value, field: &Field) -> bool {
-    let written = inputs.at(&Path::from(field));
+fn has_place(own: &CustomTemplate, inputs: &Inputs, field: &Field) -> bool {
+    let written = inputs.written(field);
     let of_stack = field.path.starts_with("stack.") || field.path == fields::REGION.path;
     if written.is_null() || of_stack || *written == default_of(field) {
         return true;
@@ -73,7 +72,7 @@ fn known_as(parameter: &starburst_schema::Parameter) -> String {
     format!("it declares no {}", names.map(|name| format!("`{name}`")).collect::<Vec<_>>().join(" and no "))
 }
 
-fn parameter(row: &Row<'_>, own: &CustomTemplate, inputs: &Value, found: &mut Violations) {
+fn parameter(row: &Row<'_>, own: &CustomTemplate, inputs: &Inputs, found: &mut Violations) {
     let name = &row.parameter.name;
     if matches!(row.filler, Filler::Nothing) {
         missing(row.parameter, own, inputs, found);
@@ -109,7 +108,7 @@ fn place(filler: Filler, name: &str) -> Path {
     }
 }
 
-fn missing(parameter: &TemplateParameter, own: &CustomTemplate, inputs: &Value, found: &mut Violations) {
+fn missing(parameter: &TemplateParameter, own: &CustomTemplate, inputs: &Inputs, found: &mut Violations) {
     let sources = Sources::of(&own.summary, inputs);
     let mut message = Message::new(format!("your template needs a value of `{}`", parameter.name));
     if !parameter.description.is_empty() {
@@ -130,7 +129,7 @@ fn missing(parameter: &TemplateParameter, own: &CustomTemplate, inputs: &Value, 
 }
 
 /// Refuses entries by a name that the template does not declare, and aliases of what no input fills.
-fn unknown_names(own: &CustomTemplate, inputs: &Value, found: &mut Violations) {
+fn unknown_names(own: &CustomTemplate, inputs: &Inputs, found: &mut Violations) {
     let declared = || own.summary.parameters.iter().map(|parameter| parameter.name.as_str());
     let mut refuse = |path: Path, name: &str, near: Option<&str>, what: &str| {
         let message = Message::new(format!("{what} `{name}`"));
@@ -157,8 +156,8 @@ fn unknown_names(own: &CustomTemplate, inputs: &Value, found: &mut Violations) {
     }
 }
 
-fn capabilities(own: &CustomTemplate, inputs: &Value, found: &mut Violations) {
-    let given = texts(inputs, &stack::TEMPLATE_CAPABILITIES);
+fn capabilities(own: &CustomTemplate, inputs: &Inputs, found: &mut Violations) {
+    let given = inputs.texts(&stack::TEMPLATE_CAPABILITIES);
     let has = |name: &str| given.iter().any(|one| one == name);
     let missing = |name: &&String| match name.as_str() {
         // The larger one contains the smaller one. Source: CloudFormation API, CreateStack.

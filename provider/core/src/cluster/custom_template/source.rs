@@ -2,11 +2,10 @@
 
 use starburst_schema::fields::stack as fields;
 
-use crate::cluster::inputs::effective::effective;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::state::ClusterState;
 use crate::stack::change_set::as_returned;
 use crate::stack::token::sha256;
-use crate::value::Value;
 
 /// Where it comes from.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,11 +20,11 @@ pub enum Source {
 
 /// Returns the source that the inputs name; `None` for the bundled template, and while it is not known.
 #[must_use]
-pub fn source(inputs: &Value) -> Option<Source> {
-    let text = |field| effective(inputs, field).as_text().map(str::to_owned);
+pub fn source(inputs: &Inputs) -> Option<Source> {
+    let text = |field| inputs.text(field);
     let given = text(&fields::TEMPLATE_URL).map(Source::Url);
     let given = given.or_else(|| text(&fields::TEMPLATE_BODY).map(Source::Body));
-    given.or_else(|| (effective(inputs, &fields::TEMPLATE_CURRENT).as_bool() == Some(true)).then_some(Source::Current))
+    given.or_else(|| (inputs.is_on(&fields::TEMPLATE_CURRENT)).then_some(Source::Current))
 }
 
 /// SHA-256 by which a template's text is known again. How it ends is up to the language of the program.
@@ -36,7 +35,7 @@ pub fn digest(body: &str) -> String {
 
 /// Returns whether the program holds the text that the stack already had when it was imported.
 #[must_use]
-pub fn is_as_imported(state: &ClusterState, prior: &Value, inputs: &Value) -> bool {
+pub fn is_as_imported(state: &ClusterState, prior: &Inputs, inputs: &Inputs) -> bool {
     let Some(Source::Body(body)) = source(inputs) else { return false };
     let is_imported = |text: &str| state.imported_template == Some(digest(text));
     source(prior) == Some(Source::Current) && (is_imported(&body) || is_imported(&as_returned(&body)))

@@ -9,7 +9,7 @@ use starburst_schema::fields::catalogs::{ANY, CATALOGS};
 use starburst_schema::fields::hive_metastore;
 
 use super::connectors::{Connector, connectors};
-use super::effective::effective;
+use super::effective::Inputs;
 use super::passwords;
 use super::properties::escape;
 use crate::path::Path;
@@ -182,7 +182,7 @@ fn with_login(mut lines: Vec<Line>) -> Vec<Line> {
 
 /// Returns the inputs from which [`text`] and [`variables`] are made for the nodes of a template version.
 #[must_use]
-pub fn for_nodes(inputs: &Value, version: u32) -> Value {
+pub fn for_nodes(inputs: &Inputs, version: u32) -> Inputs {
     let mut open = passwords::open_inputs(inputs, version).into_owned();
     let path = Path::from(&CATALOGS);
     for one in connectors(inputs.at(&path)).iter().filter(|_| version >= HIDES_PASSWORDS) {
@@ -197,16 +197,16 @@ pub fn for_nodes(inputs: &Value, version: u32) -> Value {
 }
 
 /// Returns each catalog with the lines of its file.
-fn files(inputs: &Value) -> Vec<(String, Vec<Line>)> {
-    let catalogs = effective(inputs, &CATALOGS);
-    let metastore = effective(inputs, &hive_metastore::TYPE);
+fn files(inputs: &Inputs) -> Vec<(String, Vec<Line>)> {
+    let catalogs = inputs.value(&CATALOGS);
+    let metastore = inputs.value(&hive_metastore::TYPE);
     let metastore = metastore.as_text().unwrap_or_default();
     connectors(&catalogs).iter().map(|one| (one.catalog.to_owned(), one.lines(metastore))).collect()
 }
 
 /// Returns all files as nodes read them: `[NAME]` begins one, and `|` ends each line.
 #[must_use]
-pub fn text(inputs: &Value) -> String {
+pub fn text(inputs: &Inputs) -> String {
     let mut text = String::new();
     for (catalog, lines) in files(inputs) {
         text.push_str(&format!("[{catalog}]|"));
@@ -217,14 +217,14 @@ pub fn text(inputs: &Value) -> String {
 
 /// Returns ARNs of the secrets that Trino gets as variables when it starts.
 #[must_use]
-pub fn variables(inputs: &Value) -> BTreeSet<String> {
+pub fn variables(inputs: &Inputs) -> BTreeSet<String> {
     let lines = files(inputs).into_iter().flat_map(|(_, lines)| lines);
     lines.filter_map(|line| if let Line::Secret(_, arn) = line { Some(arn) } else { None }).collect()
 }
 
 /// ARNs of the secrets that the nodes read for catalogs.
 #[must_use]
-pub fn secrets(inputs: &Value) -> BTreeSet<String> {
+pub fn secrets(inputs: &Inputs) -> BTreeSet<String> {
     let lines = files(inputs).into_iter().flat_map(|(_, lines)| lines);
     let arn = |line| match line {
         Line::Secret(_, arn) | Line::Login(_, arn) => Some(passwords::secret_arn(&arn).to_owned()),
@@ -235,7 +235,7 @@ pub fn secrets(inputs: &Value) -> BTreeSet<String> {
 
 /// Returns whether a catalog has its tables in AWS Glue.
 #[must_use]
-pub fn use_glue(inputs: &Value) -> bool {
+pub fn use_glue(inputs: &Inputs) -> bool {
     files(inputs).iter().any(|(_, lines)| lines.contains(&Line::Glue))
 }
 
@@ -272,14 +272,14 @@ mod tests {
     use serde_json::{Value as Json, json};
 
     use super::{escaped, secrets, text, use_glue, variables};
+    use crate::cluster::Inputs;
     use crate::cluster::inputs::properties::parse_alluxio_properties;
     use crate::stack::token::sha256;
-    use crate::value::Value;
 
     const ARN: &str = "arn:aws:secretsmanager:eu-central-1:123456789012:secret:crm-AbCdEf";
 
-    fn inputs(metastore: &str, catalog: &Json) -> Value {
-        Value::from(&json!({ "hiveMetastore": { "type": metastore }, "catalogs": { "a": catalog } }))
+    fn inputs(metastore: &str, catalog: &Json) -> Inputs {
+        Inputs::from(&json!({ "hiveMetastore": { "type": metastore }, "catalogs": { "a": catalog } }))
     }
 
     #[test]
@@ -341,10 +341,10 @@ mod tests {
         assert_eq!(secrets(&inputs("none", &database)), [ARN.to_owned()].into());
         assert!(!use_glue(&inputs("glue", &database)));
         assert!(use_glue(&inputs("glue", &json!({ "delta": {} }))));
-        assert_eq!(text(&Value::Null), "");
+        assert_eq!(text(&Inputs::default()), "");
         let two = json!({ "catalogs": { "a": database, "b": database } });
-        assert_eq!(text(&Value::from(&two)).matches("!login").count(), 2);
-        assert!(variables(&Value::from(&two)).is_empty(), "a login is no variable");
+        assert_eq!(text(&Inputs::from(&two)).matches("!login").count(), 2);
+        assert!(variables(&Inputs::from(&two)).is_empty(), "a login is no variable");
     }
 
     #[test]

@@ -1,61 +1,173 @@
-//! The values that inputs have in effect: what the program writes, else the table's defaults. Which template they name
+//! The inputs of a cluster, read by field: what the program writes, else the table's defaults. Which template they name
 //! decides about the defaults.
+
+use std::collections::BTreeMap;
+use std::ops::{Deref, DerefMut};
 
 use starburst_schema::Field;
 use starburst_schema::fields::stack;
+use starburst_schema::format::parse_duration;
 
 use crate::path::Path;
+use crate::time::Millis;
 use crate::value::Value;
 
-/// Returns the value that a field has in effect: what is written, else the default, else `Null`.
-#[must_use]
-pub fn effective(inputs: &Value, field: &Field) -> Value {
-    let written = inputs.at(&Path::from(field));
-    if written.is_null() { default_under(inputs, field) } else { written.clone() }
+/// The inputs of a cluster, in normal form. Readers of one type return `None` for a value that is absent or not known
+/// yet, and look through the mark of a secret. Code that walks all values takes the tree, by `Deref`.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Inputs(Value);
+
+impl Inputs {
+    /// Returns what the program writes for a field; `Null` for nothing.
+    #[must_use]
+    pub fn written(&self, field: &Field) -> &Value {
+        self.0.at(&Path::from(field))
+    }
+
+    /// Returns whether the program writes a value, known or not.
+    #[must_use]
+    pub fn is_written(&self, field: &Field) -> bool {
+        !self.written(field).is_null()
+    }
+
+    /// Returns the value in effect: what is written, else the default, else `Null`.
+    #[must_use]
+    pub fn value(&self, field: &Field) -> Value {
+        let written = self.written(field);
+        if written.is_null() { self.default_for(field) } else { written.clone() }
+    }
+
+    /// Returns the default of a field. A custom template has defaults of its own for its parameters, and the table does
+    /// not know them.
+    #[must_use]
+    pub fn default_for(&self, field: &Field) -> Value {
+        if field.parameter.is_some() && self.uses_custom_template() { Value::Null } else { default_of(field) }
+    }
+
+    /// Returns whether nothing is written and there is no default.
+    #[must_use]
+    pub fn is_absent(&self, field: &Field) -> bool {
+        self.value(field).is_null()
+    }
+
+    /// Returns the text in effect.
+    #[must_use]
+    pub fn text(&self, field: &Field) -> Option<String> {
+        self.value(field).as_text().map(str::to_owned)
+    }
+
+    /// Returns whether a field is known to have this text.
+    #[must_use]
+    pub fn is(&self, field: &Field, text: &str) -> bool {
+        self.value(field).as_text() == Some(text)
+    }
+
+    /// Returns the known texts of a list or set.
+    #[must_use]
+    pub fn texts(&self, field: &Field) -> Vec<String> {
+        let value = self.value(field);
+        value.as_list().unwrap_or_default().iter().filter_map(|item| item.as_text().map(str::to_owned)).collect()
+    }
+
+    /// Returns the boolean in effect.
+    #[must_use]
+    pub fn flag(&self, field: &Field) -> Option<bool> {
+        self.value(field).as_bool()
+    }
+
+    /// Returns whether a boolean is known to be true.
+    #[must_use]
+    pub fn is_on(&self, field: &Field) -> bool {
+        self.flag(field) == Some(true)
+    }
+
+    /// Returns the integer in effect.
+    #[must_use]
+    pub fn integer(&self, field: &Field) -> Option<i64> {
+        self.value(field).as_integer()
+    }
+
+    /// Returns the number of things that a field asks for.
+    #[must_use]
+    pub fn count(&self, field: &Field) -> Option<u32> {
+        u32::try_from(self.integer(field)?).ok()
+    }
+
+    /// Returns the length of time in effect.
+    #[must_use]
+    pub fn duration(&self, field: &Field) -> Option<Millis> {
+        self.value(field).as_text().and_then(parse_duration).map(Millis::from_seconds)
+    }
+
+    /// Returns the name of the stack.
+    #[must_use]
+    pub fn stack_name(&self) -> Option<String> {
+        self.text(&stack::NAME)
+    }
+
+    /// Returns whether the inputs name a custom template, known or not.
+    #[must_use]
+    pub fn uses_custom_template(&self) -> bool {
+        // No effective values: what a default is depends on this very answer.
+        if self.0.at(&Path::field(stack::TEMPLATE_PREFIX)).is_null() {
+            return false;
+        }
+        let current = self.written(&stack::TEMPLATE_CURRENT);
+        self.is_written(&stack::TEMPLATE_URL)
+            || self.is_written(&stack::TEMPLATE_BODY)
+            || current.is_unknown()
+            || current.as_bool() == Some(true)
+    }
+
+    /// Writes the value of a field; `Null` removes it.
+    pub fn set(&mut self, field: &Field, value: Value) {
+        self.0.put(&Path::from(field), value);
+    }
+
+    /// Writes the value that AWS has, if it is not the one in effect. A default is written as nothing.
+    pub fn set_live(&mut self, field: &Field, live: Value) {
+        let default = default_of(field);
+        let live = if live.is_null() { default.clone() } else { live };
+        if self.value(field).exposed() != live {
+            self.set(field, if live == default { Value::Null } else { live });
+        }
+    }
 }
 
-/// Returns the default of a field beside these inputs: a template of the user's has defaults of its own for whatever
-/// reaches its parameters, and the table does not know them.
-#[must_use]
-pub fn default_under(inputs: &Value, field: &Field) -> Value {
-    if field.parameter.is_some() && uses_custom_template(inputs) { Value::Null } else { default_of(field) }
+impl Default for Inputs {
+    fn default() -> Self {
+        Self(Value::Map(BTreeMap::new()))
+    }
+}
+
+impl From<Value> for Inputs {
+    fn from(tree: Value) -> Self {
+        Self(tree)
+    }
+}
+
+impl From<&serde_json::Value> for Inputs {
+    fn from(json: &serde_json::Value) -> Self {
+        Self(Value::from(json))
+    }
+}
+
+impl Deref for Inputs {
+    type Target = Value;
+
+    fn deref(&self) -> &Value {
+        &self.0
+    }
+}
+
+impl DerefMut for Inputs {
+    fn deref_mut(&mut self) -> &mut Value {
+        &mut self.0
+    }
 }
 
 /// Returns the table's default of a field; `Null` for none.
 #[must_use]
 pub fn default_of(field: &Field) -> Value {
     field.default.map_or(Value::Null, |default| Value::from(&default.into()))
-}
-
-/// Returns the effective text of a field.
-#[must_use]
-pub fn text(inputs: &Value, field: &Field) -> Option<String> {
-    effective(inputs, field).as_text().map(str::to_owned)
-}
-
-/// Returns the effective texts of a list or set.
-#[must_use]
-pub fn texts(inputs: &Value, field: &Field) -> Vec<String> {
-    let value = effective(inputs, field);
-    value.as_list().unwrap_or_default().iter().filter_map(|item| item.as_text().map(str::to_owned)).collect()
-}
-
-/// Returns the name of the stack that these inputs describe, once it is known.
-#[must_use]
-pub fn name_of(inputs: &Value) -> Option<String> {
-    text(inputs, &stack::NAME)
-}
-
-/// Returns whether the inputs name a template of the user's, known or not.
-#[must_use]
-pub fn uses_custom_template(inputs: &Value) -> bool {
-    // No effective values: what a default is depends on this very answer.
-    if inputs.at(&Path::field(stack::TEMPLATE_PREFIX)).is_null() {
-        return false;
-    }
-    let current = inputs.at(&Path::from(&stack::TEMPLATE_CURRENT));
-    let named = [&stack::TEMPLATE_URL, &stack::TEMPLATE_BODY];
-    named.iter().any(|field| !inputs.at(&Path::from(*field)).is_null())
-        || current.is_unknown()
-        || current.as_bool() == Some(true)
 }

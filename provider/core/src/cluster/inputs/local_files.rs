@@ -5,6 +5,7 @@
 use starburst_schema::codes::input::UNREADABLE_FILE;
 use starburst_schema::{FIELDS, Kind};
 
+use super::effective::Inputs;
 use crate::failure::{Failure, FailureKind, Message, Violation};
 use crate::path::Path;
 use crate::ports::{LocalEntry, LocalFiles, Ports};
@@ -13,7 +14,7 @@ use crate::value::{FileSource, FileValue, Value};
 
 /// Gives every local path in a field for files or folders its digest; what cannot be read is a violation. `prior`: the
 /// inputs of the last run, whose digest stays where the files are the same.
-pub async fn digest_local_paths(files: &dyn LocalFiles, prior: Option<&Value>, inputs: &mut Value) -> Vec<Violation> {
+pub async fn digest_local_paths(files: &dyn LocalFiles, prior: Option<&Inputs>, inputs: &mut Value) -> Vec<Violation> {
     let mut violations = Vec::new();
     for field in FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder)) {
         let path = Path::from(*field);

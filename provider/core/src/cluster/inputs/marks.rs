@@ -52,7 +52,8 @@ pub fn secret_leaves(inputs: &Value) -> Vec<Leaf> {
     let mut leaves = Vec::new();
     for field in FIELDS.iter().copied().filter(|field| !field.is_secret()) {
         let path = Path::from(field);
-        let named = passwords::of(inputs, field).into_iter().filter(|password| !password.is_kept());
+        let named =
+            passwords::among(field, inputs.at(&Path::from(field))).into_iter().filter(|password| !password.is_kept());
         let named: std::collections::BTreeSet<Path> = named.map(|password| password.path).collect();
         walk(inputs.at(&path), &path, &mut |path, text| {
             let is_password = named.contains(path) || field.parameter.is_some() && passwords::has_password(&text);

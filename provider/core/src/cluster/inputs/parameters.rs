@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use starburst_schema::{FIELDS, Field, Kind, ParameterEncoding, format, in_places};
 
-use super::effective::effective;
+use super::effective::Inputs;
 use crate::path::Path;
 use crate::ports::ParameterValue;
 use crate::value::{FileSource, Value};
@@ -18,7 +18,7 @@ pub type Uploaded = BTreeMap<Path, String>;
 /// Returns all parameters that carry fields, by parameter name. With a prior, unchanged secrets and inputs that are
 /// "kept" are sent as the previous value.
 #[must_use]
-pub fn from_inputs(inputs: &Value, prior: Option<&Value>, uploaded: &Uploaded) -> BTreeMap<String, ParameterValue> {
+pub fn from_inputs(inputs: &Inputs, prior: Option<&Inputs>, uploaded: &Uploaded) -> BTreeMap<String, ParameterValue> {
     let mut parameters = BTreeMap::new();
     for field in FIELDS {
         let Some(parameter) = field.parameter else { continue };
@@ -31,8 +31,8 @@ pub fn from_inputs(inputs: &Value, prior: Option<&Value>, uploaded: &Uploaded) -
 
 fn parameter_value(
     field: &'static Field,
-    inputs: &Value,
-    prior: Option<&Value>,
+    inputs: &Inputs,
+    prior: Option<&Inputs>,
     uploaded: &Uploaded,
 ) -> Option<ParameterValue> {
     let path = Path::from(field);
@@ -47,7 +47,7 @@ fn parameter_value(
     }
     let text = match uploaded.get(&path) {
         Some(uri) => uri.clone(),
-        None => encode(field, &effective(inputs, field))?,
+        None => encode(field, &inputs.value(field))?,
     };
     Some(if field.is_secret() { ParameterValue::Secret(text) } else { ParameterValue::Text(text) })
 }

@@ -9,6 +9,7 @@ use starburst_schema::fields::alluxio::PROPERTIES;
 use starburst_schema::fields::catalogs::CATALOGS;
 
 use super::connectors::connectors;
+use super::effective::Inputs;
 use crate::path::{Casing, Path};
 use crate::ports::ParameterValue;
 use crate::stack::token::sha256;
@@ -97,13 +98,13 @@ fn is_secret(name: &str, value: &str) -> bool {
 
 /// Returns the secret properties of one input.
 #[must_use]
-pub fn of(inputs: &Value, field: &Field) -> Vec<Password> {
-    among(field, inputs.at(&Path::from(field)))
+pub fn of(inputs: &Inputs, field: &Field) -> Vec<Password> {
+    among(field, inputs.written(field))
 }
 
 /// Returns all secret properties.
 #[must_use]
-pub fn all(inputs: &Value) -> Vec<Password> {
+pub fn all(inputs: &Inputs) -> Vec<Password> {
     CARRIERS.iter().flat_map(|(field, _)| of(inputs, field)).collect()
 }
 
@@ -115,7 +116,7 @@ pub fn differ(field: &Field, before: &Value, after: &Value) -> bool {
 
 /// Returns the inputs as the open parameters of a template version carry them.
 #[must_use]
-pub fn open_inputs(inputs: &Value, version: u32) -> Cow<'_, Value> {
+pub fn open_inputs(inputs: &Inputs, version: u32) -> Cow<'_, Inputs> {
     let mut open = Cow::Borrowed(inputs);
     if version >= HIDES_PASSWORDS {
         for password in all(inputs) {
@@ -126,7 +127,7 @@ pub fn open_inputs(inputs: &Value, version: u32) -> Cow<'_, Value> {
 }
 
 /// Puts the passwords of `known` in the place of their placeholders, in inputs that were read from a stack.
-pub fn restore(known: &Value, inputs: &mut Value) {
+pub fn restore(known: &Inputs, inputs: &mut Inputs) {
     for password in all(known) {
         if inputs.at(&password.path).as_text() == Some(&password.placeholder()) {
             inputs.put(&password.path, known.at(&password.path).clone());
@@ -135,7 +136,7 @@ pub fn restore(known: &Value, inputs: &mut Value) {
 }
 
 /// Returns the hidden parameters. `prior`: the inputs whose passwords the stack has.
-pub fn parameters(inputs: &Value, prior: Option<&Value>) -> impl Iterator<Item = (String, ParameterValue)> {
+pub fn parameters(inputs: &Inputs, prior: Option<&Inputs>) -> impl Iterator<Item = (String, ParameterValue)> {
     CARRIERS.iter().map(move |(field, parameter)| {
         let passwords = of(inputs, field);
         let value = if passwords.is_empty() {

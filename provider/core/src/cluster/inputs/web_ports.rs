@@ -4,9 +4,8 @@
 use starburst_schema::Field;
 use starburst_schema::fields::alluxio::{PROPERTIES, SECRET_PROPERTIES, SECRET_PROPERTIES_SECRET_ARN};
 
+use super::effective::Inputs;
 use super::passwords;
-use crate::path::Path;
-use crate::value::Value;
 
 fn is_hidden(name: &str) -> bool {
     let is_word = |word: &str| !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
@@ -27,11 +26,11 @@ fn is_hidden(name: &str) -> bool {
 }
 
 /// Returns the first input with a secret that the ports would show, or might: only nodes read a secret by its ARN.
-pub fn exposing(inputs: &Value) -> Option<&'static Field> {
-    let secret = inputs.at(&Path::from(&SECRET_PROPERTIES));
+pub fn exposing(inputs: &Inputs) -> Option<&'static Field> {
+    let secret = inputs.written(&SECRET_PROPERTIES);
     [
         (&SECRET_PROPERTIES, secret.as_map().is_some_and(|map| !map.keys().all(|name| is_hidden(name)))),
-        (&SECRET_PROPERTIES_SECRET_ARN, !inputs.at(&Path::from(&SECRET_PROPERTIES_SECRET_ARN)).is_null()),
+        (&SECRET_PROPERTIES_SECRET_ARN, inputs.is_written(&SECRET_PROPERTIES_SECRET_ARN)),
         (&PROPERTIES, passwords::of(inputs, &PROPERTIES).iter().any(|password| !is_hidden(&password.name))),
     ]
     .into_iter()

@@ -12,6 +12,7 @@ use starburst_schema::{Exposure, FIELDS, OUTPUTS};
 use super::read::read;
 use super::size_change;
 use crate::cluster::api::{ReadCluster, Settings};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::scaling;
 use crate::failure::Failure;
@@ -77,7 +78,7 @@ fn plain(outputs: &Value) -> BTreeMap<String, Value> {
 }
 
 /// Returns every input that has a value and is no secret, by its path, as text.
-fn inputs(inputs: &Value) -> BTreeMap<String, Value> {
+fn inputs(inputs: &Inputs) -> BTreeMap<String, Value> {
     let shown = FIELDS.iter().filter(|field| !field.is_secret());
     let value = |path: &str| Some(Value::text(text(inputs.at(&Path::field(path)))?));
     shown.filter_map(|field| Some((field.path.to_owned(), value(field.path)?))).collect()
@@ -126,7 +127,7 @@ mod tests {
 
     #[test]
     fn inputs_are_told_as_text_and_no_secret_is() {
-        let given = Value::from(&serde_json::json!({
+        let given = Inputs::from(&serde_json::json!({
             "network": { "securityGroupIds": ["sg-1", "sg-2"] }, "ec2": { "workerCount": 3, "sessionManager": true },
             "stack": { "tags": { "a": "1", "b": "2" } }, "hiveMetastore": { "password": "hidden" },
         }));

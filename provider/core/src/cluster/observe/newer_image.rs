@@ -4,15 +4,14 @@ use std::collections::BTreeMap;
 
 use starburst_schema::fields::ec2;
 
-use crate::cluster::inputs::effective::{effective, text};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::instance_types::architecture_of;
 use crate::failure::Message;
 use crate::ports::{Ports, Stack};
-use crate::value::Value;
 
 /// Returns what to say of the images that the program leaves to the plugin, with at most `room` calls. Says nothing
 /// where AWS does not answer: a word that is missing is better than a refresh that fails.
-pub async fn notes(ports: Ports<'_>, inputs: &Value, stack: &Stack, room: usize) -> Vec<Message> {
+pub async fn notes(ports: Ports<'_>, inputs: &Inputs, stack: &Stack, room: usize) -> Vec<Message> {
     let kept = kept(inputs, stack);
     let mut notes = Vec::new();
     if kept.len() > room {
@@ -36,9 +35,9 @@ pub async fn notes(ports: Ports<'_>, inputs: &Value, stack: &Stack, room: usize)
 }
 
 /// Returns the images that the stack keeps for the program, with the roles that use them, by architecture.
-fn kept<'a>(inputs: &Value, stack: &'a Stack) -> BTreeMap<&'static str, (&'a str, String)> {
+fn kept<'a>(inputs: &Inputs, stack: &'a Stack) -> BTreeMap<&'static str, (&'a str, String)> {
     let mut kept = BTreeMap::new();
-    let written = |field| !effective(inputs, field).is_null();
+    let written = |field| !inputs.is_absent(field);
     if written(&ec2::IMAGE_ID) {
         return kept;
     }
@@ -48,7 +47,7 @@ fn kept<'a>(inputs: &Value, stack: &'a Stack) -> BTreeMap<&'static str, (&'a str
     ];
     for (role, image, instance_type) in roles.into_iter().filter(|(_, image, _)| !written(image)) {
         let Some(id) = image.parameter.and_then(|parameter| stack.parameters.get(parameter.name)) else { continue };
-        let Some(name) = text(inputs, instance_type).filter(|_| id.starts_with("ami-")) else { continue };
+        let Some(name) = inputs.text(instance_type).filter(|_| id.starts_with("ami-")) else { continue };
         let known = kept.entry(architecture_of(&name)).or_insert_with(|| (id.as_str(), String::new()));
         known.1 = if known.1.is_empty() { role.to_owned() } else { format!("{} and {role}", known.1) };
     }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use starburst_schema::{OUTPUTS, Output, OutputKind};
 
 use crate::cluster::api::Plan;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::state::{ClusterState, STATE_KEY};
 use crate::ports::Stack;
 use crate::value::Value;
@@ -14,7 +15,7 @@ pub type Computed = BTreeMap<&'static str, Value>;
 
 /// Returns inputs echoed, every output, and the hidden record.
 #[must_use]
-pub fn assemble(inputs: &Value, stack: &Stack, computed: &Computed, state: &ClusterState) -> Value {
+pub fn assemble(inputs: &Inputs, stack: &Stack, computed: &Computed, state: &ClusterState) -> Value {
     let mut all = inputs.as_map().cloned().unwrap_or_default();
     for output in OUTPUTS {
         let value = match computed.get(output.name) {
@@ -29,7 +30,7 @@ pub fn assemble(inputs: &Value, stack: &Stack, computed: &Computed, state: &Clus
 
 /// Returns inputs echoed, and every output as far as it is known before the change is carried out.
 #[must_use]
-pub fn planned_outputs(inputs: &Value, prior: Option<&Value>, plan: &Plan, known: &Computed) -> Value {
+pub fn planned_outputs(inputs: &Inputs, prior: Option<&Value>, plan: &Plan, known: &Computed) -> Value {
     let mut all = inputs.as_map().cloned().unwrap_or_default();
     let prior = prior.and_then(Value::as_map);
     for output in OUTPUTS {

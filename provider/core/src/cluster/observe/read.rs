@@ -7,7 +7,7 @@ use super::{drift, guard, newer_image, provisioned_product, status_notice};
 use crate::cluster::api::{Listed, Prior, ReadCluster, Settings};
 use crate::cluster::apply::request::{CLUSTER_TAG, OWNER_TAG};
 use crate::cluster::apply::secrets;
-use crate::cluster::inputs::effective::{default_of, effective, uses_custom_template};
+use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::parameters::{self, NO_ECHO};
 use crate::cluster::inputs::passwords;
 use crate::cluster::interruption::unless_cancelled;
@@ -67,7 +67,7 @@ async fn look(
     let before = inputs.clone();
     let mut told = Vec::new();
     state.default_tags = Some(tags::live_defaults(settings, &state, &inputs, &stack));
-    let is_custom = uses_custom_template(&inputs);
+    let is_custom = inputs.uses_custom_template();
     if prior.is_some() && is_custom {
         let summary = ports.cloud_formation.template_summary(SummaryOf::Stack(&stack.id)).await;
         let summary = summary.map_err(|error| from_call(&error))?;
@@ -89,7 +89,7 @@ async fn look(
     let computed = observe::computed(ports, &stack, &state).await;
     let outputs = crate::cluster::observe::outputs::assemble(&inputs, &stack, &computed, &state);
     let mut notes = notes(&stack, &inputs, prior.is_none());
-    if let (Some(role), true) = (&stack.role_arn, effective(&inputs, &stack_fields::ROLE_ARN).is_null()) {
+    if let (Some(role), true) = (&stack.role_arn, inputs.is_absent(&stack_fields::ROLE_ARN)) {
         notes.push(Message::of(&stack_fields::ROLE_ARN).text(format!(
             " is absent, and CloudFormation acts as {role}: no update takes a role away, another one can be named"
         )));
@@ -99,9 +99,7 @@ async fn look(
     notes.extend(rotated);
     if prior.is_some() {
         // The stack, groups, rules and the list of networks, named secrets, and a password where Superset runs were read.
-        let made = 4
-            + secrets::named(&inputs).count()
-            + usize::from(effective(&inputs, &superset::ENABLED).as_bool() == Some(true));
+        let made = 4 + secrets::named(&inputs).count() + usize::from(inputs.is_on(&superset::ENABLED));
         notes.extend(newer_image::notes(ports, &inputs, &stack, MOST_CALLS.saturating_sub(made)).await);
     }
     Ok(Some(ReadCluster { id: stack.id.clone(), inputs, outputs, record: state, notes, unfinished }))
@@ -109,7 +107,7 @@ async fn look(
 
 /// Notes in the record that the stack is at work or failed, so that the next apply goes on from there although its values
 /// are the program's already. Answers in words what that apply does.
-fn unfinished(stack: &Stack, inputs: &Value, state: &mut ClusterState) -> Option<Message> {
+fn unfinished(stack: &Stack, inputs: &Inputs, state: &mut ClusterState) -> Option<Message> {
     let status = StackStatus::from(stack.status.as_str());
     if status.is_ready() {
         // An operation that this plugin stopped watching is ended by the next apply; anything else has ended.
@@ -168,8 +166,8 @@ fn adopt_derived(stack: &Stack, state: &mut ClusterState, wanted: impl Fn(&str) 
 }
 
 /// Returns inputs of a stack that no program describes yet: what differs from the defaults.
-async fn imported(ports: Ports<'_>, stack: &Stack, state: &mut ClusterState) -> Result<Value, Failure> {
-    let mut inputs = Value::Map(std::collections::BTreeMap::new());
+async fn imported(ports: Ports<'_>, stack: &Stack, state: &mut ClusterState) -> Result<Inputs, Failure> {
+    let mut inputs = Inputs::default();
     let body = ports.cloud_formation.template(&stack.id).await.map_err(|error| from_call(&error))?;
     state.version = STATE_VERSION;
     let Some(bundled) = template::recognise(&body) else {
@@ -185,7 +183,7 @@ async fn imported(ports: Ports<'_>, stack: &Stack, state: &mut ClusterState) -> 
         custom_template::adopted(stack, &summary, &mut inputs, state);
         state.imported_template = Some(custom_template::digest(&body));
         state.shown_outputs = Some(custom_template::shown_outputs_of(&body, &state.secret_parameters));
-        inputs.put(&Path::from(&stack_fields::NAME), Value::text(stack.name.as_str()));
+        inputs.set(&stack_fields::NAME, Value::text(stack.name.as_str()));
         return Ok(inputs);
     };
     state.template_version = bundled.version;
@@ -197,38 +195,38 @@ async fn imported(ports: Ports<'_>, stack: &Stack, state: &mut ClusterState) -> 
     }
     for field in FIELDS {
         if let Some(json) = bundled.settings.get(field.path) {
-            inputs.put(&Path::from(*field), Value::from(json));
+            inputs.set(field, Value::from(json));
         }
     }
-    inputs.put(&Path::from(&stack_fields::NAME), Value::text(stack.name.as_str()));
+    inputs.set(&stack_fields::NAME, Value::text(stack.name.as_str()));
     Ok(inputs)
 }
 
 /// Puts live values where they differ from what the inputs say.
-fn overwrite(inputs: &mut Value, stack: &Stack, state: &ClusterState, settings: &Settings, import: bool) {
+fn overwrite(inputs: &mut Inputs, stack: &Stack, state: &ClusterState, settings: &Settings, import: bool) {
     let fixed = !scaling::is_scaled(inputs);
     // What an update sent there because scaling or operators had set it is no drift.
-    let theirs = |field: &Field| !fixed && field.path == ec2::WORKER_COUNT.path && !effective(inputs, field).is_null();
+    let theirs = |field: &Field| !fixed && field.path == ec2::WORKER_COUNT.path && !inputs.is_absent(field);
     let carried: Vec<&Field> =
         FIELDS.iter().copied().filter(|field| field.parameter.is_some() && !theirs(field)).collect();
     // Another template's parameters were compared with its own declarations.
-    if !uses_custom_template(inputs) {
+    if !inputs.uses_custom_template() {
         for field in carried {
             overwrite_parameter(inputs, field, stack, state);
         }
     }
     overwrite_tags(inputs, stack, state, settings);
-    put_if_other(inputs, &stack_fields::TERMINATION_PROTECTION, Value::Bool(stack.termination_protection));
+    inputs.set_live(&stack_fields::TERMINATION_PROTECTION, Value::Bool(stack.termination_protection));
     // No update takes a role away again (CloudFormation API, UpdateStack): a diff for it would never end.
-    if import || !effective(inputs, &stack_fields::ROLE_ARN).is_null() {
+    if import || !inputs.is_absent(&stack_fields::ROLE_ARN) {
         let role = stack.role_arn.as_deref().map_or(Value::Null, Value::text);
-        put_if_other(inputs, &stack_fields::ROLE_ARN, role);
+        inputs.set_live(&stack_fields::ROLE_ARN, role);
     }
     let topics: Vec<Value> = stack.notification_arns.iter().map(Value::text).collect();
-    put_if_other(inputs, &stack_fields::NOTIFICATION_ARNS, list_or_null(topics));
+    inputs.set_live(&stack_fields::NOTIFICATION_ARNS, list_or_null(topics));
 }
 
-fn overwrite_parameter(inputs: &mut Value, field: &'static Field, stack: &Stack, state: &ClusterState) {
+fn overwrite_parameter(inputs: &mut Inputs, field: &'static Field, stack: &Stack, state: &ClusterState) {
     let Some(parameter) = field.parameter else { return };
     let Some(live) = stack.parameters.get(parameter.name).filter(|live| live.as_str() != NO_ECHO) else { return };
     let path = Path::from(field);
@@ -238,7 +236,7 @@ fn overwrite_parameter(inputs: &mut Value, field: &'static Field, stack: &Stack,
         .get(field.path)
         .cloned()
         .or_else(filled_in)
-        .or_else(|| parameters::encode(field, &effective(inputs, field)));
+        .or_else(|| parameters::encode(field, &inputs.value(field)));
     if described.as_deref().unwrap_or_default() == live {
         return;
     }
@@ -254,7 +252,7 @@ fn overwrite_parameter(inputs: &mut Value, field: &'static Field, stack: &Stack,
 }
 
 /// Wraps every secret, as a check does: a state may have lost the marks on its way.
-fn wrap_secrets(inputs: &mut Value) {
+fn wrap_secrets(inputs: &mut Inputs) {
     for path in FIELDS.iter().filter(|field| field.is_secret()).map(|field| Path::from(*field)) {
         let value = inputs.at(&path);
         if !value.is_null() && !value.is_unknown() && !value.is_secret() {
@@ -264,7 +262,7 @@ fn wrap_secrets(inputs: &mut Value) {
     }
 }
 
-fn overwrite_tags(inputs: &mut Value, stack: &Stack, state: &ClusterState, settings: &Settings) {
+fn overwrite_tags(inputs: &mut Inputs, stack: &Stack, state: &ClusterState, settings: &Settings) {
     let path = Path::from(&stack_fields::TAGS);
     let written = inputs.at(&path).as_map().cloned().unwrap_or_default();
     let ignored = |key: &str| {
@@ -288,19 +286,11 @@ fn overwrite_tags(inputs: &mut Value, stack: &Stack, state: &ClusterState, setti
     }
 }
 
-fn put_if_other(inputs: &mut Value, field: &Field, live: Value) {
-    let described = effective(inputs, field).exposed();
-    let live_or_default = if live.is_null() { default_of(field) } else { live.clone() };
-    if described != live_or_default {
-        inputs.put(&Path::from(field), if live == default_of(field) { Value::Null } else { live });
-    }
-}
-
 fn list_or_null(items: Vec<Value>) -> Value {
     if items.is_empty() { Value::Null } else { Value::List(items) }
 }
 
-fn notes(stack: &Stack, inputs: &Value, import: bool) -> Vec<Message> {
+fn notes(stack: &Stack, inputs: &Inputs, import: bool) -> Vec<Message> {
     let mut notes = Vec::new();
     let status = StackStatus::from(stack.status.as_str());
     if !status.is_ready() {
@@ -313,7 +303,7 @@ fn notes(stack: &Stack, inputs: &Value, import: bool) -> Vec<Message> {
             let hidden = field
                 .parameter
                 .is_some_and(|parameter| stack.parameters.get(parameter.name).is_some_and(|text| text == NO_ECHO));
-            if hidden && inputs.at(&Path::from(*field)).is_null() {
+            if hidden && !inputs.is_written(field) {
                 notes.push(Message::of(field).text(" is kept as the stack has it: AWS does not give secrets back"));
             }
         }

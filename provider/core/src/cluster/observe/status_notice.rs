@@ -5,22 +5,21 @@ use starburst_schema::fields::stack as stack_fields;
 
 use crate::cluster::api::Prior;
 use crate::cluster::diagnosis;
-use crate::cluster::inputs::effective::{name_of, text};
+use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Failure, Message};
 use crate::ports::{CallErrorKind, Ports, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
 use crate::stack::table::{Decision, decide};
 use crate::stack::{self, Goal};
-use crate::value::Value;
 
 /// Returns what the next operation does about a stack that is not ready; `None` where there is nothing to say.
 #[must_use]
-pub fn ahead(stack: &Stack, goal: Goal, inputs: &Value) -> Option<Message> {
+pub fn ahead(stack: &Stack, goal: Goal, inputs: &Inputs) -> Option<Message> {
     let (name, status) = (&stack.name, &StackStatus::from(stack.status.as_str()));
     let is = |what: &str| Message::new(format!("stack {name} is in {status} ({}): {what}", status.meaning()));
-    let keeps = text(inputs, &stack_fields::ON_FAILURE).as_deref() == Some("keep");
-    let waits = text(inputs, &stack_fields::ON_CONFLICT).as_deref() == Some("wait");
+    let keeps = inputs.is(&stack_fields::ON_FAILURE, "keep");
+    let waits = inputs.is(&stack_fields::ON_CONFLICT, "wait");
     Some(match decide(status, goal) {
         Decision::DeleteThenCreate => is("the next apply removes what is left and creates the cluster anew"),
         Decision::RollBackThenUpdate | Decision::UpdateIfKeeping if keeps => {
@@ -57,8 +56,8 @@ pub fn ahead(stack: &Stack, goal: Goal, inputs: &Value) -> Option<Message> {
 ///
 /// # Errors
 /// The stack cannot be updated as it is, or is not there; whatever kept AWS from answering.
-pub async fn of_update(ports: Ports<'_>, prior: &Prior, inputs: &Value) -> Result<Option<Message>, Failure> {
-    let name = name_of(inputs).unwrap_or_default();
+pub async fn of_update(ports: Ports<'_>, prior: &Prior, inputs: &Inputs) -> Result<Option<Message>, Failure> {
+    let name = inputs.stack_name().unwrap_or_default();
     let found = match ports.cloud_formation.describe_stack(&prior.id).await {
         Ok(found) => found,
         // What may not be read is not spoken of; the apply will say.
@@ -74,8 +73,8 @@ pub async fn of_update(ports: Ports<'_>, prior: &Prior, inputs: &Value) -> Resul
 
 /// Returns what a preview of a create says of a stack that an earlier create of this very resource left.
 #[must_use]
-pub fn of_leftover(status: Option<&str>, inputs: &Value) -> Option<Message> {
-    let (name, status) = (name_of(inputs).unwrap_or_default(), status?.to_owned());
+pub fn of_leftover(status: Option<&str>, inputs: &Inputs) -> Option<Message> {
+    let (name, status) = (inputs.stack_name().unwrap_or_default(), status?.to_owned());
     ahead(&Stack { name, status, ..Stack::default() }, Goal::Create, inputs)
 }
 
@@ -93,7 +92,7 @@ mod tests {
 
     fn said(status: &str, json: &str) -> Option<String> {
         let inputs =
-            serde_json::from_str::<serde_json::Value>(json).map(|json| Value::from(&json)).unwrap_or(Value::Null);
+            serde_json::from_str::<serde_json::Value>(json).map(|json| Inputs::from(&json)).unwrap_or_default();
         let express = status == "UPDATE_FAILED" && json.contains("express");
         let stack = Stack { name: "analytics".to_owned(), status: status.to_owned(), express, ..Stack::default() };
         let message = ahead(&stack, Goal::Update, &inputs);

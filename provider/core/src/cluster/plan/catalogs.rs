@@ -5,11 +5,10 @@ use starburst_schema::fields::{catalogs as fields, presto};
 use starburst_schema::{Effect, Role};
 
 use crate::cluster::api::{Change, Prior};
-use crate::cluster::inputs::effective::effective;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::{catalogs, passwords};
 use crate::cluster::state::ClusterState;
 use crate::template::HIDES_PASSWORDS;
-use crate::value::Value;
 
 /// Name of the parameter that says how Trino manages its catalogs.
 pub const MANAGEMENT: &str = "CatalogManagement";
@@ -17,8 +16,8 @@ pub const MANAGEMENT: &str = "CatalogManagement";
 /// Returns whether the coordinators take changes of `catalogs` while they run. With a configuration of the user's they
 /// may ask for a password, or have access rules that forbid it.
 #[must_use]
-pub fn are_live(state: &ClusterState, inputs: &Value) -> bool {
-    is_dynamic(state) && effective(inputs, &presto::COORDINATOR_CONFIGURATION).is_null()
+pub fn are_live(state: &ClusterState, inputs: &Inputs) -> bool {
+    is_dynamic(state) && inputs.is_absent(&presto::COORDINATOR_CONFIGURATION)
 }
 
 fn is_dynamic(state: &ClusterState) -> bool {
@@ -26,7 +25,7 @@ fn is_dynamic(state: &ClusterState) -> bool {
 }
 
 /// Sets the effect of each change of `catalogs` to what this cluster needs.
-pub fn set_effects(prior: &Prior, inputs: &Value, changes: &mut [Change]) {
+pub fn set_effects(prior: &Prior, inputs: &Inputs, changes: &mut [Change]) {
     let mut of_catalogs = changes.iter_mut().filter(|change| change.path.is_within(fields::CATALOGS.path)).peekable();
     if of_catalogs.peek().is_none() {
         return;

@@ -4,6 +4,7 @@
 use starburst_schema::{FIELDS, Field, outputs as names};
 
 use crate::cluster::api::Plan;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters;
 use crate::cluster::state::ClusterState;
 use crate::path::Path;
@@ -12,9 +13,9 @@ use crate::value::Value;
 /// Returns values of the computed fields that `inputs` leaves out, from the record; the empty object
 /// where none is known.
 #[must_use]
-pub fn computed_values(inputs: &Value, record: &ClusterState) -> Value {
+pub fn computed_values(inputs: &Inputs, record: &ClusterState) -> Value {
     let mut filled = Value::Map(std::collections::BTreeMap::new());
-    for field in FIELDS.iter().filter(|field| field.computed && inputs.at(&Path::from(**field)).is_null()) {
+    for field in FIELDS.iter().filter(|field| field.computed && !inputs.is_written(field)) {
         let stored = field.parameter.and_then(|parameter| record.derived.get(parameter.name));
         if let Some(text) = stored {
             filled.put(&Path::from(*field), parameters::decode(field, text));

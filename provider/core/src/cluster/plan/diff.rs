@@ -9,7 +9,7 @@ use super::computed_values::computed_values;
 use super::template_version;
 use crate::cluster::api::{Change, Prior};
 use crate::cluster::custom_template::is_as_imported;
-use crate::cluster::inputs::effective::effective;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::equality::same;
 use crate::cluster::inputs::parameters;
 use crate::path::Path;
@@ -17,14 +17,14 @@ use crate::value::Value;
 
 /// Returns all fields whose effective value differs, in the order of the table.
 #[must_use]
-pub fn changes(prior: &Prior, inputs: &Value) -> Vec<Change> {
+pub fn changes(prior: &Prior, inputs: &Inputs) -> Vec<Change> {
     FIELDS.iter().filter_map(|field| change(prior, inputs, field)).collect()
 }
 
 /// Returns everything that is written, as additions to nothing.
 #[must_use]
-pub fn additions(inputs: &Value) -> Vec<Change> {
-    let written = FIELDS.iter().map(|field| (*field, inputs.at(&Path::from(*field))));
+pub fn additions(inputs: &Inputs) -> Vec<Change> {
+    let written = FIELDS.iter().map(|field| (*field, inputs.written(field)));
     written
         .filter(|(_, value)| !value.is_null())
         .map(|(field, value)| Change {
@@ -36,7 +36,7 @@ pub fn additions(inputs: &Value) -> Vec<Change> {
         .collect()
 }
 
-fn change(prior: &Prior, inputs: &Value, field: &'static Field) -> Option<Change> {
+fn change(prior: &Prior, inputs: &Inputs, field: &'static Field) -> Option<Change> {
     let path = Path::from(field);
     let written = inputs.at(&path);
     if field.path == fields::stack::TEMPLATE_VERSION.path
@@ -49,11 +49,11 @@ fn change(prior: &Prior, inputs: &Value, field: &'static Field) -> Option<Change
     if written.is_null() && (is_kept(field) || prior.inputs.at(&path).is_null()) {
         return None;
     }
-    let mut before = effective(&prior.inputs, field);
+    let mut before = prior.inputs.value(field);
     if before.is_null() && !written.is_null() {
         before = resolved(prior, field);
     }
-    let after = effective(inputs, field);
+    let after = inputs.value(field);
     if same(field, &before, &after) {
         return None;
     }
@@ -63,7 +63,7 @@ fn change(prior: &Prior, inputs: &Value, field: &'static Field) -> Option<Change
 
 /// Returns the version of the bundled template that the stack had against the one it gets: another text for the same
 /// version reaches the client's state alone.
-fn version_change(prior: &Prior, inputs: &Value, field: &'static Field, (had, next): (u32, u32)) -> Option<Change> {
+fn version_change(prior: &Prior, inputs: &Inputs, field: &'static Field, (had, next): (u32, u32)) -> Option<Change> {
     let path = Path::from(field);
     if next != had {
         let number = |number: u32| Value::text(number.to_string());
@@ -110,12 +110,12 @@ fn resolved(prior: &Prior, field: &Field) -> Value {
 }
 
 /// Returns what a change does here: some rows of the table depend on another field.
-fn effect(prior: &Prior, inputs: &Value, field: &Field) -> Effect {
+fn effect(prior: &Prior, inputs: &Inputs, field: &Field) -> Effect {
     let either = |other: &Field, wanted: &dyn Fn(&Value) -> bool| {
-        wanted(&effective(&prior.inputs, other)) || wanted(&effective(inputs, other))
+        wanted(&prior.inputs.value(other)) || wanted(&inputs.value(other))
     };
     let both = |other: &Field, wanted: &dyn Fn(&Value) -> bool| {
-        wanted(&effective(&prior.inputs, other)) && wanted(&effective(inputs, other))
+        wanted(&prior.inputs.value(other)) && wanted(&inputs.value(other))
     };
     if [fields::stack::TEMPLATE_BODY.path, fields::stack::TEMPLATE_CURRENT.path].contains(&field.path)
         && is_as_imported(&prior.record, &prior.inputs, inputs)

@@ -23,10 +23,9 @@ use starburst_schema::outputs::STACK_ID;
 use starburst_schema::{Effect, OUTPUTS, Reach};
 
 use super::api::{Change, Plan, Prior, Settings};
-use super::inputs::effective::effective;
+use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Failure, Message, Severity, Violation};
 use crate::path::Path;
-use crate::value::Value;
 
 /// Returns what carrying out these inputs does to the cluster; `None` for one that does not exist yet. Says nothing of
 /// the provider's default tags.
@@ -34,7 +33,7 @@ use crate::value::Value;
 /// [`Plan::warnings`] holds violations of both severities: a caller turns those of [`crate::failure::Severity::Error`]
 /// into a failure and shows the rest.
 #[must_use]
-pub fn plan(prior: Option<&Prior>, inputs: &Value) -> Plan {
+pub fn plan(prior: Option<&Prior>, inputs: &Inputs) -> Plan {
     match prior {
         None => creation(inputs),
         Some(prior) => change(prior, inputs, diff::changes(prior, inputs), None),
@@ -44,7 +43,7 @@ pub fn plan(prior: Option<&Prior>, inputs: &Value) -> Plan {
 /// Returns the same under settings of the provider, whose default tags are part of what a cluster is. `None` for
 /// settings of which the tags are not known yet.
 #[must_use]
-pub fn plan_under(settings: Option<&Settings>, prior: Option<&Prior>, inputs: &Value) -> Plan {
+pub fn plan_under(settings: Option<&Settings>, prior: Option<&Prior>, inputs: &Inputs) -> Plan {
     match prior {
         None => creation(inputs),
         Some(prior) => change(prior, inputs, changes_under(settings, prior, inputs), None),
@@ -53,11 +52,11 @@ pub fn plan_under(settings: Option<&Settings>, prior: Option<&Prior>, inputs: &V
 
 /// Returns the plan of a change of a cluster whose size is the operators': rolls and notes tell of so many workers.
 #[must_use]
-pub fn plan_at(settings: &Settings, prior: &Prior, inputs: &Value, workers: u32) -> Plan {
+pub fn plan_at(settings: &Settings, prior: &Prior, inputs: &Inputs, workers: u32) -> Plan {
     change(prior, inputs, changes_under(Some(settings), prior, inputs), Some(workers))
 }
 
-fn changes_under(settings: Option<&Settings>, prior: &Prior, inputs: &Value) -> Vec<Change> {
+fn changes_under(settings: Option<&Settings>, prior: &Prior, inputs: &Inputs) -> Vec<Change> {
     let mut changes = diff::changes(prior, inputs);
     tags::add_change(settings, prior, inputs, &mut changes);
     changes
@@ -72,7 +71,7 @@ pub fn refuse_errors(plan: &Plan) -> Result<(), Failure> {
     if errors.is_empty() { Ok(()) } else { Err(Failure::invalid(errors)) }
 }
 
-fn creation(inputs: &Value) -> Plan {
+fn creation(inputs: &Inputs) -> Plan {
     let changes = diff::additions(inputs);
     let (stable_outputs, unknown_outputs) = outputs(|reach| !matches!(reach, Reach::Never));
     let mut plan = Plan { changes, unknown_outputs, stable_outputs, ..Plan::default() };
@@ -84,7 +83,7 @@ fn creation(inputs: &Value) -> Plan {
     plan
 }
 
-fn change(prior: &Prior, inputs: &Value, mut changes: Vec<Change>, workers: Option<u32>) -> Plan {
+fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Option<u32>) -> Plan {
     catalogs::set_effects(prior, inputs, &mut changes);
     let paths = |wanted: &dyn Fn(Effect) -> bool| -> Vec<Path> {
         changes.iter().filter(|change| wanted(change.effect)).map(|change| change.path.clone()).collect()
@@ -158,9 +157,9 @@ fn reaches(reach: Reach, changes: &[Change], replaced: bool) -> bool {
 }
 
 /// Rules that concern the change itself.
-fn violations(inputs: &Value, plan: &Plan) -> Vec<Violation> {
+fn violations(inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     let mut violations = template_version::unsupported_inputs(&plan.template, inputs);
-    let prevented = effective(inputs, &stack::PREVENT_REPLACEMENT).as_bool() == Some(true);
+    let prevented = inputs.is_on(&stack::PREVENT_REPLACEMENT);
     if prevented && plan.template.changes_places() {
         let message = Message::new("another template replaces all nodes and most other resources, and ")
             .field(&stack::PREVENT_REPLACEMENT)
@@ -183,7 +182,7 @@ fn violations(inputs: &Value, plan: &Plan) -> Vec<Violation> {
         }
     }
     let replaces_nodes = !plan.rolls.is_empty() || !plan.restart.is_empty();
-    if replaces_nodes && effective(inputs, &stack::DEPLOYMENT_MODE).as_text() == Some("express") {
+    if replaces_nodes && inputs.is(&stack::DEPLOYMENT_MODE, "express") {
         let mut message =
             Message::new("the express mode ends before nodes are ready, and these changes replace nodes: ");
         let because = plan.rolls.iter().flat_map(|roll| &roll.because).chain(&plan.restart);

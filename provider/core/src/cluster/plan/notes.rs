@@ -8,15 +8,14 @@ use starburst_schema::{Effect, Field, Role};
 use super::{rolls, template_version};
 use crate::cluster::api::{Plan, Prior, Roll, TemplateChange};
 use crate::cluster::apply::request;
-use crate::cluster::inputs::effective::effective;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::scaling::{self, Range};
 use crate::failure::Message;
 use crate::path::Path;
-use crate::value::Value;
 
 /// Returns what a creation makes.
 #[must_use]
-pub fn of_creation(inputs: &Value, template: &TemplateChange) -> Vec<Message> {
+pub fn of_creation(inputs: &Inputs, template: &TemplateChange) -> Vec<Message> {
     if template.is_custom() {
         return Vec::new();
     }
@@ -45,7 +44,7 @@ pub fn of_older_types(newer: &BTreeMap<String, String>) -> impl Iterator<Item = 
 
 /// Returns what a change brings about.
 #[must_use]
-pub fn of_change(prior: &Prior, inputs: &Value, plan: &Plan) -> Vec<Message> {
+pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     let mut notes = Vec::new();
     if !plan.replace.is_empty() {
         notes.extend(replacement(prior, plan));
@@ -69,7 +68,7 @@ pub fn of_change(prior: &Prior, inputs: &Value, plan: &Plan) -> Vec<Message> {
             "the Alluxio masters' quorum changes: members join and leave one at a time, and a majority has to be up throughout",
         ));
     }
-    if has(plan, &stack::ROLE_ARN) && effective(inputs, &stack::ROLE_ARN).is_null() {
+    if has(plan, &stack::ROLE_ARN) && inputs.is_absent(&stack::ROLE_ARN) {
         let why = " is taken away, and the stack goes on using it: CloudFormation takes another role, but never none";
         notes.push(Message::of(&stack::ROLE_ARN).text(why));
     }
@@ -108,7 +107,7 @@ fn replacement(prior: &Prior, plan: &Plan) -> Vec<Message> {
     notes
 }
 
-fn restart(inputs: &Value, plan: &Plan) -> Vec<Message> {
+fn restart(inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     let why = listed(Message::new("the whole cluster stops and starts because of "), &plan.restart);
     let outage = why
         .text(": running queries have up to ")
@@ -119,7 +118,7 @@ fn restart(inputs: &Value, plan: &Plan) -> Vec<Message> {
     vec![outage, way_round]
 }
 
-fn workers(prior: &Prior, inputs: &Value, plan: &Plan) -> Option<Message> {
+fn workers(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Message> {
     let (was, range) = (scaling::range(&prior.inputs), scaling::range(inputs));
     if was != range {
         return Some(match range {
@@ -146,8 +145,8 @@ fn workers(prior: &Prior, inputs: &Value, plan: &Plan) -> Option<Message> {
                 .text(" is `external`: the size of the group is kept"),
         );
     }
-    let before = effective(&prior.inputs, &ec2::WORKER_COUNT).as_integer()?;
-    let after = effective(inputs, &ec2::WORKER_COUNT).as_integer()?;
+    let before = prior.inputs.integer(&ec2::WORKER_COUNT)?;
+    let after = inputs.integer(&ec2::WORKER_COUNT)?;
     let counts = format!("workers: from {before} to {after}");
     Some(if after < before {
         Message::new(format!("{counts}; the {} that leave finish their queries first, for at most ", before - after))
@@ -158,7 +157,7 @@ fn workers(prior: &Prior, inputs: &Value, plan: &Plan) -> Option<Message> {
 }
 
 /// Returns one line for a roll: batches, floor, how long, and what users of the cluster notice.
-fn of_roll(inputs: &Value, roll: &Roll) -> Message {
+fn of_roll(inputs: &Inputs, roll: &Roll) -> Message {
     let likely = format!("about {} with short queries, at most ", roll.likely);
     let message = match roll.role {
         Role::Worker => Message::new(format!(
@@ -203,7 +202,7 @@ fn order(plan: &Plan) -> Option<Message> {
 }
 
 /// Returns what a change in place or a restart loses.
-fn losses(prior: &Prior, inputs: &Value, plan: &Plan) -> Vec<Message> {
+fn losses(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     let mut notes = Vec::new();
     if has(plan, &alluxio::S3_ROOT_MOUNT) {
         notes.push(Message::new(
@@ -215,7 +214,7 @@ fn losses(prior: &Prior, inputs: &Value, plan: &Plan) -> Vec<Message> {
             "the standalone metastore and its database go: table definitions are lost but for a snapshot of the volume",
         ));
     }
-    let enabled = |inputs: &Value| effective(inputs, &superset::ENABLED).as_bool() == Some(true);
+    let enabled = |inputs: &Inputs| inputs.is_on(&superset::ENABLED);
     if has(plan, &superset::ENABLED) && enabled(&prior.inputs) && !enabled(inputs) {
         notes.push(Message::new("Superset goes: dashboards and users are lost but for a snapshot of the volume"));
     }
@@ -228,7 +227,7 @@ fn losses(prior: &Prior, inputs: &Value, plan: &Plan) -> Vec<Message> {
     notes
 }
 
-fn node_hours(prior: &Prior, inputs: &Value) -> Option<Message> {
+fn node_hours(prior: &Prior, inputs: &Inputs) -> Option<Message> {
     let (before, after) = (node_count(&prior.inputs)?, node_count(inputs)?);
     let told = || format!("node-hours a day: {} before, {} after", node_hours_of(before), node_hours_of(after));
     (before != after).then(|| Message::new(told()))
@@ -240,9 +239,9 @@ fn node_hours_of((least, most): (u32, u32)) -> String {
 }
 
 /// Returns the least and the largest number of nodes.
-fn node_count(inputs: &Value) -> Option<(u32, u32)> {
-    effective(inputs, &ec2::WORKER_COUNT).as_integer()?;
-    effective(inputs, &ec2::HA_COORDINATOR_COUNT).as_integer()?;
+fn node_count(inputs: &Inputs) -> Option<(u32, u32)> {
+    inputs.integer(&ec2::WORKER_COUNT)?;
+    inputs.integer(&ec2::HA_COORDINATOR_COUNT)?;
     let others: u32 =
         [Role::Coordinator, Role::Metastore, Role::Superset].iter().map(|role| rolls::nodes(*role, inputs)).sum();
     let workers = rolls::nodes(Role::Worker, inputs);
@@ -250,8 +249,8 @@ fn node_count(inputs: &Value) -> Option<(u32, u32)> {
     Some((others + least, others + most))
 }
 
-fn is_standalone(inputs: &Value) -> bool {
-    effective(inputs, &hive::TYPE).as_text() == Some("standalone")
+fn is_standalone(inputs: &Inputs) -> bool {
+    inputs.is(&hive::TYPE, "standalone")
 }
 
 fn has(plan: &Plan, field: &Field) -> bool {

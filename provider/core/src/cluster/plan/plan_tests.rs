@@ -6,14 +6,15 @@ use starburst_schema::outputs::STACK_ID;
 use starburst_schema::{Effect, FIELDS, Field, Kind, OUTPUTS, Reach, Role};
 
 use crate::cluster::api::{Plan, Prior};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::plan;
 use crate::cluster::state::STATE_KEY;
 use crate::failure::{Client, Severity};
 use crate::path::{Casing, Path};
 use crate::value::{FileSource, FileValue, Value};
 
-pub(crate) fn base() -> Value {
-    Value::from(&json!({
+pub(crate) fn base() -> Inputs {
+    Inputs::from(&json!({
         "network": { "vpcId": "vpc-00000001", "subnetId": "subnet-00000001", "securityGroupIds": ["sg-00000001"] },
         "ec2": { "workerCount": 3 },
         "alluxio": { "s3RootMount": "s3://my-bucket/alluxio" },
@@ -21,7 +22,7 @@ pub(crate) fn base() -> Value {
     }))
 }
 
-pub(crate) fn with(pairs: &[(&str, Json)]) -> Value {
+pub(crate) fn with(pairs: &[(&str, Json)]) -> Inputs {
     let mut inputs = base();
     for (path, json) in pairs {
         inputs.put(&Path::field(path), Value::from(json));
@@ -29,7 +30,7 @@ pub(crate) fn with(pairs: &[(&str, Json)]) -> Value {
     inputs
 }
 
-pub(crate) fn prior(inputs: Value) -> Prior {
+pub(crate) fn prior(inputs: Inputs) -> Prior {
     let mut outputs = Value::from(
         &json!({ "imageIds": { "coordinator": "ami-00000001", "worker": "ami-00000001" }, "region": "eu-central-1" }),
     );
@@ -37,7 +38,7 @@ pub(crate) fn prior(inputs: Value) -> Prior {
     Prior::new("arn:aws:cloudformation:eu-central-1:123456789012:stack/joint/1", inputs, outputs).expect("a known form")
 }
 
-pub(crate) fn between(before: Value, after: &Value) -> Plan {
+pub(crate) fn between(before: Inputs, after: &Inputs) -> Plan {
     plan(Some(&prior(before)), after)
 }
 
@@ -51,7 +52,7 @@ pub(crate) fn lines(plan: &Plan) -> Vec<String> {
 
 #[test]
 fn equal_meaning_is_no_change() {
-    let rows: Vec<(Value, Value)> = vec![
+    let rows: Vec<(Inputs, Inputs)> = vec![
         (base(), base()),
         (base(), with(&[("presto.httpPort", json!(8080)), ("ec2.workerScaling", json!("fixed"))])),
         (with(&[("superset.enabled", json!(false))]), base()),
@@ -133,7 +134,7 @@ fn another(field: &Field) -> Value {
     if field.path == "region" {
         return Value::text("us-east-1");
     }
-    let now = crate::cluster::inputs::effective::effective(&base, field);
+    let now = base.value(field);
     let example = Value::from(&serde_json::from_str::<Json>(field.example).expect(field.path));
     if now != example {
         return example;

@@ -4,21 +4,21 @@ use starburst_schema::fields::{packages, presto};
 
 use super::computed_values::computed_values;
 use crate::cluster::api::Prior;
+use crate::cluster::inputs::effective::Inputs;
 use crate::path::Path;
 use crate::template::releases;
-use crate::value::Value;
 
 /// Returns the release of a new cluster whose program names none; `None` for the one that the template pins. A mirror holds
 /// what its owner put there, which may be the pinned release alone.
 #[must_use]
-pub fn of_new_cluster(inputs: &Value) -> Option<u32> {
-    inputs.at(&Path::from(&packages::MIRROR_URI)).is_null().then_some(releases::CURRENT)
+pub fn of_new_cluster(inputs: &Inputs) -> Option<u32> {
+    inputs.written(&packages::MIRROR_URI).is_null().then_some(releases::CURRENT)
 }
 
 /// Returns the release that nodes install; `None` for a package that does not say it.
 #[must_use]
-pub fn installed(prior: Option<&Prior>, inputs: &Value) -> Option<u32> {
-    let package = inputs.at(&Path::from(&presto::PACKAGE_URI));
+pub fn installed(prior: Option<&Prior>, inputs: &Inputs) -> Option<u32> {
+    let package = inputs.written(&presto::PACKAGE_URI);
     if !package.is_null() {
         return releases::of_package(package.as_text()?);
     }
@@ -35,6 +35,6 @@ pub fn installed(prior: Option<&Prior>, inputs: &Value) -> Option<u32> {
 
 /// Returns whether an update installs another release.
 #[must_use]
-pub fn changes(prior: Option<&Prior>, inputs: &Value) -> bool {
+pub fn changes(prior: Option<&Prior>, inputs: &Inputs) -> bool {
     prior.is_some_and(|before| installed(prior, &before.inputs) != installed(prior, inputs))
 }

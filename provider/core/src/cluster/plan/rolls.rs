@@ -2,13 +2,13 @@
 //! parameters come from [`sizes`], and what CloudFormation makes of them from [`Course`].
 
 use starburst_schema::fields::{ec2, hive_metastore as hive, stack, superset};
-use starburst_schema::format::{BatchSize, parse_batch_size, parse_duration};
+use starburst_schema::format::{BatchSize, parse_batch_size};
 use starburst_schema::{Effect, Field, Role};
 
 use super::rolling_update::{Course, Group};
 use super::template_version;
 use crate::cluster::api::{Change, Plan, Prior, Roll, TemplateChange};
-use crate::cluster::inputs::effective::effective;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::scaling;
 use crate::path::Path;
 use crate::time::Millis;
@@ -43,7 +43,7 @@ pub struct Sizes {
 /// Returns sizes of a role's group of so many nodes. In a restart all nodes go at once: mixed ones cannot work
 /// together.
 #[must_use]
-pub fn sizes(role: Role, inputs: &Value, nodes: u32, restarts: bool) -> Sizes {
+pub fn sizes(role: Role, inputs: &Inputs, nodes: u32, restarts: bool) -> Sizes {
     match role {
         Role::Worker => {
             let batch = batch_size(inputs, nodes);
@@ -65,14 +65,14 @@ pub fn sizes(role: Role, inputs: &Value, nodes: u32, restarts: bool) -> Sizes {
 /// Returns the rolls that changes bring about, in the order in which they are carried out. A restart of the whole
 /// cluster takes the place of rolls of coordinators and workers.
 #[must_use]
-pub fn of(template: &TemplateChange, prior: &Prior, inputs: &Value, changes: &[Change], restarts: bool) -> Vec<Roll> {
+pub fn of(template: &TemplateChange, prior: &Prior, inputs: &Inputs, changes: &[Change], restarts: bool) -> Vec<Roll> {
     let rolls = ROLES.iter().filter(|role| !(restarts && matches!(role, Role::Worker | Role::Coordinator)));
     let template = template_version::rolled(template, prior, inputs);
     rolls.filter_map(|role| roll(*role, prior, inputs, changes, &template)).collect()
 }
 
 /// `template`: roles whose nodes another version of the bundled template replaces.
-fn roll(role: Role, prior: &Prior, inputs: &Value, changes: &[Change], template: &[Role]) -> Option<Roll> {
+fn roll(role: Role, prior: &Prior, inputs: &Inputs, changes: &[Change], template: &[Role]) -> Option<Roll> {
     let version = Path::from(&stack::TEMPLATE_VERSION);
     let rolls = |change: &&Change| match change.effect {
         Effect::Roll(roles) => roles.contains(&role),
@@ -100,14 +100,14 @@ fn roll(role: Role, prior: &Prior, inputs: &Value, changes: &[Change], template:
 
 /// Returns the course of a roll, and whether nodes are added first. Source: a size change in the same update comes
 /// before the roll, with launch data that is new already.
-fn course(role: Role, inputs: &Value, there: u32, size: u32, restarts: bool) -> (Course, bool) {
+fn course(role: Role, inputs: &Inputs, there: u32, size: u32, restarts: bool) -> (Course, bool) {
     let Sizes { max, in_service, batch } = sizes(role, inputs, size, restarts);
     let group = Group { obsolete: there.min(size), desired: size, max, in_service, batch };
     (Course::of(group), size > there)
 }
 
 /// Returns how long a course takes: when nodes boot and leave as usual and queries are short, and at most.
-fn duration(role: Role, inputs: &Value, course: Course, grows: bool) -> (Millis, Millis) {
+fn duration(role: Role, inputs: &Inputs, course: Course, grows: bool) -> (Millis, Millis) {
     let boots = u64::from(course.boots) + u64::from(grows);
     let rounds = u64::from(course.rounds);
     let limit = boot_timeout(inputs);
@@ -117,7 +117,7 @@ fn duration(role: Role, inputs: &Value, course: Course, grows: bool) -> (Millis,
 }
 
 /// Returns how long a batch takes to leave: with short queries, and at most.
-fn leaving(role: Role, inputs: &Value) -> (Millis, Millis) {
+fn leaving(role: Role, inputs: &Inputs) -> (Millis, Millis) {
     let drain = drain_timeout(inputs);
     let usual = drain.0.min(SHORTEST_DRAIN.0) + USUAL_TERMINATION.0;
     match role {
@@ -129,7 +129,7 @@ fn leaving(role: Role, inputs: &Value) -> (Millis, Millis) {
 
 /// Returns how long an update takes by its settings: with short queries, and at most. Zero where no node comes or goes.
 #[must_use]
-pub fn estimate(prior: &Prior, inputs: &Value, plan: &Plan) -> (Millis, Millis) {
+pub fn estimate(prior: &Prior, inputs: &Inputs, plan: &Plan) -> (Millis, Millis) {
     if !plan.replace.is_empty() {
         return (Millis(0), Millis(0));
     }
@@ -153,7 +153,7 @@ pub fn estimate(prior: &Prior, inputs: &Value, plan: &Plan) -> (Millis, Millis) 
 
 /// Returns how long one group of a restart takes: when nodes boot and leave as usual, and at most.
 #[must_use]
-pub fn of_restart(role: Role, prior: &Prior, inputs: &Value) -> (Millis, Millis) {
+pub fn of_restart(role: Role, prior: &Prior, inputs: &Inputs) -> (Millis, Millis) {
     let (course, grows) = course(role, inputs, nodes(role, &prior.inputs), nodes(role, inputs), true);
     duration(role, inputs, course, grows)
 }
@@ -161,30 +161,29 @@ pub fn of_restart(role: Role, prior: &Prior, inputs: &Value) -> (Millis, Millis)
 /// Returns how long no query runs in a restart, at most: from the coordinators' leaving until all workers are there
 /// again.
 #[must_use]
-pub fn outage_of_restart(inputs: &Value) -> Millis {
+pub fn outage_of_restart(inputs: &Inputs) -> Millis {
     let (boot, (_, workers)) = (boot_timeout(inputs), leaving(Role::Worker, inputs));
     Millis(SLOW_TERMINATION.0 + boot.0 + workers.0 + boot.0)
 }
 
 /// Returns how many nodes of a role there are. An unknown number counts as the least there can be.
 #[must_use]
-pub fn nodes(role: Role, inputs: &Value) -> u32 {
-    let count =
-        |field: &Field| effective(inputs, field).as_integer().and_then(|count| u32::try_from(count).ok()).unwrap_or(1);
+pub fn nodes(role: Role, inputs: &Inputs) -> u32 {
+    let count = |field: &Field| inputs.count(field).unwrap_or(1);
     match role {
         Role::Worker => count(&ec2::WORKER_COUNT),
         Role::Coordinator => count(&ec2::HA_COORDINATOR_COUNT),
-        Role::Metastore => match effective(inputs, &hive::TYPE).as_text() {
+        Role::Metastore => match inputs.value(&hive::TYPE).as_text() {
             Some("standalone" | "mysql" | "postgresql") => 1,
             _ => 0,
         },
-        Role::Superset => u32::from(effective(inputs, &superset::ENABLED).as_bool() == Some(true)),
+        Role::Superset => u32::from(inputs.is_on(&superset::ENABLED)),
     }
 }
 
 /// Returns the inputs with the size that the worker group has, where scaling or operators set it.
 #[must_use]
-pub fn at_size(inputs: &Value, workers: u32) -> Value {
+pub fn at_size(inputs: &Inputs, workers: u32) -> Inputs {
     let mut sized = inputs.clone();
     sized.put(&Path::from(&ec2::WORKER_COUNT), Value::integer(i64::from(workers)));
     sized
@@ -192,8 +191,8 @@ pub fn at_size(inputs: &Value, workers: u32) -> Value {
 
 /// Returns how many workers are replaced at once: as written, else the larger of 1 and 10 %.
 #[must_use]
-pub fn batch_size(inputs: &Value, nodes: u32) -> u32 {
-    let written = effective(inputs, &ec2::ROLLING_UPDATE_MAX_BATCH_SIZE);
+pub fn batch_size(inputs: &Inputs, nodes: u32) -> u32 {
+    let written = inputs.value(&ec2::ROLLING_UPDATE_MAX_BATCH_SIZE);
     let size = match written.as_text().and_then(parse_batch_size) {
         Some(BatchSize::Nodes(size)) => size,
         Some(BatchSize::Percent(share)) => nodes.saturating_mul(share) / 100,
@@ -204,23 +203,19 @@ pub fn batch_size(inputs: &Value, nodes: u32) -> u32 {
 
 /// Returns how many workers stay in service during a roll: as written, else all of them.
 #[must_use]
-pub fn worker_floor(inputs: &Value, nodes: u32) -> u32 {
-    let written = effective(inputs, &ec2::ROLLING_UPDATE_MIN_IN_SERVICE).as_integer();
+pub fn worker_floor(inputs: &Inputs, nodes: u32) -> u32 {
+    let written = inputs.integer(&ec2::ROLLING_UPDATE_MIN_IN_SERVICE);
     written.and_then(|floor| u32::try_from(floor).ok()).map_or(nodes, |floor| floor.min(nodes))
 }
 
 /// Returns how long a node may take to boot.
 #[must_use]
-pub fn boot_timeout(inputs: &Value) -> Millis {
-    seconds(inputs, &ec2::ROLLING_UPDATE_BOOT_TIMEOUT)
+pub fn boot_timeout(inputs: &Inputs) -> Millis {
+    inputs.duration(&ec2::ROLLING_UPDATE_BOOT_TIMEOUT).unwrap_or_default()
 }
 
 /// Returns how long a leaving node may take to finish.
 #[must_use]
-pub fn drain_timeout(inputs: &Value) -> Millis {
-    seconds(inputs, &ec2::ROLLING_UPDATE_DRAIN_TIMEOUT)
-}
-
-fn seconds(inputs: &Value, field: &Field) -> Millis {
-    Millis::from_seconds(effective(inputs, field).as_text().and_then(parse_duration).unwrap_or_default())
+pub fn drain_timeout(inputs: &Inputs) -> Millis {
+    inputs.duration(&ec2::ROLLING_UPDATE_DRAIN_TIMEOUT).unwrap_or_default()
 }

@@ -7,16 +7,16 @@ use starburst_schema::fields::{alluxio, catalogs, stack};
 use starburst_schema::{Effect, Kind};
 
 use crate::cluster::api::Prior;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::marks::{self, Leaf};
 use crate::cluster::inputs::passwords::{self, CARRIERS, Password};
 use crate::cluster::inputs::web_ports;
 use crate::failure::{Message, Violation};
 use crate::path::{Path, Step};
 use crate::template::HIDES_PASSWORDS;
-use crate::value::Value;
 
 /// Returns the violations of inputs that go to this version of the bundled template; 0 is a custom template.
-pub fn violations(prior: Option<&Prior>, inputs: &Value, version: u32) -> Vec<Violation> {
+pub fn violations(prior: Option<&Prior>, inputs: &Inputs, version: u32) -> Vec<Violation> {
     let hides = version >= HIDES_PASSWORDS;
     let mut found = shown(inputs, hides);
     found.extend(placeholders(prior.filter(|_| hides), inputs));
@@ -40,7 +40,7 @@ pub fn violations(prior: Option<&Prior>, inputs: &Value, version: u32) -> Vec<Vi
     found
 }
 
-fn shown(inputs: &Value, hides: bool) -> Vec<Violation> {
+fn shown(inputs: &Inputs, hides: bool) -> Vec<Violation> {
     let hidden: BTreeSet<Path> = passwords::all(inputs).into_iter().map(|password| password.path).collect();
     let mut warned = BTreeSet::new();
     let mut found: Vec<Violation> = Vec::new();
@@ -83,7 +83,7 @@ fn remedy(leaf: &Leaf) -> Message {
 }
 
 /// Refuses placeholders unless the stack has their values, and keeps all passwords of their input.
-fn placeholders(prior: Option<&Prior>, inputs: &Value) -> Vec<Violation> {
+fn placeholders(prior: Option<&Prior>, inputs: &Inputs) -> Vec<Violation> {
     let mut found = Vec::new();
     for (field, _) in CARRIERS {
         let now = passwords::of(inputs, field);

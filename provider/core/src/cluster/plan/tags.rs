@@ -7,7 +7,7 @@ use starburst_schema::FIELDS;
 use starburst_schema::fields::stack as stack_fields;
 
 use crate::cluster::api::{Change, Prior, Settings};
-use crate::cluster::inputs::effective::effective;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::state::ClusterState;
 use crate::failure::Message;
 use crate::path::Path;
@@ -24,7 +24,7 @@ pub fn is_ignored(settings: &Settings, key: &str) -> bool {
 /// Adds the change that other default tags bring about, at its place in the table, unless the cluster's own tags change
 /// too. `None` for settings that are not known yet: any tag may come out other. A record without default tags says
 /// nothing of them, and nothing is concluded.
-pub fn add_change(settings: Option<&Settings>, prior: &Prior, inputs: &Value, changes: &mut Vec<Change>) {
+pub fn add_change(settings: Option<&Settings>, prior: &Prior, inputs: &Inputs, changes: &mut Vec<Change>) {
     let field = &stack_fields::TAGS;
     let path = Path::from(field);
     let recorded = prior.record.default_tags.clone();
@@ -53,7 +53,7 @@ pub fn add_change(settings: Option<&Settings>, prior: &Prior, inputs: &Value, ch
 
 /// Returns the tags that differ although the program's own are the same: those of the provider's settings.
 #[must_use]
-pub fn of_settings(prior: &Prior, inputs: &Value, changes: &[Change]) -> Option<Message> {
+pub fn of_settings(prior: &Prior, inputs: &Inputs, changes: &[Change]) -> Option<Message> {
     let path = Path::from(&stack_fields::TAGS);
     let change = changes.iter().find(|change| change.path == path)?;
     if prior.inputs.at(&path) != inputs.at(&path) {
@@ -73,10 +73,10 @@ pub fn of_settings(prior: &Prior, inputs: &Value, changes: &[Change]) -> Option<
 }
 
 /// Returns default tags under a cluster's own, of which one of the same key wins.
-fn together(defaults: &BTreeMap<String, String>, inputs: &Value) -> Value {
+fn together(defaults: &BTreeMap<String, String>, inputs: &Inputs) -> Value {
     let mut all: BTreeMap<String, Value> =
         defaults.iter().map(|(key, text)| (key.clone(), Value::text(text.as_str()))).collect();
-    all.extend(effective(inputs, &stack_fields::TAGS).exposed().as_map().cloned().unwrap_or_default());
+    all.extend(inputs.value(&stack_fields::TAGS).exposed().as_map().cloned().unwrap_or_default());
     Value::Map(all)
 }
 
@@ -86,10 +86,10 @@ fn together(defaults: &BTreeMap<String, String>, inputs: &Value) -> Value {
 pub fn live_defaults(
     settings: &Settings,
     state: &ClusterState,
-    inputs: &Value,
+    inputs: &Inputs,
     stack: &Stack,
 ) -> BTreeMap<String, String> {
-    let own = effective(inputs, &stack_fields::TAGS);
+    let own = inputs.value(&stack_fields::TAGS);
     let covered = |key: &str| own.as_map().is_some_and(|own| own.contains_key(key)) || is_ignored(settings, key);
     let sent = state.default_tags.as_ref().unwrap_or(&settings.default_tags);
     let there = |key: &String, text: &String| covered(key) || stack.tags.get(key) == Some(text);
@@ -114,7 +114,7 @@ mod tests {
         let record = ClusterState { default_tags, ..ClusterState::default() };
         let mut outputs = Value::Map(BTreeMap::new());
         outputs.put(&Path::root().key(crate::cluster::STATE_KEY), record.to_value());
-        let inputs = Value::from(&inputs);
+        let inputs = Inputs::from(&inputs);
         plan_under(settings, Some(&Prior::new(String::new(), inputs.clone(), outputs).expect("a known form")), &inputs)
     }
 

@@ -11,14 +11,13 @@ use starburst_schema::{FIELDS, Role};
 use crate::cluster::api::{Prior, StackTemplate, TemplateChange};
 use crate::cluster::custom_template::{Source, source};
 use crate::cluster::expected::{Expected, launch_template};
-use crate::cluster::inputs::effective::{effective, text, uses_custom_template};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::equality::same;
 use crate::cluster::inputs::{catalogs, parameters};
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::{ParameterValue, Stack};
 use crate::template::{self, VERSION, Version};
-use crate::value::Value;
 
 /// What makes a group replace its nodes when it changes. Source: AWS CloudFormation user guide, UpdatePolicy attribute,
 /// AutoScalingRollingUpdate; read November 2026.
@@ -28,10 +27,10 @@ const ROLLING: &[&str] = &["LaunchTemplate", "MixedInstancesPolicy", "VPCZoneIde
 /// at the time when it is written and never moves a cluster by itself; without a word an existing stack keeps what it
 /// has.
 #[must_use]
-pub fn target_version(prior: Option<&Prior>, inputs: &Value) -> u32 {
-    let written = text(inputs, &fields::TEMPLATE_VERSION);
+pub fn target_version(prior: Option<&Prior>, inputs: &Inputs) -> u32 {
+    let written = inputs.text(&fields::TEMPLATE_VERSION);
     let number = written.as_deref().and_then(|text| text.parse().ok());
-    let had = prior.and_then(|prior| text(&prior.inputs, &fields::TEMPLATE_VERSION));
+    let had = prior.and_then(|prior| prior.inputs.text(&fields::TEMPLATE_VERSION));
     let kept = prior.map(template_of).filter(|_| written.is_none() || written == had);
     number.unwrap_or(match kept {
         Some(StackTemplate::Bundled(version)) if version > 0 => version,
@@ -41,8 +40,8 @@ pub fn target_version(prior: Option<&Prior>, inputs: &Value) -> u32 {
 
 /// Returns the template that a stack has, and the one that the next operation leaves it with.
 #[must_use]
-pub fn template_change(prior: Option<&Prior>, inputs: &Value) -> TemplateChange {
-    let after = if uses_custom_template(inputs) {
+pub fn template_change(prior: Option<&Prior>, inputs: &Inputs) -> TemplateChange {
+    let after = if inputs.uses_custom_template() {
         StackTemplate::Custom
     } else {
         StackTemplate::Bundled(target_version(prior, inputs))
@@ -51,7 +50,7 @@ pub fn template_change(prior: Option<&Prior>, inputs: &Value) -> TemplateChange 
 }
 
 fn template_of(prior: &Prior) -> StackTemplate {
-    if uses_custom_template(&prior.inputs) {
+    if prior.inputs.uses_custom_template() {
         return StackTemplate::Custom;
     }
     StackTemplate::Bundled(prior.record.template_version)
@@ -59,23 +58,21 @@ fn template_of(prior: &Prior) -> StackTemplate {
 
 /// Returns inputs that are carried by a parameter which the version to be does not have.
 #[must_use]
-pub fn unsupported_inputs(template: &TemplateChange, inputs: &Value) -> Vec<Violation> {
+pub fn unsupported_inputs(template: &TemplateChange, inputs: &Inputs) -> Vec<Violation> {
     let StackTemplate::Bundled(number) = template.after else { return Vec::new() };
     let all: Vec<Version> = (1..=VERSION).filter_map(template::version).collect();
     lacking_among(&all, number, inputs)
 }
 
-fn lacking_among(versions: &[Version], number: u32, inputs: &Value) -> Vec<Violation> {
+fn lacking_among(versions: &[Version], number: u32, inputs: &Inputs) -> Vec<Violation> {
     let Some(version) = versions.iter().find(|version| version.number == number) else { return Vec::new() };
     let declared = version.parameters();
     let later: Vec<_> = versions.iter().filter(|version| version.number > number).collect();
     let mut violations = Vec::new();
     for field in FIELDS {
         let Some(parameter) = field.parameter.filter(|parameter| !declared.contains(parameter.name)) else { continue };
-        let nothing = Value::Map(std::collections::BTreeMap::new());
-        if inputs.at(&Path::from(*field)).is_null()
-            || same(field, &effective(&nothing, field), &effective(inputs, field))
-        {
+        let nothing = Inputs::default();
+        if !inputs.is_written(field) || same(field, &nothing.value(field), &inputs.value(field)) {
             continue;
         }
         let first = later.iter().find(|version| version.parameters().contains(parameter.name));
@@ -92,7 +89,7 @@ fn lacking_among(versions: &[Version], number: u32, inputs: &Value) -> Vec<Viola
 
 /// Returns roles whose nodes another version replaces.
 #[must_use]
-pub fn rolled(template: &TemplateChange, prior: &Prior, inputs: &Value) -> Vec<Role> {
+pub fn rolled(template: &TemplateChange, prior: &Prior, inputs: &Inputs) -> Vec<Role> {
     let Some((from, to)) = template.other_version() else { return Vec::new() };
     let (stack, region) = described(prior, inputs);
     let (before, after) = (Expected::new(from, &stack, &region), Expected::new(to, &stack, &region));
@@ -109,7 +106,7 @@ fn rolls(before: &Expected<'_>, after: &Expected<'_>, group: &str) -> bool {
 
 /// Returns what a preview says of versions: what another one changes for this cluster.
 #[must_use]
-pub fn notes(template: &TemplateChange, prior: &Prior, inputs: &Value) -> Vec<Message> {
+pub fn notes(template: &TemplateChange, prior: &Prior, inputs: &Inputs) -> Vec<Message> {
     let Some((from, to)) = template.other_version() else { return Vec::new() };
     let versions = format!("the bundled template goes from version {from} to version {to}");
     if template::version(from).is_none() {
@@ -189,7 +186,7 @@ fn parts(before: &Json, after: &Json) -> Vec<String> {
 }
 
 /// Returns the stack as it will be described, as far as that is known: its parameters decide which resources there are.
-fn described(prior: &Prior, inputs: &Value) -> (Stack, String) {
+fn described(prior: &Prior, inputs: &Inputs) -> (Stack, String) {
     let state = &prior.record;
     let mut texts = state.derived.clone();
     let uploaded = parameters::Uploaded::new();
@@ -199,7 +196,7 @@ fn described(prior: &Prior, inputs: &Value) -> (Stack, String) {
         }
     }
     let told = |name: &str| prior.outputs.at(&Path::field(name)).as_text().unwrap_or_default().to_owned();
-    let name = text(inputs, &fields::NAME).unwrap_or_default();
+    let name = inputs.text(&fields::NAME).unwrap_or_default();
     (Stack { name, id: prior.id.clone(), parameters: texts, ..Stack::default() }, told(REGION))
 }
 

@@ -6,6 +6,7 @@ use starburst_schema::{Effect, Role};
 use super::{differences, lacking_among, rolls, target_version, template_change};
 use crate::cluster::api::Prior;
 use crate::cluster::expected::Expected;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::plan;
 use crate::cluster::plan::plan_tests::{base, lines, prior, with};
 use crate::failure::Client;
@@ -15,13 +16,13 @@ use crate::template::{self, VERSION, Version};
 use crate::value::Value;
 
 /// Returns a cluster whose stack has this version.
-fn at(version: u32, inputs: Value) -> Prior {
+fn at(version: u32, inputs: Inputs) -> Prior {
     let mut prior = prior(inputs);
     prior.record.template_version = version;
     prior
 }
 
-fn written(version: &str) -> Value {
+fn written(version: &str) -> Inputs {
     with(&[("stack.templateVersion", json!(version))])
 }
 

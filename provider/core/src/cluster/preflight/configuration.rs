@@ -3,11 +3,11 @@
 use starburst_schema::codes::input::{COMMITS_UNSAFE, CONFIGURATION_NEEDED, NOT_CACHED};
 use starburst_schema::fields::presto;
 
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::LocalEntry;
-use crate::value::Value;
 
 /// Connectors that read files in S3, and may do so through the cache.
 const OF_FILES: &[&str] = &["hive", "hive-hadoop2", "iceberg", "hudi"];
@@ -17,9 +17,9 @@ const OURS: &str = "etc/catalog/hive.properties";
 const CACHE: &str = "127.0.0.1:39999";
 
 /// Applies the rules of one folder.
-pub fn rules(path: &Path, inputs: &Value, entries: &[LocalEntry], found: &mut Violations) {
+pub fn rules(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut Violations) {
     let worker = *path == Path::from(&presto::WORKER_CONFIGURATION);
-    let port = inputs.at(&Path::from(&presto::HTTP_PORT)).as_integer().unwrap_or(8080).to_string();
+    let port = inputs.written(&presto::HTTP_PORT).as_integer().unwrap_or(8080).to_string();
     for entry in entries {
         let text = String::from_utf8_lossy(&entry.content);
         match entry.name.as_str() {

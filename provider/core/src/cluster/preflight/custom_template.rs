@@ -6,12 +6,12 @@ use starburst_schema::fields::stack;
 use crate::cluster::api::{Plan, Prior, StackTemplate};
 use crate::cluster::custom_template::{self, Before, CustomTemplate, Surprise};
 use crate::cluster::expected;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::validate::Violations;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::{CallError, Ports};
 use crate::stack::diagnosis::call_failure::from_call;
-use crate::value::Value;
 
 /// Reads the template and judges what the inputs make of it. `None` for the bundled one, and for one that is refused.
 ///
@@ -20,7 +20,7 @@ use crate::value::Value;
 pub async fn rules(
     ports: Ports<'_>,
     prior: Option<&Prior>,
-    inputs: &Value,
+    inputs: &Inputs,
     found: &mut Violations,
 ) -> Result<Option<CustomTemplate>, Failure> {
     let own = match custom_template::read(ports, prior, inputs).await? {
@@ -59,7 +59,7 @@ pub async fn rules(
 pub async fn exchange(
     ports: Ports<'_>,
     prior: Option<&Prior>,
-    inputs: &Value,
+    inputs: &Inputs,
     plan: &Plan,
     own: Option<&CustomTemplate>,
     found: &mut Violations,

@@ -6,6 +6,7 @@ use super::tests::{ARN, run, told, world};
 use super::world::World;
 use crate::cluster::api::Prior;
 use crate::cluster::custom_template::{self, Given};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::{self, Uploaded};
 use crate::failure::Client;
 use crate::path::Path;
@@ -43,8 +44,8 @@ Outputs:
   Hidden: { Value: !Sub "x${S3SecretKey}" }
 "#;
 
-fn inputs(pairs: &[(&str, Json)]) -> Value {
-    let mut inputs = Value::from(&json!({
+fn inputs(pairs: &[(&str, Json)]) -> Inputs {
+    let mut inputs = Inputs::from(&json!({
         "network": { "vpcId": "vpc-00000001", "subnetId": "subnet-00000001", "securityGroupIds": ["sg-00000001"] },
         "ec2": { "workerCount": 3, "keyName": "analytics" },
         "alluxio": { "s3RootMount": "s3://my-bucket/alluxio" },
@@ -179,7 +180,7 @@ fn a_digest_says_which_content_is_meant() {
 }
 
 /// Returns what is sent for these inputs.
-fn sent(inputs: &Value, prior: Option<&Value>, stack: Option<&[&str]>) -> Vec<(String, String)> {
+fn sent(inputs: &Inputs, prior: Option<&Inputs>, stack: Option<&[&str]>) -> Vec<(String, String)> {
     let tree = custom_template::tree(VENDOR).expect("a template");
     let summary = custom_template::summary_of(&tree);
     let on_stack = stack.map(|names| names.iter().map(|name| (*name).to_owned()).collect());
@@ -229,7 +230,7 @@ fn the_address_of_a_metastore_is_one_parameter_in_old_templates() {
     const OLD: &str = "Parameters:\n  HiveMetastoreURI: { Type: String, Default: '' }\nResources: {}\n";
     let written = [("hiveMetastore.type", json!("external")), ("hiveMetastore.host", json!("hive.example.com"))];
     let summary = custom_template::summary_of(&custom_template::tree(OLD).expect("a template"));
-    let address = |inputs: &Value| {
+    let address = |inputs: &Inputs| {
         let written = parameters::from_inputs(inputs, None, &Uploaded::new());
         let derived = custom_template::computable();
         let given = Given { inputs, prior: None, written: &written, derived: &derived, on_stack: None };
@@ -250,7 +251,7 @@ fn the_address_of_a_metastore_is_one_parameter_in_old_templates() {
     // And back: a running stack becomes inputs.
     let live = [("HiveMetastoreURI".to_owned(), "thrift://hive.example.com:9999".to_owned())].into();
     let stack = Stack { id: ARN.into(), parameters: live, ..Stack::default() };
-    let (mut adopted, mut state) = (Value::Map(Default::default()), Default::default());
+    let (mut adopted, mut state) = (Inputs::default(), Default::default());
     custom_template::adopted(&stack, &summary, &mut adopted, &mut state);
     for (path, value) in [
         ("hiveMetastore.type", Value::text("external")),
@@ -300,7 +301,7 @@ fn a_running_stack_becomes_inputs_and_finds_nothing_to_do() {
     ];
     let parameters = parameters.map(|(name, text)| (name.to_owned(), text.to_owned())).into();
     let stack = Stack { id: ARN.into(), parameters, ..Stack::default() };
-    let (mut adopted, mut state) = (Value::Map(Default::default()), Default::default());
+    let (mut adopted, mut state) = (Inputs::default(), Default::default());
     custom_template::adopted(&stack, &summary, &mut adopted, &mut state);
     let at = |path: &str| adopted.at(&Path::field(path)).clone();
     assert_eq!(at("ec2.workerInstanceType"), Value::text("r5.4xlarge"));
@@ -326,7 +327,7 @@ fn a_running_stack_becomes_inputs_and_finds_nothing_to_do() {
 #[test]
 fn a_preview_shows_the_mapping_and_what_becomes_of_nodes() {
     let world = world();
-    let lines = |prior: Option<&Prior>, inputs: &Value| -> Vec<String> {
+    let lines = |prior: Option<&Prior>, inputs: &Inputs| -> Vec<String> {
         let previewed = run(&world, prior, inputs).map_err(|failure| failure.render(Client::Pulumi)).expect("accepted");
         previewed.plan.notes.iter().map(|note| note.render(Client::Pulumi)).collect()
     };

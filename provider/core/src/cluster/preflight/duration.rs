@@ -5,7 +5,6 @@ use starburst_schema::fields::{ec2, stack};
 
 use super::Case;
 use crate::cluster::api::Prior;
-use crate::cluster::inputs::effective::text;
 use crate::cluster::plan::rolls;
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Severity, Violation};
@@ -36,7 +35,7 @@ fn credentials(case: &Case<'_>, ports: Ports<'_>, (likely, at_most): (Millis, Mi
     let Some(expiry) = ports.identity.credentials_expire() else { return };
     let now = ports.clock.now();
     // Credentials that are out of date are renewed by the next call, nobody knows for how long.
-    if text(case.inputs, &stack::ROLE_ARN).is_some() || expiry <= now {
+    if case.inputs.text(&stack::ROLE_ARN).is_some() || expiry <= now {
         return;
     }
     let left = expiry - now;

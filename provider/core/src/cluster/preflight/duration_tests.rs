@@ -5,6 +5,7 @@ use serde_json::{Value as Json, json};
 use super::tests::{ARN, inputs, prior, requester, run, told, world};
 use super::world::now;
 use crate::cluster::api::{Context, PreviewUse, Prior, Settings};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::{plan, preview};
 use crate::failure::Client;
 use crate::path::Path;
@@ -14,7 +15,7 @@ use crate::time::{Millis, Timestamp};
 use crate::value::Value;
 
 /// Returns a change that rolls three workers: 24 min with short queries, 2 h 36 min at most.
-fn rolling(extra: &[(&str, Json)]) -> Value {
+fn rolling(extra: &[(&str, Json)]) -> Inputs {
     let mut after = inputs(extra);
     after.put(&Path::field("ec2.workerInstanceType"), Value::text("r6gd.4xlarge"));
     after
@@ -59,7 +60,7 @@ fn a_roll_that_outlives_the_credentials_is_refused_or_warned_of() {
 
 #[test]
 fn a_roll_that_may_outlast_the_timeout_is_warned_of() {
-    let preview = |minutes: u64, after: &Value| {
+    let preview = |minutes: u64, after: &Inputs| {
         let limit = Some(Millis::from_seconds(minutes * 60));
         let (world, requester, settings) = (world(), requester(), Settings::default());
         let context = Context::new(world.ports(), &requester, &settings).within(limit);

@@ -5,11 +5,10 @@ use std::collections::BTreeMap;
 use starburst_schema::fields::network;
 
 use crate::cluster::custom_template::{Before, CustomTemplate};
-use crate::cluster::inputs::effective::{effective, texts};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::instance_types::architecture_of;
 use crate::failure::Violation;
 use crate::ports::{Image, InstanceType, RouteTable, Stack, Subnet, Vpc, VpcEndpoint};
-use crate::value::Value;
 
 /// What the reads found. `None` and absent entries: not read, not there, or the caller may not read it.
 #[derive(Debug, Clone, Default)]
@@ -64,8 +63,8 @@ impl Facts {
 
     /// Returns the route tables that lead to a gateway endpoint of the stack: as written, else the subnet's own.
     #[must_use]
-    pub fn gateway_tables(&self, inputs: &Value) -> Vec<String> {
-        let written = texts(inputs, &network::ROUTE_TABLE_IDS);
+    pub fn gateway_tables(&self, inputs: &Inputs) -> Vec<String> {
+        let written = inputs.texts(&network::ROUTE_TABLE_IDS);
         if written.is_empty() {
             self.subnet_route_table().map(|table| table.id.clone()).into_iter().collect()
         } else {
@@ -76,7 +75,7 @@ impl Facts {
     /// Returns whether the nodes reach a service through this endpoint: a gateway serves the subnets of its route
     /// tables, and no others.
     #[must_use]
-    pub fn is_served_by(&self, endpoint: &VpcEndpoint, inputs: &Value) -> bool {
+    pub fn is_served_by(&self, endpoint: &VpcEndpoint, inputs: &Inputs) -> bool {
         endpoint.route_tables.as_ref().is_none_or(|served| {
             let tables = self.gateway_tables(inputs);
             !tables.is_empty() && tables.iter().all(|table| served.contains(table))
@@ -85,8 +84,8 @@ impl Facts {
 
     /// Returns whether nodes get public addresses: as written, else as the subnet has it.
     #[must_use]
-    pub fn public_addresses(&self, inputs: &Value) -> Option<bool> {
-        let written = effective(inputs, &network::SUBNET_AUTO_ASSIGNS_PUBLIC_IP);
+    pub fn public_addresses(&self, inputs: &Inputs) -> Option<bool> {
+        let written = inputs.value(&network::SUBNET_AUTO_ASSIGNS_PUBLIC_IP);
         if written.is_unknown() {
             return None;
         }
@@ -96,7 +95,7 @@ impl Facts {
     /// Returns whether nodes reach the internet: a default route to an internet gateway needs public addresses, any
     /// other target (NAT, transit gateway, appliance) does not. `None` where the reads do not tell.
     #[must_use]
-    pub fn way_out(&self, inputs: &Value) -> Option<bool> {
+    pub fn way_out(&self, inputs: &Inputs) -> Option<bool> {
         match self.subnet_route_table()?.default_route.as_deref() {
             None => Some(false),
             Some("igw") => self.public_addresses(inputs),

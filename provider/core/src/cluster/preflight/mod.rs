@@ -47,18 +47,18 @@ use super::observe::provisioned_product::{self, Wanted};
 use super::plan::release;
 use super::shared_endpoints;
 use super::validate::{Violations, is_local};
+use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Advice, Failure, Message, Severity, Violation};
 use crate::path::Path;
 use crate::ports::Stack;
 use crate::stack::Goal;
 use crate::stack::status::StackStatus;
 use crate::stack::table::{self, Decision};
-use crate::value::Value;
 
 /// What a rule looks at.
 struct Case<'a> {
     prior: Option<&'a Prior>,
-    inputs: &'a Value,
+    inputs: &'a Inputs,
     plan: &'a Plan,
     region: String,
     partition: String,
@@ -72,10 +72,10 @@ impl Case<'_> {
     }
 
     /// Returns the derived parameters as far as rules need them: local files have names of the right length only.
-    fn derived(&self, inputs: &Value) -> BTreeMap<String, String> {
+    fn derived(&self, inputs: &Inputs) -> BTreeMap<String, String> {
         let (bucket, prefix) = (assets::bucket(inputs).unwrap_or_default(), assets::prefix(inputs));
         let files = FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder));
-        let local = files.filter(|field| is_local(inputs.at(&Path::from(**field))));
+        let local = files.filter(|field| is_local(inputs.written(field)));
         let uploaded =
             local.map(|field| (Path::from(*field), format!("s3://{bucket}/{}", assets::key_of(&prefix, field, &[]))));
         derive::derive(&derive::DeriveContext {
@@ -102,7 +102,7 @@ impl Case<'_> {
 pub async fn preflight(
     context: Context<'_>,
     prior: Option<&Prior>,
-    inputs: &Value,
+    inputs: &Inputs,
     plan: &Plan,
 ) -> Result<Facts, Failure> {
     let Context { ports, requester, settings, timeout } = context;

@@ -12,14 +12,13 @@ use starburst_schema::fields::{ec2, network, packages, stack};
 use super::Case;
 use super::scope::Scope;
 use crate::cluster::api::Roll;
-use crate::cluster::inputs::effective::{effective, text, texts};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::plan::rolls;
 use crate::cluster::shared_endpoints::{is_called, service};
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::ports::VpcEndpoint;
 use crate::template;
-use crate::value::Value;
 
 /// Applies all rules of this file.
 pub fn rules(case: &Case<'_>, scope: Scope, found: &mut Violations) {
@@ -41,7 +40,7 @@ fn not_read(case: &Case<'_>, field: &starburst_schema::Field) -> bool {
 
 fn vpc_and_subnet(case: &Case<'_>, found: &mut Violations) {
     let facts = &case.read.facts;
-    let vpc_id = text(case.inputs, &network::VPC_ID);
+    let vpc_id = case.inputs.text(&network::VPC_ID);
     let region = &case.region;
     if let Some(id) = vpc_id.as_ref().filter(|_| facts.vpc.is_none() && !not_read(case, &network::VPC_ID)) {
         let message = Message::new(format!("{id} does not exist in {region}"));
@@ -52,7 +51,7 @@ fn vpc_and_subnet(case: &Case<'_>, found: &mut Violations) {
             Message::new("write an existing VPC of this account and region"),
         );
     }
-    match (&facts.subnet, text(case.inputs, &network::SUBNET_ID)) {
+    match (&facts.subnet, case.inputs.text(&network::SUBNET_ID)) {
         (None, Some(id)) if !not_read(case, &network::SUBNET_ID) => {
             let message = Message::new(format!("{id} does not exist in {region}"));
             let instead = Message::new("write an existing subnet of this account and region");
@@ -69,7 +68,7 @@ fn vpc_and_subnet(case: &Case<'_>, found: &mut Violations) {
 }
 
 /// Returns nodes of all roles; each coordinator slot has an address of its own beside its node's.
-fn addresses_needed(inputs: &Value) -> u32 {
+fn addresses_needed(inputs: &Inputs) -> u32 {
     let roles = [Role::Worker, Role::Coordinator, Role::Metastore, Role::Superset];
     let nodes: u32 = roles.iter().map(|role| rolls::nodes(*role, inputs)).sum();
     nodes + rolls::nodes(Role::Coordinator, inputs)
@@ -77,7 +76,7 @@ fn addresses_needed(inputs: &Value) -> u32 {
 
 fn addresses(case: &Case<'_>, found: &mut Violations) {
     let Some(subnet) = &case.read.facts.subnet else { return };
-    if effective(case.inputs, &ec2::WORKER_COUNT).is_unknown() {
+    if case.inputs.value(&ec2::WORKER_COUNT).is_unknown() {
         return;
     }
     let held = case.prior.map_or(0, |prior| addresses_needed(&prior.inputs));
@@ -102,7 +101,7 @@ fn ways_out(case: &Case<'_>, found: &mut Violations) {
     if facts.way_out(case.inputs) != Some(false) {
         return;
     }
-    if effective(case.inputs, &packages::MIRROR_URI).is_null() {
+    if case.inputs.is_absent(&packages::MIRROR_URI) {
         let target = facts.subnet_route_table().and_then(|table| table.default_route.clone());
         let why = match target {
             Some(_) => "nodes have no public addresses, so that the internet gateway does not serve them",
@@ -114,7 +113,7 @@ fn ways_out(case: &Case<'_>, found: &mut Violations) {
         let instead = Message::new("write a mirror in S3, or use a subnet with NAT or public addresses");
         found.error(&NO_WAY_OUT, &packages::MIRROR_URI, message, instead);
     }
-    if text(case.inputs, &network::VPC_ENDPOINTS).as_deref() == Some("none") {
+    if case.inputs.is(&network::VPC_ENDPOINTS, "none") {
         endpoints_missing(case, found);
     } else if facts.vpc.as_ref().is_some_and(|vpc| !vpc.dns_hostnames) {
         let message = Message::new(
@@ -131,12 +130,12 @@ fn ways_out(case: &Case<'_>, found: &mut Violations) {
 /// Refuses to make an endpoint while AWS still has the one before it. A create waits for a stack of its own name.
 fn endpoints_leaving(case: &Case<'_>, found: &mut Violations) {
     let facts = &case.read.facts;
-    let makes = match text(case.inputs, &network::VPC_ENDPOINTS).as_deref() {
+    let makes = match case.inputs.text(&network::VPC_ENDPOINTS).as_deref() {
         Some("all") => true,
         Some("auto") => facts.way_out(case.inputs) == Some(false),
         _ => false,
     };
-    let own = text(case.inputs, &stack::NAME);
+    let own = case.inputs.text(&stack::NAME);
     let is_in_the_way = |endpoint: &&VpcEndpoint| {
         endpoint.tags.get("aws:cloudformation:stack-name").is_none_or(|name| Some(name) != own.as_ref())
             && template::ENDPOINT_SERVICES.contains(&service(endpoint))
@@ -154,7 +153,7 @@ fn endpoints_leaving(case: &Case<'_>, found: &mut Violations) {
 /// Warns of endpoints that other stacks own. A second endpoint with private DNS names is refused by AWS, so that the
 /// nodes use the one that is there.
 fn endpoints_of_others(case: &Case<'_>, found: &mut Violations) {
-    let own = text(case.inputs, &stack::NAME);
+    let own = case.inputs.text(&stack::NAME);
     let facts = &case.read.facts;
     let is_used = |endpoint: &&VpcEndpoint| {
         let is_called = |service| is_called(case.inputs, service);
@@ -191,7 +190,7 @@ fn endpoints_missing(case: &Case<'_>, found: &mut Violations) {
 
 fn route_tables(case: &Case<'_>, found: &mut Violations) {
     let Some(tables) = &case.read.facts.route_tables else { return };
-    for id in texts(case.inputs, &network::ROUTE_TABLE_IDS) {
+    for id in case.inputs.texts(&network::ROUTE_TABLE_IDS) {
         if !tables.iter().any(|table| table.id == id) {
             let message = Message::new(format!("{id} is no route table of the VPC"));
             found.error(&ROUTE_TABLE_ABSENT, &network::ROUTE_TABLE_IDS, message, Message::default());
@@ -201,8 +200,8 @@ fn route_tables(case: &Case<'_>, found: &mut Violations) {
 
 fn groups(case: &Case<'_>, found: &mut Violations) {
     let Some(groups) = &case.read.groups else { return };
-    let vpc_id = text(case.inputs, &network::VPC_ID);
-    for id in texts(case.inputs, &network::SECURITY_GROUP_IDS) {
+    let vpc_id = case.inputs.text(&network::VPC_ID);
+    for id in case.inputs.texts(&network::SECURITY_GROUP_IDS) {
         match groups.iter().find(|group| group.id == id) {
             None => {
                 let message = Message::new(format!("{id} does not exist in {}", case.region));
@@ -226,7 +225,7 @@ fn groups(case: &Case<'_>, found: &mut Violations) {
 
 fn key(case: &Case<'_>, found: &mut Violations) {
     if case.read.key_exists == Some(false) {
-        let name = text(case.inputs, &ec2::KEY_NAME).unwrap_or_default();
+        let name = case.inputs.text(&ec2::KEY_NAME).unwrap_or_default();
         let message = Message::new(format!("key pair `{name}` does not exist in {}", case.region));
         let instead = Message::new("write an existing key pair, or use ").field(&ec2::SESSION_MANAGER);
         found.error(&starburst_schema::codes::input::KEY_PAIR_ABSENT, &ec2::KEY_NAME, message, instead);

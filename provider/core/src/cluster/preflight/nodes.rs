@@ -8,7 +8,6 @@ use starburst_schema::fields::{alluxio, ec2};
 
 use super::Case;
 use super::reads::{types_in_use, types_of_workers};
-use crate::cluster::inputs::effective::{effective, text};
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 
@@ -55,9 +54,10 @@ fn offered(case: &Case<'_>, found: &mut Violations) {
 fn memory(case: &Case<'_>, found: &mut Violations) {
     let types = &case.read.facts.instance_types;
     for (field, worker) in types_of_workers(case.inputs).filter_map(|(field, name)| Some((field, types.get(&name)?))) {
-        let share = match text(case.inputs, &alluxio::WORKER_STORAGE_MEDIUM).as_deref() {
-            Some("memory") => effective(case.inputs, &alluxio::WORKER_STORAGE_PERCENT)
-                .as_integer()
+        let share = match case.inputs.text(&alluxio::WORKER_STORAGE_MEDIUM).as_deref() {
+            Some("memory") => case
+                .inputs
+                .integer(&alluxio::WORKER_STORAGE_PERCENT)
                 .and_then(|share| u64::try_from(share).ok())
                 .unwrap_or(DEFAULT_SHARE),
             _ => 0,
@@ -74,7 +74,7 @@ fn memory(case: &Case<'_>, found: &mut Violations) {
             found.error(&MEMORY_DOES_NOT_FIT, field, message, instead);
         }
     }
-    let coordinator = text(case.inputs, &ec2::COORDINATOR_INSTANCE_TYPE).and_then(|name| types.get(&name));
+    let coordinator = case.inputs.text(&ec2::COORDINATOR_INSTANCE_TYPE).and_then(|name| types.get(&name));
     if let Some(small) = coordinator.filter(|kind| kind.memory_mib < COORDINATOR) {
         let message = Message::new(format!(
             "{} has {} MiB; a coordinator with an Alluxio master needs {COORDINATOR} MiB",
@@ -97,7 +97,7 @@ const fn heap(total: u64, cache: u64) -> u64 {
 }
 
 fn disks(case: &Case<'_>, found: &mut Violations) {
-    if text(case.inputs, &alluxio::WORKER_STORAGE_MEDIUM).as_deref() != Some("instanceStore") {
+    if case.inputs.text(&alluxio::WORKER_STORAGE_MEDIUM).as_deref() != Some("instanceStore") {
         return;
     }
     let types = &case.read.facts.instance_types;
@@ -110,9 +110,9 @@ fn disks(case: &Case<'_>, found: &mut Violations) {
 }
 
 fn images(case: &Case<'_>, found: &mut Violations) {
-    let own = !effective(case.inputs, &ec2::WORKER_IMAGE_ID).is_null();
+    let own = !case.inputs.is_absent(&ec2::WORKER_IMAGE_ID);
     for (field, id) in
-        [&ec2::IMAGE_ID, &ec2::WORKER_IMAGE_ID].iter().filter_map(|field| Some((*field, text(case.inputs, field)?)))
+        [&ec2::IMAGE_ID, &ec2::WORKER_IMAGE_ID].iter().filter_map(|field| Some((*field, case.inputs.text(field)?)))
     {
         if !case.read.images_read.contains(&id) {
             continue;
@@ -125,7 +125,7 @@ fn images(case: &Case<'_>, found: &mut Violations) {
             continue;
         };
         for role in roles_of(field, own) {
-            let Some(name) = text(case.inputs, role) else { continue };
+            let Some(name) = case.inputs.text(role) else { continue };
             let wanted = case.read.facts.architecture(&name);
             if !image.architecture.is_empty() && image.architecture != wanted {
                 let message = Message::new(format!("{id} is for {}, and {name} is {wanted}", image.architecture));

@@ -6,7 +6,7 @@ use starburst_schema::fields::{catalogs, ec2, hive_metastore, s3};
 
 use super::Case;
 use crate::cluster::expected::Expected;
-use crate::cluster::inputs::effective::name_of;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::{self, Uploaded};
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
@@ -23,7 +23,7 @@ static LISTS: [&Field; 3] = [&hive_metastore::GLUE_DATABASES, &s3::DATA_BUCKETS,
 
 /// Refuses inputs with which IAM would refuse the role, at the input that takes most room.
 pub fn rules(case: &Case<'_>, found: &mut Violations) {
-    let written = || LISTS.into_iter().filter(|field| !case.inputs.at(&Path::from(*field)).is_null());
+    let written = || LISTS.into_iter().filter(|field| case.inputs.is_written(field));
     let Some(all) = written().next().map(|_| size(case, case.inputs)).filter(|all| *all > LIMIT) else { return };
     let shares = written().map(|field| {
         let mut without = case.inputs.clone();
@@ -43,7 +43,7 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
     found.error(&POLICY_TOO_LARGE, field, message, instead);
 }
 
-fn size(case: &Case<'_>, inputs: &Value) -> usize {
+fn size(case: &Case<'_>, inputs: &Inputs) -> usize {
     let mut texts = case.derived(inputs);
     for (name, value) in parameters::from_inputs(inputs, None, &Uploaded::new()) {
         if let ParameterValue::Text(text) | ParameterValue::Secret(text) = value {
@@ -53,7 +53,7 @@ fn size(case: &Case<'_>, inputs: &Value) -> usize {
     // Zeros stand for the account and for the random parts of names, which have fixed lengths.
     let arn =
         |service: &str, rest: String| format!("arn:{}:{service}:{}:{:012}:{rest}", case.partition, case.region, 0);
-    let name = name_of(inputs).unwrap_or_default();
+    let name = inputs.stack_name().unwrap_or_default();
     let stack =
         Stack { id: arn("cloudformation", format!("stack/{name}/{:036}", 0)), parameters: texts, ..Stack::default() };
     let expected = Expected::new(case.plan.template.next_version(), &stack, &case.region);

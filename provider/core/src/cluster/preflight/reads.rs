@@ -12,7 +12,7 @@ use starburst_schema::format::s3_parts;
 
 use super::facts::Facts;
 use super::scope::Scope;
-use crate::cluster::inputs::effective::{effective, text, texts};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::instance_types::{is_older, nearest_offered, parse, successor};
 use crate::cluster::shared_endpoints::STACK_TAG;
 use crate::failure::{Failure, Message, Violation};
@@ -20,7 +20,6 @@ use crate::path::Path;
 use crate::ports::{CallErrorKind, CallResult, Ports, SecurityGroup, Stack, VpcEndpoint};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
-use crate::value::Value;
 
 /// What rules need beside the facts that last.
 #[derive(Debug, Default)]
@@ -91,17 +90,17 @@ async fn when<T>(wanted: bool, call: impl Future<Output = CallResult<T>>) -> Opt
 }
 
 /// Returns the instance types in use, with the fields that name them.
-pub fn types_in_use(inputs: &Value) -> Vec<(&'static Field, String)> {
+pub fn types_in_use(inputs: &Inputs) -> Vec<(&'static Field, String)> {
     let mut fields: Vec<&'static Field> = vec![&ec2::WORKER_INSTANCE_TYPE, &ec2::COORDINATOR_INSTANCE_TYPE];
-    if effective(inputs, &superset::ENABLED).as_bool() == Some(true) {
+    if inputs.is_on(&superset::ENABLED) {
         fields.push(&superset::INSTANCE_TYPE);
     }
-    let spot = texts(inputs, &ec2::SPOT_INSTANCE_TYPES).into_iter().map(|name| (&ec2::SPOT_INSTANCE_TYPES, name));
-    fields.into_iter().filter_map(|field| Some((field, text(inputs, field)?))).chain(spot).collect()
+    let spot = inputs.texts(&ec2::SPOT_INSTANCE_TYPES).into_iter().map(|name| (&ec2::SPOT_INSTANCE_TYPES, name));
+    fields.into_iter().filter_map(|field| Some((field, inputs.text(field)?))).chain(spot).collect()
 }
 
 /// Returns the instance types that workers may have, with the fields that name them.
-pub fn types_of_workers(inputs: &Value) -> impl Iterator<Item = (&'static Field, String)> {
+pub fn types_of_workers(inputs: &Inputs) -> impl Iterator<Item = (&'static Field, String)> {
     let fields = [&ec2::WORKER_INSTANCE_TYPE, &ec2::SPOT_INSTANCE_TYPES].map(|field| field.path);
     types_in_use(inputs).into_iter().filter(move |(field, _)| fields.contains(&field.path))
 }
@@ -110,7 +109,7 @@ pub fn types_of_workers(inputs: &Value) -> impl Iterator<Item = (&'static Field,
 ///
 /// # Errors
 /// Credentials, transport and throttling.
-pub async fn read(ports: Ports<'_>, inputs: &Value, scope: Scope) -> Result<Readings, Failure> {
+pub async fn read(ports: Ports<'_>, inputs: &Inputs, scope: Scope) -> Result<Readings, Failure> {
     let mut readings = Readings::default();
     join_network(ports, inputs, scope, &mut readings).await?;
     sort_endpoints(ports, inputs, &mut readings).await;
@@ -120,13 +119,13 @@ pub async fn read(ports: Ports<'_>, inputs: &Value, scope: Scope) -> Result<Read
     Ok(readings)
 }
 
-async fn join_network(ports: Ports<'_>, inputs: &Value, scope: Scope, readings: &mut Readings) -> Result<(), Failure> {
+async fn join_network(ports: Ports<'_>, inputs: &Inputs, scope: Scope, readings: &mut Readings) -> Result<(), Failure> {
     let compute = ports.compute;
-    let subnet_id = text(inputs, &network::SUBNET_ID).unwrap_or_default();
-    let vpc_id = text(inputs, &network::VPC_ID).unwrap_or_default();
-    let group_ids = texts(inputs, &network::SECURITY_GROUP_IDS);
-    let key = text(inputs, &ec2::KEY_NAME).unwrap_or_default();
-    let name = text(inputs, &stack::NAME).unwrap_or_default();
+    let subnet_id = inputs.text(&network::SUBNET_ID).unwrap_or_default();
+    let vpc_id = inputs.text(&network::VPC_ID).unwrap_or_default();
+    let group_ids = inputs.texts(&network::SECURITY_GROUP_IDS);
+    let key = inputs.text(&ec2::KEY_NAME).unwrap_or_default();
+    let name = inputs.text(&stack::NAME).unwrap_or_default();
     let vpc_wanted = scope.network && !vpc_id.is_empty();
     let net = join4(
         when((scope.subnet || scope.network) && !subnet_id.is_empty(), compute.subnet(&subnet_id)),
@@ -134,7 +133,7 @@ async fn join_network(ports: Ports<'_>, inputs: &Value, scope: Scope, readings: 
         when(vpc_wanted, compute.route_tables(&vpc_id)),
         when(vpc_wanted, compute.vpc_endpoints(&vpc_id)),
     );
-    let of_aws = effective(inputs, &s3::ENDPOINT).is_null();
+    let of_aws = inputs.is_absent(&s3::ENDPOINT);
     let exchange = async {
         let mut both = buckets(ports, scope.data && of_aws, &s3::DATA_BUCKETS, inputs).await;
         both.extend(buckets(ports, scope.data && of_aws, &presto::EXCHANGE_URI, inputs).await);
@@ -169,7 +168,7 @@ async fn join_network(ports: Ports<'_>, inputs: &Value, scope: Scope, readings: 
 }
 
 /// Keeps the endpoints that nodes can rely on. Source of the states: EC2 API reference, `VpcEndpoint`.
-async fn sort_endpoints(ports: Ports<'_>, inputs: &Value, readings: &mut Readings) {
+async fn sort_endpoints(ports: Ports<'_>, inputs: &Inputs, readings: &mut Readings) {
     const BROKEN: [&str; 4] = ["pendingacceptance", "rejected", "failed", "expired"];
     let Some(mut all) = readings.facts.endpoints.take() else { return };
     all.retain(|endpoint| !BROKEN.contains(&endpoint.state.as_str()));
@@ -192,8 +191,8 @@ async fn sort_endpoints(ports: Ports<'_>, inputs: &Value, readings: &mut Reading
 type BucketCall = (&'static Field, String, CallResult<Option<String>>);
 
 /// Asks for the bucket, or for each bucket, that a field names.
-async fn buckets(ports: Ports<'_>, wanted: bool, field: &'static Field, inputs: &Value) -> Vec<BucketCall> {
-    let named = text(inputs, field).into_iter().chain(texts(inputs, field)).filter(|_| wanted);
+async fn buckets(ports: Ports<'_>, wanted: bool, field: &'static Field, inputs: &Inputs) -> Vec<BucketCall> {
+    let named = inputs.text(field).into_iter().chain(inputs.texts(field)).filter(|_| wanted);
     join_all(named.map(|named| async move {
         let name = s3_parts(&named).map_or(named.clone(), |(bucket, _)| bucket.to_owned());
         let called = ports.objects.bucket(&name).await;
@@ -202,7 +201,7 @@ async fn buckets(ports: Ports<'_>, wanted: bool, field: &'static Field, inputs: 
     .await
 }
 
-async fn nodes(ports: Ports<'_>, inputs: &Value, scope: Scope, readings: &mut Readings) -> Result<(), Failure> {
+async fn nodes(ports: Ports<'_>, inputs: &Inputs, scope: Scope, readings: &mut Readings) -> Result<(), Failure> {
     let in_use = types_in_use(inputs);
     let names: Vec<String> = in_use.iter().map(|(_, name)| name.clone()).collect::<BTreeSet<_>>().into_iter().collect();
     let zone = readings.facts.subnet.as_ref().map(|subnet| subnet.zone.clone()).unwrap_or_default();
@@ -231,7 +230,7 @@ async fn nodes(ports: Ports<'_>, inputs: &Value, scope: Scope, readings: &mut Re
 
 /// Reads, for types that the zone does not offer, what it offers of the family, or of the size in related families. For
 /// older ones that it does offer: the newest of the same size.
-async fn nearest(ports: Ports<'_>, inputs: &Value, readings: &mut Readings) -> Result<(), Failure> {
+async fn nearest(ports: Ports<'_>, inputs: &Inputs, readings: &mut Readings) -> Result<(), Failure> {
     let Some(zone) = readings.facts.subnet.as_ref().map(|subnet| subnet.zone.clone()) else { return Ok(()) };
     let Some(offered) = readings.offered.clone() else { return Ok(()) };
     for (field, name) in types_in_use(inputs) {
@@ -260,13 +259,13 @@ async fn nearest(ports: Ports<'_>, inputs: &Value, readings: &mut Readings) -> R
 }
 
 /// Reads the images that are written, and the newest of its architecture for a role without one.
-async fn images(ports: Ports<'_>, inputs: &Value, scope: Scope, readings: &mut Readings) -> Result<(), Failure> {
+async fn images(ports: Ports<'_>, inputs: &Inputs, scope: Scope, readings: &mut Readings) -> Result<(), Failure> {
     if !scope.images {
         return Ok(());
     }
     let written: Vec<(&'static Field, String)> = [&ec2::IMAGE_ID, &ec2::WORKER_IMAGE_ID]
         .into_iter()
-        .filter_map(|field| Some((field, text(inputs, field)?)))
+        .filter_map(|field| Some((field, inputs.text(field)?)))
         .collect();
     let architectures = architectures_to_resolve(inputs, &readings.facts);
     let (found, newest) = join(
@@ -301,8 +300,8 @@ async fn images(ports: Ports<'_>, inputs: &Value, scope: Scope, readings: &mut R
 }
 
 /// Returns architectures of the roles whose image is not written. Superset shares the image of the others where it can.
-fn architectures_to_resolve(inputs: &Value, facts: &Facts) -> BTreeSet<String> {
-    let written = |field| !effective(inputs, field).is_null();
+fn architectures_to_resolve(inputs: &Inputs, facts: &Facts) -> BTreeSet<String> {
+    let written = |field| !inputs.is_absent(field);
     let mut architectures = BTreeSet::new();
     for (field, name) in types_in_use(inputs) {
         let own = match field.path {

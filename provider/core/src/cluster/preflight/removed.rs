@@ -37,7 +37,7 @@ const JAVA_OPTIONS: [&str; 11] = [
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     let Some(release) = release::installed(case.prior, case.inputs) else { return };
     // A bootstrap script may still correct the files.
-    let is_final = case.inputs.at(&Path::from(&presto::BOOTSTRAP_SCRIPT)).is_null();
+    let is_final = !case.inputs.is_written(&presto::BOOTSTRAP_SCRIPT);
     for entry in entries {
         let (name, text) = (entry.name.as_str(), String::from_utf8_lossy(&entry.content));
         let problems: Vec<Problem> = if name == "etc/jvm.config" && release >= ON_JAVA_25 {
@@ -138,7 +138,7 @@ fn of_java(text: &str) -> Vec<Problem> {
 
 /// Returns an error, or a warning where the setting may work: in another package or template, or as it did so far.
 fn violation(case: &Case<'_>, path: &Path, subject: &str, (what, instead): Problem, is_final: bool) -> Violation {
-    let is_trino = !case.plan.template.is_custom() && case.inputs.at(&Path::from(&presto::PACKAGE_URI)).is_null();
+    let is_trino = !case.plan.template.is_custom() && !case.inputs.is_written(&presto::PACKAGE_URI);
     let is_new = release::changes(case.prior, case.inputs)
         || case.prior.is_none_or(|prior| prior.inputs.at(path).exposed() != case.inputs.at(path).exposed());
     let make = if is_final && is_trino && is_new { Violation::error } else { Violation::warning };

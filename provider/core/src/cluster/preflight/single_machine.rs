@@ -8,12 +8,12 @@ use starburst_schema::fields::presto::{BOOTSTRAP_SCRIPT, COORDINATOR_CONFIGURATI
 
 use super::Case;
 use super::configuration::properties;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::local_files::local_entries;
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::{LocalEntry, Ports};
-use crate::value::Value;
 
 /// The first version of the bundled template whose nodes leave these settings out, in `bootstrap/configuration.sh`.
 const CORRECTS: u32 = 4;
@@ -71,8 +71,7 @@ pub async fn compare_roles(ports: Ports<'_>, case: &Case<'_>, read: &BTreeMap<Pa
     let Some(coordinators) = settings(ports, case.inputs, &COORDINATOR_CONFIGURATION, read).await else { return };
     let Some(workers) = settings(ports, case.inputs, &WORKER_CONFIGURATION, read).await else { return };
     // A bootstrap script may still correct the files.
-    let make =
-        if case.inputs.at(&Path::from(&BOOTSTRAP_SCRIPT)).is_null() { Violation::error } else { Violation::warning };
+    let make = if !case.inputs.is_written(&BOOTSTRAP_SCRIPT) { Violation::error } else { Violation::warning };
     for (name, usual) in SHARED {
         let [of_coordinators, of_workers] = [&coordinators, &workers]
             .map(|text| properties(text).filter(|(key, _)| *key == name).last().map_or(usual, |(_, value)| value));
@@ -86,7 +85,7 @@ pub async fn compare_roles(ports: Ports<'_>, case: &Case<'_>, read: &BTreeMap<Pa
 }
 
 /// Returns the [`shared_settings`] of a folder; `None` for a folder that is not on this machine.
-async fn settings(ports: Ports<'_>, inputs: &Value, field: &Field, read: &BTreeMap<Path, String>) -> Option<String> {
+async fn settings(ports: Ports<'_>, inputs: &Inputs, field: &Field, read: &BTreeMap<Path, String>) -> Option<String> {
     let path = Path::from(field);
     if inputs.at(&path).is_null() {
         return Some(String::new());

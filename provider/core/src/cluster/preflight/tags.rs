@@ -6,16 +6,15 @@ use starburst_schema::codes::input::TAG_NOT_ALLOWED;
 use starburst_schema::fields::stack;
 
 use crate::cluster::api::Settings;
-use crate::cluster::inputs::effective::effective;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::validate::{Violations, against_services, too_many};
 use crate::failure::Message;
 use crate::path::Path;
-use crate::value::Value;
 
 /// Applies the rules of the services that get the tags, of which the strictest counts. What only the default tags bring
 /// about: the check has told what is wrong with the cluster's own.
-pub fn of_services(settings: &Settings, inputs: &Value, found: &mut Violations) {
-    let own = effective(inputs, &stack::TAGS).exposed();
+pub fn of_services(settings: &Settings, inputs: &Inputs, found: &mut Violations) {
+    let own = inputs.value(&stack::TAGS).exposed();
     let own: BTreeMap<&str, &str> =
         own.as_map().into_iter().flatten().filter_map(|(key, value)| Some((key.as_str(), value.as_text()?))).collect();
     let told = against_services(own.iter().map(|(key, value)| (*key, *value)));
@@ -30,8 +29,8 @@ pub fn of_services(settings: &Settings, inputs: &Value, found: &mut Violations) 
 }
 
 /// Refuses more tags than a stack takes.
-pub fn count(settings: &Settings, inputs: &Value, found: &mut Violations) {
-    let own = effective(inputs, &stack::TAGS);
+pub fn count(settings: &Settings, inputs: &Inputs, found: &mut Violations) {
+    let own = inputs.value(&stack::TAGS);
     let own = own.exposed();
     let keys = own.as_map().into_iter().flat_map(|tags| tags.keys());
     let all: BTreeSet<&String> = keys.chain(settings.default_tags.keys()).collect();
@@ -48,7 +47,7 @@ mod tests {
         let settings = Settings { default_tags: tags(0, 30).collect(), ..Settings::default() };
         for (own, refused) in [(0..25, false), (10..45, false), (20..46, true), (30..55, true)] {
             let own: serde_json::Map<_, _> = tags(own.start, own.end).map(|(key, value)| (key, value.into())).collect();
-            let inputs = Value::from(&serde_json::json!({ "stack": { "tags": own } }));
+            let inputs = Inputs::from(&serde_json::json!({ "stack": { "tags": own } }));
             let mut found = Violations::default();
             count(&settings, &inputs, &mut found);
             assert_eq!(!found.into_sorted().is_empty(), refused, "{inputs:?}");
@@ -60,7 +59,7 @@ mod tests {
         let default_tags = [("Environment".to_owned(), "dev".to_owned())].into();
         let settings = Settings { default_tags, ..Settings::default() };
         for (own, count) in [("Environment", 0), ("environment", 1), ("team", 0)] {
-            let inputs = Value::from(&serde_json::json!({ "stack": { "tags": { own: "dev" } } }));
+            let inputs = Inputs::from(&serde_json::json!({ "stack": { "tags": { own: "dev" } } }));
             let mut found = Violations::default();
             of_services(&settings, &inputs, &mut found);
             assert_eq!(found.into_sorted().len(), count, "{own}");

@@ -4,6 +4,7 @@ use serde_json::{Value as Json, json};
 
 use super::world::{World, now};
 use crate::cluster::api::{Context, Plan, PreviewUse, Previewed, Prior, Requester, Settings};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::{plan, preview};
 use crate::failure::{Client, Failure, FailureKind};
 use crate::path::{Casing, Path};
@@ -64,8 +65,8 @@ pub(super) fn world() -> World {
     }
 }
 
-pub(super) fn inputs(pairs: &[(&str, Json)]) -> Value {
-    let mut inputs = Value::from(&json!({
+pub(super) fn inputs(pairs: &[(&str, Json)]) -> Inputs {
+    let mut inputs = Inputs::from(&json!({
         "network": { "vpcId": "vpc-00000001", "subnetId": "subnet-00000001", "securityGroupIds": ["sg-00000001"] },
         "ec2": { "workerCount": 3 },
         "alluxio": { "s3RootMount": "s3://my-bucket/alluxio" },
@@ -81,7 +82,7 @@ pub(super) fn requester() -> Requester {
     Requester::new(Client::Pulumi, "urn")
 }
 
-pub(super) fn run(world: &World, prior: Option<&Prior>, inputs: &Value) -> Result<Previewed, Failure> {
+pub(super) fn run(world: &World, prior: Option<&Prior>, inputs: &Inputs) -> Result<Previewed, Failure> {
     now(preview(Context::new(world.ports(), &requester(), &Settings::default()), prior, inputs, PreviewUse::Shown))
 }
 

@@ -114,13 +114,9 @@ fn in_the_open(view: &View<'_>, found: &mut Violations) {
 }
 
 fn too_long(view: &View<'_>, found: &mut Violations) {
-    let mut inputs = Value::default();
-    for field in [&CATALOGS, &hive_metastore::TYPE] {
-        inputs.put(&Path::from(field), view.value(field));
-    }
-    let arns: usize = catalogs::secrets(&inputs).iter().map(|arn| arn.len() + 1).sum();
+    let arns: usize = catalogs::secrets(view).iter().map(|arn| arn.len() + 1).sum();
     for (what, bytes, room) in
-        [("property files", catalogs::text(&inputs).len(), LONGEST), ("ARNs of the secrets", arns, LONGEST_ARNS)]
+        [("property files", catalogs::text(view).len(), LONGEST), ("ARNs of the secrets", arns, LONGEST_ARNS)]
     {
         if bytes > room {
             let message = Message::new(format!("the {what} take {bytes} bytes together, and there is room for {room}"));

@@ -23,7 +23,7 @@ static DOWNLOADS: [(&Field, &Field); 7] = [
 ];
 
 fn warn_without(view: &View<'_>, (source, digest): (&Field, &Field), why: &str, found: &mut Violations) {
-    if view.absent(digest) {
+    if view.is_absent(digest) {
         found.warn(
             &PACKAGE_WITHOUT_DIGEST,
             source,
@@ -44,8 +44,8 @@ fn downloads(view: &View<'_>, found: &mut Violations) {
         if view.known(uri) && !view.is_local(uri) && view.has_bundled_template() {
             warn_without(view, (uri, digest), "nodes take whatever is at this URI", found);
         }
-        let of_version = uri.path == presto::PACKAGE_URI.path && !view.absent(&presto::VERSION);
-        if view.known(digest) && (view.absent(uri) || view.is_local(uri)) && !of_version {
+        let of_version = uri.path == presto::PACKAGE_URI.path && !view.is_absent(&presto::VERSION);
+        if view.known(digest) && (view.is_absent(uri) || view.is_local(uri)) && !of_version {
             refuse_unused((uri, digest), "default packages and local files have their own digest", found);
         }
     }
@@ -53,7 +53,7 @@ fn downloads(view: &View<'_>, found: &mut Violations) {
 
 fn release(view: &View<'_>, found: &mut Violations) {
     let release = view.integer(&presto::VERSION).and_then(|release| u32::try_from(release).ok());
-    if release.is_some_and(|release| !releases::has_checksum(release)) && view.absent(&presto::PACKAGE_URI) {
+    if release.is_some_and(|release| !releases::has_checksum(release)) && view.is_absent(&presto::PACKAGE_URI) {
         let why = "the provider has no SHA-256 of this release, so nodes install whatever they download";
         warn_without(view, (&presto::VERSION, &presto::PACKAGE_SHA256), why, found);
     }
@@ -65,7 +65,7 @@ fn superset_from_mirror(view: &View<'_>, found: &mut Violations) {
     if view.known(pair.0) && view.flag(&superset::ENABLED) == Some(true) {
         warn_without(view, pair, "Superset's node installs whatever archive the mirror has", found);
     }
-    if view.absent(pair.0) && view.known(pair.1) {
+    if view.is_absent(pair.0) && view.known(pair.1) {
         refuse_unused(pair, "without a mirror, Superset's packages have their own digests", found);
     }
 }

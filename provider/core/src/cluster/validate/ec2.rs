@@ -50,7 +50,7 @@ fn refresh(view: &View<'_>, found: &mut Violations) {
 
 /// Refuses one image for types of two architectures, which the names of the types tell.
 fn architectures(view: &View<'_>, found: &mut Violations) {
-    if !view.known(&ec2::IMAGE_ID) || !view.absent(&ec2::WORKER_IMAGE_ID) {
+    if !view.known(&ec2::IMAGE_ID) || !view.is_absent(&ec2::WORKER_IMAGE_ID) {
         return;
     }
     let (Some(worker), Some(coordinator)) =

@@ -11,7 +11,7 @@ use crate::failure::Message;
 pub static RULES: &[Rule] = &[bucket, superset_unused];
 
 fn bucket(view: &View<'_>, found: &mut Violations) {
-    if !view.absent(&stack::ASSET_BUCKET) {
+    if !view.is_absent(&stack::ASSET_BUCKET) {
         return;
     }
     for field in FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder) && view.is_local(field)) {

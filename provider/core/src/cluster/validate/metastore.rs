@@ -8,7 +8,6 @@ use super::alluxio::exactly_one_form;
 use super::{Rule, View, Violations};
 use crate::cluster::inputs::catalogs::Line;
 use crate::cluster::inputs::connectors::{Connector, connectors};
-use crate::cluster::inputs::effective::effective;
 use crate::failure::Message;
 
 /// The rules.
@@ -47,7 +46,7 @@ fn has_database(kind: &str) -> bool {
 
 fn needs(view: &View<'_>, found: &mut Violations) {
     let Some(kind) = view.text(&hive::TYPE) else { return };
-    for field in needed(&kind).into_iter().filter(|field| view.absent(field)) {
+    for field in needed(&kind).into_iter().filter(|field| view.is_absent(field)) {
         let message = Message::new(format!("a metastore of type {kind} needs this input"));
         found.error(&METASTORE_NEEDS, field, message, Message::new(format!("write a value such as {}", field.example)));
     }
@@ -57,12 +56,12 @@ fn needs(view: &View<'_>, found: &mut Violations) {
 /// the one that it has.
 fn password(view: &View<'_>, found: &mut Violations) {
     let Some(kind) = view.text(&hive::TYPE).filter(|kind| has_database(kind)) else { return };
-    if !view.absent(&hive::PASSWORD) || !view.absent(&hive::PASSWORD_SECRET_ARN) {
+    if !view.is_absent(&hive::PASSWORD) || !view.is_absent(&hive::PASSWORD_SECRET_ARN) {
         return;
     }
     let kept = view.prior().is_some_and(|prior| {
-        let same = effective(prior, &hive::TYPE).as_text() == Some(kind.as_str());
-        same && effective(prior, &hive::PASSWORD).is_null() && effective(prior, &hive::PASSWORD_SECRET_ARN).is_null()
+        let same = prior.value(&hive::TYPE).as_text() == Some(kind.as_str());
+        same && prior.is_absent(&hive::PASSWORD) && prior.is_absent(&hive::PASSWORD_SECRET_ARN)
     });
     if !kept {
         let message = Message::new(format!("a metastore of type {kind} needs the password of its user"));

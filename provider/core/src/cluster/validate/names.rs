@@ -6,6 +6,7 @@ use starburst_schema::fields::stack::NAME;
 
 use super::violations::Violations;
 use crate::cluster::api::StackNaming;
+use crate::cluster::inputs::effective::Inputs;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::stack::token::digest;
@@ -17,7 +18,7 @@ const LONGEST: usize = 128;
 const DIGEST: usize = 8;
 
 /// Puts a name among the inputs where none is written: the one that the stack has, else the client's.
-pub fn settle(inputs: &mut Value, prior: Option<&Value>, naming: &StackNaming, found: &mut Violations) {
+pub fn settle(inputs: &mut Inputs, prior: Option<&Inputs>, naming: &StackNaming, found: &mut Violations) {
     let path = Path::from(&NAME);
     if !inputs.at(&path).is_null() {
         return;

@@ -48,7 +48,7 @@ fn ports(view: &View<'_>, found: &mut Violations) {
 }
 
 fn https(view: &View<'_>, found: &mut Violations) {
-    if view.known(&presto::HTTPS_PORT) && view.absent(&presto::HTTPS_CERTIFICATE_SECRET_ARN) {
+    if view.known(&presto::HTTPS_PORT) && view.is_absent(&presto::HTTPS_CERTIFICATE_SECRET_ARN) {
         let message = Message::new("a port for HTTPS does nothing without a certificate");
         let instead = Message::new("write ").field(&presto::HTTPS_CERTIFICATE_SECRET_ARN).text(", or remove the port");
         found.error(&HTTPS_WITHOUT_CERTIFICATE, &presto::HTTPS_PORT, message, instead);
@@ -57,7 +57,7 @@ fn https(view: &View<'_>, found: &mut Violations) {
 
 fn access_without_networks(view: &View<'_>, found: &mut Violations) {
     let allowed = view.flag(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP) == Some(true);
-    if allowed && view.absent(&presto::EXTERNAL_ACCESS_CIDRS) {
+    if allowed && view.is_absent(&presto::EXTERNAL_ACCESS_CIDRS) {
         let message =
             Message::default().field(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP).text(" needs networks that may connect");
         let instead = Message::new("write networks such as `10.0.0.0/8`");
@@ -83,7 +83,7 @@ const NETWORKS: [&Field; 3] =
 /// `CreateManagedPrefixList`.
 fn networks_of_version_4(view: &View<'_>, found: &mut Violations) {
     for field in NETWORKS {
-        let networks = view.texts(field).unwrap_or_default();
+        let networks = view.all_texts(field).unwrap_or_default();
         for (at, network) in networks.iter().enumerate().filter(|(_, network)| network.contains(':')) {
             let message =
                 Message::new(format!("`{network}` is an IPv6 network, and the nodes have IPv4 addresses alone"));
@@ -99,7 +99,7 @@ fn open_to_everyone(view: &View<'_>, found: &mut Violations) {
     for field in NETWORKS {
         let unused = field.path == presto::EXTERNAL_ACCESS_CIDRS.path
             && view.flag(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP) == Some(false);
-        let networks = view.texts(field).unwrap_or_default();
+        let networks = view.all_texts(field).unwrap_or_default();
         if unused || !networks.iter().any(|network| network.ends_with("/0")) {
             continue;
         }
@@ -128,7 +128,7 @@ fn version_and_package(view: &View<'_>, found: &mut Violations) {
 }
 
 fn licence(view: &View<'_>, found: &mut Violations) {
-    if view.known(&presto::LICENSE_URI) && view.absent(&presto::PACKAGE_URI) {
+    if view.known(&presto::LICENSE_URI) && view.is_absent(&presto::PACKAGE_URI) {
         let message = Message::new("the default package needs no licence");
         let instead = Message::new("write the package in ").field(&presto::PACKAGE_URI).text(", or remove the licence");
         found.warn(&LICENCE_UNUSED, &presto::LICENSE_URI, message, instead);

@@ -16,7 +16,7 @@ fn required(view: &View<'_>, found: &mut Violations) {
     if view.prior().is_some() || has_own_template(view) {
         return;
     }
-    for field in FIELDS.iter().filter(|field| field.required && view.absent(field)) {
+    for field in FIELDS.iter().filter(|field| field.required && view.is_absent(field)) {
         let instead = Message::new(format!("write a value such as {}", field.example));
         found.error(&REQUIRED, field, Message::new("a new cluster needs this input"), instead);
     }

@@ -5,7 +5,6 @@ use starburst_schema::fields::s3;
 
 use super::alluxio::exactly_one_form;
 use super::{Rule, View, Violations};
-use crate::cluster::inputs::effective::effective;
 use crate::failure::Message;
 
 /// The rules.
@@ -20,10 +19,10 @@ fn pair(view: &View<'_>, found: &mut Violations) {
         let given = view.known(one) || view.known(one_arn);
         // AWS never gives keys back: an imported cluster keeps the half that the program does not write anew.
         let kept = view.prior().is_some_and(|prior| {
-            let here = |field| !effective(prior, field).is_null();
+            let here = |field| !prior.is_absent(field);
             !here(other) && !here(other_arn) && (here(one) || here(one_arn))
         });
-        if given && view.absent(other) && view.absent(other_arn) && !kept {
+        if given && view.is_absent(other) && view.is_absent(other_arn) && !kept {
             let message = Message::new("the keys come as a pair, and the other one is given");
             let instead = Message::new("write it here, or its secret in ").field(other_arn);
             found.error(&KEYS_ARE_A_PAIR, other, message, instead);
@@ -38,7 +37,7 @@ fn two_forms(view: &View<'_>, found: &mut Violations) {
 
 fn without_endpoint(view: &View<'_>, found: &mut Violations) {
     let keys = view.known(&s3::ACCESS_KEY) || view.known(&s3::ACCESS_KEY_SECRET_ARN);
-    if keys && view.absent(&s3::ENDPOINT) {
+    if keys && view.is_absent(&s3::ENDPOINT) {
         let message = Message::new("some distributions do not read keys when no endpoint is given");
         let instead = Message::new("write the endpoint of the region, such as `https://s3.eu-central-1.amazonaws.com`");
         found.warn(&KEYS_WITHOUT_ENDPOINT, &s3::ENDPOINT, message, instead);

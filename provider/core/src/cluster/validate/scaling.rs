@@ -19,13 +19,13 @@ const SHORTEST_IDLE: u64 = 300;
 fn bounds(view: &View<'_>, found: &mut Violations) {
     let (least, most) = (&ec2::AUTO_SCALING_MIN_WORKERS, &ec2::AUTO_SCALING_MAX_WORKERS);
     for (given, missing) in [(least, most), (most, least)] {
-        if !view.absent(given) && view.absent(missing) {
+        if !view.is_absent(given) && view.is_absent(missing) {
             let message = Message::new("this bound works only together with ").field(missing);
             found.error(&SCALING_BOUNDS, given, message, Message::new("write both, or none"));
         }
     }
     for given in [&ec2::AUTO_SCALING_SCHEDULE, &ec2::AUTO_SCALING_IDLE_STOP] {
-        if !view.absent(given) && view.absent(least) && view.absent(most) {
+        if !view.is_absent(given) && view.is_absent(least) && view.is_absent(most) {
             let message = Message::new("this works only together with ").field(least).text(" and ").field(most);
             found.error(&SCALING_BOUNDS, given, message, Message::new("write both, or remove this input"));
         }
@@ -113,7 +113,8 @@ fn range(view: &View<'_>, found: &mut Violations) {
 }
 
 fn twice(view: &View<'_>, found: &mut Violations) {
-    if !view.absent(&ec2::AUTO_SCALING_MAX_WORKERS) && view.text(&ec2::WORKER_SCALING).as_deref() == Some("external") {
+    if !view.is_absent(&ec2::AUTO_SCALING_MAX_WORKERS) && view.text(&ec2::WORKER_SCALING).as_deref() == Some("external")
+    {
         let message = Message::new("`external` leaves the number of workers to you, and ")
             .field(&ec2::AUTO_SCALING_MAX_WORKERS)
             .text(" lets it follow the queries");

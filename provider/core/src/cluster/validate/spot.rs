@@ -12,7 +12,7 @@ use crate::path::Path;
 pub static RULES: &[Rule] = &[unused, architectures, exchange];
 
 fn unused(view: &View<'_>, found: &mut Violations) {
-    if view.known(&ec2::SPOT_INSTANCE_TYPES) && view.absent(&ec2::SPOT_PERCENTAGE) {
+    if view.known(&ec2::SPOT_INSTANCE_TYPES) && view.is_absent(&ec2::SPOT_PERCENTAGE) {
         let message =
             Message::new("the types are for Spot Instances, and there are none without ").field(&ec2::SPOT_PERCENTAGE);
         let instead = Message::new("write a percentage, or remove the types");
@@ -24,7 +24,7 @@ fn unused(view: &View<'_>, found: &mut Violations) {
 fn architectures(view: &View<'_>, found: &mut Violations) {
     let Some(worker) = view.text(&ec2::WORKER_INSTANCE_TYPE) else { return };
     let wanted = architecture_of(&worker);
-    for (at, other) in view.texts(&ec2::SPOT_INSTANCE_TYPES).unwrap_or_default().iter().enumerate() {
+    for (at, other) in view.all_texts(&ec2::SPOT_INSTANCE_TYPES).unwrap_or_default().iter().enumerate() {
         let has = architecture_of(other);
         if has != wanted {
             let message =
@@ -37,7 +37,7 @@ fn architectures(view: &View<'_>, found: &mut Violations) {
 }
 
 fn exchange(view: &View<'_>, found: &mut Violations) {
-    if view.known(&ec2::SPOT_PERCENTAGE) && view.absent(&presto::EXCHANGE_URI) {
+    if view.known(&ec2::SPOT_PERCENTAGE) && view.is_absent(&presto::EXCHANGE_URI) {
         let message = Message::new("queries that run for more than two minutes fail when EC2 takes a worker back");
         let instead = Message::new("write ").field(&presto::EXCHANGE_URI).text(", and Trino repeats what was lost");
         found.warn(&SPOT_WITHOUT_EXCHANGE, &ec2::SPOT_PERCENTAGE, message, instead);

@@ -39,8 +39,8 @@ fn sources(view: &View<'_>) -> Vec<&'static Field> {
 
 /// Returns whether the cluster has, or may have, a template of the user's.
 pub fn has_own_template(view: &View<'_>) -> bool {
-    let given = [&stack::TEMPLATE_URL, &stack::TEMPLATE_BODY].iter().any(|field| !view.absent(field));
-    given || !view.absent(&stack::TEMPLATE_CURRENT) && view.flag(&stack::TEMPLATE_CURRENT) != Some(false)
+    let given = [&stack::TEMPLATE_URL, &stack::TEMPLATE_BODY].iter().any(|field| !view.is_absent(field));
+    given || !view.is_absent(&stack::TEMPLATE_CURRENT) && view.flag(&stack::TEMPLATE_CURRENT) != Some(false)
 }
 
 fn template_sources(view: &View<'_>, found: &mut Violations) {
@@ -54,9 +54,9 @@ fn template_sources(view: &View<'_>, found: &mut Violations) {
 }
 
 fn template_without_source(view: &View<'_>, found: &mut Violations) {
-    let none = view.absent(&stack::TEMPLATE_URL)
-        && view.absent(&stack::TEMPLATE_BODY)
-        && (view.absent(&stack::TEMPLATE_CURRENT) || view.flag(&stack::TEMPLATE_CURRENT) == Some(false));
+    let none = view.is_absent(&stack::TEMPLATE_URL)
+        && view.is_absent(&stack::TEMPLATE_BODY)
+        && (view.is_absent(&stack::TEMPLATE_CURRENT) || view.flag(&stack::TEMPLATE_CURRENT) == Some(false));
     let settings: [&Field; 4] = [
         &stack::TEMPLATE_PARAMETERS,
         &stack::TEMPLATE_SECRET_PARAMETERS,
@@ -72,7 +72,7 @@ fn template_without_source(view: &View<'_>, found: &mut Violations) {
 
 fn digest_without_url(view: &View<'_>, found: &mut Violations) {
     let field = &stack::TEMPLATE_SHA256;
-    if view.known(field) && view.absent(&stack::TEMPLATE_URL) {
+    if view.known(field) && view.is_absent(&stack::TEMPLATE_URL) {
         let message =
             Message::new("a digest says what is behind ").field(&stack::TEMPLATE_URL).text(", which is absent");
         found.error(&TEMPLATE_WITHOUT_SOURCE, field, message, Message::new("remove the digest, or write the URL"));
@@ -90,7 +90,7 @@ fn template_version(view: &View<'_>, found: &mut Violations) {
 }
 
 fn capabilities(view: &View<'_>, found: &mut Violations) {
-    for given in view.texts(&stack::TEMPLATE_CAPABILITIES).unwrap_or_default() {
+    for given in view.all_texts(&stack::TEMPLATE_CAPABILITIES).unwrap_or_default() {
         if !CAPABILITIES.contains(&given.as_str()) {
             let message = Message::new(format!("CloudFormation knows no capability `{given}`"));
             let instead = Message::new(format!("write {}", CAPABILITIES.join(", ")));
@@ -101,7 +101,7 @@ fn capabilities(view: &View<'_>, found: &mut Violations) {
 
 fn monitoring(view: &View<'_>, found: &mut Violations) {
     let field = &stack::ROLLBACK_MONITORING_TIME_MINUTES;
-    if view.integer(field).is_some_and(|minutes| minutes > 0) && view.absent(&stack::ROLLBACK_TRIGGERS) {
+    if view.integer(field).is_some_and(|minutes| minutes > 0) && view.is_absent(&stack::ROLLBACK_TRIGGERS) {
         let message = Message::new("nothing is watched without ").field(&stack::ROLLBACK_TRIGGERS);
         found.warn(&MONITORING_UNUSED, field, message, Message::new("write triggers, or remove the time"));
     }
@@ -127,7 +127,7 @@ fn on_failure(view: &View<'_>, found: &mut Violations) {
 
 fn logical_ids(view: &View<'_>, found: &mut Violations) {
     for field in [&stack::RECOVERY_SKIP_RESOURCES, &stack::RECOVERY_RETAIN_RESOURCES] {
-        for (at, id) in view.texts(field).unwrap_or_default().iter().enumerate() {
+        for (at, id) in view.all_texts(field).unwrap_or_default().iter().enumerate() {
             let word = |part: &str| !part.is_empty() && part.chars().all(|c| c.is_ascii_alphanumeric());
             if !id.split('.').all(|part| part.split('-').all(word)) {
                 let message = Message::new(format!("`{id}` is no logical id: these are letters and digits"));

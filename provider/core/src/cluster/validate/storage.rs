@@ -35,7 +35,7 @@ fn limits(kind: &str) -> Limits {
 }
 
 fn volume_without_size(view: &View<'_>, found: &mut Violations) {
-    if !view.absent(&ec2::WORKER_VOLUME_SIZE_GIB) {
+    if !view.is_absent(&ec2::WORKER_VOLUME_SIZE_GIB) {
         return;
     }
     for field in [&ec2::WORKER_VOLUME_TYPE, &ec2::WORKER_VOLUME_IOPS] {
@@ -66,7 +66,7 @@ fn iops(view: &View<'_>, found: &mut Violations) {
     let Some(kind) = view.text(&ec2::WORKER_VOLUME_TYPE) else { return };
     let limits = limits(&kind);
     let size = view.integer(&ec2::WORKER_VOLUME_SIZE_GIB);
-    if limits.iops_required && size.is_some() && view.absent(field) {
+    if limits.iops_required && size.is_some() && view.is_absent(field) {
         let message = Message::new(format!("volumes of type {kind} are made with a number of operations per second"));
         found.error(&IOPS_REQUIRED, field, message, Message::new("write a number, or use type gp3"));
     }
@@ -94,7 +94,7 @@ fn iops(view: &View<'_>, found: &mut Violations) {
 fn medium(view: &View<'_>, found: &mut Violations) {
     let field = &alluxio::WORKER_STORAGE_MEDIUM;
     match view.text(field).as_deref() {
-        Some("volume") if view.absent(&ec2::WORKER_VOLUME_SIZE_GIB) => {
+        Some("volume") if view.is_absent(&ec2::WORKER_VOLUME_SIZE_GIB) => {
             let message = Message::new("the cache shall be on the extra volume, and there is none");
             let instead = Message::new("write ").field(&ec2::WORKER_VOLUME_SIZE_GIB).text(", or another medium");
             found.error(&NO_WORKER_VOLUME, field, message, instead);

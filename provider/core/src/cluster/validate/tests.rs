@@ -8,7 +8,7 @@ use starburst_schema::{Clients, FIELDS, Kind};
 
 use super::corpus::ROWS;
 use crate::cluster::api::{CheckRequest, Checked, Requester, StackNaming};
-use crate::cluster::check;
+use crate::cluster::{Inputs, check};
 use crate::failure::{Client, Severity, Violation};
 use crate::path::{Casing, Path};
 use crate::value::{FileSource, FileValue, Value};
@@ -44,7 +44,8 @@ fn program(patch: &str) -> Value {
 
 fn run_for(inputs: &Value, prior: Option<&Value>, naming: &StackNaming, client: Client) -> Checked {
     let requester = Requester::new(client, "urn");
-    check(&CheckRequest { requester: &requester, inputs, prior, naming })
+    let prior = prior.cloned().map(Inputs::from);
+    check(&CheckRequest { requester: &requester, inputs, prior: prior.as_ref(), naming })
 }
 
 fn run(inputs: &Value, prior: Option<&Value>) -> Checked {
@@ -223,7 +224,7 @@ fn an_empty_program_names_everything_that_is_required_and_a_prior_keeps_it() {
     let prior = run(&program("{}"), None).inputs;
     let kept = run(&empty, Some(&prior));
     assert_eq!(told(&kept), []);
-    assert_eq!(kept.inputs, Value::from(&json!({ "stack": { "name": "shop-dev-joint" } })));
+    assert_eq!(kept.inputs, Inputs::from(&json!({ "stack": { "name": "shop-dev-joint" } })));
 }
 
 #[test]

@@ -1,23 +1,27 @@
 //! What rules between fields see: effective values, with everything that is already wrong counted as unknown, so that
 //! one mistake is told once.
 
-use starburst_schema::fields::stack;
-use starburst_schema::{Field, format};
+use std::ops::Deref;
 
-use crate::cluster::inputs::effective::{default_of, effective};
+use starburst_schema::fields::stack;
+use starburst_schema::{FIELDS, Field};
+
+use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::local_files;
 use crate::path::{Path, Step};
+use crate::time::Millis;
 use crate::value::{FileSource, Value};
 
 /// The inputs as rules see them.
 pub struct View<'a> {
-    values: Value,
-    prior: Option<&'a Value>,
+    values: Inputs,
+    prior: Option<&'a Inputs>,
 }
 
 impl<'a> View<'a> {
-    /// Returns inputs in normal form; `wrong` are the paths of values that violate a rule already.
-    pub fn new<'p>(inputs: &Value, prior: Option<&'a Value>, wrong: impl Iterator<Item = &'p Path>) -> Self {
+    /// Returns inputs in normal form; `wrong` are the paths of values that violate a rule already. A value that is
+    /// required at creation and absent now is what it was before.
+    pub fn new<'p>(inputs: &Inputs, prior: Option<&'a Inputs>, wrong: impl Iterator<Item = &'p Path>) -> Self {
         let mut values = inputs.clone();
         for path in wrong.filter(|path| !path.is_root()) {
             let whole = path.steps().iter().take_while(|step| matches!(step, Step::Key(_)));
@@ -29,63 +33,33 @@ impl<'a> View<'a> {
                 values.put(&whole, Value::Unknown);
             }
         }
+        if let Some(prior) = prior {
+            for field in FIELDS.iter().filter(|field| field.required) {
+                if values.is_absent(field) {
+                    values.set(field, if prior.is_absent(field) { Value::Unknown } else { prior.value(field) });
+                }
+            }
+        }
         Self { values, prior }
     }
 
     /// Returns the checked inputs of the last run.
     #[must_use]
-    pub fn prior(&self) -> Option<&'a Value> {
+    pub fn prior(&self) -> Option<&'a Inputs> {
         self.prior
-    }
-
-    /// Returns the value in effect. One that is required at creation and absent now is what it was before.
-    #[must_use]
-    pub fn value(&self, field: &Field) -> Value {
-        let value = effective(&self.values, field);
-        match self.prior {
-            Some(prior) if value.is_null() && field.required => {
-                let before = effective(prior, field);
-                if before.is_null() { Value::Unknown } else { before }
-            }
-            _ => value,
-        }
     }
 
     /// Returns whether something known is written that differs from the default: a default that is written down, as
     /// generated programs have it, says nothing.
     #[must_use]
     pub fn known(&self, field: &Field) -> bool {
-        let value = self.values.at(&Path::from(field));
+        let value = self.written(field);
         !value.is_null() && !value.has_unknown() && *value.peeled() != default_of(field)
-    }
-
-    /// Returns whether nothing is written and there is no default.
-    #[must_use]
-    pub fn absent(&self, field: &Field) -> bool {
-        self.value(field).is_null()
-    }
-
-    /// Returns the effective text, when it is known.
-    #[must_use]
-    pub fn text(&self, field: &Field) -> Option<String> {
-        self.value(field).as_text().map(str::to_owned)
-    }
-
-    /// Returns the effective number, when it is known.
-    #[must_use]
-    pub fn integer(&self, field: &Field) -> Option<i64> {
-        self.value(field).as_integer()
-    }
-
-    /// Returns the effective boolean, when it is known.
-    #[must_use]
-    pub fn flag(&self, field: &Field) -> Option<bool> {
-        self.value(field).as_bool()
     }
 
     /// Returns the effective texts, when all are known; empty for none.
     #[must_use]
-    pub fn texts(&self, field: &Field) -> Option<Vec<String>> {
+    pub fn all_texts(&self, field: &Field) -> Option<Vec<String>> {
         match self.value(field).peeled() {
             Value::Null => Some(Vec::new()),
             Value::List(items) => items.iter().map(|item| item.as_text().map(str::to_owned)).collect(),
@@ -108,7 +82,7 @@ impl<'a> View<'a> {
     /// Returns seconds of an effective length of time.
     #[must_use]
     pub fn seconds(&self, field: &Field) -> Option<u64> {
-        self.text(field).and_then(|text| format::parse_duration(&text))
+        self.duration(field).map(Millis::seconds)
     }
 
     /// Returns whether a file or folder lies on the program's machine.
@@ -122,7 +96,15 @@ impl<'a> View<'a> {
     pub fn has_bundled_template(&self) -> bool {
         [&stack::TEMPLATE_URL, &stack::TEMPLATE_BODY, &stack::TEMPLATE_CURRENT]
             .into_iter()
-            .all(|field| self.absent(field))
+            .all(|field| self.is_absent(field))
+    }
+}
+
+impl Deref for View<'_> {
+    type Target = Inputs;
+
+    fn deref(&self) -> &Inputs {
+        &self.values
     }
 }
 

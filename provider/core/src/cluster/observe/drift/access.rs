@@ -6,9 +6,9 @@ use serde_json::Value as Json;
 use starburst_schema::fields::presto;
 
 use super::Seen;
-use super::fields::{Difference, put};
+use super::fields::Difference;
 use crate::cluster::expected::{Expected, text};
-use crate::cluster::inputs::effective::{effective, texts};
+use crate::cluster::inputs::effective::Inputs;
 use crate::failure::Message;
 use crate::ports::{AccessGroup, IngressRule, Ports, Stack};
 use crate::value::Value;
@@ -176,9 +176,9 @@ fn compare_list(expected: &Expected<'_>, entries: &[String], seen: &mut Seen) {
 
 impl Opened {
     /// Writes the networks that reach the cluster into the inputs; what no input says is answered.
-    pub fn put(&self, inputs: &mut Value, expected: &Expected<'_>) -> Vec<Message> {
-        let was_open = effective(inputs, &presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP).as_bool() == Some(true);
-        let mut networks = if was_open { texts(inputs, &presto::EXTERNAL_ACCESS_CIDRS) } else { Vec::new() };
+    pub fn put(&self, inputs: &mut Inputs, expected: &Expected<'_>) -> Vec<Message> {
+        let was_open = inputs.is_on(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP);
+        let mut networks = if was_open { inputs.texts(&presto::EXTERNAL_ACCESS_CIDRS) } else { Vec::new() };
         let mut notes = Vec::new();
         for gone in &self.removed {
             match networks.iter().position(|own| own == gone) {
@@ -194,11 +194,11 @@ impl Opened {
         }
         let open = !networks.is_empty();
         if open != was_open {
-            put(inputs, &presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP, Value::Bool(open));
+            inputs.set_live(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP, Value::Bool(open));
         }
         let list = networks.into_iter().map(Value::Text).collect();
         if open {
-            put(inputs, &presto::EXTERNAL_ACCESS_CIDRS, Value::List(list));
+            inputs.set_live(&presto::EXTERNAL_ACCESS_CIDRS, Value::List(list));
         }
         notes
     }

@@ -4,7 +4,7 @@ use starburst_schema::fields::{ec2, stack as stack_fields};
 use starburst_schema::{DERIVED, FIELDS, Field, ParameterEncoding};
 
 use crate::cluster::expected::{Behind, Expected};
-use crate::cluster::inputs::effective::{default_of, effective};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters;
 use crate::failure::Message;
 use crate::path::Path;
@@ -128,7 +128,7 @@ pub fn inputs_behind(parameter: &str) -> Vec<&'static str> {
 }
 
 /// Writes the size of a group into the parameter of a user's template by which the program says it; false for anything else.
-pub fn put_own(expected: &Expected<'_>, difference: &Difference, inputs: &mut Value) -> bool {
+pub fn put_own(expected: &Expected<'_>, difference: &Difference, inputs: &mut Inputs) -> bool {
     let behind = expected.behind(&difference.logical_id, &difference.property);
     let Behind::Parameter(name) = behind else { return false };
     let is_size = expected.is_own() && difference.property == "/DesiredCapacity" && field_of(&name).is_none();
@@ -161,17 +161,8 @@ pub fn field_and_value(expected: &Expected<'_>, difference: &Difference) -> Opti
     (!live.is_null() || field.default.is_none()).then_some((field, live))
 }
 
-/// Writes the live value of a field into the inputs, a default as nothing.
-pub fn put(inputs: &mut Value, field: &Field, live: Value) {
-    let described = effective(inputs, field).exposed();
-    if described != live {
-        let value = if live == default_of(field) { Value::Null } else { live };
-        inputs.put(&Path::from(field), value);
-    }
-}
-
 /// Writes the live value of a tag into the inputs; false where the program does not write that tag.
-pub fn put_tag(inputs: &mut Value, key: &str, live: Option<&str>) -> bool {
+pub fn put_tag(inputs: &mut Inputs, key: &str, live: Option<&str>) -> bool {
     let path = Path::from(&stack_fields::TAGS);
     let Some(mut tags) = inputs.at(&path).as_map().cloned().filter(|tags| tags.contains_key(key)) else { return false };
     match live {

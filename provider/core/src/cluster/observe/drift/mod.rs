@@ -21,13 +21,12 @@ pub use full::pause;
 pub use groups::{is_workers, sizes, written_tags};
 
 use self::access::Opened;
-use self::fields::{Difference, field_and_value, put, put_tag};
+use self::fields::{Difference, field_and_value, put_tag};
 use super::stack_groups;
-use crate::cluster::custom_template;
 use crate::cluster::expected::Expected;
-use crate::cluster::inputs::effective::{effective, uses_custom_template};
-use crate::cluster::scaling;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::state::ClusterState;
+use crate::cluster::{custom_template, scaling};
 use crate::failure::{Failure, Message};
 use crate::path::Path;
 use crate::ports::{CallErrorKind, Group, Ports, Stack};
@@ -87,8 +86,8 @@ pub enum Depth {
 impl Depth {
     /// As `stack.driftDetection` says.
     #[must_use]
-    pub fn of(inputs: &Value) -> Self {
-        match effective(inputs, &stack_fields::DRIFT_DETECTION).as_text() {
+    pub fn of(inputs: &Inputs) -> Self {
+        match inputs.value(&stack_fields::DRIFT_DETECTION).as_text() {
             Some("off") => Self::Off,
             Some("full") => Self::Full,
             _ => Self::Quick,
@@ -98,7 +97,7 @@ impl Depth {
 
 /// Returns whether an update shall know the drift that only CloudFormation's own detection finds.
 #[must_use]
-pub fn is_wanted_before_updates(inputs: &Value) -> bool {
+pub fn is_wanted_before_updates(inputs: &Inputs) -> bool {
     Depth::of(inputs) == Depth::Full
 }
 
@@ -111,8 +110,8 @@ pub async fn look(
     ports: Ports<'_>,
     stack: &Stack,
     state: &mut ClusterState,
-    before: &Value,
-    inputs: &mut Value,
+    before: &Inputs,
+    inputs: &mut Inputs,
 ) -> Result<Vec<Message>, Failure> {
     let depth = Depth::of(inputs);
     let status = StackStatus::from(stack.status.as_str());
@@ -123,7 +122,7 @@ pub async fn look(
     let region = ports.identity.region();
     let Some(expected) = expected(ports, stack, state.template_version, inputs, &region).await? else {
         let unread = Message::new("drift: groups were not compared: the template of the stack may not be read");
-        return Ok(Vec::from_iter(uses_custom_template(inputs).then_some(unread)));
+        return Ok(Vec::from_iter(inputs.uses_custom_template().then_some(unread)));
     };
     let mut seen = Seen {
         sizes_are_ours: !scaling::is_scaled(inputs),
@@ -147,7 +146,7 @@ pub async fn look(
     }
     // A tag that the stack itself has otherwise is shown already, and its groups follow.
     let tags = Path::from(&stack_fields::TAGS);
-    let tag = |inputs: &Value, key: &str| inputs.at(&tags).as_map().and_then(|all| all.get(key).cloned());
+    let tag = |inputs: &Inputs, key: &str| inputs.at(&tags).as_map().and_then(|all| all.get(key).cloned());
     seen.tags.retain(|(key, _)| tag(before, key) == tag(inputs, key));
     Ok(place(seen, &expected, state, inputs))
 }
@@ -161,10 +160,10 @@ pub async fn expected<'a>(
     ports: Ports<'_>,
     stack: &'a Stack,
     version: u32,
-    inputs: &Value,
+    inputs: &Inputs,
     region: &'a str,
 ) -> Result<Option<Expected<'a>>, Failure> {
-    if !uses_custom_template(inputs) {
+    if !inputs.uses_custom_template() {
         return Ok(template::version(version).map(|_| Expected::new(version, stack, region)));
     }
     let text = match ports.cloud_formation.template(&stack.id).await {
@@ -221,19 +220,19 @@ fn leave(seen: &mut Seen, expected: &Expected<'_>, state: &mut ClusterState) -> 
 }
 
 /// Puts each difference on its input; the rest is told. The record gets what CloudFormation has to revert.
-fn place(mut seen: Seen, expected: &Expected<'_>, state: &mut ClusterState, inputs: &mut Value) -> Vec<Message> {
+fn place(mut seen: Seen, expected: &Expected<'_>, state: &mut ClusterState, inputs: &mut Inputs) -> Vec<Message> {
     let mut notes = std::mem::take(&mut seen.notes);
     notes.extend(leave(&mut seen, expected, state));
     state.drifted_inputs.clear();
     for difference in seen.resized.iter().chain(&seen.differences) {
         if difference.property == "/LaunchTemplateData/SecurityGroupIds" {
             let live = difference.actual.split(',').filter(|id| !id.is_empty()).map(Value::text).collect();
-            put(inputs, &network::SECURITY_GROUP_IDS, Value::List(live));
+            inputs.set_live(&network::SECURITY_GROUP_IDS, Value::List(live));
             continue;
         }
         match field_and_value(expected, difference) {
             Some((field, live)) => {
-                put(inputs, field, live);
+                inputs.set_live(field, live);
                 if let Some((name, deployed)) = expected.deployed(field).filter(|_| difference.spares_nodes(expected)) {
                     state.drifted_inputs.insert(name.to_owned(), deployed.to_owned());
                 }
