@@ -11,7 +11,7 @@ use starburst_core::cluster::scaling::SizeChange;
 use starburst_core::cluster::{self, fields_of_resources, guard};
 use starburst_core::failure::{Client, Failure};
 use starburst_core::ports::{Cancellation, Clock as _, Ports, Progress, ProgressSink};
-use starburst_core::stack::{Followed, Follower};
+use starburst_core::stack::{Followed, Follower, arn};
 use starburst_core::time::Millis;
 use starburst_schema::format::{Format, parse_duration};
 use tokio::sync::Notify;
@@ -90,7 +90,7 @@ async fn until_interrupted(watch: &Watch, client: Client) -> ExitCode {
 }
 
 async fn follow(watch: &Watch, lines: &Lines) -> Result<ExitCode, Failure> {
-    let region = guard::parse(&watch.stack).map(|arn| arn.region);
+    let region = arn::parse(&watch.stack).map(|arn| arn.region);
     let connection = SystemEnvironment::here().connect(&watch.place.settings(region)).await?;
     let ports = connection.ports(&Never, lines);
     guard::same_region(ports, &watch.stack)?;

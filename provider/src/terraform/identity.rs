@@ -21,7 +21,7 @@ fn attributes() -> [Attribute; 1] {
 /// Returns who asks for a cluster of these inputs: what the user wrote, else the stack's name, because Terraform does
 /// not tell a provider the address of a resource.
 pub fn requester(inputs: &Inputs) -> Requester {
-    Requester::new(Client::Terraform, cluster::request::owner_of(inputs))
+    Requester::new(Client::Terraform, cluster::owner_of(inputs))
 }
 
 /// Returns the identity's schema.

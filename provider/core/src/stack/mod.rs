@@ -4,6 +4,7 @@
 //! Begin with [`run`]: the loop. [`machine`] is the state machine, [`table`] what is decided in which status, [`cause`]
 //! the diagnosis, [`change_set`] what a change set says. [`Follower`] watches what others do and changes nothing.
 
+pub mod arn;
 pub mod change_set;
 pub mod diagnosis;
 mod driver;

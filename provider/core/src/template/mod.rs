@@ -186,3 +186,11 @@ pub fn logical_id_field(logical_id: &str) -> Option<&'static str> {
 pub fn is_sensitive_output(_key: &str) -> bool {
     false
 }
+
+/// Returns the least capabilities that the bundled template needs. CloudFormation looks at the template, not at its
+/// conditions: a role that no input asks for needs the acknowledgement too. The template names no role, so that
+/// `CAPABILITY_NAMED_IAM` is never needed.
+#[must_use]
+pub fn capabilities() -> Vec<String> {
+    vec!["CAPABILITY_IAM".to_owned()]
+}

@@ -6,10 +6,10 @@ use starburst_schema::{FIELDS, Field, Kind, fields};
 
 use super::request;
 use crate::cluster::custom_template::{CustomTemplate, Source, url_of};
+use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::local_files::{local_entries, unreadable};
 use crate::cluster::inputs::parameters::Uploaded;
-use crate::cluster::preflight::facts::Facts;
 use crate::failure::{Failure, Message};
 use crate::path::Path;
 use crate::ports::{Ports, Progress, StackRequest, TemplateSource};

@@ -7,11 +7,11 @@ use starburst_schema::fields::{alluxio, catalogs as fields, ec2, network, packag
 use starburst_schema::{DERIVED, FIELDS, Field, Role, in_places};
 
 use crate::cluster::api::Plan;
+use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::parameters::{Uploaded, canonical_network, plain_json};
 use crate::cluster::inputs::{catalogs, passwords, web_ports};
 use crate::cluster::plan::{release, rolls};
-use crate::cluster::preflight::facts::Facts;
 use crate::cluster::schedule;
 use crate::cluster::shared_endpoints::is_called;
 use crate::path::Path;

@@ -20,18 +20,20 @@ use std::collections::BTreeMap;
 use starburst_schema::fields::{ec2, stack as stack_fields};
 
 use self::assets::Upload;
-use self::request::{OWNER_TAG, Parts, owner_tag};
+use self::request::Parts;
 use self::sizes::Scaled;
 use self::update_request::Update;
 use super::api::{Applied, Context, FailedApply, Plan, Prior, Requester};
 use super::expected::Expected;
 use super::interruption::unless_cancelled;
 use super::observe::provisioned_product::{self, Wanted};
-use super::observe::{self, guard, outputs};
-use super::plan::{plan_at, refuse_errors, rolls, template_version};
+use super::observe::{self, guard};
+use super::plan::{plan, plan_at, plan_under, refuse_errors, rolls, template_version};
 use super::state::{ClusterState, STATE_KEY};
 use super::{custom_template, diagnosis, preflight, scaling, shared_endpoints};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::outputs;
+use crate::cluster::ownership::{OWNER_TAG, owner_tag};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::{Ports, Progress, Stack, StackRequest, until_cancelled};
 use crate::stack::diagnosis::call_failure::from_call;
@@ -49,7 +51,7 @@ const DEFAULT_TIMEOUT: Millis = Millis::from_seconds(60 * 60);
 /// leaves what the next run needs to join it.
 pub async fn create(context: Context<'_>, inputs: &Inputs) -> Result<Applied, FailedApply> {
     let Context { ports, requester, timeout, .. } = context;
-    let plan = super::plan(None, inputs);
+    let plan = plan(None, inputs);
     refuse_errors(&plan)?;
     let (request, state, unconfirmed) = unless_cancelled(ports, first_request(context, inputs, &plan)).await?;
     // How many resources the conditions of another template leave is not known.
@@ -126,7 +128,7 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Res
     let Context { ports, requester, settings, timeout } = context;
     let interrupted = prior.record.operation.as_ref();
     guard::same_region(ports, &prior.id)?;
-    let plan = super::plan_under(Some(settings), Some(prior), inputs);
+    let plan = plan_under(Some(settings), Some(prior), inputs);
     refuse_errors(&plan)?;
     // A deletion that failed takes what it shall leave from the client's state, and no update leads out of it.
     let half_deleted = interrupted.is_some_and(|operation| operation.status == "DELETE_FAILED");

@@ -9,9 +9,10 @@ use std::collections::BTreeMap;
 use serde_json::Value as Json;
 use starburst_schema::codes::refused::NAME_TAKEN;
 
-use super::request::{self, ALLOW_ALL, OWNER_TAG};
+use super::request::{self, ALLOW_ALL};
 use crate::cluster::api::{Applied, Requester};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::ownership::{OWNER_TAG, owner_tag};
 use crate::failure::{Advice, Failure, FailureKind, Message};
 use crate::ports::{CallErrorKind, Ports, Progress, Stack, until_cancelled};
 use crate::stack::PendingOperation;
@@ -44,7 +45,7 @@ pub fn has_ended(stack: &Stack) -> bool {
 
 /// Returns whether a create of this owner began the stack and did not confirm it; `false` if AWS does not say.
 pub async fn is_unconfirmed(ports: Ports<'_>, inputs: &Inputs, requester: &Requester, stack: &Stack) -> bool {
-    let owner = &request::owner_tag(&requester.owner);
+    let owner = &owner_tag(&requester.owner);
     let status = StackStatus::from(stack.status.as_str());
     if status == StackStatus::ReviewInProgress {
         let sets = ports.change_sets.change_sets(&stack.name).await.unwrap_or_default();

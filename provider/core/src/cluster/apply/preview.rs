@@ -8,9 +8,9 @@ use super::{change_set, pending, sizes};
 use crate::cluster::api::{ChangeSetPreview, Context, PreviewUse, Previewed, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::unless_cancelled;
-use crate::cluster::observe::{self, outputs, status_notice};
-use crate::cluster::plan::{notes, plan_at, refuse_errors};
-use crate::cluster::{custom_template, preflight};
+use crate::cluster::observe::{self, status_notice};
+use crate::cluster::plan::{notes, plan_at, plan_under, refuse_errors};
+use crate::cluster::{custom_template, outputs, preflight};
 use crate::failure::{Failure, Message};
 use crate::ports::until_cancelled;
 
@@ -26,7 +26,7 @@ pub async fn preview(
     usage: PreviewUse,
 ) -> Result<Previewed, Failure> {
     let Context { ports, settings, .. } = context;
-    let mut plan = crate::cluster::plan_under(Some(settings), prior, inputs);
+    let mut plan = plan_under(Some(settings), prior, inputs);
     refuse_errors(&plan)?;
     let mut scaled = None;
     if let Some(prior) = prior.filter(|_| plan.touches_stack() && plan.replace.is_empty())

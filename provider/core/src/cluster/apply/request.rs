@@ -11,19 +11,13 @@ use crate::cluster::custom_template::CustomTemplate;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::{self, Uploaded, plain_json};
 use crate::cluster::inputs::{marks, passwords};
+use crate::cluster::ownership::{CLUSTER_TAG, OWNER_TAG, owner_tag};
 use crate::cluster::state::ClusterState;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::{OnFailure, ParameterValue, RollbackTrigger, StackRequest, TemplateSource};
 use crate::template;
 use crate::value::Value;
-
-/// Tag that says whose stack it is; by it a create that was killed is recognised.
-pub const OWNER_TAG: &str = "starburst:owner";
-/// Tag by which clusters are found.
-pub const CLUSTER_TAG: &str = "starburst:cluster";
-/// Longest value of a tag. Source: EC2, tag restrictions.
-const TAG_VALUE_LENGTH: usize = 256;
 
 /// What a request is made from.
 pub struct Parts<'a> {
@@ -63,7 +57,7 @@ pub fn build(parts: &Parts<'_>) -> (StackRequest, BTreeMap<String, String>) {
         }
         None => {
             let (template, parameters) = bundled(parts);
-            (template, parameters, capabilities())
+            (template, parameters, template::capabilities())
         }
     };
     let request = StackRequest {
@@ -147,14 +141,6 @@ fn bundled(parts: &Parts<'_>) -> (TemplateSource, BTreeMap<String, ParameterValu
     (TemplateSource::Previous, all)
 }
 
-/// Returns the least capabilities that the bundled template needs. CloudFormation looks at the template, not at its
-/// conditions: a role that no input asks for needs the acknowledgement too. The template names no role, so that
-/// `CAPABILITY_NAMED_IAM` is never needed.
-#[must_use]
-pub fn capabilities() -> Vec<String> {
-    vec!["CAPABILITY_IAM".to_owned()]
-}
-
 /// Returns tags of the stack: the provider's defaults, the cluster's own, and the two by which the plugin knows it.
 #[must_use]
 pub fn tags(parts: &Parts<'_>) -> BTreeMap<String, String> {
@@ -169,28 +155,6 @@ pub fn tags(parts: &Parts<'_>) -> BTreeMap<String, String> {
     tags.insert(OWNER_TAG.to_owned(), owner_tag(&parts.requester.owner));
     tags.insert(CLUSTER_TAG.to_owned(), parts.inputs.text(&stack_fields::NAME).unwrap_or_default());
     tags
-}
-
-/// Returns who owns a cluster whose client does not say: what the user wrote, else the name of the stack.
-#[must_use]
-pub fn owner_of(inputs: &Inputs) -> String {
-    let named = || format!("terraform:{}", inputs.stack_name().unwrap_or_default());
-    inputs.text(&stack_fields::OWNER).unwrap_or_else(named)
-}
-
-/// Returns an owner as a tag value: characters that tags refuse become `_`, and whatever had to change ends in a
-/// digest, so that two owners never share a value. Source: EC2, tag restrictions: letters, digits, spaces and `+ - = .
-/// _ : / @`.
-#[must_use]
-pub fn owner_tag(owner: &str) -> String {
-    let allowed = |c: char| c.is_ascii_alphanumeric() || "+-=._:/@ ".contains(c);
-    let clean: String = owner.chars().map(|c| if allowed(c) { c } else { '_' }).collect();
-    if clean == owner && clean.len() <= TAG_VALUE_LENGTH {
-        return clean;
-    }
-    let digest = crate::stack::token::digest(&[owner.as_bytes()]);
-    let room = TAG_VALUE_LENGTH - 17;
-    format!("{}-{}", &clean[..clean.len().min(room)], &digest[..16])
 }
 
 /// Returns inputs that the stack itself does not hold, as JSON for the template's metadata: an import finds them there.

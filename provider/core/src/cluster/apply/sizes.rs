@@ -5,10 +5,10 @@ use starburst_schema::fields::ec2;
 
 use crate::cluster::api::{FailedApply, Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::observe::{size_change, stack_groups};
+use crate::cluster::observe::size_change;
 use crate::cluster::plan::rolls;
 use crate::cluster::scaling::{self, is_external};
-use crate::cluster::schedule;
+use crate::cluster::{schedule, stack_groups};
 use crate::failure::{Client, Failure, Message};
 use crate::ports::{Group, Ports, Progress, Stack, until_cancelled};
 use crate::stack::diagnosis::call_failure::from_call;

@@ -12,10 +12,11 @@ use super::sizes::Scaled;
 use super::{derive, secrets};
 use crate::cluster::api::{Context, Plan, Prior, Settings};
 use crate::cluster::custom_template::CustomTemplate;
+use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::{self, Uploaded};
+use crate::cluster::observe::named_secrets;
 use crate::cluster::plan::{rolls, tags, template_version};
-use crate::cluster::preflight::Facts;
 use crate::cluster::scaling;
 use crate::cluster::state::{ClusterState, STATE_VERSION};
 use crate::failure::Failure;
@@ -171,7 +172,7 @@ pub async fn prepare(
     let places = (bucket.as_deref(), assets::prefix(inputs));
     let uploaded = assets::places(ports, inputs, before, (places.0, &places.1), upload).await?;
     if upload == Upload::Yes {
-        state.secret_versions = secrets::versions(ports, inputs, prior, &state.secret_versions).await;
+        state.secret_versions = named_secrets::versions(ports, inputs, prior, &state.secret_versions).await;
     }
     state.version = STATE_VERSION;
     state.operation = None;

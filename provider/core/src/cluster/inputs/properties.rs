@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::iter::Peekable;
 use std::str::Chars;
 
-use crate::cluster::observe::guard;
+use crate::stack::arn;
 
 /// Reads the text of a Java properties file, such as `alluxio-site.properties`: `key=value`, `key: value` or
 /// `key value`, comments after `#` and `!`, lines continued by a backslash at their end, `\t`, `\n`, `\r`, `\f` and
@@ -35,7 +35,7 @@ pub fn escape(char: char) -> String {
 /// # Errors
 /// A sentence, when the text is no ARN of a stack.
 pub fn stack_name_from_arn(arn: &str) -> Result<String, String> {
-    guard::parse(arn).map(|arn| arn.name).filter(|name| !name.is_empty()).ok_or_else(|| {
+    arn::parse(arn).map(|arn| arn.name).filter(|name| !name.is_empty()).ok_or_else(|| {
         format!(
             "\"{arn}\" is not the ARN of a CloudFormation stack; write one such as \
              arn:aws:cloudformation:eu-central-1:123456789012:stack/analytics-dev/ID"

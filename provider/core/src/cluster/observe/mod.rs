@@ -3,18 +3,18 @@
 pub(crate) mod drift;
 pub mod guard;
 pub(crate) mod lookup;
+pub(crate) mod named_secrets;
 pub(crate) mod newer_image;
-pub mod outputs;
 pub(crate) mod provisioned_product;
 pub(crate) mod read;
 pub(crate) mod size_change;
-pub(crate) mod stack_groups;
 pub(crate) mod status_notice;
 
 use starburst_schema::outputs as names;
 
-use self::outputs::{Computed, stack_output};
 use super::state::ClusterState;
+use crate::cluster::outputs::{Computed, stack_output};
+use crate::cluster::stack_groups;
 use crate::ports::{Ports, Stack, until_cancelled};
 use crate::template;
 use crate::value::Value;

@@ -6,8 +6,8 @@
 
 use starburst_schema::codes::refused::PROVISIONED_PRODUCT;
 
-use super::guard;
 use crate::failure::{Failure, FailureKind, Message};
+use crate::stack::arn;
 
 /// Returns the id of the provisioned product, `pp-…`, in a stack's name.
 #[must_use]
@@ -32,7 +32,7 @@ pub enum Wanted {
 /// # Errors
 /// The product, and the command that does the same through Service Catalog.
 pub fn refuse(stack_arn: &str, wanted: Wanted) -> Result<(), Failure> {
-    let Some(arn) = guard::parse(stack_arn) else { return Ok(()) };
+    let Some(arn) = arn::parse(stack_arn) else { return Ok(()) };
     let Some(id) = id_of(&arn.name) else { return Ok(()) };
     let (what, command) = match wanted {
         Wanted::Change => (

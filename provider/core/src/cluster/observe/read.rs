@@ -5,12 +5,12 @@ use starburst_schema::{FIELDS, Field, ParameterEncoding, codes};
 
 use super::{drift, guard, newer_image, provisioned_product, status_notice};
 use crate::cluster::api::{Listed, Prior, ReadCluster, Settings};
-use crate::cluster::apply::request::{CLUSTER_TAG, OWNER_TAG};
-use crate::cluster::apply::secrets;
 use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::parameters::{self, NO_ECHO};
 use crate::cluster::inputs::passwords;
 use crate::cluster::interruption::unless_cancelled;
+use crate::cluster::observe::named_secrets;
+use crate::cluster::ownership::{CLUSTER_TAG, OWNER_TAG};
 use crate::cluster::plan::tags;
 use crate::cluster::state::{ClusterState, STATE_KEY, STATE_VERSION};
 use crate::cluster::{custom_template, observe, scaling};
@@ -84,10 +84,10 @@ async fn look(
     let drift = drift::look(ports, &stack, &mut state, &before, &mut inputs).await?;
     let unfinished = if prior.is_some() { unfinished(&stack, &inputs, &mut state) } else { None };
     wrap_secrets(&mut inputs);
-    let rotated = secrets::rotated(ports, &inputs, &mut state).await;
+    let rotated = named_secrets::rotated(ports, &inputs, &mut state).await;
     custom_template::look_at_outputs(ports, &stack, &mut state).await;
     let computed = observe::computed(ports, &stack, &state).await;
-    let outputs = crate::cluster::observe::outputs::assemble(&inputs, &stack, &computed, &state);
+    let outputs = crate::cluster::outputs::assemble(&inputs, &stack, &computed, &state);
     let mut notes = notes(&stack, &inputs, prior.is_none());
     if let (Some(role), true) = (&stack.role_arn, inputs.is_absent(&stack_fields::ROLE_ARN)) {
         notes.push(Message::of(&stack_fields::ROLE_ARN).text(format!(
@@ -99,7 +99,7 @@ async fn look(
     notes.extend(rotated);
     if prior.is_some() {
         // The stack, groups, rules and the list of networks, named secrets, and a password where Superset runs were read.
-        let made = 4 + secrets::named(&inputs).count() + usize::from(inputs.is_on(&superset::ENABLED));
+        let made = 4 + named_secrets::named(&inputs).count() + usize::from(inputs.is_on(&superset::ENABLED));
         notes.extend(newer_image::notes(ports, &inputs, &stack, MOST_CALLS.saturating_sub(made)).await);
     }
     Ok(Some(ReadCluster { id: stack.id.clone(), inputs, outputs, record: state, notes, unfinished }))

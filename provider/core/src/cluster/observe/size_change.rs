@@ -3,8 +3,8 @@
 
 use starburst_schema::fields::ec2;
 
-use super::stack_groups;
 use crate::cluster::scaling::{self, SizeChange};
+use crate::cluster::stack_groups;
 use crate::ports::{Group, Ports};
 
 /// Returns the newest change of a worker group: one call, and another one if instances are missing.

@@ -7,7 +7,6 @@ use starburst_schema::{Effect, Field, Role};
 
 use super::{rolls, template_version};
 use crate::cluster::api::{Plan, Prior, Roll, TemplateChange};
-use crate::cluster::apply::request;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::scaling::{self, Range};
 use crate::failure::Message;
@@ -27,7 +26,7 @@ pub fn of_creation(inputs: &Inputs, template: &TemplateChange) -> Vec<Message> {
             Message::new(format!("{least} to {most} nodes, {} node-hours a day", node_hours_of((least, most))))
         });
     }
-    let capabilities = request::capabilities();
+    let capabilities = crate::template::capabilities();
     if !capabilities.is_empty() {
         notes.push(Message::new(format!(
             "the template holds a role for the nodes: {} is acknowledged",

@@ -9,6 +9,7 @@ use super::rolling_update::{Course, Group};
 use super::template_version;
 use crate::cluster::api::{Change, Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::node_times::{DECOMMISSION, SHORTEST_DRAIN, SLOW_TERMINATION, USUAL_BOOT, USUAL_TERMINATION};
 use crate::cluster::scaling;
 use crate::path::Path;
 use crate::time::Millis;
@@ -16,18 +17,6 @@ use crate::value::Value;
 
 /// Order in which rolls are shown: the template lets workers and Superset wait for the coordinators.
 const ROLES: &[Role] = &[Role::Coordinator, Role::Metastore, Role::Worker, Role::Superset];
-
-/// How long a boot takes when nothing is slow. Source: measured creations of groups, 60 to 180 s to the first signal.
-pub const USUAL_BOOT: Millis = Millis::from_seconds(180);
-/// The least that a worker takes to leave: Presto waits its grace period of 2 minutes twice. Source: Trino, graceful
-/// shutdown, `shutdown.grace-period`.
-pub const SHORTEST_DRAIN: Millis = Millis::from_seconds(240);
-/// How long EC2 takes to end an instance. Source: measured, 53 to 77 s without a hook.
-const USUAL_TERMINATION: Millis = Millis::from_seconds(60);
-/// The same when it is slow.
-const SLOW_TERMINATION: Millis = Millis::from_seconds(120);
-/// How long the node script lets Alluxio decommission a worker, after the drain.
-pub const DECOMMISSION: Millis = Millis::from_seconds(300);
 
 /// How a group is cut into batches: what the template's derived parameters say of it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -9,7 +9,6 @@ mod custom_template_tests;
 mod duration;
 #[cfg(test)]
 mod duration_tests;
-pub(super) mod facts;
 mod files;
 mod network;
 mod nodes;
@@ -27,8 +26,6 @@ mod versions;
 #[cfg(test)]
 mod world;
 
-pub use facts::Facts;
-
 use std::collections::BTreeMap;
 
 use starburst_schema::codes::input::TYPE_NOT_OFFERED;
@@ -39,7 +36,6 @@ use starburst_schema::{FIELDS, Kind};
 use self::reads::Readings;
 use self::scope::Scope;
 use super::api::{Context, Plan, Prior, Replaces, Requester, Settings};
-use super::apply::request::{OWNER_TAG, owner_tag};
 use super::apply::{assets, derive, pending};
 use super::inputs::marks;
 use super::observe::guard;
@@ -47,7 +43,9 @@ use super::observe::provisioned_product::{self, Wanted};
 use super::plan::release;
 use super::shared_endpoints;
 use super::validate::{Violations, is_local};
+use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::ownership::{OWNER_TAG, owner_tag};
 use crate::failure::{Advice, Failure, Message, Severity, Violation};
 use crate::path::Path;
 use crate::ports::Stack;

@@ -10,8 +10,8 @@ use starburst_schema::codes::input::NOT_CHECKED;
 use starburst_schema::fields::{alluxio, ec2, network, presto, s3, stack, superset};
 use starburst_schema::format::s3_parts;
 
-use super::facts::Facts;
 use super::scope::Scope;
+use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::instance_types::{is_older, nearest_offered, parse, successor};
 use crate::cluster::shared_endpoints::STACK_TAG;

@@ -85,6 +85,21 @@ fn hint(error: &CallError) -> Message {
     Message::new(text)
 }
 
+/// What AWS says of a stack that moved between two calls. Source: tests/fake/SPEC.md.
+const MOVED: &[&str] = &[
+    "can not be updated",
+    "cannot be deleted while in status",
+    "cannot be called from",
+    "can only be called on any of",
+    "is currently in a non-terminal",
+];
+
+/// Returns whether a call was refused because the stack is not where it was when it was looked at.
+#[must_use]
+pub fn has_moved(error: &CallError) -> bool {
+    MOVED.iter().any(|words| error.message.contains(words))
+}
+
 #[cfg(test)]
 mod tests {
     use crate::failure::Client;

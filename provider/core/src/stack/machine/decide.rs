@@ -10,7 +10,7 @@ use crate::ports::{
     Updated,
 };
 use crate::stack::change_set::{ChangeSetUse, Prepared};
-use crate::stack::diagnosis::call_failure::from_call_while;
+use crate::stack::diagnosis::call_failure::{from_call_while, has_moved};
 use crate::stack::diagnosis::hints::Topic;
 use crate::stack::diagnosis::{cause, failures};
 use crate::stack::events::{Feed, History};
@@ -32,19 +32,6 @@ const MOST_STALE: u32 = 10;
 /// now cannot for up to a minute. Source: aws/aws-emulator-evaluation-suite, which repeats as often.
 const MOST_ROLE: u32 = 18;
 const ROLE_PAUSE: Millis = Millis(5_000);
-/// What AWS says of a stack that moved between two calls. Source: tests/fake/SPEC.md.
-const MOVED: &[&str] = &[
-    "can not be updated",
-    "cannot be deleted while in status",
-    "cannot be called from",
-    "can only be called on any of",
-    "is currently in a non-terminal",
-];
-
-/// Returns whether a call was refused because the stack is not where it was when it was looked at.
-pub(super) fn has_moved(error: &CallError) -> bool {
-    MOVED.iter().any(|words| error.message.contains(words))
-}
 
 impl Machine {
     pub(super) fn on_stack_described(&mut self, now: Timestamp, answer: CallResult<Option<Stack>>) {

@@ -1,7 +1,6 @@
 //! An operation by change set: earlier ones are found or removed, one is made and read to its last page, and executed or
 //! told. A template from a bucket is compared first. Part of the machine.
 
-use super::decide::has_moved;
 use super::step::{self, Reply, Step};
 use super::{Machine, Phase, WaitingFor};
 use crate::ports::{
@@ -9,7 +8,7 @@ use crate::ports::{
     ValidationFinding,
 };
 use crate::stack::change_set::{self, ChangeSet, ChangeSetUse, Prepared, Readiness};
-use crate::stack::diagnosis::call_failure::from_call_while;
+use crate::stack::diagnosis::call_failure::{from_call_while, has_moved};
 use crate::stack::diagnosis::failures;
 use crate::stack::events::Feed;
 use crate::stack::operation::{Operation, Outcome};

@@ -6,10 +6,10 @@ use serde_json::Value as Json;
 
 use super::Seen;
 use super::fields::Difference;
-use crate::cluster::apply::request::{CLUSTER_TAG, OWNER_TAG};
 use crate::cluster::custom_template::SCALING;
 use crate::cluster::expected::{Expected, launch_template, text};
-use crate::cluster::observe::stack_groups::named;
+use crate::cluster::ownership::{CLUSTER_TAG, OWNER_TAG};
+use crate::cluster::stack_groups::named;
 use crate::cluster::state::ClusterState;
 use crate::failure::{Failure, Message};
 use crate::ports::{Group, LaunchData, Ports, Stack};

@@ -22,9 +22,9 @@ pub use groups::{is_workers, sizes, written_tags};
 
 use self::access::Opened;
 use self::fields::{Difference, field_and_value, put_tag};
-use super::stack_groups;
 use crate::cluster::expected::Expected;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::stack_groups;
 use crate::cluster::state::ClusterState;
 use crate::cluster::{custom_template, scaling};
 use crate::failure::{Failure, Message};

@@ -1,0 +1,60 @@
+//! Secrets that the inputs name by ARN: which versions the nodes have read, and which were rotated since.
+
+use std::collections::BTreeMap;
+
+use starburst_schema::fields::stack::SECRETS_REFRESH;
+use starburst_schema::{Constraint, FIELDS, Field, Format};
+
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::passwords;
+use crate::cluster::state::ClusterState;
+use crate::failure::Message;
+use crate::ports::Ports;
+
+/// Returns fields that name a secret in Secrets Manager, with the ARN that the inputs give.
+pub fn named(inputs: &Inputs) -> impl Iterator<Item = (&'static Field, String)> {
+    let is_secret = |field: &&&Field| field.constraints.contains(&Constraint::Form(Format::Arn("secretsmanager")));
+    FIELDS
+        .iter()
+        .filter(is_secret)
+        .filter_map(|field| Some((*field, passwords::secret_arn(&inputs.text(field)?).to_owned())))
+}
+
+/// Returns the versions of the named secrets that nodes have after an operation: known ones stay while the program
+/// names the same secret and asks for no newer version.
+pub async fn versions(
+    ports: Ports<'_>,
+    inputs: &Inputs,
+    prior: Option<&Inputs>,
+    known: &BTreeMap<String, String>,
+) -> BTreeMap<String, String> {
+    let same = |field: &Field| prior.is_some_and(|prior| prior.text(field) == inputs.text(field));
+    let mut versions = BTreeMap::new();
+    for (field, arn) in named(inputs) {
+        let version = match known.get(field.path).filter(|_| same(field) && same(&SECRETS_REFRESH)) {
+            Some(known) => Some(known.clone()),
+            None => ports.secrets.version(&arn).await.ok().flatten(),
+        };
+        versions.extend(version.map(|version| (field.path.to_owned(), version)));
+    }
+    versions
+}
+
+/// Returns one note for each named secret that has another version than nodes read. A secret that nobody looked at yet
+/// is noted in the record; one that may not be looked at is passed over.
+pub async fn rotated(ports: Ports<'_>, inputs: &Inputs, state: &mut ClusterState) -> Vec<Message> {
+    let mut notes = Vec::new();
+    for (field, arn) in named(inputs) {
+        let Some(live) = ports.secrets.version(&arn).await.ok().flatten() else { continue };
+        let known = state.secret_versions.entry(field.path.to_owned()).or_insert_with(|| live.clone());
+        if *known != live {
+            notes.push(
+                Message::of(field)
+                    .text(" names a secret that was rotated since the nodes read it; change ")
+                    .field(&SECRETS_REFRESH)
+                    .text(" to replace them with nodes that read it again"),
+            );
+        }
+    }
+    notes
+}
