@@ -137,8 +137,7 @@ impl StandIn {
 
     /// What an operator does in the console: another desired capacity.
     pub fn set_desired(&self, group: &Group, desired: u32) -> Result<()> {
-        let sizes =
-            self.clients.auto_scaling.set_sizes(&group.name, group.min.min(desired), desired, group.max.max(desired));
+        let sizes = self.clients.auto_scaling.set_sizes(&group.name, group.sizes().around(desired));
         self.runtime.block_on(sizes).map_err(|error| anyhow!("{error:?}"))
     }
 

@@ -476,6 +476,19 @@ async fn an_update_can_be_rolled_back_after_its_bounds_left_the_first_size_behin
 }
 
 #[tokio::test]
+async fn a_rollback_sets_the_sizes_of_the_workers_once() -> Result<()> {
+    let (bench, stored, size) = grown().await?;
+    let group = stored.outputs["workerAutoScalingGroupName"].as_str().context("the group")?;
+    ensure!(bench.model.set_group_size(REGION, group, 2, size, 12), "an operator changes the bounds");
+    bench.model.no_capacity("r5.8xlarge");
+    bench.model.clear_calls();
+    failed(bench.update(&stored, &with(elastic(), "/ec2/workerInstanceType", json!("r5.8xlarge"))).await?)?;
+    let resized = bench.model.calls().iter().filter(|call| call.action == "UpdateAutoScalingGroup").count();
+    assert_eq!((resized, workers(&bench.model)?.0), (1, (1, size, 8)));
+    Ok(())
+}
+
+#[tokio::test]
 async fn an_update_without_workers_can_be_rolled_back_after_its_bounds_left_the_first_size_behind() -> Result<()> {
     let program = with(with(elastic(), "/ec2/autoScaling/idleStop", json!("30m")), "/ec2/workerCount", json!(4));
     let (bench, stored) = created(&program).await?;

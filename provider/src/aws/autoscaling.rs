@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use aws_config::SdkConfig;
 use aws_sdk_autoscaling::Client;
 use aws_sdk_autoscaling::types::{self, ScalingActivityStatusCode};
-use starburst_core::ports::{AutoScaling, CallResult, Group, GroupInstance};
+use starburst_core::ports::{AutoScaling, CallResult, Group, GroupInstance, Sizes};
 
 use super::call_error::Failures;
 use super::ec2::STACK_FILTER;
@@ -75,7 +75,7 @@ impl AutoScaling for AutoScalingClient {
         Ok(groups)
     }
 
-    async fn set_sizes(&self, name: &str, min: u32, desired: u32, max: u32) -> CallResult<()> {
+    async fn set_sizes(&self, name: &str, Sizes { min, desired, max }: Sizes) -> CallResult<()> {
         let answer = self
             .client
             .update_auto_scaling_group()

@@ -7,8 +7,7 @@ use std::process::ExitCode;
 
 use async_trait::async_trait;
 use clap::Args;
-use starburst_core::cluster::scaling::SizeChange;
-use starburst_core::cluster::{self, fields_of_resources, guard};
+use starburst_core::cluster::{self, SizeChange, fields_of_resources, guard};
 use starburst_core::failure::{Client, Failure};
 use starburst_core::ports::{Cancellation, Clock as _, Ports, Progress, ProgressSink};
 use starburst_core::stack::{Followed, Follower, arn};

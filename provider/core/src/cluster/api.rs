@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use starburst_schema::{Effect, Role};
+use starburst_schema::{Effect, Field, Role};
 
 use super::inputs::effective::Inputs;
 use super::state::{ClusterState, STATE_KEY};
@@ -290,6 +290,13 @@ impl Plan {
     pub fn touches_stack(&self) -> bool {
         self.changes.iter().any(|change| change.effect != Effect::Operational)
     }
+    /// Returns whether a change of this field reaches the stack.
+    #[must_use]
+    pub fn touches(&self, field: &Field) -> bool {
+        let path = Path::from(field);
+        self.changes.iter().any(|change| change.path == path && change.effect != Effect::Operational)
+    }
+
     /// Returns whether CloudFormation replaces the workers.
     #[must_use]
     pub fn replaces_workers(&self) -> bool {

@@ -3,7 +3,7 @@
 use starburst_schema::codes::observe::INTERRUPTED;
 
 use crate::failure::{Failure, FailureKind, Message};
-use crate::ports::{Ports, until_cancelled};
+use crate::ports::{Ports, Progress, until_cancelled};
 
 /// Returns what reads answer before anything is changed.
 ///
@@ -22,4 +22,15 @@ pub async fn unless_cancelled<T>(
 #[must_use]
 pub fn interrupted(when: &str) -> Failure {
     Failure::new(FailureKind::Interrupted, &INTERRUPTED, Message::new(when))
+}
+
+/// Runs a step whose failure must not hide how the operation ended. A failure or a cancellation is a warning that begins
+/// with `consequence`.
+pub async fn or_warn(ports: Ports<'_>, consequence: &str, step: impl Future<Output = Result<(), Failure>> + Send) {
+    let why = match until_cancelled(ports, step).await {
+        Some(Ok(())) => return,
+        Some(Err(failure)) => failure.summary,
+        None => Message::new("the run was cancelled"),
+    };
+    ports.progress.report(Progress::Warning(Message::new(format!("{consequence}: ")).then(why)));
 }

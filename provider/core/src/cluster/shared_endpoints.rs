@@ -9,9 +9,9 @@ use super::api::Prior;
 use super::inputs::effective::Inputs;
 use super::inputs::{catalogs, parameters};
 use super::observe::read::all_stacks;
-use super::scaling;
 use crate::cluster::facts::Facts;
 use crate::cluster::ownership::CLUSTER_TAG;
+use crate::cluster::workers::owner::Owner;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::{CallErrorKind, CallResult, Ports, Progress, Stack, Subnet, VpcEndpoint};
@@ -44,7 +44,7 @@ pub fn service(endpoint: &VpcEndpoint) -> &str {
 pub fn is_called(inputs: &Inputs, service: &str) -> bool {
     let on = |field| inputs.is_on(field);
     match service {
-        "monitoring" => on(&monitoring::CLOUD_WATCH_METRICS) || scaling::range(inputs).is_some(),
+        "monitoring" => on(&monitoring::CLOUD_WATCH_METRICS) || Owner::of(inputs).range().is_some(),
         "glue" => inputs.is(&hive_metastore::TYPE, "glue") || catalogs::use_glue(inputs),
         "ssm" | "ssmmessages" => on(&ec2::SESSION_MANAGER),
         _ => true,

@@ -9,6 +9,7 @@ use starburst_schema::codes;
 
 use crate::failure::{Failure, FailureKind, Message};
 use crate::path::Path;
+use crate::ports::Sizes;
 use crate::stack::PendingOperation;
 use crate::value::Value;
 
@@ -69,9 +70,9 @@ pub struct ClusterState {
     /// Whether the create took over a stack that an earlier run had left unconfirmed.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub claimed: bool,
-    /// Smallest, desired and largest size that operators or scaling had given the workers before that operation.
+    /// Sizes that operators or scaling had given the workers before that operation.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub workers_before: Option<(u32, u32, u32)>,
+    pub workers_before: Option<Sizes>,
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde asks with a reference")]

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use async_trait::async_trait;
+use serde::{Deserialize, Serialize};
 
 use super::{AccessGroup, CallResult, LaunchData, not_offered};
 use crate::time::Timestamp;
@@ -30,6 +31,46 @@ pub struct Group {
     pub tags: BTreeMap<String, String>,
 }
 
+impl Group {
+    /// Returns its three sizes.
+    #[must_use]
+    pub const fn sizes(&self) -> Sizes {
+        Sizes { min: self.min, desired: self.desired, max: self.max }
+    }
+}
+
+/// The sizes of a group. A record stores them as a list of three numbers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "[u32; 3]", into = "[u32; 3]")]
+pub struct Sizes {
+    /// Minimum size.
+    pub min: u32,
+    /// Desired capacity.
+    pub desired: u32,
+    /// Maximum size.
+    pub max: u32,
+}
+
+impl Sizes {
+    /// Returns the sizes with another desired capacity, and with bounds that are widened to allow it.
+    #[must_use]
+    pub fn around(self, desired: u32) -> Self {
+        Self { min: self.min.min(desired), desired, max: self.max.max(desired) }
+    }
+}
+
+impl From<[u32; 3]> for Sizes {
+    fn from([min, desired, max]: [u32; 3]) -> Self {
+        Self { min, desired, max }
+    }
+}
+
+impl From<Sizes> for [u32; 3] {
+    fn from(sizes: Sizes) -> Self {
+        [sizes.min, sizes.desired, sizes.max]
+    }
+}
+
 /// An instance of a group.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct GroupInstance {
@@ -55,7 +96,7 @@ pub trait AutoScaling: Send + Sync {
         not_offered("autoscaling:DescribeAutoScalingGroups")
     }
     /// UpdateAutoScalingGroup, sizes alone.
-    async fn set_sizes(&self, name: &str, min: u32, desired: u32, max: u32) -> CallResult<()>;
+    async fn set_sizes(&self, name: &str, sizes: Sizes) -> CallResult<()>;
     /// CreateOrUpdateTags: key, value, and whether new instances get the tag.
     async fn set_tags(&self, _name: &str, _tags: &[(String, String, bool)]) -> CallResult<()> {
         not_offered("autoscaling:CreateOrUpdateTags")

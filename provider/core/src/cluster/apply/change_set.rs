@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
+use starburst_schema::FIELDS;
 use starburst_schema::fields::{alluxio, stack as stack_fields};
-use starburst_schema::{Effect, FIELDS};
 
 use super::assets::Upload;
 use super::update_request::{self, Update};
@@ -60,8 +60,7 @@ pub async fn preview(update: Update<'_>, facts: &Facts, renew: bool) -> Result<C
 /// Returns what the plan explains, for the engine to compare a change set with that nobody saw.
 #[must_use]
 pub fn shown(plan: &Plan) -> Shown {
-    let changed: BTreeSet<&str> =
-        FIELDS.iter().filter(|field| touches(plan, &Path::from(**field))).map(|field| field.path).collect();
+    let changed: BTreeSet<&str> = FIELDS.iter().filter(|field| plan.touches(field)).map(|field| field.path).collect();
     let parameters = FIELDS.iter().filter(|field| changed.contains(field.path)).filter_map(|field| field.parameter);
     // A derived parameter changes with an input, and only then.
     let derived = starburst_schema::DERIVED.iter().map(|derived| derived.name.to_owned());
@@ -81,10 +80,6 @@ pub fn shown(plan: &Plan) -> Shown {
             .chain(passwords)
             .collect(),
     }
-}
-
-fn touches(plan: &Plan, path: &Path) -> bool {
-    plan.changes.iter().any(|change| change.path == *path && change.effect != Effect::Operational)
 }
 
 fn preview_of(prepared: &Prepared, fields: &Fields) -> ChangeSetPreview {

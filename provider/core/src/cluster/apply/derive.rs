@@ -12,8 +12,8 @@ use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::parameters::{Uploaded, canonical_network, plain_json};
 use crate::cluster::inputs::{catalogs, passwords, web_ports};
 use crate::cluster::plan::{release, rolls};
-use crate::cluster::schedule;
 use crate::cluster::shared_endpoints::is_called;
+use crate::cluster::workers::schedule;
 use crate::path::Path;
 use crate::ports::VpcEndpoint;
 use crate::stack::token;
@@ -115,7 +115,7 @@ impl DeriveContext<'_> {
     /// table.
     fn compute(&self, name: &str) -> Option<String> {
         let inputs = self.inputs;
-        let sizes = |role, nodes| rolls::sizes(role, inputs, nodes, self.restarts());
+        let sizes = |role, nodes| rolls::batches_of(role, inputs, nodes, self.restarts());
         let workers = sizes(Role::Worker, self.workers.unwrap_or_else(|| rolls::nodes(Role::Worker, inputs)));
         let coordinators = sizes(Role::Coordinator, rolls::nodes(Role::Coordinator, inputs));
         let for_nodes = || catalogs::for_nodes(inputs, self.plan.template.next_version());

@@ -1,18 +1,19 @@
 //! Create, update and delete: from a plan to the stack engine and back to outputs.
 
 pub(crate) mod assets;
+mod beside;
 mod catalogs;
 pub(crate) mod change_set;
 pub(crate) mod derive;
 #[cfg(test)]
 mod derive_tests;
+mod groups;
 mod left_versions;
 pub(crate) mod pending;
 pub(crate) mod preview;
 pub mod request;
 pub(crate) mod revert;
 pub(crate) mod secrets;
-pub(crate) mod sizes;
 pub(crate) mod update_request;
 
 use std::collections::BTreeMap;
@@ -20,23 +21,25 @@ use std::collections::BTreeMap;
 use starburst_schema::fields::{ec2, stack as stack_fields};
 
 use self::assets::Upload;
+use self::beside::{Beside, End};
 use self::request::Parts;
-use self::sizes::Scaled;
 use self::update_request::Update;
 use super::api::{Applied, Context, FailedApply, Plan, Prior, Requester};
 use super::expected::Expected;
 use super::interruption::unless_cancelled;
 use super::observe::provisioned_product::{self, Wanted};
 use super::observe::{self, guard};
-use super::plan::{plan, plan_at, plan_under, refuse_errors, rolls, template_version};
+use super::plan::{plan, plan_under, refuse_errors, rolls, template_version};
 use super::state::{ClusterState, STATE_KEY};
-use super::{custom_template, diagnosis, preflight, scaling, shared_endpoints};
+use super::workers::after_update::Lost;
+use super::workers::live::Scaled;
+use super::workers::owner::Owner;
+use super::{custom_template, diagnosis, preflight, shared_endpoints, workers};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::outputs;
 use crate::cluster::ownership::{OWNER_TAG, owner_tag};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::{Ports, Progress, Stack, StackRequest, until_cancelled};
-use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::{self, ChangeSetUse, Goal, OnConflict, OnInterrupt, Operation, Outcome, OwnerTag, Recovery};
 use crate::time::Millis;
 use crate::value::Value;
@@ -63,7 +66,7 @@ pub async fn create(context: Context<'_>, inputs: &Inputs) -> Result<Applied, Fa
     operation.unconfirmed = unconfirmed.as_ref().map(|stack| stack.id.clone());
     let outcome = stack::run(ports, operation).await;
     let (applied, stack) = conclude(ports, inputs, state, outcome).await?;
-    let applied = revert::record_template_versions(ports, applied, &stack).await;
+    let applied = groups::record_template_versions(ports, applied, &stack).await;
     let mut result = finished(ports, inputs, &plan, applied, &stack).await;
     // Last of all: a run that is killed before it leaves a stack that the next one takes over.
     if unconfirmed.is_some_and(|found| found.id == stack.id) {
@@ -122,6 +125,15 @@ async fn first_request(
 /// Updates the cluster in place. Settings that never touch the stack cause no call at all. By default it may take 60
 /// minutes or 1.5 times the preview's estimate, whichever is longer.
 ///
+/// The order of the steps:
+/// 1. The live number of workers is read first: the plan, the checks and the request depend on it.
+/// 2. All checks and uploads come before any change of the cluster, so that a refusal leaves nothing to undo.
+/// 3. Bounds of the worker group and the stack policy are set before the stack's update, because the old ones can forbid it.
+/// 4. The stack is updated. If that did not begin or was rolled back, step 3 is undone. After any other failure the
+///    update may still go on, so the record keeps the workers' sizes for the next run.
+/// 5. Operators get their sizes back before drift is reverted, because the revert keeps the sizes that it finds.
+/// 6. Catalogs are waited for last, because the steps before can replace the coordinators.
+///
 /// # Errors
 /// See [`FailedApply`]. An update that AWS rolled back keeps the old values in the client's state.
 pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Result<Applied, FailedApply> {
@@ -147,58 +159,32 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Res
     if change_set::is_wanted(inputs) {
         operation.change_set = ChangeSetUse::Execute(change_set::shown(&plan));
     }
-    // An update is judged by the policy that the stack has when it begins.
-    let policy = request::policy(inputs, Some(&prior.inputs));
-    let former = request::policy(&prior.inputs, None);
-    let new_policy = policy.filter(|policy| former.as_ref() != Some(policy));
-    let has_room = match &scaled {
-        Some(scaled) => sizes::make_room(ports, inputs, scaled).await?,
-        None => false,
-    };
-    if let Some(policy) = &new_policy
-        && let Err(error) = ports.cloud_formation.set_stack_policy(&prior.id, policy).await
-    {
-        if let Some(Scaled { group: before, .. }) = scaled.filter(|_| has_room) {
-            sizes::restore_sizes(ports, &before, &prior.id, true).await;
-        }
-        return Err(from_call(&error).into());
-    }
+    let beside = Beside::prepare(ports, prior, inputs, scaled.as_ref(), versions).await?;
     let deadline = timeout.map(|limit| ports.clock.now() + limit);
     let outcome = stack::run(ports, operation).await;
-    let untouched = matches!(outcome, Outcome::Failed { after_touch: false, .. });
-    let concluded = conclude(ports, inputs, state, outcome).await;
-    match concluded {
-        Ok((mut applied, stack)) => {
-            if pending::was_resumed(ports, inputs, interrupted, &stack.id).await {
-                pending::confirm(ports, inputs, &stack, &mut applied).await;
-            }
-            // The bounds of a cluster that scales by itself are the template's.
-            if let Some(Scaled { group: before, .. }) = scaled.as_ref().filter(|_| scaling::is_external(inputs)) {
-                // Where no parameter carries the size, the update set the template's.
-                sizes::restore_sizes(ports, before, &prior.id, !sends_size).await;
-            }
-            let finished_update = revert::finish_update(ports, inputs, applied, &stack, deadline).await;
-            let applied = finished_update.map_err(|failed| sizes::remembered(failed, scaled.as_ref()))?;
-            finished(ports, inputs, &plan, applied, &stack).await
+    match &outcome {
+        Outcome::Failed { failure, .. } if failure.kind == FailureKind::RolledBack => {
+            beside.undo(End::RolledBack).await
         }
-        Err(failed) => {
-            let rolled_back = failed.failure.kind == FailureKind::RolledBack;
-            // Where AWS began no update, what was set for it is put back, too.
-            if let Some(Scaled { group: before, .. }) = &scaled
-                && (rolled_back || (untouched && has_room))
-            {
-                sizes::restore_sizes(ports, before, &prior.id, true).await;
-            }
-            if rolled_back {
-                revert::restore_sizes(ports, prior).await;
-                until_cancelled(ports, left_versions::delete(ports, prior, &versions)).await;
-            }
-            if new_policy.is_some() && (rolled_back || untouched) {
-                revert::restore_policy(ports, prior).await;
-            }
-            Err(sizes::remembered(failed, scaled.as_ref()))
-        }
+        Outcome::Failed { after_touch: false, .. } => beside.undo(End::NotBegun).await,
+        _ => {}
     }
+    let remember_sizes = |mut failed: FailedApply| {
+        if let (Some(applied), Some(scaled)) = (&mut failed.partial, &scaled) {
+            applied.change_record(|record| record.workers_before = Some(scaled.group.sizes()));
+        }
+        failed
+    };
+    let (mut applied, stack) = conclude(ports, inputs, state, outcome).await.map_err(remember_sizes)?;
+    if pending::was_resumed(ports, inputs, interrupted, &stack.id).await {
+        pending::confirm(ports, inputs, &stack, &mut applied).await;
+    }
+    if let Some(Scaled { group, owner: Owner::Operators, .. }) = &scaled {
+        let lost = if sends_size { Lost::Bounds(group.sizes()) } else { Lost::All(group.sizes()) };
+        groups::give_back(ports, &prior.id, &group.name, lost).await;
+    }
+    let applied = revert::finish_update(ports, inputs, applied, &stack, deadline).await.map_err(remember_sizes)?;
+    finished(ports, inputs, &plan, applied, &stack).await
 }
 
 /// An update that AWS has nothing against.
@@ -217,16 +203,12 @@ struct Checked {
 
 /// Checks an update with AWS, and returns what is sent.
 async fn checked(context: Context<'_>, prior: &Prior, inputs: &Inputs, mut plan: Plan) -> Result<Checked, Failure> {
-    let Context { ports, settings, .. } = context;
-    let scaled = sizes::scaled(ports, prior, inputs, &plan).await?;
-    if let Some(found) = &scaled {
-        if let Some(wanted) = found.wanted {
-            plan = plan_at(settings, prior, inputs, wanted);
-        }
-        if scaling::range(inputs).is_some() {
-            let kept = sizes::kept(ports, prior, inputs, found).await;
-            kept.into_iter().for_each(|line| ports.progress.report(Progress::Info(line)));
-        }
+    let ports = context.ports;
+    let scaled = update_request::at_live_size(context, prior, inputs, &mut plan).await?;
+    if let Some(found @ Scaled { owner: Owner::Queries(_), .. }) = &scaled
+        && let Some(line) = workers::notes::kept(ports, prior, found).await
+    {
+        ports.progress.report(Progress::Info(line));
     }
     let facts = preflight::preflight(context, Some(prior), inputs, &plan).await?;
     let from = Update { context, prior, inputs, plan: &plan, scaled: scaled.as_ref() };

@@ -4,13 +4,13 @@ use starburst_schema::fields::stack;
 
 use super::assets::Upload;
 use super::update_request::{self, Update};
-use super::{change_set, pending, sizes};
+use super::{change_set, pending};
 use crate::cluster::api::{ChangeSetPreview, Context, PreviewUse, Previewed, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::observe::{self, status_notice};
-use crate::cluster::plan::{notes, plan_at, plan_under, refuse_errors};
-use crate::cluster::{custom_template, outputs, preflight};
+use crate::cluster::plan::{notes, plan_under, refuse_errors};
+use crate::cluster::{custom_template, outputs, preflight, workers};
 use crate::failure::{Failure, Message};
 use crate::ports::until_cancelled;
 
@@ -30,12 +30,10 @@ pub async fn preview(
     refuse_errors(&plan)?;
     let mut scaled = None;
     if let Some(prior) = prior.filter(|_| plan.touches_stack() && plan.replace.is_empty())
-        && let Some(found) = unless_cancelled(ports, sizes::scaled(ports, prior, inputs, &plan)).await?
+        && let Some(found) =
+            unless_cancelled(ports, update_request::at_live_size(context, prior, inputs, &mut plan)).await?
     {
-        if let Some(wanted) = found.wanted {
-            plan = plan_at(settings, prior, inputs, wanted);
-        }
-        plan.notes.extend(until_cancelled(ports, sizes::kept(ports, prior, inputs, &found)).await.flatten());
+        plan.notes.extend(until_cancelled(ports, workers::notes::kept(ports, prior, &found)).await.flatten());
         scaled = Some(found);
     }
     let mut status_notice = None;

@@ -3,12 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use starburst_schema::Role;
-use starburst_schema::fields::{ec2, presto, stack as stack_fields};
+use starburst_schema::fields::{presto, stack as stack_fields};
 
 use super::assets::{self, Upload};
 use super::request::{self, Parts};
-use super::sizes::Scaled;
 use super::{derive, secrets};
 use crate::cluster::api::{Context, Plan, Prior, Settings};
 use crate::cluster::custom_template::CustomTemplate;
@@ -16,12 +14,13 @@ use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::{self, Uploaded};
 use crate::cluster::observe::named_secrets;
-use crate::cluster::plan::{rolls, tags, template_version};
-use crate::cluster::scaling;
+use crate::cluster::plan::{plan_at, rolls, tags, template_version};
 use crate::cluster::state::{ClusterState, STATE_VERSION};
+use crate::cluster::workers::live::Scaled;
+use crate::cluster::workers::owner::at_size;
 use crate::failure::Failure;
 use crate::path::Path;
-use crate::ports::{ParameterValue, Ports, StackRequest};
+use crate::ports::{Ports, StackRequest};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::template;
 
@@ -38,6 +37,24 @@ pub struct Update<'a> {
     pub plan: &'a Plan,
     /// The worker group, where scaling or operators set its size.
     pub scaled: Option<&'a Scaled>,
+}
+
+/// Reads the worker group if others than the program set its size, and makes the plan again for that size.
+///
+/// # Errors
+/// Whatever kept AWS from answering.
+pub async fn at_live_size(
+    context: Context<'_>,
+    prior: &Prior,
+    inputs: &Inputs,
+    plan: &mut Plan,
+) -> Result<Option<Scaled>, Failure> {
+    let turn = rolls::time_before_workers(prior, inputs, plan);
+    let scaled = Scaled::read(context.ports, prior, inputs, plan, turn).await?;
+    if let Some(wanted) = scaled.as_ref().and_then(|scaled| scaled.wanted) {
+        *plan = plan_at(context.settings, prior, inputs, wanted);
+    }
+    Ok(scaled)
 }
 
 /// Returns the request and the record that goes with it. `upload`: whether local files are written to the bucket or
@@ -73,16 +90,14 @@ pub async fn build(update: Update<'_>, facts: &Facts, upload: Upload) -> Result<
         basic_resources: settings.basic_resources,
         client_address: client_address(prior),
     });
-    if let Some(live) = live {
-        let room = rolls::sizes(Role::Worker, inputs, live, false).max;
-        let written = state.derived.get(template::WORKER_MAXIMUM).and_then(|text| text.parse().ok());
-        state.derived.insert(template::WORKER_MAXIMUM.to_owned(), written.unwrap_or(room).max(room).to_string());
+    if let Some(scaled) = scaled {
+        scaled.raise_maximum(inputs, &mut state.derived);
     }
     let own = assets::custom_template(ports, inputs, facts, upload).await?;
     note_template(&mut state, facts.own.as_ref(), template_version::target_version(Some(prior), inputs));
     let newer = newer(ports, prior, &state).await?;
     // The bundled template gets the operators' size below, by its own name.
-    let sized = live.filter(|_| facts.own.is_some()).map(|live| rolls::at_size(inputs, live));
+    let sized = live.filter(|_| facts.own.is_some()).map(|live| at_size(inputs, live));
     let (mut request, derived) = request::build(&Parts {
         requester,
         settings,
@@ -97,16 +112,8 @@ pub async fn build(update: Update<'_>, facts: &Facts, upload: Upload) -> Result<
     });
     state.derived = derived;
     request.tags.extend(ignored_tags(ports, settings, &prior.id).await?);
-    let bundled = facts.own.is_none();
-    if let (Some(live), Some(parameter), true) = (live, ec2::WORKER_COUNT.parameter, bundled) {
-        // As long as the template says the same as before, the group keeps the size that it has by then. A rolling update ends with
-        // the template's, unless there is no worker.
-        let is_kept = scaled.is_some_and(|scaled| scaled.group.desired == live);
-        let is_same = live == 0 || (is_kept && !plan.replaces_workers() && scaling::range(inputs).is_some());
-        // The group of a custom template makes way for another one.
-        let same = scaled.and_then(|scaled| scaled.stored).filter(|_| is_same && !plan.template.leaves_custom());
-        let size = same.unwrap_or(live.max(1)).to_string();
-        request.parameters.insert(parameter.name.to_owned(), ParameterValue::Text(size));
+    if let Some(scaled) = scaled.filter(|_| facts.own.is_none()) {
+        scaled.write_into(&mut request, plan);
     }
     secrets::count(&mut request, &mut state);
     let whole = keeps_whole_text(ports, prior, plan).await?;

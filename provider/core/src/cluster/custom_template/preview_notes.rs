@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use starburst_schema::fields::{ec2, stack};
+use starburst_schema::fields::stack;
 use starburst_schema::{DERIVED, FIELDS, Field};
 
 use super::policies::{on_change, scaled};
@@ -11,6 +11,7 @@ use super::source::{Source, source};
 use super::{names, table};
 use crate::cluster::api::{Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::workers::notes::of_reset;
 use crate::failure::Message;
 use crate::path::Path;
 
@@ -40,7 +41,7 @@ pub fn preview_notes(
         }
     }
     if prior.is_some() && plan.replace.is_empty() {
-        lines.extend(own.tree.as_ref().into_iter().flat_map(scaled).filter_map(|group| reset(&group, inputs)));
+        lines.extend(own.tree.as_ref().into_iter().flat_map(scaled).filter_map(|group| of_reset(&group, inputs)));
         match &own.tree {
             Some(tree) if other => lines.extend(on_change(tree, None)),
             Some(tree) => lines.extend(on_change(tree, Some(&changed(own, inputs, plan)))),
@@ -50,16 +51,6 @@ pub fn preview_notes(
         }
     }
     lines
-}
-
-/// CloudFormation sets the capacity of the template with every change of a group. Source: AWS CloudFormation user guide,
-/// UpdatePolicy attribute, AutoScalingScheduledAction.
-fn reset(group: &str, inputs: &Inputs) -> Option<Message> {
-    let fixed = inputs.value(&ec2::WORKER_SCALING).as_text() != Some("external");
-    let text = format!(
-        "group {group} is scaled by your template itself, and an update that changes it sets its capacity back; "
-    );
-    fixed.then(|| Message::new(text).field(&ec2::WORKER_SCALING).text(" = `external` keeps that of the workers"))
 }
 
 /// Returns whether a plan gives a stack another template than the one that it has. To keep what the stack has is no

@@ -10,11 +10,11 @@ use starburst_schema::outputs::{
 use starburst_schema::{Exposure, FIELDS, OUTPUTS};
 
 use super::read::read;
-use super::size_change;
 use crate::cluster::api::{ReadCluster, Settings};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::unless_cancelled;
-use crate::cluster::scaling;
+use crate::cluster::workers::last_change;
+use crate::cluster::workers::owner::Owner;
 use crate::failure::Failure;
 use crate::path::Path;
 use crate::ports::{Group, GroupInstance, Ports};
@@ -57,8 +57,8 @@ async fn live(ports: Ports<'_>, found: &ReadCluster) -> Value {
         if workers.as_ref() == Some(&group.name) {
             cluster.insert(WORKERS_DESIRED.to_owned(), Value::integer(group.desired.into()));
             cluster.insert(WORKERS_IN_SERVICE.to_owned(), serving(&group));
-            if scaling::range(&found.inputs).is_some()
-                && let Some(change) = size_change::of_group(ports, &group).await
+            if Owner::of(&found.inputs).range().is_some()
+                && let Some(change) = last_change::of_group(ports, &group).await
             {
                 cluster.insert(WORKERS_DESIRED_REASON.to_owned(), Value::text(change.to_string()));
             }

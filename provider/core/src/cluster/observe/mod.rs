@@ -7,7 +7,6 @@ pub(crate) mod named_secrets;
 pub(crate) mod newer_image;
 pub(crate) mod provisioned_product;
 pub(crate) mod read;
-pub(crate) mod size_change;
 pub(crate) mod status_notice;
 
 use starburst_schema::outputs as names;

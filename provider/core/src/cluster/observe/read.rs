@@ -1,6 +1,6 @@
 //! What is there: refresh, import, list. Starts from the given inputs and overwrites what AWS answers differently.
 
-use starburst_schema::fields::{ec2, stack as stack_fields, superset};
+use starburst_schema::fields::{stack as stack_fields, superset};
 use starburst_schema::{FIELDS, Field, ParameterEncoding, codes};
 
 use super::{drift, guard, newer_image, provisioned_product, status_notice};
@@ -13,7 +13,8 @@ use crate::cluster::observe::named_secrets;
 use crate::cluster::ownership::{CLUSTER_TAG, OWNER_TAG};
 use crate::cluster::plan::tags;
 use crate::cluster::state::{ClusterState, STATE_KEY, STATE_VERSION};
-use crate::cluster::{custom_template, observe, scaling};
+use crate::cluster::workers::drift::is_kept_size;
+use crate::cluster::{custom_template, observe};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::path::Path;
 use crate::ports::{CallResult, Ports, Stack, SummaryOf};
@@ -204,11 +205,8 @@ async fn imported(ports: Ports<'_>, stack: &Stack, state: &mut ClusterState) -> 
 
 /// Puts live values where they differ from what the inputs say.
 fn overwrite(inputs: &mut Inputs, stack: &Stack, state: &ClusterState, settings: &Settings, import: bool) {
-    let fixed = !scaling::is_scaled(inputs);
-    // What an update sent there because scaling or operators had set it is no drift.
-    let theirs = |field: &Field| !fixed && field.path == ec2::WORKER_COUNT.path && !inputs.is_absent(field);
     let carried: Vec<&Field> =
-        FIELDS.iter().copied().filter(|field| field.parameter.is_some() && !theirs(field)).collect();
+        FIELDS.iter().copied().filter(|field| field.parameter.is_some() && !is_kept_size(inputs, field)).collect();
     // Another template's parameters were compared with its own declarations.
     if !inputs.uses_custom_template() {
         for field in carried {

@@ -23,6 +23,7 @@ use starburst_schema::outputs::STACK_ID;
 use starburst_schema::{Effect, OUTPUTS, Reach};
 
 use super::api::{Change, Plan, Prior, Settings};
+use super::workers::owner::at_size;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Failure, Message, Severity, Violation};
 use crate::path::Path;
@@ -91,8 +92,8 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
     let replace = paths(&|effect| effect == Effect::Replace);
     let restart = if replace.is_empty() { paths(&|effect| effect == Effect::Restart) } else { Vec::new() };
     let sized = workers.map(|workers| {
-        let prior = Prior { inputs: rolls::at_size(&prior.inputs, workers), ..prior.clone() };
-        (prior, rolls::at_size(inputs, workers))
+        let prior = Prior { inputs: at_size(&prior.inputs, workers), ..prior.clone() };
+        (prior, at_size(inputs, workers))
     });
     let (from, to) = sized.as_ref().map_or((prior, inputs), |(prior, inputs)| (prior, inputs));
     let template = template_version::template_change(Some(prior), inputs);

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use starburst_schema::Role;
 use starburst_schema::fields::{alluxio, ec2, hive_metastore as hive, network, presto, stack, superset};
-use starburst_schema::{Effect, Field, Role};
 
 use super::{rolls, template_version};
 use crate::cluster::api::{Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::scaling::{self, Range};
+use crate::cluster::workers;
+use crate::cluster::workers::owner::{self, Range};
 use crate::failure::Message;
 use crate::path::Path;
 
@@ -59,15 +60,15 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
         return notes;
     }
     notes.extend(template_version::notes(&plan.template, prior, inputs));
-    notes.extend(workers(prior, inputs, plan));
+    notes.extend(workers::notes::of_change(prior, inputs, plan));
     notes.extend(plan.rolls.iter().map(|roll| of_roll(inputs, roll)));
     notes.extend(order(plan));
-    if has(plan, &ec2::HA_COORDINATOR_COUNT) {
+    if plan.touches(&ec2::HA_COORDINATOR_COUNT) {
         notes.push(Message::new(
             "the Alluxio masters' quorum changes: members join and leave one at a time, and a majority has to be up throughout",
         ));
     }
-    if has(plan, &stack::ROLE_ARN) && inputs.is_absent(&stack::ROLE_ARN) {
+    if plan.touches(&stack::ROLE_ARN) && inputs.is_absent(&stack::ROLE_ARN) {
         let why = " is taken away, and the stack goes on using it: CloudFormation takes another role, but never none";
         notes.push(Message::of(&stack::ROLE_ARN).text(why));
     }
@@ -115,44 +116,6 @@ fn restart(inputs: &Inputs, plan: &Plan) -> Vec<Message> {
         .span(rolls::outage_of_restart(inputs));
     let way_round = Message::new("a second cluster with the new values, made before this one goes, avoids the outage");
     vec![outage, way_round]
-}
-
-fn workers(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Message> {
-    let (was, range) = (scaling::range(&prior.inputs), scaling::range(inputs));
-    if was != range {
-        return Some(match range {
-            Some(Range { least, most }) => {
-                Message::new(format!("workers: from now on {least} to {most}, as many as the queries need"))
-            }
-            None => {
-                Message::new("workers: no longer as many as the queries need, but those of ").field(&ec2::WORKER_COUNT)
-            }
-        });
-    }
-    if !has(plan, &ec2::WORKER_COUNT) {
-        return None;
-    }
-    if range.is_some() {
-        let why = " has no effect on a cluster that exists while its workers follow the queries";
-        return Some(Message::of(&ec2::WORKER_COUNT).text(why));
-    }
-    if scaling::is_external(inputs) {
-        return Some(
-            Message::of(&ec2::WORKER_COUNT)
-                .text(" has no effect on a cluster that exists while ")
-                .field(&ec2::WORKER_SCALING)
-                .text(" is `external`: the size of the group is kept"),
-        );
-    }
-    let before = prior.inputs.integer(&ec2::WORKER_COUNT)?;
-    let after = inputs.integer(&ec2::WORKER_COUNT)?;
-    let counts = format!("workers: from {before} to {after}");
-    Some(if after < before {
-        Message::new(format!("{counts}; the {} that leave finish their queries first, for at most ", before - after))
-            .span(rolls::drain_timeout(inputs))
-    } else {
-        Message::new(counts)
-    })
 }
 
 /// Returns one line for a roll: batches, floor, how long, and what users of the cluster notice.
@@ -203,24 +166,24 @@ fn order(plan: &Plan) -> Option<Message> {
 /// Returns what a change in place or a restart loses.
 fn losses(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     let mut notes = Vec::new();
-    if has(plan, &alluxio::S3_ROOT_MOUNT) {
+    if plan.touches(&alluxio::S3_ROOT_MOUNT) {
         notes.push(Message::new(
             "the journal of Alluxio is formatted: mounts, pins, times to live and the cache are lost; data in S3 stays",
         ));
     }
-    if has(plan, &hive::TYPE) && is_standalone(&prior.inputs) && !is_standalone(inputs) {
+    if plan.touches(&hive::TYPE) && is_standalone(&prior.inputs) && !is_standalone(inputs) {
         notes.push(Message::new(
             "the standalone metastore and its database go: table definitions are lost but for a snapshot of the volume",
         ));
     }
     let enabled = |inputs: &Inputs| inputs.is_on(&superset::ENABLED);
-    if has(plan, &superset::ENABLED) && enabled(&prior.inputs) && !enabled(inputs) {
+    if plan.touches(&superset::ENABLED) && enabled(&prior.inputs) && !enabled(inputs) {
         notes.push(Message::new("Superset goes: dashboards and users are lost but for a snapshot of the volume"));
     }
-    if has(plan, &network::VPC_ENDPOINTS) {
+    if plan.touches(&network::VPC_ENDPOINTS) {
         notes.push(Message::new("VPC endpoints of the stack come or go; other hosts of the VPC may use them"));
     }
-    if has(plan, &presto::HTTP_PORT) || has(plan, &presto::HTTPS_PORT) {
+    if plan.touches(&presto::HTTP_PORT) || plan.touches(&presto::HTTPS_PORT) {
         notes.push(Message::new("clients of the cluster have to use the new port"));
     }
     notes
@@ -239,22 +202,15 @@ fn node_hours_of((least, most): (u32, u32)) -> String {
 
 /// Returns the least and the largest number of nodes.
 fn node_count(inputs: &Inputs) -> Option<(u32, u32)> {
-    inputs.integer(&ec2::WORKER_COUNT)?;
+    let Range { least, most } = owner::span(inputs)?;
     inputs.integer(&ec2::HA_COORDINATOR_COUNT)?;
     let others: u32 =
         [Role::Coordinator, Role::Metastore, Role::Superset].iter().map(|role| rolls::nodes(*role, inputs)).sum();
-    let workers = rolls::nodes(Role::Worker, inputs);
-    let Range { least, most } = scaling::range(inputs).unwrap_or(Range { least: workers, most: workers });
     Some((others + least, others + most))
 }
 
 fn is_standalone(inputs: &Inputs) -> bool {
     inputs.is(&hive::TYPE, "standalone")
-}
-
-fn has(plan: &Plan, field: &Field) -> bool {
-    let path = Path::from(field);
-    plan.changes.iter().any(|change| change.path == path && change.effect != Effect::Operational)
 }
 
 fn listed(mut message: Message, paths: &[Path]) -> Message {

@@ -1,53 +1,31 @@
 //! Rolls of nodes: how many, in which batches, how long. The numbers of the preview and of the template's derived
-//! parameters come from [`sizes`], and what CloudFormation makes of them from [`Course`].
+//! parameters come from [`batches_of`], and what CloudFormation makes of them from [`Course`].
 
 use starburst_schema::fields::{ec2, hive_metastore as hive, stack, superset};
-use starburst_schema::format::{BatchSize, parse_batch_size};
-use starburst_schema::{Effect, Field, Role};
+use starburst_schema::{Effect, Role};
 
 use super::rolling_update::{Course, Group};
 use super::template_version;
 use crate::cluster::api::{Change, Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::node_times::{DECOMMISSION, SHORTEST_DRAIN, SLOW_TERMINATION, USUAL_BOOT, USUAL_TERMINATION};
-use crate::cluster::scaling;
+use crate::cluster::workers::batches::{self, Batches};
+use crate::cluster::workers::owner;
 use crate::path::Path;
 use crate::time::Millis;
-use crate::value::Value;
 
 /// Order in which rolls are shown: the template lets workers and Superset wait for the coordinators.
 const ROLES: &[Role] = &[Role::Coordinator, Role::Metastore, Role::Worker, Role::Superset];
 
-/// How a group is cut into batches: what the template's derived parameters say of it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Sizes {
-    /// MaxSize.
-    pub max: u32,
-    /// MinInstancesInService.
-    pub in_service: u32,
-    /// MaxBatchSize.
-    pub batch: u32,
-}
-
-/// Returns sizes of a role's group of so many nodes. In a restart all nodes go at once: mixed ones cannot work
+/// Returns the batches of a role's group of so many nodes. In a restart all nodes go at once: mixed ones cannot work
 /// together.
 #[must_use]
-pub fn sizes(role: Role, inputs: &Inputs, nodes: u32, restarts: bool) -> Sizes {
+pub fn batches_of(role: Role, inputs: &Inputs, nodes: u32, restarts: bool) -> Batches {
     match role {
-        Role::Worker => {
-            let batch = batch_size(inputs, nodes);
-            // The largest size of a cluster that scales by itself holds in rolls too: then a batch leaves before the next
-            // one boots.
-            let max = scaling::range(inputs).map_or(nodes.saturating_add(batch), |range| range.most.max(nodes));
-            if restarts {
-                Sizes { max, in_service: 0, batch: nodes.max(1) }
-            } else {
-                Sizes { max, in_service: worker_floor(inputs, nodes).min(max.saturating_sub(batch)), batch }
-            }
-        }
-        Role::Coordinator if restarts => Sizes { max: nodes, in_service: 0, batch: nodes },
-        Role::Coordinator => Sizes { max: nodes, in_service: nodes.saturating_sub(1), batch: 1 },
-        Role::Metastore | Role::Superset => Sizes { max: 1, in_service: 0, batch: 1 },
+        Role::Worker => batches::of(inputs, nodes, restarts),
+        Role::Coordinator if restarts => Batches { max: nodes, in_service: 0, batch: nodes },
+        Role::Coordinator => Batches { max: nodes, in_service: nodes.saturating_sub(1), batch: 1 },
+        Role::Metastore | Role::Superset => Batches { max: 1, in_service: 0, batch: 1 },
     }
 }
 
@@ -90,7 +68,7 @@ fn roll(role: Role, prior: &Prior, inputs: &Inputs, changes: &[Change], template
 /// Returns the course of a roll, and whether nodes are added first. Source: a size change in the same update comes
 /// before the roll, with launch data that is new already.
 fn course(role: Role, inputs: &Inputs, there: u32, size: u32, restarts: bool) -> (Course, bool) {
-    let Sizes { max, in_service, batch } = sizes(role, inputs, size, restarts);
+    let Batches { max, in_service, batch } = batches_of(role, inputs, size, restarts);
     let group = Group { obsolete: there.min(size), desired: size, max, in_service, batch };
     (Course::of(group), size > there)
 }
@@ -147,6 +125,16 @@ pub fn of_restart(role: Role, prior: &Prior, inputs: &Inputs) -> (Millis, Millis
     duration(role, inputs, course, grows)
 }
 
+/// Returns how long an update takes at most until it changes the workers, which come after all other nodes.
+#[must_use]
+pub fn time_before_workers(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Millis {
+    /// What an update does beside the rolls of other groups.
+    const BEGINNING: Millis = Millis::from_seconds(5 * 60);
+    let others = plan.rolls.iter().filter(|roll| roll.role != Role::Worker).map(|roll| roll.at_most);
+    let restart = (!plan.restart.is_empty()).then(|| of_restart(Role::Coordinator, prior, inputs).1);
+    Millis(others.chain(restart).map(|part| part.0).sum::<u64>() + BEGINNING.0)
+}
+
 /// Returns how long no query runs in a restart, at most: from the coordinators' leaving until all workers are there
 /// again.
 #[must_use]
@@ -158,43 +146,15 @@ pub fn outage_of_restart(inputs: &Inputs) -> Millis {
 /// Returns how many nodes of a role there are. An unknown number counts as the least there can be.
 #[must_use]
 pub fn nodes(role: Role, inputs: &Inputs) -> u32 {
-    let count = |field: &Field| inputs.count(field).unwrap_or(1);
     match role {
-        Role::Worker => count(&ec2::WORKER_COUNT),
-        Role::Coordinator => count(&ec2::HA_COORDINATOR_COUNT),
+        Role::Worker => owner::written(inputs).unwrap_or(1),
+        Role::Coordinator => inputs.count(&ec2::HA_COORDINATOR_COUNT).unwrap_or(1),
         Role::Metastore => match inputs.value(&hive::TYPE).as_text() {
             Some("standalone" | "mysql" | "postgresql") => 1,
             _ => 0,
         },
         Role::Superset => u32::from(inputs.is_on(&superset::ENABLED)),
     }
-}
-
-/// Returns the inputs with the size that the worker group has, where scaling or operators set it.
-#[must_use]
-pub fn at_size(inputs: &Inputs, workers: u32) -> Inputs {
-    let mut sized = inputs.clone();
-    sized.put(&Path::from(&ec2::WORKER_COUNT), Value::integer(i64::from(workers)));
-    sized
-}
-
-/// Returns how many workers are replaced at once: as written, else the larger of 1 and 10 %.
-#[must_use]
-pub fn batch_size(inputs: &Inputs, nodes: u32) -> u32 {
-    let written = inputs.value(&ec2::ROLLING_UPDATE_MAX_BATCH_SIZE);
-    let size = match written.as_text().and_then(parse_batch_size) {
-        Some(BatchSize::Nodes(size)) => size,
-        Some(BatchSize::Percent(share)) => nodes.saturating_mul(share) / 100,
-        None => nodes / 10,
-    };
-    size.clamp(1, nodes.max(1))
-}
-
-/// Returns how many workers stay in service during a roll: as written, else all of them.
-#[must_use]
-pub fn worker_floor(inputs: &Inputs, nodes: u32) -> u32 {
-    let written = inputs.integer(&ec2::ROLLING_UPDATE_MIN_IN_SERVICE);
-    written.and_then(|floor| u32::try_from(floor).ok()).map_or(nodes, |floor| floor.min(nodes))
 }
 
 /// Returns how long a node may take to boot.

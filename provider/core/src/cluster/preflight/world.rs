@@ -9,6 +9,7 @@ use std::task::{Context, Poll, Waker};
 use async_trait::async_trait;
 
 use crate::cluster::custom_template;
+use crate::ports::Sizes;
 use crate::ports::*;
 use crate::time::Timestamp;
 
@@ -240,7 +241,7 @@ impl AutoScaling for World {
     async fn groups(&self, _names: &[String]) -> CallResult<Vec<Group>> {
         self.call("autoscaling:DescribeAutoScalingGroups", self.workers.iter().cloned().collect())
     }
-    async fn set_sizes(&self, _name: &str, _min: u32, _desired: u32, _max: u32) -> CallResult<()> {
+    async fn set_sizes(&self, _name: &str, _: Sizes) -> CallResult<()> {
         panic!("preflight changes nothing")
     }
     async fn failed_activities(&self, _name: &str) -> CallResult<Vec<String>> {

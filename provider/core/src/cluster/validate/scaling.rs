@@ -6,7 +6,7 @@ use starburst_schema::codes::input::{
 use starburst_schema::fields::ec2;
 
 use super::{Rule, View, Violations, nearest};
-use crate::cluster::schedule::{self, Entry};
+use crate::cluster::workers::schedule::{self, Entry};
 use crate::failure::Message;
 use crate::path::Path;
 

@@ -8,6 +8,7 @@ use super::scripts::Script;
 use super::unused::Unused;
 use super::world::*;
 use crate::failure::Client;
+use crate::ports::Sizes;
 use crate::ports::*;
 use crate::stack::{Fields, Followed, Follower, Goal, Operation, Outcome};
 use crate::time::Timestamp;
@@ -101,7 +102,7 @@ impl AutoScaling for Fleet {
         let launch_template_version = "2".into();
         Ok(vec![Group { name, desired: self.desired, launch_template_version, instances, ..Group::default() }])
     }
-    async fn set_sizes(&self, _: &str, _: u32, _: u32, _: u32) -> CallResult<()> {
+    async fn set_sizes(&self, _: &str, _: Sizes) -> CallResult<()> {
         panic!("a look changes nothing")
     }
     async fn failed_activities(&self, _: &str) -> CallResult<Vec<String>> {
@@ -392,7 +393,7 @@ fn nothing_waits_for_a_read_that_hangs() {
             self.0.call("DescribeAutoScalingGroups")?;
             std::future::pending().await
         }
-        async fn set_sizes(&self, _: &str, _: u32, _: u32, _: u32) -> CallResult<()> {
+        async fn set_sizes(&self, _: &str, _: Sizes) -> CallResult<()> {
             panic!("a look changes nothing")
         }
         async fn failed_activities(&self, _: &str) -> CallResult<Vec<String>> {

@@ -8,11 +8,14 @@ use super::Seen;
 use super::fields::Difference;
 use crate::cluster::custom_template::SCALING;
 use crate::cluster::expected::{Expected, launch_template, text};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::ownership::{CLUSTER_TAG, OWNER_TAG};
 use crate::cluster::stack_groups::named;
 use crate::cluster::state::ClusterState;
+use crate::cluster::workers::drift::allowed;
+use crate::cluster::workers::owner::Owner;
 use crate::failure::{Failure, Message};
-use crate::ports::{Group, LaunchData, Ports, Stack};
+use crate::ports::{Group, LaunchData, Ports, Sizes, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::template;
 
@@ -22,7 +25,7 @@ const GROUP: &str = "AWS::AutoScaling::AutoScalingGroup";
 /// Returns smallest size, desired capacity and largest size that the template gives a group; `None` where a user's
 /// template leaves the capacity to scaling.
 #[must_use]
-pub fn sizes(expected: &Expected<'_>, logical_id: &str) -> Option<(u32, u32, u32)> {
+pub fn sizes(expected: &Expected<'_>, logical_id: &str) -> Option<Sizes> {
     let properties = expected.properties(logical_id);
     let size = |name: &str| text(&properties[name]).parse::<u32>().ok();
     let min = size("MinSize")?;
@@ -30,7 +33,7 @@ pub fn sizes(expected: &Expected<'_>, logical_id: &str) -> Option<(u32, u32, u32
     if expected.is_own() && (desired.is_none() || expected.refers(SCALING, logical_id)) {
         return None;
     }
-    Some((min, desired.unwrap_or(min), size("MaxSize")?))
+    Some(Sizes { min, desired: desired.unwrap_or(min), max: size("MaxSize")? })
 }
 
 /// Returns whether a group is that of the workers: by its name in the bundled template, in a user's as everywhere else.
@@ -47,6 +50,7 @@ pub fn is_workers(expected: &Expected<'_>, groups: &BTreeMap<String, Group>, gro
 pub async fn compare(
     ports: Ports<'_>,
     stack: &Stack,
+    inputs: &Inputs,
     state: &ClusterState,
     expected: &Expected<'_>,
     groups: &BTreeMap<String, Group>,
@@ -59,11 +63,7 @@ pub async fn compare(
             }
             continue;
         };
-        if seen.sizes_are_ours || !is_workers(expected, groups, group) {
-            compare_sizes(expected, &logical_id, group, seen);
-        } else if seen.bounds_are_ours {
-            compare_bounds(expected, &logical_id, group, seen);
-        }
+        compare_sizes(expected, &logical_id, group, is_workers(expected, groups, group).then_some(inputs), seen);
         compare_tags(stack, expected, &logical_id, group, seen);
         for process in &group.suspended {
             let then = if ["Launch", "Terminate"].contains(&process.as_str()) {
@@ -84,9 +84,11 @@ pub async fn compare(
     Ok(())
 }
 
-/// Compares the sizes of a group. A desired capacity stands for its input; bounds alone have none.
-fn compare_sizes(expected: &Expected<'_>, logical_id: &str, group: &Group, seen: &mut Seen) {
-    let Some((min, desired, max)) = sizes(expected, logical_id) else { return };
+/// Compares the sizes of a group. A desired capacity stands for its input; bounds have one only where the workers follow
+/// the queries. `workers`: the inputs, if the group is the workers'.
+fn compare_sizes(expected: &Expected<'_>, logical_id: &str, group: &Group, workers: Option<&Inputs>, seen: &mut Seen) {
+    let Some(template) = sizes(expected, logical_id) else { return };
+    let Sizes { min, desired, max } = workers.map_or(template, |inputs| allowed(inputs, template, group.sizes()));
     let size = |name: &str, wanted: u32, live: u32| {
         (wanted != live).then(|| Difference::new(logical_id, name, wanted.to_string(), live.to_string()))
     };
@@ -95,17 +97,9 @@ fn compare_sizes(expected: &Expected<'_>, logical_id: &str, group: &Group, seen:
         return;
     }
     for difference in [size("/MinSize", min, group.min), size("/MaxSize", max, group.max)].into_iter().flatten() {
-        seen.notes.push(difference.note(expected));
-    }
-}
-
-/// Compares the bounds of a group that scales by itself: each bound has an input.
-fn compare_bounds(expected: &Expected<'_>, logical_id: &str, group: &Group, seen: &mut Seen) {
-    let Some((min, _, max)) = sizes(expected, logical_id) else { return };
-    for (name, wanted, live) in [("/MinSize", min, group.min), ("/MaxSize", max, group.max)] {
-        let is_scheduled = name == "/MinSize" && seen.floors.contains(&live);
-        if wanted != live && !is_scheduled {
-            seen.resized(Difference::new(logical_id, name, wanted.to_string(), live.to_string()));
+        match workers.map(Owner::of) {
+            Some(Owner::Queries(_)) => seen.resized(difference),
+            _ => seen.notes.push(difference.note(expected)),
         }
     }
 }

@@ -4,7 +4,7 @@
 //!
 //! `quick` compares groups, launch template versions, security groups and the prefix list with what the template says
 //! under the stack's parameters (three calls) · `full` runs CloudFormation's own detection too. What has to be reverted
-//! by AWS is kept by logical id for the next update (`cluster::revert`).
+//! by AWS is kept by logical id for the next update (`apply::revert`).
 
 mod access;
 mod fields;
@@ -22,11 +22,11 @@ pub use groups::{is_workers, sizes, written_tags};
 
 use self::access::Opened;
 use self::fields::{Difference, field_and_value, put_tag};
+use crate::cluster::custom_template;
 use crate::cluster::expected::Expected;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::stack_groups;
 use crate::cluster::state::ClusterState;
-use crate::cluster::{custom_template, scaling};
 use crate::failure::{Failure, Message};
 use crate::path::Path;
 use crate::ports::{CallErrorKind, Group, Ports, Stack};
@@ -38,12 +38,6 @@ use crate::value::Value;
 /// What a look at the live cluster found.
 #[derive(Debug, Default)]
 pub struct Seen {
-    /// Whether the program decides the size of the worker group.
-    sizes_are_ours: bool,
-    /// Whether it decides the bounds alone, and the queries the size.
-    bounds_are_ours: bool,
-    /// The least sizes that the group may have then.
-    floors: BTreeSet<u32>,
     /// Whether the stack has a template of the user's.
     own: bool,
     /// Whether a group that was not answered is gone.
@@ -124,17 +118,11 @@ pub async fn look(
         let unread = Message::new("drift: groups were not compared: the template of the stack may not be read");
         return Ok(Vec::from_iter(inputs.uses_custom_template().then_some(unread)));
     };
-    let mut seen = Seen {
-        sizes_are_ours: !scaling::is_scaled(inputs),
-        bounds_are_ours: scaling::range(inputs).is_some() && !scaling::is_external(inputs),
-        floors: scaling::floors(inputs),
-        own: expected.is_own(),
-        ..Seen::default()
-    };
+    let mut seen = Seen { own: expected.is_own(), ..Seen::default() };
     match groups_of(ports, stack).await? {
         Ok(StackGroups { groups, all }) => {
             seen.all_groups = all;
-            groups::compare(ports, stack, state, &expected, &groups, &mut seen).await?;
+            groups::compare(ports, stack, inputs, state, &expected, &groups, &mut seen).await?;
         }
         Err(why) => seen.notes.push(Message::new(format!("drift: groups were not compared: {why}"))),
     }

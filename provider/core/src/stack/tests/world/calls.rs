@@ -5,6 +5,7 @@ use std::task::Poll;
 use async_trait::async_trait;
 
 use super::*;
+use crate::ports::Sizes;
 
 #[async_trait]
 impl CloudFormation for World {
@@ -176,7 +177,7 @@ impl AutoScaling for World {
         Err(error(CallErrorKind::Other, "DescribeAutoScalingGroups", "unused"))
     }
 
-    async fn set_sizes(&self, _: &str, _: u32, _: u32, _: u32) -> CallResult<()> {
+    async fn set_sizes(&self, _: &str, _: Sizes) -> CallResult<()> {
         Err(error(CallErrorKind::Other, "UpdateAutoScalingGroup", "unused"))
     }
 

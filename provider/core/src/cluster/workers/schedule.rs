@@ -9,8 +9,8 @@ use croner::Cron;
 use croner::parser::{CronParser, Seconds, Year};
 use starburst_schema::fields::ec2;
 
-use super::inputs::effective::Inputs;
-use super::scaling;
+use super::owner;
+use crate::cluster::inputs::effective::Inputs;
 use crate::path::Path;
 use crate::time::{Millis, Timestamp};
 use crate::value::Value;
@@ -126,8 +126,8 @@ fn occurrences(entry: &Entry) -> Option<impl Iterator<Item = DateTime<Utc>>> {
 /// Returns the least size that the group gets at a time. Where all workers leave when nobody asks, a number that is not above the
 /// usual one is left to the coordinator.
 fn least(inputs: &Inputs, entry: &Entry) -> u32 {
-    let usual = scaling::usual_floor(inputs).unwrap_or_default();
-    if scaling::stops_idle(inputs) && entry.workers <= usual { 0 } else { entry.workers }
+    let usual = owner::usual_floor(inputs).unwrap_or_default();
+    if owner::stops_idle(inputs) && entry.workers <= usual { 0 } else { entry.workers }
 }
 
 /// Returns the least size that the schedule gives the group now: by the newest of its times since the cluster was made. `None`

@@ -1,73 +1,13 @@
-//! Who sets the number of workers: the program, the queries between two bounds, or operators. And why scaling changed it
-//! last, read from AWS's own words. Calls nothing.
+//! Why scaling changed the number of workers last, as the group's activities tell it. No operation depends on it: where AWS
+//! does not answer, nothing is told.
 
-use std::collections::BTreeSet;
-
-use starburst_schema::Field;
 use starburst_schema::fields::ec2;
 
-use super::inputs::effective::Inputs;
-use super::schedule;
+use crate::cluster::stack_groups;
+use crate::ports::{Group, Ports};
 
 /// Logical ids of the alarms that change the number of workers, and what each of them says.
 const ALARMS: &[(&str, &str)] = &[("QueriesWait", "queries wait"), ("WorkersIdle", "workers are idle")];
-
-/// Bounds between which the number of workers follows the queries, both allowed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Range {
-    /// At least.
-    pub least: u32,
-    /// At most.
-    pub most: u32,
-}
-
-/// Returns the bounds of a cluster that scales by itself. `None` for any other, and where they are not known yet.
-#[must_use]
-pub fn range(inputs: &Inputs) -> Option<Range> {
-    let usual = usual_floor(inputs)?;
-    let least = if stops_idle(inputs) { 0 } else { usual };
-    Some(Range { least, most: bound(inputs, &ec2::AUTO_SCALING_MAX_WORKERS)? })
-}
-
-fn bound(inputs: &Inputs, field: &Field) -> Option<u32> {
-    u32::try_from(inputs.integer(field)?).ok()
-}
-
-/// Returns the least number of workers at times that the schedule does not name, while somebody asks.
-#[must_use]
-pub fn usual_floor(inputs: &Inputs) -> Option<u32> {
-    bound(inputs, &ec2::AUTO_SCALING_MIN_WORKERS)
-}
-
-/// Returns whether all workers leave when nobody asks.
-#[must_use]
-pub fn stops_idle(inputs: &Inputs) -> bool {
-    !inputs.is_absent(&ec2::AUTO_SCALING_IDLE_STOP)
-}
-
-/// Returns the least sizes that a group which scales by itself can have: the usual one, and those of the schedule.
-#[must_use]
-pub fn floors(inputs: &Inputs) -> BTreeSet<u32> {
-    range(inputs).map(|range| range.least).into_iter().chain(schedule::floors(inputs)).collect()
-}
-
-/// Returns whether the number of workers is the operators'.
-#[must_use]
-pub fn is_external(inputs: &Inputs) -> bool {
-    inputs.is(&ec2::WORKER_SCALING, "external")
-}
-
-/// Returns whether somebody else than the program sets the number of workers: an update keeps it then.
-#[must_use]
-pub fn is_scaled(inputs: &Inputs) -> bool {
-    is_external(inputs) || range(inputs).is_some()
-}
-
-/// Returns this number of workers as far as the bounds allow it.
-#[must_use]
-pub fn within(inputs: &Inputs, workers: u32) -> u32 {
-    range(inputs).map_or(workers, |range| workers.min(range.most).max(range.least.min(range.most)))
-}
 
 /// What a change by the schedule says.
 const SCHEDULED: &str = "the schedule";
@@ -106,8 +46,7 @@ impl std::fmt::Display for SizeChange {
 /// Source: EC2 Auto Scaling user guide, verify a scaling activity; `At TIME a monitor alarm NAME in state ALARM triggered
 /// policy NAME changing the desired capacity from 1 to 2.` And of a scheduled action: `At TIME a scheduled action update of
 /// AutoScalingGroup constraints to min: 4, max: 9, desired: 4 changing the desired capacity from 1 to 4.`
-#[must_use]
-pub fn last_change(causes: &[String]) -> Option<SizeChange> {
+fn last_change(causes: &[String]) -> Option<SizeChange> {
     causes.iter().find_map(|cause| change(cause))
 }
 
@@ -125,25 +64,33 @@ fn change(cause: &str) -> Option<SizeChange> {
     Some(SizeChange { from: from.parse().ok()?, to: to.parse().ok()?, at: at.to_owned(), why, hindered: None })
 }
 
+/// Returns the newest change of a worker group: one call, and another one if instances are missing.
+pub async fn of_group(ports: Ports<'_>, group: &Group) -> Option<SizeChange> {
+    let causes = ports.auto_scaling.causes(&group.name).await.ok()?;
+    let change = last_change(&causes)?;
+    if group.instances.len() >= group.desired as usize {
+        return Some(change);
+    }
+    let failed = ports.auto_scaling.failed_activities(&group.name).await.unwrap_or_default();
+    Some(match failed.first() {
+        Some(reason) => change.hindered_by(reason),
+        None => change,
+    })
+}
+
+/// Returns the newest change of the worker group of a stack, by its name or ARN: one call, and three more if its
+/// workers follow the queries.
+pub async fn last_size_change(ports: Ports<'_>, stack: &str) -> Option<SizeChange> {
+    let stack = ports.cloud_formation.describe_stack(stack).await.ok()??;
+    let bound = ec2::AUTO_SCALING_MAX_WORKERS.parameter?.name;
+    stack.parameters.get(bound).filter(|bound| !bound.is_empty())?;
+    let workers = stack_groups::workers(ports, &stack).await.ok()??;
+    of_group(ports, &workers).await
+}
+
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
-    use super::{Range, is_scaled, last_change, range, within};
-    use crate::cluster::Inputs;
-
-    fn scaled(least: u32, most: u32) -> Inputs {
-        Inputs::from(&json!({ "ec2": { "autoScaling": { "minWorkers": least, "maxWorkers": most } } }))
-    }
-
-    #[test]
-    fn a_number_stays_between_the_bounds() {
-        let inputs = scaled(2, 6);
-        assert_eq!(range(&inputs), Some(Range { least: 2, most: 6 }));
-        assert_eq!([1, 2, 5, 9].map(|workers| within(&inputs, workers)), [2, 2, 5, 6]);
-        let fixed = Inputs::from(&json!({ "ec2": { "workerCount": 3 } }));
-        assert_eq!((within(&fixed, 9), is_scaled(&fixed), is_scaled(&inputs)), (9, false, true));
-    }
+    use super::last_change;
 
     #[test]
     fn the_reason_is_read_from_the_cause_of_an_activity() {
