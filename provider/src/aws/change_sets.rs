@@ -2,10 +2,10 @@
 
 use async_trait::async_trait;
 use aws_sdk_cloudformation::operation::create_change_set::builders::CreateChangeSetFluentBuilder;
-use aws_sdk_cloudformation::types::{self, ChangeSetType, EventFilter};
+use aws_sdk_cloudformation::types::{self, ChangeSetType, DeploymentMode, EventFilter, Parameter, Tag};
 use starburst_core::ports::{
-    CallErrorKind, CallResult, ChangeDetail, ChangeSetPage, ChangeSetSummary, ChangeSets, OnFailure, RequestText,
-    ResourceChange, StackRequest, TemplateSource, ValidationFinding,
+    CallErrorKind, CallResult, ChangeDetail, ChangeSetPage, ChangeSetSummary, ChangeSets, NotReverted, OnFailure,
+    RequestText, ResourceChange, Stack, StackRequest, TemplateSource, ValidationFinding,
 };
 
 use super::cloudformation::CloudFormationClient;
@@ -19,6 +19,14 @@ fn summary(summary: types::ChangeSetSummary) -> ChangeSetSummary {
         name: summary.change_set_name.unwrap_or_default(),
         status: summary.status.map(|status| status.as_str().to_owned()).unwrap_or_default(),
         execution: summary.execution_status.map(|status| status.as_str().to_owned()).unwrap_or_default(),
+    }
+}
+
+fn not_reverted(logical_id: &str, ignored: types::ResourceDriftIgnoredAttribute) -> NotReverted {
+    let path = ignored.path.unwrap_or_default();
+    NotReverted {
+        property: format!("{logical_id}{}", path.strip_prefix("/Properties").unwrap_or(&path)),
+        reason: ignored.reason.map(|reason| reason.as_str().to_owned()).unwrap_or_default(),
     }
 }
 
@@ -42,8 +50,11 @@ impl CloudFormationClient {
     }
 
     fn change(&self, change: types::ResourceChange) -> ResourceChange {
+        let logical_id = change.logical_resource_id.unwrap_or_default();
+        let ignored = change.resource_drift_ignored_attributes.unwrap_or_default();
         ResourceChange {
-            logical_id: change.logical_resource_id.unwrap_or_default(),
+            not_reverted: ignored.into_iter().map(|ignored| not_reverted(&logical_id, ignored)).collect(),
+            logical_id,
             resource_type: change.resource_type.unwrap_or_default(),
             action: change.action.map(|action| action.as_str().to_owned()).unwrap_or_default(),
             replacement: change.replacement.map(|replaced| replaced.as_str().to_owned()).unwrap_or_default(),
@@ -109,6 +120,25 @@ impl ChangeSets for CloudFormationClient {
         answer.map(drop).map_err(|error| self.failures.call("CreateChangeSet", &error))
     }
 
+    async fn create_revert(&self, stack: &Stack, name: &str) -> CallResult<()> {
+        let previous = |key: &String| Parameter::builder().parameter_key(key).use_previous_value(true).build();
+        let tags = stack.tags.iter().map(|(key, value)| Tag::builder().key(key).value(value).build()).collect();
+        let capabilities = stack.capabilities.iter().map(|name| types::Capability::from(name.as_str())).collect();
+        let call = self.client.create_change_set().stack_name(&stack.id).change_set_name(name).client_token(name);
+        let answer = call
+            .change_set_type(ChangeSetType::Update)
+            .deployment_mode(DeploymentMode::RevertDrift)
+            .use_previous_template(true)
+            .set_parameters(Some(stack.parameters.keys().map(previous).collect()))
+            .set_tags(Some(tags))
+            .set_capabilities(Some(capabilities))
+            .set_role_arn(stack.role_arn.clone())
+            .set_notification_arns(Some(stack.notification_arns.clone()))
+            .send()
+            .await;
+        answer.map(drop).map_err(|error| self.failures.call("CreateChangeSet", &error))
+    }
+
     async fn change_set_template(&self, stack_id: &str, name: &str) -> CallResult<String> {
         let call = self.client.get_template().stack_name(stack_id).change_set_name(name);
         let answer = call.template_stage(types::TemplateStage::Original).send().await;
@@ -141,21 +171,26 @@ impl ChangeSets for CloudFormationClient {
             status: answer.status.map(|status| status.as_str().to_owned()).unwrap_or_default(),
             execution: answer.execution_status.map(|status| status.as_str().to_owned()).unwrap_or_default(),
             reason: self.redact(answer.status_reason),
+            reverts_drift: answer.deployment_mode == Some(DeploymentMode::RevertDrift),
             changes: changes.map(|change| self.change(change)).collect(),
-            next: answer.next_token,
+            next: answer.next_token.filter(|token| !token.is_empty()),
         }))
     }
 
-    async fn execute_change_set(&self, stack_id: &str, name: &str, request: &StackRequest) -> CallResult<()> {
+    async fn execute_change_set(&self, stack_id: &str, name: &str, request: Option<&StackRequest>) -> CallResult<()> {
         let call = self.client.execute_change_set().stack_name(stack_id).change_set_name(name);
-        let answer = call
-            .client_request_token(&request.token)
-            // AWS refuses it beside the `OnStackFailure` of a first change set.
-            .set_disable_rollback(wire::disable_rollback(request).filter(|_| request.on_failure != OnFailure::Delete))
-            .set_retain_except_on_create(wire::retain_except_on_create(request))
-            .send()
-            .await;
-        answer.map(drop).map_err(|error| self.failures.call("ExecuteChangeSet", &error))
+        let call = match request {
+            Some(request) => call
+                .client_request_token(&request.token)
+                // AWS refuses it beside the `OnStackFailure` of a first change set.
+                .set_disable_rollback(
+                    wire::disable_rollback(request).filter(|_| request.on_failure != OnFailure::Delete),
+                )
+                .set_retain_except_on_create(wire::retain_except_on_create(request)),
+            // The default of this call is said to be true, and the stack would stay half changed.
+            None => call.client_request_token(name).disable_rollback(false),
+        };
+        call.send().await.map(drop).map_err(|error| self.failures.call("ExecuteChangeSet", &error))
     }
 
     async fn delete_change_set(&self, stack_id: &str, name: &str) -> CallResult<()> {

@@ -6,9 +6,8 @@ use aws_sdk_cloudformation::Client;
 use aws_sdk_cloudformation::primitives::DateTime;
 use aws_sdk_cloudformation::types::{self, TemplateStage};
 use starburst_core::ports::{
-    CallError, CallErrorKind, CallResult, ChangeSetState, CloudFormation, DeleteRequest, DriftDetection, EventPage,
-    RequestText, ResourceDrift, Stack, StackEvent, StackRequest, StackResource, SummaryOf, TemplateSource,
-    TemplateSummary, Updated,
+    CallError, CallErrorKind, CallResult, CloudFormation, DeleteRequest, DriftDetection, EventPage, RequestText,
+    ResourceDrift, Stack, StackEvent, StackRequest, StackResource, SummaryOf, TemplateSource, TemplateSummary, Updated,
 };
 use starburst_core::time::Timestamp;
 
@@ -286,22 +285,6 @@ impl CloudFormation for CloudFormationClient {
 
     async fn resource_drifts(&self, stack_id: &str) -> CallResult<Vec<ResourceDrift>> {
         drift::resources(&self.client, &self.failures, stack_id).await
-    }
-
-    async fn create_revert(&self, stack: &Stack, name: &str, token: &str) -> CallResult<()> {
-        drift::create_revert(&self.client, &self.failures, stack, (name, token)).await
-    }
-
-    async fn change_set(&self, stack_id: &str, name: &str) -> CallResult<Option<ChangeSetState>> {
-        drift::change_set(&self.client, &self.failures, stack_id, name).await
-    }
-
-    async fn execute_change_set(&self, stack_id: &str, name: &str, token: &str) -> CallResult<()> {
-        drift::execute(&self.client, &self.failures, stack_id, name, token).await
-    }
-
-    async fn delete_change_set(&self, stack_id: &str, name: &str) -> CallResult<()> {
-        drift::delete(&self.client, &self.failures, stack_id, name).await
     }
 }
 

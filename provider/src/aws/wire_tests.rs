@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use starburst_core::ports::{
-    AutoScaling, CallErrorKind, CloudFormation, Compute, Identity, ObjectStore, OnFailure, ParameterValue,
+    AutoScaling, CallErrorKind, ChangeSets, CloudFormation, Compute, Identity, ObjectStore, OnFailure, ParameterValue,
     StackRequest, TemplateSource, Updated,
 };
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -174,7 +174,7 @@ async fn an_update_gives_every_list_even_when_it_is_empty() {
 async fn a_drift_aware_change_set_is_rolled_back_when_it_fails() {
     let server = Canned::new(200, "<ExecuteChangeSetResponse/>").await;
     let aws = server.aws().await;
-    assert_eq!(aws.cloud_formation.execute_change_set("stack", "set", "token-1").await, Ok(()));
+    assert_eq!(aws.cloud_formation.execute_change_set("stack", "token-1", None).await, Ok(()));
     let body = server.sent().pop().expect("a request");
     assert!(body.contains("DisableRollback=false"), "{body}");
 }

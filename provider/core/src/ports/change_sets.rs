@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use super::{CallResult, StackRequest, not_offered};
+use super::{CallResult, Stack, StackRequest, not_offered};
 
 /// A change set as ListChangeSets shows it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -28,6 +28,8 @@ pub struct ChangeSetPage {
     pub execution: String,
     /// AWS's words on the status; empty for none.
     pub reason: String,
+    /// Whether AWS compared with what exists. Regions without drift-aware change sets do not.
+    pub reverts_drift: bool,
     /// Changes of this page.
     pub changes: Vec<ResourceChange>,
     /// Where the next page begins.
@@ -49,6 +51,23 @@ pub struct ResourceChange {
     pub policy: String,
     /// Why.
     pub details: Vec<ChangeDetail>,
+    /// Drift that AWS leaves as it is.
+    pub not_reverted: Vec<NotReverted>,
+}
+
+/// A property that differs from the template, and that AWS leaves as it is when it reverts drift.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct NotReverted {
+    /// As `LogicalId/Property`.
+    pub property: String,
+    /// `MANAGED_BY_AWS`, `WRITE_ONLY_PROPERTY` or `SENSITIVE_PROPERTY`.
+    pub reason: String,
+}
+
+impl std::fmt::Display for NotReverted {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} ({})", self.property, self.reason)
+    }
 }
 
 /// One reason for a change of a resource.
@@ -106,6 +125,11 @@ pub trait ChangeSets: Send + Sync {
     async fn create_first_change_set(&self, _stack: &str, _name: &str, _request: &StackRequest) -> CallResult<()> {
         not_offered("cloudformation:CreateChangeSet")
     }
+    /// CreateChangeSet that compares with what exists (`DeploymentMode=REVERT_DRIFT`) and leaves template, parameters
+    /// and tags of the stack as they are. The name is its token too.
+    async fn create_revert(&self, _stack: &Stack, _name: &str) -> CallResult<()> {
+        not_offered("cloudformation:CreateChangeSet")
+    }
     /// Returns the template of a change set as CloudFormation read it.
     async fn change_set_template(&self, _stack_id: &str, _name: &str) -> CallResult<String> {
         not_offered("cloudformation:GetTemplate")
@@ -119,8 +143,9 @@ pub trait ChangeSets: Send + Sync {
         values: bool,
         next: Option<&str>,
     ) -> CallResult<Option<ChangeSetPage>>;
-    /// ExecuteChangeSet. `request` gives the token and what happens to a failure.
-    async fn execute_change_set(&self, stack_id: &str, name: &str, request: &StackRequest) -> CallResult<()>;
+    /// ExecuteChangeSet. `request` gives the token and what happens to a failure. A revert has none: its name is the
+    /// token, and a failure is rolled back.
+    async fn execute_change_set(&self, stack_id: &str, name: &str, request: Option<&StackRequest>) -> CallResult<()>;
     /// DeleteChangeSet; one that is gone is fine.
     async fn delete_change_set(&self, stack_id: &str, name: &str) -> CallResult<()>;
     /// Returns findings of early validation (DescribeEvents), all pages: of a change set, or of the newest operation of
@@ -144,7 +169,7 @@ impl ChangeSets for NoChangeSets {
     async fn change_set(&self, _: &str, _: &str, _: bool, _: Option<&str>) -> CallResult<Option<ChangeSetPage>> {
         unreachable!("no change sets here")
     }
-    async fn execute_change_set(&self, _: &str, _: &str, _: &StackRequest) -> CallResult<()> {
+    async fn execute_change_set(&self, _: &str, _: &str, _: Option<&StackRequest>) -> CallResult<()> {
         unreachable!("no change sets here")
     }
     async fn delete_change_set(&self, _: &str, _: &str) -> CallResult<()> {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 
-use super::{CallResult, ChangeSetState, DriftDetection, ResourceDrift, SummaryOf, TemplateSummary, not_offered};
+use super::{CallResult, DriftDetection, ResourceDrift, SummaryOf, TemplateSummary, not_offered};
 use crate::time::Timestamp;
 
 /// The value of a parameter in a request.
@@ -275,22 +275,5 @@ pub trait CloudFormation: Send + Sync {
     /// Returns what the newest detection found, all pages.
     async fn resource_drifts(&self, _stack_id: &str) -> CallResult<Vec<ResourceDrift>> {
         not_offered("cloudformation:DescribeStackResourceDrifts")
-    }
-    /// CreateChangeSet that compares with what exists (`DeploymentMode=REVERT_DRIFT`) and leaves template, parameters
-    /// and tags of the stack as they are.
-    async fn create_revert(&self, _stack: &Stack, _name: &str, _token: &str) -> CallResult<()> {
-        not_offered("cloudformation:CreateChangeSet")
-    }
-    /// DescribeChangeSet without its changes; `None` when there is none of that name.
-    async fn change_set(&self, _stack_id: &str, _name: &str) -> CallResult<Option<ChangeSetState>> {
-        not_offered("cloudformation:DescribeChangeSet")
-    }
-    /// ExecuteChangeSet.
-    async fn execute_change_set(&self, _stack_id: &str, _name: &str, _token: &str) -> CallResult<()> {
-        not_offered("cloudformation:ExecuteChangeSet")
-    }
-    /// DeleteChangeSet; an absent one is fine.
-    async fn delete_change_set(&self, _stack_id: &str, _name: &str) -> CallResult<()> {
-        not_offered("cloudformation:DeleteChangeSet")
     }
 }

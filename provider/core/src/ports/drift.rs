@@ -1,4 +1,4 @@
-//! What drift is found and reverted with: CloudFormation's own detection, drift-aware change sets, and the live rules
+//! What drift is found with: CloudFormation's own detection, and the live rules
 //! and launch data of EC2. Plain data; knows no call.
 
 /// How far a drift detection is.
@@ -32,36 +32,6 @@ pub struct PropertyDifference {
     pub expected: String,
     /// The live value as text.
     pub actual: String,
-}
-
-/// A change set as far as its maker needs to know.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct ChangeSetState {
-    /// `CREATE_PENDING`, `CREATE_IN_PROGRESS`, `CREATE_COMPLETE`, `FAILED`, …
-    pub status: String,
-    /// AWS's words.
-    pub reason: String,
-    /// Execution status: `AVAILABLE` when it can be executed.
-    pub execution: String,
-    /// Whether AWS compares with what exists; absent from places that do not know drift-aware change sets.
-    pub reverts_drift: bool,
-    /// Drift that AWS leaves as it is.
-    pub left: Vec<NotReverted>,
-}
-
-/// A property that differs from the template, and that AWS leaves as it is when it reverts drift.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct NotReverted {
-    /// As `LogicalId/Property`.
-    pub property: String,
-    /// `MANAGED_BY_AWS`, `WRITE_ONLY_PROPERTY` or `SENSITIVE_PROPERTY`.
-    pub reason: String,
-}
-
-impl std::fmt::Display for NotReverted {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} ({})", self.property, self.reason)
-    }
 }
 
 /// A security group of a stack with what it lets in.

@@ -103,7 +103,7 @@ async fn perform(ports: Ports<'_>, step: Step) -> Reply {
         Step::Template(stack, name) => Reply::Template(sets.change_set_template(&stack, &name).await),
         Step::RemoveChangeSet(stack, name) => Reply::Done(sets.delete_change_set(&stack, &name).await),
         Step::ExecuteChangeSet(stack, name, request) => {
-            Reply::Done(sets.execute_change_set(&stack, &name, &request).await)
+            Reply::Done(sets.execute_change_set(&stack, &name, Some(&request)).await)
         }
         Step::Findings(id) => Reply::Findings(sets.validation_findings(&id).await),
     }

@@ -6,6 +6,7 @@
 
 pub mod arn;
 pub mod change_set;
+pub mod change_set_wait;
 pub mod diagnosis;
 mod driver;
 pub mod events;

@@ -6,16 +6,13 @@ use std::collections::BTreeSet;
 use starburst_schema::FIELDS;
 use starburst_schema::fields::{alluxio, stack as stack_fields};
 
-use super::assets::Upload;
-use super::update_request::{self, Update};
+use super::update_request::Update;
 use crate::cluster::api::{ChangeSetPreview, Plan};
 use crate::cluster::diagnosis;
-use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::interruption::unless_cancelled;
 use crate::failure::{Failure, Message};
 use crate::path::Path;
-use crate::ports::{ChangeDetail, ResourceChange};
+use crate::ports::{ChangeDetail, ResourceChange, StackRequest};
 use crate::stack::{self, ChangeSetUse, Fields, Goal, Operation, Outcome, Prepared, Shown};
 use crate::template;
 use crate::time::Millis;
@@ -37,9 +34,8 @@ pub fn is_wanted(inputs: &Inputs) -> bool {
 ///
 /// # Errors
 /// What early validation refuses, and whatever kept CloudFormation from making or showing it.
-pub async fn preview(update: Update<'_>, facts: &Facts, renew: bool) -> Result<ChangeSetPreview, Failure> {
+pub async fn preview(update: Update<'_>, request: StackRequest, renew: bool) -> Result<ChangeSetPreview, Failure> {
     let ports = update.context.ports;
-    let (request, _) = unless_cancelled(ports, update_request::build(update, facts, Upload::Template)).await?;
     let fields = diagnosis::fields_of(update.inputs);
     let operation = Operation {
         id: Some(update.prior.id.clone()),

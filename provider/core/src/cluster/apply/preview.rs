@@ -43,14 +43,6 @@ pub async fn preview(
         let facts = unless_cancelled(ports, preflight::preflight(context, prior, inputs, &plan)).await?;
         plan.notes.extend(notes::of_older_types(&facts.newer_types));
         plan.notes.extend(custom_template::preview_notes(facts.own.as_ref(), prior, inputs, &plan));
-        if let (Some(prior), Some(before)) = (prior, &facts.before) {
-            let update = Update { context, prior, inputs, plan: &plan, scaled: scaled.as_ref() };
-            let building = update_request::build(update, &facts, Upload::No);
-            let (request, state) = unless_cancelled(ports, building).await?;
-            let (own, region) = (facts.own.as_ref(), ports.identity.region());
-            let lines = custom_template::exchanged(before, own, state.template_version, &request, &region);
-            plan.notes.extend(lines);
-        }
         status_notice = match prior {
             Some(prior) if plan.replace.is_empty() => {
                 unless_cancelled(ports, status_notice::of_update(ports, prior, inputs)).await?
@@ -62,9 +54,20 @@ pub async fn preview(
             )),
             None => status_notice::of_leftover(facts.leftover.as_deref(), inputs),
         };
-        if let Some(prior) = prior.filter(|_| plan.replace.is_empty() && change_set::is_wanted(inputs)) {
+        let by_change_set = plan.replace.is_empty() && change_set::is_wanted(inputs);
+        if let Some(prior) = prior.filter(|_| by_change_set || facts.before.is_some()) {
             let update = Update { context, prior, inputs, plan: &plan, scaled: scaled.as_ref() };
-            change_set = change_set::preview(update, &facts, usage == PreviewUse::Shown).await?;
+            let upload = if by_change_set { Upload::Template } else { Upload::No };
+            let (request, state) = unless_cancelled(ports, update_request::build(update, &facts, upload)).await?;
+            let (own, region) = (facts.own.as_ref(), ports.identity.region());
+            let exchanged = facts
+                .before
+                .as_ref()
+                .map(|before| custom_template::exchanged(before, own, state.template_version, &request, &region));
+            if by_change_set {
+                change_set = change_set::preview(update, request, usage == PreviewUse::Shown).await?;
+            }
+            plan.notes.extend(exchanged.unwrap_or_default());
         }
         warnings = facts.warnings;
     }

@@ -15,7 +15,9 @@ use crate::cluster::state::ClusterState;
 use crate::cluster::workers::after_update::Lost;
 use crate::cluster::workers::owner::Owner;
 use crate::failure::{Advice, Client, Failure, FailureKind, Message};
-use crate::ports::{ChangeSetState, Ports, Progress, Stack, until_cancelled};
+use crate::ports::{ChangeSetPage, Ports, Progress, Stack, until_cancelled};
+use crate::stack::change_set::Readiness;
+use crate::stack::change_set_wait::Wait;
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
 use crate::stack::{Followed, Follower, PendingOperation};
@@ -103,33 +105,32 @@ async fn revert(
         return Ok(None);
     }
     ports.progress.report(Progress::Info(Message::new(format!("reverting drift of {which} by a change set"))));
-    let token = format!("{NAME}-{}", ports.clock.now().0);
-    let name = token.as_str();
+    let name = &format!("{NAME}-{}", ports.clock.now().0);
     remove_leftovers(ports, stack).await;
-    if let Err(error) = ports.cloud_formation.create_revert(stack, name, &token).await {
+    if let Err(error) = ports.change_sets.create_revert(stack, name).await {
         if error.kind.is_passing() {
             return Err(from_call(&error));
         }
         told(format!("drift of {which} is not reverted: CloudFormation makes no such change set: {}", error.message));
         return Ok(None);
     }
-    let left: BTreeSet<String> = match made(ports, stack, name).await {
-        Ok(set) if set.execution == "AVAILABLE" && set.reverts_drift => {
-            if !set.left.is_empty() {
-                let left: Vec<String> = set.left.iter().map(ToString::to_string).collect();
+    let left: BTreeSet<String> = match Wait::run(ports, &stack.id, name, MAKING).await {
+        Ok(set) if set.readiness == Readiness::Ready && set.page.reverts_drift => {
+            let left: Vec<_> = set.changes.into_iter().flat_map(|change| change.not_reverted).collect();
+            if !left.is_empty() {
+                let left: Vec<String> = left.iter().map(ToString::to_string).collect();
                 told(format!("CloudFormation does not bring back {}: change it by hand", left.join(", ")));
             }
-            set.left.into_iter().map(|left| left.property).collect()
+            left.into_iter().map(|left| left.property).collect()
         }
         other => {
-            let deleted = ports.cloud_formation.delete_change_set(&stack.id, name).await;
+            let deleted = ports.change_sets.delete_change_set(&stack.id, name).await;
             if let Err(error) = deleted {
                 told(format!("change set {name} stays: {}", error.message));
             }
-            let set = other?;
-            let nothing = set.reason.contains("didn't contain changes") || set.reason.contains("No updates are to be");
-            if !(nothing && set.reverts_drift) {
-                told(format!("drift of {which} is not reverted: {}", words(&set)));
+            let set = other.map_err(|error| from_call(&error))?;
+            if set.readiness != Readiness::Nothing || !set.page.reverts_drift {
+                told(format!("drift of {which} is not reverted: {}", words(&set.page)));
                 return Ok(None);
             }
             let back = format!("drift of {which} is gone: CloudFormation found nothing to revert");
@@ -137,7 +138,7 @@ async fn revert(
             return Ok(Some(state.not_reverted.clone()));
         }
     };
-    let executed = ports.cloud_formation.execute_change_set(&stack.id, name, &token).await;
+    let executed = ports.change_sets.execute_change_set(&stack.id, name, None).await;
     executed.map_err(|error| from_call(&error))?;
     drift::pause(ports).await?;
     let now = ports.clock.now();
@@ -161,29 +162,13 @@ async fn revert(
 async fn remove_leftovers(ports: Ports<'_>, stack: &Stack) {
     let all = ports.change_sets.change_sets(&stack.id).await.unwrap_or_default();
     for set in all.iter().filter(|set| set.name.starts_with(NAME) && set.execution == "AVAILABLE") {
-        let _ = ports.cloud_formation.delete_change_set(&stack.id, &set.name).await;
+        let _ = ports.change_sets.delete_change_set(&stack.id, &set.name).await;
     }
 }
 
-fn words(set: &ChangeSetState) -> String {
+fn words(set: &ChangeSetPage) -> String {
     if !set.reverts_drift {
         return "this region does not know change sets that compare with what exists".to_owned();
     }
     format!("the change set is {} {}", set.status, set.reason)
-}
-
-/// Waits until a change set is made, or cannot be.
-async fn made(ports: Ports<'_>, stack: &Stack, name: &str) -> Result<ChangeSetState, Failure> {
-    let until = Timestamp(ports.clock.now().0 + MAKING.0);
-    loop {
-        match ports.cloud_formation.change_set(&stack.id, name).await {
-            Ok(Some(set)) if !set.status.ends_with("_PENDING") && !set.status.ends_with("_IN_PROGRESS") => {
-                return Ok(set);
-            }
-            Ok(set) if ports.clock.now() >= until => return Ok(set.unwrap_or_default()),
-            Err(error) if !error.kind.is_passing() || ports.clock.now() >= until => return Err(from_call(&error)),
-            Ok(_) | Err(_) => {}
-        }
-        drift::pause(ports).await?;
-    }
 }

@@ -8,6 +8,7 @@ use crate::ports::{
     ValidationFinding,
 };
 use crate::stack::change_set::{self, ChangeSet, ChangeSetUse, Prepared, Readiness};
+use crate::stack::change_set_wait::{Next, Wait};
 use crate::stack::diagnosis::call_failure::{from_call_while, has_moved};
 use crate::stack::diagnosis::failures;
 use crate::stack::events::Feed;
@@ -17,10 +18,6 @@ use crate::time::{Millis, Timestamp};
 
 /// Calls made anew at most when AWS is busy or no answer comes.
 const MOST_ATTEMPTS: u32 = 6;
-/// Pages read at most. Source: 500 resources per template, some of which need a page of their own.
-const MOST_PAGES: usize = 600;
-/// How long a change set that is being made is looked at every second; then less often.
-const SOON: Millis = Millis(15_000);
 
 /// Why an operation goes by change set.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -43,7 +40,7 @@ pub(super) enum Stage {
     /// CreateChangeSet.
     Make,
     /// DescribeChangeSet until it is made, then page by page.
-    Read { values: bool, next: Option<String> },
+    Read,
     /// GetTemplate, for the text that CloudFormation found in the bucket.
     Compare,
     /// What early validation found.
@@ -70,10 +67,7 @@ pub(super) struct Preparing {
     stage: Stage,
     set: ChangeSet,
     request: Box<StackRequest>,
-    began: Timestamp,
-    pages: usize,
-    readiness: Readiness,
-    reason: String,
+    wait: Wait,
     /// Made in this run, and therefore seen by nobody.
     unseen: bool,
     /// How often it was not there when it was read.
@@ -91,7 +85,7 @@ impl Preparing {
                 Step::MakeFirstChangeSet(stack, name, self.request.clone())
             }
             Stage::Make => Step::MakeChangeSet(stack, name, self.request.clone()),
-            Stage::Read { values, next } => Step::ChangeSet(stack, name, *values, next.clone()),
+            Stage::Read => Step::ChangeSet(stack, name, self.wait.values, self.wait.next.clone()),
             Stage::Findings => Step::Findings(self.set.id.clone()),
             Stage::Compare => Step::Template(stack, name),
             // The empty stack goes with its change set.
@@ -130,10 +124,7 @@ impl Machine {
             stage,
             set,
             request: Box::new(request),
-            began: now,
-            pages: 0,
-            readiness: Readiness::Pending,
-            reason: String::new(),
+            wait: Wait::new(now, self.previews()),
             unseen: false,
             vanished: 0,
         }));
@@ -184,9 +175,9 @@ impl Machine {
         }
     }
 
-    fn make_or_read(&mut self, preparing: Box<Preparing>, make: bool) {
-        let values = self.previews();
-        self.go(preparing, if make { Stage::Make } else { Stage::Read { values, next: None } });
+    fn make_or_read(&mut self, mut preparing: Box<Preparing>, make: bool) {
+        (preparing.wait.values, preparing.wait.next) = (self.previews(), None);
+        self.go(preparing, if make { Stage::Make } else { Stage::Read });
     }
 
     fn done(&mut self, now: Timestamp, mut preparing: Box<Preparing>, answer: CallResult<()>) {
@@ -272,45 +263,27 @@ impl Machine {
         if preparing.purpose == Purpose::Create {
             self.operation.unconfirmed = Some(page.stack_id.clone());
         }
-        preparing.readiness = change_set::readiness(&page);
         preparing.set.id.clone_from(&page.id);
-        preparing.reason.clone_from(&page.reason);
-        let hides_why = page.status == "FAILED" && change_set::is_incomplete(&page);
-        match preparing.readiness {
-            // With values the warning stands where the reason would.
-            _ if hides_why && matches!(preparing.stage, Stage::Read { values: true, .. }) => {
-                self.go(preparing, Stage::Read { values: false, next: None });
-            }
-            Readiness::Pending => {
-                let every = if now - preparing.began < SOON { Millis(1_000) } else { Millis(3_000) };
+        match (preparing.wait.take(now, page), preparing.wait.readiness) {
+            (Next::At(time), _) => {
                 self.phase = Phase::Prepare(preparing);
-                self.call_at(now + every);
+                self.call_at(time);
             }
-            Readiness::Ready => self.take_page(preparing, page),
+            (Next::Now, _) | (_, Readiness::Pending) => self.phase = Phase::Prepare(preparing),
+            (Next::Done, Readiness::Ready) => self.read(preparing),
             // The old template in the place of the new one would change nothing, too.
-            Readiness::Nothing => self.compare(preparing),
-            Readiness::Invalid => self.go(preparing, Stage::Findings),
-            Readiness::Unusable => {
-                let failure = failures::no_change_set(&self.operation, &preparing.reason);
+            (Next::Done, Readiness::Nothing) => self.compare(preparing),
+            (Next::Done, Readiness::Invalid) => self.go(preparing, Stage::Findings),
+            (Next::Done, Readiness::Unusable) => {
+                let failure = failures::no_change_set(&self.operation, &preparing.wait.page.reason);
                 self.go(preparing, Stage::Discard(Box::new(End::Failed(failure))));
             }
         }
     }
 
-    fn take_page(&mut self, mut preparing: Box<Preparing>, page: ChangeSetPage) {
-        let Stage::Read { values, .. } = preparing.stage else { return self.phase = Phase::Prepare(preparing) };
-        let incomplete = values && change_set::is_incomplete(&page);
-        preparing.pages += 1;
-        change_set::merge(&mut preparing.set.changes, page.changes);
-        match page.next {
-            Some(next) if preparing.pages < MOST_PAGES => self.go(preparing, Stage::Read { values, next: Some(next) }),
-            _ if incomplete => self.go(preparing, Stage::Read { values: false, next: None }),
-            _ => self.read(preparing),
-        }
-    }
-
     /// Judges the change set once all pages are read.
-    fn read(&mut self, preparing: Box<Preparing>) {
+    fn read(&mut self, mut preparing: Box<Preparing>) {
+        preparing.set.changes = std::mem::take(&mut preparing.wait.changes);
         let beyond = match &self.operation.change_set {
             ChangeSetUse::Execute(shown) if preparing.unseen => change_set::beyond(&preparing.set.changes, shown),
             _ => Vec::new(),
@@ -341,7 +314,7 @@ impl Machine {
     }
 
     fn accept(&mut self, preparing: Box<Preparing>) {
-        let stage = match preparing.readiness {
+        let stage = match preparing.wait.readiness {
             Readiness::Nothing => Stage::Discard(Box::new(End::NothingToDo)),
             _ if self.previews() => Stage::Findings,
             _ => Stage::Execute,
@@ -353,8 +326,8 @@ impl Machine {
     /// itself says whether it is valid.
     fn findings(&mut self, mut preparing: Box<Preparing>, answer: CallResult<Vec<ValidationFinding>>) {
         preparing.set.findings = answer.unwrap_or_default();
-        if preparing.readiness == Readiness::Invalid {
-            let failure = failures::invalid(&self.operation, &preparing.reason, &preparing.set.findings);
+        if preparing.wait.readiness == Readiness::Invalid {
+            let failure = failures::invalid(&self.operation, &preparing.wait.page.reason, &preparing.set.findings);
             return self.go(preparing, Stage::Discard(Box::new(End::Failed(failure))));
         }
         self.previewed(Prepared::Made(Box::new(preparing.set)));

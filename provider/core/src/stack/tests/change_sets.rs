@@ -79,7 +79,8 @@ impl ChangeSets for World {
         .await
     }
 
-    async fn execute_change_set(&self, stack: &str, name: &str, request: &StackRequest) -> CallResult<()> {
+    async fn execute_change_set(&self, stack: &str, name: &str, request: Option<&StackRequest>) -> CallResult<()> {
+        let request = request.expect("the engine reverts nothing");
         self.play("ExecuteChangeSet", |state| {
             let known = state.sets.iter().any(|set| set.name == name && set.execution == "AVAILABLE");
             let Some(at) = state.find(stack).filter(|_| known) else {
