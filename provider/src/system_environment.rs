@@ -127,7 +127,6 @@ fn aws_config(config: &Value) -> AwsConfig {
         use_fips: flag(config, "useFipsEndpoint"),
         use_dual_stack: flag(config, "useDualstackEndpoint"),
         http_proxy: text(config, "httpProxy"),
-        no_proxy: None,
         ca_bundle: text(config, "customCaBundle").map(PathBuf::from),
     }
 }
@@ -157,7 +156,6 @@ fn assume_role(config: &Value) -> Option<AssumeRole> {
         session_name: text(config, "assumeRole.sessionName"),
         external_id: text(config, "assumeRole.externalId"),
         duration: seconds.map(Duration::from_secs),
-        ..AssumeRole::default()
     })
 }
 

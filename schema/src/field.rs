@@ -384,19 +384,19 @@ impl Field {
         self.parameter = Some(parameter);
         self
     }
-    /// Returns offered under Terraform only.
+    /// Offers the field under Terraform only.
     #[must_use]
     pub const fn terraform_only(mut self) -> Self {
         self.clients = Clients::TerraformOnly;
         self
     }
-    /// Returns one or two sentences for users.
+    /// Sets the description: one or two sentences for users.
     #[must_use]
     pub const fn doc(mut self, doc: &'static str) -> Self {
         self.doc = doc;
         self
     }
-    /// Returns a valid value, as a JSON literal.
+    /// Sets the example: a valid value, as a JSON literal.
     #[must_use]
     pub const fn example(mut self, json: &'static str) -> Self {
         self.example = json;

@@ -98,6 +98,13 @@ impl Message {
         self
     }
 
+    /// Adds the names of several paths, with commas between them.
+    #[must_use]
+    pub fn paths<'a>(self, paths: impl IntoIterator<Item = &'a Path>) -> Self {
+        let add = |message: Self, (at, path)| if at > 0 { message.text(", ").path(path) } else { message.path(path) };
+        paths.into_iter().enumerate().fold(self, add)
+    }
+
     /// Adds a number and its unit.
     #[must_use]
     pub fn quantity(mut self, number: u64, unit: &'static str) -> Self {

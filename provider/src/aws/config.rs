@@ -36,8 +36,6 @@ pub struct AwsConfig {
     pub use_dual_stack: Option<bool>,
     /// Proxy for all calls; default `HTTPS_PROXY` and the like. May hold a password.
     pub http_proxy: Option<String>,
-    /// Hosts that `http_proxy` is not used for, separated by commas; default `NO_PROXY`.
-    pub no_proxy: Option<String>,
     /// File of further certificate authorities, PEM; default `AWS_CA_BUNDLE`.
     pub ca_bundle: Option<PathBuf>,
 }
@@ -64,12 +62,6 @@ pub struct AssumeRole {
     pub external_id: Option<String>,
     /// Length of the session: 15 minutes to 12 hours.
     pub duration: Option<Duration>,
-    /// Policy that narrows the session further, JSON.
-    pub policy: Option<String>,
-    /// ARNs of managed policies that narrow the session further.
-    pub policy_arns: Vec<String>,
-    /// Tags of the session.
-    pub tags: BTreeMap<String, String>,
 }
 
 /// A role to assume by an identity token.

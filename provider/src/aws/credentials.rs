@@ -165,15 +165,6 @@ pub async fn assume(role: &AssumeRole, sdk: SdkConfig, sts_url: Option<&String>)
     if let Some(duration) = role.duration {
         source = source.session_length(duration);
     }
-    if let Some(policy) = &role.policy {
-        source = source.policy(policy);
-    }
-    if !role.policy_arns.is_empty() {
-        source = source.policy_arns(role.policy_arns.clone());
-    }
-    if !role.tags.is_empty() {
-        source = source.tags(role.tags.clone());
-    }
     let source = source.build().await;
     sdk.to_builder().credentials_provider(SharedCredentialsProvider::new(source)).build()
 }

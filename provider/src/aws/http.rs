@@ -90,8 +90,7 @@ fn proxy(config: &AwsConfig) -> Result<ProxyConfig, String> {
         return Ok(ProxyConfig::disabled());
     }
     let Some(url) = &config.http_proxy else { return Ok(ProxyConfig::from_env()) };
-    let environment = || NO_PROXY.iter().find_map(|name| std::env::var(name).ok());
-    let rules = match config.no_proxy.clone().or_else(environment) {
+    let rules = match NO_PROXY.iter().find_map(|name| std::env::var(name).ok()) {
         Some(rules) => format!("{NEVER_PROXIED},{rules}"),
         None => NEVER_PROXIED.to_owned(),
     };

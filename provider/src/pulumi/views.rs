@@ -191,8 +191,8 @@ impl Views {
         steps
     }
 
-    /// Returns unique in the engine's state: two clusters have the same logical ids, and so have a cluster and a
-    /// replacement that is made before the old one goes.
+    /// Returns a name that is unique in the engine's state: two clusters have the same logical ids, and so have a
+    /// cluster and a replacement that is made before the old one goes.
     fn name(&self, logical_id: &str, stack_id: &str) -> String {
         let unique = stack_id.rsplit('/').next().and_then(|uuid| uuid.split('-').next()).unwrap_or_default();
         let (_, owner) = self.owner.split_once("::").unwrap_or_default();

@@ -180,3 +180,9 @@ pub static FIELDS: &[&Field] = &[
 pub fn find(path: &str) -> Option<&'static Field> {
     FIELDS.iter().copied().find(|field| field.path == path)
 }
+
+/// Returns the field that a parameter of the bundled template carries.
+#[must_use]
+pub fn of_parameter(parameter: &str) -> Option<&'static Field> {
+    FIELDS.iter().copied().find(|field| field.parameter.is_some_and(|own| own.name == parameter))
+}

@@ -4,7 +4,8 @@
 use std::collections::BTreeSet;
 
 use serde_json::Value;
-use starburst_schema::{DERIVED, FIELDS};
+use starburst_schema::DERIVED;
+use starburst_schema::fields::of_parameter;
 
 /// Paths of inputs, sorted.
 pub type Inputs = BTreeSet<&'static str>;
@@ -40,7 +41,7 @@ impl Deciding {
 
 /// Returns the input that a parameter carries.
 pub fn input(parameter: &str) -> Option<&'static str> {
-    FIELDS.iter().find(|field| field.parameter.is_some_and(|of| of.name == parameter)).map(|field| field.path)
+    of_parameter(parameter).map(|field| field.path)
 }
 
 /// Collects the parameters that stand in a tree.

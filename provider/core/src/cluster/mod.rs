@@ -2,7 +2,7 @@
 //!
 //! [`check`] (no IO) turns what a user wrote into normal form and violations · [`plan`] (no IO) says what a change
 //! does · [`preview`] adds the rules and facts that need reads of AWS · [`create`], [`update`], [`delete`] carry it
-//! out · [`read`] answers what is there. Both front ends call these and nothing else. Knows neither client's wire
+//! out · [`read`] answers what is there. Both front ends call these. Knows neither client's wire
 //! form; the client is named only where a message must be spelled.
 
 mod api;

@@ -175,18 +175,6 @@ pub const FIELDS_OF_RESOURCES: &[(&str, &str)] = &[
     ("CoordinatorsMissing", "monitoring.alarmTopicArn"),
 ];
 
-/// Returns the path of the input behind a resource.
-#[must_use]
-pub fn logical_id_field(logical_id: &str) -> Option<&'static str> {
-    FIELDS_OF_RESOURCES.iter().find(|(id, _)| *id == logical_id).map(|(_, path)| *path)
-}
-
-/// Returns whether an output shows what a secret parameter holds. None of the bundled template does: a test holds that.
-#[must_use]
-pub fn is_sensitive_output(_key: &str) -> bool {
-    false
-}
-
 /// Returns the least capabilities that the bundled template needs. CloudFormation looks at the template, not at its
 /// conditions: a role that no input asks for needs the acknowledgement too. The template names no role, so that
 /// `CAPABILITY_NAMED_IAM` is never needed.

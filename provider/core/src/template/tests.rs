@@ -5,10 +5,7 @@ use starburst_schema::{DERIVED, FIELDS, LONGEST_PARAMETER, OUTPUTS};
 
 use crate::cluster::inputs::catalogs;
 
-use super::{
-    BODY, FIELDS_OF_RESOURCES, JSON, LARGEST_OBJECT, NODE_SCRIPT, TYPES_LEFT_OUT, VERSION, is_sensitive_output,
-    recognise,
-};
+use super::{BODY, FIELDS_OF_RESOURCES, JSON, LARGEST_OBJECT, NODE_SCRIPT, TYPES_LEFT_OUT, VERSION, recognise};
 
 /// Source: EC2, user data before it is encoded.
 const LARGEST_USER_DATA: usize = 16_384;
@@ -168,7 +165,6 @@ fn secrets_are_hidden_and_reach_nothing_but_secrets() {
         }
         assert!(kept, "{} is used nowhere", parameter.name);
     }
-    assert!(OUTPUTS.iter().flat_map(|output| output.stack_outputs).all(|key| !is_sensitive_output(key)));
 }
 
 #[test]

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use starburst_schema::FIELDS;
-use starburst_schema::fields::{alluxio, stack as stack_fields};
+use starburst_schema::fields::{alluxio, of_parameter, stack as stack_fields};
 
 use super::update_request::Update;
 use crate::cluster::api::{ChangeSetPreview, Plan};
@@ -141,10 +141,7 @@ fn line(change: &ResourceChange, fields: &Fields) -> Message {
         message = message.text(format!(": {}", properties.join(", ")));
     }
     let causes = causes(change, fields);
-    for (at, path) in causes.iter().enumerate() {
-        message = message.text(if at == 0 { ", because of " } else { ", " }).path(path);
-    }
-    message
+    if causes.is_empty() { message } else { message.text(", because of ").paths(&causes) }
 }
 
 /// Returns names of what changes, with short plain values where AWS gives them.
@@ -183,8 +180,7 @@ fn is_plain(value: &str) -> bool {
 fn causes(change: &ResourceChange, fields: &Fields) -> Vec<Path> {
     let mut paths: Vec<Path> = Vec::new();
     for detail in change.details.iter().filter(|detail| detail.source == "ParameterReference") {
-        let field = FIELDS.iter().find(|field| field.parameter.is_some_and(|known| known.name == detail.entity));
-        if let Some(path) = field.map(|field| Path::from(*field)).filter(|path| !paths.contains(path)) {
+        if let Some(path) = of_parameter(&detail.entity).map(Path::from).filter(|path| !paths.contains(path)) {
             paths.push(path);
         }
     }

@@ -1,9 +1,10 @@
 //! A running stack of a template that is not ours, as inputs: what differs from the template's defaults. Calls nothing.
 
+use starburst_schema::fields::of_parameter;
 use starburst_schema::fields::stack as fields;
 use starburst_schema::{DERIVED, Field};
 
-use super::names::{self, Sources};
+use super::names::Sources;
 use super::thrift;
 use super::values::{fit, ours};
 use crate::cluster::inputs::effective::Inputs;
@@ -37,7 +38,7 @@ pub fn adopted(stack: &Stack, summary: &TemplateSummary, inputs: &mut Inputs, st
         }
         let Some(live) = shown(stack, parameter) else { continue };
         for name in sources.get(parameter).iter().copied() {
-            if names::field(name).is_none_or(|field| field.computed) && is_derived(name) {
+            if of_parameter(name).is_none_or(|field| field.computed) && is_derived(name) {
                 state.derived.insert(name.to_owned(), live.to_owned());
             }
         }
@@ -85,13 +86,13 @@ fn is_same(parameter: &TemplateParameter, text: &str, live: &str) -> bool {
 fn is_written(parameter: &TemplateParameter, sources: &[&'static str], inputs: &Inputs) -> bool {
     let by_name = [&fields::TEMPLATE_PARAMETERS, &fields::TEMPLATE_SECRET_PARAMETERS];
     by_name.iter().any(|field| !inputs.at(&Path::from(*field).key(&parameter.name)).is_null())
-        || sources.iter().filter_map(|name| names::field(name)).any(|field| inputs.is_written(field))
+        || sources.iter().filter_map(|name| of_parameter(name)).any(|field| inputs.is_written(field))
 }
 
 /// Returns whether a parameter carries a secret, whatever the template says of it.
 fn is_secret(parameter: &TemplateParameter, sources: &[&'static str], inputs: &Inputs) -> bool {
     !inputs.at(&Path::from(&fields::TEMPLATE_SECRET_PARAMETERS).key(&parameter.name)).is_null()
-        || sources.iter().filter_map(|name| names::field(name)).any(Field::is_secret)
+        || sources.iter().filter_map(|name| of_parameter(name)).any(Field::is_secret)
 }
 
 /// Returns the live value, where AWS shows it.
@@ -116,7 +117,7 @@ fn described(
     if let Some(text) = extra.find_map(Value::as_text) {
         return Some(fit(None, text, parameter).unwrap_or_else(|()| text.to_owned()));
     }
-    let written = sources.iter().filter_map(|name| names::field(name)).find_map(|field| {
+    let written = sources.iter().filter_map(|name| of_parameter(name)).find_map(|field| {
         let text = match state.uploaded.get(field.path) {
             Some(uri) => uri.clone(),
             None => parameters::encode(field, inputs.written(field))?,
@@ -143,7 +144,7 @@ fn put(parameter: &TemplateParameter, live: &str, sources: &[&'static str], inpu
         return;
     }
     let is_default = parameter.default.as_deref() == Some(live);
-    let fields: Vec<&'static Field> = sources.iter().filter_map(|name| names::field(name)).collect();
+    let fields: Vec<&'static Field> = sources.iter().filter_map(|name| of_parameter(name)).collect();
     let secret = is_secret(parameter, sources, inputs);
     let extra = if secret { &fields::TEMPLATE_SECRET_PARAMETERS } else { &fields::TEMPLATE_PARAMETERS };
     let own = Path::from(extra).key(&parameter.name);

@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use starburst_schema::fields::of_parameter;
 use starburst_schema::fields::stack as fields;
 use starburst_schema::{DERIVED, FIELDS, Field};
 
-use super::names::{self, Sources};
+use super::names::Sources;
 use super::reading::CustomTemplate;
 use super::thrift;
 use super::values::fit;
@@ -171,7 +172,7 @@ fn row<'a>(
 /// required one that is absent means that the stack keeps what it has.
 fn was_filled(before: &[&'static str], prior: &Inputs, inputs: &Inputs) -> bool {
     let written = |value: &Value, field: &Field| !value.at(&Path::from(field)).is_null();
-    let mut fields = before.iter().filter_map(|name| names::field(name)).filter(|field| written(prior, field));
+    let mut fields = before.iter().filter_map(|name| of_parameter(name)).filter(|field| written(prior, field));
     fields.any(|field| !field.required || written(inputs, field))
 }
 
@@ -218,7 +219,7 @@ fn extra<'a>(parameter: &'a TemplateParameter, given: Given<'_>) -> Vec<Row<'a>>
 }
 
 fn by_input<'a>(name: &'static str, parameter: &'a TemplateParameter, given: Given<'_>) -> Option<Row<'a>> {
-    let Some(field) = names::field(name) else { return computed(name, parameter, given, true) };
+    let Some(field) = of_parameter(name) else { return computed(name, parameter, given, true) };
     let there = given.on_stack.is_some_and(|names| names.contains(&parameter.name));
     match given.written.get(name)? {
         // What the stack does not have cannot be kept.

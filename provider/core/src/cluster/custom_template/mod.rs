@@ -4,7 +4,7 @@
 //! `source` where it comes from · `reading` the calls · `names` an input's parameter · `values` its text in the template's
 //! own spelling · `thrift` a metastore's address in one parameter · `mapping` all parameters of a request · `rules` what is refused · `text` YAML and JSON as a tree ·
 //! `report` a template for people at a terminal · `policies` what a change does to groups · `exchange` what another template does to resources ·
-//! `outputs` which outputs may be shown · `foreseen` what a preview says · `table` the mapping in words · `adoption` a running stack as inputs.
+//! `outputs` which outputs may be shown · `preview_notes` what a preview says · `table` the mapping in words · `adoption` a running stack as inputs.
 
 mod adoption;
 mod exchange;

@@ -3,8 +3,9 @@
 
 use std::collections::BTreeMap;
 
+use starburst_schema::fields::of_parameter;
 use starburst_schema::fields::stack as fields;
-use starburst_schema::{DERIVED, FIELDS, Field};
+use starburst_schema::{DERIVED, FIELDS};
 
 use crate::cluster::inputs::effective::Inputs;
 use crate::path::Path;
@@ -14,12 +15,6 @@ use crate::ports::{TemplateParameter, TemplateSummary};
 pub fn canonical() -> impl Iterator<Item = &'static str> {
     let inputs = FIELDS.iter().filter_map(|field| field.parameter).map(|parameter| parameter.name);
     inputs.chain(DERIVED.iter().map(|derived| derived.name))
-}
-
-/// Returns the field whose parameter has this name in the bundled template.
-#[must_use]
-pub fn field(canonical: &str) -> Option<&'static Field> {
-    FIELDS.iter().copied().find(|field| field.parameter.is_some_and(|parameter| parameter.name == canonical))
 }
 
 /// Returns the user's name for a parameter of the bundled template.
@@ -35,7 +30,8 @@ pub fn target<'a>(summary: &'a TemplateSummary, inputs: &Inputs, canonical: &str
     if let Some(alias) = alias(inputs, canonical) {
         return summary.parameter(&alias);
     }
-    let vendor = field(canonical).and_then(|field| field.parameter).map_or(&[][..], |parameter| parameter.aliases);
+    let vendor =
+        of_parameter(canonical).and_then(|field| field.parameter).map_or(&[][..], |parameter| parameter.aliases);
     std::iter::once(canonical).chain(vendor.iter().copied()).find_map(|name| summary.parameter(name))
 }
 

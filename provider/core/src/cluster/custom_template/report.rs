@@ -1,5 +1,6 @@
 //! What a template is to the plugin, from its text alone: for people who look before they use it. Calls nothing.
 
+use starburst_schema::fields::of_parameter;
 use starburst_schema::{FIELDS, OUTPUTS};
 
 use super::exchange::to_bundled;
@@ -43,7 +44,7 @@ fn section(title: &str, lines: Vec<Message>) -> Vec<Message> {
 }
 
 fn line(parameter: &TemplateParameter, sources: &[&'static str], width: usize) -> Message {
-    let fields: Vec<_> = sources.iter().filter_map(|name| names::field(name)).collect();
+    let fields: Vec<_> = sources.iter().filter_map(|name| of_parameter(name)).collect();
     let mut message = Message::new(format!("{:<width$}  ", parameter.name));
     message = match fields.as_slice() {
         [] if sources.is_empty() => {

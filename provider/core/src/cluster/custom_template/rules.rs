@@ -3,7 +3,7 @@
 use starburst_schema::codes::input::{
     CAPABILITY_MISSING, NO_PARAMETER, PARAMETER_TWICE, PARAMETER_WITHOUT_VALUE, UNKNOWN_PARAMETER, VALUE_NOT_TAKEN,
 };
-use starburst_schema::fields::{self, stack};
+use starburst_schema::fields::{self, of_parameter, stack};
 use starburst_schema::{DERIVED, FIELDS, Field};
 
 use super::mapping::{Filler, Mapped, Row};
@@ -114,7 +114,7 @@ fn missing(parameter: &TemplateParameter, own: &CustomTemplate, inputs: &Inputs,
     if !parameter.description.is_empty() {
         message = message.text(format!(" ({})", parameter.description.trim_end_matches('.')));
     }
-    match sources.get(parameter).iter().find_map(|name| names::field(name)) {
+    match sources.get(parameter).iter().find_map(|name| of_parameter(name)) {
         Some(field) => {
             let instead = Message::new(format!("write a value such as {}", field.example));
             found.error(&PARAMETER_WITHOUT_VALUE, field, message, instead);

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use starburst_schema::Field;
+use starburst_schema::fields::of_parameter;
 use starburst_schema::fields::stack as fields;
 
-use super::names::{self, Sources};
+use super::names::Sources;
 use crate::cluster::api::Prior;
 use crate::cluster::inputs::effective::Inputs;
 use crate::path::Path;
@@ -21,7 +22,7 @@ pub fn called_secret(summary: &TemplateSummary, prior: Option<&Prior>, inputs: &
     let by_input = |field: &Field| field.is_secret() && inputs.is_written(field);
     let is_secret = |parameter: &&TemplateParameter| {
         under(&fields::TEMPLATE_SECRET_PARAMETERS, &parameter.name)
-            || sources.get(parameter).iter().filter_map(|name| names::field(name)).any(by_input)
+            || sources.get(parameter).iter().filter_map(|name| of_parameter(name)).any(by_input)
             || before.contains(&parameter.name) && !under(&fields::TEMPLATE_PARAMETERS, &parameter.name)
     };
     summary.parameters.iter().filter(is_secret).map(|parameter| parameter.name.clone()).collect()

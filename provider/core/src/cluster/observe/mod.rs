@@ -44,10 +44,8 @@ pub async fn computed(ports: Ports<'_>, stack: &Stack, state: &ClusterState) -> 
 
 /// Returns whether an output may not be shown. Of a user's template, what nobody could read counts as secret.
 fn is_hidden(key: &str, state: &ClusterState) -> bool {
-    if state.template_version == 0 {
-        return state.shown_outputs.as_ref().is_none_or(|shown| !shown.contains(key));
-    }
-    template::is_sensitive_output(key)
+    // No output of the bundled template shows a secret parameter: a test of the template holds that.
+    state.template_version == 0 && state.shown_outputs.as_ref().is_none_or(|shown| !shown.contains(key))
 }
 
 /// Returns the groups of another template that has no outputs for them: found by their logical ids, a single one as the

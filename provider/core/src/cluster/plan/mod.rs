@@ -184,12 +184,9 @@ fn violations(inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     }
     let replaces_nodes = !plan.rolls.is_empty() || !plan.restart.is_empty();
     if replaces_nodes && inputs.is(&stack::DEPLOYMENT_MODE, "express") {
-        let mut message =
-            Message::new("the express mode ends before nodes are ready, and these changes replace nodes: ");
-        let because = plan.rolls.iter().flat_map(|roll| &roll.because).chain(&plan.restart);
-        for (at, path) in because.collect::<BTreeSet<_>>().into_iter().enumerate() {
-            message = if at > 0 { message.text(", ").path(path) } else { message.path(path) };
-        }
+        let because: BTreeSet<_> = plan.rolls.iter().flat_map(|roll| &roll.because).chain(&plan.restart).collect();
+        let message = Message::new("the express mode ends before nodes are ready, and these changes replace nodes: ")
+            .paths(because);
         let path = Path::from(&stack::DEPLOYMENT_MODE);
         let instead = Message::new("write `standard` for this change");
         violations.push(Violation::error(&EXPRESS_WITH_ROLLS, path, message, instead));

@@ -11,7 +11,6 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::workers;
 use crate::cluster::workers::owner::{self, Range};
 use crate::failure::Message;
-use crate::path::Path;
 
 /// Returns what a creation makes.
 #[must_use]
@@ -94,7 +93,7 @@ fn swap(template: &TemplateChange) -> Vec<Message> {
 
 fn replacement(prior: &Prior, plan: &Plan) -> Vec<Message> {
     let mut why = Message::new("a new stack takes the place of the old one, which goes first, because of ");
-    why = listed(why, &plan.replace);
+    why = why.paths(&plan.replace);
     let mut lost = vec!["the cache and the journal of Alluxio (mounts, pins, times to live)", "all running queries"];
     if rolls::nodes(Role::Metastore, &prior.inputs) == 1 && is_standalone(&prior.inputs) {
         lost.push("the metadata of the standalone metastore (a snapshot of its volume stays)");
@@ -108,7 +107,7 @@ fn replacement(prior: &Prior, plan: &Plan) -> Vec<Message> {
 }
 
 fn restart(inputs: &Inputs, plan: &Plan) -> Vec<Message> {
-    let why = listed(Message::new("the whole cluster stops and starts because of "), &plan.restart);
+    let why = Message::new("the whole cluster stops and starts because of ").paths(&plan.restart);
     let outage = why
         .text(": running queries have up to ")
         .span(rolls::drain_timeout(inputs))
@@ -153,7 +152,7 @@ fn of_roll(inputs: &Inputs, roll: &Roll) -> Message {
             Message::new("Superset is replaced: it is away for one boot, at most ").span(rolls::boot_timeout(inputs))
         }
     };
-    listed(message.text(" (because of "), &roll.because).text(")")
+    message.text(" (because of ").paths(&roll.because).text(")")
 }
 
 /// In which order rolls come that wait for each other: the template makes workers wait for the coordinators.
@@ -211,13 +210,6 @@ fn node_count(inputs: &Inputs) -> Option<(u32, u32)> {
 
 fn is_standalone(inputs: &Inputs) -> bool {
     inputs.is(&hive::TYPE, "standalone")
-}
-
-fn listed(mut message: Message, paths: &[Path]) -> Message {
-    for (at, path) in paths.iter().enumerate() {
-        message = if at > 0 { message.text(", ").path(path) } else { message.path(path) };
-    }
-    message
 }
 
 fn counted(number: u32, one: &str, many: &str) -> String {

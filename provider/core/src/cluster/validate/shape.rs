@@ -117,8 +117,8 @@ fn unknown_key(
         (Some(near), _) => Message::new("write ").path(&path.key(near)),
         (None, Some(field)) => Message::new("write ").field(field),
         (None, None) => {
-            let known: Vec<Message> = names.keys().map(|name| Message::default().path(&path.key(name))).collect();
-            joined("the inputs here are ", known)
+            let known: Vec<Path> = names.keys().map(|name| path.key(name)).collect();
+            Message::new("the inputs here are ").paths(&known)
         }
     };
     found.error_at(&UNKNOWN_KEY, path.key(key), Message::new("no input has this name"), instead);
@@ -129,15 +129,4 @@ fn elsewhere(level_of: &Level<'_>, key: &str) -> Option<&'static Field> {
         level_of.fields.iter().filter_map(|field| field.path.rsplit('.').next()).collect();
     let near = nearest(key, leaves)?;
     level_of.fields.iter().copied().find(|field| field.path.rsplit('.').next() == Some(near))
-}
-
-fn joined(begin: &str, parts: Vec<Message>) -> Message {
-    let mut message = Message::new(begin);
-    for (at, part) in parts.into_iter().enumerate() {
-        if at > 0 {
-            message = message.text(", ");
-        }
-        message = message.then(part);
-    }
-    message
 }

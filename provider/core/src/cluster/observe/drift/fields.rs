@@ -1,7 +1,7 @@
 //! From a property that differs to the input that decides it. Knows no call.
 
-use starburst_schema::fields::{ec2, stack as stack_fields};
-use starburst_schema::{DERIVED, FIELDS, Field, ParameterEncoding};
+use starburst_schema::fields::{ec2, of_parameter, stack as stack_fields};
+use starburst_schema::{DERIVED, Field, ParameterEncoding};
 
 use crate::cluster::expected::{Behind, Expected};
 use crate::cluster::inputs::effective::Inputs;
@@ -59,12 +59,9 @@ impl Difference {
         } else {
             format!("is {}, not {}", shown(&self.actual), shown(&self.expected))
         };
-        let mut note = Message::new(format!("drift: {}{} {values}", self.logical_id, self.property));
-        let inputs = self.inputs(expected);
-        for (at, path) in inputs.iter().take(3).enumerate() {
-            note = note.text(if at == 0 { " (decided by " } else { ", " }).path(&Path::field(path));
-        }
-        note.text(if inputs.is_empty() { "" } else { ")" })
+        let note = Message::new(format!("drift: {}{} {values}", self.logical_id, self.property));
+        let inputs: Vec<Path> = self.inputs(expected).into_iter().take(3).map(Path::field).collect();
+        if inputs.is_empty() { note } else { note.text(" (decided by ").paths(&inputs).text(")") }
     }
 
     /// Returns whether it is brought back without a node being replaced: nodes come from groups and launch templates.
@@ -95,7 +92,7 @@ impl Difference {
 
     /// Returns whether a secret input has a part in the property.
     fn is_secret(&self, expected: &Expected<'_>) -> bool {
-        self.parameters(expected).iter().any(|name| field_of(name).is_some_and(Field::is_secret))
+        self.parameters(expected).iter().any(|name| of_parameter(name).is_some_and(Field::is_secret))
     }
 }
 
@@ -109,16 +106,10 @@ fn shown(text: &str) -> String {
     }
 }
 
-/// Returns the field that a template parameter carries.
-#[must_use]
-pub fn field_of(parameter: &str) -> Option<&'static Field> {
-    FIELDS.iter().copied().find(|field| field.parameter.is_some_and(|own| own.name == parameter))
-}
-
 /// Returns paths of the inputs behind a parameter: the field that it carries, or those that it is computed from.
 #[must_use]
 pub fn inputs_behind(parameter: &str) -> Vec<&'static str> {
-    match field_of(parameter) {
+    match of_parameter(parameter) {
         Some(field) => vec![field.path],
         None => {
             let derived = DERIVED.iter().filter(|derived| derived.name == parameter);
@@ -131,7 +122,7 @@ pub fn inputs_behind(parameter: &str) -> Vec<&'static str> {
 pub fn put_own(expected: &Expected<'_>, difference: &Difference, inputs: &mut Inputs) -> bool {
     let behind = expected.behind(&difference.logical_id, &difference.property);
     let Behind::Parameter(name) = behind else { return false };
-    let is_size = expected.is_own() && difference.property == "/DesiredCapacity" && field_of(&name).is_none();
+    let is_size = expected.is_own() && difference.property == "/DesiredCapacity" && of_parameter(&name).is_none();
     if is_size {
         let path = Path::from(&stack_fields::TEMPLATE_PARAMETERS).key(&name);
         inputs.put(&path, Value::text(difference.actual.as_str()));
@@ -143,7 +134,7 @@ pub fn put_own(expected: &Expected<'_>, difference: &Difference, inputs: &mut In
 #[must_use]
 pub fn field_and_value(expected: &Expected<'_>, difference: &Difference) -> Option<(&'static Field, Value)> {
     if difference.property.is_empty() {
-        let field = field_of(&expected.switch(&difference.logical_id)?)?;
+        let field = of_parameter(&expected.switch(&difference.logical_id)?)?;
         let off = match field.parameter?.encoding {
             ParameterEncoding::YesNo => Value::Bool(false),
             _ => Value::Null,
@@ -151,7 +142,7 @@ pub fn field_and_value(expected: &Expected<'_>, difference: &Difference) -> Opti
         return Some((field, off));
     }
     let Behind::Parameter(name) = expected.behind(&difference.logical_id, &difference.property) else { return None };
-    let field = field_of(&name)?;
+    let field = of_parameter(&name)?;
     // Counts stand behind much (thresholds of alarms, bounds of groups); only a capacity is one.
     let counts = [ec2::WORKER_COUNT.path, ec2::HA_COORDINATOR_COUNT.path];
     if field.is_secret() || (counts.contains(&field.path) && difference.property != "/DesiredCapacity") {
