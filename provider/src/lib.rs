@@ -1,7 +1,7 @@
 //! The plugin: front ends over the core, and the adapters that reach AWS and local files.
 //!
 //! Map: [`pulumi`] and [`terraform`] speak the two protocols · [`aws`] implements the core's ports with AWS's SDK ·
-//! [`environment`] is all that a front end knows of the adapters · [`session`] and [`settings`] are what both front ends share
+//! [`environment`] is all that a front end knows of the adapters · [`session`] is what both front ends share
 //! · [`system_environment`] joins front ends and adapters · [`clock`] and [`files`] are the machine's own · [`runtime`] is the life
 //! of the process, [`panic`] what a mistake leaves behind, [`log`] its log · [`progress_file`] is progress for clients
 //! without a channel for it · [`cli`] is for people at a terminal.
@@ -20,7 +20,6 @@ pub mod progress_file;
 pub mod pulumi;
 pub mod runtime;
 pub mod session;
-pub mod settings;
 pub mod state_location;
 pub mod system_environment;
 pub mod terraform;

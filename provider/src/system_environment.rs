@@ -207,10 +207,10 @@ mod tests {
     fn every_setting_of_the_table_is_read_and_no_other() {
         let read = names_read();
         for setting in PROVIDER_CONFIG {
-            assert!(read.contains(&setting.name), "{} is never read", setting.name);
+            assert!(read.contains(&setting.path), "{} is never read", setting.path);
         }
         for name in read {
-            assert!(PROVIDER_CONFIG.iter().any(|setting| setting.name == name), "{name} is not in the table");
+            assert!(PROVIDER_CONFIG.iter().any(|setting| setting.path == name), "{name} is not in the table");
         }
     }
 

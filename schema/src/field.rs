@@ -35,7 +35,8 @@ impl From<DefaultValue> for serde_json::Value {
     }
 }
 
-/// One leaf of the resource's inputs. A row is a `static`, made with the `const` builder methods below.
+/// One leaf of the resource's inputs, or one setting of the provider. A row is a `static`, made with
+/// the `const` builder methods below.
 #[derive(Debug, Clone, Copy)]
 pub struct Field {
     /// Dotted path in camelCase, `section.leaf` or `section.object.leaf`; unique in the table.
@@ -58,6 +59,8 @@ pub struct Field {
     pub parameter: Option<Parameter>,
     /// Which clients offer the field.
     pub clients: Clients,
+    /// Environment variables that give the value of a setting when it is absent; the first that is set wins.
+    pub environment: &'static [&'static str],
     /// One or two sentences for users: meaning, unit, allowed values, what absent means.
     pub doc: &'static str,
     /// A valid value, as a JSON literal.
@@ -326,6 +329,7 @@ impl Field {
             exposure: Exposure::Plain,
             parameter: None,
             clients: Clients::Both,
+            environment: &[],
             doc: "",
             example: "",
         }
@@ -388,6 +392,12 @@ impl Field {
     #[must_use]
     pub const fn terraform_only(mut self) -> Self {
         self.clients = Clients::TerraformOnly;
+        self
+    }
+    /// Names the environment variables of a setting.
+    #[must_use]
+    pub const fn environment(mut self, variables: &'static [&'static str]) -> Self {
+        self.environment = variables;
         self
     }
     /// Sets the description: one or two sentences for users.

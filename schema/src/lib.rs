@@ -6,7 +6,6 @@
 //! [`fields::FIELDS`].
 #![deny(missing_docs)]
 
-pub mod check;
 pub mod codes;
 pub mod derived;
 pub mod field;
@@ -29,4 +28,4 @@ pub use fields::{FIELDS, SECTIONS, Section};
 pub use format::Format;
 pub use longest::LONGEST_PARAMETER;
 pub use outputs::{Answer, JOINT_TEMPLATE_OUTPUTS, LOOKUP_OUTPUTS, OUTPUTS, Output, OutputKind, Reach};
-pub use provider_config::{PROVIDER_CONFIG, Setting};
+pub use provider_config::PROVIDER_CONFIG;

@@ -1,108 +1,64 @@
 //! The provider's own configuration: region, credentials, guards, endpoints. Knows no SDK: what a setting does stands
 //! in its doc, and who reads it is somebody else's business.
 
-use crate::field::{Constraint, Exposure, Kind};
+use crate::field::{Constraint, Field, Kind};
 use crate::format::Format;
-
-/// One setting of the provider. All are optional.
-#[derive(Debug, Clone, Copy)]
-pub struct Setting {
-    /// camelCase name, dotted for nested objects.
-    pub name: &'static str,
-    /// The shape of the value.
-    pub kind: Kind,
-    /// Rules that concern this value alone; [`crate::check`] knows what they say.
-    pub constraints: &'static [Constraint],
-    /// Whether it is a secret.
-    pub exposure: Exposure,
-    /// Environment variables that give the value when it is absent, first set wins.
-    pub environment: &'static [&'static str],
-    /// One sentence for users.
-    pub doc: &'static str,
-}
-
-impl Setting {
-    /// Returns a plain setting without rules.
-    const fn new(name: &'static str, kind: Kind) -> Self {
-        Self { name, kind, constraints: &[], exposure: Exposure::Plain, environment: &[], doc: "" }
-    }
-    /// Returns one sentence for users.
-    const fn doc(mut self, doc: &'static str) -> Self {
-        self.doc = doc;
-        self
-    }
-    /// Rules of this value alone.
-    const fn constraints(mut self, constraints: &'static [Constraint]) -> Self {
-        self.constraints = constraints;
-        self
-    }
-    /// Marks the value as a secret.
-    const fn secret(mut self) -> Self {
-        self.exposure = Exposure::Secret;
-        self
-    }
-    /// Returns environment variables that give the value when it is absent.
-    const fn environment(mut self, variables: &'static [&'static str]) -> Self {
-        self.environment = variables;
-        self
-    }
-}
 
 /// Services that are called, by the names that `endpoints` takes.
 pub const SERVICES: &[&str] = &["cloudformation", "ec2", "autoscaling", "sts", "s3", "secretsmanager"];
 
-/// All settings, in the order in which documentation lists them.
-pub static PROVIDER_CONFIG: &[Setting] = &[
-    Setting::new("region", Kind::Text)
+/// All settings, in the order in which documentation lists them. All are optional.
+pub static PROVIDER_CONFIG: &[Field] = &[
+    Field::new("region", Kind::Text)
         .constraints(&[Constraint::Form(Format::Region)])
         .environment(&["AWS_REGION", "AWS_DEFAULT_REGION"])
         .doc("AWS region of the clusters, such as `eu-central-1`. A cluster can set another one."),
-    Setting::new("profile", Kind::Text)
+    Field::new("profile", Kind::Text)
         .environment(&["AWS_PROFILE"])
         .doc("Profile in the shared configuration and credentials files."),
-    Setting::new("sharedConfigFiles", Kind::List)
+    Field::new("sharedConfigFiles", Kind::List)
         .environment(&["AWS_CONFIG_FILE"])
         .doc("Paths of shared configuration files to use instead of `~/.aws/config`."),
-    Setting::new("sharedCredentialsFiles", Kind::List)
+    Field::new("sharedCredentialsFiles", Kind::List)
         .environment(&["AWS_SHARED_CREDENTIALS_FILE"])
         .doc("Paths of shared credentials files to use instead of `~/.aws/credentials`."),
-    Setting::new("accessKey", Kind::Text)
+    Field::new("accessKey", Kind::Text)
         .secret()
         .doc("Static access key id. Requires `secretKey`. The credentials chain of the AWS SDK is safer."),
-    Setting::new("secretKey", Kind::Text).secret().doc("Static secret access key. Requires `accessKey`."),
-    Setting::new("token", Kind::Text)
+    Field::new("secretKey", Kind::Text).secret().doc("Static secret access key. Requires `accessKey`."),
+    Field::new("token", Kind::Text)
         .secret()
         .doc("Session token for temporary static keys. Requires `accessKey` and `secretKey`."),
-    Setting::new("assumeRole.roleArn", Kind::Text)
+    Field::new("assumeRole.roleArn", Kind::Text)
         .constraints(&[Constraint::Form(Format::Arn("iam"))])
         .doc("ARN of an IAM role that the provider assumes with its credentials."),
-    Setting::new("assumeRole.sessionName", Kind::Text)
+    Field::new("assumeRole.sessionName", Kind::Text)
         .constraints(&[Constraint::Length(2, 64)])
         .doc("Name of the role session, as shown in CloudTrail, 2 to 64 characters."),
-    Setting::new("assumeRole.externalId", Kind::Text)
+    Field::new("assumeRole.externalId", Kind::Text)
         .constraints(&[Constraint::Length(2, 1224)])
         .doc("External id that the trust policy of the role requires."),
-    Setting::new("assumeRole.durationSeconds", Kind::Integer)
+    Field::new("assumeRole.durationSeconds", Kind::Integer)
         .constraints(&[Constraint::Range(900, 43_200)])
         .doc("Duration of the role session in seconds, 900 to 43200."),
-    Setting::new("webIdentity.roleArn", Kind::Text)
+    Field::new("webIdentity.roleArn", Kind::Text)
         .constraints(&[Constraint::Form(Format::Arn("iam"))])
         .environment(&["AWS_ROLE_ARN"])
         .doc("ARN of an IAM role to assume with a web identity token."),
-    Setting::new("webIdentity.tokenFile", Kind::Text)
+    Field::new("webIdentity.tokenFile", Kind::Text)
         .environment(&["AWS_WEB_IDENTITY_TOKEN_FILE"])
         .doc("Path of the file with the web identity token."),
-    Setting::new("webIdentity.sessionName", Kind::Text)
+    Field::new("webIdentity.sessionName", Kind::Text)
         .constraints(&[Constraint::Length(2, 64)])
         .environment(&["AWS_ROLE_SESSION_NAME"])
         .doc("Name of the role session, as shown in CloudTrail, 2 to 64 characters."),
-    Setting::new("allowedAccountIds", Kind::List)
+    Field::new("allowedAccountIds", Kind::List)
         .constraints(&[Constraint::Form(Format::AccountId)])
         .doc("The only AWS accounts that the provider may use. Not together with `forbiddenAccountIds`."),
-    Setting::new("forbiddenAccountIds", Kind::List)
+    Field::new("forbiddenAccountIds", Kind::List)
         .constraints(&[Constraint::Form(Format::AccountId)])
         .doc("AWS accounts that the provider must not use. Not together with `allowedAccountIds`."),
-    Setting::new("defaultTags", Kind::Map)
+    Field::new("defaultTags", Kind::Map)
         .constraints(&[
             Constraint::Items(0, 50),
             Constraint::Keys(Format::TagKey),
@@ -112,37 +68,37 @@ pub static PROVIDER_CONFIG: &[Setting] = &[
             "Tags of every cluster: at most 45, including the cluster's own. A cluster's own tag with the same key \
              takes precedence.",
         ),
-    Setting::new("ignoreTags.keys", Kind::List)
+    Field::new("ignoreTags.keys", Kind::List)
         .constraints(&[Constraint::Form(Format::TagKey)])
         .doc("Keys of tags that others manage. A refresh does not report them as drift."),
-    Setting::new("ignoreTags.keyPrefixes", Kind::List)
+    Field::new("ignoreTags.keyPrefixes", Kind::List)
         .doc("Key prefixes of tags that others manage. A refresh does not report them as drift."),
-    Setting::new("endpointUrl", Kind::Text)
+    Field::new("endpointUrl", Kind::Text)
         .constraints(&[Constraint::Form(Format::HttpUrl)])
         .environment(&["AWS_ENDPOINT_URL"])
         .doc("Endpoint URL for all AWS services, for example of an AWS emulator."),
-    Setting::new("endpoints", Kind::Map)
+    Field::new("endpoints", Kind::Map)
         .constraints(&[Constraint::Keys(Format::OneOf(SERVICES)), Constraint::Values(Format::HttpUrl)])
         .doc(
             "Endpoint URLs by service: `cloudformation`, `ec2`, `autoscaling`, `sts`, `s3`, `secretsmanager`. They \
              take precedence over `endpointUrl`.",
         ),
-    Setting::new("maxRetries", Kind::Integer).constraints(&[Constraint::Range(0, 25)]).doc(
+    Field::new("maxRetries", Kind::Integer).constraints(&[Constraint::Range(0, 25)]).doc(
         "How often a call is retried after a temporary error, 0 to 25. Absent: one time less than \
              `AWS_MAX_ATTEMPTS`, or 4 times.",
     ),
-    Setting::new("useFipsEndpoint", Kind::Bool)
+    Field::new("useFipsEndpoint", Kind::Bool)
         .environment(&["AWS_USE_FIPS_ENDPOINT"])
         .doc("Whether to use the FIPS endpoints of AWS."),
-    Setting::new("useDualstackEndpoint", Kind::Bool)
+    Field::new("useDualstackEndpoint", Kind::Bool)
         .environment(&["AWS_USE_DUALSTACK_ENDPOINT"])
         .doc("Whether to use dual-stack endpoints, for IPv4 and IPv6."),
-    Setting::new("httpProxy", Kind::Text)
+    Field::new("httpProxy", Kind::Text)
         .secret()
         .constraints(&[Constraint::Form(Format::HttpUrl)])
         .environment(&["HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy"])
         .doc("URL of an HTTP proxy for all AWS calls."),
-    Setting::new("customCaBundle", Kind::Text)
+    Field::new("customCaBundle", Kind::Text)
         .environment(&["AWS_CA_BUNDLE"])
         .doc("Path of a PEM file with additional certificate authorities to trust."),
 ];

@@ -4,8 +4,7 @@ use serde_json::{Map, Value, json};
 use starburst_schema::naming::pascal_case;
 use starburst_schema::outputs::{STACK_ID, STACK_NAME, STATUS};
 use starburst_schema::{
-    Answer, Exposure, JOINT_TEMPLATE_OUTPUTS, Kind, LOOKUP_OUTPUTS, OUTPUTS, Output, OutputKind, PROVIDER_CONFIG,
-    Setting,
+    Answer, Exposure, Field, JOINT_TEMPLATE_OUTPUTS, Kind, LOOKUP_OUTPUTS, OUTPUTS, Output, OutputKind, PROVIDER_CONFIG,
 };
 
 use crate::pulumi_types::{MODULE, children, types};
@@ -106,9 +105,9 @@ fn answers(rows: &'static [Answer]) -> impl Iterator<Item = (String, Value)> {
 fn settings(all_types: &mut Map<String, Value>) -> Map<String, Value> {
     let mut properties = Map::new();
     for setting in PROVIDER_CONFIG {
-        match setting.name.split_once('.') {
+        match setting.path.split_once('.') {
             None => {
-                properties.insert(setting.name.to_owned(), setting_property(setting));
+                properties.insert(setting.path.to_owned(), setting_property(setting));
             }
             Some((object, leaf)) => {
                 let token = format!("{MODULE}:Provider{}", pascal_case(object));
@@ -122,7 +121,7 @@ fn settings(all_types: &mut Map<String, Value>) -> Map<String, Value> {
     properties
 }
 
-fn setting_property(setting: &Setting) -> Value {
+fn setting_property(setting: &Field) -> Value {
     let mut property = match setting.kind {
         Kind::Bool => json!({ "type": "boolean" }),
         Kind::Integer => json!({ "type": "integer" }),

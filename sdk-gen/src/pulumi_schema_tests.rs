@@ -151,11 +151,11 @@ fn the_provider_takes_every_setting_and_needs_none() {
     let inputs = at(&schema, "/provider/inputProperties");
     assert_eq!(inputs, at(&schema, "/config/variables"));
     for setting in PROVIDER_CONFIG {
-        let found = match setting.name.split_once('.') {
-            None => &inputs[setting.name],
+        let found = match setting.path.split_once('.') {
+            None => &inputs[setting.path],
             Some((object, leaf)) => &target(&schema, &inputs[object])["properties"][leaf],
         };
-        assert!(found.is_object(), "{}", setting.name);
+        assert!(found.is_object(), "{}", setting.path);
     }
     let defaults = at(&schema, "/config/defaults").as_array().map_or(0, Vec::len);
     assert_eq!(Some(defaults), inputs.as_object().map(serde_json::Map::len));

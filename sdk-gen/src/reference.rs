@@ -172,7 +172,7 @@ fn provider() -> String {
         let environment: Vec<String> = setting.environment.iter().map(|name| format!("`{name}`")).collect();
         page.push_str(&format!(
             "| `{}` | {}{secret} | {} | {} |\n",
-            setting.name,
+            setting.path,
             kind(setting.kind),
             environment.join(" "),
             setting.doc
@@ -247,7 +247,7 @@ mod tests {
         }
         let page = provider();
         for setting in PROVIDER_CONFIG {
-            assert_eq!(page.matches(&format!("\n| `{}` |", setting.name)).count(), 1, "{}", setting.name);
+            assert_eq!(page.matches(&format!("\n| `{}` |", setting.path)).count(), 1, "{}", setting.path);
         }
     }
 

@@ -45,7 +45,7 @@ pub async fn check(provider: &Provider, request: CheckRequest) -> Result<CheckRe
     })
 }
 
-fn failure(violation: &Violation) -> CheckFailure {
+pub(super) fn failure(violation: &Violation) -> CheckFailure {
     CheckFailure { property: violation.path.render(Client::Pulumi.casing()), reason: violation.render(Client::Pulumi) }
 }
 

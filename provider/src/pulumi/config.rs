@@ -3,32 +3,25 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use starburst_core::failure::Client;
-use starburst_core::path::{Casing, Path};
+use starburst_core::cluster::settings::{ENGINES, normal_form};
+use starburst_core::path::Path;
 use starburst_core::value::Value;
 use tonic::Status;
 
+use super::check::{failure, in_words};
 use super::decode::decode;
 use super::encode::{Unknowns, encode};
 use super::provider::Provider;
 use super::wire::diff_response::DiffChanges;
-use super::wire::property_diff;
 use super::wire::{
-    CheckFailure, CheckRequest, CheckResponse, ConfigureRequest, ConfigureResponse, DiffRequest, DiffResponse,
-    PropertyDiff,
+    CheckRequest, CheckResponse, ConfigureRequest, ConfigureResponse, DiffRequest, DiffResponse, PropertyDiff,
+    property_diff,
 };
-use crate::settings::{ENGINES, normal_form};
 
 /// Checks the settings; all violations at once.
 pub fn check_config(request: &CheckRequest) -> Result<CheckResponse, Status> {
     let (inputs, wrong) = normal_form(&decode(request.news.as_ref())?);
-    let failures = wrong
-        .into_iter()
-        .map(|wrong| CheckFailure {
-            property: wrong.path.render(Casing::Camel),
-            reason: wrong.why.render(Client::Pulumi),
-        })
-        .collect();
+    let failures = wrong.iter().map(failure).collect();
     Ok(CheckResponse { inputs: Some(encode(&inputs, Unknowns::Kept)), failures })
 }
 
@@ -62,14 +55,12 @@ pub fn diff_config(request: &DiffRequest) -> Result<DiffResponse, Status> {
 /// Takes the settings over.
 pub fn configure(provider: &Provider, request: &ConfigureRequest) -> Result<ConfigureResponse, Status> {
     let given = decode(request.args.as_ref())?;
-    let (settings, wrong) = normal_form(&given.exposed());
+    let (settings, wrong) = normal_form(&given);
     if !wrong.is_empty() {
-        let lines = wrong
-            .iter()
-            .map(|wrong| format!("{}: {}", wrong.path.render(Casing::Camel), wrong.why.render(Client::Pulumi)));
+        let lines = wrong.iter().map(in_words);
         return Err(Status::invalid_argument(lines.collect::<Vec<_>>().join("\n")));
     }
-    provider.configure_with(Value::Map(settings_of(&settings)));
+    provider.configure_with(Value::Map(settings_of(&settings)).exposed());
     let tags = given.at(&Path::field("defaultTags"));
     provider.run().has_secret_tags = *tags != tags.exposed();
     Ok(ConfigureResponse {

@@ -1,7 +1,7 @@
 //! The provider's own configuration. Calls nothing; the first use of a resource opens the connection. Values that are
 //! not known yet are no violations.
 
-use starburst_core::failure::Client;
+use starburst_core::cluster::settings::normal_form;
 use starburst_core::time::Millis;
 use starburst_core::value::Value;
 
@@ -9,7 +9,6 @@ use super::provider::Provider;
 use super::values::diagnostics;
 use super::values::shapes::PROVIDER;
 use super::wire::{Diagnostic, DynamicValue, configure_provider, validate_provider_config};
-use crate::settings::normal_form;
 
 /// Checks the settings; all violations at once.
 pub fn validate(request: &validate_provider_config::Request) -> Vec<Diagnostic> {
@@ -34,15 +33,7 @@ pub fn configure(provider: &Provider, request: &configure_provider::Request) -> 
 fn settings(config: Option<&DynamicValue>) -> Result<Value, Vec<Diagnostic>> {
     let config = diagnostics::decoded(config, &PROVIDER)?.unwrap_or_default();
     let (settings, wrong) = normal_form(&config);
-    if wrong.is_empty() {
-        return Ok(settings);
-    }
-    let each = wrong.into_iter().map(|wrong| {
-        let name = wrong.path.render(Client::Terraform.casing());
-        let detail = format!("{name}: {}", wrong.why.render(Client::Terraform));
-        diagnostics::at(diagnostics::error("A setting of the provider is wrong", detail), &wrong.path, &PROVIDER)
-    });
-    Err(each.collect())
+    if wrong.is_empty() { Ok(settings.exposed()) } else { Err(diagnostics::violations(&wrong, &PROVIDER)) }
 }
 
 /// Returns a length of time as Go writes it: decimal numbers, each with a unit (`h`, `m`, `s`, `ms`, `us`, `ns`), added

@@ -25,6 +25,7 @@ pub static CODES: &[&Code] = &[
     &TAG_NOT_ALLOWED,
     &TOO_MANY_TAGS,
     &TOO_LONG,
+    &SETTINGS_DO_NOT_FIT,
     &PORTS_COLLIDE,
     &ACCESS_WITHOUT_NETWORKS,
     &NETWORKS_UNUSED,

@@ -20,7 +20,7 @@ fn is_name(text: &str) -> bool {
     FIELDS.iter().any(|field| field.path == text)
         || SECTIONS.iter().any(|section| section.path == text)
         || OUTPUTS.iter().any(|output| output.name == text)
-        || PROVIDER_CONFIG.iter().any(|setting| setting.name == text)
+        || PROVIDER_CONFIG.iter().any(|setting| setting.path == text)
 }
 
 #[cfg(test)]

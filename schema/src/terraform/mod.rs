@@ -11,7 +11,6 @@ pub mod resource;
 use crate::field::{Field, Kind};
 use crate::naming::snake_case;
 use crate::outputs::{Output, OutputKind};
-use crate::provider_config::Setting;
 
 pub use doc::spelled;
 
@@ -111,7 +110,7 @@ pub enum Part {
     /// The limit of one operation.
     Timeout,
     /// A setting of the provider, or an object of them.
-    Setting(Option<&'static Setting>),
+    Setting(Option<&'static Field>),
     /// An argument or a result of something that is not in the table of fields.
     Plain,
 }

@@ -72,11 +72,11 @@ pub fn provider() -> Vec<Attribute> {
     let mut attributes: Vec<Attribute> = Vec::new();
     let mut objects = BTreeSet::new();
     for setting in PROVIDER_CONFIG {
-        match setting.name.split_once('.') {
-            None => attributes.push(leaf(setting.name, setting)),
+        match setting.path.split_once('.') {
+            None => attributes.push(leaf(setting.path, setting)),
             Some((object, _)) if objects.insert(object) => {
                 let below = PROVIDER_CONFIG.iter().filter_map(|setting| {
-                    let (of, key) = setting.name.split_once('.')?;
+                    let (of, key) = setting.path.split_once('.')?;
                     (of == object).then(|| leaf(key, setting))
                 });
                 let doc = object_doc(object);
@@ -89,7 +89,7 @@ pub fn provider() -> Vec<Attribute> {
     attributes
 }
 
-fn leaf(key: &str, setting: &'static crate::Setting) -> Attribute {
+fn leaf(key: &str, setting: &'static crate::Field) -> Attribute {
     let attribute = Attribute::computed(key, Shape::from(setting.kind), setting.doc);
     let attribute = attribute.role(Part::Setting(Some(setting))).mode(Mode::Optional);
     if setting.exposure == Exposure::Secret { attribute.sensitive() } else { attribute }

@@ -44,5 +44,5 @@ pub use ownership::owner_of;
 pub use plan::computed_values::{computed_values, may_change};
 pub use plan::{plan, plan_under, refuse_errors};
 pub use state::STATE_KEY;
-pub use validate::text_of;
+pub use validate::settings;
 pub use workers::last_change::{SizeChange, last_size_change};

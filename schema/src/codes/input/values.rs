@@ -22,7 +22,8 @@ pub static UNREADABLE_FILE: Code = Code::new(
 pub static UNKNOWN_KEY: Code = Code::new(
     1003,
     "no input has this name",
-    "The program sets a key that the resource does not have. Usually the key is misspelt or in the wrong section.",
+    "The program sets a key that the resource or the provider does not have. \
+     Usually the key is misspelt or in the wrong section.",
     "Use the name that the message suggests, or remove the key.",
 );
 
@@ -92,4 +93,12 @@ pub static TOO_LONG: Code = Code::new(
     "a value is longer than its template parameter",
     "CloudFormation takes at most 4,096 bytes for a parameter. Some parameters of the bundled template take less.",
     "Use a shorter value.",
+);
+
+/// Settings of the provider that need or exclude each other.
+pub static SETTINGS_DO_NOT_FIT: Code = Code::new(
+    1012,
+    "settings of the provider do not fit together",
+    "One setting needs another one, or excludes it.",
+    "Add or remove the setting that the message names.",
 );

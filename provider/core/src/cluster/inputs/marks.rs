@@ -1,6 +1,6 @@
 //! Values that a program marks as secret in inputs that are no secrets by themselves, and what follows from them.
 
-use starburst_schema::format::s3_parts;
+use starburst_schema::format::{control, s3_parts};
 use starburst_schema::{FIELDS, Field, OUTPUTS};
 
 use super::parameters::scalar;
@@ -105,11 +105,25 @@ pub fn secret_texts(inputs: &Value) -> Vec<String> {
 
 /// Returns violations without the secret values that they repeat.
 #[must_use]
-pub fn hidden(inputs: &Value, mut violations: Vec<Violation>) -> Vec<Violation> {
-    let secrets = if violations.is_empty() { Vec::new() } else { secret_texts(inputs) };
+pub fn hidden(inputs: &Value, violations: Vec<Violation>) -> Vec<Violation> {
+    if violations.is_empty() { violations } else { without(secret_texts(inputs), violations) }
+}
+
+/// Returns violations without these texts, whole or [`shortened`].
+#[must_use]
+pub fn without(secrets: Vec<String>, mut violations: Vec<Violation>) -> Vec<Violation> {
+    let secrets: Vec<String> =
+        secrets.into_iter().filter(|text| text.len() >= SHORTEST).flat_map(|text| [shortened(&text), text]).collect();
     for violation in &mut violations {
         violation.message.hide(&secrets);
         violation.instead.hide(&secrets);
     }
     violations
+}
+
+/// Returns a text as a message quotes it: its beginning, in one line.
+#[must_use]
+pub fn shortened(text: &str) -> String {
+    let text = text.replace(|c: char| control(c.encode_utf8(&mut [0; 4]), false).is_some(), "�");
+    if text.chars().count() <= 60 { text } else { format!("{}…", text.chars().take(60).collect::<String>()) }
 }

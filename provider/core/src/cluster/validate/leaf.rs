@@ -5,10 +5,12 @@ use std::collections::BTreeMap;
 use starburst_schema::codes::input::{
     BAD_FORM, NOT_A_CHOICE, ONE_FORM, OUT_OF_BOUNDS, REQUIRED, UNKNOWN_KEY, WRONG_KIND,
 };
-use starburst_schema::{Constraint, Field, Form, Format, Kind, check};
+use starburst_schema::format::control;
+use starburst_schema::{Constraint, Field, Form, Format, Kind};
 
 use super::nearest::nearest;
 use super::violations::Violations;
+use crate::cluster::inputs::marks::shortened;
 use crate::failure::{Message, Severity};
 use crate::path::Path;
 use crate::value::{FileSource, FileValue, Value};
@@ -74,8 +76,7 @@ fn as_text(field: &Field, value: &Value) -> Value {
 }
 
 /// Returns a scalar as text, in the spelling that AWS takes; `None` for anything else.
-#[must_use]
-pub fn text_of(constraints: &[Constraint], value: &Value) -> Option<String> {
+fn text_of(constraints: &[Constraint], value: &Value) -> Option<String> {
     let form = constraints.iter().find_map(|constraint| match constraint {
         Constraint::Form(format) => Some(*format),
         _ => None,
@@ -178,12 +179,24 @@ fn text(field: &Field, path: &Path, value: &Value, found: &mut Violations) -> Va
     value.clone()
 }
 
+/// Returns what is wrong with a text that could end a line, or move the cursor of a terminal; nothing else of it is
+/// looked at then.
+fn controls(constraints: &[Constraint], text: &str) -> Option<String> {
+    let found = control(text, constraints.contains(&Constraint::Lines))?;
+    let name = match found {
+        '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}' => "a line break",
+        '\t' => "a tab",
+        _ => "one",
+    };
+    Some(format!("must have no control characters, and has {name} (U+{:04X})", u32::from(found)))
+}
+
 /// Returns whether a text is free of control characters: nodes, property files and terminals would read what follows a
 /// line break as another setting, and files of the node are read by lines. The one place for every input.
 fn is_clean(constraints: &[Constraint], path: &Path, text: &str, found: &mut Violations) -> bool {
-    let Some(wrong) = check::controls(constraints, text) else { return true };
+    let Some(wrong) = controls(constraints, text) else { return true };
     // What a program reads from a file often ends in a line break.
-    let ends = check::controls(constraints, text.trim_end()).is_none();
+    let ends = controls(constraints, text.trim_end()).is_none();
     let instead = if ends { "take the end of the text away, such as the line break at the end of a file" } else { "" };
     found.error_at(&BAD_FORM, path.clone(), Message::new(format!("the text {wrong}")), Message::new(instead));
     false
@@ -224,7 +237,7 @@ fn form(format: Format, field: &Field, path: &Path, text: &str, found: &mut Viol
 /// Checks the forms of a map's key and of its value.
 fn entry(field: &Field, path: &Path, key: &str, text: &str, found: &mut Violations) {
     keys_form(field, path, key, found);
-    if check::controls(field.constraints, text).is_some() {
+    if controls(field.constraints, text).is_some() {
         return;
     }
     for constraint in field.constraints {
@@ -246,12 +259,6 @@ fn keys_form(field: &Field, path: &Path, key: &str, found: &mut Violations) {
             found.error_at(&BAD_FORM, path.clone(), message, Message::default());
         }
     }
-}
-
-/// Returns a text as a message quotes it: its beginning, in one line.
-fn shortened(text: &str) -> String {
-    let text = text.replace(|c: char| check::controls(&[], c.encode_utf8(&mut [0; 4])).is_some(), "�");
-    if text.chars().count() <= 60 { text } else { format!("{}…", text.chars().take(60).collect::<String>()) }
 }
 
 fn choice(choices: &[&str], path: &Path, value: &Value, found: &mut Violations) -> Value {

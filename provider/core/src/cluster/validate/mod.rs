@@ -16,6 +16,7 @@ mod required;
 mod rolling;
 mod s3;
 mod scaling;
+pub mod settings;
 mod shape;
 mod spot;
 mod stack;
@@ -27,9 +28,11 @@ mod violations;
 #[cfg(test)]
 mod corpus;
 #[cfg(test)]
+mod leaf_tests;
+#[cfg(test)]
 mod tests;
 
-pub use leaf::{takes, text_of};
+pub use leaf::takes;
 pub use names::settle as settle_name;
 pub use nearest::nearest;
 pub use shape::normalise;

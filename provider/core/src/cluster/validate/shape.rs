@@ -18,6 +18,7 @@ struct Level<'a> {
     /// Dotted path of the level, empty for the whole.
     prefix: &'a str,
     fields: &'a [&'static Field],
+    noun: &'a str,
 }
 
 impl Level<'_> {
@@ -48,7 +49,12 @@ pub fn normalise(client: Client, inputs: &Value, found: &mut Violations) -> Valu
         .copied()
         .filter(|field| client == Client::Terraform || field.clients != Clients::TerraformOnly)
         .collect();
-    let normal = level(&Level { prefix: "", fields: &offered }, &Path::root(), inputs, found);
+    of_rows(&offered, "input", inputs, found)
+}
+
+/// Returns the normal form of the values of these rows. Messages call one of them a `noun`.
+pub fn of_rows(fields: &[&'static Field], noun: &str, values: &Value, found: &mut Violations) -> Value {
+    let normal = level(&Level { prefix: "", fields, noun }, &Path::root(), values, found);
     if normal.is_null() { Value::Map(BTreeMap::new()) } else { normal }
 }
 
@@ -68,7 +74,7 @@ fn level(level_of: &Level<'_>, path: &Path, value: &Value, found: &mut Violation
                 &WRONG_KIND,
                 path.clone(),
                 Message::new(format!("an object is expected, and {} is given", leaf::kind_of(other))),
-                Message::new("write the inputs of this section as keys of an object"),
+                Message::new(format!("write the {}s of this section as keys of an object", level_of.noun)),
             );
             other.clone()
         }
@@ -95,7 +101,7 @@ fn keys(
             Some(None) => {
                 let prefix =
                     if level_of.prefix.is_empty() { key.clone() } else { format!("{}.{key}", level_of.prefix) };
-                level(&Level { prefix: &prefix, fields: level_of.fields }, &here, value, found)
+                level(&Level { prefix: &prefix, ..*level_of }, &here, value, found)
             }
         };
         if !value.is_null() {
@@ -118,10 +124,10 @@ fn unknown_key(
         (None, Some(field)) => Message::new("write ").field(field),
         (None, None) => {
             let known: Vec<Path> = names.keys().map(|name| path.key(name)).collect();
-            Message::new("the inputs here are ").paths(&known)
+            Message::new(format!("the {}s here are ", level_of.noun)).paths(&known)
         }
     };
-    found.error_at(&UNKNOWN_KEY, path.key(key), Message::new("no input has this name"), instead);
+    found.error_at(&UNKNOWN_KEY, path.key(key), Message::new(format!("no {} has this name", level_of.noun)), instead);
 }
 
 fn elsewhere(level_of: &Level<'_>, key: &str) -> Option<&'static Field> {

@@ -40,6 +40,12 @@ impl Violations {
         self.0.iter().filter(|found| found.severity == Severity::Error).map(|found| &found.path)
     }
 
+    /// Returns all violations in the order in which they were found.
+    #[must_use]
+    pub fn into_found(self) -> Vec<Violation> {
+        self.0
+    }
+
     /// Returns all violations in the order of the table, warnings last.
     #[must_use]
     pub fn into_sorted(self) -> Vec<Violation> {

@@ -1,0 +1,80 @@
+//! The check of one value, against every row of inputs and settings.
+
+use serde_json::{Value as Json, json};
+use starburst_schema::{Constraint, FIELDS, Field, Kind, PROVIDER_CONFIG, fields};
+
+use super::leaf::normalise;
+use super::violations::Violations;
+use crate::failure::Client;
+use crate::path::Path;
+use crate::value::Value;
+
+fn wrong(field: &Field, value: &Json) -> Vec<String> {
+    let mut found = Violations::default();
+    normalise(field, &Path::from(field), &Value::from(value), &mut found);
+    found.into_found().iter().map(|violation| violation.message.render(Client::Pulumi)).collect()
+}
+
+/// Returns the rows of the inputs, also those inside lists and maps.
+fn inputs() -> Vec<&'static Field> {
+    let inner = FIELDS.iter().flat_map(|field| match field.kind {
+        Kind::Objects(rows) => rows.iter().collect(),
+        Kind::Named(forms) => forms.iter().flat_map(|form| form.fields).collect(),
+        _ => Vec::new(),
+    });
+    FIELDS.iter().copied().chain(inner).collect()
+}
+
+#[test]
+fn examples_and_defaults_obey_their_own_rules() {
+    for field in inputs() {
+        let example: Json = serde_json::from_str(field.example).expect("an example is JSON");
+        for value in [example].into_iter().chain(field.default.map(Json::from)) {
+            assert_eq!(wrong(field, &value), [""; 0], "{} = {value}", field.path);
+        }
+    }
+}
+
+#[test]
+fn every_kind_of_rule_says_what_is_right() {
+    let alarm = "arn:aws:cloudwatch:eu-central-1:123456789012:alarm:a";
+    let groups: Vec<String> = (1..=5).map(|number| format!("sg-0000000{number}")).collect();
+    for (path, value, says) in [
+        ("ec2.workerCount", json!(0), "must be between 1 and 1000"),
+        ("ec2.workerCount", json!(1.5), "must be a whole number"),
+        ("ec2.workerCount", json!("three"), "must be a whole number"),
+        ("ec2.sessionManager", json!("yes"), "must be true or false"),
+        ("ec2.workerScaling", json!("auto"), "must be one of `fixed`, `external`"),
+        ("ec2.workerScaling", json!([]), "must be a text"),
+        ("network.securityGroupIds", json!(groups), "must be 1 to 4 elements"),
+        ("network.securityGroupIds", json!(["x"]), "must be an id such as `sg-0123456789abcdef0`"),
+        ("network.securityGroupIds", json!("sg-0123456789abcdef0"), "must be a list of texts"),
+        ("stack.template.parameters", json!({ "a-b": "1" }), "must be the name of a template parameter"),
+        ("stack.tags", json!({ "x": [] }), "must be a text"),
+        ("stack.rollback.triggers", json!([{ "arn": alarm }]), "this value is needed here"),
+        ("stack.rollback.triggers", json!([1]), "must be an object"),
+        ("ec2.rollingUpdate.bootTimeout", json!("soon"), "must be a length of time such as `90s`"),
+        ("hiveMetastore.password", json!("x".repeat(1025)), "must have 1 to 1024 characters"),
+    ] {
+        let said = wrong(fields::find(path).expect("a field"), &value);
+        assert!(matches!(&said[..], [one] if one.contains(says)), "{path} = {value}: {said:?}");
+    }
+}
+
+#[test]
+fn bounds_are_allowed_and_their_neighbours_are_not() {
+    for field in inputs().into_iter().chain(PROVIDER_CONFIG) {
+        for constraint in field.constraints {
+            let Constraint::Range(least, most) = *constraint else { continue };
+            let mistakes = [least - 1, least, most, most + 1].map(|number| wrong(field, &json!(number)).len());
+            assert_eq!(mistakes, [1, 0, 0, 1], "{}", field.path);
+        }
+    }
+}
+
+#[test]
+fn absent_is_never_wrong_here() {
+    for field in inputs().into_iter().chain(PROVIDER_CONFIG) {
+        assert_eq!(wrong(field, &Json::Null), [""; 0], "{}", field.path);
+    }
+}

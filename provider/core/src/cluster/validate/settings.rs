@@ -1,0 +1,277 @@
+//! The provider's own settings: normal form and violations, for either client. Each value is checked as an input is.
+
+use starburst_schema::codes::input::{BAD_FORM, SETTINGS_DO_NOT_FIT};
+use starburst_schema::{Field, Kind, PROVIDER_CONFIG};
+
+use super::shape;
+use super::violations::Violations;
+use crate::cluster::inputs::{marks, passwords};
+use crate::failure::{Message, Violation};
+use crate::path::Path;
+use crate::value::Value;
+
+/// Keys of the Pulumi engine's own that stand among the settings and are handed back as they are.
+pub const ENGINES: [&str; 2] = ["version", "pluginDownloadURL"];
+
+/// Returns every value as its kind has it, and all violations at once. Unknown values are none.
+#[must_use]
+pub fn normal_form(given: &Value) -> (Value, Vec<Violation>) {
+    let mut found = Violations::default();
+    let mut written = opened("", given);
+    let engines = ENGINES.map(Path::field);
+    engines.iter().for_each(|path| written.put(path, Value::Null));
+    let rows: Vec<&Field> = PROVIDER_CONFIG.iter().collect();
+    let mut settings = shape::of_rows(&rows, "setting", &written, &mut found);
+    empty_accounts(&written, &mut found);
+    together(&settings, &mut found);
+    let mut secrets = Vec::new();
+    marks::walk(&settings, &Path::root(), &mut |path, text| {
+        if marks::is_marked(&written, path) || passwords::has_password(&text) {
+            secrets.push(text);
+        }
+    });
+    engines.iter().for_each(|path| settings.put(path, given.at(path).clone()));
+    (settings, marks::without(secrets, found.into_found()))
+}
+
+/// Returns the value of a setting or section with JSON in texts read. Generated SDKs and the configuration of a Pulumi
+/// stack send whatever is no text that way.
+fn opened(name: &str, value: &Value) -> Value {
+    let row = PROVIDER_CONFIG.iter().find(|row| row.path == name);
+    match value {
+        Value::Secret(inner) => opened(name, inner).secret(),
+        // A variable that nobody set: in most languages it is an empty text.
+        Value::Text(text) if text.trim().is_empty() => Value::Null,
+        Value::Text(text) if !row.is_some_and(|row| matches!(row.kind, Kind::Text)) => {
+            match serde_json::from_str::<serde_json::Value>(text) {
+                Ok(json) if !json.is_string() => opened(name, &Value::from(&json)),
+                _ => value.clone(),
+            }
+        }
+        Value::Map(map) if row.is_none() => {
+            let below = |key: &str| if name.is_empty() { key.to_owned() } else { format!("{name}.{key}") };
+            let entries = map.iter().map(|(key, value)| (key.clone(), opened(&below(key), value)));
+            Value::Map(entries.filter(|(_, value)| !value.is_null()).collect())
+        }
+        _ => value.clone(),
+    }
+}
+
+/// Refuses an account that a variable left empty. Other lists drop such an element, but here that would allow any account.
+fn empty_accounts(written: &Value, found: &mut Violations) {
+    for path in ["allowedAccountIds", "forbiddenAccountIds"].map(Path::field) {
+        for (at, account) in written.at(&path).as_list().unwrap_or_default().iter().enumerate() {
+            if account.is_null() || account.as_text().is_some_and(|text| text.trim().is_empty()) {
+                let message = Message::new("the value must be the id of an account, and is empty");
+                found.error_at(&BAD_FORM, path.index(at), message, Message::new("write its 12 digits"));
+            }
+        }
+    }
+}
+
+/// Checks the rules between settings. One that is unknown counts as given: it may turn out to be there.
+fn together(settings: &Value, found: &mut Violations) {
+    let given = |name: &str| !settings.at(&Path::field(name)).is_null();
+    let mut refuse = |name: &str, why: Message, instead: &str| {
+        found.error_at(&SETTINGS_DO_NOT_FIT, Path::field(name), why, Message::new(instead));
+    };
+    for (one, needed) in [
+        ("accessKey", "secretKey"),
+        ("secretKey", "accessKey"),
+        ("token", "accessKey"),
+        ("assumeRole.sessionName", "assumeRole.roleArn"),
+        ("assumeRole.externalId", "assumeRole.roleArn"),
+        ("assumeRole.durationSeconds", "assumeRole.roleArn"),
+        ("webIdentity.tokenFile", "webIdentity.roleArn"),
+        ("webIdentity.sessionName", "webIdentity.roleArn"),
+    ] {
+        if given(one) && !given(needed) {
+            let why = Message::new("this does nothing without ").path(&Path::field(needed));
+            refuse(one, why, "write that too, or remove this");
+        }
+    }
+    if given("allowedAccountIds") && given("forbiddenAccountIds") {
+        let why = Message::new("this comes instead of ").path(&Path::field("allowedAccountIds"));
+        refuse("forbiddenAccountIds", why.text(", not beside it"), "keep one of the two");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use crate::failure::Client;
+    use crate::path::Casing;
+
+    use super::*;
+
+    fn first(wanted: fn(&Kind) -> bool) -> Option<&'static Field> {
+        PROVIDER_CONFIG.iter().find(|setting| wanted(&setting.kind) && !setting.path.contains('.'))
+    }
+
+    fn inputs(key: &str, value: Value) -> Value {
+        Value::Map(BTreeMap::from([(key.to_owned(), value)]))
+    }
+
+    #[test]
+    fn a_list_may_come_as_json_in_a_text() {
+        let setting = first(|kind| matches!(kind, Kind::List | Kind::Set)).expect("a setting that is a list");
+        let (text, wrong) = normal_form(&inputs(setting.path, Value::text(r#"["b", "a"]"#)));
+        assert_eq!(wrong, []);
+        let (typed, _) = normal_form(&inputs(setting.path, Value::List(vec![Value::text("b"), Value::text("a")])));
+        assert_eq!(text, typed);
+    }
+
+    #[test]
+    fn a_number_may_come_as_text_and_a_wrong_one_is_told() {
+        let setting = first(|kind| matches!(kind, Kind::Integer)).expect("a setting that is a number");
+        let (settings, wrong) = normal_form(&inputs(setting.path, Value::text("7")));
+        assert_eq!(
+            (settings.as_map().and_then(|map| map.get(setting.path)), wrong),
+            (Some(&Value::Number(7.0)), vec![])
+        );
+        let (_, wrong) = normal_form(&inputs(setting.path, Value::text("seven")));
+        assert_eq!(wrong.len(), 1);
+    }
+
+    #[test]
+    fn all_violations_are_told_at_once_and_the_engines_keys_are_kept() {
+        let given =
+            Value::from(&serde_json::json!({"nonsense": "1", "folly": "2", "version": "1.0.0", "__internal": {}}));
+        let (settings, wrong) = normal_form(&given);
+        assert_eq!(wrong.len(), 2);
+        let settings = settings.as_map().cloned().unwrap_or_default();
+        assert_eq!(settings.get("version"), Some(&Value::text("1.0.0")));
+        assert!(!settings.contains_key("__internal"));
+    }
+
+    #[test]
+    fn an_unknown_setting_names_those_beside_it() {
+        let nested = PROVIDER_CONFIG.iter().find_map(|setting| setting.path.split_once('.'));
+        let (object, known) = nested.expect("an object of settings");
+        let said = |given| normal_form(&Value::from(&given)).1[0].render(Client::Pulumi);
+        let text = said(serde_json::json!({ object: { "nonsense": 1 } }));
+        assert!(text.contains(known) && !text.contains("region"), "{text}");
+        assert!(said(serde_json::json!({ "nonsense": 1 })).contains("region"));
+    }
+
+    fn told(given: serde_json::Value) -> Vec<(String, String)> {
+        let (_, wrong) = normal_form(&Value::from(&given));
+        let of = |wrong: Violation| (wrong.path.render(Casing::Camel), wrong.message.render(Client::Pulumi));
+        wrong.into_iter().map(of).collect()
+    }
+
+    #[test]
+    fn every_wrong_value_is_told_at_its_own_path() {
+        let told = told(serde_json::json!({
+            "region": "Frankfurt",
+            "maxRetries": 26,
+            "allowedAccountIds": "[\"123456789012\", \"12\"]",
+            "assumeRole": { "roleArn": "arn:aws:iam::123456789012:role/deploy", "durationSeconds": "60" },
+            "endpoints": { "lambda": "http://127.0.0.1:1", "ec2": "127.0.0.1" },
+            "defaultTags": { "aws:x": "1", "team": "a\nb" },
+            "profile": "a\u{1b}[2J",
+        }));
+        let paths: Vec<&str> = told.iter().map(|(path, _)| path.as_str()).collect();
+        assert_eq!(
+            paths,
+            [
+                "allowedAccountIds[1]",
+                "assumeRole.durationSeconds",
+                "defaultTags[\"aws:x\"]",
+                "defaultTags.team",
+                "endpoints.ec2",
+                "endpoints.lambda",
+                "maxRetries",
+                "profile",
+                "region",
+            ]
+        );
+        assert!(told.iter().all(|(_, why)| why.contains(" must ")), "{told:?}");
+    }
+
+    #[test]
+    fn a_mistake_gets_the_code_and_the_advice_that_an_input_gets() {
+        let (_, wrong) = normal_form(&Value::from(&serde_json::json!({ "maxRetries": 26, "regoin": "eu-west-1" })));
+        let said: Vec<_> = wrong.iter().map(|one| (one.code.number, one.instead.render(Client::Pulumi))).collect();
+        assert_eq!(said, [(1005, "the nearest allowed number is 25".to_owned()), (1003, "write region".to_owned())]);
+    }
+
+    #[test]
+    fn no_message_repeats_a_secret() {
+        for (name, value) in [
+            ("httpProxy", Value::text("canary-value")),
+            ("endpointUrl", Value::text("canary-value".repeat(9)).secret()),
+            ("endpointUrl", Value::text("ftp://user:canary-value@host")),
+            ("assumeRole", Value::text(r#"{"roleArn":"canary-value"}"#).secret()),
+        ] {
+            let (_, wrong) = normal_form(&inputs(name, value));
+            assert!(wrong.len() == 1 && !wrong[0].render(Client::Pulumi).contains("canary"), "{name}: {wrong:?}");
+        }
+    }
+
+    #[test]
+    fn an_empty_account_does_not_switch_a_guard_off() {
+        for name in ["allowedAccountIds", "forbiddenAccountIds"] {
+            assert_eq!(told(serde_json::json!({ name: [""] })).len(), 1, "{name}");
+            assert_eq!(told(serde_json::json!({ name: [null] })).len(), 1, "{name}");
+        }
+    }
+
+    #[test]
+    fn what_a_variable_left_empty_is_absent_and_digits_are_texts() {
+        let given = serde_json::json!({
+            "assumeRole": { "roleArn": "" }, "profile": "", "token": " ", "region": "EU-Central-1",
+            "allowedAccountIds": [12_345_678_901_u64, "123456789012"], "defaultTags": { "cost": 4200, "live": true },
+        });
+        let (settings, wrong) = normal_form(&Value::from(&given));
+        assert_eq!(wrong, []);
+        let normal = serde_json::json!({
+            "region": "eu-central-1", "allowedAccountIds": ["012345678901", "123456789012"],
+            "defaultTags": { "cost": "4200", "live": "true" },
+        });
+        assert_eq!(settings, Value::from(&normal));
+    }
+
+    #[test]
+    fn settings_that_need_or_exclude_each_other_are_told_at_once() {
+        let paths: Vec<String> = told(serde_json::json!({
+            "secretKey": "s",
+            "token": "t",
+            "allowedAccountIds": ["123456789012"],
+            "forbiddenAccountIds": ["210987654321"],
+            "assumeRole": { "externalId": "four" },
+            "webIdentity": { "tokenFile": "token" },
+        }))
+        .into_iter()
+        .map(|(path, _)| path)
+        .collect();
+        let expected = ["secretKey", "token", "assumeRole.externalId", "webIdentity.tokenFile", "forbiddenAccountIds"];
+        assert_eq!(paths, expected);
+        let right = serde_json::json!({
+            "accessKey": "a", "secretKey": "s", "token": "t", "forbiddenAccountIds": ["210987654321"],
+            "assumeRole": { "roleArn": "arn:aws:iam::123456789012:role/deploy", "externalId": "four" },
+        });
+        assert_eq!(told(right), []);
+    }
+
+    #[test]
+    fn a_setting_that_is_unknown_counts_as_given() {
+        let settings = Value::Map(BTreeMap::from([
+            ("accessKey".to_owned(), Value::Unknown),
+            ("secretKey".to_owned(), Value::text("s").secret()),
+        ]));
+        assert_eq!(normal_form(&settings).1, []);
+    }
+
+    #[test]
+    fn an_unknown_value_is_no_violation() {
+        for setting in PROVIDER_CONFIG.iter().filter(|setting| !setting.path.contains('.')) {
+            let (settings, wrong) = normal_form(&inputs(setting.path, Value::Unknown));
+            let of_its_value =
+                wrong.iter().filter(|wrong| !wrong.message.render(Client::Pulumi).contains("does nothing without"));
+            assert_eq!(of_its_value.count(), 0, "{}", setting.path);
+            assert!(settings.has_unknown(), "{}", setting.path);
+        }
+    }
+}
