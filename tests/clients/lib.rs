@@ -9,7 +9,7 @@
 //!   [`terraform`]: a folder of HCL files, driven by one of three clients. [`schema_judge`]: what the client says of a
 //!   schema; [`judges`]: what others say of what is generated. [`cargo_deny`]: what is said of dependencies. [`ministack`]: a
 //!   CloudFormation that nobody here wrote.
-//! - [`place`], [`command`], [`progress`], [`missing`]: the small things all of them share.
+//! - [`place`], [`command`], [`progress`], [`missing`], [`memory`]: the small things all of them share.
 //!
 //! Knows nothing of the plugin's crates: it drives executables. Every version lives in a pin file beside this one
 //! (`go/*/go.mod`, `python/*.txt`, `node/package-lock.json`), none in code. A prerequisite that a machine lacks is a
@@ -23,6 +23,7 @@ pub mod debian;
 pub mod descriptors;
 pub mod judges;
 pub mod libterraform;
+pub mod memory;
 pub mod ministack;
 pub mod missing;
 pub mod node;

@@ -5,7 +5,7 @@ use std::os::unix::process::CommandExt as _;
 use std::process::{Command, ExitCode};
 
 use anyhow::{Context, Result, anyhow};
-use real_clients::{plugin, skipped, tools};
+use real_clients::{memory, plugin, skipped, tools};
 
 fn main() -> ExitCode {
     match run() {
@@ -22,6 +22,7 @@ fn run() -> Result<()> {
     let arguments: Vec<_> = std::env::args_os().skip(1).collect();
     let is_help = arguments.iter().any(|argument| argument == "--help" || argument == "-h");
     let with_tofu = arguments.iter().any(|argument| argument == "--terraform");
+    memory::check()?;
     // The compiler spends minutes in one package, on one core: the client is built beside it.
     let client = std::thread::spawn(move || match (is_help, with_tofu) {
         (true, _) => Ok(()),

@@ -3,9 +3,7 @@
 use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow};
-use serde::Deserialize;
 use starburst_core::ports::{AutoScaling, CloudFormation, Group, Stack};
-use starburst_provider::aws::ec2::query::{Query, Request};
 use starburst_provider::aws::{Aws as Clients, AwsConfig, StaticKeys};
 
 use super::Aws;
@@ -194,14 +192,14 @@ fn seed_ministack(
             .credentials_provider(credentials)
             .load()
             .await;
-        let ec2 = Query::new(&config, None);
-        let make = |request: Request| make(&ec2, request);
-        let vpc = make(Request::new("CreateVpc").with("CidrBlock", "10.40.0.0/16")).await?.vpc.vpc_id;
-        let subnet = Request::new("CreateSubnet").with("VpcId", &vpc).with("CidrBlock", "10.40.1.0/24");
-        let subnet = make(subnet).await?.subnet.subnet_id;
+        let ec2 = aws_sdk_ec2::Client::new(&config);
+        let vpc = ec2.create_vpc().cidr_block("10.40.0.0/16").send().await.context("making a VPC in MiniStack")?;
+        let vpc = vpc.vpc().and_then(|vpc| vpc.vpc_id()).context("MiniStack's VPC")?.to_owned();
+        let subnet = ec2.create_subnet().vpc_id(&vpc).cidr_block("10.40.1.0/24").send().await?;
+        let subnet = subnet.subnet().and_then(|subnet| subnet.subnet_id()).context("MiniStack's subnet")?.to_owned();
         public_network(&ec2, &vpc, &subnet).await?;
-        let group = Request::new("CreateSecurityGroup").with("VpcId", &vpc).with("GroupName", "analytics");
-        let group = make(group.with("GroupDescription", "analytics")).await?.group_id;
+        let group = ec2.create_security_group().vpc_id(&vpc).group_name("analytics").description("analytics").send();
+        let group = group.await?.group_id().context("MiniStack's security group")?.to_owned();
         let s3 =
             aws_sdk_s3::Client::from_conf(aws_sdk_s3::config::Builder::from(&config).force_path_style(true).build());
         s3.create_bucket().bucket("analytics-data").send().await.context("making a bucket in MiniStack")?;
@@ -215,41 +213,19 @@ fn seed_ministack(
     })
 }
 
-/// What an answer of EC2 says of the thing that was made.
-#[derive(Debug, Default, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-struct Made {
-    vpc: Ids,
-    subnet: Ids,
-    internet_gateway: Ids,
-    route_table: Ids,
-    group_id: String,
-}
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-struct Ids {
-    vpc_id: String,
-    subnet_id: String,
-    internet_gateway_id: String,
-    route_table_id: String,
-}
-
-async fn make(ec2: &Query, request: Request) -> Result<Made> {
-    ec2.send(&request).await.with_context(|| format!("{} in MiniStack", request.action()))
-}
-
 /// A subnet whose nodes have a way out, and a VPC whose hosts have names.
-async fn public_network(ec2: &Query, vpc: &str, subnet: &str) -> Result<()> {
-    let names = Request::new("ModifyVpcAttribute").with("VpcId", vpc).with("EnableDnsHostnames.Value", "true");
-    make(ec2, names).await?;
-    let addresses = Request::new("ModifySubnetAttribute").with("SubnetId", subnet);
-    make(ec2, addresses.with("MapPublicIpOnLaunch.Value", "true")).await?;
-    let gateway = make(ec2, Request::new("CreateInternetGateway")).await?.internet_gateway.internet_gateway_id;
-    make(ec2, Request::new("AttachInternetGateway").with("InternetGatewayId", &gateway).with("VpcId", vpc)).await?;
-    let table = make(ec2, Request::new("CreateRouteTable").with("VpcId", vpc)).await?.route_table.route_table_id;
-    let route = Request::new("CreateRoute").with("RouteTableId", &table).with("DestinationCidrBlock", "0.0.0.0/0");
-    make(ec2, route.with("GatewayId", &gateway)).await?;
-    make(ec2, Request::new("AssociateRouteTable").with("RouteTableId", &table).with("SubnetId", subnet)).await?;
+async fn public_network(ec2: &aws_sdk_ec2::Client, vpc: &str, subnet: &str) -> Result<()> {
+    let on = || aws_sdk_ec2::types::AttributeBooleanValue::builder().value(true).build();
+    ec2.modify_vpc_attribute().vpc_id(vpc).enable_dns_hostnames(on()).send().await.context("naming hosts")?;
+    ec2.modify_subnet_attribute().subnet_id(subnet).map_public_ip_on_launch(on()).send().await.context("addresses")?;
+    let gateway = ec2.create_internet_gateway().send().await.context("making an internet gateway")?;
+    let gateway =
+        gateway.internet_gateway().and_then(|gateway| gateway.internet_gateway_id()).context("its id")?.to_owned();
+    ec2.attach_internet_gateway().internet_gateway_id(&gateway).vpc_id(vpc).send().await.context("attaching it")?;
+    let table = ec2.create_route_table().vpc_id(vpc).send().await.context("making a route table")?;
+    let table = table.route_table().and_then(|table| table.route_table_id()).context("its id")?.to_owned();
+    let route = ec2.create_route().route_table_id(&table).destination_cidr_block("0.0.0.0/0").gateway_id(&gateway);
+    route.send().await.context("making a route")?;
+    ec2.associate_route_table().route_table_id(&table).subnet_id(subnet).send().await.context("associating it")?;
     Ok(())
 }

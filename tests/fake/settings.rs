@@ -44,6 +44,8 @@ pub struct Settings {
     pub drift_failure: Option<String>,
     /// Actions that the caller may not use, as `service:Action`.
     pub denied: Vec<String>,
+    /// Whether DeleteLaunchTemplateVersions deletes nothing, and says so inside its success.
+    pub keeps_launch_versions: bool,
     /// IAM actions that callers have, `service:Action`; none for all of them.
     pub allowed: Option<Vec<String>>,
     /// IAM actions that a stack's service role has; none for all of them.
@@ -92,6 +94,7 @@ impl Default for Settings {
             not_reverted: Vec::new(),
             drift_failure: None,
             denied: Vec::new(),
+            keeps_launch_versions: false,
             allowed: None,
             role_allowed: None,
             roll_waits_for_hook: false,

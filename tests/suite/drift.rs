@@ -15,6 +15,7 @@ use starburst_core::ports::{Progress, ProgressSink};
 use starburst_core::time::Millis;
 use starburst_core::value::Value;
 use starburst_provider::environment::Connection;
+use starburst_tests::support::terraform;
 
 use self::edits::{EDITS, Edit, Nodes, Outside, Shown};
 use starburst_tests::support::model_world::{self, Never, Started};
@@ -256,6 +257,19 @@ async fn an_update_that_fails_leaves_no_launch_template_version_that_other_tags_
     tagged["stack"]["tags"] = json!({ "team": "finance" });
     bench.update(&stored, &tagged).await?.map_err(|trouble| anyhow!("{}", trouble.text))?;
     assert_eq!(model_world::nodes(&bench.model), before, "tags replace no node");
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_launch_template_version_that_ec2_did_not_delete_is_named_with_the_reason() -> Result<()> {
+    let mut bench = TerraformBench::instant().await?;
+    let mut config = terraform::three_workers();
+    bench.apply(&config).await?;
+    config["ec2"]["worker_instance_type"] = json!("r5.4xlarge");
+    bench.model.fail_resource("Workers", fake::Phase::Update, "Action denied by stack policy", 1);
+    bench.model.settings(|settings| settings.keeps_launch_versions = true);
+    let said = format!("{:?}", bench.failing_apply(&config).await?.told);
+    ensure!(said.contains("version 2 of launch template") && said.contains("unexpectedError"), "{said}");
     Ok(())
 }
 

@@ -1,10 +1,10 @@
 //! Whether EC2 would let the caller do it: calls with DryRun, which make nothing. EC2 looks at permissions, and says
 //! `DryRunOperation` instead of doing what was asked.
 
+use aws_sdk_ec2::types::{RequestLaunchTemplateData, VolumeType};
 use starburst_core::ports::CallResult;
 
 use super::ec2::Ec2Client;
-use super::ec2::query::Request;
 
 /// EC2's code for "you may".
 const ALLOWED: &str = "DryRunOperation";
@@ -48,36 +48,38 @@ impl Ec2Client {
     /// # Errors
     /// [`starburst_core::ports::CallErrorKind::Denied`] when the caller may not; others when EC2 could not tell.
     pub async fn may(&self, what: &DryRun) -> CallResult<()> {
-        match self.perform(&request(what)).await {
+        match self.dry_run(what).await {
             Err(error) if error.code == ALLOWED => Ok(()),
             Err(error) => Err(error),
             // A stand-in that does not know the flag.
             Ok(()) => Ok(()),
         }
     }
-}
 
-fn request(what: &DryRun) -> Request {
-    let request = Request::new(what.action()).with("DryRun", "true");
-    let with = |request: Request, name: &str, value: &Option<String>| match value {
-        Some(value) => request.with(name, value),
-        None => request,
-    };
-    match what {
-        DryRun::CreateSecurityGroup(vpc) => {
-            with(request.with("GroupName", NAME).with("GroupDescription", NAME), "VpcId", vpc)
-        }
-        DryRun::CreateNetworkInterface(subnet) => request.with("SubnetId", subnet),
-        DryRun::CreateVolume(zone) => {
-            let request = request.with("AvailabilityZone", zone).with("Size", "1").with("VolumeType", "gp3");
-            request.with("Encrypted", "true")
-        }
-        DryRun::CreateLaunchTemplate => {
-            request.with("LaunchTemplateName", NAME).with("LaunchTemplateData.InstanceType", TYPE)
-        }
-        DryRun::RunInstances(image, subnet) => {
-            let request = request.with("ImageId", image).with("InstanceType", TYPE);
-            with(request.with("MinCount", "1").with("MaxCount", "1"), "SubnetId", subnet)
+    async fn dry_run(&self, what: &DryRun) -> CallResult<()> {
+        let (client, action) = (&self.client, what.action());
+        match what {
+            DryRun::CreateSecurityGroup(vpc) => {
+                let call = client.create_security_group().group_name(NAME).description(NAME).set_vpc_id(vpc.clone());
+                self.answer(action, call.dry_run(true).send().await).map(drop)
+            }
+            DryRun::CreateNetworkInterface(subnet) => {
+                let call = client.create_network_interface().subnet_id(subnet);
+                self.answer(action, call.dry_run(true).send().await).map(drop)
+            }
+            DryRun::CreateVolume(zone) => {
+                let call = client.create_volume().availability_zone(zone).size(1).volume_type(VolumeType::Gp3);
+                self.answer(action, call.encrypted(true).dry_run(true).send().await).map(drop)
+            }
+            DryRun::CreateLaunchTemplate => {
+                let data = RequestLaunchTemplateData::builder().instance_type(TYPE.into()).build();
+                let call = client.create_launch_template().launch_template_name(NAME).launch_template_data(data);
+                self.answer(action, call.dry_run(true).send().await).map(drop)
+            }
+            DryRun::RunInstances(image, subnet) => {
+                let call = client.run_instances().image_id(image).instance_type(TYPE.into()).min_count(1).max_count(1);
+                self.answer(action, call.set_subnet_id(subnet.clone()).dry_run(true).send().await).map(drop)
+            }
         }
     }
 }

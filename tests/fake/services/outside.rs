@@ -198,18 +198,31 @@ fn delete_versions(w: &mut State, place: &Place, p: &Value) -> Answer {
     let id = get(p, "LaunchTemplateId");
     let text = format!("The specified launch template, with template ID {id}, does not exist.");
     let missing = || ApiError::new(400, "InvalidLaunchTemplateId.NotFound", text.clone());
+    if list(p, "LaunchTemplateVersion").len() > 200 {
+        return Err(ApiError::new(
+            400,
+            "InvalidParameterValue",
+            "You can specify up to 200 launch template version numbers.",
+        ));
+    }
+    let fails = w.settings.keeps_launch_versions;
     let found = w.region(place).kind("launch-template").get_mut(&id).ok_or_else(missing)?;
     let default = found["defaultVersionNumber"].as_u64();
     let (mut deleted, mut kept) = (Vec::new(), Vec::new());
     for number in list(p, "LaunchTemplateVersion").iter().filter_map(|number| number.parse::<u64>().ok()) {
         let at = usize::try_from(number).ok().and_then(|number| number.checked_sub(1));
         let version = at.and_then(|at| found["versions"].get_mut(at)).filter(|version| !version.is_null());
-        match version.filter(|_| default != Some(number)) {
-            Some(version) => {
+        match version {
+            Some(version) if !fails && default != Some(number) => {
                 *version = Value::Null;
                 deleted.push(json!({ "launchTemplateId": id, "versionNumber": number }));
             }
-            None => kept.push(json!({ "launchTemplateId": id, "versionNumber": number })),
+            other => {
+                let code = if other.is_some() { "unexpectedError" } else { "launchTemplateVersionDoesNotExist" };
+                kept.push(
+                    json!({ "launchTemplateId": id, "versionNumber": number, "responseError": { "code": code } }),
+                );
+            }
         }
     }
     let latest = compute::latest(found);

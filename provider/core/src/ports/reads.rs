@@ -249,8 +249,13 @@ pub trait Compute: Send + Sync {
     async fn newest_launch_version(&self, _template_id: &str) -> CallResult<Option<u64>> {
         not_offered("ec2:DescribeLaunchTemplateVersions")
     }
-    /// Deletes versions of a launch template. The default version stays.
-    async fn delete_launch_versions(&self, _template_id: &str, _versions: &[String]) -> CallResult<()> {
+    /// Deletes versions of a launch template. Returns those that stayed, each with EC2's reason: it answers with a
+    /// success even if it deleted none.
+    async fn delete_launch_versions(
+        &self,
+        _template_id: &str,
+        _versions: &[String],
+    ) -> CallResult<BTreeMap<String, String>> {
         not_offered("ec2:DeleteLaunchTemplateVersions")
     }
     /// Puts tags on instances, volumes and interfaces.

@@ -1,26 +1,24 @@
 //! EC2: the reads that rules about networks, instance types and images need, and tags. Where EC2 answers an error for
 //! one absent id among several, a filter is used instead.
-//!
-//! [`query`] makes the calls · `answers` has the form of what comes back.
 
 use std::collections::BTreeMap;
-use std::fmt::Debug;
+use std::error::Error;
 
 use async_trait::async_trait;
 use aws_config::SdkConfig;
-use serde::de::DeserializeOwned;
+use aws_sdk_ec2::Client;
+use aws_sdk_ec2::error::{ProvideErrorMetadata, SdkError};
+use aws_sdk_ec2::types::{self, Filter, LocationType, VpcAttributeName};
 use starburst_core::ports::{
-    AccessGroup, CallError, CallErrorKind, CallResult, Compute, Image, InstanceType, LaunchData, RouteTable,
-    SecurityGroup, Subnet, Vpc, VpcEndpoint,
+    AccessGroup, CallErrorKind, CallResult, Compute, Image, InstanceType, LaunchData, RouteTable, SecurityGroup,
+    Subnet, Vpc, VpcEndpoint,
 };
 
 use super::call_error::Failures;
 use super::redact::Redactor;
-use answers::Page;
-use query::{Query, Request};
+use super::retry;
 
-mod answers;
-pub mod query;
+mod convert;
 #[cfg(test)]
 mod tests;
 
@@ -34,10 +32,12 @@ pub(super) const STACK_FILTER: &str = "tag:aws:cloudformation:stack-id";
 const FILTER_VALUES: usize = 200;
 /// CreateTags takes no more resources.
 const TAGGED_A_CALL: usize = 500;
+/// DeleteLaunchTemplateVersions takes no more versions.
+const DELETED_A_CALL: usize = 200;
 
 /// EC2.
 pub struct Ec2Client {
-    query: Query,
+    pub(super) client: Client,
     failures: Failures,
 }
 
@@ -45,139 +45,132 @@ impl Ec2Client {
     /// `endpoint` in place of AWS's own.
     #[must_use]
     pub fn new(sdk: &SdkConfig, endpoint: Option<String>, redactor: Redactor) -> Self {
-        Self { query: Query::new(sdk, endpoint), failures: Failures::new("ec2", redactor) }
-    }
-
-    async fn send<T>(&self, request: &Request) -> CallResult<T>
-    where
-        T: DeserializeOwned + Debug + Send + Sync + 'static,
-    {
-        self.query.send(request).await.map_err(|error| self.failures.call(request.action(), &error))
-    }
-
-    /// Calls for nothing but its effect.
-    pub(super) async fn perform(&self, request: &Request) -> CallResult<()> {
-        self.send::<answers::Nothing>(request).await.map(drop)
-    }
-
-    /// Returns a list, to its last page.
-    async fn list<T>(&self, request: Request) -> CallResult<Vec<T>>
-    where
-        T: DeserializeOwned + Debug + Send + Sync + 'static,
-    {
-        let mut page: Page<T> = self.send(&request).await?;
-        let mut all = page.list.items;
-        while !page.next.is_empty() {
-            page = self.send(&request.clone().with("NextToken", page.next)).await?;
-            all.extend(page.list.items);
+        let mut config = aws_sdk_ec2::config::Builder::from(sdk)
+            .interceptor(super::call_log::CallLog)
+            .retry_partition(retry::quota("ec2"));
+        if let Some(url) = endpoint {
+            config = config.endpoint_url(url);
         }
-        Ok(all)
+        Self { client: Client::from_conf(config.build()), failures: Failures::new("ec2", redactor) }
     }
 
-    /// Returns the one thing that a call names by its id; `None` when there is none of that id.
-    async fn find<T>(&self, request: Request) -> CallResult<Option<T>>
+    /// Returns the answer to a call, with a failure in the core's words.
+    pub(super) fn answer<T, E>(&self, action: &str, answer: Result<T, SdkError<E>>) -> CallResult<T>
     where
-        T: DeserializeOwned + Debug + Send + Sync + 'static,
+        E: ProvideErrorMetadata + Error + Send + Sync + 'static,
     {
-        self.list(request).await.map(|found| found.into_iter().next()).or_else(|error| unless_absent(error, None))
+        answer.map_err(|error| self.failures.call(action, &error))
+    }
+
+    async fn groups(&self, filter: Filter) -> CallResult<Vec<types::SecurityGroup>> {
+        let pages = self.client.describe_security_groups().filters(filter).into_paginator();
+        self.answer("DescribeSecurityGroups", pages.items().send().try_collect().await)
+    }
+
+    async fn launch_version(&self, id: &str, version: &str) -> CallResult<Option<types::LaunchTemplateVersion>> {
+        let call = self.client.describe_launch_template_versions().launch_template_id(id).versions(version);
+        let answer = self.answer("DescribeLaunchTemplateVersions", call.send().await);
+        the_one(answer.map(|answer| answer.launch_template_versions))
     }
 }
 
-fn list_of<T, U: From<T>>(answers: Vec<T>) -> Vec<U> {
-    answers.into_iter().map(U::from).collect()
+/// Returns the one thing that a call names by its id; `None` for an id that names nothing or has a wrong form.
+fn the_one<T>(answer: CallResult<Option<Vec<T>>>) -> CallResult<Option<T>> {
+    match answer {
+        Ok(found) => Ok(found.into_iter().flatten().next()),
+        Err(error) if error.code.ends_with(".Malformed") || error.kind == CallErrorKind::NotFound => Ok(None),
+        Err(error) => Err(error),
+    }
 }
 
-/// Returns `absent` for an id that names nothing. One in a wrong form names nothing either.
-fn unless_absent<T>(error: CallError, absent: T) -> CallResult<T> {
-    let no_id = error.code.ends_with(".Malformed");
-    if no_id || error.kind == CallErrorKind::NotFound { Ok(absent) } else { Err(error) }
+fn any_of(name: &str, values: &[String]) -> Filter {
+    Filter::builder().name(name).set_values(Some(values.to_vec())).build()
 }
 
-fn only(value: &str) -> [String; 1] {
-    [value.to_owned()]
-}
-
-fn launch_template(id: &str, version: &str) -> Request {
-    let request = Request::new("DescribeLaunchTemplateVersions").with("LaunchTemplateId", id);
-    request.with("LaunchTemplateVersion.1", version)
+fn only(name: &str, value: &str) -> Filter {
+    Filter::builder().name(name).values(value).build()
 }
 
 #[async_trait]
 impl Compute for Ec2Client {
     async fn subnet(&self, id: &str) -> CallResult<Option<Subnet>> {
-        let found = self.find::<answers::Subnet>(Request::new("DescribeSubnets").with("SubnetId.1", id)).await?;
-        Ok(found.map(Subnet::from))
+        let answer = self.answer("DescribeSubnets", self.client.describe_subnets().subnet_ids(id).send().await);
+        Ok(the_one(answer.map(|answer| answer.subnets))?.map(convert::subnet))
     }
 
     async fn vpc(&self, id: &str) -> CallResult<Option<Vpc>> {
-        let found = self.find::<answers::Vpc>(Request::new("DescribeVpcs").with("VpcId.1", id)).await?;
-        let Some(found) = found else { return Ok(None) };
-        let names = Request::new("DescribeVpcAttribute").with("Attribute", "enableDnsHostnames").with("VpcId", id);
-        let names: answers::DnsHostnames = self.send(&names).await?;
-        Ok(Some(found.with_names(names.enable_dns_hostnames.value)))
+        let answer = self.answer("DescribeVpcs", self.client.describe_vpcs().vpc_ids(id).send().await);
+        let Some(found) = the_one(answer.map(|answer| answer.vpcs))? else { return Ok(None) };
+        let call = self.client.describe_vpc_attribute().attribute(VpcAttributeName::EnableDnsHostnames).vpc_id(id);
+        let names = self.answer("DescribeVpcAttribute", call.send().await)?.enable_dns_hostnames;
+        Ok(Some(convert::vpc(found, names.and_then(|names| names.value).unwrap_or_default())))
     }
 
     async fn security_groups(&self, ids: &[String]) -> CallResult<Vec<SecurityGroup>> {
         let mut groups = Vec::new();
         for ids in ids.chunks(FILTER_VALUES) {
-            let request = Request::new("DescribeSecurityGroups").filtered("group-id", ids);
-            groups.extend(list_of::<answers::SecurityGroup, _>(self.list(request).await?));
+            groups.extend(self.groups(any_of("group-id", ids)).await?.into_iter().map(convert::security_group));
         }
         Ok(groups)
     }
 
     async fn key_pair_exists(&self, name: &str) -> CallResult<bool> {
-        let request = Request::new("DescribeKeyPairs").with("KeyName.1", name);
-        self.find::<answers::KeyPair>(request).await.map(|found| found.is_some())
+        let answer = self.answer("DescribeKeyPairs", self.client.describe_key_pairs().key_names(name).send().await);
+        Ok(the_one(answer.map(|answer| answer.key_pairs))?.is_some())
     }
 
     async fn route_tables(&self, vpc_id: &str) -> CallResult<Vec<RouteTable>> {
-        let request = Request::new("DescribeRouteTables").filtered("vpc-id", &only(vpc_id));
-        self.list::<answers::RouteTable>(request).await.map(list_of)
+        let pages = self.client.describe_route_tables().filters(only("vpc-id", vpc_id)).into_paginator();
+        let tables = self.answer("DescribeRouteTables", pages.items().send().try_collect().await)?;
+        Ok(tables.into_iter().map(convert::route_table).collect())
     }
 
     async fn vpc_endpoints(&self, vpc_id: &str) -> CallResult<Vec<VpcEndpoint>> {
-        let request = Request::new("DescribeVpcEndpoints").filtered("vpc-id", &only(vpc_id));
-        let endpoints: Vec<answers::VpcEndpoint> = self.list(request).await?;
-        Ok(endpoints.into_iter().filter(answers::VpcEndpoint::is_there).map(VpcEndpoint::from).collect())
+        let pages = self.client.describe_vpc_endpoints().filters(only("vpc-id", vpc_id)).into_paginator();
+        let endpoints = self.answer("DescribeVpcEndpoints", pages.items().send().try_collect().await)?;
+        Ok(endpoints.into_iter().filter(convert::is_there).map(convert::vpc_endpoint).collect())
     }
 
     async fn instance_types(&self, names: &[String]) -> CallResult<Vec<InstanceType>> {
         let mut known = Vec::new();
         for names in names.chunks(FILTER_VALUES) {
-            let request = Request::new("DescribeInstanceTypes").filtered("instance-type", names);
-            known.extend(list_of::<answers::InstanceType, _>(self.list(request).await?));
+            let pages = self.client.describe_instance_types().filters(any_of("instance-type", names)).into_paginator();
+            let types = self.answer("DescribeInstanceTypes", pages.items().send().try_collect().await)?;
+            known.extend(types.into_iter().map(convert::instance_type));
         }
         Ok(known)
     }
 
     async fn offered_types(&self, zone: &str, pattern: Option<&str>) -> CallResult<Vec<String>> {
-        let request = Request::new("DescribeInstanceTypeOfferings").with("LocationType", "availability-zone");
-        let mut request = request.filtered("location", &only(zone));
+        let call = self.client.describe_instance_type_offerings().location_type(LocationType::AvailabilityZone);
+        let mut call = call.filters(only("location", zone));
         if let Some(pattern) = pattern {
-            request = request.filtered("instance-type", &only(pattern));
+            call = call.filters(only("instance-type", pattern));
         }
-        let offerings: Vec<answers::Offering> = self.list(request).await?;
-        let mut names: Vec<_> = offerings.into_iter().map(|offering| offering.instance_type).collect();
+        let offerings = call.into_paginator().items().send().try_collect().await;
+        let offerings = self.answer("DescribeInstanceTypeOfferings", offerings)?.into_iter();
+        let mut names: Vec<_> =
+            offerings.filter_map(|offering| Some(offering.instance_type?.as_str().to_owned())).collect();
         names.sort_unstable();
         Ok(names)
     }
 
     async fn image(&self, id: &str) -> CallResult<Option<Image>> {
-        let request = Request::new("DescribeImages").with("ImageId.1", id).with("IncludeDeprecated", "true");
-        match self.find::<answers::Image>(request).await {
+        let call = self.client.describe_images().image_ids(id).include_deprecated(true);
+        match the_one(self.answer("DescribeImages", call.send().await).map(|answer| answer.images)) {
             // An image that is not shared with this account is answered with AuthFailure.
             Err(error) if error.code == "AuthFailure" && error.kind == CallErrorKind::Denied => Ok(None),
-            found => Ok(found?.map(Image::from)),
+            found => Ok(found?.map(convert::image)),
         }
     }
 
     async fn newest_image(&self, architecture: &str) -> CallResult<Option<Image>> {
-        let request = Request::new("DescribeImages").with("Owner.1", AMAZON).filtered("name", &only(AMAZON_LINUX));
-        let request = request.filtered("architecture", &only(architecture)).filtered("state", &only("available"));
-        let images: Vec<answers::Image> = self.list(request).await?;
+        let call = self.client.describe_images().owners(AMAZON).filters(only("name", AMAZON_LINUX));
+        let pages =
+            call.filters(only("architecture", architecture)).filters(only("state", "available")).into_paginator();
+        let images = self.answer("DescribeImages", pages.items().send().try_collect().await)?;
         // Of several with one time the one whose id is the greatest, so that the answer is always the same.
-        Ok(images.into_iter().map(Image::from).max_by(|a, b| (&a.created, &a.id).cmp(&(&b.created, &b.id))))
+        Ok(images.into_iter().map(convert::image).max_by(|a, b| (&a.created, &a.id).cmp(&(&b.created, &b.id))))
     }
 
     async fn tag_of(&self, instances: &[String], key: &str) -> CallResult<BTreeMap<String, String>> {
@@ -185,48 +178,57 @@ impl Compute for Ec2Client {
         if ids.is_empty() {
             return Ok(BTreeMap::new());
         }
-        let request = Request::new("DescribeTags").filtered("resource-id", ids).filtered("key", &only(key));
-        let tags: Vec<answers::TagOfResource> = self.list(request).await?;
+        let call = self.client.describe_tags().filters(any_of("resource-id", ids)).filters(only("key", key));
+        let tags = self.answer("DescribeTags", call.into_paginator().items().send().try_collect().await)?;
         let redactor = self.failures.redactor();
-        Ok(tags.into_iter().map(|tag| (tag.resource_id, redactor.redact(&tag.value))).collect())
+        Ok(tags.into_iter().filter_map(|tag| Some((tag.resource_id?, redactor.redact(&tag.value?)))).collect())
     }
 
     async fn access_groups(&self, stack_id: &str) -> CallResult<Vec<AccessGroup>> {
-        let request = Request::new("DescribeSecurityGroups").filtered(STACK_FILTER, &only(stack_id));
-        self.list::<answers::SecurityGroup>(request).await.map(list_of)
+        Ok(self.groups(only(STACK_FILTER, stack_id)).await?.into_iter().map(convert::access_group).collect())
     }
 
     async fn prefix_list(&self, id: &str) -> CallResult<Vec<String>> {
-        let request = Request::new("GetManagedPrefixListEntries").with("PrefixListId", id);
-        let entries: Vec<answers::PrefixListEntry> = self.list(request).await?;
-        Ok(entries.into_iter().map(|entry| entry.cidr).collect())
+        let pages = self.client.get_managed_prefix_list_entries().prefix_list_id(id).into_paginator();
+        let entries = self.answer("GetManagedPrefixListEntries", pages.items().send().try_collect().await)?;
+        Ok(entries.into_iter().filter_map(|entry| entry.cidr).collect())
     }
 
     async fn launch_data(&self, template_id: &str, version: &str) -> CallResult<Option<LaunchData>> {
-        let found = self.find::<answers::LaunchTemplateVersion>(launch_template(template_id, version)).await?;
-        Ok(found.map(|version| version.launch_template_data.into()))
+        let found = self.launch_version(template_id, version).await?;
+        Ok(found.map(|version| version.launch_template_data.map(convert::launch_data).unwrap_or_default()))
     }
 
     async fn newest_launch_version(&self, template_id: &str) -> CallResult<Option<u64>> {
-        let found = self.find::<answers::LaunchTemplateVersion>(launch_template(template_id, "$Latest")).await?;
-        Ok(found.and_then(|version| version.version_number))
+        let found = self.launch_version(template_id, "$Latest").await?;
+        Ok(found.and_then(|version| u64::try_from(version.version_number?).ok()))
     }
 
-    async fn delete_launch_versions(&self, template_id: &str, versions: &[String]) -> CallResult<()> {
-        let request = Request::new("DeleteLaunchTemplateVersions").with("LaunchTemplateId", template_id);
-        self.perform(&request.with_all("LaunchTemplateVersion", versions)).await
+    async fn delete_launch_versions(
+        &self,
+        template_id: &str,
+        versions: &[String],
+    ) -> CallResult<BTreeMap<String, String>> {
+        let mut stayed = BTreeMap::new();
+        for versions in versions.chunks(DELETED_A_CALL) {
+            let call = self.client.delete_launch_template_versions().launch_template_id(template_id);
+            let answer = call.set_versions(Some(versions.to_vec())).send().await;
+            let failed =
+                self.answer("DeleteLaunchTemplateVersions", answer)?.unsuccessfully_deleted_launch_template_versions;
+            stayed.extend(failed.into_iter().flatten().filter_map(convert::not_deleted));
+        }
+        Ok(stayed)
     }
 
     async fn tag(&self, ids: &[String], tags: &BTreeMap<String, String>) -> CallResult<()> {
         if tags.is_empty() {
             return Ok(());
         }
+        let tags: Vec<_> =
+            tags.iter().map(|(key, value)| types::Tag::builder().key(key).value(value).build()).collect();
         for ids in ids.chunks(TAGGED_A_CALL) {
-            let mut request = Request::new("CreateTags").with_all("ResourceId", ids);
-            for ((key, value), number) in tags.iter().zip(1..) {
-                request = request.with(format!("Tag.{number}.Key"), key).with(format!("Tag.{number}.Value"), value);
-            }
-            self.perform(&request).await?;
+            let call = self.client.create_tags().set_resources(Some(ids.to_vec())).set_tags(Some(tags.clone()));
+            self.answer("CreateTags", call.send().await)?;
         }
         Ok(())
     }

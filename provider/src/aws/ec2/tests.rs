@@ -1,8 +1,9 @@
 //! What goes out to EC2 and what is read from its answers, call by call. The answers have the form of the examples in the
 //! EC2 API Reference.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use aws_sdk_ec2::config::endpoint::{DefaultResolver, Params, ResolveEndpoint as _};
 use starburst_core::ports::{
     AccessGroup, CallErrorKind, Compute, Image, IngressRule, InstanceType, LaunchData, LaunchVolume, RouteTable,
     SecurityGroup, Subnet, Vpc, VpcEndpoint,
@@ -327,7 +328,11 @@ async fn permissions_are_asked_for_without_doing() {
         "Action=RunInstances&Version=2016-11-15&DryRun=true&ImageId=ami-1&InstanceType=m5.large&MinCount=1&MaxCount=1\
          &SubnetId=subnet-1",
     ];
-    assert_eq!(server.sent(), sent);
+    // The SDK chooses the order, and adds a random token.
+    let pairs = |body: &str| -> BTreeSet<String> {
+        body.split('&').filter(|pair| !pair.starts_with("ClientToken=")).map(str::to_owned).collect()
+    };
+    assert_eq!(server.sent().iter().map(|body| pairs(body)).collect::<Vec<_>>(), sent.map(pairs));
 }
 
 #[tokio::test]
@@ -344,5 +349,38 @@ async fn calls_are_signed_and_say_who_makes_them() {
         "app/starburst-provider-",
     ] {
         assert!(head.contains(part), "{part} is not in {head}");
+    }
+}
+
+#[tokio::test]
+async fn versions_that_were_not_deleted_are_read_from_a_success() {
+    let failed = "<unsuccessfullyDeletedLaunchTemplateVersionSet>
+        <item><versionNumber>3</versionNumber><responseError><code>unexpectedError</code><message>why</message></responseError></item>
+        <item><versionNumber>4</versionNumber><responseError><code>launchTemplateVersionDoesNotExist</code></responseError></item>
+        </unsuccessfullyDeletedLaunchTemplateVersionSet>";
+    let (server, aws) = ec2(&[("DeleteLaunchTemplateVersions", failed)]).await;
+    let versions: Vec<String> = (1..=201).map(|number| number.to_string()).collect();
+    let stayed = aws.compute.delete_launch_versions("lt-1", &versions).await;
+    assert_eq!(stayed, Ok(BTreeMap::from([("3".to_owned(), "why".to_owned())])));
+    let sent: Vec<usize> = server.sent().iter().map(|body| body.matches("&LaunchTemplateVersion.").count()).collect();
+    assert_eq!(sent, [200, 1]);
+}
+
+#[tokio::test]
+async fn each_partition_has_its_host() {
+    let rows = [
+        ("us-east-1", false, false, "https://ec2.us-east-1.amazonaws.com"),
+        ("eu-west-1", true, false, "https://ec2-fips.eu-west-1.amazonaws.com"),
+        ("eu-west-1", false, true, "https://ec2.eu-west-1.api.aws"),
+        ("us-gov-west-1", true, false, "https://ec2.us-gov-west-1.amazonaws.com"),
+        ("cn-north-1", false, false, "https://ec2.cn-north-1.amazonaws.com.cn"),
+        ("cn-north-1", false, true, "https://ec2.cn-north-1.api.amazonwebservices.com.cn"),
+        ("eusc-de-east-1", false, false, "https://ec2.eusc-de-east-1.amazonaws.eu"),
+        ("us-iso-east-1", false, false, "https://ec2.us-iso-east-1.c2s.ic.gov"),
+    ];
+    for (region, fips, dual_stack, host) in rows {
+        let place =
+            Params::builder().region(region).use_fips(fips).use_dual_stack(dual_stack).build().expect("a place");
+        assert_eq!(DefaultResolver::new().resolve_endpoint(&place).await.expect("an endpoint").url(), host);
     }
 }

@@ -38,9 +38,17 @@ pub async fn delete(ports: Ports<'_>, prior: &Prior, before: &Newest) {
         let Ok(Some(newest)) = ports.compute.newest_launch_version(id).await else { continue };
         let of_template = groups.iter().filter(|group| group.launch_template_id == *id);
         let used: Vec<&str> = of_template.map(|group| group.launch_template_version.as_str()).collect();
-        let left: Vec<String> =
+        let mut left: Vec<String> =
             (before + 1..=newest).map(|n| n.to_string()).filter(|n| !used.contains(&n.as_str())).collect();
-        if !left.is_empty() && ports.compute.delete_launch_versions(id, &left).await.is_ok() {
+        let Ok(stayed) = ports.compute.delete_launch_versions(id, &left).await else { continue };
+        for (version, why) in &stayed {
+            ports.progress.report(Progress::Warning(Message::new(format!(
+        "version {version} of launch template {id}, which the failed update had made, stays: \"{why}\"; to delete it: \
+                 aws ec2 delete-launch-template-versions --launch-template-id {id} --versions {version}"
+    ))));
+        }
+        left.retain(|version| !stayed.contains_key(version));
+        if !left.is_empty() {
             ports.progress.report(Progress::Info(Message::new(format!(
                 "deleted version {} of launch template {id}, which the failed update had made",
                 left.join(", ")

@@ -1,0 +1,59 @@
+//! Whether this machine can compile the plugin. Without enough memory the kernel kills the compiler after minutes, and
+//! cargo says no more than the signal.
+
+use std::path::Path;
+
+use anyhow::{Result, ensure};
+use sysinfo::System;
+
+use super::place;
+
+/// One compiler process takes 8 GiB for `aws-sdk-ec2`, and another one runs beside it.
+const NEEDED_GIB: u64 = 10;
+const GIB: u64 = 1 << 30;
+/// Environment variable that lets the build begin anyway.
+const SKIP: &str = "STARBURST_SKIP_MEMORY_CHECK";
+
+/// Refuses a first build on a machine, or in a container, with too little memory.
+pub fn check() -> Result<()> {
+    if std::env::var_os(SKIP).is_some() {
+        return Ok(());
+    }
+    let mut system = System::new();
+    system.refresh_memory();
+    let memory = system.cgroup_limits().map_or(system.total_memory(), |limits| limits.total_memory);
+    check_for(&place::target(), memory + system.total_swap())
+}
+
+/// `bytes` is 0 where the system does not say.
+fn check_for(target: &Path, bytes: u64) -> Result<()> {
+    ensure!(
+        bytes == 0 || bytes >= NEEDED_GIB * GIB || is_compiled(target),
+        "the first build needs {NEEDED_GIB} GiB of memory for aws-sdk-ec2, and this machine has {:.1} GiB, swap included\n  \
+         hint: add memory or swap, or set {SKIP}=1 to try anyway",
+        bytes as f64 / GIB as f64
+    );
+    Ok(())
+}
+
+fn is_compiled(target: &Path) -> bool {
+    let files = std::fs::read_dir(target.join("debug/deps")).into_iter().flatten().flatten();
+    let mut names = files.filter_map(|file| file.file_name().into_string().ok());
+    names.any(|name| name.starts_with("libaws_sdk_ec2-") && name.ends_with(".rlib"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_small_machine_is_told_before_its_first_build_only() -> Result<()> {
+        let target = tempfile::tempdir()?;
+        check_for(target.path(), 16 * GIB)?;
+        let said = check_for(target.path(), 8 * GIB).expect_err("too little").to_string();
+        assert!(said.contains("needs 10 GiB") && said.contains("has 8.0 GiB"), "{said}");
+        std::fs::create_dir_all(target.path().join("debug/deps"))?;
+        std::fs::write(target.path().join("debug/deps/libaws_sdk_ec2-0a.rlib"), "")?;
+        check_for(target.path(), 8 * GIB)
+    }
+}
