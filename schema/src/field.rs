@@ -59,6 +59,9 @@ pub struct Field {
     pub parameter: Option<Parameter>,
     /// Which clients offer the field.
     pub clients: Clients,
+    /// Whether an empty element of a list or map is checked like any other, and not left out. Without its one element
+    /// a list of accounts would allow all, and a list of credentials files would mean the default file.
+    pub keeps_empty: bool,
     /// Environment variables that give the value of a setting when it is absent; the first that is set wins.
     pub environment: &'static [&'static str],
     /// One or two sentences for users: meaning, unit, allowed values, what absent means.
@@ -329,6 +332,7 @@ impl Field {
             exposure: Exposure::Plain,
             parameter: None,
             clients: Clients::Both,
+            keeps_empty: false,
             environment: &[],
             doc: "",
             example: "",
@@ -392,6 +396,12 @@ impl Field {
     #[must_use]
     pub const fn terraform_only(mut self) -> Self {
         self.clients = Clients::TerraformOnly;
+        self
+    }
+    /// Keeps empty elements.
+    #[must_use]
+    pub const fn keeps_empty(mut self) -> Self {
+        self.keeps_empty = true;
         self
     }
     /// Names the environment variables of a setting.

@@ -17,9 +17,11 @@ pub static PROVIDER_CONFIG: &[Field] = &[
         .environment(&["AWS_PROFILE"])
         .doc("Profile in the shared configuration and credentials files."),
     Field::new("sharedConfigFiles", Kind::List)
+        .keeps_empty()
         .environment(&["AWS_CONFIG_FILE"])
         .doc("Paths of shared configuration files to use instead of `~/.aws/config`."),
     Field::new("sharedCredentialsFiles", Kind::List)
+        .keeps_empty()
         .environment(&["AWS_SHARED_CREDENTIALS_FILE"])
         .doc("Paths of shared credentials files to use instead of `~/.aws/credentials`."),
     Field::new("accessKey", Kind::Text)
@@ -53,12 +55,15 @@ pub static PROVIDER_CONFIG: &[Field] = &[
         .environment(&["AWS_ROLE_SESSION_NAME"])
         .doc("Name of the role session, as shown in CloudTrail, 2 to 64 characters."),
     Field::new("allowedAccountIds", Kind::List)
+        .keeps_empty()
         .constraints(&[Constraint::Form(Format::AccountId)])
         .doc("The only AWS accounts that the provider may use. Not together with `forbiddenAccountIds`."),
     Field::new("forbiddenAccountIds", Kind::List)
+        .keeps_empty()
         .constraints(&[Constraint::Form(Format::AccountId)])
         .doc("AWS accounts that the provider must not use. Not together with `allowedAccountIds`."),
     Field::new("defaultTags", Kind::Map)
+        .keeps_empty()
         .constraints(&[
             Constraint::Items(0, 50),
             Constraint::Keys(Format::TagKey),
@@ -69,15 +74,18 @@ pub static PROVIDER_CONFIG: &[Field] = &[
              takes precedence.",
         ),
     Field::new("ignoreTags.keys", Kind::List)
+        .keeps_empty()
         .constraints(&[Constraint::Form(Format::TagKey)])
         .doc("Keys of tags that others manage. A refresh does not report them as drift."),
     Field::new("ignoreTags.keyPrefixes", Kind::List)
+        .keeps_empty()
         .doc("Key prefixes of tags that others manage. A refresh does not report them as drift."),
     Field::new("endpointUrl", Kind::Text)
         .constraints(&[Constraint::Form(Format::HttpUrl)])
         .environment(&["AWS_ENDPOINT_URL"])
         .doc("Endpoint URL for all AWS services, for example of an AWS emulator."),
     Field::new("endpoints", Kind::Map)
+        .keeps_empty()
         .constraints(&[Constraint::Keys(Format::OneOf(SERVICES)), Constraint::Values(Format::HttpUrl)])
         .doc(
             "Endpoint URLs by service: `cloudformation`, `ec2`, `autoscaling`, `sts`, `s3`, `secretsmanager`. They \

@@ -52,6 +52,10 @@ async fn planned(provider: &Provider, request: &wire::Request) -> Result<wire::R
     let object = |value| diagnostics::decoded(value, &CLUSTER);
     let stored = object(request.prior_state.as_ref())?;
     if object(request.proposed_new_state.as_ref())?.is_none() {
+        // A newer record is refused now, and not only by the apply.
+        if let (Some(stored), Ok(private)) = (&stored, Private::parse(&request.prior_private)) {
+            asked::prior(stored, &private, None)?;
+        }
         return Ok(destruction(provider, stored.as_ref(), request));
     }
     let config = object(request.config.as_ref())?.unwrap_or_default();

@@ -25,12 +25,17 @@ pub fn interrupted(when: &str) -> Failure {
 }
 
 /// Runs a step whose failure must not hide how the operation ended. A failure or a cancellation is a warning that begins
-/// with `consequence`.
-pub async fn or_warn(ports: Ports<'_>, consequence: &str, step: impl Future<Output = Result<(), Failure>> + Send) {
+/// with `consequence`. Returns whether the step went well.
+pub async fn or_warn(
+    ports: Ports<'_>,
+    consequence: &str,
+    step: impl Future<Output = Result<(), Failure>> + Send,
+) -> bool {
     let why = match until_cancelled(ports, step).await {
-        Some(Ok(())) => return,
+        Some(Ok(())) => return true,
         Some(Err(failure)) => failure.summary,
         None => Message::new("the run was cancelled"),
     };
     ports.progress.report(Progress::Warning(Message::new(format!("{consequence}: ")).then(why)));
+    false
 }

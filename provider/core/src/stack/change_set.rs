@@ -136,6 +136,7 @@ pub fn merge(with_values: &mut Vec<ResourceChange>, plain: Vec<ResourceChange>) 
         match with_values.iter_mut().find(|known| known.logical_id == change.logical_id) {
             None => with_values.push(change),
             Some(known) => {
+                known.not_reverted.extend(change.not_reverted);
                 for detail in change.details {
                     let there = known.details.iter().any(|other| {
                         (&other.attribute, &other.name, &other.source, &other.entity)

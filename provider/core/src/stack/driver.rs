@@ -1,4 +1,4 @@
-//! The only loop of the engine: performs the machine's calls through the ports. Every wait gives way to cancellation
+//! The loop of the machine: performs its calls through the ports. Every wait gives way to cancellation
 //! and to the deadline; no runtime is named.
 
 use std::pin::Pin;

@@ -108,15 +108,16 @@ impl<'a> Beside<'a> {
     async fn restore_groups(&self, workers: Option<&Group>) {
         let Self { ports, prior, .. } = *self;
         let lost = workers.map(|group| (group.name.as_str(), Lost::All(group.sizes())));
-        let consequence = match lost {
-            Some((name, lost)) => groups::not_given_back(name, lost),
-            None => "the size of the worker group could not be looked at after the rollback".to_owned(),
-        };
         let restored = async {
             let stack = ports.cloud_formation.describe_stack(&prior.id).await.map_err(|error| from_call(&error))?;
             let Some(stack) = stack else { return Ok(()) };
             groups::set(ports, &prior.inputs, prior.record.template_version, &stack, lost).await
         };
-        or_warn(ports, &consequence, restored).await;
+        let is_restored =
+            or_warn(ports, "sizes and tags of the groups could not be restored after the rollback", restored).await;
+        // The workers must not lose their number because another call failed.
+        if let Some((name, lost)) = lost.filter(|_| !is_restored) {
+            groups::give_back(ports, &prior.id, name, lost).await;
+        }
     }
 }

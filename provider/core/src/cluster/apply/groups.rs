@@ -31,7 +31,7 @@ pub async fn set(
     lost: Option<(&str, Lost)>,
 ) -> Result<(), Failure> {
     let groups = drift::groups_of(ports, stack).await?.unwrap_or_default().groups;
-    // The workers of a custom template may be in a nested stack.
+    // A custom template may have its workers in a nested stack, beside groups of its own.
     if let Some((name, lost)) = lost.filter(|(name, _)| groups.values().all(|group| group.name != *name)) {
         give_back(ports, &stack.id, name, lost).await;
     }
@@ -71,12 +71,7 @@ pub async fn give_back(ports: Ports<'_>, stack_id: &str, name: &str, lost: Lost)
         let Some(group) = stack_groups::workers(ports, &stack).await? else { return Ok(()) };
         resize(ports, &group, lost.given_back(&stack, group.sizes())).await
     };
-    or_warn(ports, &not_given_back(name, lost), given).await;
-}
-
-/// Returns the beginning of the warning about a group that did not get back what it lost.
-pub fn not_given_back(name: &str, lost: Lost) -> String {
-    format!("group {name} had {lost}, and this could not be given back")
+    or_warn(ports, &format!("group {name} had {lost}, and this could not be given back"), given).await;
 }
 
 /// Sets the sizes of a group if it has others.

@@ -27,8 +27,8 @@ pub async fn newest(ports: Ports<'_>, prior: &Prior, plan: &Plan) -> Newest {
     newest
 }
 
-/// Deletes the versions that came since and that no group uses. If the caller may not delete them, they stay, and the
-/// preview of the next change of tags names them.
+/// Deletes the versions that came since and that no group uses. A warning names those that stay, and so does the
+/// preview of the next change of tags.
 pub async fn delete(ports: Ports<'_>, prior: &Prior, before: &Newest) {
     if before.is_empty() {
         return;
@@ -40,12 +40,17 @@ pub async fn delete(ports: Ports<'_>, prior: &Prior, before: &Newest) {
         let used: Vec<&str> = of_template.map(|group| group.launch_template_version.as_str()).collect();
         let mut left: Vec<String> =
             (before + 1..=newest).map(|n| n.to_string()).filter(|n| !used.contains(&n.as_str())).collect();
-        let Ok(stayed) = ports.compute.delete_launch_versions(id, &left).await else { continue };
+        let stayed = match ports.compute.delete_launch_versions(id, &left).await {
+            Ok(stayed) => stayed,
+            Err(error) => left.iter().map(|version| (version.clone(), error.message.clone())).collect(),
+        };
         for (version, why) in &stayed {
-            ports.progress.report(Progress::Warning(Message::new(format!(
-        "version {version} of launch template {id}, which the failed update had made, stays: \"{why}\"; to delete it: \
-                 aws ec2 delete-launch-template-versions --launch-template-id {id} --versions {version}"
-    ))));
+            let stays = format!("version {version} of launch template {id}, which the failed update had made, stays");
+            let command =
+                format!("aws ec2 delete-launch-template-versions --launch-template-id {id} --versions {version}");
+            ports
+                .progress
+                .report(Progress::Warning(Message::new(format!("{stays}: \"{why}\"; to delete it: {command}"))));
         }
         left.retain(|version| !stayed.contains_key(version));
         if !left.is_empty() {

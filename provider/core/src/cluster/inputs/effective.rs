@@ -12,7 +12,7 @@ use crate::path::Path;
 use crate::time::Millis;
 use crate::value::Value;
 
-/// The inputs of a cluster, in normal form. Readers of one type return `None` for a value that is absent or not known
+/// The inputs of a cluster. Readers of one type return `None` for a value that is absent or not known
 /// yet, and look through the mark of a secret. Code that walks all values takes the tree, by `Deref`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Inputs(Value);

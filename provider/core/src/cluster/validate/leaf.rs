@@ -60,7 +60,9 @@ fn as_kind(field: &Field, value: &Value) -> Value {
         (Kind::List | Kind::Set, Value::List(items)) => {
             let items = items.iter().map(|item| as_text(field, item));
             // What a template or a function of the language left empty is no element.
-            Value::List(items.filter(|item| !item.is_null() && item.as_text() != Some("")).collect())
+            Value::List(
+                items.filter(|item| field.keeps_empty || !item.is_null() && item.as_text() != Some("")).collect(),
+            )
         }
         (Kind::Map, Value::Map(map)) => {
             Value::Map(map.iter().map(|(key, item)| (key.clone(), as_text(field, item))).collect())
@@ -321,7 +323,7 @@ fn map(field: &Field, path: &Path, value: &Value, found: &mut Violations) -> Val
         return value.clone();
     };
     let mut normal = BTreeMap::new();
-    for (key, item) in entries.iter().filter(|(_, item)| !item.is_null()) {
+    for (key, item) in entries.iter().filter(|(_, item)| field.keeps_empty || !item.is_null()) {
         match item.as_text() {
             Some(text) => {
                 texts_constraints(field, &path.key(key), text, found);

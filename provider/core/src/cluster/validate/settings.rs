@@ -1,6 +1,6 @@
 //! The provider's own settings: normal form and violations, for either client. Each value is checked as an input is.
 
-use starburst_schema::codes::input::{BAD_FORM, SETTINGS_DO_NOT_FIT};
+use starburst_schema::codes::input::SETTINGS_DO_NOT_FIT;
 use starburst_schema::{Field, Kind, PROVIDER_CONFIG};
 
 use super::shape;
@@ -22,7 +22,6 @@ pub fn normal_form(given: &Value) -> (Value, Vec<Violation>) {
     engines.iter().for_each(|path| written.put(path, Value::Null));
     let rows: Vec<&Field> = PROVIDER_CONFIG.iter().collect();
     let mut settings = shape::of_rows(&rows, "setting", &written, &mut found);
-    empty_accounts(&written, &mut found);
     together(&settings, &mut found);
     let mut secrets = Vec::new();
     marks::walk(&settings, &Path::root(), &mut |path, text| {
@@ -44,7 +43,7 @@ fn opened(name: &str, value: &Value) -> Value {
         Value::Text(text) if text.trim().is_empty() => Value::Null,
         Value::Text(text) if !row.is_some_and(|row| matches!(row.kind, Kind::Text)) => {
             match serde_json::from_str::<serde_json::Value>(text) {
-                Ok(json) if !json.is_string() => opened(name, &Value::from(&json)),
+                Ok(json) if !json.is_string() && !json.is_null() => opened(name, &Value::from(&json)),
                 _ => value.clone(),
             }
         }
@@ -54,18 +53,6 @@ fn opened(name: &str, value: &Value) -> Value {
             Value::Map(entries.filter(|(_, value)| !value.is_null()).collect())
         }
         _ => value.clone(),
-    }
-}
-
-/// Refuses an account that a variable left empty. Other lists drop such an element, but here that would allow any account.
-fn empty_accounts(written: &Value, found: &mut Violations) {
-    for path in ["allowedAccountIds", "forbiddenAccountIds"].map(Path::field) {
-        for (at, account) in written.at(&path).as_list().unwrap_or_default().iter().enumerate() {
-            if account.is_null() || account.as_text().is_some_and(|text| text.trim().is_empty()) {
-                let message = Message::new("the value must be the id of an account, and is empty");
-                found.error_at(&BAD_FORM, path.index(at), message, Message::new("write its 12 digits"));
-            }
-        }
     }
 }
 
@@ -211,11 +198,20 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_account_does_not_switch_a_guard_off() {
-        for name in ["allowedAccountIds", "forbiddenAccountIds"] {
-            assert_eq!(told(serde_json::json!({ name: [""] })).len(), 1, "{name}");
-            assert_eq!(told(serde_json::json!({ name: [null] })).len(), 1, "{name}");
+    fn what_a_variable_left_empty_switches_no_guard_off() {
+        for given in [
+            serde_json::json!({ "allowedAccountIds": [""] }),
+            serde_json::json!({ "allowedAccountIds": ["\u{feff}"] }),
+            serde_json::json!({ "allowedAccountIds": "null" }),
+            serde_json::json!({ "forbiddenAccountIds": [null] }),
+            serde_json::json!({ "assumeRole": "null" }),
+            serde_json::json!({ "endpoints": { "cloudformation": null } }),
+        ] {
+            assert_eq!(told(given.clone()).len(), 1, "{given}");
         }
+        let kept =
+            Value::from(&serde_json::json!({ "sharedCredentialsFiles": [""], "ignoreTags": { "keyPrefixes": [""] } }));
+        assert_eq!(normal_form(&kept), (kept, Vec::new()));
     }
 
     #[test]
