@@ -4,7 +4,7 @@
 use anyhow::{Context, Error, Result, ensure};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
-use starburst_core::cluster::custom_template::tree;
+use starburst_core::template::document::tree;
 use starburst_core::template::{VERSION, version};
 
 use crate::node_script::hex;

@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result, ensure};
 use real_clients::judges;
 use serde_json::{Value as Json, json};
-use starburst_core::cluster::custom_template::tree;
 use starburst_core::ports::ParameterValue;
 use starburst_core::template;
+use starburst_core::template::document::tree;
 
 use crate::template::lint_if_due;
 

@@ -6,6 +6,7 @@ use std::process::ExitCode;
 use clap::Subcommand;
 use starburst_core::cluster::custom_template;
 use starburst_core::failure::Client;
+use starburst_core::template::document;
 
 /// Bytes of a template that CloudFormation takes from a bucket. Source: CloudFormation, quotas.
 const LARGEST: usize = 1_048_576;
@@ -37,6 +38,6 @@ fn report(file: &Path, client: Client) -> Result<String, String> {
     if text.len() > LARGEST {
         return Err(format!("it has {} bytes, and CloudFormation takes {LARGEST} at most", text.len()));
     }
-    let lines = custom_template::report(&custom_template::tree(&text)?);
+    let lines = custom_template::report(&document::tree(&text)?);
     Ok(lines.iter().map(|line| line.render(client)).collect::<Vec<_>>().join("\n"))
 }

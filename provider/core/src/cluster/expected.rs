@@ -8,10 +8,10 @@ use std::sync::OnceLock;
 use serde_json::{Value as Json, json};
 use starburst_schema::Field;
 
-use super::custom_template;
 use crate::ports::{ParameterValue, Stack, StackRequest};
 use crate::template;
 use crate::template::conditions::Conditions;
+use crate::template::document;
 
 /// The template over the parameters of one stack.
 pub struct Expected<'a> {
@@ -70,9 +70,8 @@ impl<'a> Expected<'a> {
     #[must_use]
     pub fn refers(&self, kinds: &[&str], logical_id: &str) -> bool {
         let all = self.resources().into_iter().filter(|(_, kind)| kinds.contains(&kind.as_str()));
-        all.into_iter().any(|(id, _)| {
-            custom_template::mentioned(&self.tree["Resources"][&id]).iter().any(|name| name == logical_id)
-        })
+        all.into_iter()
+            .any(|(id, _)| document::mentioned(&self.tree["Resources"][&id]).iter().any(|name| name == logical_id))
     }
 
     /// Returns logical ids and types of the resources that the stack has. Conditions on NoEcho parameters hold always:
@@ -314,8 +313,7 @@ pub fn tree(version: u32) -> &'static Json {
     if let Some(tree) = template::version(version).and_then(|version| version.tree()) {
         return tree;
     }
-    let read =
-        || template::version(version).and_then(|version| custom_template::tree(version.body).ok()).unwrap_or_default();
+    let read = || template::version(version).and_then(|version| document::tree(version.body).ok()).unwrap_or_default();
     OLDER.get(version as usize).map_or(&Json::Null, |tree| tree.get_or_init(read))
 }
 

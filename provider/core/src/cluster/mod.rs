@@ -21,6 +21,7 @@ mod outputs;
 mod ownership;
 mod plan;
 mod preflight;
+pub mod request;
 mod shared_endpoints;
 mod stack_groups;
 pub mod state;
@@ -29,7 +30,7 @@ mod workers;
 
 pub use api::*;
 pub use apply::preview::preview;
-pub use apply::{create, delete, request, update};
+pub use apply::{create, delete, update};
 pub use check::check;
 pub use diagnosis::fields_of_resources;
 pub use inputs::effective::Inputs;

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use super::LARGEST_BODY;
-use crate::cluster::custom_template::{mentioned, tree};
 use crate::ports::ParameterValue;
 use crate::template::NEWEST;
+use crate::template::document::{mentioned, tree};
 use crate::template::tree as bundled;
 
 /// Room for the settings that are recorded in the metadata, some ten of them; what does not fit is left out.

@@ -3,6 +3,7 @@
 
 mod compact_yaml;
 pub mod conditions;
+pub mod document;
 mod for_request;
 pub mod packages;
 pub mod releases;
@@ -10,6 +11,7 @@ mod settings;
 #[cfg(test)]
 mod tests;
 mod versions;
+pub mod yaml;
 
 use std::sync::LazyLock;
 

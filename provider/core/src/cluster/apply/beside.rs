@@ -1,10 +1,11 @@
 //! What an update changes beside the stack. CloudFormation's rollback knows nothing of it, so each change goes on a list
 //! with its undo.
 
-use super::{groups, left_versions, request};
+use super::{groups, left_versions};
 use crate::cluster::api::Prior;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::or_warn;
+use crate::cluster::request::{self};
 use crate::cluster::workers::after_update::Lost;
 use crate::cluster::workers::live::Scaled;
 use crate::failure::Failure;

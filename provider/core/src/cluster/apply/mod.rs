@@ -1,17 +1,11 @@
 //! Create, update and delete: from a plan to the stack engine and back to outputs.
 
-pub(crate) mod assets;
 mod beside;
 mod catalogs;
 pub(crate) mod change_set;
-pub(crate) mod derive;
-#[cfg(test)]
-mod derive_tests;
 mod groups;
 mod left_versions;
-pub(crate) mod pending;
 pub(crate) mod preview;
-pub mod request;
 pub(crate) mod revert;
 pub(crate) mod secrets;
 pub(crate) mod update_request;
@@ -20,9 +14,7 @@ use std::collections::BTreeMap;
 
 use starburst_schema::fields::{ec2, stack as stack_fields};
 
-use self::assets::Upload;
 use self::beside::{Beside, End};
-use self::request::Parts;
 use self::update_request::Update;
 use super::api::{Applied, Context, FailedApply, Plan, Prior, Requester};
 use super::expected::Expected;
@@ -38,6 +30,8 @@ use super::{custom_template, diagnosis, preflight, shared_endpoints, workers};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::outputs;
 use crate::cluster::ownership::{OWNER_TAG, owner_tag};
+use crate::cluster::request::assets::Upload;
+use crate::cluster::request::{self, Parts, assets, derive, pending};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::{Ports, Progress, Stack, StackRequest, until_cancelled};
 use crate::stack::{self, ChangeSetUse, Goal, OnConflict, OnInterrupt, Operation, Outcome, OwnerTag, Recovery};

@@ -2,14 +2,15 @@
 
 use starburst_schema::fields::stack;
 
-use super::assets::Upload;
+use super::change_set;
 use super::update_request::{self, Update};
-use super::{change_set, pending};
 use crate::cluster::api::{ChangeSetPreview, Context, PreviewUse, Previewed, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::observe::{self, status_notice};
 use crate::cluster::plan::{notes, plan_under, refuse_errors};
+use crate::cluster::request::assets::Upload;
+use crate::cluster::request::pending;
 use crate::cluster::{custom_template, outputs, preflight, workers};
 use crate::failure::{Failure, Message};
 use crate::ports::until_cancelled;

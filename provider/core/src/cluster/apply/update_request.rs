@@ -5,9 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use starburst_schema::fields::{presto, stack as stack_fields};
 
-use super::assets::{self, Upload};
-use super::request::{self, Parts};
-use super::{derive, secrets};
+use super::secrets;
 use crate::cluster::api::{Context, Plan, Prior, Settings};
 use crate::cluster::custom_template::CustomTemplate;
 use crate::cluster::facts::Facts;
@@ -15,6 +13,8 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::{self, Uploaded};
 use crate::cluster::observe::named_secrets;
 use crate::cluster::plan::{plan_at, rolls, tags, template_version};
+use crate::cluster::request::assets::{self, Upload};
+use crate::cluster::request::{self, Parts, derive};
 use crate::cluster::state::{ClusterState, STATE_VERSION};
 use crate::cluster::workers::live::Scaled;
 use crate::cluster::workers::owner::at_size;

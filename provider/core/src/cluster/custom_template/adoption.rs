@@ -174,7 +174,8 @@ mod tests {
     use serde_json::json;
 
     use crate::cluster::custom_template::adoption::*;
-    use crate::cluster::custom_template::{summary_of, tree};
+    use crate::cluster::custom_template::summary_of;
+    use crate::template::document::tree;
 
     /// The template forgot to hide both.
     const TEMPLATE: &str = "

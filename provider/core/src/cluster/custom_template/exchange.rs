@@ -12,12 +12,12 @@ use starburst_schema::fields::stack as fields;
 
 use super::reading::CustomTemplate;
 use super::summary::plain;
-use super::text::Tree;
 use crate::cluster::expected::{self, Expected};
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::{ParameterValue, Stack, StackRequest, StackResource};
 use crate::template::VERSION;
+use crate::template::document::Tree;
 
 /// Types whose objects hold what no template makes again: data, logs, secrets, addresses that others know.
 const HOLDERS: &[&str] = &[

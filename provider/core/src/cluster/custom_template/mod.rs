@@ -2,7 +2,7 @@
 //! name, and what it does to nodes is read from its update policies.
 //!
 //! `source` where it comes from · `reading` the calls · `names` an input's parameter · `values` its text in the template's
-//! own spelling · `thrift` a metastore's address in one parameter · `mapping` all parameters of a request · `rules` what is refused · `text` YAML and JSON as a tree ·
+//! own spelling · `thrift` a metastore's address in one parameter · `mapping` all parameters of a request · `rules` what is refused ·
 //! `report` a template for people at a terminal · `policies` what a change does to groups · `exchange` what another template does to resources ·
 //! `outputs` which outputs may be shown · `preview_notes` what a preview says · `table` the mapping in words · `adoption` a running stack as inputs.
 
@@ -20,17 +20,15 @@ mod secret_parameters;
 mod source;
 mod summary;
 mod table;
-mod text;
 mod thrift;
 mod values;
-mod yaml;
 
 pub use adoption::{adopted, is_a_cluster, refreshed};
 pub use exchange::{Before, exchanged, retyped};
 pub use mapping::{Filler, Given, Mapped, Row, computable, map};
 pub use names::known_names;
 pub use outputs::{look_at_outputs, shown_outputs_of};
-pub use policies::{SCALING, mentioned, on_change};
+pub use policies::{SCALING, on_change};
 pub use preview_notes::{is_exchanged, preview_notes};
 pub use reading::{CustomTemplate, read, url_of};
 pub use report::report;
@@ -38,5 +36,3 @@ pub use rules::violations;
 pub use source::{Source, digest, is_as_imported, source};
 pub use summary::summary_of;
 pub use table::lines;
-pub use text::{Tree, tree};
-pub use yaml::Surprise;

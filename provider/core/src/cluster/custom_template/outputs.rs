@@ -2,11 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use super::policies::mentioned;
 use super::summary::{plain, summary_of};
-use super::text::{Tree, tree};
 use crate::cluster::state::ClusterState;
 use crate::ports::{Ports, Stack, TemplateSummary, until_cancelled};
+use crate::template::document::{Tree, mentioned, tree};
 
 /// Types whose attributes can be what the template gave them, by a text that is not read here.
 const PASS_ON: &[&str] = &["AWS::CloudFormation::CustomResource", "AWS::CloudFormation::Stack", "AWS::SSM::Parameter"];

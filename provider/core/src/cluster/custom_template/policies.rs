@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 use serde_json::Value as Json;
 
 use super::summary::plain;
-use super::text::Tree;
 use crate::failure::Message;
+use crate::template::document::{Tree, mentioned};
 
 const GROUP: &str = "AWS::AutoScaling::AutoScalingGroup";
 /// What a group's nodes are made from.
@@ -91,42 +91,4 @@ fn reaches(tree: &Tree, group: &Json, changed: &BTreeSet<String>) -> bool {
         }
     }
     false
-}
-
-/// Returns names of parameters, resources and conditions that an expression refers to.
-#[must_use]
-pub fn mentioned(node: &Json) -> Vec<String> {
-    let mut names = Vec::new();
-    collect(node, &mut names);
-    names
-}
-
-fn collect(node: &Json, names: &mut Vec<String>) {
-    match node {
-        Json::Array(items) => items.iter().for_each(|item| collect(item, names)),
-        Json::Object(map) => {
-            for (key, value) in map {
-                match (key.as_str(), value) {
-                    ("Ref" | "Condition", Json::String(name)) => names.push(name.clone()),
-                    ("Fn::GetAtt" | "Fn::If", Json::Array(items)) => {
-                        names.extend(items.first().and_then(Json::as_str).map(str::to_owned));
-                    }
-                    ("Fn::Sub", Json::String(text)) => names.extend(placeholders(text)),
-                    ("Fn::Sub", Json::Array(items)) => {
-                        names.extend(items.first().and_then(Json::as_str).into_iter().flat_map(placeholders));
-                    }
-                    _ => {}
-                }
-                collect(value, names);
-            }
-        }
-        _ => {}
-    }
-}
-
-/// `${Name}` and `${Name.Attribute}`; `${!Name}` is a text.
-fn placeholders(text: &str) -> Vec<String> {
-    let parts = text.split("${").skip(1).filter_map(|part| part.split_once('}')).map(|(name, _)| name);
-    let names = parts.filter(|name| !name.starts_with('!') && !name.starts_with("AWS::"));
-    names.filter_map(|name| name.split('.').next()).map(str::to_owned).collect()
 }

@@ -11,8 +11,6 @@ use super::outputs::shown_outputs;
 use super::secret_parameters::called_secret;
 use super::source::{Source, source};
 use super::summary::summary_of;
-use super::text::{self, Tree};
-use super::yaml::Surprise;
 use crate::cluster::api::Prior;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Failure, Message, Violation};
@@ -21,6 +19,8 @@ use crate::ports::{CallErrorKind, CallResult, Ports, SummaryOf, TemplateSummary}
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::token::sha256;
 use crate::template::LARGEST_BODY;
+use crate::template::document::{self, Tree};
+use crate::template::yaml::Surprise;
 
 /// A template of the user's as it was read.
 #[derive(Debug, Clone, PartialEq)]
@@ -66,7 +66,7 @@ pub async fn read(
         Ok(text) => text,
         Err(violation) => return Ok(Some(Err(violation))),
     };
-    let read = text.as_deref().map(text::read);
+    let read = text.as_deref().map(document::read);
     if let (Source::Body(_), Some(Err(why))) = (&source, &read) {
         return Ok(Some(Err(refused(&source, Message::new(why.clone()), Message::default()))));
     }

@@ -7,10 +7,10 @@ use super::exchange::to_bundled;
 use super::names::{self, Sources};
 use super::policies::on_change;
 use super::summary::summary_of;
-use super::text::Tree;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::Message;
 use crate::ports::{TemplateParameter, TemplateSummary};
+use crate::template::document::Tree;
 
 /// Returns lines under headings: parameters and what fills each, inputs without a parameter, capabilities, groups,
 /// outputs.

@@ -2,8 +2,8 @@
 
 use serde_json::Value as Json;
 
-use super::text::Tree;
 use crate::ports::{TemplateParameter, TemplateSummary};
+use crate::template::document::Tree;
 
 /// Returns the summary that CloudFormation would give. Capabilities are told from resource types and names; what macros
 /// add is not known here.

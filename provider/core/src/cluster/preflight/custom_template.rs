@@ -4,7 +4,7 @@ use starburst_schema::codes::input::{KEY_TWICE, NOT_CHECKED, OTHER_NUMBER};
 use starburst_schema::fields::stack;
 
 use crate::cluster::api::{Plan, Prior, StackTemplate};
-use crate::cluster::custom_template::{self, Before, CustomTemplate, Surprise};
+use crate::cluster::custom_template::{self, Before, CustomTemplate};
 use crate::cluster::expected;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::validate::Violations;
@@ -12,6 +12,8 @@ use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::{CallError, Ports};
 use crate::stack::diagnosis::call_failure::from_call;
+use crate::template::document;
+use crate::template::yaml::Surprise;
 
 /// Reads the template and judges what the inputs make of it. `None` for the bundled one, and for one that is refused.
 ///
@@ -95,5 +97,5 @@ async fn read(ports: Ports<'_>, id: &str) -> Result<Before, CallError> {
     let stack = ports.cloud_formation.describe_stack(id).await?.unwrap_or_default();
     // Without the text only the policies of deletion are not known.
     let text = ports.cloud_formation.template(id).await.unwrap_or_default();
-    Ok(Before { stack, resources, tree: custom_template::tree(&text).ok() })
+    Ok(Before { stack, resources, tree: document::tree(&text).ok() })
 }

@@ -11,6 +11,7 @@ use crate::cluster::inputs::parameters::{self, Uploaded};
 use crate::failure::Client;
 use crate::path::Path;
 use crate::ports::{CallErrorKind, ParameterValue, Stack, StackResource};
+use crate::template::document;
 use crate::value::Value;
 
 /// Codes of the rules that are told here.
@@ -181,7 +182,7 @@ fn a_digest_says_which_content_is_meant() {
 
 /// Returns what is sent for these inputs.
 fn sent(inputs: &Inputs, prior: Option<&Inputs>, stack: Option<&[&str]>) -> Vec<(String, String)> {
-    let tree = custom_template::tree(VENDOR).expect("a template");
+    let tree = document::tree(VENDOR).expect("a template");
     let summary = custom_template::summary_of(&tree);
     let on_stack = stack.map(|names| names.iter().map(|name| (*name).to_owned()).collect());
     let given = Given {
@@ -229,7 +230,7 @@ fn inputs_reach_the_templates_own_names_in_its_own_spelling() {
 fn the_address_of_a_metastore_is_one_parameter_in_old_templates() {
     const OLD: &str = "Parameters:\n  HiveMetastoreURI: { Type: String, Default: '' }\nResources: {}\n";
     let written = [("hiveMetastore.type", json!("external")), ("hiveMetastore.host", json!("hive.example.com"))];
-    let summary = custom_template::summary_of(&custom_template::tree(OLD).expect("a template"));
+    let summary = custom_template::summary_of(&document::tree(OLD).expect("a template"));
     let address = |inputs: &Inputs| {
         let written = parameters::from_inputs(inputs, None, &Uploaded::new());
         let derived = custom_template::computable();
@@ -283,7 +284,7 @@ fn a_stack_keeps_what_no_input_says_and_gets_the_default_back_when_an_input_goes
 
 #[test]
 fn a_running_stack_becomes_inputs_and_finds_nothing_to_do() {
-    let tree = custom_template::tree(VENDOR).expect("a template");
+    let tree = document::tree(VENDOR).expect("a template");
     let summary = custom_template::summary_of(&tree);
     let parameters = [
         ("VPC", "vpc-00000001"),

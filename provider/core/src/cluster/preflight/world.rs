@@ -11,6 +11,7 @@ use async_trait::async_trait;
 use crate::cluster::custom_template;
 use crate::ports::Sizes;
 use crate::ports::*;
+use crate::template::document;
 use crate::time::Timestamp;
 
 /// What exists.
@@ -195,7 +196,7 @@ impl CloudFormation for World {
     }
     async fn template_summary(&self, of: SummaryOf<'_>) -> CallResult<TemplateSummary> {
         let text = if let SummaryOf::Body(body) = of { body } else { &self.template };
-        let summary = custom_template::tree(text).map(|tree| custom_template::summary_of(&tree)).unwrap_or_default();
+        let summary = document::tree(text).map(|tree| custom_template::summary_of(&tree)).unwrap_or_default();
         self.call("cloudformation:GetTemplateSummary", summary)
     }
     async fn list_stacks(&self, _next: Option<&str>) -> CallResult<(Vec<Stack>, Option<String>)> {

@@ -22,17 +22,17 @@ pub use groups::{is_workers, sizes, written_tags};
 
 use self::access::Opened;
 use self::fields::{Difference, field_and_value, put_tag};
-use crate::cluster::custom_template;
 use crate::cluster::expected::Expected;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::stack_groups;
 use crate::cluster::state::ClusterState;
+use crate::cluster::{custom_template, stack_groups};
 use crate::failure::{Failure, Message};
 use crate::path::Path;
 use crate::ports::{CallErrorKind, Group, Ports, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
 use crate::template;
+use crate::template::document;
 use crate::value::Value;
 
 /// What a look at the live cluster found.
@@ -159,7 +159,7 @@ pub async fn expected<'a>(
         Err(error) if error.kind.is_passing() => return Err(from_call(&error)),
         Err(_) => return Ok(None),
     };
-    let Ok(tree) = custom_template::tree(&text) else { return Ok(None) };
+    let Ok(tree) = document::tree(&text) else { return Ok(None) };
     let names = custom_template::known_names(&custom_template::summary_of(&tree), inputs);
     Ok(Some(Expected::over(tree, stack, region).named(names)))
 }

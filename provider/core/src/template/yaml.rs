@@ -196,7 +196,7 @@ fn tagged(tag: Option<&Cow<'_, Tag>>, value: Json) -> Json {
 
 #[cfg(test)]
 mod tests {
-    use crate::cluster::custom_template::yaml::*;
+    use super::*;
 
     fn tree(text: &str) -> Json {
         read(text).map(|(tree, _)| tree).unwrap_or_default()

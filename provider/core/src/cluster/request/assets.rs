@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use starburst_schema::{FIELDS, Field, Kind, fields};
 
-use super::request;
 use crate::cluster::custom_template::{CustomTemplate, Source, url_of};
 use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::local_files::{local_entries, unreadable};
 use crate::cluster::inputs::parameters::Uploaded;
+use crate::cluster::request;
 use crate::failure::{Failure, Message};
 use crate::path::Path;
 use crate::ports::{Ports, Progress, StackRequest, TemplateSource};
@@ -232,7 +232,7 @@ pub fn key_of(prefix: &str, field: &Field, content: &[u8]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::cluster::apply::assets::{is_asset, name_of};
+    use crate::cluster::request::assets::{is_asset, name_of};
 
     #[test]
     fn what_others_put_beside_the_assets_is_none() {

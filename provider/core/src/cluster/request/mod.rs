@@ -1,5 +1,11 @@
 //! From inputs to a request of CloudFormation: template, parameters, tags, capabilities, options.
 
+pub(super) mod assets;
+pub(super) mod derive;
+#[cfg(test)]
+mod derive_tests;
+pub(super) mod pending;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use starburst_schema::codes::input::TEMPLATE_TOO_LARGE;

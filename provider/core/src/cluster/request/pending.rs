@@ -9,10 +9,10 @@ use std::collections::BTreeMap;
 use serde_json::Value as Json;
 use starburst_schema::codes::refused::NAME_TAKEN;
 
-use super::request::{self, ALLOW_ALL};
 use crate::cluster::api::{Applied, Requester};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::ownership::{OWNER_TAG, owner_tag};
+use crate::cluster::request::{self, ALLOW_ALL};
 use crate::failure::{Advice, Failure, FailureKind, Message};
 use crate::ports::{CallErrorKind, Ports, Progress, Stack, until_cancelled};
 use crate::stack::PendingOperation;
