@@ -65,6 +65,7 @@ pub fn project(stand_in: &StandIn, mirror: &Path) -> Result<TerraformProject> {
 #[cfg(test)]
 mod tests {
     use anyhow::anyhow;
+    use fake_aws::{SimClock, World, WorldConfig};
 
     use super::*;
     use crate::demo::Aws;
@@ -73,7 +74,7 @@ mod tests {
     #[test]
     fn the_stack_of_the_peer_can_be_created() -> Result<()> {
         let stand_in = StandIn::start(Aws::Model, 600.0)?;
-        let model = stand_in.world().context("the simulator")?;
+        let model = World::new(WorldConfig::simulated(&SimClock::new()));
         let RequestText { body, parameters } = request(&stand_in);
         let parameters: Vec<Json> =
             parameters.iter().map(|(name, value)| json!({ "ParameterKey": name, "ParameterValue": value })).collect();
