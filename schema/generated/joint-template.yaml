@@ -967,7 +967,7 @@ Mappings:
         node = json.load(open(0))["Node"]
         if not node.startswith("#!"): node = lzma.decompress(base64.b85decode(node)).decode()
         open(1, "w").write(re.sub("(?m)^ *(#(?!!).*)?\n", "", node))' >node.sh 2>/dev/null
-            echo 'c9c5b8da57f02628d87ed0939e3dddaebbbef5ecac16fa95864b833da54436f6  node.sh' | sha256sum -c --status && exec bash node.sh boot
+            echo '31142b729ac7a9c0f78aaaf7b2af482b14759055841a79ce54679b34ef705b25  node.sh' | sha256sum -c --status && exec bash node.sh boot
           done
           sleep 15
         done
@@ -2915,12 +2915,13 @@ Resources:
 
         # Where a worker keeps its cache.
         worker_storage() {
-          local alias=MEM path=/mnt/ramdisk size="${CACHE}MB"
+          local alias=MEM path=/mnt/ramdisk size="${CACHE}MB" commas
           if [[ ${CONF[storage]} != memory ]]; then
             alias=SSD path=$DISKS
             size=$(df -BM --output=avail "${path%%,*}" | awk -v p="${CONF[storage_percent]:-90}" 'NR == 2 { print int($1 * p / 100) "MB" }')
             # One size for each folder.
-            size=${path//[^,]/}, size=${size//,/"$size",}
+            commas=${path//[^,]/},
+            size=${commas//,/"$size",}
           fi
           printf 'alluxio.worker.tieredstore.%s\n' "level0.alias=$alias" "level0.dirs.path=$path" "level0.dirs.quota=${size%,}"
           echo "alluxio.worker.hostname=$ADDRESS"

@@ -59,6 +59,15 @@ fn alluxio_reads_s3_over_tls_unless_the_endpoint_is_plain_http() {
 }
 
 #[test]
+fn each_disk_of_the_cache_has_a_size() {
+    for (disks, sizes) in [("/data/alluxio", "900MB"), ("/data/alluxio,/data1/alluxio", "900MB,900MB")] {
+        let settings = format!("CONF[storage]=instanceStore DISKS={disks}\ndf() {{ echo Avail; echo 1000M; }}");
+        let said = run("worker", &settings, "worker_storage");
+        assert!(said.contains(&format!("level0.dirs.quota={sizes}\n")), "{said}");
+    }
+}
+
+#[test]
 fn requests_for_metrics_have_a_user_where_trino_asks_for_passwords_and_nobody_wrote_rules() {
     let has_user = |own: &str, file: &str| {
         let settings = "CONF[metrics]=yes CONF[certificate]=arn";

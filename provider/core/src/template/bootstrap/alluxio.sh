@@ -67,12 +67,13 @@ configure_alluxio() {
 
 # Where a worker keeps its cache.
 worker_storage() {
-  local alias=MEM path=/mnt/ramdisk size="${CACHE}MB"
+  local alias=MEM path=/mnt/ramdisk size="${CACHE}MB" commas
   if [[ ${CONF[storage]} != memory ]]; then
     alias=SSD path=$DISKS
     size=$(df -BM --output=avail "${path%%,*}" | awk -v p="${CONF[storage_percent]:-90}" 'NR == 2 { print int($1 * p / 100) "MB" }')
     # One size for each folder.
-    size=${path//[^,]/}, size=${size//,/"$size",}
+    commas=${path//[^,]/},
+    size=${commas//,/"$size",}
   fi
   printf 'alluxio.worker.tieredstore.%s\n' "level0.alias=$alias" "level0.dirs.path=$path" "level0.dirs.quota=${size%,}"
   echo "alluxio.worker.hostname=$ADDRESS"
