@@ -51,14 +51,17 @@ pub fn project(stand_in: &StandIn, mirror: &Path) -> Result<TerraformProject> {
             "name": STACK,
             "template_body": "${file(\"joint.yaml\")}",
             "capabilities": CAPABILITIES,
-            "parameters": parameters,
+            // Not in the program: the packed script has characters that begin an interpolation there.
+            "parameters": "${jsondecode(file(\"parameters.json\"))}",
             "tags": { "environment": "${var.tag}" },
         } } },
     });
+    let (program, parameters) = (program.to_string(), json!(parameters).to_string());
+    let files = [("main.tf.json", program.as_str()), ("joint.yaml", &body), ("parameters.json", &parameters)];
     TerraformProject::new(ProjectOptions {
         env: stand_in.env(),
         mirror: Some(mirror.to_path_buf()),
-        ..ProjectOptions::new(Client::Tofu, &[("main.tf.json", &program.to_string()), ("joint.yaml", &body)])
+        ..ProjectOptions::new(Client::Tofu, &files)
     })
 }
 

@@ -8,6 +8,7 @@ use real_clients::{Client, TerraformProject, place, plugin};
 use serde_json::{Value as Json, json};
 use starburst_tests::demo::Aws;
 use starburst_tests::demo::stand_in::StandIn;
+use starburst_tests::peer;
 
 use super::{ADDRESS, SPEED, STACK, cluster_lines, module, on_model};
 
@@ -40,6 +41,18 @@ fn a_stack_of_the_aws_provider_moves_into_a_cluster() -> Result<()> {
         })?;
     }
     Ok(())
+}
+
+#[test]
+fn the_program_of_the_benchmarks_peer_can_be_applied() -> Result<()> {
+    let run = || {
+        let mirror = plugin::aws_provider_mirror()?;
+        let stand_in = StandIn::start(Aws::Model, SPEED)?;
+        let project = peer::project(&stand_in, &mirror)?;
+        project.set_variables(&json!({ "tag": "before" }))?;
+        project.apply(&[])?.success().map(drop)
+    };
+    or_skip(run())
 }
 
 /// Returns a state as the official provider of AWS leaves it, in the client's own form.

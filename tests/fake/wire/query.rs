@@ -6,7 +6,10 @@ use serde_json::{Map, Value};
 #[must_use]
 pub fn parse(body: &[u8]) -> Value {
     let mut root = Value::Object(Map::new());
-    for (key, value) in form_urlencoded::parse(body) {
+    let mut pairs: Vec<_> = form_urlencoded::parse(body).collect();
+    // The SDK for Go sorts names as texts, so member 10 comes before member 2.
+    pairs.sort_by_cached_key(|(key, _)| key.split('.').filter_map(|part| part.parse().ok()).collect::<Vec<usize>>());
+    for (key, value) in pairs {
         let parts: Vec<&str> = key.split('.').filter(|p| *p != "member").collect();
         insert(&mut root, &parts, &value);
     }
@@ -45,6 +48,11 @@ fn insert(at: &mut Value, path: &[&str], value: &str) {
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn members_may_come_in_any_order() {
+        assert_eq!(parse(b"A.member.3=c&A.member.1=a&A.member.2=b"), json!({ "A": ["a", "b", "c"] }));
+    }
 
     #[test]
     fn lists_and_structures_come_back() {
