@@ -2,11 +2,15 @@
 //! what each bucket gave away. Objects lie in files. What the model of AWS holds in memory, such as uploaded
 //! configuration, can be read here too. Source of behaviour: Amazon S3 API reference.
 
+mod body;
+mod link;
 mod signature;
 mod store;
 mod text;
 mod uploads;
 
+use std::fs::File;
+use std::io::{Read as _, Seek as _, SeekFrom};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -16,7 +20,6 @@ use bytes::Bytes;
 use http::{Method, Request};
 use http_body_util::{BodyExt, StreamBody};
 use hyper::body::{Frame, Incoming};
-use tokio::io::{AsyncReadExt as _, AsyncSeekExt as _};
 
 use super::credentials::Vault;
 use super::network::HERE;
@@ -24,12 +27,14 @@ use super::web::{Answer, Web, answer, serve};
 use fake_aws::World;
 use fake_aws::rights::{self, Asked};
 use fake_aws::state::Place;
+pub use link::Link;
+use link::Pace;
 pub use store::{Count, Object, Store};
 
 /// Port on this side's address.
 pub const PORT: u16 = 9000;
 /// Read and sent at once.
-const PIECE: usize = 256 * 1024;
+const PIECE: u64 = 256 * 1024;
 
 /// An error as S3 writes it: status and code.
 type Refusal = (u16, &'static str);
@@ -117,7 +122,7 @@ impl S3 {
         .await
     }
 
-    async fn handle(&self, request: Request<Incoming>) -> Result<Answer, Refusal> {
+    async fn handle(self: &Arc<Self>, request: Request<Incoming>) -> Result<Answer, Refusal> {
         let (parts, body) = request.into_parts();
         let header = |name: &str| parts.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
         let path = text::decode(parts.uri.path().trim_start_matches('/'));
@@ -127,20 +132,34 @@ impl S3 {
         let refused = |_: &Refusal| self.store.count(&call.bucket, |count| count.refused += 1);
         let instance = self.authorised(&call, &parts).inspect_err(refused)?;
         self.store.count(&call.bucket, |count| count.requests += 1);
+        let link = self.store.link();
+        if !link.latency.is_zero() {
+            tokio::time::sleep(link.latency).await;
+        }
         if matches!(parts.method, Method::GET | Method::HEAD) && !call.key.is_empty() && !call.has("uploadId") {
             return self.object(&call, parts.method == Method::HEAD, header("range")).await;
         }
-        let chunked = header("content-encoding").contains("aws-chunked")
-            || header("x-amz-content-sha256").starts_with("STREAMING");
+        if parts.method == Method::PUT && !call.key.is_empty() {
+            let chunked = header("content-encoding").contains("aws-chunked")
+                || header("x-amz-content-sha256").starts_with("STREAMING");
+            let file = self.store.new_file().map_err(|_| (500, "InternalError"))?;
+            let object =
+                body::receive(body, chunked, file, Pace::new(link)).await.map_err(|_| (400, "IncompleteBody"))?;
+            self.store.count(&call.bucket, |count| count.received += object.size);
+            return self.put(&call, &parts, object);
+        }
         let body = body.collect().await.map_err(|_| (400, "IncompleteBody"))?.to_bytes();
-        let body = if chunked { text::unchunk(&body) } else { body.to_vec() };
         if call.has("delete") {
             text::keys(&body)
                 .iter()
                 .try_for_each(|key| self.may(&instance, "s3:DeleteObject", &call.bucket, key))
                 .inspect_err(refused)?;
         }
-        if call.key.is_empty() { self.bucket(&call, &parts.method, &body) } else { self.write(&call, &parts, body) }
+        if call.key.is_empty() {
+            self.bucket(&call, &parts.method, &body)
+        } else {
+            self.change(&call, parts.method.as_str())
+        }
     }
 
     /// The caller must show keys that were handed out, with their token, and a signature made with them; and its role must
@@ -183,7 +202,7 @@ impl S3 {
         Err((403, "AccessDenied"))
     }
 
-    async fn object(&self, call: &Call, head: bool, range: &str) -> Result<Answer, Refusal> {
+    async fn object(self: &Arc<Self>, call: &Call, head: bool, range: &str) -> Result<Answer, Refusal> {
         let object = match self.store.get(&call.bucket, &call.key) {
             Some(object) => object,
             None => self.of_model(call)?,
@@ -193,25 +212,8 @@ impl S3 {
         let mut out = if head || length == 0 {
             answer(200, "application/octet-stream", Bytes::new())
         } else {
-            self.store.count(&call.bucket, |count| count.bytes += length);
             tokio::time::sleep(self.store.delay(&call.key)).await;
-            let mut file = tokio::fs::File::open(&object.file).await.map_err(|_| (500, "InternalError"))?;
-            file.seek(std::io::SeekFrom::Start(from)).await.map_err(|_| (500, "InternalError"))?;
-            let pieces = futures_util::stream::unfold((file, length), |(mut file, left)| async move {
-                if left == 0 {
-                    return None;
-                }
-                let mut piece = vec![0; PIECE.min(usize::try_from(left).unwrap_or(PIECE))];
-                let read = file.read(&mut piece).await;
-                let read = match read {
-                    Ok(0) => Err(std::io::ErrorKind::UnexpectedEof.into()),
-                    other => other,
-                };
-                let taken = *read.as_ref().unwrap_or(&0);
-                piece.truncate(taken);
-                Some((read.map(|_| Frame::data(Bytes::from(piece))), (file, left - taken as u64)))
-            });
-            http::Response::new(BodyExt::boxed_unsync(StreamBody::new(pieces)))
+            self.send(&call.bucket, &object, from, length).map_err(|_| (500, "InternalError"))?
         };
         if !range.is_empty() && object.size > 0 {
             *out.status_mut() = http::StatusCode::PARTIAL_CONTENT;
@@ -227,6 +229,25 @@ impl S3 {
             set(&mut out, name, &value);
         }
         Ok(out)
+    }
+
+    /// Counts bytes as they leave: Alluxio asks for the whole rest of an object, and hangs up when it has enough.
+    fn send(self: &Arc<Self>, bucket: &str, object: &Object, from: u64, length: u64) -> std::io::Result<Answer> {
+        let mut file = File::open(&object.file.path)?;
+        file.seek(SeekFrom::Start(from))?;
+        let transfer = (Arc::clone(self), bucket.to_owned(), file, Pace::new(self.store.link()), length);
+        let pieces = futures_util::stream::unfold(transfer, |(s3, bucket, mut file, mut pace, left)| async move {
+            if left == 0 {
+                return None;
+            }
+            let size = PIECE.min(left);
+            pace.after(size).await;
+            let mut piece = vec![0; usize::try_from(size).unwrap_or_default()];
+            let read = file.read_exact(&mut piece).map(|()| Frame::data(Bytes::from(piece)));
+            s3.store.count(&bucket, |count| count.bytes += size);
+            Some((read, (s3, bucket, file, pace, left - size)))
+        });
+        Ok(http::Response::new(BodyExt::boxed_unsync(StreamBody::new(pieces))))
     }
 
     /// An object that the model of AWS holds, taken over.

@@ -1,28 +1,55 @@
 //! Buckets whose objects lie in files, with an index in memory. Knows no HTTP.
 
 use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{Read as _, Seek as _, SeekFrom};
 use std::ops::Bound;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime};
 
 use anyhow::{Context, Result};
 use md5::{Digest as _, Md5};
 
+use super::link::Link;
 use super::text::Listing;
 use fake_aws::Timestamp;
 
 /// One object.
 #[derive(Debug, Clone)]
 pub struct Object {
-    /// Where its bytes lie.
-    pub file: PathBuf,
+    /// Where its bytes lie. Copies share the file.
+    pub file: Arc<Content>,
     /// Bytes.
     pub size: u64,
     /// With its quotes.
     pub etag: String,
     /// When it was written.
     pub modified: Timestamp,
+}
+
+impl Object {
+    /// An object in a new file of the store. Its ETag is the MD5 of the bytes: clients compare it with what they sent.
+    pub(super) fn new(path: PathBuf, size: u64, md5: &[u8]) -> Self {
+        let hex: String = md5.iter().map(|byte| format!("{byte:02x}")).collect();
+        Self { file: Arc::new(Content { path, is_own: true }), size, etag: format!("\"{hex}\""), modified: now() }
+    }
+}
+
+/// A file with the bytes of objects. One of the store's own is removed with the last of them.
+#[derive(Debug)]
+pub struct Content {
+    pub path: PathBuf,
+    is_own: bool,
+}
+
+impl Drop for Content {
+    fn drop(&mut self) {
+        if self.is_own {
+            // The folder of the world may be gone already.
+            let _ = std::fs::remove_file(&self.path);
+        }
+    }
 }
 
 /// What a bucket was asked for.
@@ -34,6 +61,8 @@ pub struct Count {
     pub refused: u64,
     /// Bytes of objects that were given away.
     pub bytes: u64,
+    /// Bytes of objects that were taken.
+    pub received: u64,
 }
 
 /// One page of a listing.
@@ -51,7 +80,7 @@ pub struct Page {
 #[derive(Debug, Default)]
 pub struct Upload {
     pub key: String,
-    pub parts: BTreeMap<u32, Vec<u8>>,
+    pub parts: BTreeMap<u32, Object>,
 }
 
 #[derive(Debug, Default)]
@@ -62,6 +91,7 @@ struct Inner {
     number: u64,
     /// Beginning of keys that are slow to read, and how slow.
     slow: Option<(String, Duration)>,
+    link: Link,
 }
 
 /// All buckets.
@@ -92,9 +122,9 @@ impl Store {
             let entry = entry?;
             let (key, found) = (format!("{prefix}/{}", entry.file_name().to_string_lossy()), entry.metadata()?);
             if found.is_file() {
-                let etag = etag(format!("{key} {} {:?}", found.len(), found.modified()?).as_bytes());
-                let object = Object { file: entry.path(), size: found.len(), etag, modified: now() };
-                self.inner().buckets.entry(bucket.to_owned()).or_default().insert(key, object);
+                let etag = format!("\"{:032x}\"", found.modified()?.duration_since(std::time::UNIX_EPOCH)?.as_nanos());
+                let file = Arc::new(Content { path: entry.path(), is_own: false });
+                self.insert(bucket, &key, Object { file, size: found.len(), etag, modified: now() });
             }
         }
         Ok(())
@@ -112,24 +142,78 @@ impl Store {
         self.inner().buckets.get(bucket)?.get(key).cloned()
     }
 
+    /// Returns each object whose key begins so.
+    #[must_use]
+    pub fn below(&self, bucket: &str, prefix: &str) -> Vec<(String, Object)> {
+        let inner = self.inner();
+        let objects = inner.buckets.get(bucket).into_iter().flatten();
+        objects.filter(|(key, _)| key.starts_with(prefix)).map(|(key, object)| (key.clone(), object.clone())).collect()
+    }
+
     /// Bytes of each object whose key begins so.
     #[must_use]
     pub fn sizes(&self, bucket: &str, prefix: &str) -> Vec<u64> {
-        let inner = self.inner();
-        let objects = inner.buckets.get(bucket).into_iter().flatten();
-        objects.filter(|(key, _)| key.starts_with(prefix)).map(|(_, object)| object.size).collect()
+        self.below(bucket, prefix).iter().map(|(_, object)| object.size).collect()
     }
 
     /// Writes an object.
     pub fn put(&self, bucket: &str, key: &str, bytes: &[u8]) -> Result<Object> {
+        let object = self.keep(bytes)?;
+        self.insert(bucket, key, object.clone());
+        Ok(object)
+    }
+
+    /// Writes an object with the bytes of another one.
+    pub fn insert(&self, bucket: &str, key: &str, object: Object) {
+        let object = Object { modified: now(), ..object };
+        self.inner().buckets.entry(bucket.to_owned()).or_default().insert(key.to_owned(), object);
+    }
+
+    /// Returns a path that no object has yet.
+    pub(super) fn new_file(&self) -> Result<PathBuf> {
+        std::fs::create_dir_all(&self.folder)?;
         let mut inner = self.inner();
         inner.number += 1;
-        std::fs::create_dir_all(&self.folder)?;
-        let file = self.folder.join(inner.number.to_string());
+        Ok(self.folder.join(inner.number.to_string()))
+    }
+
+    fn keep(&self, bytes: &[u8]) -> Result<Object> {
+        let file = self.new_file()?;
         std::fs::write(&file, bytes).with_context(|| format!("writing {}", file.display()))?;
-        let object = Object { file, size: bytes.len() as u64, etag: etag(bytes), modified: now() };
-        inner.buckets.entry(bucket.to_owned()).or_default().insert(key.to_owned(), object.clone());
+        Ok(Object::new(file, bytes.len() as u64, &Md5::digest(bytes)))
+    }
+
+    /// Returns the bytes of an object from one to another, both included.
+    pub(super) fn range_of(&self, object: &Object, from: u64, to: u64) -> Result<Object> {
+        let (mut file, mut bytes) = (File::open(&object.file.path)?, Vec::new());
+        file.seek(SeekFrom::Start(from))?;
+        file.take(to + 1 - from).read_to_end(&mut bytes)?;
+        self.keep(&bytes)
+    }
+
+    /// Returns the parts of an upload as one object. Its ETag ends with their number.
+    pub(super) fn join(&self, parts: &[Object]) -> Result<Object> {
+        let (path, md5) = (self.new_file()?, Md5::digest(parts.iter().map(|part| &*part.etag).collect::<String>()));
+        if let [only] = parts {
+            std::fs::hard_link(&only.file.path, &path)?;
+        } else {
+            let mut joined = File::create(&path)?;
+            parts
+                .iter()
+                .try_for_each(|part| std::io::copy(&mut File::open(&part.file.path)?, &mut joined).map(drop))?;
+        }
+        let mut object = Object::new(path, parts.iter().map(|part| part.size).sum(), &md5);
+        object.etag.insert_str(object.etag.len() - 1, &format!("-{}", parts.len()));
         Ok(object)
+    }
+
+    /// Sets the speed of all later requests.
+    pub fn set_link(&self, link: Link) {
+        self.inner().link = link;
+    }
+
+    pub(super) fn link(&self) -> Link {
+        self.inner().link
     }
 
     /// From now on each read of an object whose key begins so takes as long: a query keeps threads busy, and no processor.
@@ -216,10 +300,4 @@ impl Store {
 fn now() -> Timestamp {
     let passed = SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
     Timestamp(i64::try_from(passed.as_millis()).unwrap_or_default())
-}
-
-/// The MD5 of the bytes: clients compare it with what they sent.
-pub(super) fn etag(bytes: &[u8]) -> String {
-    let hex: String = Md5::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect();
-    format!("\"{hex}\"")
 }

@@ -81,8 +81,8 @@ pub fn begun(bucket: &str, key: &str, id: &str) -> String {
 }
 
 /// The parts of an upload so far: number, bytes, entity tag.
-pub fn parts(bucket: &str, key: &str, id: &str, parts: &[(u32, usize, String)]) -> String {
-    let part = |(number, size, tag): &(u32, usize, String)| {
+pub fn parts(bucket: &str, key: &str, id: &str, parts: &[(u32, u64, String)]) -> String {
+    let part = |(number, size, tag): &(u32, u64, String)| {
         format!("<Part><PartNumber>{number}</PartNumber><ETag>{}</ETag><Size>{size}</Size></Part>", escape(tag))
     };
     format!(
@@ -189,23 +189,6 @@ pub fn range(header: &str, size: u64) -> Result<(u64, u64), Refusal> {
         _ => (0, end),
     };
     if from > to || from >= size { Err((416, "InvalidRange")) } else { Ok((from, to)) }
-}
-
-/// The payload of an `aws-chunked` body: hexadecimal size, extension, data, for each chunk.
-pub fn unchunk(body: &[u8]) -> Vec<u8> {
-    let mut out = Vec::with_capacity(body.len());
-    let mut rest = body;
-    while let Some(end) = rest.windows(2).position(|pair| pair == b"\r\n") {
-        let line = String::from_utf8_lossy(&rest[..end]);
-        let Ok(size) = usize::from_str_radix(line.split(';').next().unwrap_or_default(), 16) else { break };
-        let data = &rest[end + 2..];
-        if size == 0 || data.len() < size {
-            break;
-        }
-        out.extend_from_slice(&data[..size]);
-        rest = data.get(size + 2..).unwrap_or_default();
-    }
-    out
 }
 
 #[cfg(test)]
