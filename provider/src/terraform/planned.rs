@@ -75,7 +75,9 @@ impl From<'_> {
         }
         let default = self.inputs.default_for(field);
         if !default.is_null() {
-            return if same(field, prior, &default) { prior.clone() } else { default };
+            // The state of an older plugin lacks the inputs that came later. Their defaults alone are no change.
+            let is_new_input = prior.is_null() && self.prior.is_some() && self.plan.is_empty();
+            return if is_new_input || same(field, prior, &default) { prior.clone() } else { default };
         }
         if !field.computed {
             return Value::Null;
