@@ -69,8 +69,9 @@ Metadata:
         Parameters:
           - PrestoHttpsPort
           - PrestoHttpsCertificateSecretArn
-      - Label: {"default":"The cache: root mount, properties, storage, distribution."}
+      - Label: {"default":"The cache: mode, root mount, properties, storage, distribution."}
         Parameters:
+          - AlluxioMode
           - AlluxioS3RootMount
           - AlluxioProperties
           - AlluxioSecretProperties
@@ -454,6 +455,14 @@ Parameters:
       install the package. By default: nodes check only the releases 476, 483 and 484 of Trino.
     AllowedPattern: ".*"
     Default: ""
+    Type: "String"
+  AlluxioMode:
+    Description: >-
+      Where the cache runs. `cluster`: Alluxio's servers on all nodes cache the root mount. `embedded`: Trino's own
+      file system cache holds tables of all buckets, writes go to S3 directly, and no Alluxio server runs; it needs
+      Trino 464 or later.
+    AllowedValues: ["cluster","embedded"]
+    Default: "cluster"
     Type: "String"
   AlluxioS3RootMount:
     Description: >-
@@ -969,7 +978,7 @@ Mappings:
           python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-          echo '5aa6b1d31ccef1a6e155c52682d17b1004c4dc555f7eacd47407d827974b2c02  node.sh' | sha256sum -c --status && exec bash node.sh boot
+          echo '9415d6d5515216bc7fe0f95eb3e917aa3595c843df8c58185a4ead10e8cb083f  node.sh' | sha256sum -c --status && exec bash node.sh boot
         }
         for _ in {1..60}; do
           start PackedNodeScript4{A..C}
@@ -1091,6 +1100,7 @@ Conditions:
 
   # Access. The clients' address is read from the first slot while the stack is made, and is a parameter from then on.
   KnowsAddress: {Fn::Not: [{Fn::Equals: [{Ref: ClientAddress}, ""]}]}
+  HasAlluxioAddress: {Fn::And: [{Condition: Full}, {Fn::Equals: [{Ref: AlluxioMode}, cluster]}]}
   ShowsAlluxio: {Fn::Equals: [{Ref: AlluxioWebPorts}, open]}
   HasHttps: {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}
   IsOpen: {Fn::Equals: [{Ref: AllowExternalAccessOnHttp}, "yes"]}
@@ -1782,6 +1792,7 @@ Resources:
                     version=${PrestoVersion}
                     presto=${PrestoPackageURI}
                     presto_sha256=${PrestoPackageSha256}
+                    mode=${AlluxioMode}
                     alluxio=${AlluxioPackageURI}
                     alluxio_sha256=${AlluxioPackageSha256}
                     root_mount=${AlluxioS3RootMount}
@@ -1921,6 +1932,7 @@ Resources:
                     version=${PrestoVersion}
                     presto=${PrestoPackageURI}
                     presto_sha256=${PrestoPackageSha256}
+                    mode=${AlluxioMode}
                     alluxio=${AlluxioPackageURI}
                     alluxio_sha256=${AlluxioPackageSha256}
                     root_mount=${AlluxioS3RootMount}
@@ -2321,7 +2333,8 @@ Resources:
       Schedule: {Ref: AutoScalingSchedule}
     Properties:
       RetentionInDays: {Ref: LogRetentionDays}
-  # Counts and CPU come from AWS itself, all else from the agent on the nodes (render/agent.py of the node program).
+  # Counts and CPU come from AWS itself, the cache's bytes from the workers (watch/cache.py of the node program), all else
+  # from the agent on the nodes (render/agent.py). A minute without reads has no hit rate: CloudWatch drops a division by zero.
   Dashboard:
     Type: AWS::CloudWatch::Dashboard
     Condition: HasMetrics
@@ -2329,8 +2342,10 @@ Resources:
       DashboardBody:
         Fn::Sub:
           - >-
-            {"widgets":[${W}"metrics":[["AWS/AutoScaling","GroupInServiceInstances",${C}],["...","${Workers}"]]}},${W}"metrics":[["AWS/EC2","CPUUtilization",${C}],["...","${Workers}"],["Starburst","mem_used_percent",${C}],["...","${Workers}"],[".","disk_used_percent",${C}],["...","${Workers}"]]}},${W}"metrics":[["Starburst","${Q}RunningQueries",${C}],[".","${Q}QueuedQueries",${C}],[".","${Q}FailedQueries",${C},{"stat":"Sum"}],[".","Cluster_LostWorkers",${C}]]}},${W}"metrics":[["Starburst","trino_memory_type_MemoryPool_name_general_ReservedBytes",${C}],["...","${Workers}"],[".","Cluster_BytesReadCache",${C}],[".","Cluster_BytesReadUfsAll",${C}],[".","Cluster_CapacityUsed",${C}]]}}]}
+            {"widgets":[${W}"metrics":[["AWS/AutoScaling","GroupInServiceInstances",${C}],["...","${Workers}"]]}},${W}"metrics":[["AWS/EC2","CPUUtilization",${C}],["...","${Workers}"],["Starburst","mem_used_percent",${C}],["...","${Workers}"],[".","disk_used_percent",${C}],["...","${Workers}"]]}},${W}"metrics":[["Starburst","${Q}RunningQueries",${C}],[".","${Q}QueuedQueries",${C}],[".","${Q}FailedQueries",${C},{"stat":"Sum"}],[".","Cluster_LostWorkers",${C}]]}},${W}"metrics":[["Starburst","trino_memory_type_MemoryPool_name_general_ReservedBytes",${C}],["...","${Workers}"]]}},${S}"title":"Cache","metrics":[["Starburst","CacheHitBytes",${K},{"id":"hit"}],[".","CacheFetchedBytes",${K},{"id":"fetched"}],[{"expression":"100*hit/(hit+fetched)","label":"Hit rate (%)","yAxis":"right"}]]}},${S}"title":"Size of the cache","metrics":[["Starburst","CacheUsedBytes",${K}]]}}]}
           - W: {Fn::Sub: '{"type":"metric","properties":{"region":"${AWS::Region}","stat":"Maximum",'}
+            S: {Fn::Sub: '{"type":"metric","properties":{"region":"${AWS::Region}","stat":"Sum","period":60,'}
+            K: {Fn::Sub: '"AutoScalingGroupName","${Workers}"'}
             C: {Fn::Sub: '"AutoScalingGroupName","${Coordinators}"'}
             Q: trino_execution_name_QueryManager_
   # Counts against the size that the group should have now, which autoscaling or an operator may have set.
@@ -2513,12 +2528,13 @@ Resources:
                 machine.start("alluxio-proxy", "presto", proxy)
                 waiting.retry(lambda: _mount_by_name(settings, place), 50)
             else:
-                disks.mount_memory(shares.cache, paths.RAMDISK)
+                # Alluxio counts bytes, and the file system counts pages. Only pages that are used take memory.
+                disks.mount_memory(shares.cache + shares.cache // 16, paths.RAMDISK)
                 files.give("presto", paths.RAMDISK)
                 machine.start("alluxio", "presto", render.command(java, shares.alluxio, "alluxio.worker.AlluxioWorker"))
                 machine.start("alluxio-proxy", "presto", proxy)
                 waiting.until(lambda: alluxio.worker_answers(place.address), 600, "the Alluxio worker does not answer")
-            waiting.until(alluxio.proxy_listens, 300, "the S3 interface of Alluxio does not answer")
+            waiting.until(alluxio.proxy_answers, 300, "the S3 interface of Alluxio does not answer")
 
 
         def _format_journal(root_mount: str) -> None:
@@ -2565,7 +2581,8 @@ Resources:
         from starburst_node.facts import Download, S3Secrets
         from starburst_node.node import Cluster, Node, tolerated
         from starburst_node.paths import TRINO_ETC
-        from starburst_node.render import access, catalogs, folder, properties, trino
+        from starburst_node.render import access, catalogs, folder, properties, trino, trino_cache
+        from starburst_node.render.memory import Shares
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
         from starburst_node.system import files, process, secrets, waiting
         from starburst_node.system.downloads import TIMEOUT, Downloads, shown
@@ -2575,7 +2592,7 @@ Resources:
 
 
         def write(
-            node: Node, settings: TrinoSettings, cluster: Cluster, keys: S3Secrets, heap: int, passwords: str
+            node: Node, settings: TrinoSettings, cluster: Cluster, keys: S3Secrets, shares: Shares, passwords: str
         ) -> catalog_files.Loaded:
             """Writes all of `etc`. Files that the package or the image has there stay, unless the node has its own."""
             (TRINO_ETC / "catalog").mkdir(parents=True, exist_ok=True)
@@ -2586,12 +2603,18 @@ Resources:
             for problem in problems:
                 node.report(problem)
             own = {name: catalogs.file(context, name, lines) for name, lines in catalogs.own(context).items()}
+            variables = _variables(node, settings, keys) | json.loads(passwords.strip() or "{}")
+            if settings.has_alluxio:
+                of_cache = {"s3.json": catalogs.s3_mapping(context)}
+            else:
+                of_cache = trino_cache.managers(cluster.engine, shares.cache)
+                variables |= trino_cache.variables(cluster.engine, shares.cache)
             etc = {
                 **present,
-                **_of_server(node, settings, cluster, heap),
+                **_of_server(node, settings, cluster, shares.trino),
                 **{f"catalog/{name}.properties": text for name, text in (own | texts).items()},
-                "s3.json": catalogs.s3_mapping(context),
-                "secrets.sh": catalogs.environment(_variables(node, settings, keys) | json.loads(passwords.strip() or "{}")),
+                **of_cache,
+                "secrets.sh": catalogs.environment(variables),
             }
             if settings.catalog_secrets or settings.passwords:
                 # Trino would log the values of these variables with the other properties of their catalogs.
@@ -2821,6 +2844,7 @@ Resources:
 
         from starburst_node import paths, releases
         from starburst_node.facts import Download, Engine, Slot
+        from starburst_node.render import trino_cache
         from starburst_node.settings import TrinoSettings
         from starburst_node.system import files, machine, network
         from starburst_node.system.alluxio import JAVA
@@ -2834,16 +2858,19 @@ Resources:
             def __init__(self, aws: Aws, settings: TrinoSettings) -> None:
                 unpack = partial(_unpack, Downloads(aws, settings.mirror))
                 trino, alluxio = releases.trino_package(settings), releases.alluxio_package(settings)
-                self._release = settings.version
+                self._settings = settings
                 self._packages = [
-                    beside(lambda: unpack(trino, paths.TRINO, is_chosen=bool(settings.version or settings.presto))),
-                    beside(lambda: unpack(alluxio, paths.ALLUXIO, is_chosen=bool(settings.alluxio))),
+                    beside(lambda: unpack(trino, paths.TRINO, is_chosen=bool(settings.version or settings.presto)))
                 ]
+                if settings.has_alluxio:
+                    self._packages.append(beside(lambda: unpack(alluxio, paths.ALLUXIO, is_chosen=bool(settings.alluxio))))
                 self.slots = beside(lambda: _slots(aws))
 
             def install(self) -> Engine:
                 """Installs the system's packages, and waits for Trino's and Alluxio's."""
-                javas = {JAVA, releases.trino(self._release).java}
+                javas = {JAVA} if self._settings.has_alluxio else set()
+                if self._settings.version:
+                    javas.add(releases.trino(self._settings.version).java)
                 # Bootstrap scripts may use unzip. With iptables a coordinator that leaves refuses new queries.
                 machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft")
                 machine.add_user("presto", paths.HOME)
@@ -2852,6 +2879,8 @@ Resources:
                     package.result()
                 engine = releases.engine(file.name for file in paths.TRINO.glob("lib/*"))
                 log.info("the package holds %s", engine.distribution)
+                if not self._settings.has_alluxio:
+                    trino_cache.check(engine)
                 if engine.java not in javas:
                     machine.install(machine.java_package(engine.java))
                 return engine
@@ -3011,7 +3040,11 @@ Resources:
                 mounts.append(Path("/data"))
                 disks.mount_volume(aws.volume_at(WORKER_DEVICE), WORKER_DEVICE, mounts[0])
             elif settings.storage == "instanceStore":
-                for number, device in enumerate(disks.instance_store()):
+                devices = disks.instance_store()
+                if len(devices) > 1 and not settings.has_alluxio:
+                    # A catalog names its folders for all workers, and their types may differ in the number of disks.
+                    devices = [disks.stripe(devices)]
+                for number, device in enumerate(devices):
                     mounts.append(Path(f"/data{number or ''}"))
                     disks.mount(device, mounts[-1])
                 if not mounts:
@@ -3177,9 +3210,10 @@ Resources:
 
         import sys
         from concurrent.futures import Future
+        from dataclasses import replace
 
         from starburst_node import catalog_files, paths
-        from starburst_node.boot import alluxio, configuration, storage
+        from starburst_node.boot import alluxio, configuration, storage, trino_cache
         from starburst_node.boot.preparation import Preparation
         from starburst_node.decide.catalogs import refused
         from starburst_node.facts import Engine, Place, S3Secrets, Slot
@@ -3202,11 +3236,14 @@ Resources:
             node.begin("configuring")
             shares = memory.share(settings, machine.memory_mib())
             keys = secrets.of_s3(node.aws, settings)
-            cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key))
+            cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key), has_alluxio=settings.has_alluxio)
             # The first line is for the catalogs, the rest for Alluxio.
             of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
-            alluxio.configure(node, settings, place, keys, shares.cache, of_alluxio)
-            loaded = configuration.write(node, settings, cluster, keys, shares.trino, of_catalogs)
+            if settings.has_alluxio:
+                alluxio.configure(node, settings, place, keys, shares.cache, of_alluxio)
+            else:
+                shares = replace(shares, cache=trino_cache.prepare(node.aws, settings, shares.cache))
+            loaded = configuration.write(node, settings, cluster, keys, shares, of_catalogs)
             # Before Trino serves, so that workers have the logins of its catalogs.
             if settings.role == "coordinator" and settings.catalog_management == "dynamic":
                 _offer_list(node, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
@@ -3251,8 +3288,9 @@ Resources:
                 node.begin("asking the under-store and the metastore")
                 alluxio.prepare_root_mount(node.aws, settings, keys)
                 _wait_for_metastore(settings, place)
-            node.begin("starting Alluxio")
-            alluxio.start(settings, place, shares)
+            if settings.has_alluxio:
+                node.begin("starting Alluxio")
+                alluxio.start(settings, place, shares)
 
 
         def hold_until(storage_answers: Future[None], port: int) -> None:
@@ -3314,9 +3352,12 @@ Resources:
 
             def is_known() -> bool:
                 workers = waiting.retry(lambda: server.workers(place.client_address), START_SECONDS)
-                return place.address in workers and f'"{place.address}"' in leader_info(place.coordinators)
+                if place.address not in workers:
+                    return False
+                return not settings.has_alluxio or f'"{place.address}"' in leader_info(place.coordinators)
 
-            waiting.until(is_known, START_SECONDS, "coordinator and Alluxio master do not know this worker")
+            who = "coordinator and Alluxio master do" if settings.has_alluxio else "the coordinator does"
+            waiting.until(is_known, START_SECONDS, f"{who} not know this worker")
 
 
         def _answer_clients(node: Node, cluster: Cluster) -> None:
@@ -3326,18 +3367,57 @@ Resources:
             if device and place.client_address != place.address and place.client_address in node.metadata.addresses(device.mac):
                 network.add_address(place.client_address, device)
         END_OF_FILE
+        cat >starburst_node/boot/trino_cache.py <<'END_OF_FILE'
+        """The folder of the cache inside Trino."""
+
+        from __future__ import annotations
+
+        from starburst_node import paths
+        from starburst_node.boot import storage
+        from starburst_node.render import alluxio, trino_cache
+        from starburst_node.settings import TrinoSettings, WorkerSettings
+        from starburst_node.system import disks, files
+        from starburst_node.system.aws import Aws
+
+
+        def prepare(aws: Aws, settings: TrinoSettings, memory: int) -> int:
+            """Makes `paths.CACHE`, and returns its size. Sizes are MiB."""
+            size = _of_worker(aws, settings, memory) if isinstance(settings, WorkerSettings) else _of_coordinator()
+            # Trino lets everybody read the files that it caches.
+            paths.CACHE.chmod(0o700)
+            return size
+
+
+        def _of_coordinator() -> int:
+            # Masters that come back would find the members and the files of long ago.
+            files.remove(alluxio.JOURNAL)
+            files.give("presto", paths.CACHE)
+            return trino_cache.OF_COORDINATOR
+
+
+        def _of_worker(aws: Aws, settings: WorkerSettings, memory: int) -> int:
+            folders = storage.cache_folders(aws, settings)
+            if settings.storage == "memory":
+                disks.mount_memory(memory, paths.RAMDISK)
+                files.give("presto", paths.RAMDISK)
+                files.link(paths.CACHE, paths.RAMDISK)
+                return memory
+            files.link(paths.CACHE, folders[0])
+            return settings.share_of_disk(files.free_mib(folders[0]))
+        END_OF_FILE
         cat >starburst_node/catalog_files.py <<'END_OF_FILE'
         """The catalogs of the input `catalogs` on this node's disk, for the boot and for the watch."""
 
         from __future__ import annotations
 
         import json
+        from collections.abc import Iterable
         from dataclasses import asdict, dataclass
         from pathlib import Path
 
         from starburst_node.errors import NodeError
-        from starburst_node.paths import TRINO_ETC
-        from starburst_node.render import catalogs
+        from starburst_node.paths import CACHE, TRINO_ETC
+        from starburst_node.render import catalogs, trino_cache
         from starburst_node.system import files, secrets, waiting
         from starburst_node.system.aws import Aws
 
@@ -3376,15 +3456,23 @@ Resources:
         def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str, str], list[str]]:
             """Writes the logins. Returns the text of each catalog, and a line for each one that is left out."""
             texts, problems = {}, []
-            for name, lines in catalogs.parse(listed).items():
+            wanted = (catalogs.own(context) if context.divides_cache else {}) | catalogs.parse(listed)
+            shares = trino_cache.shares(wanted.values())
+            for name, lines in wanted.items():
                 try:
                     if login := catalogs.login(name, lines):
                         _write_login(aws, login)
                 except NodeError:
                     problems.append(f"catalogs.{name} is left out: its secret cannot be read")
                 else:
-                    texts[name] = catalogs.file(context, name, lines)
+                    texts[name] = catalogs.file(context, name, lines, shares)
             return texts, problems
+
+
+        def remove_caches_of_others(catalogs_in_use: Iterable[str]) -> None:
+            """Frees the shares of dropped catalogs. Trino leaves their files."""
+            for name in {folder.name for folder in CACHE.iterdir()}.difference(catalogs_in_use):
+                files.remove_as("presto", CACHE / name)
 
 
         def _write_login(aws: Aws, login: catalogs.Login) -> None:
@@ -3654,6 +3742,8 @@ Resources:
 
         # A large heap that is collected is silent for many seconds, and a start takes minutes on a small node.
         KILL_AFTER = 180
+        # Alluxio's S3 interface has a small heap and no state, and every read of its node waits for it.
+        KILL_PROXY_AFTER = 60
         REPLACE_AFTER = 300
 
 
@@ -3677,7 +3767,7 @@ Resources:
         def decide(state: State, role: str, silent: list[str], now: float) -> Decision:
             if not silent:
                 return Decision(State(now, now), "all services answer")
-            kill = now - state.kill_wait > KILL_AFTER
+            kill = now - state.kill_wait > (KILL_PROXY_AFTER if silent == ["alluxio-proxy"] else KILL_AFTER)
             replace = now - state.replace_wait > REPLACE_AFTER
             return Decision(
                 State(now if kill else state.kill_wait, now if replace else state.replace_wait),
@@ -3766,6 +3856,7 @@ Resources:
 
         from __future__ import annotations
 
+        from collections.abc import Mapping
         from dataclasses import dataclass, field
 
 
@@ -3790,7 +3881,11 @@ Resources:
             java: int = 17
             workers_resource: str = "node"
             token_key: str = "sha256"
+            # Who has a file system cache: `none`, each `catalog`, or the `node`.
+            cache: str = "none"
             file_systems: tuple[str, ...] = ()
+            # Zero if the distribution is not Trino.
+            release: int = 0
 
             @property
             def header(self) -> str:
@@ -3808,6 +3903,15 @@ Resources:
             coordinators: tuple[str, ...]
             client_address: str
             metastore_address: str = ""
+
+
+        @dataclass(frozen=True)
+        class CacheCounts:
+            """Bytes of one worker's cache. Those that it served, and those that it fetched from S3, are by counter."""
+
+            hit: Mapping[str, int]
+            fetched: Mapping[str, int]
+            used: int
 
 
         @dataclass(frozen=True)
@@ -3910,6 +4014,7 @@ Resources:
             # Of the coordinators. Empty for a stack without slots.
             slots: list[Slot]
             has_keys: bool
+            has_alluxio: bool = True
 
             @property
             def own_slot(self) -> Slot | None:
@@ -3922,7 +4027,8 @@ Resources:
             def load(home: Path) -> Cluster:
                 saved = json.loads(files.read(home / "cluster.json"))
                 slots = [Slot(**slot) for slot in saved["slots"]]
-                return Cluster(Place(**saved["place"]), Engine(**saved["engine"]), slots, saved["has_keys"])
+                place, engine = Place(**saved["place"]), Engine(**saved["engine"])
+                return Cluster(place, engine, slots, saved["has_keys"], saved["has_alluxio"])
 
             def trino(self, port: int) -> Trino:
                 """Takes the shared secret from Trino's file, where the user's folder or script may have changed it."""
@@ -3964,17 +4070,18 @@ Resources:
         # their release. The SHA-256 is that of the server archive of exactly this release; `-` where none is known.
         # Sources: Trino's release notes and source; the checksums are those of Homebrew's formula.
         #
-        # Columns: release, Java, resource that lists the announced workers, key of the tokens between nodes, SHA-256, file systems of
-        # the catalog `hive`. Workers that are listed by `node` announce themselves by `discovery.http-client`.
-        426 21 node sha256 -
-        447 25 node sha256 -
-        458 25 node sha256 - hadoop
-        464 25 node sha256 - alluxio native-s3
-        477 25 announce sha256 - alluxio native-s3
-        480 25 announce hkdf - alluxio native-s3
-        482 25 announce hkdf - native-s3
-        483 25 announce hkdf 4f3978428f26f36398c94b85a3e03b5301394919c8a4271b497b0fcd1698d0cb native-s3
-        484 25 announce hkdf 4b2d05f2e52fcc156b2f137cabc886353e5dde782d12bf71e290ffc13463b81a native-s3
+        # Columns: release, Java, resource that lists the announced workers, key of the tokens between nodes, SHA-256, who has a cache
+        # for S3, file systems of the catalog `hive`. Workers that are listed by `node`
+        # announce themselves by `discovery.http-client`.
+        426 21 node sha256 - none
+        447 25 node sha256 - none
+        458 25 node sha256 - none hadoop
+        464 25 node sha256 - catalog alluxio native-s3
+        477 25 announce sha256 - catalog alluxio native-s3
+        480 25 announce hkdf - catalog alluxio native-s3
+        482 25 announce hkdf - catalog native-s3
+        483 25 announce hkdf 4f3978428f26f36398c94b85a3e03b5301394919c8a4271b497b0fcd1698d0cb catalog native-s3
+        484 25 announce hkdf 4b2d05f2e52fcc156b2f137cabc886353e5dde782d12bf71e290ffc13463b81a node native-s3
 
         # Properties that a release no longer knows. With one of them a server does not start, or a catalog does not load.
         # NAME=VALUE stands for one value. Those listed for 476 went with that release or an earlier one.
@@ -3988,14 +4095,16 @@ Resources:
         gone 480 parquet.optimized-writer.validation-percentage hive.parquet.writer.block-size hive.parquet.writer.page-size
         gone 480 gcs.use-access-token metadata.live-files.cache-size metadata.live-files.cache-ttl checkpoint-filtering.enabled
         gone 481 hive.s3.* hive.azure.* hive.gcs.*
+        gone 481 fs.cache.preferred-hosts-count
         gone 482 fs.alluxio.enabled hive.max-initial-splits hive.max-initial-split-size
         gone 483 s3.use-web-identity-token-credentials-provider allow-drop-table query.max-memory-per-task query.max-age
         gone 483 query.initial-hash-partitions query.low-memory-killer.delay optimizer.optimize-hash-generation
         gone 483 experimental.spill-enabled experimental.spiller-* experimental.reserved-pool-*
         gone 484 fs.cache.directories fs.cache.max-sizes fs.cache.max-disk-usage-percentages fs.cache.ttl fs.cache.page-size
-        gone 484 fs.cache.preferred-hosts-count fs.memory-cache.* iceberg.equality-deletes-blocks-hash-enabled
+        gone 484 fs.memory-cache.* iceberg.equality-deletes-blocks-hash-enabled
 
         # Their successors.
+        now fs.cache.preferred-hosts-count node-scheduler.cache-preferred-hosts-count
         now hive.metastore=glue-v1 hive.metastore=glue
         now connector.name=hive-hadoop2 connector.name=hive
         now connector.name=delta-lake connector.name=delta_lake
@@ -4035,6 +4144,8 @@ Resources:
         # Empty after a restart of the machine.
         RUN = Path("/run/starburst")
         RAMDISK = Path("/mnt/ramdisk")
+        # The cache inside Trino. On a worker it is a link to the memory or disk that holds it.
+        CACHE = HOME / "cache"
         COMMAND = Path("/usr/local/bin/starburst-node")
         END_OF_FILE
         cat >starburst_node/releases.py <<'END_OF_FILE'
@@ -4094,9 +4205,9 @@ Resources:
         def trino(release: int) -> Engine:
             row = _release_row(release)
             if row is None:
-                return Engine("trino")
-            _, java, workers_resource, token_key, _, *file_systems = row
-            return Engine("trino", int(java), workers_resource, token_key, tuple(file_systems))
+                return Engine("trino", release=release)
+            _, java, workers_resource, token_key, _, cache, *file_systems = row
+            return Engine("trino", int(java), workers_resource, token_key, cache, tuple(file_systems), release)
 
 
         def engine(libraries: Iterable[str]) -> Engine:
@@ -4254,9 +4365,9 @@ Resources:
             }
 
 
-        def _scrape(settings: Settings, instance: str, group: str) -> dict[str, object]:
+        def _scrape(settings: TrinoSettings, instance: str, group: str) -> dict[str, object]:
             targets = [{"targets": [f"127.0.0.1:{settings.port}"], "labels": {DIMENSION: group}}]
-            if settings.role == "coordinator":
+            if settings.role == "coordinator" and settings.has_alluxio:
                 labels = {DIMENSION: group, "__metrics_path__": "/metrics/prometheus/"}
                 targets.append({"targets": ["127.0.0.1:19999"], "labels": labels})
             return {
@@ -4285,7 +4396,22 @@ Resources:
         JOURNAL = paths.DATA / "journal"
         JOURNAL_PORT = 19200
         RPC_PORT = 19998
-        USUAL_DISK_PERCENT = 90
+        # Alluxio fetches and keeps whole blocks. With its own 64 MB, a query of two columns fetches its entire table.
+        BLOCK = "4MB"
+        READS = {
+            "alluxio.user.block.size.bytes.default": BLOCK,
+            # A worker reads a block in one step. If a client hangs up in the middle of a block that is being cached, Alluxio
+            # 2.9.4 never frees the connection to S3. When all are gone, no read ends (github.com/Alluxio/alluxio/issues/18723).
+            "alluxio.user.streaming.reader.chunk.size.bytes": BLOCK,
+            "alluxio.worker.network.reader.max.chunk.size.bytes": BLOCK,
+            # The number of these connections. Files that Alluxio got to know with larger blocks still lose some.
+            "alluxio.underfs.s3.threads.max": 256,
+            # A short range is read as it is, and not up to the end of its block.
+            "alluxio.proxy.s3.use.position.read.range.size": BLOCK,
+            # One worker fetches a block and keeps it. The others read it there, and keep no copy.
+            "alluxio.user.ufs.block.read.location.policy": "alluxio.client.block.policy.DeterministicHashPolicy",
+            "alluxio.user.file.passive.cache.enabled": "false",
+        }
 
 
         def command(java_home: Path, heap: int, *arguments: str) -> list[str]:
@@ -4320,6 +4446,8 @@ Resources:
                 "alluxio.security.authorization.permission.enabled": "false",
                 # A worker that leaves waits so long for clients to hear of it. The default is two minutes.
                 "alluxio.user.worker.list.refresh.interval": "20s",
+                # Every table has blocks on a lost worker. Reads wait until the master gives it up, by default for five minutes.
+                "alluxio.master.worker.timeout": "30s",
                 # The check tells a server of Alluxio's makers about the cluster.
                 "alluxio.master.update.check.enabled": "false",
                 # The web ports ask for no login, and would show the content of every file.
@@ -4336,6 +4464,7 @@ Resources:
                 "alluxio.user.file.metadata.sync.interval": "1min",
                 "alluxio.proxy.web.hostname": "127.0.0.1",
                 "alluxio.proxy.web.bind.host": "127.0.0.1",
+                **READS,
                 **_under_store(settings.s3_endpoint, place.region),
             }
             if secrets.access_key:
@@ -4358,14 +4487,15 @@ Resources:
             """Returns where a worker keeps its cache. Sizes are MiB."""
             quotas = {paths.RAMDISK: memory}
             if settings.storage != "memory":
-                percent = settings.storage_percent or USUAL_DISK_PERCENT
-                quotas = {folder: free * percent // 100 for folder, free in free_by_disk.items()}
+                quotas = {folder: settings.share_of_disk(free) for folder, free in free_by_disk.items()}
             return properties.write(
                 {
                     "alluxio.worker.tieredstore.level0.alias": "MEM" if settings.storage == "memory" else "SSD",
                     "alluxio.worker.tieredstore.level0.dirs.path": ",".join(map(str, quotas)),
                     "alluxio.worker.tieredstore.level0.dirs.quota": ",".join(f"{quota}MB" for quota in quotas.values()),
                     "alluxio.worker.hostname": address,
+                    # The S3 interface would go by the host's name, and so not know that this worker is on its own node.
+                    "alluxio.locality.node": address,
                 }
             )
 
@@ -4391,13 +4521,15 @@ Resources:
 
         from starburst_node.facts import Engine, Place
         from starburst_node.paths import TRINO_ETC
-        from starburst_node.render import properties
+        from starburst_node.render import properties, trino_cache
         from starburst_node.settings import TrinoSettings
 
         # Alluxio's S3 interface on this node. Through it tables keep their locations at s3://.
         CACHE_PORT = 39999
         CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
         METASTORE_PORT = 9083
+        # Twice Trino's own. Each core has a writer, and a writer holds two parts. More would not fit types with 2 GiB a core.
+        PART_SIZE = "64MB"
 
 
         @dataclass(frozen=True)
@@ -4418,6 +4550,11 @@ Resources:
             engine: Engine
             place: Place
             has_keys: bool
+
+            @property
+            def divides_cache(self) -> bool:
+                """Whether each catalog has a share of the cache, which changes when another one comes or goes."""
+                return not self.settings.has_alluxio and self.engine.cache == "catalog"
 
 
         def digest(text: str) -> str:
@@ -4457,9 +4594,14 @@ Resources:
             return None
 
 
-        def file(context: Context, name: str, lines: list[str]) -> str:
+        def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
+            """Returns the text of a catalog. `shares` is the number of catalogs that use the cache inside Trino."""
+            is_delta = "connector.name=delta_lake" in lines
+            file_systems = _file_systems(context, is_delta=is_delta)
+            if not context.settings.has_alluxio and trino_cache.is_cached(lines):
+                file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
             filled = {
-                "!s3": _file_systems(context, is_delta="connector.name=delta_lake" in lines),
+                "!s3": file_systems,
                 "!glue": {
                     "hive.metastore.glue.region": context.place.region,
                     "hive.metastore.glue.default-warehouse-dir": f"{context.settings.root}/warehouse",
@@ -4479,7 +4621,8 @@ Resources:
 
 
         def _file_systems(context: Context, *, is_delta: bool) -> dict[str, str]:
-            config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems}
+            has_alluxio = context.settings.has_alluxio
+            config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
             is_native = "native-s3" in context.engine.file_systems
             if not is_native and not is_delta:
                 # Hadoop's file system has one endpoint, so the whole catalog goes through the cache.
@@ -4499,9 +4642,11 @@ Resources:
             if context.has_keys:
                 config |= key_variables(prefix)
             # Delta Lake goes past Alluxio, which ignores the condition that lets only one of two writers commit.
-            if not is_delta:
+            if has_alluxio and not is_delta:
                 # Alluxio answers the end of an upload when it has written the whole file. A retry would write it again.
                 config["s3.socket-read-timeout"] = "10m"
+                # A file that fits one part is written once. Parts are written, read and written again, and then copied.
+                config["s3.streaming.part-size"] = PART_SIZE
                 config["s3.security-mapping.enabled"] = "true"
                 config["s3.security-mapping.config-file"] = str(TRINO_ETC / "s3.json")
             return config
@@ -4612,6 +4757,8 @@ Resources:
         from starburst_node.settings import TrinoSettings, WorkerSettings
 
         SMALLEST_HEAP = 1024
+        # Trino's deployment page recommends 70 to 85.
+        LARGEST_HEAP_PERCENT = 85
         USUAL_CACHE_PERCENT = 33
 
 
@@ -4628,9 +4775,8 @@ Resources:
             cache = 0
             if isinstance(settings, WorkerSettings) and settings.storage == "memory":
                 cache = total * (settings.storage_percent or USUAL_CACHE_PERCENT) // 100
-            alluxio = total // 16 + 512
-            proxy = total // 32 + 128
-            trino = total - total // 8 - 1024 - cache - alluxio - proxy
+            alluxio, proxy = (total // 16 + 512, total // 32 + 128) if settings.has_alluxio else (0, 0)
+            trino = min(total - total // 8 - 1024 - cache - alluxio - proxy, total * LARGEST_HEAP_PERCENT // 100)
             if trino < SMALLEST_HEAP:
                 raise NodeError(
                     f"{total} MiB of memory leave {trino} MiB for Presto, which needs {SMALLEST_HEAP}: "
@@ -4824,7 +4970,7 @@ Resources:
         from starburst_node import paths
         from starburst_node.errors import NodeError
         from starburst_node.facts import Engine, Place
-        from starburst_node.render import properties
+        from starburst_node.render import properties, trino_cache
         from starburst_node.render.catalogs import key_variables
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
@@ -4880,6 +5026,8 @@ Resources:
             if settings.catalog_management == "dynamic":
                 config["catalog.management"] = "dynamic"
             config |= _of_coordinator(settings, engine) if isinstance(settings, CoordinatorSettings) else _of_worker(engine)
+            if not settings.has_alluxio:
+                config |= trino_cache.of_server(engine, settings.role)
             if settings.exchange:
                 if engine.distribution != "trino":
                     raise NodeError("presto.exchangeUri needs Trino or Starburst")
@@ -4940,6 +5088,86 @@ Resources:
                 config |= key_variables("exchange.s3")
             return properties.write(config)
         END_OF_FILE
+        cat >starburst_node/render/trino_cache.py <<'END_OF_FILE'
+        """The cache inside Trino, for `alluxio.mode: embedded`. Source: Trino's page "File system cache", and its release 484.
+
+        Workers get their catalogs from the coordinator. So each node has the same path, and its own sizes in variables.
+        """
+
+        from __future__ import annotations
+
+        from collections.abc import Iterable
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Engine
+        from starburst_node.render import properties
+
+        # MiB of a coordinator's root volume. It caches the metadata of Iceberg tables.
+        OF_COORDINATOR = 1024
+        # More catalogs than the plugin's list has room for.
+        MOST_SHARES = 128
+        # With Trino's own two workers for each file, the cache holds half as much. A busy worker is passed over anyway.
+        PREFERRED_HOSTS = "1"
+        # From this release on the coordinator sets that number, and no longer the catalog.
+        SCHEDULER_PREFERS_HOSTS = 481
+        MANAGERS = ("cache-manager-alluxio.properties", "cache-manager-memory.properties")
+
+
+        def check(engine: Engine) -> None:
+            if engine.cache == "none":
+                raise NodeError("alluxio.mode embedded needs Trino or Starburst from release 464 on")
+
+
+        def is_cached(lines: list[str]) -> bool:
+            """Returns whether a catalog has tables in S3, and leaves its cache to the node."""
+            return "!s3" in lines and not any(line.startswith("fs.cache.enabled=") for line in lines)
+
+
+        def shares(catalogs: Iterable[list[str]]) -> int:
+            return sum(map(is_cached, catalogs))
+
+
+        def of_catalog(engine: Engine, name: str, number_of_shares: int, *, is_delta: bool) -> dict[str, str]:
+            config = {"fs.cache.enabled": "true"}
+            if engine.cache == "catalog":
+                config["fs.cache.directories"] = str(paths.CACHE / name)
+                config["fs.cache.max-sizes"] = f"${{ENV:CACHE_SHARE_{number_of_shares}}}"
+            if engine.release < SCHEDULER_PREFERS_HOSTS:
+                config["fs.cache.preferred-hosts-count"] = PREFERRED_HOSTS
+            if is_delta:
+                # The cache knows these files by their path alone. A table that is dropped and made again has the same paths.
+                config["delta.fs.cache.disable-transaction-log-caching"] = "true"
+            return config
+
+
+        def variables(engine: Engine, size: int) -> dict[str, str]:
+            """Returns the size of one catalog's cache for each number of catalogs. A running Trino takes no new variable."""
+            numbers = range(1, MOST_SHARES + 1) if engine.cache == "catalog" else ()
+            return {f"CACHE_SHARE_{number}": f"{size * 1024 // number}kB" for number in numbers}
+
+
+        def of_server(engine: Engine, role: str) -> dict[str, str]:
+            """Returns lines of config.properties."""
+            config = {"openmetrics.jmx-object-names": "io.trino.*:type=AlluxioCacheStats,*"}
+            if role == "coordinator" and engine.release >= SCHEDULER_PREFERS_HOSTS:
+                config["node-scheduler.cache-preferred-hosts-count"] = PREFERRED_HOSTS
+            if engine.cache == "node":
+                config["cache-manager.config-files"] = ",".join(str(paths.TRINO_ETC / name) for name in MANAGERS)
+            return config
+
+
+        def managers(engine: Engine, size: int) -> dict[str, str]:
+            """Returns the files of a cache that all catalogs share. The second one is for catalogs that do not use it."""
+            if engine.cache != "node":
+                return {}
+            shared = {
+                "cache-manager.name": "alluxio",
+                "fs.cache.directories": paths.CACHE / "_all",
+                "fs.cache.max-sizes": f"{size}MB",
+            }
+            return dict(zip(MANAGERS, (properties.write(shared), "cache-manager.name=memory\n")))
+        END_OF_FILE
         cat >starburst_node/render/unit.py <<'END_OF_FILE'
         """Service units of systemd."""
 
@@ -4982,6 +5210,8 @@ Resources:
         from typing import Any
 
         from starburst_node.errors import NodeError
+
+        USUAL_DISK_PERCENT = 90
 
 
         @dataclass(frozen=True)
@@ -5033,6 +5263,7 @@ Resources:
         class TrinoSettings(StorageSettings):
             """Settings of coordinators and workers."""
 
+            mode: str = "cluster"
             version: int = 0
             presto: str = ""
             presto_sha256: str = ""
@@ -5056,6 +5287,11 @@ Resources:
             passwords: str = ""
 
             @property
+            def has_alluxio(self) -> bool:
+                """Whether Alluxio's servers run. Otherwise the cache is inside Trino."""
+                return self.mode != "embedded"
+
+            @property
             def has_live_catalogs(self) -> bool:
                 """Whether `catalogs` names a secret with the list, which can change while Trino runs."""
                 return self.catalogs.startswith("arn:")
@@ -5072,6 +5308,10 @@ Resources:
             storage: str = "memory"
             storage_percent: int = 0
             volume: bool = False
+
+            def share_of_disk(self, free: int) -> int:
+                """Returns how much of a disk's free space the cache takes."""
+                return free * (self.storage_percent or USUAL_DISK_PERCENT) // 100
 
 
         @dataclass(frozen=True)
@@ -5140,16 +5380,22 @@ Resources:
         import json
         import time
         from collections.abc import Iterable
+        from pathlib import Path
         from urllib.parse import quote
         from xml.etree import ElementTree
 
+        from starburst_node import paths
         from starburst_node.errors import NodeError
+        from starburst_node.facts import CacheCounts
         from starburst_node.render import alluxio
         from starburst_node.render.catalogs import CACHE, CACHE_PORT
-        from starburst_node.system import machine, process, web
+        from starburst_node.system import files, machine, process, web
         from starburst_node.system.log import log
 
         JAVA = 17
+        # Lines of a worker of Alluxio 2.9.4.
+        NO_CONNECTION = "Timeout waiting for connection from pool\n"
+        WORKER_STARTED = "Alluxio worker started"
 
 
         def tool(*arguments: str, timeout: float = 300) -> str:
@@ -5167,8 +5413,9 @@ Resources:
             return list(json.loads(leader_info(masters) or "{}").get("mountPoints", []))
 
 
-        def proxy_listens() -> bool:
-            return web.listens("127.0.0.1", CACHE_PORT)
+        def proxy_answers(port: int = CACHE_PORT) -> bool:
+            """Asks for a page that does not exist: that needs a thread of the interface, but no master, and is not logged."""
+            return web.exchange("127.0.0.1", port, b"GET /alive HTTP/1.0\r\n\r\n", 5) == b"HTTP/"
 
 
         def master_answers(address: str) -> bool:
@@ -5177,6 +5424,34 @@ Resources:
 
         def worker_answers(address: str) -> bool:
             return bool(web.answer(f"http://{address}:30000/api/v1/worker/info"))
+
+
+        def worker_reaches_s3(log_file: Path = paths.LOGS / "alluxio.log") -> bool:
+            """Returns False if the worker has run out of connections since its start. Only its log says that."""
+            end = files.tail(log_file, 2**20)
+            return end.rfind(NO_CONNECTION) <= end.rfind(WORKER_STARTED)
+
+
+        def cache_counts() -> CacheCounts:
+            """The worker counts the hits of other nodes. The S3 interface of this node opens the cached files itself."""
+            worker, proxy = (_counters(port) for port in (30000, CACHE_PORT))
+            # The metric of the used size can be ten minutes old.
+            info = json.loads(web.request("http://127.0.0.1:30000/api/v1/worker/info", timeout=30))
+            return CacheCounts(
+                _named(worker, "Worker.BytesReadCache") | _named(proxy, "Proxy.Client.BytesReadLocal"),
+                _named(worker, "Worker.BytesReadPerUfs"),
+                info["capacity"]["used"],
+            )
+
+
+        def _counters(port: int) -> dict[str, int]:
+            answer = json.loads(web.request(f"http://127.0.0.1:{port}/metrics/json/", timeout=30))
+            return {name: counter["count"] for name, counter in answer["counters"].items()}
+
+
+        def _named(counters: dict[str, int], name: str) -> dict[str, int]:
+            """A counter's name ends with its node or its under-store."""
+            return {whole: value for whole, value in counters.items() if whole.startswith(f"{name}.")}
 
 
         def decommission(address: str) -> None:
@@ -5324,9 +5599,15 @@ Resources:
                 self.call("autoscaling", "set-instance-health", InstanceId=self.instance, HealthStatus="Unhealthy")
 
             def publish_missing_workers(self, group: str, number: int) -> None:
-                dimensions = [{"Name": "AutoScalingGroupName", "Value": group}]
-                datum = {"MetricName": "MissingWorkers", "Dimensions": dimensions, "Value": number, "StorageResolution": 1}
-                self.call("cloudwatch", "put-metric-data", 9, Namespace="Starburst", MetricData=[datum])
+                self._publish(group, {"MissingWorkers": number}, 9, StorageResolution=1)
+
+            def publish_bytes(self, group: str, values: Mapping[str, int], timestamp: int) -> None:
+                self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
+
+            def _publish(self, group: str, values: Mapping[str, int], timeout: float, **common: object) -> None:
+                common["Dimensions"] = [{"Name": "AutoScalingGroupName", "Value": group}]
+                data = [{"MetricName": name, "Value": value, **common} for name, value in values.items()]
+                self.call("cloudwatch", "put-metric-data", timeout, Namespace="Starburst", MetricData=data)
 
             def hook_metadata(self, group: str) -> str:
                 answer = self.call(
@@ -5365,9 +5646,10 @@ Resources:
         from pathlib import Path
 
         from starburst_node.errors import NodeError
-        from starburst_node.system import process, waiting
+        from starburst_node.system import machine, process, waiting
 
         BY_ID = Path("/dev/disk/by-id")
+        STRIPED = Path("/dev/md0")
 
 
         def mount_volume(volume: str, attached_as: str, folder: Path) -> None:
@@ -5379,6 +5661,13 @@ Resources:
 
         def instance_store() -> list[Path]:
             return sorted({link.resolve() for link in BY_ID.glob("nvme-Amazon_EC2_NVMe_Instance_Storage_AWS*")})
+
+
+        def stripe(devices: list[Path]) -> Path:
+            """Returns one device that spreads its blocks over all of these."""
+            machine.install("mdadm")
+            process.run("mdadm", "--create", STRIPED, "--run", "--level=0", f"--raid-devices={len(devices)}", *devices)
+            return STRIPED
 
 
         def mount(device: Path, folder: Path) -> None:
@@ -5541,6 +5830,16 @@ Resources:
                 return ""
 
 
+        def tail(path: Path, length: int) -> str:
+            """Returns the last bytes as text, or nothing for a missing file."""
+            try:
+                with path.open("rb") as file:
+                    file.seek(max(0, file.seek(0, os.SEEK_END) - length))
+                    return file.read(length).decode(errors="replace")
+            except FileNotFoundError:
+                return ""
+
+
         def write(path: Path, text: str, *, reader: str = "", executable: bool = False) -> None:
             """Replaces a file in one step, so a full disk leaves the old one. A link in its place is not followed.
 
@@ -5566,7 +5865,7 @@ Resources:
 
 
         def remove_as(user: str, path: Path) -> None:
-            process.run("rm", "-f", path, user=user)
+            process.run("rm", "-rf", path, user=user)
 
 
         def remove(folder: Path) -> None:
@@ -5595,6 +5894,10 @@ Resources:
 
         def free_mib(folder: Path) -> int:
             return shutil.disk_usage(folder).free // 2**20
+
+
+        def used_bytes(folder: Path) -> int:
+            return shutil.disk_usage(folder).used
         END_OF_FILE
         cat >starburst_node/system/gunzip.py <<'END_OF_FILE'
         """A filter for `tar`. Python's zlib needs about 40 % less processor time than the command `gzip`."""
@@ -5804,6 +6107,10 @@ Resources:
         def superset_answers() -> bool:
             return "OK" in web.answer(f"http://127.0.0.1:{SUPERSET_PORT}/health")
         END_OF_FILE
+  NodeScript4G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/process.py <<'END_OF_FILE'
         """Other programs."""
 
@@ -5878,10 +6185,6 @@ Resources:
                 return False
             return True
         END_OF_FILE
-  NodeScript4G:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/secrets.py <<'END_OF_FILE'
         """Secrets Manager. No value is logged, or is an argument of a process."""
 
@@ -6025,6 +6328,12 @@ Resources:
                 asked = [waiting.beside(partial(self._list, worker, "task?summarize")) for worker in sample]
                 busy = [_threads(_running(tasks.result())) for tasks in asked if not tasks.exception()]
                 return mean(busy) * len(workers) if busy else 0
+
+            def cache_bytes(self, source: str) -> dict[str, int]:
+                """Returns for each catalog how much its file system cache has read from `Cache` or `External`."""
+                pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
+                found = re.findall(pattern, self._internal(self.address, "/metrics"), re.MULTILINE)
+                return {name: int(float(value)) for name, value in found}
 
             def shut_down(self, user: str) -> None:
                 headers = {"Content-Type": "application/json", f"{self.engine.header}-User": user}
@@ -6206,6 +6515,58 @@ Resources:
         cat >starburst_node/watch/__init__.py <<'END_OF_FILE'
         """What looks after a node for as long as it lives. Begin with `run`."""
         END_OF_FILE
+        cat >starburst_node/watch/cache.py <<'END_OF_FILE'
+        """The duty of a worker that publishes how much its cache helps, under the same names in both modes."""
+
+        from __future__ import annotations
+
+        import time
+        from collections.abc import Callable, Mapping
+
+        from starburst_node import paths
+        from starburst_node.facts import CacheCounts
+        from starburst_node.system import files
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import Look
+
+        # The dashboard adds up the workers' values of each minute, so each worker sends one.
+        PERIOD = 60
+
+
+        class CacheMetrics:
+            def __init__(self, aws: Aws, count: Callable[[], CacheCounts]) -> None:
+                self._aws = aws
+                self._count = count
+                self._group = ""
+                self._published = CacheCounts({}, {}, 0)
+                self._minute = 0
+
+            def look(self) -> Look:
+                minute = int(time.time()) // PERIOD
+                if minute == self._minute:
+                    return Look(self._published, "publish once a minute", 1)
+                self._group = self._group or self._aws.own_group().name
+                counts = self._count()
+                values = {
+                    "CacheHitBytes": _growth(self._published.hit, counts.hit),
+                    "CacheFetchedBytes": _growth(self._published.fetched, counts.fetched),
+                    "CacheUsedBytes": counts.used,
+                }
+                self._aws.publish_bytes(self._group, values, minute * PERIOD)
+                self._published, self._minute = counts, minute
+                return Look(counts, "publish once a minute", 1)
+
+
+        def of_trino(trino: Trino) -> CacheCounts:
+            """The cache has its memory or disk for itself."""
+            return CacheCounts(trino.cache_bytes("Cache"), trino.cache_bytes("External"), files.used_bytes(paths.CACHE))
+
+
+        def _growth(before: Mapping[str, int], now: Mapping[str, int]) -> int:
+            """A counter begins again at zero with its service or catalog."""
+            return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
+        END_OF_FILE
         cat >starburst_node/watch/catalogs.py <<'END_OF_FILE'
         """The duty that takes a changed list of catalogs while Trino runs."""
 
@@ -6281,6 +6642,8 @@ Resources:
                     problems += self._change(wanted) + self._try_all()
                 elif action is Action.RESTART:
                     self._restart_with(wanted)
+                if self._context.divides_cache:
+                    catalog_files.remove_caches_of_others(wanted)
                 if action is not Action.WRITE_LOGINS:
                     log.info("catalogs: %s", ";".join(problems) or "all answer")
                     self._loaded.unsent_report = f"{catalogs.digest(listed)}: {';'.join(problems)}".removesuffix(": ")
@@ -6343,6 +6706,10 @@ Resources:
         def _allow(owner: str) -> None:
             files.write(TRINO_ETC / "rules.json", access.catalog_rules(owner), reader="presto")
         END_OF_FILE
+  NodeScript4H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/drain.py <<'END_OF_FILE'
         """The drain: refuse new work, let running queries end, leave the cluster, and answer the lifecycle hook."""
 
@@ -6495,10 +6862,6 @@ Resources:
 
                 threading.Thread(target=repeat, name=self._name, daemon=True).start()
         END_OF_FILE
-  NodeScript4H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/failover.py <<'END_OF_FILE'
         """The duty that keeps one coordinator at the clients' address."""
 
@@ -6566,15 +6929,23 @@ Resources:
 
         from starburst_node.decide import health
         from starburst_node.node import Node, tolerated
+        from starburst_node.settings import TrinoSettings
         from starburst_node.system import alluxio, machine, probes
         from starburst_node.system.log import log
         from starburst_node.system.trino import Trino
         from starburst_node.watch.duty import Look
 
 
-        def of_trino(role: str, trino: Trino) -> dict[str, Callable[[], bool]]:
-            answers = alluxio.master_answers if role == "coordinator" else alluxio.worker_answers
-            return {"presto": trino.answers, "alluxio": lambda: answers(trino.address)}
+        def of_trino(settings: TrinoSettings, trino: Trino) -> dict[str, Callable[[], bool]]:
+            if not settings.has_alluxio:
+                return {"presto": trino.answers}
+
+            def alluxio_answers() -> bool:
+                if settings.role == "coordinator":
+                    return alluxio.master_answers(trino.address)
+                return alluxio.worker_answers(trino.address) and alluxio.worker_reaches_s3()
+
+            return {"presto": trino.answers, "alluxio": alluxio_answers, "alluxio-proxy": alluxio.proxy_answers}
 
 
         def of_service(role: str) -> dict[str, Callable[[], bool]]:
@@ -6635,6 +7006,7 @@ Resources:
                 self._home = node.home
                 self._coordinator = cluster.place.client_address
                 self._trino = trino
+                self._masters = cluster.place.coordinators if cluster.has_alluxio else ()
                 self._shuts_down = False
                 self._known_queries: set[str] = set()
                 self._used_at = time.monotonic()
@@ -6661,8 +7033,10 @@ Resources:
                     return Seen(runs, queries)
 
             def leave(self) -> None:
-                with tolerated("Alluxio was not left in order"):
-                    alluxio.decommission(self._trino.address)
+                # After a change of `alluxio.mode`, the new coordinators have no masters.
+                if alluxio.leader_info(self._masters):
+                    with tolerated("Alluxio was not left in order"):
+                        alluxio.decommission(self._trino.address)
 
             def _order_shutdown(self) -> None:
                 self._trino.shut_down(files.read(self._home / "drain-user") or "drain")
@@ -6740,7 +7114,7 @@ Resources:
         from starburst_node import paths, settings
         from starburst_node.node import Cluster, Node
         from starburst_node.system import alluxio, network
-        from starburst_node.watch import health
+        from starburst_node.watch import cache, health
         from starburst_node.watch.catalogs import Catalogs
         from starburst_node.watch.drain import Drain, leave_group
         from starburst_node.watch.duty import Duty, Look
@@ -6790,14 +7164,18 @@ Resources:
             def is_active() -> bool:
                 return cluster.place.client_address in network.devices()
 
-            duties: dict[str, Callable[[], Look]] = {"health": health.Health(node, health.of_trino(own.role, trino)).look}
+            duties: dict[str, Callable[[], Look]] = {"health": health.Health(node, health.of_trino(own, trino)).look}
             if own.has_live_catalogs:
                 duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).look
             if own.role == "coordinator":
                 duties["scaling"] = Scaling(node.aws, trino, is_active).look
-                duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
+                if own.has_alluxio:
+                    duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
                 if cluster.own_slot and cluster.place.client_address != cluster.place.address:
                     duties["failover"] = Failover(node, cluster, cluster.own_slot, trino).look
+            elif own.metrics:
+                count = alluxio.cache_counts if own.has_alluxio else lambda: cache.of_trino(trino)
+                duties["cache"] = cache.CacheMetrics(node.aws, count).look
             return duties
 
 
@@ -6910,7 +7288,7 @@ Outputs:
     Condition: Full
     Value: {Fn::Join: ["", ["ssh ec2-user@", {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}]]}
   AlluxioUIURL:
-    Condition: Full
+    Condition: HasAlluxioAddress
     Value: {Fn::Sub: "http://${Slot1.PrimaryPrivateIpAddress}:19999"}
   HiveMetastoreURI:
     Condition: HasMetastoreURI

@@ -132,9 +132,9 @@ pub static OUTPUTS: &[Output] = &[
         exposure: Exposure::Plain,
         stack_outputs: &["AlluxioUIURL"],
         always: false,
-        reach: Reach::Replacement,
+        reach: Reach::Fields(&["alluxio.mode"]),
         doc: "URL of the web interface of the first Alluxio master, on port 19999. With several coordinators, another \
-              master can be the leading one.",
+              master can be the leading one. Absent if `alluxio.mode` is `embedded`.",
     },
     Output {
         name: "hiveMetastoreUri",

@@ -84,7 +84,7 @@ impl Story {
         let title = format!("A table that was at s3://{} before the cluster is read twice", seed::BUCKET);
         self.screen.step(&title, "");
         table::register(&self.cluster)?;
-        for which in ["first read", "second read"] {
+        for which in ["cold read", "warm read"] {
             let read = table::read(&self.cluster, FILES, LINES)?;
             let fact = format!("{:.1} MB came from S3, the rest from Alluxio's cache", read.bytes as f64 / 1e6);
             self.screen.found(which, &fact, read.took);

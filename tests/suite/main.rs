@@ -1,6 +1,7 @@
 //! Scenarios on the model of AWS, by theme: the front ends by wire messages, in virtual time.
 
 mod busy_groups;
+mod cache_modes;
 mod canaries;
 mod catalogs;
 mod change_sets;

@@ -9,14 +9,14 @@ use starburst_tests::support::with;
 
 use crate::parity::both::{Both, Outcome, named_cluster};
 
-fn says(said: &str, words: &[&str]) -> Result<()> {
+pub fn says(said: &str, words: &[&str]) -> Result<()> {
     let missing: Vec<_> = words.iter().filter(|word| !said.contains(**word)).collect();
     ensure!(missing.is_empty(), "{missing:?} is not in:\n{said}");
     Ok(())
 }
 
 /// Returns a cluster whose nodes all get a folder with these files.
-fn with_folder(files: &[(&str, &str)]) -> Result<(tempfile::TempDir, Json)> {
+pub fn with_folder(files: &[(&str, &str)]) -> Result<(tempfile::TempDir, Json)> {
     let folder = tempfile::tempdir()?;
     std::fs::create_dir_all(folder.path().join("etc/catalog"))?;
     files.iter().try_for_each(|(name, text)| std::fs::write(folder.path().join("etc").join(name), text))?;

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from starburst_node.errors import NodeError
-from starburst_node.paths import TRINO_ETC
-from starburst_node.render import catalogs
+from starburst_node.paths import CACHE, TRINO_ETC
+from starburst_node.render import catalogs, trino_cache
 from starburst_node.system import files, secrets, waiting
 from starburst_node.system.aws import Aws
 
@@ -47,15 +48,23 @@ def offer(home: Path, listed: str) -> None:
 def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str, str], list[str]]:
     """Writes the logins. Returns the text of each catalog, and a line for each one that is left out."""
     texts, problems = {}, []
-    for name, lines in catalogs.parse(listed).items():
+    wanted = (catalogs.own(context) if context.divides_cache else {}) | catalogs.parse(listed)
+    shares = trino_cache.shares(wanted.values())
+    for name, lines in wanted.items():
         try:
             if login := catalogs.login(name, lines):
                 _write_login(aws, login)
         except NodeError:
             problems.append(f"catalogs.{name} is left out: its secret cannot be read")
         else:
-            texts[name] = catalogs.file(context, name, lines)
+            texts[name] = catalogs.file(context, name, lines, shares)
     return texts, problems
+
+
+def remove_caches_of_others(catalogs_in_use: Iterable[str]) -> None:
+    """Frees the shares of dropped catalogs. Trino leaves their files."""
+    for name in {folder.name for folder in CACHE.iterdir()}.difference(catalogs_in_use):
+        files.remove_as("presto", CACHE / name)
 
 
 def _write_login(aws: Aws, login: catalogs.Login) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 
@@ -26,7 +27,11 @@ class Engine:
     java: int = 17
     workers_resource: str = "node"
     token_key: str = "sha256"
+    # Who has a file system cache: `none`, each `catalog`, or the `node`.
+    cache: str = "none"
     file_systems: tuple[str, ...] = ()
+    # Zero if the distribution is not Trino.
+    release: int = 0
 
     @property
     def header(self) -> str:
@@ -44,6 +49,15 @@ class Place:
     coordinators: tuple[str, ...]
     client_address: str
     metastore_address: str = ""
+
+
+@dataclass(frozen=True)
+class CacheCounts:
+    """Bytes of one worker's cache. Those that it served, and those that it fetched from S3, are by counter."""
+
+    hit: Mapping[str, int]
+    fetched: Mapping[str, int]
+    used: int
 
 
 @dataclass(frozen=True)

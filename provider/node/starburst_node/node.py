@@ -75,6 +75,7 @@ class Cluster:
     # Of the coordinators. Empty for a stack without slots.
     slots: list[Slot]
     has_keys: bool
+    has_alluxio: bool = True
 
     @property
     def own_slot(self) -> Slot | None:
@@ -87,7 +88,8 @@ class Cluster:
     def load(home: Path) -> Cluster:
         saved = json.loads(files.read(home / "cluster.json"))
         slots = [Slot(**slot) for slot in saved["slots"]]
-        return Cluster(Place(**saved["place"]), Engine(**saved["engine"]), slots, saved["has_keys"])
+        place, engine = Place(**saved["place"]), Engine(**saved["engine"])
+        return Cluster(place, engine, slots, saved["has_keys"], saved["has_alluxio"])
 
     def trino(self, port: int) -> Trino:
         """Takes the shared secret from Trino's file, where the user's folder or script may have changed it."""

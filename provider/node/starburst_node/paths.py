@@ -14,4 +14,6 @@ LOGS = Path("/var/log/starburst")
 # Empty after a restart of the machine.
 RUN = Path("/run/starburst")
 RAMDISK = Path("/mnt/ramdisk")
+# The cache inside Trino. On a worker it is a link to the memory or disk that holds it.
+CACHE = HOME / "cache"
 COMMAND = Path("/usr/local/bin/starburst-node")

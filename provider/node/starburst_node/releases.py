@@ -54,9 +54,9 @@ def alluxio_package(settings: TrinoSettings) -> Download:
 def trino(release: int) -> Engine:
     row = _release_row(release)
     if row is None:
-        return Engine("trino")
-    _, java, workers_resource, token_key, _, *file_systems = row
-    return Engine("trino", int(java), workers_resource, token_key, tuple(file_systems))
+        return Engine("trino", release=release)
+    _, java, workers_resource, token_key, _, cache, *file_systems = row
+    return Engine("trino", int(java), workers_resource, token_key, cache, tuple(file_systems), release)
 
 
 def engine(libraries: Iterable[str]) -> Engine:

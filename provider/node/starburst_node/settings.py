@@ -9,6 +9,8 @@ from typing import Any
 
 from starburst_node.errors import NodeError
 
+USUAL_DISK_PERCENT = 90
+
 
 @dataclass(frozen=True)
 class Membership:
@@ -59,6 +61,7 @@ class StorageSettings(Settings):
 class TrinoSettings(StorageSettings):
     """Settings of coordinators and workers."""
 
+    mode: str = "cluster"
     version: int = 0
     presto: str = ""
     presto_sha256: str = ""
@@ -82,6 +85,11 @@ class TrinoSettings(StorageSettings):
     passwords: str = ""
 
     @property
+    def has_alluxio(self) -> bool:
+        """Whether Alluxio's servers run. Otherwise the cache is inside Trino."""
+        return self.mode != "embedded"
+
+    @property
     def has_live_catalogs(self) -> bool:
         """Whether `catalogs` names a secret with the list, which can change while Trino runs."""
         return self.catalogs.startswith("arn:")
@@ -98,6 +106,10 @@ class WorkerSettings(TrinoSettings):
     storage: str = "memory"
     storage_percent: int = 0
     volume: bool = False
+
+    def share_of_disk(self, free: int) -> int:
+        """Returns how much of a disk's free space the cache takes."""
+        return free * (self.storage_percent or USUAL_DISK_PERCENT) // 100
 
 
 @dataclass(frozen=True)

@@ -15,6 +15,10 @@ class Health(unittest.TestCase):
                 actions.append((now, decision.kill, decision.replace_node))
         self.assertEqual(actions, [(181, ("presto",), False), (301, (), True), (362, ("presto",), False)])
 
+    def test_the_s3_interface_is_killed_after_a_minute(self) -> None:
+        kills = [health.decide(health.State(0, 0), "worker", ["alluxio-proxy"], now).kill for now in (60, 61)]
+        self.assertEqual(kills, [(), ("alluxio-proxy",)])
+
     def test_one_answer_begins_both_waits_anew(self) -> None:
         self.assertEqual(health.decide(health.State(0, 0), "worker", [], 170).state, health.State(170, 170))
 

@@ -6,6 +6,18 @@ use crate::field::{
 };
 use crate::format::Format;
 
+/// `alluxio.mode`.
+pub static MODE: Field = Field::new("alluxio.mode", Kind::Choice(&["cluster", "embedded"]))
+    .default_text("cluster")
+    .effect(Effect::Restart)
+    .parameter(Parameter::text("AlluxioMode"))
+    .doc(
+        "Where the cache runs. `cluster`: Alluxio's servers on all nodes cache the root mount. `embedded`: Trino's own \
+         file system cache holds tables of all buckets, writes go to S3 directly, and no Alluxio server runs; it needs \
+         Trino 464 or later.",
+    )
+    .example("\"cluster\"");
+
 /// `alluxio.s3RootMount`.
 pub static S3_ROOT_MOUNT: Field = Field::new("alluxio.s3RootMount", Kind::Text)
     .required()
@@ -111,6 +123,7 @@ pub static WORKER_STORAGE_PERCENT: Field = Field::new("alluxio.workerStorage.per
 
 /// All fields of this section, in order.
 pub static FIELDS: &[&Field] = &[
+    &MODE,
     &S3_ROOT_MOUNT,
     &PROPERTIES,
     &SECRET_PROPERTIES,

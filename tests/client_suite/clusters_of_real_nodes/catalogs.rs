@@ -1,7 +1,7 @@
 //! Catalogs that come, change and go while real nodes run: PostgreSQL and MariaDB, a wrong password, and what a database
 //! that cannot be reached does to the others. No node is replaced, and no password is shown.
 
-mod safety;
+pub mod safety;
 
 use std::path::Path;
 use std::time::{Duration, Instant};

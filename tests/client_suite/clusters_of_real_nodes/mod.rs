@@ -3,6 +3,9 @@
 //! without root, `ip` or Java. The longer forms run when what they test has changed since they passed (`passed`), the
 //! long ones with `STARBURST_REAL_NODES=full`.
 
+mod cache_compared;
+mod cache_faults;
+mod cache_mode;
 mod cached;
 mod catalogs;
 mod elastic;

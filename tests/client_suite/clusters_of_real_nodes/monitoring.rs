@@ -26,10 +26,12 @@ const BOOT: &str = "exec bash node.sh boot";
 /// The nodes run the template's script, with other servers.
 const BOOT_WITH_STAND_INS: &str = "aws s3 cp --quiet s3://analytics-data/alluxio/stand_ins.py . && \
     bash node.sh --help && exec python3 stand_ins.py boot";
-const RECORDED: [(&str, &str); 3] = [
+const RECORDED: [(&str, &str); 5] = [
     ("coordinator", include_str!("monitoring/coordinator.txt")),
     ("worker", include_str!("monitoring/worker.txt")),
     ("alluxio", include_str!("monitoring/alluxio.txt")),
+    ("alluxio_worker", include_str!("monitoring/alluxio_worker.txt")),
+    ("alluxio_proxy", include_str!("monitoring/alluxio_proxy.txt")),
 ];
 
 fn place() -> Place {
@@ -73,7 +75,7 @@ fn shown(model: &World) -> Result<Vec<Metric>> {
         ensure!(widget["properties"]["region"] == REGION, "a widget is of another region: {widget}");
         let metrics = widget["properties"]["metrics"].as_array().context("a widget has metrics")?;
         let mut before: Vec<String> = Vec::new();
-        for line in metrics {
+        for line in metrics.iter().filter(|line| line[0]["expression"].is_null()) {
             before = written_out(line, &before)?;
             let pairs = before[2..].chunks(2).map(|pair| (pair[0].clone(), pair[1].clone())).collect();
             all.push(Metric::new(&before[0], &before[1], pairs));
@@ -171,6 +173,9 @@ fn values_are_those_of_the_servers(model: &World) -> Result<()> {
         ("Coordinators", "trino_execution_name_QueryManager_FailedQueries", 0.0),
         ("Coordinators", "Cluster_BytesReadCache", 5_000_000.0),
         ("Workers", "trino_memory_type_MemoryPool_name_general_ReservedBytes", 195_355_991.0),
+        ("Workers", "CacheHitBytes", 19_467_548.0 + 3_102_153_123.0),
+        ("Workers", "CacheFetchedBytes", 1_948_225_593.0),
+        ("Workers", "CacheUsedBytes", 855_607_052.0),
     ];
     for (logical, name, value) in expected {
         let metric = Metric::new("Starburst", name, group(logical)?);
@@ -187,7 +192,7 @@ fn values_are_those_of_the_servers(model: &World) -> Result<()> {
 /// What CloudWatch charges for: a fixed number for each group, however many nodes it has.
 fn no_more_than_the_documented_metrics(model: &World) -> Result<()> {
     let own = model.with(|w| w.region(&place()).metrics.data.keys().filter(|m| m.namespace == "Starburst").count());
-    ensure!(own == 13, "a coordinators' group publishes 10 metrics and a workers' group 3, and these are {own}");
+    ensure!(own == 16, "a coordinators' group publishes 10 metrics and a workers' group 6, and these are {own}");
     Ok(())
 }
 

@@ -136,6 +136,7 @@ pub static ROWS: &[Row] = &[
         r#""1111111111111111111111111111111111111111111111111111111111111111""#,
     )
     .with(r#"{"presto": {"packageUri": "s3://analytics-data/a.tar.gz"}}"#),
+    Row::new("alluxio.mode", r#""embedded""#, r#""cluster""#),
     Row::new("alluxio.s3RootMount", r#""s3://analytics-data/alluxio""#, r#""s3://analytics-data/other""#),
     Row::new(
         "alluxio.properties",

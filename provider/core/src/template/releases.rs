@@ -19,11 +19,38 @@ pub fn of_package(uri: &str) -> Option<u32> {
     file.strip_prefix("trino-server-")?.split(['.', '-']).next()?.parse().ok()
 }
 
+/// Returns whether a package is one of PrestoDB or PrestoSQL, by the name of its file.
+#[must_use]
+pub fn is_presto(uri: &str) -> bool {
+    uri.rsplit('/').next().is_some_and(|file| file.starts_with("presto-server-"))
+}
+
+/// The file system cache of a release, as far as nodes use it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Cache {
+    /// Nodes use none.
+    None,
+    /// Each catalog has its own.
+    OfCatalog,
+    /// All catalogs of a node share one.
+    OfNode,
+}
+
+/// Returns the file system cache of a release.
+#[must_use]
+pub fn cache(release: u32) -> Cache {
+    match row_of(release).map(|row| row.cache) {
+        Some("catalog") => Cache::OfCatalog,
+        Some("node") => Cache::OfNode,
+        _ => Cache::None,
+    }
+}
+
 /// Returns whether the catalog `hive` of this release reads a part of its locations from another endpoint than the
 /// rest.
 #[must_use]
 pub fn tells_locations_apart(release: u32) -> bool {
-    rows().take_while(|row| row.release <= release).last().is_some_and(|row| row.file_systems.contains("native-s3"))
+    row_of(release).is_some_and(|row| row.file_systems.contains("native-s3"))
 }
 
 /// Returns the release that removed a property, if it is not above this one. `property` is a name, or `NAME=VALUE`.
@@ -61,15 +88,25 @@ fn matches(pattern: &str, property: &str) -> bool {
 struct Row {
     release: u32,
     sha256: &'static str,
+    cache: &'static str,
     file_systems: &'static str,
+}
+
+fn row_of(release: u32) -> Option<Row> {
+    rows().take_while(|row| row.release <= release).last()
 }
 
 /// Returns lines that nodes have too, oldest release first.
 fn rows() -> impl Iterator<Item = Row> {
     TABLE.lines().filter_map(|line| {
-        let mut columns = line.splitn(6, ' ');
+        let mut columns = line.splitn(7, ' ');
         let release = columns.next()?.parse().ok()?;
-        Some(Row { release, sha256: columns.nth(3)?, file_systems: columns.next().unwrap_or_default() })
+        Some(Row {
+            release,
+            sha256: columns.nth(3)?,
+            cache: columns.next()?,
+            file_systems: columns.next().unwrap_or_default(),
+        })
     })
 }
 
@@ -85,6 +122,7 @@ mod tests {
             let columns: Vec<&str> = line.split(' ').collect();
             assert!(["node", "announce"].contains(&columns[2]) && ["sha256", "hkdf"].contains(&columns[3]), "{line}");
             assert!(columns[4] == "-" || columns[4].len() == 64, "{line}");
+            assert!(["none", "catalog", "node"].contains(&columns[5]), "{line}");
         }
     }
 

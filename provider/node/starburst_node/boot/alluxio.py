@@ -73,12 +73,13 @@ def start(settings: TrinoSettings, place: Place, shares: Shares) -> None:
         machine.start("alluxio-proxy", "presto", proxy)
         waiting.retry(lambda: _mount_by_name(settings, place), 50)
     else:
-        disks.mount_memory(shares.cache, paths.RAMDISK)
+        # Alluxio counts bytes, and the file system counts pages. Only pages that are used take memory.
+        disks.mount_memory(shares.cache + shares.cache // 16, paths.RAMDISK)
         files.give("presto", paths.RAMDISK)
         machine.start("alluxio", "presto", render.command(java, shares.alluxio, "alluxio.worker.AlluxioWorker"))
         machine.start("alluxio-proxy", "presto", proxy)
         waiting.until(lambda: alluxio.worker_answers(place.address), 600, "the Alluxio worker does not answer")
-    waiting.until(alluxio.proxy_listens, 300, "the S3 interface of Alluxio does not answer")
+    waiting.until(alluxio.proxy_answers, 300, "the S3 interface of Alluxio does not answer")
 
 
 def _format_journal(root_mount: str) -> None:

@@ -13,7 +13,8 @@ from starburst_node.errors import NodeError
 from starburst_node.facts import Download, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.paths import TRINO_ETC
-from starburst_node.render import access, catalogs, folder, properties, trino
+from starburst_node.render import access, catalogs, folder, properties, trino, trino_cache
+from starburst_node.render.memory import Shares
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import files, process, secrets, waiting
 from starburst_node.system.downloads import TIMEOUT, Downloads, shown
@@ -23,7 +24,7 @@ SERVICE_USER = "presto"
 
 
 def write(
-    node: Node, settings: TrinoSettings, cluster: Cluster, keys: S3Secrets, heap: int, passwords: str
+    node: Node, settings: TrinoSettings, cluster: Cluster, keys: S3Secrets, shares: Shares, passwords: str
 ) -> catalog_files.Loaded:
     """Writes all of `etc`. Files that the package or the image has there stay, unless the node has its own."""
     (TRINO_ETC / "catalog").mkdir(parents=True, exist_ok=True)
@@ -34,12 +35,18 @@ def write(
     for problem in problems:
         node.report(problem)
     own = {name: catalogs.file(context, name, lines) for name, lines in catalogs.own(context).items()}
+    variables = _variables(node, settings, keys) | json.loads(passwords.strip() or "{}")
+    if settings.has_alluxio:
+        of_cache = {"s3.json": catalogs.s3_mapping(context)}
+    else:
+        of_cache = trino_cache.managers(cluster.engine, shares.cache)
+        variables |= trino_cache.variables(cluster.engine, shares.cache)
     etc = {
         **present,
-        **_of_server(node, settings, cluster, heap),
+        **_of_server(node, settings, cluster, shares.trino),
         **{f"catalog/{name}.properties": text for name, text in (own | texts).items()},
-        "s3.json": catalogs.s3_mapping(context),
-        "secrets.sh": catalogs.environment(_variables(node, settings, keys) | json.loads(passwords.strip() or "{}")),
+        **of_cache,
+        "secrets.sh": catalogs.environment(variables),
     }
     if settings.catalog_secrets or settings.passwords:
         # Trino would log the values of these variables with the other properties of their catalogs.

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from starburst_node import paths, releases
 from starburst_node.facts import Download, Engine, Slot
+from starburst_node.render import trino_cache
 from starburst_node.settings import TrinoSettings
 from starburst_node.system import files, machine, network
 from starburst_node.system.alluxio import JAVA
@@ -20,16 +21,19 @@ class Preparation:
     def __init__(self, aws: Aws, settings: TrinoSettings) -> None:
         unpack = partial(_unpack, Downloads(aws, settings.mirror))
         trino, alluxio = releases.trino_package(settings), releases.alluxio_package(settings)
-        self._release = settings.version
+        self._settings = settings
         self._packages = [
-            beside(lambda: unpack(trino, paths.TRINO, is_chosen=bool(settings.version or settings.presto))),
-            beside(lambda: unpack(alluxio, paths.ALLUXIO, is_chosen=bool(settings.alluxio))),
+            beside(lambda: unpack(trino, paths.TRINO, is_chosen=bool(settings.version or settings.presto)))
         ]
+        if settings.has_alluxio:
+            self._packages.append(beside(lambda: unpack(alluxio, paths.ALLUXIO, is_chosen=bool(settings.alluxio))))
         self.slots = beside(lambda: _slots(aws))
 
     def install(self) -> Engine:
         """Installs the system's packages, and waits for Trino's and Alluxio's."""
-        javas = {JAVA, releases.trino(self._release).java}
+        javas = {JAVA} if self._settings.has_alluxio else set()
+        if self._settings.version:
+            javas.add(releases.trino(self._settings.version).java)
         # Bootstrap scripts may use unzip. With iptables a coordinator that leaves refuses new queries.
         machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft")
         machine.add_user("presto", paths.HOME)
@@ -38,6 +42,8 @@ class Preparation:
             package.result()
         engine = releases.engine(file.name for file in paths.TRINO.glob("lib/*"))
         log.info("the package holds %s", engine.distribution)
+        if not self._settings.has_alluxio:
+            trino_cache.check(engine)
         if engine.java not in javas:
             machine.install(machine.java_package(engine.java))
         return engine

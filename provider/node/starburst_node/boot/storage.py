@@ -60,7 +60,11 @@ def cache_folders(aws: Aws, settings: WorkerSettings) -> list[Path]:
         mounts.append(Path("/data"))
         disks.mount_volume(aws.volume_at(WORKER_DEVICE), WORKER_DEVICE, mounts[0])
     elif settings.storage == "instanceStore":
-        for number, device in enumerate(disks.instance_store()):
+        devices = disks.instance_store()
+        if len(devices) > 1 and not settings.has_alluxio:
+            # A catalog names its folders for all workers, and their types may differ in the number of disks.
+            devices = [disks.stripe(devices)]
+        for number, device in enumerate(devices):
             mounts.append(Path(f"/data{number or ''}"))
             disks.mount(device, mounts[-1])
         if not mounts:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import sys
 from concurrent.futures import Future
+from dataclasses import replace
 
 from starburst_node import catalog_files, paths
-from starburst_node.boot import alluxio, configuration, storage
+from starburst_node.boot import alluxio, configuration, storage, trino_cache
 from starburst_node.boot.preparation import Preparation
 from starburst_node.decide.catalogs import refused
 from starburst_node.facts import Engine, Place, S3Secrets, Slot
@@ -29,11 +30,14 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     node.begin("configuring")
     shares = memory.share(settings, machine.memory_mib())
     keys = secrets.of_s3(node.aws, settings)
-    cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key))
+    cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key), has_alluxio=settings.has_alluxio)
     # The first line is for the catalogs, the rest for Alluxio.
     of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
-    alluxio.configure(node, settings, place, keys, shares.cache, of_alluxio)
-    loaded = configuration.write(node, settings, cluster, keys, shares.trino, of_catalogs)
+    if settings.has_alluxio:
+        alluxio.configure(node, settings, place, keys, shares.cache, of_alluxio)
+    else:
+        shares = replace(shares, cache=trino_cache.prepare(node.aws, settings, shares.cache))
+    loaded = configuration.write(node, settings, cluster, keys, shares, of_catalogs)
     # Before Trino serves, so that workers have the logins of its catalogs.
     if settings.role == "coordinator" and settings.catalog_management == "dynamic":
         _offer_list(node, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
@@ -78,8 +82,9 @@ def _start_storage(node: Node, settings: TrinoSettings, place: Place, keys: S3Se
         node.begin("asking the under-store and the metastore")
         alluxio.prepare_root_mount(node.aws, settings, keys)
         _wait_for_metastore(settings, place)
-    node.begin("starting Alluxio")
-    alluxio.start(settings, place, shares)
+    if settings.has_alluxio:
+        node.begin("starting Alluxio")
+        alluxio.start(settings, place, shares)
 
 
 def hold_until(storage_answers: Future[None], port: int) -> None:
@@ -141,9 +146,12 @@ def _wait_for_registration(settings: TrinoSettings, cluster: Cluster) -> None:
 
     def is_known() -> bool:
         workers = waiting.retry(lambda: server.workers(place.client_address), START_SECONDS)
-        return place.address in workers and f'"{place.address}"' in leader_info(place.coordinators)
+        if place.address not in workers:
+            return False
+        return not settings.has_alluxio or f'"{place.address}"' in leader_info(place.coordinators)
 
-    waiting.until(is_known, START_SECONDS, "coordinator and Alluxio master do not know this worker")
+    who = "coordinator and Alluxio master do" if settings.has_alluxio else "the coordinator does"
+    waiting.until(is_known, START_SECONDS, f"{who} not know this worker")
 
 
 def _answer_clients(node: Node, cluster: Cluster) -> None:

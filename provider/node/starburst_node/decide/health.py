@@ -6,6 +6,8 @@ from dataclasses import dataclass
 
 # A large heap that is collected is silent for many seconds, and a start takes minutes on a small node.
 KILL_AFTER = 180
+# Alluxio's S3 interface has a small heap and no state, and every read of its node waits for it.
+KILL_PROXY_AFTER = 60
 REPLACE_AFTER = 300
 
 
@@ -29,7 +31,7 @@ class Decision:
 def decide(state: State, role: str, silent: list[str], now: float) -> Decision:
     if not silent:
         return Decision(State(now, now), "all services answer")
-    kill = now - state.kill_wait > KILL_AFTER
+    kill = now - state.kill_wait > (KILL_PROXY_AFTER if silent == ["alluxio-proxy"] else KILL_AFTER)
     replace = now - state.replace_wait > REPLACE_AFTER
     return Decision(
         State(now if kill else state.kill_wait, now if replace else state.replace_wait),

@@ -66,9 +66,9 @@ def _of_services(settings: Settings) -> dict[str, object]:
     }
 
 
-def _scrape(settings: Settings, instance: str, group: str) -> dict[str, object]:
+def _scrape(settings: TrinoSettings, instance: str, group: str) -> dict[str, object]:
     targets = [{"targets": [f"127.0.0.1:{settings.port}"], "labels": {DIMENSION: group}}]
-    if settings.role == "coordinator":
+    if settings.role == "coordinator" and settings.has_alluxio:
         labels = {DIMENSION: group, "__metrics_path__": "/metrics/prometheus/"}
         targets.append({"targets": ["127.0.0.1:19999"], "labels": labels})
     return {

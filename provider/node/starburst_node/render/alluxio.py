@@ -14,7 +14,22 @@ from starburst_node.settings import TrinoSettings, WorkerSettings
 JOURNAL = paths.DATA / "journal"
 JOURNAL_PORT = 19200
 RPC_PORT = 19998
-USUAL_DISK_PERCENT = 90
+# Alluxio fetches and keeps whole blocks. With its own 64 MB, a query of two columns fetches its entire table.
+BLOCK = "4MB"
+READS = {
+    "alluxio.user.block.size.bytes.default": BLOCK,
+    # A worker reads a block in one step. If a client hangs up in the middle of a block that is being cached, Alluxio
+    # 2.9.4 never frees the connection to S3. When all are gone, no read ends (github.com/Alluxio/alluxio/issues/18723).
+    "alluxio.user.streaming.reader.chunk.size.bytes": BLOCK,
+    "alluxio.worker.network.reader.max.chunk.size.bytes": BLOCK,
+    # The number of these connections. Files that Alluxio got to know with larger blocks still lose some.
+    "alluxio.underfs.s3.threads.max": 256,
+    # A short range is read as it is, and not up to the end of its block.
+    "alluxio.proxy.s3.use.position.read.range.size": BLOCK,
+    # One worker fetches a block and keeps it. The others read it there, and keep no copy.
+    "alluxio.user.ufs.block.read.location.policy": "alluxio.client.block.policy.DeterministicHashPolicy",
+    "alluxio.user.file.passive.cache.enabled": "false",
+}
 
 
 def command(java_home: Path, heap: int, *arguments: str) -> list[str]:
@@ -49,6 +64,8 @@ def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
         "alluxio.security.authorization.permission.enabled": "false",
         # A worker that leaves waits so long for clients to hear of it. The default is two minutes.
         "alluxio.user.worker.list.refresh.interval": "20s",
+        # Every table has blocks on a lost worker. Reads wait until the master gives it up, by default for five minutes.
+        "alluxio.master.worker.timeout": "30s",
         # The check tells a server of Alluxio's makers about the cluster.
         "alluxio.master.update.check.enabled": "false",
         # The web ports ask for no login, and would show the content of every file.
@@ -65,6 +82,7 @@ def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
         "alluxio.user.file.metadata.sync.interval": "1min",
         "alluxio.proxy.web.hostname": "127.0.0.1",
         "alluxio.proxy.web.bind.host": "127.0.0.1",
+        **READS,
         **_under_store(settings.s3_endpoint, place.region),
     }
     if secrets.access_key:
@@ -87,14 +105,15 @@ def storage(settings: WorkerSettings, address: str, memory: int, free_by_disk: M
     """Returns where a worker keeps its cache. Sizes are MiB."""
     quotas = {paths.RAMDISK: memory}
     if settings.storage != "memory":
-        percent = settings.storage_percent or USUAL_DISK_PERCENT
-        quotas = {folder: free * percent // 100 for folder, free in free_by_disk.items()}
+        quotas = {folder: settings.share_of_disk(free) for folder, free in free_by_disk.items()}
     return properties.write(
         {
             "alluxio.worker.tieredstore.level0.alias": "MEM" if settings.storage == "memory" else "SSD",
             "alluxio.worker.tieredstore.level0.dirs.path": ",".join(map(str, quotas)),
             "alluxio.worker.tieredstore.level0.dirs.quota": ",".join(f"{quota}MB" for quota in quotas.values()),
             "alluxio.worker.hostname": address,
+            # The S3 interface would go by the host's name, and so not know that this worker is on its own node.
+            "alluxio.locality.node": address,
         }
     )
 

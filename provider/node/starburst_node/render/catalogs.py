@@ -14,13 +14,15 @@ from dataclasses import dataclass
 
 from starburst_node.facts import Engine, Place
 from starburst_node.paths import TRINO_ETC
-from starburst_node.render import properties
+from starburst_node.render import properties, trino_cache
 from starburst_node.settings import TrinoSettings
 
 # Alluxio's S3 interface on this node. Through it tables keep their locations at s3://.
 CACHE_PORT = 39999
 CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
 METASTORE_PORT = 9083
+# Twice Trino's own. Each core has a writer, and a writer holds two parts. More would not fit types with 2 GiB a core.
+PART_SIZE = "64MB"
 
 
 @dataclass(frozen=True)
@@ -41,6 +43,11 @@ class Context:
     engine: Engine
     place: Place
     has_keys: bool
+
+    @property
+    def divides_cache(self) -> bool:
+        """Whether each catalog has a share of the cache, which changes when another one comes or goes."""
+        return not self.settings.has_alluxio and self.engine.cache == "catalog"
 
 
 def digest(text: str) -> str:
@@ -80,9 +87,14 @@ def login(name: str, lines: list[str]) -> Login | None:
     return None
 
 
-def file(context: Context, name: str, lines: list[str]) -> str:
+def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
+    """Returns the text of a catalog. `shares` is the number of catalogs that use the cache inside Trino."""
+    is_delta = "connector.name=delta_lake" in lines
+    file_systems = _file_systems(context, is_delta=is_delta)
+    if not context.settings.has_alluxio and trino_cache.is_cached(lines):
+        file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
     filled = {
-        "!s3": _file_systems(context, is_delta="connector.name=delta_lake" in lines),
+        "!s3": file_systems,
         "!glue": {
             "hive.metastore.glue.region": context.place.region,
             "hive.metastore.glue.default-warehouse-dir": f"{context.settings.root}/warehouse",
@@ -102,7 +114,8 @@ def metastore(settings: TrinoSettings, place: Place) -> tuple[str, int]:
 
 
 def _file_systems(context: Context, *, is_delta: bool) -> dict[str, str]:
-    config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems}
+    has_alluxio = context.settings.has_alluxio
+    config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
     is_native = "native-s3" in context.engine.file_systems
     if not is_native and not is_delta:
         # Hadoop's file system has one endpoint, so the whole catalog goes through the cache.
@@ -122,9 +135,11 @@ def _file_systems(context: Context, *, is_delta: bool) -> dict[str, str]:
     if context.has_keys:
         config |= key_variables(prefix)
     # Delta Lake goes past Alluxio, which ignores the condition that lets only one of two writers commit.
-    if not is_delta:
+    if has_alluxio and not is_delta:
         # Alluxio answers the end of an upload when it has written the whole file. A retry would write it again.
         config["s3.socket-read-timeout"] = "10m"
+        # A file that fits one part is written once. Parts are written, read and written again, and then copied.
+        config["s3.streaming.part-size"] = PART_SIZE
         config["s3.security-mapping.enabled"] = "true"
         config["s3.security-mapping.config-file"] = str(TRINO_ETC / "s3.json")
     return config

@@ -6,6 +6,8 @@ from starburst_node.errors import NodeError
 from starburst_node.settings import TrinoSettings, WorkerSettings
 
 SMALLEST_HEAP = 1024
+# Trino's deployment page recommends 70 to 85.
+LARGEST_HEAP_PERCENT = 85
 USUAL_CACHE_PERCENT = 33
 
 
@@ -22,9 +24,8 @@ def share(settings: TrinoSettings, total: int) -> Shares:
     cache = 0
     if isinstance(settings, WorkerSettings) and settings.storage == "memory":
         cache = total * (settings.storage_percent or USUAL_CACHE_PERCENT) // 100
-    alluxio = total // 16 + 512
-    proxy = total // 32 + 128
-    trino = total - total // 8 - 1024 - cache - alluxio - proxy
+    alluxio, proxy = (total // 16 + 512, total // 32 + 128) if settings.has_alluxio else (0, 0)
+    trino = min(total - total // 8 - 1024 - cache - alluxio - proxy, total * LARGEST_HEAP_PERCENT // 100)
     if trino < SMALLEST_HEAP:
         raise NodeError(
             f"{total} MiB of memory leave {trino} MiB for Presto, which needs {SMALLEST_HEAP}: "

@@ -7,7 +7,7 @@ import re
 from starburst_node import paths
 from starburst_node.errors import NodeError
 from starburst_node.facts import Engine, Place
-from starburst_node.render import properties
+from starburst_node.render import properties, trino_cache
 from starburst_node.render.catalogs import key_variables
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
@@ -63,6 +63,8 @@ def config_properties(settings: TrinoSettings, engine: Engine, place: Place, sha
     if settings.catalog_management == "dynamic":
         config["catalog.management"] = "dynamic"
     config |= _of_coordinator(settings, engine) if isinstance(settings, CoordinatorSettings) else _of_worker(engine)
+    if not settings.has_alluxio:
+        config |= trino_cache.of_server(engine, settings.role)
     if settings.exchange:
         if engine.distribution != "trino":
             raise NodeError("presto.exchangeUri needs Trino or Starburst")

@@ -5,16 +5,22 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Iterable
+from pathlib import Path
 from urllib.parse import quote
 from xml.etree import ElementTree
 
+from starburst_node import paths
 from starburst_node.errors import NodeError
+from starburst_node.facts import CacheCounts
 from starburst_node.render import alluxio
 from starburst_node.render.catalogs import CACHE, CACHE_PORT
-from starburst_node.system import machine, process, web
+from starburst_node.system import files, machine, process, web
 from starburst_node.system.log import log
 
 JAVA = 17
+# Lines of a worker of Alluxio 2.9.4.
+NO_CONNECTION = "Timeout waiting for connection from pool\n"
+WORKER_STARTED = "Alluxio worker started"
 
 
 def tool(*arguments: str, timeout: float = 300) -> str:
@@ -32,8 +38,9 @@ def mount_points(masters: Iterable[str]) -> list[str]:
     return list(json.loads(leader_info(masters) or "{}").get("mountPoints", []))
 
 
-def proxy_listens() -> bool:
-    return web.listens("127.0.0.1", CACHE_PORT)
+def proxy_answers(port: int = CACHE_PORT) -> bool:
+    """Asks for a page that does not exist: that needs a thread of the interface, but no master, and is not logged."""
+    return web.exchange("127.0.0.1", port, b"GET /alive HTTP/1.0\r\n\r\n", 5) == b"HTTP/"
 
 
 def master_answers(address: str) -> bool:
@@ -42,6 +49,34 @@ def master_answers(address: str) -> bool:
 
 def worker_answers(address: str) -> bool:
     return bool(web.answer(f"http://{address}:30000/api/v1/worker/info"))
+
+
+def worker_reaches_s3(log_file: Path = paths.LOGS / "alluxio.log") -> bool:
+    """Returns False if the worker has run out of connections since its start. Only its log says that."""
+    end = files.tail(log_file, 2**20)
+    return end.rfind(NO_CONNECTION) <= end.rfind(WORKER_STARTED)
+
+
+def cache_counts() -> CacheCounts:
+    """The worker counts the hits of other nodes. The S3 interface of this node opens the cached files itself."""
+    worker, proxy = (_counters(port) for port in (30000, CACHE_PORT))
+    # The metric of the used size can be ten minutes old.
+    info = json.loads(web.request("http://127.0.0.1:30000/api/v1/worker/info", timeout=30))
+    return CacheCounts(
+        _named(worker, "Worker.BytesReadCache") | _named(proxy, "Proxy.Client.BytesReadLocal"),
+        _named(worker, "Worker.BytesReadPerUfs"),
+        info["capacity"]["used"],
+    )
+
+
+def _counters(port: int) -> dict[str, int]:
+    answer = json.loads(web.request(f"http://127.0.0.1:{port}/metrics/json/", timeout=30))
+    return {name: counter["count"] for name, counter in answer["counters"].items()}
+
+
+def _named(counters: dict[str, int], name: str) -> dict[str, int]:
+    """A counter's name ends with its node or its under-store."""
+    return {whole: value for whole, value in counters.items() if whole.startswith(f"{name}.")}
 
 
 def decommission(address: str) -> None:

@@ -118,9 +118,15 @@ class Aws:
         self.call("autoscaling", "set-instance-health", InstanceId=self.instance, HealthStatus="Unhealthy")
 
     def publish_missing_workers(self, group: str, number: int) -> None:
-        dimensions = [{"Name": "AutoScalingGroupName", "Value": group}]
-        datum = {"MetricName": "MissingWorkers", "Dimensions": dimensions, "Value": number, "StorageResolution": 1}
-        self.call("cloudwatch", "put-metric-data", 9, Namespace="Starburst", MetricData=[datum])
+        self._publish(group, {"MissingWorkers": number}, 9, StorageResolution=1)
+
+    def publish_bytes(self, group: str, values: Mapping[str, int], timestamp: int) -> None:
+        self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
+
+    def _publish(self, group: str, values: Mapping[str, int], timeout: float, **common: object) -> None:
+        common["Dimensions"] = [{"Name": "AutoScalingGroupName", "Value": group}]
+        data = [{"MetricName": name, "Value": value, **common} for name, value in values.items()]
+        self.call("cloudwatch", "put-metric-data", timeout, Namespace="Starburst", MetricData=data)
 
     def hook_metadata(self, group: str) -> str:
         answer = self.call(

@@ -5,9 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 
 from starburst_node.errors import NodeError
-from starburst_node.system import process, waiting
+from starburst_node.system import machine, process, waiting
 
 BY_ID = Path("/dev/disk/by-id")
+STRIPED = Path("/dev/md0")
 
 
 def mount_volume(volume: str, attached_as: str, folder: Path) -> None:
@@ -19,6 +20,13 @@ def mount_volume(volume: str, attached_as: str, folder: Path) -> None:
 
 def instance_store() -> list[Path]:
     return sorted({link.resolve() for link in BY_ID.glob("nvme-Amazon_EC2_NVMe_Instance_Storage_AWS*")})
+
+
+def stripe(devices: list[Path]) -> Path:
+    """Returns one device that spreads its blocks over all of these."""
+    machine.install("mdadm")
+    process.run("mdadm", "--create", STRIPED, "--run", "--level=0", f"--raid-devices={len(devices)}", *devices)
+    return STRIPED
 
 
 def mount(device: Path, folder: Path) -> None:

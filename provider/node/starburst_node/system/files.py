@@ -19,6 +19,16 @@ def read(path: Path) -> str:
         return ""
 
 
+def tail(path: Path, length: int) -> str:
+    """Returns the last bytes as text, or nothing for a missing file."""
+    try:
+        with path.open("rb") as file:
+            file.seek(max(0, file.seek(0, os.SEEK_END) - length))
+            return file.read(length).decode(errors="replace")
+    except FileNotFoundError:
+        return ""
+
+
 def write(path: Path, text: str, *, reader: str = "", executable: bool = False) -> None:
     """Replaces a file in one step, so a full disk leaves the old one. A link in its place is not followed.
 
@@ -44,7 +54,7 @@ def write_as(user: str, path: Path, text: str) -> None:
 
 
 def remove_as(user: str, path: Path) -> None:
-    process.run("rm", "-f", path, user=user)
+    process.run("rm", "-rf", path, user=user)
 
 
 def remove(folder: Path) -> None:
@@ -73,3 +83,7 @@ def restrict(reader: str, folder: Path) -> None:
 
 def free_mib(folder: Path) -> int:
     return shutil.disk_usage(folder).free // 2**20
+
+
+def used_bytes(folder: Path) -> int:
+    return shutil.disk_usage(folder).used

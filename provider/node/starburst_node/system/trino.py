@@ -92,6 +92,12 @@ class Trino:
         busy = [_threads(_running(tasks.result())) for tasks in asked if not tasks.exception()]
         return mean(busy) * len(workers) if busy else 0
 
+    def cache_bytes(self, source: str) -> dict[str, int]:
+        """Returns for each catalog how much its file system cache has read from `Cache` or `External`."""
+        pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
+        found = re.findall(pattern, self._internal(self.address, "/metrics"), re.MULTILINE)
+        return {name: int(float(value)) for name, value in found}
+
     def shut_down(self, user: str) -> None:
         headers = {"Content-Type": "application/json", f"{self.engine.header}-User": user}
         web.request(f"http://{LOCAL}:{self.port}/v1/info/state", "PUT", '"SHUTTING_DOWN"', headers, 10)

@@ -72,6 +72,8 @@ class Catalogs:
             problems += self._change(wanted) + self._try_all()
         elif action is Action.RESTART:
             self._restart_with(wanted)
+        if self._context.divides_cache:
+            catalog_files.remove_caches_of_others(wanted)
         if action is not Action.WRITE_LOGINS:
             log.info("catalogs: %s", ";".join(problems) or "all answer")
             self._loaded.unsent_report = f"{catalogs.digest(listed)}: {';'.join(problems)}".removesuffix(": ")

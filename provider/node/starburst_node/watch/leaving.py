@@ -32,6 +32,7 @@ class Worker:
         self._home = node.home
         self._coordinator = cluster.place.client_address
         self._trino = trino
+        self._masters = cluster.place.coordinators if cluster.has_alluxio else ()
         self._shuts_down = False
         self._known_queries: set[str] = set()
         self._used_at = time.monotonic()
@@ -58,8 +59,10 @@ class Worker:
             return Seen(runs, queries)
 
     def leave(self) -> None:
-        with tolerated("Alluxio was not left in order"):
-            alluxio.decommission(self._trino.address)
+        # After a change of `alluxio.mode`, the new coordinators have no masters.
+        if alluxio.leader_info(self._masters):
+            with tolerated("Alluxio was not left in order"):
+                alluxio.decommission(self._trino.address)
 
     def _order_shutdown(self) -> None:
         self._trino.shut_down(files.read(self._home / "drain-user") or "drain")

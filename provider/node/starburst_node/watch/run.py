@@ -9,7 +9,7 @@ from collections.abc import Callable
 from starburst_node import paths, settings
 from starburst_node.node import Cluster, Node
 from starburst_node.system import alluxio, network
-from starburst_node.watch import health
+from starburst_node.watch import cache, health
 from starburst_node.watch.catalogs import Catalogs
 from starburst_node.watch.drain import Drain, leave_group
 from starburst_node.watch.duty import Duty, Look
@@ -59,14 +59,18 @@ def _duties(node: Node, own: settings.Settings) -> dict[str, Callable[[], Look]]
     def is_active() -> bool:
         return cluster.place.client_address in network.devices()
 
-    duties: dict[str, Callable[[], Look]] = {"health": health.Health(node, health.of_trino(own.role, trino)).look}
+    duties: dict[str, Callable[[], Look]] = {"health": health.Health(node, health.of_trino(own, trino)).look}
     if own.has_live_catalogs:
         duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).look
     if own.role == "coordinator":
         duties["scaling"] = Scaling(node.aws, trino, is_active).look
-        duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
+        if own.has_alluxio:
+            duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
         if cluster.own_slot and cluster.place.client_address != cluster.place.address:
             duties["failover"] = Failover(node, cluster, cluster.own_slot, trino).look
+    elif own.metrics:
+        count = alluxio.cache_counts if own.has_alluxio else lambda: cache.of_trino(trino)
+        duties["cache"] = cache.CacheMetrics(node.aws, count).look
     return duties
 
 

@@ -484,9 +484,10 @@ pub static NOT_CACHED: Code = Code::new(
     1152,
     "a catalog does not use the cache",
     "A catalog reads through Alluxio only if its S3 endpoint is Alluxio's S3 interface on the node, \
-     http://127.0.0.1:39999/api/v1/s3. The cluster's own catalog `hive` does.",
-    "Copy the S3 properties from `/opt/starburst/presto/etc/catalog/hive.properties` on a node, or leave the catalog \
-     as it is.",
+     http://127.0.0.1:39999/api/v1/s3. The cluster's own catalog `hive` does. With `alluxio.mode: embedded`, a catalog \
+     needs `fs.cache.enabled=true` and a folder for its cache.",
+    "Move the catalog to the input `catalogs`, or leave it as it is. With Alluxio's servers you can also copy the S3 \
+     properties from `/opt/starburst/presto/etc/catalog/hive.properties` on a node.",
 );
 
 /// A secret is in an input that others can read.
@@ -540,4 +541,30 @@ pub static LONG_COORDINATOR_DRAIN: Code = Code::new(
     "A new coordinator needs the network interface of the old one, and CloudFormation waits for it for one hour at most. \
      If a query keeps the old one for longer, the update fails and is rolled back.",
     "Run the update while no long query runs, or use a shorter drain timeout for it.",
+);
+
+/// Something needs Alluxio's servers, and the cache is inside Trino.
+pub static NEEDS_ALLUXIO_SERVERS: Code = Code::new(
+    1179,
+    "an input needs Alluxio's servers",
+    "With `alluxio.mode: embedded` no Alluxio server runs. Nothing reads Alluxio's properties, installs its package, or \
+     answers on its ports.",
+    "Remove the input or the property, or set `alluxio.mode` to `cluster`.",
+);
+
+/// The engine has no cache of its own.
+pub static ENGINE_WITHOUT_CACHE: Code = Code::new(
+    1180,
+    "the engine cannot hold the cache",
+    "`alluxio.mode: embedded` uses the file system cache of Trino and Starburst, from release 464 on.",
+    "Use a later release, or set `alluxio.mode` to `cluster`.",
+);
+
+/// A change of `catalogs` loads other catalogs again.
+pub static CACHE_SHARES_CHANGE: Code = Code::new(
+    1181,
+    "other catalogs pause for a few seconds",
+    "Before Trino 484, each catalog has an equal share of the cache inside Trino. When the number of shares changes, \
+     the coordinator loads these catalogs again. Running queries go on.",
+    "Apply the change at a quiet time.",
 );

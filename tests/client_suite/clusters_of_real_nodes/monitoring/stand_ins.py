@@ -8,7 +8,8 @@ from starburst_node.__main__ import main
 from starburst_node.node import Node
 from starburst_node.paths import HOME
 from starburst_node.settings import TrinoSettings
-from starburst_node.system import machine, process
+from starburst_node.system import alluxio, machine, process, waiting
+from starburst_node.watch.cache import CacheMetrics
 
 
 class Recorded(BaseHTTPRequestHandler):
@@ -19,6 +20,8 @@ class Recorded(BaseHTTPRequestHandler):
         is_right = self.path == "/metrics" and has_name
         if recording == "alluxio":
             is_right = self.path == "/metrics/prometheus/"
+        elif recording.startswith("alluxio_"):
+            is_right = self.path in ("/metrics/json/", "/api/v1/worker/info")
         self.send_response(200 if is_right else 401)
         self.end_headers()
         self.wfile.write((HOME / f"{recording}.txt").read_bytes())
@@ -29,11 +32,15 @@ def start(service: str, recording: str, port: int) -> None:
     machine.start(service, "root", [sys.executable, f"{HOME}/stand_ins.py", recording, str(port)])
 
 
-def boot(_node: Node, settings: TrinoSettings, _preparation: object) -> None:
+def boot(node: Node, settings: TrinoSettings, _preparation: object) -> None:
     process.run("systemctl", "stop", "starburst-watch")
     start("presto", settings.role, settings.port)
     if settings.role == "coordinator":
         start("alluxio", "alluxio", 19999)
+    else:
+        start("alluxio", "alluxio_worker", 30000)
+        start("alluxio-proxy", "alluxio_proxy", 39999)
+        waiting.retry(CacheMetrics(node.aws, alluxio.cache_counts).look, 60)
 
 
 if sys.argv[1] == "boot":

@@ -1,5 +1,6 @@
 //! What a change does, computed once: which nodes roll, what is replaced, which outputs it can alter.
 
+mod cache;
 pub(crate) mod catalogs;
 pub(crate) mod computed_values;
 pub(crate) mod diff;
@@ -130,6 +131,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
         plan.warnings.extend(secrets::violations(kept, inputs, plan.template.next_version()));
     }
     plan.warnings.extend(template_version::known_faults(&plan.template).filter(|_| plan.replace.is_empty()));
+    plan.warnings.extend(cache::new_shares(prior, inputs, &plan));
     plan.notes = notes::of_change(from, to, &plan);
     plan.default_tags = tags::of_settings(prior, inputs, &plan.changes);
     plan

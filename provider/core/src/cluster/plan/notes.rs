@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use starburst_schema::fields::{alluxio, ec2, hive_metastore as hive, network, presto, stack, superset};
+use starburst_schema::fields::{ec2, hive_metastore as hive, network, presto, stack, superset};
 use starburst_schema::{Field, Role};
 
-use super::{rolls, template_version};
+use super::{cache, rolls, template_version};
 use crate::cluster::api::{Plan, Prior, Roll, TemplateChange};
+use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::workers;
 use crate::failure::Message;
@@ -65,7 +66,7 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     notes.extend(workers::notes::of_change(prior, inputs, plan));
     notes.extend(plan.rolls.iter().map(|roll| of_roll(inputs, roll)));
     notes.extend(order(plan));
-    if plan.touches(&ec2::HA_COORDINATOR_COUNT) {
+    if plan.touches(&ec2::HA_COORDINATOR_COUNT) && !is_embedded(inputs) {
         notes.push(Message::new(
             "the Alluxio masters' quorum changes: members join and leave one at a time, and a majority has to be up throughout",
         ));
@@ -96,7 +97,8 @@ fn swap(template: &TemplateChange) -> Vec<Message> {
 fn replacement(prior: &Prior, plan: &Plan) -> Vec<Message> {
     let mut why = Message::new("a new stack takes the place of the old one, which goes first, because of ");
     why = why.paths(&plan.replace);
-    let mut lost = vec!["the cache and the journal of Alluxio (mounts, pins, times to live)", "all running queries"];
+    let of_alluxio = "the cache and the journal of Alluxio (mounts, pins, times to live)";
+    let mut lost = vec![if is_embedded(&prior.inputs) { "the cache" } else { of_alluxio }, "all running queries"];
     if rolls::nodes(Role::Metastore, &prior.inputs) == 1 && is_standalone(&prior.inputs) {
         lost.push("the metadata of the standalone metastore (a snapshot of its volume stays)");
     }
@@ -166,12 +168,7 @@ fn order(plan: &Plan) -> Option<Message> {
 
 /// Returns what a change in place or a restart loses.
 fn losses(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
-    let mut notes = Vec::new();
-    if plan.touches(&alluxio::S3_ROOT_MOUNT) {
-        notes.push(Message::new(
-            "the journal of Alluxio is formatted: mounts, pins, times to live and the cache are lost; data in S3 stays",
-        ));
-    }
+    let mut notes = cache::notes(prior, inputs, plan);
     if plan.touches(&hive::TYPE) && is_standalone(&prior.inputs) && !is_standalone(inputs) {
         notes.push(Message::new(
             "the standalone metastore and its database go: table definitions are lost but for a snapshot of the volume",

@@ -1,8 +1,9 @@
 //! What a configuration folder may not hold, and what its catalogs do past the cache. Knows property files; reads nothing.
 
-use starburst_schema::codes::input::{COMMITS_UNSAFE, CONFIGURATION_NEEDED, NOT_CACHED};
-use starburst_schema::fields::presto;
+use starburst_schema::codes::input::{COMMITS_UNSAFE, CONFIGURATION_NEEDED, NEEDS_ALLUXIO_SERVERS, NOT_CACHED};
+use starburst_schema::fields::{alluxio, catalogs::CATALOGS, presto};
 
+use crate::cluster::inputs::cache::{SWITCH, is_embedded};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
@@ -15,6 +16,8 @@ const OF_FILES: &[&str] = &["hive", "hive-hadoop2", "iceberg", "hudi"];
 const OURS: &str = "etc/catalog/hive.properties";
 /// Alluxio's S3 interface on each node of Presto.
 const CACHE: &str = "127.0.0.1:39999";
+/// The file in which a node sends the root mount to that interface.
+const MAPPING: &str = "/opt/starburst/presto/etc/s3.json";
 
 /// Applies the rules of one folder.
 pub fn rules(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut Violations) {
@@ -38,6 +41,9 @@ pub fn rules(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut V
                 taken_away(path, &entry.name, "access control", "it replaces the rule that permits draining", found);
             }
             // Both folders hold the same catalogs: one warning is enough.
+            name if !worker && name.starts_with("etc/catalog/") && is_embedded(inputs) => {
+                without_servers(path, name, &text, found)
+            }
             name if !worker && name.starts_with("etc/catalog/") && name != OURS => {
                 past_the_cache(path, name, &text, found)
             }
@@ -72,6 +78,21 @@ fn past_the_cache(path: &Path, name: &str, text: &str, found: &mut Violations) {
         let message = Message::new(format!("`{name}` reads S3 itself: nothing of it is cached"));
         let instead = Message::new(format!("give it the endpoint http://{CACHE}/api/v1/s3 to read through Alluxio"));
         found.warn_at(&NOT_CACHED, path.clone(), message, instead);
+    }
+}
+
+/// Applies the rules of a catalog where the cache is inside Trino.
+fn without_servers(path: &Path, name: &str, text: &str, found: &mut Violations) {
+    let instead = || Message::new("move the catalog to ").field(&CATALOGS).text(", which gives it the cache");
+    let is_of_files = |value: &str| OF_FILES.contains(&value) || value.starts_with("delta");
+    let is_of_files = properties(text).any(|(key, value)| key == "connector.name" && is_of_files(value));
+    if properties(text).any(|(_, value)| value.contains(CACHE) || value == MAPPING) {
+        let message = Message::new(format!("`{name}` reads through Alluxio's S3 interface, and none runs while "));
+        let message = message.field(&alluxio::MODE).text(" is `embedded`");
+        found.error_at(&NEEDS_ALLUXIO_SERVERS, path.clone(), message, instead());
+    } else if is_of_files && name != OURS && properties(text).all(|(key, _)| key != SWITCH) {
+        let message = Message::new(format!("`{name}` reads S3 itself: nothing of it is cached"));
+        found.warn_at(&NOT_CACHED, path.clone(), message, instead());
     }
 }
 

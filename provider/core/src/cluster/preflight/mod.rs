@@ -31,7 +31,7 @@ use std::collections::BTreeMap;
 
 use starburst_schema::codes::input::TYPE_NOT_OFFERED;
 use starburst_schema::codes::refused::NAME_TAKEN;
-use starburst_schema::fields::stack;
+use starburst_schema::fields::{alluxio, stack};
 use starburst_schema::{FIELDS, Kind};
 
 use self::reads::Readings;
@@ -65,9 +65,11 @@ struct Case<'a> {
 }
 
 impl Case<'_> {
-    /// Returns whether the nodes get another release of Trino or another version of the template.
+    /// Returns whether the nodes get another release of Trino, another cache or another version of the template.
     fn nodes_differ(&self) -> bool {
-        release::changes(self.prior, self.inputs) || self.plan.template.other_version().is_some()
+        release::changes(self.prior, self.inputs)
+            || self.plan.touches(&alluxio::MODE)
+            || self.plan.template.other_version().is_some()
     }
 
     /// Returns the derived parameters as far as rules need them: local files have names of the right length only.

@@ -8,14 +8,16 @@ use starburst_schema::fields::{alluxio, ec2};
 
 use super::Case;
 use super::reads::{types_in_use, types_of_workers};
+use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 
 /// MiB that a node leaves Presto's heap at least.
 const LEAST_HEAP: u64 = 1024;
-/// MiB that a coordinator takes: the system, an Alluxio master, a Presto heap. Source of the master's 4 GiB: Alluxio,
-/// requirements; small sets of files do with less, so that 2 GiB count here.
-const COORDINATOR: u64 = (1 + 2 + 2) * 1024;
+/// MiB that a coordinator takes for the system and a Presto heap.
+const COORDINATOR: u64 = (1 + 2) * 1024;
+/// MiB of an Alluxio master. Source: Alluxio, requirements, names 4 GiB; small sets of files do with less.
+const MASTER: u64 = 2 * 1024;
 /// Share of memory, in percent, that a cache in memory takes by default. Source: Alluxio on EMR, one third.
 const DEFAULT_SHARE: u64 = 33;
 
@@ -63,7 +65,7 @@ fn memory(case: &Case<'_>, found: &mut Violations) {
             _ => 0,
         };
         let cache = worker.memory_mib * share / 100;
-        let heap = heap(worker.memory_mib, cache);
+        let heap = heap(worker.memory_mib, cache, is_embedded(case.inputs));
         if heap < LEAST_HEAP {
             let message = Message::new(format!(
                 "{} has {} MiB; with a cache of {cache} MiB, {heap} MiB are left for Presto, which needs {LEAST_HEAP}",
@@ -75,9 +77,11 @@ fn memory(case: &Case<'_>, found: &mut Violations) {
         }
     }
     let coordinator = case.inputs.text(&ec2::COORDINATOR_INSTANCE_TYPE).and_then(|name| types.get(&name));
-    if let Some(small) = coordinator.filter(|kind| kind.memory_mib < COORDINATOR) {
+    let (needed, whose) =
+        if is_embedded(case.inputs) { (COORDINATOR, "") } else { (COORDINATOR + MASTER, " with an Alluxio master") };
+    if let Some(small) = coordinator.filter(|kind| kind.memory_mib < needed) {
         let message = Message::new(format!(
-            "{} has {} MiB; a coordinator with an Alluxio master needs {COORDINATOR} MiB",
+            "{} has {} MiB; a coordinator{whose} needs {needed} MiB",
             small.name, small.memory_mib
         ));
         found.error(
@@ -91,9 +95,9 @@ fn memory(case: &Case<'_>, found: &mut Violations) {
 
 /// Returns MiB that a worker leaves Presto's heap at most: the node computes the same in `render/memory.py`, of the
 /// somewhat smaller memory that Linux shows.
-const fn heap(total: u64, cache: u64) -> u64 {
+const fn heap(total: u64, cache: u64, is_embedded: bool) -> u64 {
     let (system, alluxio, proxy) = (total / 8 + 1024, total / 16 + 512, total / 32 + 128);
-    total.saturating_sub(system + cache + alluxio + proxy)
+    total.saturating_sub(system + cache + if is_embedded { 0 } else { alluxio + proxy })
 }
 
 fn disks(case: &Case<'_>, found: &mut Violations) {

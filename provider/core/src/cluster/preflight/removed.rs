@@ -105,7 +105,7 @@ impl Switches {
 
 fn problem((name, value): (&str, &str), switches: Switches, release: u32) -> Option<Problem> {
     let whole = format!("{name}={value}");
-    let needs_hadoop = releases::removed(name, WITHOUT_HADOOP) == Some(WITHOUT_HADOOP);
+    let needs_hadoop = name.starts_with("hive.") && releases::removed(name, WITHOUT_HADOOP) == Some(WITHOUT_HADOOP);
     let why = match releases::removed(&whole, release) {
         Some(_) if name.starts_with("discovery.") && switches.old_discovery => return None,
         Some(since) => format!("does not know since release {since}"),

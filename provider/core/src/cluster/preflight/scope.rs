@@ -68,6 +68,7 @@ impl Scope {
             &ec2::COORDINATOR_INSTANCE_TYPE,
             &superset::INSTANCE_TYPE,
             &superset::ENABLED,
+            &alluxio::MODE,
             &alluxio::WORKER_STORAGE_MEDIUM,
             &alluxio::WORKER_STORAGE_PERCENT,
         ]);

@@ -8,6 +8,7 @@ use starburst_schema::codes::input::{
 use starburst_schema::fields::{ec2, network, stack};
 
 use super::{Rule, View, Violations};
+use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::instance_types::architecture_of;
 use crate::failure::Message;
 
@@ -17,7 +18,7 @@ pub static RULES: &[Rule] =
 
 /// Source: Alluxio, embedded journal: a quorum of 2n survives no more losses than one of 2n - 1.
 fn even_coordinators(view: &View<'_>, found: &mut Violations) {
-    if let Some(count) = view.integer(&ec2::HA_COORDINATOR_COUNT).filter(|count| count % 2 == 0) {
+    if let Some(count) = view.integer(&ec2::HA_COORDINATOR_COUNT).filter(|count| count % 2 == 0 && !is_embedded(view)) {
         let message = format!("{count} Alluxio masters survive no more losses than {}", count - 1);
         let instead = Message::new(format!("write {} or {}", count - 1, count + 1));
         found.warn(&EVEN_COORDINATORS, &ec2::HA_COORDINATOR_COUNT, Message::new(message), instead);

@@ -5,6 +5,7 @@ mod alluxio;
 mod catalogs;
 mod checksums;
 mod ec2;
+mod embedded_cache;
 mod files;
 mod leaf;
 mod metastore;
@@ -53,6 +54,7 @@ pub static RULES: &[&[Rule]] = &[
     presto::RULES,
     checksums::RULES,
     alluxio::RULES,
+    embedded_cache::RULES,
     metastore::RULES,
     s3::RULES,
     catalogs::RULES,

@@ -8,6 +8,7 @@ use starburst_schema::codes::input::{
 use starburst_schema::fields::{alluxio, hive_metastore, presto, superset};
 
 use super::{Rule, View, Violations};
+use crate::cluster::inputs::cache::is_embedded;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::template::releases;
@@ -141,9 +142,9 @@ fn one_endpoint(view: &View<'_>, found: &mut Violations) {
         return;
     }
     let Some(uri) = view.text(&presto::PACKAGE_URI) else { return };
-    let file = uri.rsplit('/').next().unwrap_or_default();
     let is_old = releases::of_package(&uri).is_some_and(|release| !releases::tells_locations_apart(release));
-    if is_old || file.starts_with("presto-server-") {
+    // Another rule refuses such an engine where the cache is inside it.
+    if (is_old || releases::is_presto(&uri)) && !is_embedded(view) {
         let message = Message::new("its catalog `hive` reads through Alluxio alone: tables outside of ")
             .field(&alluxio::S3_ROOT_MOUNT)
             .text(" are neither cached nor found");

@@ -106,6 +106,7 @@ KeepsNodeSecrets:
 
 # Access. The clients' address is read from the first slot while the stack is made, and is a parameter from then on.
 KnowsAddress: {Fn::Not: [{Fn::Equals: [{Ref: ClientAddress}, ""]}]}
+HasAlluxioAddress: {Fn::And: [{Condition: Full}, {Fn::Equals: [{Ref: AlluxioMode}, cluster]}]}
 ShowsAlluxio: {Fn::Equals: [{Ref: AlluxioWebPorts}, open]}
 HasHttps: {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}
 IsOpen: {Fn::Equals: [{Ref: AllowExternalAccessOnHttp}, "yes"]}

@@ -105,6 +105,7 @@ CoordinatorNode:
                   version=${PrestoVersion}
                   presto=${PrestoPackageURI}
                   presto_sha256=${PrestoPackageSha256}
+                  mode=${AlluxioMode}
                   alluxio=${AlluxioPackageURI}
                   alluxio_sha256=${AlluxioPackageSha256}
                   root_mount=${AlluxioS3RootMount}

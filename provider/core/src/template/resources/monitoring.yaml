@@ -10,7 +10,8 @@ LogGroup:
     Schedule: {Ref: AutoScalingSchedule}
   Properties:
     RetentionInDays: {Ref: LogRetentionDays}
-# Counts and CPU come from AWS itself, all else from the agent on the nodes (render/agent.py of the node program).
+# Counts and CPU come from AWS itself, the cache's bytes from the workers (watch/cache.py of the node program), all else
+# from the agent on the nodes (render/agent.py). A minute without reads has no hit rate: CloudWatch drops a division by zero.
 Dashboard:
   Type: AWS::CloudWatch::Dashboard
   Condition: HasMetrics
@@ -18,8 +19,10 @@ Dashboard:
     DashboardBody:
       Fn::Sub:
         - >-
-          {"widgets":[${W}"metrics":[["AWS/AutoScaling","GroupInServiceInstances",${C}],["...","${Workers}"]]}},${W}"metrics":[["AWS/EC2","CPUUtilization",${C}],["...","${Workers}"],["Starburst","mem_used_percent",${C}],["...","${Workers}"],[".","disk_used_percent",${C}],["...","${Workers}"]]}},${W}"metrics":[["Starburst","${Q}RunningQueries",${C}],[".","${Q}QueuedQueries",${C}],[".","${Q}FailedQueries",${C},{"stat":"Sum"}],[".","Cluster_LostWorkers",${C}]]}},${W}"metrics":[["Starburst","trino_memory_type_MemoryPool_name_general_ReservedBytes",${C}],["...","${Workers}"],[".","Cluster_BytesReadCache",${C}],[".","Cluster_BytesReadUfsAll",${C}],[".","Cluster_CapacityUsed",${C}]]}}]}
+          {"widgets":[${W}"metrics":[["AWS/AutoScaling","GroupInServiceInstances",${C}],["...","${Workers}"]]}},${W}"metrics":[["AWS/EC2","CPUUtilization",${C}],["...","${Workers}"],["Starburst","mem_used_percent",${C}],["...","${Workers}"],[".","disk_used_percent",${C}],["...","${Workers}"]]}},${W}"metrics":[["Starburst","${Q}RunningQueries",${C}],[".","${Q}QueuedQueries",${C}],[".","${Q}FailedQueries",${C},{"stat":"Sum"}],[".","Cluster_LostWorkers",${C}]]}},${W}"metrics":[["Starburst","trino_memory_type_MemoryPool_name_general_ReservedBytes",${C}],["...","${Workers}"]]}},${S}"title":"Cache","metrics":[["Starburst","CacheHitBytes",${K},{"id":"hit"}],[".","CacheFetchedBytes",${K},{"id":"fetched"}],[{"expression":"100*hit/(hit+fetched)","label":"Hit rate (%)","yAxis":"right"}]]}},${S}"title":"Size of the cache","metrics":[["Starburst","CacheUsedBytes",${K}]]}}]}
         - W: {Fn::Sub: '{"type":"metric","properties":{"region":"${AWS::Region}","stat":"Maximum",'}
+          S: {Fn::Sub: '{"type":"metric","properties":{"region":"${AWS::Region}","stat":"Sum","period":60,'}
+          K: {Fn::Sub: '"AutoScalingGroupName","${Workers}"'}
           C: {Fn::Sub: '"AutoScalingGroupName","${Coordinators}"'}
           Q: trino_execution_name_QueryManager_
 # Counts against the size that the group should have now, which autoscaling or an operator may have set.

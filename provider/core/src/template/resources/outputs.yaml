@@ -15,7 +15,7 @@ PrestoSSH:
   Condition: Full
   Value: {Fn::Join: ["", ["ssh ec2-user@", {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}]]}
 AlluxioUIURL:
-  Condition: Full
+  Condition: HasAlluxioAddress
   Value: {Fn::Sub: "http://${Slot1.PrimaryPrivateIpAddress}:19999"}
 HiveMetastoreURI:
   Condition: HasMetastoreURI

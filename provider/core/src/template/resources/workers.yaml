@@ -48,6 +48,7 @@ WorkerNode:
                   version=${PrestoVersion}
                   presto=${PrestoPackageURI}
                   presto_sha256=${PrestoPackageSha256}
+                  mode=${AlluxioMode}
                   alluxio=${AlluxioPackageURI}
                   alluxio_sha256=${AlluxioPackageSha256}
                   root_mount=${AlluxioS3RootMount}

@@ -1,0 +1,58 @@
+//! What a change does to the cache.
+
+use starburst_schema::Effect;
+use starburst_schema::codes::input::CACHE_SHARES_CHANGE;
+use starburst_schema::fields::{alluxio, catalogs::CATALOGS};
+
+use super::release;
+use crate::cluster::api::{Plan, Prior};
+use crate::cluster::inputs::cache::{cached_catalogs, is_embedded};
+use crate::cluster::inputs::effective::Inputs;
+use crate::failure::{Message, Violation};
+use crate::path::Path;
+use crate::template::releases::{self, Cache};
+
+/// Returns what is replaced and lost.
+#[must_use]
+pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
+    let (was_embedded, is_embedded) = (is_embedded(&prior.inputs), is_embedded(inputs));
+    let lines: &[&str] = match (was_embedded, is_embedded) {
+        (false, true) => &[
+            "the cache moves into Trino: coordinators and workers are replaced by nodes without Alluxio's servers",
+            "lost: the cached data, and Alluxio's mounts, pins and times to live; data in S3 stays",
+            "tables at alluxio:// can no longer be read, and other clients of Alluxio find no server",
+        ],
+        (true, false) if !inputs.value(&alluxio::MODE).has_unknown() => &[
+            "the cache moves to an Alluxio cluster: coordinators and workers are replaced by nodes with its servers",
+            "lost: the cached data; data in S3 stays",
+            "Trino gets less memory; Delta Lake tables and tables outside the root mount are no longer cached",
+        ],
+        (false, false) if plan.touches(&alluxio::S3_ROOT_MOUNT) => &[
+            "the journal of Alluxio is formatted: mounts, pins, times to live and the cache are lost; data in S3 stays",
+        ],
+        _ => &[],
+    };
+    lines.iter().copied().map(Message::new).collect()
+}
+
+/// Warns of the catalogs that the coordinators load again, because their share of the cache changes.
+#[must_use]
+pub fn new_shares(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Violation> {
+    if !is_embedded(inputs) || !plan.replace.is_empty() || !plan.restart.is_empty() {
+        return None;
+    }
+    let is_live = plan.changes.iter().any(|one| one.path.is_within(CATALOGS.path) && one.effect == Effect::InPlace);
+    let is_divided = release::installed(Some(prior), inputs).map(releases::cache) == Some(Cache::OfCatalog);
+    let (before, after) = (cached_catalogs(&prior.inputs), cached_catalogs(inputs));
+    let staying: Vec<&str> = before.intersection(&after).map(String::as_str).collect();
+    (is_live && is_divided && before.len() != after.len() && !staying.is_empty()).then(|| {
+        let message = Message::new(format!(
+            "each catalog's share of the cache changes from 1/{} to 1/{}: for a few seconds, new queries cannot use {}",
+            before.len(),
+            after.len(),
+            staying.join(", ")
+        ));
+        let instead = Message::new("apply this at a quiet time");
+        Violation::warning(&CACHE_SHARES_CHANGE, Path::from(&CATALOGS), message, instead)
+    })
+}

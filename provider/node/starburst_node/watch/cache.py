@@ -1,0 +1,50 @@
+"""The duty of a worker that publishes how much its cache helps, under the same names in both modes."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Mapping
+
+from starburst_node import paths
+from starburst_node.facts import CacheCounts
+from starburst_node.system import files
+from starburst_node.system.aws import Aws
+from starburst_node.system.trino import Trino
+from starburst_node.watch.duty import Look
+
+# The dashboard adds up the workers' values of each minute, so each worker sends one.
+PERIOD = 60
+
+
+class CacheMetrics:
+    def __init__(self, aws: Aws, count: Callable[[], CacheCounts]) -> None:
+        self._aws = aws
+        self._count = count
+        self._group = ""
+        self._published = CacheCounts({}, {}, 0)
+        self._minute = 0
+
+    def look(self) -> Look:
+        minute = int(time.time()) // PERIOD
+        if minute == self._minute:
+            return Look(self._published, "publish once a minute", 1)
+        self._group = self._group or self._aws.own_group().name
+        counts = self._count()
+        values = {
+            "CacheHitBytes": _growth(self._published.hit, counts.hit),
+            "CacheFetchedBytes": _growth(self._published.fetched, counts.fetched),
+            "CacheUsedBytes": counts.used,
+        }
+        self._aws.publish_bytes(self._group, values, minute * PERIOD)
+        self._published, self._minute = counts, minute
+        return Look(counts, "publish once a minute", 1)
+
+
+def of_trino(trino: Trino) -> CacheCounts:
+    """The cache has its memory or disk for itself."""
+    return CacheCounts(trino.cache_bytes("Cache"), trino.cache_bytes("External"), files.used_bytes(paths.CACHE))
+
+
+def _growth(before: Mapping[str, int], now: Mapping[str, int]) -> int:
+    """A counter begins again at zero with its service or catalog."""
+    return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())

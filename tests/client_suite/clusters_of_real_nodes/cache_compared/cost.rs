@@ -1,0 +1,81 @@
+//! What one statement costs, and the medians of several runs.
+
+use std::time::{Duration, Instant};
+
+use anyhow::Result;
+use fake_aws::seed::BUCKET;
+use serde_json::Value;
+use starburst_tests::real::cluster::Cluster;
+use starburst_tests::real::query::query_as;
+
+/// A write gives one file, and Hive's own GZIP would hide all other costs.
+pub const CLIENT: [&str; 4] = [
+    "-H",
+    "X-Trino-User: test",
+    "-H",
+    "X-Trino-Session: task_scale_writers_enabled=false,hive.compression_codec=SNAPPY,plain_hive.compression_codec=SNAPPY",
+];
+const LIMIT: Duration = Duration::from_secs(300);
+/// S3 counts as quiet after so long without a request or a byte.
+const QUIET: Duration = Duration::from_millis(200);
+/// Of `/proc/PID/stat`, on every Linux.
+const TICKS_PER_SECOND: f64 = 100.0;
+
+#[derive(Debug, Clone, Copy)]
+pub struct Cost {
+    pub seconds: f64,
+    /// Of all Java processes.
+    pub processor_seconds: f64,
+    pub requests: f64,
+    /// From and to S3.
+    pub megabytes: f64,
+}
+
+/// Runs a statement. What the cache fetches after the answer counts too, except in `seconds`.
+pub fn of(cluster: &Cluster, url: &str, sql: &str) -> Result<(Vec<Value>, Cost)> {
+    let counted = || cluster.world.s3.store().counted(BUCKET);
+    let (before, processor, begun) = (counted(), processor_seconds()?, Instant::now());
+    let rows = query_as(&CLIENT, url, sql, LIMIT).map_err(|error| cluster.with_logs(&error))?;
+    let seconds = begun.elapsed().as_secs_f64();
+    let mut after = before;
+    while after != counted() && begun.elapsed() < LIMIT {
+        after = counted();
+        std::thread::sleep(QUIET);
+    }
+    let cost = Cost {
+        seconds,
+        processor_seconds: processor_seconds()? - processor,
+        requests: (after.requests - before.requests) as f64,
+        megabytes: (after.bytes + after.received - before.bytes - before.received) as f64 / 1e6,
+    };
+    Ok((rows, cost))
+}
+
+/// Returns the median of each figure.
+pub fn median(costs: &[Cost]) -> Cost {
+    let of = |figure: fn(&Cost) -> f64| {
+        let mut all: Vec<f64> = costs.iter().map(figure).collect();
+        all.sort_by(f64::total_cmp);
+        all[all.len() / 2]
+    };
+    Cost {
+        seconds: of(|cost| cost.seconds),
+        processor_seconds: of(|cost| cost.processor_seconds),
+        requests: of(|cost| cost.requests),
+        megabytes: of(|cost| cost.megabytes),
+    }
+}
+
+/// The world has a process namespace of its own, so every Java process belongs to a node.
+fn processor_seconds() -> Result<f64> {
+    let mut ticks = 0.0;
+    for entry in std::fs::read_dir("/proc")?.flatten() {
+        if !std::fs::read_link(entry.path().join("exe")).is_ok_and(|program| program.ends_with("java")) {
+            continue;
+        }
+        let stat = std::fs::read_to_string(entry.path().join("stat")).unwrap_or_default();
+        let user_and_system = stat.rsplit(')').next().unwrap_or_default().split_whitespace().skip(11).take(2);
+        ticks += user_and_system.filter_map(|field| field.parse::<f64>().ok()).sum::<f64>();
+    }
+    Ok(ticks / TICKS_PER_SECOND)
+}

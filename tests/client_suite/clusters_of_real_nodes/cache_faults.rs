@@ -1,0 +1,199 @@
+//! Never a wrong answer: both modes of the cache while files change, room runs out and workers go. Trino 476 has all
+//! three connectors for tables in S3.
+
+mod files;
+mod of_alluxio;
+mod writers;
+
+use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+use fake_aws::seed::BUCKET;
+use fake_aws::state::Place;
+use serde_json::json;
+use starburst_tests::real::cluster::{Cluster, Wanted};
+use starburst_tests::real::{self, RealWorld, Wait};
+
+use super::cache_mode::Mode;
+use super::catalogs::{self, safety};
+use files::Table;
+
+/// A coordinator, two workers and a metastore.
+const MEMORY: u64 = 9;
+/// One percent of two workers with 8 GiB.
+const CACHE_BYTES: u64 = 2 * 81 * (1 << 20);
+const DELTA: &str = "catalogs: { lake: { iceberg: {} }, events: { delta: { properties: { delta.enable-non-concurrent-writes: 'true' } } } }";
+
+#[test]
+fn in_the_alluxio_cluster() -> Result<()> {
+    never_wrong("in_the_alluxio_cluster", Mode::Cluster, Mode::Embedded)
+}
+
+#[test]
+fn inside_trino() -> Result<()> {
+    never_wrong("inside_trino", Mode::Embedded, Mode::Cluster)
+}
+
+fn never_wrong(name: &str, mode: Mode, other: Mode) -> Result<()> {
+    super::in_a_long_world(&format!("cache_faults::{name}"), MEMORY, |base| {
+        let wanted = Wanted { coordinators: 1, workers: 2, metastore: "standalone" };
+        let first = catalogs::of_release(base, wanted, 476)?
+            .replace("      packages:", "      monitoring: { cloudWatchMetrics: true }\n      packages:");
+        let cluster = Cluster::of(RealWorld::start(base, &real::Options::default())?, wanted, first.clone())?;
+        cluster.project.config_set("percent", "1")?;
+        mode.apply(&cluster, &first)?;
+        servers_run(&cluster, mode)?;
+        cluster.query("CREATE SCHEMA hive.web")?;
+        let mut failures = Vec::new();
+        // A cluster takes minutes, so a step that fails does not keep the later ones from running.
+        let mut step = |outcome: Result<()>| {
+            failures.extend(outcome.err().inspect(|error| cluster.say(&format!("failed: {error:.400}"))))
+        };
+        step(changes_of_others_are_seen(&cluster, mode));
+        step(the_dashboard_has_its_numbers(&cluster, mode));
+        step(catalogs_come(&cluster, mode, &first.replace("catalogs: {}", DELTA)));
+        step(safety::delta_commits_stay(&cluster));
+        if mode == Mode::Cluster {
+            step(of_alluxio::ranges_leave_no_connection_open(&cluster));
+            step(of_alluxio::a_hanging_interface_is_restarted(&cluster));
+        }
+        step(room_runs_out(&cluster));
+        let table = Table::new(&cluster, "of_two_workers", 12, 20_000)?;
+        step(a_worker_is_lost(&cluster, &table));
+        cluster.project.config_set("workerCount", "1")?;
+        switch(&cluster, other, &first)?;
+        step(servers_run(&cluster, other).and_then(|()| table.check()));
+        ensure!(failures.is_empty(), "{failures:#?}");
+        cluster.world.end().map(drop)
+    })
+}
+
+/// Waits for the old nodes that still run. The lost one stays in its group until its lifecycle hook times out.
+fn switch(cluster: &Cluster, mode: Mode, usual: &str) -> Result<()> {
+    let (old, mut wait) = ([cluster.nodes("coordinator"), cluster.nodes("worker")].concat(), Wait::new(&cluster.world));
+    mode.apply(cluster, usual)?;
+    while cluster.nodes("").iter().any(|node| old.contains(node)) {
+        wait.pause("nodes of the old mode do not leave")?;
+    }
+    Ok(())
+}
+
+fn servers_run(cluster: &Cluster, mode: Mode) -> Result<()> {
+    for node in [cluster.nodes("coordinator"), cluster.nodes("worker")].concat() {
+        let commands = cluster.world.on(&node, "bash", &["-c", "cat /proc/[0-9]*/cmdline 2>/dev/null; true"])?;
+        ensure!(commands.contains("AlluxioProxy") == (mode == Mode::Cluster), "{mode:?}, and {node} runs {commands}");
+    }
+    Ok(())
+}
+
+/// The times are those of `docs/cache.md`.
+fn changes_of_others_are_seen(cluster: &Cluster, mode: Mode) -> Result<()> {
+    let mut table = Table::new(cluster, "changing", 3, 20_000)?;
+    table.check()?;
+    table.is_cached()?;
+    // S3 gives times in seconds.
+    std::thread::sleep(Duration::from_secs(1));
+    table.write(0, 7)?;
+    table.write(3, 11)?;
+    table.delete(1);
+    if mode == Mode::Cluster {
+        std::thread::sleep(Duration::from_secs(61));
+    }
+    table.check()?;
+    cluster.say("an overwritten, an added and a deleted file are seen");
+    Ok(())
+}
+
+fn the_dashboard_has_its_numbers(cluster: &Cluster, mode: Mode) -> Result<()> {
+    let place = Place { account: fake_aws::ACCOUNT.to_owned(), region: real::world::REGION.to_owned() };
+    let sum = |name: &str| -> f64 {
+        cluster.world.model.with(|state| {
+            let all = state.region(&place).metrics.data.iter().filter(|(metric, _)| metric.name == name);
+            all.flat_map(|(_, data)| data).map(|datum| datum.value).sum()
+        })
+    };
+    // Nine reads were of five different files. Of a text file that Trino finds in its cache, it counts only a part.
+    let file = files::bytes_of(20_000) as f64;
+    let least_hit = if mode == Mode::Cluster { 4.0 * file } else { 1.0 };
+    let minutes = || cluster.world.model.now().0 / 60_000;
+    let (begun, mut wait) = (minutes(), Wait::new(&cluster.world));
+    while (sum("CacheHitBytes") < least_hit || sum("CacheFetchedBytes") < 5.0 * file) && minutes() < begun + 3 {
+        wait.pause("the metrics of the cache do not come")?;
+    }
+    let (hit, fetched, used) = (sum("CacheHitBytes"), sum("CacheFetchedBytes"), sum("CacheUsedBytes"));
+    let said = format!("metrics: {hit} bytes hit, {fetched} fetched, {used} used; a file has {file}");
+    cluster.say(&said);
+    ensure!((least_hit..=4.0 * file).contains(&hit) && fetched == 5.0 * file && used >= 3.0 * file, "{said}");
+    Ok(())
+}
+
+fn catalogs_come(cluster: &Cluster, mode: Mode, usual: &str) -> Result<()> {
+    let nodes = cluster.nodes("");
+    let said = mode.apply(cluster, usual)?;
+    ensure!(said.contains("all answer") && cluster.nodes("") == nodes, "{said}\n{}", cluster.world.logs());
+    let rows = "SELECT x AS id, CAST(uuid() AS VARCHAR) AS note FROM UNNEST(sequence(1, 10000)) AS t(x)";
+    for catalog in ["lake", "events"] {
+        let table = format!("{catalog}.web.in_{catalog}");
+        cluster
+            .query(&format!("CREATE TABLE {table} WITH (location = 's3://{BUCKET}/alluxio/{catalog}') AS {rows}"))?;
+        let read = || cluster.query(&format!("SELECT sum(id), max(length(note)) FROM {table}"));
+        let check = || read().and_then(|rows| (rows == [json!([50_005_000, 36])]).then_some(()).context("other rows"));
+        check()?;
+        let fetched = files::fetched_by(cluster, check)?;
+        let is_cached = catalog == "lake" || mode == Mode::Embedded;
+        ensure!((fetched < 50_000) == is_cached, "the second read of {table} fetched {fetched} bytes");
+    }
+    // The files of its log get the same names again.
+    cluster.query("DROP TABLE events.web.in_events")?;
+    let store = cluster.world.s3.store();
+    store.below(BUCKET, "alluxio/events/").iter().for_each(|(key, _)| store.delete(BUCKET, key));
+    cluster.query(&format!(
+        "CREATE TABLE events.web.again WITH (location = 's3://{BUCKET}/alluxio/events') AS SELECT 1 AS id"
+    ))?;
+    let rows = cluster.query("SELECT * FROM events.web.again")?;
+    ensure!(rows == [json!([1])], "the new Delta table has {} rows", rows.len());
+    Ok(())
+}
+
+fn room_runs_out(cluster: &Cluster) -> Result<()> {
+    let lines = 200_000;
+    Table::new(cluster, "large", 10 * CACHE_BYTES / files::bytes_of(lines) + 1, lines)?.check()?;
+    cluster.say("a table of ten times the cache is read");
+    let on_workers = |steps: &str| -> Result<String> {
+        cluster.nodes("worker").iter().map(|id| cluster.world.on(id, "bash", &["-c", steps])).collect()
+    };
+    let full = on_workers("grep -l 'No space left' /var/log/starburst/*.log; true")?;
+    ensure!(full.is_empty(), "the cache outgrew its memory: {full}");
+    on_workers("cat /dev/zero >/mnt/ramdisk/other; df --output=avail /mnt/ramdisk | grep -qx ' *0'")?;
+    let table = Table::new(cluster, "without_room", 8, lines)?;
+    table.check()?;
+    table.check()?;
+    on_workers("rm /mnt/ramdisk/other")?;
+    cluster.say("a table is read while the cache's file system is full");
+    Ok(())
+}
+
+/// Trino fails the queries of a lost worker. Each answer that it gives is right, and answers come again.
+fn a_worker_is_lost(cluster: &Cluster, table: &Table<'_>) -> Result<()> {
+    table.check()?;
+    table.is_cached()?;
+    let lost = cluster.nodes("worker").pop().context("a worker")?;
+    let (mut answers_since, mut failed, mut wait) = (0, 0, Wait::new(&cluster.world));
+    cluster.world.terminate(&lost)?;
+    cluster.say("a worker is terminated");
+    while answers_since < 3 {
+        let was_gone = !cluster.nodes("worker").contains(&lost) && cluster.world.on(&lost, "true", &[]).is_err();
+        match table.ask(Duration::from_secs(20)) {
+            Ok(rows) => {
+                table.compare(&rows)?;
+                answers_since += u32::from(was_gone);
+            }
+            Err(_) => {
+                failed += 1;
+                wait.pause("no answer comes after the loss of a worker")?;
+            }
+        }
+    }
+    cluster.say(&format!("right answers come again; {failed} queries failed or took 20 s"));
+    Ok(())
+}

@@ -1,0 +1,37 @@
+//! A program in either mode of the cache.
+
+use anyhow::{Context, Result};
+use real_clients::pulumi::UP;
+use starburst_tests::real::cluster::Cluster;
+
+/// The values of `alluxio.mode`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Mode {
+    Cluster,
+    Embedded,
+}
+
+impl Mode {
+    /// Returns the usual program in this mode.
+    pub fn program(self, usual: &str) -> Result<String> {
+        if self == Self::Cluster {
+            return Ok(usual.to_owned());
+        }
+        let (before, rest) = usual.split_once("      alluxio:\n").context("the program has a cache")?;
+        let (alluxio, after) = rest.split_at(rest.find("      catalogs:").context("the program has catalogs")?);
+        let kept = alluxio.lines().filter(|line| line.contains("s3RootMount") || line.contains("workerStorage"));
+        let kept: String = kept.map(|line| format!("{line}\n")).collect();
+        Ok(format!("{before}      alluxio:\n        mode: embedded\n{kept}{after}"))
+    }
+
+    /// Runs `pulumi up` with the usual program in this mode, and returns what it said.
+    pub fn apply(self, cluster: &Cluster, usual: &str) -> Result<String> {
+        let file = cluster.project.folder().join("Pulumi.yaml");
+        let before = std::fs::read_to_string(&file)?;
+        let plugins = &before[before.find("\nplugins:").context("the project names its plugin")?..];
+        std::fs::write(file, self.program(usual)? + plugins)?;
+        let said = cluster.command(UP, &mut |_| {})?.text();
+        cluster.say(&format!("pulumi up: {self:?}"));
+        Ok(said)
+    }
+}

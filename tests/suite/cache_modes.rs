@@ -1,0 +1,82 @@
+//! `alluxio.mode` under both clients: what a preview says of a switch, and what it refuses.
+
+use anyhow::{Result, ensure};
+use serde_json::{Value as Json, json};
+use starburst_tests::support::terraform::core::Action;
+use starburst_tests::support::with;
+
+use crate::parity::both::{Both, Outcome, named_cluster};
+use crate::preview_warnings::{says, with_folder};
+
+fn embedded(program: Json) -> Json {
+    with(program, "/alluxio/mode", json!("embedded"))
+}
+
+#[tokio::test]
+async fn a_switch_says_what_is_replaced_and_what_is_lost() -> Result<()> {
+    let mut both = Both::instant().await?;
+    both.apply(&named_cluster()).await?;
+    for (program, has_masters, words) in [
+        (embedded(named_cluster()), false, ["without Alluxio's servers", "mounts, pins", "alluxio://"]),
+        (named_cluster(), true, ["nodes with its servers", "lost: the cached data", "Delta Lake"]),
+    ] {
+        let said = both.previewed(&program).await?;
+        says(&said, &words)?;
+        says(&said, &["the whole cluster stops and starts because of alluxio.mode"])?;
+        assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Update));
+        assert_eq!(both.state()?["alluxio_ui_url"].is_string(), has_masters);
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn each_input_of_the_servers_is_refused_at_once() -> Result<()> {
+    let mut program = embedded(named_cluster());
+    program["alluxio"]["properties"] = json!({ "alluxio.user.file.readtype.default": "CACHE" });
+    program["alluxio"]["externalAccessCidrs"] = json!(["203.0.113.0/24"]);
+    program["alluxio"]["packageUri"] = json!("s3://analytics-data/alluxio.tar.gz");
+    program["presto"] = json!({ "packageUri": "s3://analytics-data/trino-server-460.tar.gz" });
+    let Outcome::Refused(found) = Both::instant().await?.apply(&program).await? else { anyhow::bail!("it passes") };
+    let codes: Vec<u16> = found.iter().map(|(code, _)| *code).collect();
+    assert_eq!(codes, [1179, 1179, 1179, 1180], "{found:?}");
+    Ok(())
+}
+
+#[tokio::test]
+async fn an_engine_without_the_cache_is_known_by_its_package() -> Result<()> {
+    for (file, lacks_it) in [("presto-server-0.287", true), ("trino-server-435", true), ("trino-server-476", false)] {
+        let presto = json!({ "packageUri": format!("s3://analytics-data/{file}.tar.gz") });
+        let outcome = Both::instant().await?.apply(&with(embedded(named_cluster()), "/presto", presto)).await?;
+        assert_eq!(format!("{outcome:?}").contains("1180"), lacks_it, "{file}: {outcome:?}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_folder_that_reads_through_the_servers_keeps_them() -> Result<()> {
+    let catalog = "connector.name=iceberg\ns3.endpoint=http://127.0.0.1:39999/api/v1/s3\n";
+    let (_folder, program) = with_folder(&[("catalog/lake.properties", catalog)])?;
+    let mut both = Both::instant().await?;
+    assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
+    assert_eq!(both.apply(&embedded(program)).await?, Outcome::failed("SB1179"));
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_new_catalog_names_those_whose_share_shrinks() -> Result<()> {
+    for (release, times) in [(483, 1), (484, 0)] {
+        let mut program = with(embedded(named_cluster()), "/presto", json!({ "version": release }));
+        program["hiveMetastore"] = json!({ "type": "glue" });
+        let mut both = Both::instant().await?;
+        both.apply(&program).await?;
+        let said = both.previewed(&with(program.clone(), "/catalogs", json!({ "lake": { "iceberg": {} } }))).await?;
+        assert_eq!(
+            said.matches("from 1/1 to 1/2: for a few seconds, new queries cannot use hive").count(),
+            times,
+            "{said}"
+        );
+        let said = both.previewed(&with(program, "/catalogs", json!({ "bench": { "tpch": {} } }))).await?;
+        ensure!(!said.contains("share of the cache"), "{said}");
+    }
+    Ok(())
+}
