@@ -30,6 +30,7 @@ Environments <environments>
 
 Security <security>
 Data <data>
+The cache <cache>
 Monitoring <monitoring>
 Backup <backup>
 Sizing and costs <sizing-and-costs>

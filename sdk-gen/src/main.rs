@@ -57,7 +57,7 @@ enum What {
     Template,
     /// The Pulumi schema.
     PulumiSchema,
-    /// The reference pages in `docs/reference/`.
+    /// The reference pages in `docs/reference/`, and the chart of `docs/cache.md`.
     Reference,
     /// The policies of the deploying user and of CloudFormation's role, and `docs/reference/permissions.md`.
     Permissions,
@@ -135,6 +135,8 @@ fn artifacts(what: What) -> anyhow::Result<Vec<Artifact>> {
     if wanted(What::Reference) {
         artifacts.extend(reference::pages());
         artifacts.push(statuses::page());
+        let figures = std::fs::read_to_string(artifact::root().join("docs/cache.md"))?;
+        artifacts.push(Artifact::new("docs/cache.svg", picture::cache_chart::of_page(&figures)?));
     }
     if wanted(What::Permissions) {
         artifacts.extend(permissions::files()?);

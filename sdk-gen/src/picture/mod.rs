@@ -2,6 +2,7 @@
 //! what it leans on, and who may reach it. Knows the template's tree; nothing of what a node runs.
 
 mod boxes;
+pub mod cache_chart;
 mod inputs;
 mod references;
 mod svg;

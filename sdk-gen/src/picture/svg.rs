@@ -36,6 +36,7 @@ text { font-family: system-ui, 'DejaVu Sans', sans-serif; fill: #1f2937; }
 .area { fill: none; stroke: #9aa5b4; stroke-width: 1; }
 .arrow { stroke: #37517e; stroke-width: 1.6; fill: none; } .traffic { stroke: #b45309; }
 .tip { fill: #37517e; } .tip.traffic { fill: #b45309; stroke: none; }
+.first { fill: #4f74b8; } .second { fill: #d0731c; } .pale { opacity: 0.45; }
 @media (prefers-color-scheme: dark) {
   .page, .behind { fill: #11161d; } text { fill: #e5e9f0; } .small { fill: #a3adbb; }
   .part { fill: #1b2430; stroke: #8fb0e6; } .arrow { stroke: #8fb0e6; } .traffic { stroke: #f0a860; }
@@ -102,6 +103,13 @@ impl Canvas {
         );
         self.text(x + 14, y + down, text, style, Anchor::Start);
         Ok(())
+    }
+
+    /// Draws a plain rectangle with these classes.
+    pub fn bar(&mut self, (x, y, width, height): Place, class: &str) {
+        self.add(
+            Rectangle::new().set("x", x).set("y", y).set("width", width).set("height", height).set("class", class),
+        );
     }
 
     /// Draws a frame around boxes.
