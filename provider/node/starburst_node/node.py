@@ -12,6 +12,7 @@ from starburst_node import paths
 from starburst_node.errors import NodeError
 from starburst_node.facts import Engine, Place, Slot
 from starburst_node.render import properties
+from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import files
 from starburst_node.system.aws import Aws
 from starburst_node.system.log import log
@@ -75,7 +76,6 @@ class Cluster:
     # Of the coordinators. Empty for a stack without slots.
     slots: list[Slot]
     has_keys: bool
-    has_alluxio: bool = True
 
     @property
     def own_slot(self) -> Slot | None:
@@ -89,10 +89,12 @@ class Cluster:
         saved = json.loads(files.read(home / "cluster.json"))
         slots = [Slot(**slot) for slot in saved["slots"]]
         place, engine = Place(**saved["place"]), Engine(**saved["engine"])
-        return Cluster(place, engine, slots, saved["has_keys"], saved["has_alluxio"])
+        return Cluster(place, engine, slots, saved["has_keys"])
 
-    def trino(self, port: int) -> Trino:
+    def trino(self, settings: TrinoSettings) -> Trino:
         """Takes the shared secret from Trino's file, where the user's folder or script may have changed it."""
         config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
         secret = config.get("internal-communication.shared-secret", "").strip()
-        return Trino(self.engine, self.place.instance, self.place.address, port, secret)
+        has_login = isinstance(settings, CoordinatorSettings) and settings.login
+        https = (settings.https_port, settings.internal_tls, has_login)
+        return Trino(self.engine, self.place.instance, self.place.address, settings.port, secret, *https)

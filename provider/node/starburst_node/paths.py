@@ -16,4 +16,6 @@ RUN = Path("/run/starburst")
 RAMDISK = Path("/mnt/ramdisk")
 # The cache inside Trino. On a worker it is a link to the memory or disk that holds it.
 CACHE = HOME / "cache"
+# Certificate authorities of the user's, as PEM.
+TRUSTED = HOME / "trusted.pem"
 COMMAND = Path("/usr/local/bin/starburst-node")

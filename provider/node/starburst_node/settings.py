@@ -30,6 +30,7 @@ class Settings(Membership):
     mirror: str = ""
     port: int = 0
     metastore: str = "none"
+    trusted: str = ""
 
 
 @dataclass(frozen=True)
@@ -83,6 +84,9 @@ class TrinoSettings(StorageSettings):
     catalog_secrets: str = ""
     catalogs: str = ""
     passwords: str = ""
+    internal_tls: bool = False
+    # Zero on a worker without TLS.
+    https_port: int = 0
 
     @property
     def has_alluxio(self) -> bool:
@@ -97,8 +101,31 @@ class TrinoSettings(StorageSettings):
 
 @dataclass(frozen=True)
 class CoordinatorSettings(TrinoSettings):
-    https_port: int = 0
-    certificate: str = ""
+    # The secret with the certificate's source, users, groups and grants. Empty without HTTPS.
+    access_list: str = ""
+    login: bool = False
+    # Whether groups and access rules come from that list.
+    rules: bool = False
+    oidc_issuer: str = ""
+    oidc_client: str = ""
+    oidc_principal: str = "sub"
+    oidc_scopes: str = ""
+    oidc_userinfo: bool = True
+    # The log group.
+    query_log: str = ""
+
+    @property
+    def has_https(self) -> bool:
+        return bool(self.access_list)
+
+    @property
+    def relays_metrics(self) -> bool:
+        """Whether Trino could refuse the CloudWatch agent, which cannot log in."""
+        return self.metrics and self.rules
+
+    @property
+    def has_relay(self) -> bool:
+        return bool(self.relays_metrics or self.oidc_issuer or self.query_log)
 
 
 @dataclass(frozen=True)
@@ -120,12 +147,16 @@ class MetastoreSettings(StorageSettings):
     password_secret: str = ""
     driver: str = ""
     driver_sha256: str = ""
+    tls: str = ""
 
 
 @dataclass(frozen=True)
 class SupersetSettings(Settings):
     superset_sha256: str = ""
     password_secret: str = ""
+    # For a Trino that asks for a login: the secret with Superset's password, and HOST:PORT. HOST can be empty.
+    login_secret: str = ""
+    https: str = ""
 
 
 ROLES: dict[str, type[Settings]] = {

@@ -52,7 +52,7 @@ class Trino(unittest.TestCase):
             self.assertNotRegex(catalog(release, "delta_lake"), "39999|security-mapping")
 
     def test_requests_for_metrics_have_a_user_where_trino_asks_for_passwords_and_nobody_wrote_rules(self) -> None:
-        settings = replace(COORDINATOR, metrics=True, certificate="arn")
+        settings = replace(COORDINATOR, metrics=True, access_list="arn")
         login = {"config.properties": "http-server.authentication.type=PASSWORD\n"}
         folders = [login, {"config.properties": ""}, login | {"access-control.properties": ""}]
         configs = [access.of_coordinator(settings, etc)["config.properties"] for etc in folders]

@@ -20,7 +20,7 @@ from starburst_node.watch.drain import Drain
 from starburst_node.watch.duty import Duty, Look
 from starburst_node.watch.leaving import Coordinator, Worker
 from starburst_node.watch.scaling import Scaling
-from tests.world import COORDINATOR, PLACE, OnNode, workers_group
+from tests.world import COORDINATOR, PLACE, WORKER, OnNode, workers_group
 
 CLUSTER = Cluster(PLACE, releases.trino(483), [], has_keys=False)
 
@@ -79,7 +79,7 @@ class Draining(OnNode):
         self.patch("starburst_node.system.machine.runs")
         clock = self.patch("starburst_node.watch.leaving.time").monotonic
         trino = mock.Mock(**{"shut_down.side_effect": [NodeError("no answer"), None]})
-        worker, unused = Worker(self.node, CLUSTER, trino), []
+        worker, unused = Worker(self.node, WORKER, CLUSTER, trino), []
         worker.refuse_work()
         for now, recent in [(30, ""), (40, ""), (50, "a"), (80, "a")]:
             clock.return_value, trino.queries_of_tasks.return_value = now, (set(), set(recent))
@@ -89,7 +89,7 @@ class Draining(OnNode):
     def test_heartbeats_go_on_while_the_hook_cannot_be_read(self) -> None:
         self.aws.answers["describe-auto-scaling-groups"] = workers_group()
         self.aws.answers["describe-lifecycle-hooks"] = NodeError("Rate exceeded")
-        Drain(self.node, CLUSTER, mock.Mock(), self.home).keep_hook_open()
+        Drain(self.node, WORKER, CLUSTER, mock.Mock(), self.home).keep_hook_open()
         self.assertEqual(len(self.aws.requests("record-lifecycle-action-heartbeat")), 1)
 
     def test_a_coordinator_hands_over_only_an_address_that_it_still_holds(self) -> None:
@@ -97,7 +97,7 @@ class Draining(OnNode):
         slots = [Slot(0, "mine", "", PLACE.address), Slot(1, "standby", "", "b"), Slot(2, "third", "", "c")]
         for holder, moves in [("third", []), ("mine", ["standby"])]:
             self.aws.answers["describe-network-interfaces"] = {"NetworkInterfaces": [{"NetworkInterfaceId": holder}]}
-            coordinator = Coordinator(self.node, replace(CLUSTER, slots=slots), mock.Mock(), self.home)
+            coordinator = Coordinator(self.node, COORDINATOR, replace(CLUSTER, slots=slots), mock.Mock(), self.home)
             coordinator.prepare_successor()
             coordinator.leave()
             requests = self.aws.requests("assign-private-ip-addresses")
@@ -110,7 +110,9 @@ class Draining(OnNode):
         self.patch("starburst_node.watch.status.note")
         self.patch("starburst_node.system.machine.runs", side_effect=[True] * 100_000)
         self.patch("starburst_node.system.alluxio.decommission", side_effect=NodeError("no master"))
-        Drain(self.node, CLUSTER, mock.Mock(**{"queries_of_tasks.return_value": ({"a"}, {"a"})}), self.home).run()
+        Drain(
+            self.node, WORKER, CLUSTER, mock.Mock(**{"queries_of_tasks.return_value": ({"a"}, {"a"})}), self.home
+        ).run()
         self.assertEqual(self.aws.requests("create-tags")[-1]["Tags"][0]["Value"], "not drained within 600 seconds")
         self.assertEqual([request["Status"] for request in self.aws.requests("signal-resource")], ["FAILURE"])
         self.assertEqual(len(self.aws.requests("complete-lifecycle-action")), 1)
@@ -121,7 +123,7 @@ class LiveCatalogs(OnNode):
         super().setUp()
         self.old = "[a]|connector.name=tpch|"
         catalog_files.Loaded(self.old, {"a": "connector.name=tpch\n"}, has_reported=True).save(self.home)
-        self.allowed = self.patch("starburst_node.watch.catalogs._allow")
+        self.allowed = self.patch("starburst_node.node_rules.let_manage_catalogs")
         self.trino = mock.Mock(**{"execute.return_value": ""})
 
     def look(self, *secrets: object) -> list[str]:

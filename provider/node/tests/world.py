@@ -29,7 +29,7 @@ class AnsweringAws(Aws):
     answers: dict[str, Any] = field(default_factory=dict)
     calls: list[tuple[str, dict[str, Any]]] = field(default_factory=list)
 
-    def call(self, service: str, action: str, timeout: float = 300, **request: object) -> Any:
+    def call(self, service: str, action: str, timeout: float = 300, *options: str, **request: object) -> Any:
         self.calls.append((action, request))
         answer = self.answers.get(action, {})
         if isinstance(answer, Exception):

@@ -9,6 +9,8 @@ from pathlib import Path, PurePosixPath
 from secrets import token_hex
 
 from starburst_node import catalog_files
+from starburst_node.access_files import AccessFiles
+from starburst_node.boot import access as access_settings
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
@@ -16,7 +18,7 @@ from starburst_node.paths import TRINO_ETC
 from starburst_node.render import access, catalogs, folder, properties, trino, trino_cache
 from starburst_node.render.memory import Shares
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
-from starburst_node.system import files, process, secrets, waiting
+from starburst_node.system import files, process, secrets, trust, waiting
 from starburst_node.system.downloads import TIMEOUT, Downloads, shown
 from starburst_node.system.log import log
 
@@ -53,10 +55,15 @@ def write(
         etc["log.properties"] = etc.get("log.properties", "") + "Bootstrap=WARN\nio.trino.bootstrap=WARN\n"
     of_user, executables = read_folder(node, settings)
     etc = folder.merge(settings, etc, of_user)
+    taken = None
     if isinstance(settings, CoordinatorSettings):
-        etc |= access.of_coordinator(settings, etc)
+        shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
+        taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
+        etc = access_settings.etc_files(settings, etc, taken, shared_secret)
     for name, text in etc.items():
         files.write(TRINO_ETC / name, text, reader=SERVICE_USER, executable=name in executables)
+    if taken:
+        access_settings.take_list(node, taken)
     files.restrict(SERVICE_USER, TRINO_ETC)
     # Trino stores the catalogs that it creates while it runs.
     files.give(SERVICE_USER, TRINO_ETC / "catalog", trino.DATA)
@@ -77,13 +84,12 @@ def _list_of_catalogs(node: Node, settings: TrinoSettings) -> str:
 def _of_server(node: Node, settings: TrinoSettings, cluster: Cluster, heap: int) -> dict[str, str]:
     place, engine = cluster.place, cluster.engine
     shared_secret = secrets.read(node.aws, settings.shared_secret)
+    of_trust = properties.lines(trust.java_options(node.aws, settings, engine.java))
     etc = {
-        "node.properties": trino.node_properties(place),
-        "jvm.config": trino.jvm_config(engine, heap),
+        "node.properties": trino.node_properties(settings, place),
+        "jvm.config": trino.jvm_config(engine, heap) + of_trust,
         "config.properties": trino.config_properties(settings, engine, place, shared_secret),
     }
-    if isinstance(settings, CoordinatorSettings) and settings.certificate:
-        etc["tls.pem"] = trino.keystore(secrets.read(node.aws, settings.certificate))
     # PrestoDB asks for no permission to shut down.
     if settings.role == "worker" and engine.distribution != "prestodb":
         user = f"drain-{token_hex(16)}"

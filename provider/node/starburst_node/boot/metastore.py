@@ -14,12 +14,13 @@ from starburst_node.paths import METASTORE
 from starburst_node.render import metastore, properties
 from starburst_node.render.catalogs import METASTORE_PORT
 from starburst_node.settings import MetastoreSettings
-from starburst_node.system import files, machine, probes, process, secrets, waiting, web
+from starburst_node.system import files, machine, probes, process, secrets, trust, waiting, web
 from starburst_node.system.downloads import Downloads
 from starburst_node.system.log import log
 
 USER = "metastore"
 JAVA = 17
+OPTIONS = METASTORE / "conf/java-options"
 
 
 def boot(node: Node, settings: MetastoreSettings) -> None:
@@ -34,6 +35,7 @@ def boot(node: Node, settings: MetastoreSettings) -> None:
     site = metastore.site(settings, node.aws.region, password, secrets.of_s3(node.aws, settings))
     files.write(METASTORE / "conf/metastore-site.xml", site, reader=USER)
     files.write(METASTORE / "conf/sql", metastore.sqlline_login(settings, password), reader=USER)
+    files.write(OPTIONS, properties.lines(trust.java_options(node.aws, settings, JAVA)))
     _prepare_database(settings)
     node.begin("starting the metastore")
     server = ("org.apache.hadoop.hive.metastore.HiveMetaStore", "-p", str(METASTORE_PORT))
@@ -61,6 +63,7 @@ def _install(downloads: Downloads, settings: MetastoreSettings) -> None:
 def _java(*arguments: str) -> list[str]:
     return [
         f"{machine.java_home(JAVA)}/bin/java",
+        f"@{OPTIONS}",
         "-XX:+ExitOnOutOfMemoryError",
         "-Dlog4j2.level=WARN",
         "-Dderby.stream.error.field=java.lang.System.err",

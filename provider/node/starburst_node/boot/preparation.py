@@ -35,7 +35,7 @@ class Preparation:
         if self._settings.version:
             javas.add(releases.trino(self._settings.version).java)
         # Bootstrap scripts may use unzip. With iptables a coordinator that leaves refuses new queries.
-        machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft")
+        machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl")
         machine.add_user("presto", paths.HOME)
         network.allow_low_ports()
         for package in self._packages:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import hashlib
+import json
 from functools import partial
 from pathlib import Path
 from secrets import token_urlsafe
@@ -15,7 +16,7 @@ from starburst_node.node import Node
 from starburst_node.paths import DATA, HOME, SUPERSET
 from starburst_node.render import properties, superset
 from starburst_node.settings import SupersetSettings
-from starburst_node.system import files, machine, probes, process, secrets, waiting
+from starburst_node.system import files, machine, probes, process, secrets, trust, waiting
 from starburst_node.system.downloads import Downloads
 from starburst_node.system.log import log
 
@@ -54,8 +55,18 @@ def boot(node: Node, settings: SupersetSettings) -> None:
         raise _failed("the database of Superset cannot be prepared", error) from None
     node.begin("starting Superset")
     options = ("-k", "gthread", "-w", "2", "--threads", "16", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
-    machine.start("superset", USER, [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"], ENVIRONMENT)
+    command = [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"]
+    machine.start("superset", USER, command, ENVIRONMENT | _trust(node, settings))
     waiting.until(probes.superset_answers, 180, "Superset does not answer")
+
+
+def _trust(node: Node, settings: SupersetSettings) -> dict[str, str]:
+    """Returns the variable by which Trino's client trusts the user's authorities beside the public ones."""
+    if not (own := trust.fetch(node.aws, settings)):
+        return {}
+    public = process.run(SUPERSET / "bin/python", "-m", "certifi", "--contents")
+    files.write(SUPERSET / "trusted.pem", public + properties.lines(own))
+    return {"REQUESTS_CA_BUNDLE": f"{SUPERSET}/trusted.pem"}
 
 
 def _failed(reason: str, error: process.ProcessError) -> NodeError:
@@ -91,7 +102,12 @@ def _install_from_pypi() -> None:
 
 def _prepare(node: Node, settings: SupersetSettings) -> None:
     slots = node.aws.slots(node.aws.groups(), "Coordinators")
-    uri = superset.connection(settings, next((slot.second_address for slot in slots if slot.second_address), ""))
+    address = next((slot.second_address for slot in slots if slot.second_address), "")
+    uri = superset.connection(settings, address)
+    if name := settings.https.partition(":")[0]:
+        # The user's DNS record may be missing yet, or may name the public address.
+        with Path("/etc/hosts").open("a") as hosts:
+            hosts.write(f"{address} {name}\n")
     files.give(USER, DATA)
     if not _read(DATA / "key"):
         files.write_as(USER, DATA / "key", token_urlsafe(42))
@@ -99,10 +115,10 @@ def _prepare(node: Node, settings: SupersetSettings) -> None:
     run = partial(process.run, "env", f"HOME={DATA}", user=USER, environment=ENVIRONMENT, timeout=1800)
     run(SUPERSET / "bin/superset", "db", "upgrade")
     run(SUPERSET / "bin/superset", "init")
-    password = secrets.read(node.aws, settings.password_secret)
+    passwords = json.dumps([secrets.read(node.aws, one) for one in (settings.password_secret, settings.login_secret)])
     # With -P, this file is not taken for the package `superset`.
     script = ("-P", Path(__file__).with_name("superset_admin.py"))
-    run(SUPERSET / "bin/python", *script, uri, _read(DATA / "connection"), stdin=password)
+    run(SUPERSET / "bin/python", *script, uri, _read(DATA / "connection"), stdin=passwords)
     files.write_as(USER, DATA / "connection", f"{uri}\n")
 
 

@@ -1,14 +1,16 @@
 """Sets the password of Superset's admin, and its connection to the cluster. Runs in Superset's own Python.
 
-The arguments are the connection and the one that the last boot wrote. The password is the standard input.
+The arguments are the connection and the one that the last boot wrote. The standard input is a JSON list:
+the admin's password, and the one for Trino.
 """
 
+import json
 import sys
 
 from superset.app import create_app
 
 connection, former_connection = sys.argv[1:]
-password = sys.stdin.read()
+password, trino_password = json.load(sys.stdin)
 
 with create_app().app_context():
     # These need the application.
@@ -25,5 +27,6 @@ with create_app().app_context():
     if not database or database.sqlalchemy_uri == former_connection:
         database = database or Database(database_name="Presto")
         database.set_sqlalchemy_uri(connection)
+        database.password = trino_password or None
         db.session.add(database)
     db.session.commit()

@@ -6,14 +6,14 @@ import sys
 from concurrent.futures import Future
 from dataclasses import replace
 
-from starburst_node import catalog_files, paths
+from starburst_node import catalog_files, paths, relay
 from starburst_node.boot import alluxio, configuration, storage, trino_cache
 from starburst_node.boot.preparation import Preparation
 from starburst_node.decide.catalogs import refused
 from starburst_node.facts import Engine, Place, S3Secrets, Slot
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.render import catalogs, memory, trino
-from starburst_node.settings import TrinoSettings
+from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import files, machine, network, secrets, waiting, web
 from starburst_node.system.alluxio import leader_info
 
@@ -30,7 +30,7 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     node.begin("configuring")
     shares = memory.share(settings, machine.memory_mib())
     keys = secrets.of_s3(node.aws, settings)
-    cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key), has_alluxio=settings.has_alluxio)
+    cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key))
     # The first line is for the catalogs, the rest for Alluxio.
     of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
     if settings.has_alluxio:
@@ -44,6 +44,8 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     node.begin("running the bootstrap script")
     configuration.run_script(node, settings)
     configuration.leave_out_missing_agents()
+    if isinstance(settings, CoordinatorSettings) and settings.has_relay:
+        relay.start(cluster.trino(settings))
     storage_answers = waiting.beside(lambda: _start_storage(node, settings, place, keys, shares))
     _start(engine)
     hold_until(storage_answers, settings.port)
@@ -126,7 +128,7 @@ def _start(engine: Engine) -> None:
 
 
 def _wait_for_trino(node: Node, settings: TrinoSettings, cluster: Cluster, removable: set[str]) -> None:
-    server = cluster.trino(settings.port)
+    server = cluster.trino(settings)
 
     def answers() -> bool:
         if server.answers():
@@ -142,7 +144,7 @@ def _wait_for_trino(node: Node, settings: TrinoSettings, cluster: Cluster, remov
 
 
 def _wait_for_registration(settings: TrinoSettings, cluster: Cluster) -> None:
-    place, server = cluster.place, cluster.trino(settings.port)
+    place, server = cluster.place, cluster.trino(settings)
 
     def is_known() -> bool:
         workers = waiting.retry(lambda: server.workers(place.client_address), START_SECONDS)

@@ -8,9 +8,11 @@ from __future__ import annotations
 import json
 
 from starburst_node import paths
-from starburst_node.settings import Settings, TrinoSettings
+from starburst_node.render import query_log
+from starburst_node.settings import CoordinatorSettings, Settings, TrinoSettings
 
-LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset")
+LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay")
+RELAY_PORT = 39997
 DIMENSION = "AutoScalingGroupName"
 # Of some four thousand values. Others would be paid for as logs.
 KEPT = (
@@ -30,6 +32,11 @@ def files(settings: Settings, instance: str, group: str) -> dict[str, str]:
         for name in LOGS
     ]
     logs: dict[str, object] = {"logs_collected": {"files": {"collect_list": streams}}}
+    if isinstance(settings, CoordinatorSettings) and settings.query_log:
+        file = str(query_log.FILE)
+        streams.append({"file_path": file, "log_group_name": settings.query_log, "log_stream_name": instance})
+        # A machine that is lost takes the records with it that were not sent yet.
+        logs["force_flush_interval"] = 1
     agent: dict[str, object] = {"agent": {"omit_hostname": True}, "logs": logs}
     documents = {"agent.json": agent}
     if settings.metrics:
@@ -67,7 +74,8 @@ def _of_services(settings: Settings) -> dict[str, object]:
 
 
 def _scrape(settings: TrinoSettings, instance: str, group: str) -> dict[str, object]:
-    targets = [{"targets": [f"127.0.0.1:{settings.port}"], "labels": {DIMENSION: group}}]
+    port = RELAY_PORT if isinstance(settings, CoordinatorSettings) and settings.relays_metrics else settings.port
+    targets = [{"targets": [f"127.0.0.1:{port}"], "labels": {DIMENSION: group}}]
     if settings.role == "coordinator" and settings.has_alluxio:
         labels = {DIMENSION: group, "__metrics_path__": "/metrics/prometheus/"}
         targets.append({"targets": ["127.0.0.1:19999"], "labels": labels})

@@ -38,6 +38,16 @@ DIALECTS = {
     ),
 }
 
+# Parameters of the URL for each value of `hiveMetastore.tls`. With `verify`, both drivers use Java's trust store.
+TLS = {
+    "postgresql": {
+        "verify": "sslmode=verify-full&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory",
+        "require": "sslmode=require",
+        "off": "sslmode=disable",
+    },
+    "mysql": {"verify": "sslMode=VERIFY_IDENTITY", "require": "sslMode=REQUIRED", "off": "sslMode=DISABLED"},
+}
+
 
 def port(settings: MetastoreSettings) -> int:
     return settings.port or DIALECTS[settings.metastore].usual_port
@@ -48,6 +58,8 @@ def _connection(settings: MetastoreSettings) -> dict[str, str]:
     if settings.metastore == "standalone":
         return {"url": f"jdbc:derby:{paths.DATA}/metastore;create=true", "driver": driver, "user": "APP"}
     url = f"jdbc:{settings.metastore}://{settings.host}:{port(settings)}/{settings.database}"
+    if settings.tls:
+        url += f"?{TLS[settings.metastore][settings.tls]}"
     return {"url": url, "driver": driver, "user": settings.user}
 
 
@@ -109,5 +121,7 @@ def schema_problem(settings: MetastoreSettings, answer: str) -> str | None:
         return f"{database} does not exist, or hiveMetastore.userName may not use it"
     if re.search("authentication failed|Access denied", answer):
         return f"{host} refuses hiveMetastore.userName {settings.user} or its password"
+    if settings.tls and re.search("SSL|PKIX|certificate|Communications link failure", answer):
+        return f"{host} does not meet hiveMetastore.tls {settings.tls}: see network.trustedCertificatesSecretArn"
     error = next((line for line in answer.splitlines() if "Error" in line), "no answer")
     return f"{host}: {error[:120]}"

@@ -26,6 +26,10 @@ def without(text: str, names: Iterable[str]) -> str:
     return lines(line for line in text.removesuffix("\n").split("\n") if unwanted.isdisjoint(read(line)))
 
 
+def replaced(text: str, properties: Mapping[str, object]) -> str:
+    return without(text, properties) + write(properties)
+
+
 def escape(text: str) -> str:
     """Returns a value in which no character has a meaning: each is written by its number."""
     return re.sub("....", r"\\u\g<0>", text.encode("utf-16-be").hex())

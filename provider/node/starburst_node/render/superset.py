@@ -1,7 +1,10 @@
 """Superset's configuration, and its connection to the cluster."""
 
 from starburst_node.paths import DATA
+from starburst_node.render.login import SUPERSET_USER
 from starburst_node.settings import SupersetSettings
+
+PASSWORD_MASK = "X" * 10
 
 
 def config() -> str:
@@ -13,5 +16,9 @@ def config() -> str:
 
 
 def connection(settings: SupersetSettings, client_address: str) -> str:
+    """Returns the URI as Superset stores it: the password is in a column of its own."""
     catalog = "" if settings.metastore == "none" else "/hive"
-    return f"trino://superset@{client_address}:{settings.port}{catalog}"
+    if not settings.login_secret:
+        return f"trino://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
+    name, _, port = settings.https.partition(":")
+    return f"trino://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"

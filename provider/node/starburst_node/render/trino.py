@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import re
-
 from starburst_node import paths
 from starburst_node.errors import NodeError
 from starburst_node.facts import Engine, Place
-from starburst_node.render import properties, trino_cache
+from starburst_node.render import login, properties, trino_cache
 from starburst_node.render.catalogs import key_variables
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
@@ -17,12 +15,14 @@ DATA = paths.HOME / "data"
 OPENS = [f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in ("java.lang", "java.nio", "java.util", "sun.nio.ch")]
 
 
-def node_properties(place: Place) -> str:
+def node_properties(settings: TrinoSettings, place: Place) -> str:
+    # By this name in a TLS handshake, a coordinator knows that another node asks, and not a client.
+    address = f"{place.address.replace('.', '-')}.ip" if settings.internal_tls else place.address
     return properties.write(
         {
             "node.environment": "cluster",
             "node.id": place.instance,
-            "node.internal-address": place.address,
+            "node.internal-address": address,
             "node.data-dir": DATA,
         }
     )
@@ -63,6 +63,8 @@ def config_properties(settings: TrinoSettings, engine: Engine, place: Place, sha
     if settings.catalog_management == "dynamic":
         config["catalog.management"] = "dynamic"
     config |= _of_coordinator(settings, engine) if isinstance(settings, CoordinatorSettings) else _of_worker(engine)
+    if settings.internal_tls:
+        config |= _internal_tls(settings, engine, discovery)
     if not settings.has_alluxio:
         config |= trino_cache.of_server(engine, settings.role)
     if settings.exchange:
@@ -82,14 +84,29 @@ def _of_coordinator(settings: CoordinatorSettings, engine: Engine) -> dict[str, 
     }
     if engine.distribution != "trino":
         config["discovery-server.enabled"] = "true"
-    if settings.certificate:
+    if (settings.rules or settings.query_log) and engine.distribution != "trino":
+        raise NodeError("presto.authentication, presto.accessControl and monitoring.queryLog need Trino or Starburst")
+    if settings.has_https:
         if engine.distribution == "prestodb":
             raise NodeError("presto.https needs Trino, Starburst or PrestoSQL: PrestoDB reads no PEM")
         # HTTP stays for the nodes. The security group keeps clients away from it.
         config["http-server.https.enabled"] = "true"
         config["http-server.https.port"] = settings.https_port
         config["http-server.https.keystore.path"] = paths.TRINO_ETC / "tls.pem"
+        config["http-server.https.ssl-context.refresh-time"] = f"{login.REFRESH_SECONDS}s"
     return config
+
+
+def _internal_tls(settings: TrinoSettings, engine: Engine, discovery: str) -> dict[str, object]:
+    """Each node makes its own certificate from the shared secret."""
+    if engine.distribution != "trino":
+        raise NodeError("presto.internalTls needs Trino or Starburst")
+    return {
+        "http-server.https.enabled": "true",
+        "http-server.https.port": settings.https_port,
+        "internal-communication.https.required": "true",
+        "discovery.uri": f"https://{discovery}:{settings.https_port}",
+    }
 
 
 def _of_worker(engine: Engine) -> dict[str, object]:
@@ -101,14 +118,6 @@ def _of_worker(engine: Engine) -> dict[str, object]:
         "discovery.http-client.idle-timeout": "4s",
         "discovery.http-client.request-timeout": "4s",
     }
-
-
-def keystore(pem: str) -> str:
-    if "BEGIN CERTIFICATE" not in pem or not re.search("BEGIN .*PRIVATE KEY", pem):
-        raise NodeError(
-            "the secret of presto.https.certificateSecretArn holds no certificate chain and private key as PEM"
-        )
-    return f"{pem}\n"
 
 
 def exchange_manager(settings: TrinoSettings, region: str, *, has_keys: bool) -> str:

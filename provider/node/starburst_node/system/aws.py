@@ -43,9 +43,9 @@ class Aws:
             "AWS_METADATA_SERVICE_NUM_ATTEMPTS": "5",
         }
 
-    def call(self, service: str, action: str, timeout: float = 300, **request: object) -> Any:
+    def call(self, service: str, action: str, timeout: float = 300, *options: str, **request: object) -> Any:
         """Passes the request as JSON, so that no value is read as an option or as the name of a file."""
-        command = ("aws", service, action, "--output", "json", "--cli-input-json", json.dumps(request))
+        command = ("aws", service, action, "--output", "json", *options, "--cli-input-json", json.dumps(request))
         return json.loads(process.run(*command, timeout=timeout, environment=self.environment) or "{}")
 
     def groups(self, timeout: float = 300) -> list[Group]:
@@ -119,6 +119,9 @@ class Aws:
 
     def publish_missing_workers(self, group: str, number: int) -> None:
         self._publish(group, {"MissingWorkers": number}, 9, StorageResolution=1)
+
+    def publish_certificate_days(self, group: str, days: int) -> None:
+        self._publish(group, {"CertificateDaysLeft": days}, 30)
 
     def publish_bytes(self, group: str, values: Mapping[str, int], timestamp: int) -> None:
         self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)

@@ -19,7 +19,7 @@ from starburst_node.system.log import log
 # CloudFormation waits no longer for a boot.
 TIMEOUT = 3600
 # The plugin names an upload by the first half of the SHA-256 of its length, in eight bytes, and its content.
-UPLOAD = re.compile(r"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{32})\.(?:zip|sh)")
+UPLOAD = re.compile(r"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{32})\.(?:zip|sh|json)")
 GZIP = b"\x1f\x8b"
 GUNZIP = shlex.join([sys.executable, "-I", str(Path(__file__).with_name("gunzip.py"))])
 # Six retries take a minute. A download that stands still for as long begins anew.

@@ -47,6 +47,12 @@ def write(path: Path, text: str, *, reader: str = "", executable: bool = False) 
         Path(name).unlink(missing_ok=True)
 
 
+def update(path: Path, text: str, *, reader: str) -> None:
+    """Writes a file unless it has this text."""
+    if not path.exists() or read(path) != text:
+        write(path, text, reader=reader)
+
+
 def write_as(user: str, path: Path, text: str) -> None:
     """Writes into a folder of a service's user. Root writes nothing where that user could have put a link."""
     process.run("install", "-T", "-m", "600", "/dev/null", path, user=user)

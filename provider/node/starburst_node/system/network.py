@@ -53,6 +53,11 @@ def allow_low_ports() -> None:
 
 
 def refuse_queries(port: int) -> None:
-    """Resets the requests that begin a query. Over HTTPS they cannot be told from others, and go on."""
-    match = ("-p", "tcp", "--dport", str(port), "-m", "string", "--algo", "bm", "--string", "POST /v1/statement ")
-    process.run("iptables", "-I", "INPUT", *match, "-j", "REJECT", "--reject-with", "tcp-reset")
+    """Resets the requests that begin a query. Over HTTPS they cannot be told from others."""
+    refuse(port, "-m", "string", "--algo", "bm", "--string", "POST /v1/statement ")
+
+
+def refuse(port: int, *match: str) -> None:
+    """Resets connections. Trino's clients try again."""
+    reset = ("-j", "REJECT", "--reject-with", "tcp-reset")
+    process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *match, *reset)

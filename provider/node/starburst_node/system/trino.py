@@ -17,10 +17,10 @@ from dataclasses import dataclass, field
 from functools import partial
 from statistics import mean
 from typing import Any
-from urllib.parse import urlsplit
 
 from starburst_node.errors import NodeError
 from starburst_node.facts import Engine
+from starburst_node.render import login
 from starburst_node.system import waiting, web
 
 LOCAL = "127.0.0.1"
@@ -44,6 +44,9 @@ class Trino:
     address: str
     port: int
     shared_secret: str = field(repr=False)
+    https_port: int = 0
+    internal_tls: bool = False
+    has_login: bool = False
 
     def answers(self, host: str = LOCAL, timeout: float = 5) -> bool:
         return '"starting":false' in web.answer(f"http://{host}:{self.port}/v1/info", timeout)
@@ -51,7 +54,7 @@ class Trino:
     def workers(self, coordinator: str) -> list[str]:
         """Returns the addresses that announced themselves to a coordinator."""
         listed = self._internal(coordinator, f"/v1/{self.engine.workers_resource}")
-        return sorted(set(re.findall("//([0-9.]+)", listed)) - {coordinator})
+        return sorted(set(_addresses(listed)) - {coordinator})
 
     def counts(self) -> Counts:
         with contextlib.suppress(NodeError, KeyError):
@@ -77,9 +80,9 @@ class Trino:
     def introduce_workers(self, standby: str) -> None:
         """Announces this coordinator's workers to another one, as they would themselves."""
         for worker in self._list(self.address, "announce"):
-            if urlsplit(worker).hostname != self.address:
+            if _addresses(worker) != [self.address]:
                 headers = {**self._member(), "Content-Type": "text/plain"}
-                web.request(f"http://{standby}:{self.port}/v1/announce", "POST", worker, headers)
+                web.request(f"{self._url(standby)}/v1/announce", "POST", worker, headers)
 
     def busy_threads(self, running: int) -> float:
         """Returns how many threads work. If the list hides queries, a few workers stand for all."""
@@ -92,10 +95,13 @@ class Trino:
         busy = [_threads(_running(tasks.result())) for tasks in asked if not tasks.exception()]
         return mean(busy) * len(workers) if busy else 0
 
+    def metrics(self) -> str:
+        return self._internal(self.address, "/metrics")
+
     def cache_bytes(self, source: str) -> dict[str, int]:
         """Returns for each catalog how much its file system cache has read from `Cache` or `External`."""
         pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
-        found = re.findall(pattern, self._internal(self.address, "/metrics"), re.MULTILINE)
+        found = re.findall(pattern, self.metrics(), re.MULTILINE)
         return {name: int(float(value)) for name, value in found}
 
     def shut_down(self, user: str) -> None:
@@ -103,10 +109,15 @@ class Trino:
         web.request(f"http://{LOCAL}:{self.port}/v1/info/state", "PUT", '"SHUTTING_DOWN"', headers, 10)
 
     def execute(self, user: str, statement: str, host: str = LOCAL) -> str:
-        """Returns Trino's error, or nothing if the statement succeeded."""
-        ask = partial(web.request, headers={f"{self.engine.header}-User": user}, timeout=99)
+        """Returns Trino's error, or nothing if the statement succeeded. With a login, the user is the node's own."""
+        url, headers = self._url(host), {f"{self.engine.header}-User": user}
+        if self.has_login:
+            pair = f"{login.NODE_USER}:{login.key(self.shared_secret, login.NODE_USER)}"
+            url = f"https://{host}:{self.https_port}"
+            headers = {"Authorization": f"Basic {base64.b64encode(pair.encode()).decode()}"}
+        ask = partial(web.request, headers=headers, timeout=99)
         began = time.monotonic()
-        answer = json.loads(ask(f"http://{host}:{self.port}/v1/statement", "POST", statement))
+        answer = json.loads(ask(f"{url}/v1/statement", "POST", statement))
         while "nextUri" in answer and "error" not in answer:
             spent = time.monotonic() - began
             if spent > STATEMENT_SECONDS:
@@ -127,7 +138,11 @@ class Trino:
         return json.loads(self._internal(host, f"/v1/{resource}"))
 
     def _internal(self, host: str, path: str) -> str:
-        return web.request(f"http://{host}:{self.port}{path}", headers=self._member(), timeout=10)
+        return web.request(f"{self._url(host)}{path}", headers=self._member(), timeout=10)
+
+    def _url(self, host: str) -> str:
+        is_encrypted = self.internal_tls and host not in (LOCAL, self.address)
+        return f"https://{host}:{self.https_port}" if is_encrypted else f"http://{host}:{self.port}"
 
     def _member(self) -> dict[str, str]:
         """Returns the header of the cluster's members. A user's name beside it would be refused as impersonation."""
@@ -141,6 +156,11 @@ class Trino:
         claims = {"sub": self.instance, "exp": int(time.time()) + 60}
         signed = ".".join(_base64(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
         return f"{signed}.{_base64(hmac.digest(key, signed.encode(), 'sha256'))}"
+
+
+def _addresses(uris: str) -> list[str]:
+    """With TLS between nodes, the host of 10.0.0.5 is 10-0-0-5.ip."""
+    return [host.replace("-", ".") for host in re.findall(r"//(\d+(?:[.-]\d+){3})", uris)]
 
 
 def _base64(data: bytes) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import socket
+import ssl
 from collections.abc import Mapping
 from contextlib import closing
 from urllib.parse import urlsplit
@@ -17,7 +18,7 @@ def request(
     """Returns the answer. It uses no proxy and follows no redirect, because headers can hold tokens."""
     parts = urlsplit(url)
     try:
-        with closing(http.client.HTTPConnection(parts.netloc, timeout=timeout)) as connection:
+        with closing(_connection(parts.scheme, parts.netloc, timeout)) as connection:
             target = f"{parts.path}?{parts.query}".removesuffix("?")
             connection.request(method, target, None if body is None else body.encode(), dict(headers or {}))
             answer = connection.getresponse()
@@ -26,6 +27,15 @@ def request(
             return answer.read().decode(errors="replace")
     except (OSError, http.client.HTTPException) as error:
         raise NodeError(f"{parts.netloc} does not answer: {error}") from None
+
+
+def _connection(scheme: str, place: str, timeout: float) -> http.client.HTTPConnection:
+    if scheme == "http":
+        return http.client.HTTPConnection(place, timeout=timeout)
+    # No certificate names the address of a node. A VPC delivers packets only to the holder of an address.
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    return http.client.HTTPSConnection(place, timeout=timeout, context=context)
 
 
 def answer(url: str, timeout: float = 5) -> str:

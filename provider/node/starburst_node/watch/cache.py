@@ -27,7 +27,7 @@ class CacheMetrics:
     def look(self) -> Look:
         minute = int(time.time()) // PERIOD
         if minute == self._minute:
-            return Look(self._published, "publish once a minute", 1)
+            return Look(self._published, "publish once a minute", _until_next_minute())
         self._group = self._group or self._aws.own_group().name
         counts = self._count()
         values = {
@@ -37,12 +37,16 @@ class CacheMetrics:
         }
         self._aws.publish_bytes(self._group, values, minute * PERIOD)
         self._published, self._minute = counts, minute
-        return Look(counts, "publish once a minute", 1)
+        return Look(counts, "publish once a minute", _until_next_minute())
 
 
 def of_trino(trino: Trino) -> CacheCounts:
     """The cache has its memory or disk for itself."""
     return CacheCounts(trino.cache_bytes("Cache"), trino.cache_bytes("External"), files.used_bytes(paths.CACHE))
+
+
+def _until_next_minute() -> float:
+    return PERIOD - time.time() % PERIOD
 
 
 def _growth(before: Mapping[str, int], now: Mapping[str, int]) -> int:

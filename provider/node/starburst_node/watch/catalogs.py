@@ -7,11 +7,10 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from secrets import token_hex
 
-from starburst_node import catalog_files
+from starburst_node import catalog_files, node_rules
 from starburst_node.decide.catalogs import Action, Seen, changed, decide
 from starburst_node.node import Cluster, Node
-from starburst_node.paths import TRINO_ETC
-from starburst_node.render import access, catalogs
+from starburst_node.render import access, catalogs, login
 from starburst_node.settings import TrinoSettings
 from starburst_node.system import files, machine, secrets, web
 from starburst_node.system.log import log
@@ -22,8 +21,6 @@ from starburst_node.watch.duty import Look
 WORKERS_HEAD_START = 10
 # How often a coordinator reads the list. It looks for its first worker more often, because the plugin waits for that.
 READ_SECONDS = 10
-# Trino reads its rules every second.
-RULES_DELAY = 2
 
 
 class Catalogs:
@@ -81,7 +78,7 @@ class Catalogs:
         self._loaded.save(self._node.home)
 
     def _change(self, wanted: dict[str, str]) -> list[str]:
-        """Drops and creates what differs, as a user with a random name whom the rules allow it meanwhile."""
+        """Drops and creates what differs, as a user whom the rules allow it meanwhile."""
         names = changed(self._loaded.texts, wanted)
         if not names:
             return []
@@ -89,13 +86,13 @@ class Catalogs:
         self._loaded.listed = ""
         self._loaded.texts |= dict.fromkeys(names, "")
         self._loaded.save(self._node.home)
-        user = _hidden_user()
+        user = self._hidden_user()
         try:
-            _allow(user)
-            time.sleep(RULES_DELAY)
+            node_rules.let_manage_catalogs(user)
+            time.sleep(node_rules.DELAY)
             errors = {name: self._replace(user, name, wanted.get(name)) for name in names}
         finally:
-            _allow(access.NOBODY)
+            node_rules.let_manage_catalogs(access.NOBODY)
         return [catalogs.problem(name, error) for name, error in errors.items() if error]
 
     def _replace(self, user: str, name: str, text: str | None) -> str:
@@ -109,7 +106,7 @@ class Catalogs:
         return error
 
     def _try_all(self) -> list[str]:
-        user, names = _hidden_user(), sorted(self._loaded.texts)
+        user, names = self._hidden_user(), sorted(self._loaded.texts)
         with ThreadPoolExecutor(64) as pool:
             errors = pool.map(
                 lambda name: self._trino.execute(user, f"SHOW SCHEMAS FROM {catalogs.quoted(name)}"), names
@@ -127,11 +124,6 @@ class Catalogs:
             machine.restart("presto")
         self._loaded.texts = wanted
 
-
-def _hidden_user() -> str:
-    """Returns a name whose queries the rules hide from everybody."""
-    return f"catalogs-{token_hex(16)}"
-
-
-def _allow(owner: str) -> None:
-    files.write(TRINO_ETC / "rules.json", access.catalog_rules(owner), reader="presto")
+    def _hidden_user(self) -> str:
+        """Returns a name whose queries the rules hide. Without a login anybody could use it, so it is random."""
+        return login.NODE_USER if self._trino.has_login else f"catalogs-{token_hex(16)}"

@@ -10,6 +10,7 @@ from pathlib import Path
 from starburst_node.decide import drain
 from starburst_node.errors import NodeError
 from starburst_node.node import Cluster, Node, tolerated
+from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import files, waiting
 from starburst_node.system.trino import Trino
 from starburst_node.watch import status
@@ -27,11 +28,13 @@ def leave_group(node: Node, group: str = "") -> None:
 
 
 class Drain:
-    def __init__(self, node: Node, cluster: Cluster, trino: Trino, folder: Path) -> None:
+    def __init__(self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino, folder: Path) -> None:
         self._node = node
         self._role = node.aws.member.role
         self._steps: Coordinator | Worker = (
-            Coordinator(node, cluster, trino, folder) if self._role == "coordinator" else Worker(node, cluster, trino)
+            Coordinator(node, settings, cluster, trino, folder)
+            if isinstance(settings, CoordinatorSettings)
+            else Worker(node, settings, cluster, trino)
         )
         self._folder = folder
         # Both come from AWS, beside the drain. Until then no deadline ends a query.

@@ -8,13 +8,16 @@ import time
 from concurrent.futures import Future
 from pathlib import Path
 
+from starburst_node import node_rules
 from starburst_node.decide.drain import NOTICE, Seen
 from starburst_node.errors import NodeError
 from starburst_node.facts import Slot
 from starburst_node.node import Cluster, Node, tolerated
+from starburst_node.render import query_log
+from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import alluxio, files, machine, network, waiting
 from starburst_node.system.log import log
-from starburst_node.system.trino import Trino
+from starburst_node.system.trino import Counts, Trino
 from starburst_node.watch.duty import Duty, Look
 
 # Trino gave no answer, or one of an unknown form.
@@ -22,17 +25,20 @@ NO_ANSWER = (NodeError, ValueError, LookupError, TypeError, AttributeError)
 # A coordinator asks announced workers for their state every five seconds, and uses the answers in the next round.
 # The rest is for a first query. Clients are still served meanwhile.
 INTRODUCTION_SECONDS = 20
+# Over HTTPS only Trino itself can refuse a query, and clients do not repeat such a one. So a coordinator first waits
+# this long for a moment without queries.
+PATIENCE = 30
 WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
 
 
 class Worker:
     pause = 2.0
 
-    def __init__(self, node: Node, cluster: Cluster, trino: Trino) -> None:
+    def __init__(self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino) -> None:
         self._home = node.home
         self._coordinator = cluster.place.client_address
         self._trino = trino
-        self._masters = cluster.place.coordinators if cluster.has_alluxio else ()
+        self._masters = cluster.place.coordinators if settings.has_alluxio else ()
         self._shuts_down = False
         self._known_queries: set[str] = set()
         self._used_at = time.monotonic()
@@ -73,7 +79,10 @@ class Coordinator:
     # Clients wait meanwhile.
     pause = 0.25
 
-    def __init__(self, node: Node, cluster: Cluster, trino: Trino, status_folder: Path) -> None:
+    def __init__(
+        self, node: Node, settings: CoordinatorSettings, cluster: Cluster, trino: Trino, status_folder: Path
+    ) -> None:
+        self._settings = settings
         self._aws = node.aws
         self._cluster = cluster
         self._address = cluster.place.client_address
@@ -84,7 +93,9 @@ class Coordinator:
         self._can_introduce = cluster.engine.workers_resource == "announce"
         self._is_replaced = False
         self._warm_up: Future[str] | None = None
-        self._refused_at = time.monotonic()
+        self._refused_at = self._used_at = time.monotonic()
+        self._refuses_https = False
+        self._counts: Counts | None = None
 
     def refuse_work(self) -> None:
         """Prepares the successor first. Trino cannot be told to shut a coordinator down, so a packet filter refuses."""
@@ -93,16 +104,31 @@ class Coordinator:
             time.sleep(INTRODUCTION_SECONDS)
         with tolerated("new queries cannot be refused"):
             network.refuse_queries(self._trino.port)
-        self._refused_at = time.monotonic()
+        self._refused_at = self._used_at = time.monotonic()
 
     def see(self) -> Seen:
         with contextlib.suppress(*NO_ANSWER):
-            refused_for = round(time.monotonic() - self._refused_at, 1)
-            return Seen(trino_runs=True, queries=self._trino.counts().running, unused_for=refused_for)
+            counts = self._trino.counts()
+            if self._settings.has_https and not self._refuses_https:
+                self._wait_for_quiet(counts)
+            unused_for = round(max(0, time.monotonic() - self._used_at), 1)
+            return Seen(trino_runs=True, queries=counts.running, unused_for=unused_for)
         return Seen(machine.runs("presto"), None)
+
+    def _wait_for_quiet(self, counts: Counts) -> None:
+        now = time.monotonic()
+        if counts != self._counts:
+            self._counts, self._used_at = counts, now
+        if now - self._refused_at >= PATIENCE:
+            self._refuses_https, self._used_at = True, now + node_rules.DELAY
+            with tolerated("new queries over HTTPS cannot be refused"):
+                node_rules.refuse_queries()
 
     def leave(self) -> None:
         """Gives the clients' address to a healthy standby, which would otherwise wait for half a minute."""
+        if self._settings.has_https:
+            with tolerated("clients were not sent away"):
+                network.refuse(self._settings.https_port)
         with tolerated("the clients' address was not handed over"):
             if successor := self._successor():
                 self._aws.move_address(self._address, successor)
@@ -110,6 +136,8 @@ class Coordinator:
                 if device := network.devices().get(self._address):
                     network.remove_address(self._address, device)
         self._left.set()
+        if self._settings.query_log:
+            time.sleep(query_log.FLUSH_SECONDS)
 
     def _successor(self) -> Slot | None:
         if self._is_replaced or self._address not in network.devices():

@@ -10,6 +10,7 @@ from starburst_node import paths, settings
 from starburst_node.node import Cluster, Node
 from starburst_node.system import alluxio, network
 from starburst_node.watch import cache, health
+from starburst_node.watch.access import Access
 from starburst_node.watch.catalogs import Catalogs
 from starburst_node.watch.drain import Drain, leave_group
 from starburst_node.watch.duty import Duty, Look
@@ -44,7 +45,7 @@ def run(node: Node, text: str) -> int:
     leaving.wait()
     if isinstance(own, settings.TrinoSettings):
         cluster = Cluster.load(node.home)
-        Drain(node, cluster, cluster.trino(own.port), paths.RUN).run()
+        Drain(node, own, cluster, cluster.trino(own), paths.RUN).run()
     else:
         leave_group(node)
     return 0
@@ -54,7 +55,7 @@ def _duties(node: Node, own: settings.Settings) -> dict[str, Callable[[], Look]]
     if not isinstance(own, settings.TrinoSettings):
         return {"health": health.Health(node, health.of_service(own.role)).look}
     cluster = Cluster.load(node.home)
-    trino = cluster.trino(own.port)
+    trino = cluster.trino(own)
 
     def is_active() -> bool:
         return cluster.place.client_address in network.devices()
@@ -62,7 +63,9 @@ def _duties(node: Node, own: settings.Settings) -> dict[str, Callable[[], Look]]
     duties: dict[str, Callable[[], Look]] = {"health": health.Health(node, health.of_trino(own, trino)).look}
     if own.has_live_catalogs:
         duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).look
-    if own.role == "coordinator":
+    if isinstance(own, settings.CoordinatorSettings):
+        if own.has_https:
+            duties |= Access(node, own, trino).duties()
         duties["scaling"] = Scaling(node.aws, trino, is_active).look
         if own.has_alluxio:
             duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())

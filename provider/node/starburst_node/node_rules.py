@@ -1,0 +1,25 @@
+"""The node's own access rules while Trino runs. A change of catalogs and a drain can write them at the same time."""
+
+import threading
+
+from starburst_node import paths
+from starburst_node.render import access
+from starburst_node.system import files
+
+FILE = paths.TRINO_ETC / access.NODE_RULES
+# It outlives a restart of the watch.
+REFUSING = paths.RUN / "refuses-queries"
+# Trino reads these rules every second.
+DELAY = 2
+_writing = threading.Lock()
+
+
+def let_manage_catalogs(user: str) -> None:
+    with _writing:
+        files.write(FILE, access.catalog_rules(user, takes_queries=not REFUSING.exists()), reader="presto")
+
+
+def refuse_queries() -> None:
+    """Trino checks this right only when a query begins, so running ones go on."""
+    files.write(REFUSING, "")
+    let_manage_catalogs(access.NOBODY)

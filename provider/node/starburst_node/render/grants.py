@@ -1,0 +1,102 @@
+"""From groups and grants to Trino's files.
+
+The first rule that matches decides. Source: Trino, "File-based access control".
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from starburst_node.errors import NodeError
+from starburst_node.render import properties
+from starburst_node.render.login import NODE_USER
+
+Rules = dict[str, Any]
+
+WRITE = ["SELECT", "INSERT", "UPDATE", "DELETE", "OWNERSHIP", "GRANT_SELECT"]
+PART = r'("(?:[^"]|"")+"|[^."]+)'
+ANY = ".*"
+# What Trino allows without rules.
+OPEN: Rules = {
+    "system_information": [{"allow": ["read"]}],
+    "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
+    "procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
+}
+# Clients list what they may see through these. Trino shows each user only their own part.
+FOR_EVERYBODY: Rules = {
+    "tables": [
+        {"catalog": "system", "schema": "jdbc|metadata", "privileges": ["SELECT"]},
+        {"catalog": "system", "schema": "runtime", "table": "queries", "privileges": ["SELECT"]},
+    ],
+    "procedures": [
+        {"catalog": "system", "schema": "builtin", "privileges": ["EXECUTE", "GRANT_EXECUTE"]},
+        {"catalog": "system", "schema": "runtime", "procedure": "kill_query", "privileges": ["EXECUTE"]},
+    ],
+}
+
+
+def literal(text: str) -> str:
+    """Returns the pattern that matches only this text, in Java as in Python."""
+    return re.sub(r"[!-/:-@\[-^`{-~ ]", r"\\\g<0>", text)
+
+
+def patterns(tables: str) -> list[str]:
+    """Returns the patterns for catalog, schema and table. Trino has all these names in lower case."""
+    found = re.fullmatch(rf"{PART}\.{PART}\.{PART}", tables.lower())
+    if not found:
+        raise NodeError(f"{tables} is not CATALOG.SCHEMA.TABLE")
+    return [
+        literal(part[1:-1].replace('""', '"')) if part[0] == '"' else ANY.join(map(literal, re.split(r"\*+", part)))
+        for part in found.groups()
+    ]
+
+
+def rules(grants: Iterable[Mapping[str, str]]) -> Rules:
+    """Denies all that the grants do not allow."""
+    made: Rules = {"catalogs": [], "schemas": [], "tables": [], "procedures": [], "queries": [{"allow": ["execute"]}]}
+    # Writers come first, so that a grant to read hides no grant to write.
+    for grant in sorted(grants, key=lambda grant: grant["allow"] != "write"):
+        _add(made, grant)
+    for section, more in FOR_EVERYBODY.items():
+        made[section] += more
+    # Trino allows this catalog last. A grant to read it would otherwise come first.
+    made["catalogs"].insert(0, {"catalog": "system", "allow": "all"})
+    return made
+
+
+def _add(made: Rules, grant: Mapping[str, str]) -> None:
+    catalog, schema, table = patterns(grant["tables"])
+    kind = "group" if "group" in grant else "user"
+    who = {kind: literal(grant[kind]), "catalog": catalog}
+    # A name such as orders$snapshots belongs to its table.
+    tables = {**who, "schema": schema, "table": rf"{table}(\$.*)?"}
+    if grant["allow"] != "write":
+        made["catalogs"].append({**who, "allow": "read-only"})
+        # These rules let every reader run ALTER TABLE EXECUTE, which can roll a table back. A row filter forbids it.
+        made["tables"].append({**tables, "privileges": ["SELECT"], "filter": "true"})
+        return
+    made["catalogs"].append({**who, "allow": "all"})
+    made["tables"].append({**tables, "privileges": WRITE})
+    if table == ANY:
+        made["schemas"].append({**who, "schema": schema, "owner": True})
+    if table == schema == ANY:
+        made["procedures"].append({**who, "privileges": ["EXECUTE"]})
+
+
+def with_node_user(of_users: Rules) -> Rules:
+    """Lets the node manage catalogs and warm a standby up, and lets nobody act as it. A missing section allows all."""
+    node = {"user": literal(NODE_USER)}
+    first: Rules = {
+        "queries": {**node, "allow": ["execute"]},
+        "tables": {**node, "catalog": "system", "schema": "runtime", "privileges": ["SELECT"]},
+        "impersonation": {"new_user": NODE_USER, "allow": False},
+    }
+    present = {name: [rule, *of_users[name]] for name, rule in first.items() if of_users.get(name) is not None}
+    catalogs = [{"allow": "all"}] if of_users.get("catalogs") is None else of_users["catalogs"]
+    return {**of_users, **present, "catalogs": [{**node, "allow": "owner"}, *catalogs]}
+
+
+def group_file(groups: Mapping[str, list[str]]) -> str:
+    return properties.lines(f"{name}:{','.join(members)}" for name, members in groups.items() if members)

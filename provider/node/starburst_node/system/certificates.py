@@ -1,0 +1,94 @@
+"""The coordinators' certificate, through the `openssl` command. No key is an argument of a process."""
+
+from __future__ import annotations
+
+import re
+import ssl
+import tempfile
+import time
+from pathlib import Path
+from secrets import token_hex
+
+from starburst_node.errors import NodeError
+from starburst_node.system import process
+from starburst_node.system.aws import Aws
+
+CERTIFICATE = re.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
+KEY = re.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
+DAY = 24 * 3600
+
+
+def keystore(pem: str, passphrase: str = "") -> str:
+    """Returns the chain and its key in the form that Trino reads."""
+    chain, key = CERTIFICATE.findall(pem), KEY.search(pem)
+    if not chain:
+        raise NodeError("it holds no certificate as PEM")
+    if not key:
+        raise NodeError("it holds no private key as PEM")
+    try:
+        plain = _openssl(key[0], "pkey", "-passin", "env:PASSPHRASE", passphrase=passphrase)
+    except process.ProcessError:
+        raise NodeError("its private key is damaged or has a passphrase") from None
+    try:
+        public_keys = [_openssl(certificate, "x509", "-noout", "-pubkey") for certificate in chain]
+    except process.ProcessError:
+        raise NodeError("one of its certificates is damaged") from None
+    own = _openssl(plain, "pkey", "-pubout")
+    if own not in public_keys:
+        raise NodeError("its private key belongs to another certificate")
+    chain.insert(0, chain.pop(public_keys.index(own)))
+    return "\n".join([*chain, plain])
+
+
+def flaw(pem: str, name: str) -> str:
+    """Returns why clients would refuse a certificate, or nothing."""
+    begins, ends = _validity(pem)
+    if ends < time.time():
+        return f"the certificate expired on {time.strftime('%Y-%m-%d', time.gmtime(ends))}"
+    if begins > time.time():
+        return "the certificate is not valid yet"
+    if name and not any(_matches(listed, name.lower().removesuffix(".")) for listed in _names(pem)):
+        return f"the certificate is not for {name}"
+    return ""
+
+
+def days_left(pem: str) -> int:
+    return int(_validity(pem)[1] - time.time()) // DAY
+
+
+def version_in_acm(aws: Aws, arn: str) -> str:
+    """Returns a text that changes with each renewal."""
+    about = aws.call("acm", "describe-certificate", 60, CertificateArn=arn)["Certificate"]
+    if about["Status"] != "ISSUED":
+        raise NodeError(f"the certificate has the status {about['Status']}")
+    return f"{arn} {about['Serial']}"
+
+
+def export(aws: Aws, arn: str) -> str:
+    passphrase = token_hex(32)
+    with tempfile.TemporaryDirectory() as private:
+        # Versions 1 and 2 of the command read bytes alike only from a file.
+        Path(private, "passphrase").write_text(passphrase)
+        options = ("--passphrase", f"fileb://{private}/passphrase")
+        answer = aws.call("acm", "export-certificate", 60, *options, CertificateArn=arn)
+    return keystore(
+        "\n".join(answer.get(part, "") for part in ("Certificate", "CertificateChain", "PrivateKey")), passphrase
+    )
+
+
+def _validity(pem: str) -> tuple[float, float]:
+    dates = dict(line.split("=") for line in _openssl(pem, "x509", "-noout", "-dates").splitlines())
+    return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
+
+
+def _names(pem: str) -> list[str]:
+    """Clients no longer look at the common name."""
+    return re.findall(r"DNS:([^,\s]+)", _openssl(pem, "x509", "-noout", "-ext", "subjectAltName"))
+
+
+def _matches(listed: str, name: str) -> bool:
+    return listed.lower() in (name, f"*.{name.partition('.')[2]}")
+
+
+def _openssl(stdin: str, *arguments: str, passphrase: str = "") -> str:
+    return process.run("openssl", *arguments, stdin=stdin, environment={"PASSPHRASE": passphrase})

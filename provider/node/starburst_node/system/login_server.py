@@ -1,0 +1,50 @@
+"""Requests to the login server. They verify its certificate, and follow no redirect."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import ssl
+from collections.abc import Mapping
+from contextlib import closing
+from urllib.parse import urlsplit
+
+from starburst_node import paths
+from starburst_node.errors import NodeError
+
+TIMEOUT = 10
+LARGEST_ANSWER = 2**20
+REQUIRED = ("authorization_endpoint", "token_endpoint", "jwks_uri")
+
+
+def metadata(issuer: str) -> dict[str, str]:
+    """Returns what the server says of itself. Source: OpenID Connect Discovery 1.0, section 4."""
+    status, body = ask(f"{issuer.removesuffix('/')}/.well-known/openid-configuration")
+    try:
+        said = {name: value for name, value in json.loads(body).items() if isinstance(value, str)}
+    except (ValueError, AttributeError):
+        said = {}
+    if status != 200 or not all(said.get(name, "").startswith("https://") for name in REQUIRED):
+        raise NodeError(f"the login server has no metadata of OpenID Connect there (status {status})")
+    if said.get("issuer") != issuer:
+        raise NodeError(f"the login server calls itself {said.get('issuer')}")
+    return said
+
+
+def ask(url: str, form: bytes | None = None, headers: Mapping[str, str] | None = None) -> tuple[int, bytes]:
+    parts = urlsplit(url)
+    context = ssl.create_default_context()
+    if paths.TRUSTED.exists():
+        context.load_verify_locations(paths.TRUSTED)
+    try:
+        with closing(http.client.HTTPSConnection(parts.netloc, timeout=TIMEOUT, context=context)) as connection:
+            target = f"{parts.path}?{parts.query}".removesuffix("?")
+            all_headers = {"Accept": "application/json", **(headers or {})}
+            connection.request("GET" if form is None else "POST", target, form, all_headers)
+            answer = connection.getresponse()
+            return answer.status, answer.read(LARGEST_ANSWER)
+    except ssl.SSLCertVerificationError as error:
+        hint = "see network.trustedCertificatesSecretArn"
+        raise NodeError(f"the certificate of {parts.netloc} is refused ({error.verify_message}): {hint}") from None
+    except (OSError, http.client.HTTPException) as error:
+        raise NodeError(f"{parts.netloc} does not answer: {error}") from None

@@ -1,0 +1,43 @@
+"""Certificate authorities that a node trusts beside the public ones."""
+
+from __future__ import annotations
+
+import shutil
+
+from starburst_node import paths
+from starburst_node.errors import NodeError
+from starburst_node.render import properties
+from starburst_node.settings import Settings
+from starburst_node.system import certificates, files, machine, process, secrets, waiting
+from starburst_node.system.aws import Aws
+
+INPUT = "network.trustedCertificatesSecretArn"
+STORE = paths.HOME / "trusted.jks"
+# Java's own. The store holds nothing secret.
+STORE_PASSWORD = "changeit"
+
+
+def fetch(aws: Aws, settings: Settings) -> list[str]:
+    """Returns the certificates, and writes them to `paths.TRUSTED`."""
+    if not settings.trusted:
+        return []
+    found = certificates.CERTIFICATE.findall(waiting.retry(lambda: secrets.read(aws, settings.trusted), 30))
+    if not found:
+        raise NodeError(f"{INPUT}: it holds no certificate as PEM")
+    files.write(paths.TRUSTED, properties.lines(found))
+    return found
+
+
+def java_options(aws: Aws, settings: Settings, java: int) -> list[str]:
+    """Returns the options with which Java trusts them too."""
+    if not (found := fetch(aws, settings)):
+        return []
+    home = machine.java_home(java)
+    shutil.copyfile(home / "lib/security/cacerts", STORE)
+    for number, certificate in enumerate(found, 1):
+        store = ("-keystore", str(STORE), "-storepass", STORE_PASSWORD, "-alias", f"of-input-{number}")
+        try:
+            process.run(home / "bin/keytool", "-importcert", "-noprompt", *store, stdin=certificate)
+        except process.ProcessError:
+            raise NodeError(f"{INPUT}: certificate {number} is damaged") from None
+    return [f"-Djavax.net.ssl.trustStore={STORE}", f"-Djavax.net.ssl.trustStorePassword={STORE_PASSWORD}"]

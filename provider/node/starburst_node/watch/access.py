@@ -1,0 +1,97 @@
+"""The duties of a coordinator with HTTPS: take changed and rotated access settings while Trino runs."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+
+from starburst_node import relay
+from starburst_node.access_files import OIDC, AccessFiles
+from starburst_node.access_list import AccessList
+from starburst_node.errors import NodeError
+from starburst_node.node import Node
+from starburst_node.paths import TRINO_ETC
+from starburst_node.render import login, properties
+from starburst_node.settings import CoordinatorSettings
+from starburst_node.system import certificates, files, machine
+from starburst_node.system.trino import Trino
+from starburst_node.watch.duty import Look
+
+TAG = "starburst:access"
+READ_SECONDS = 15
+# The stack gives the role its permissions together with the list, and IAM takes some seconds.
+PERMISSION_SECONDS = 30
+PUBLISH_SECONDS = 300
+CONFIG = TRINO_ETC / "config.properties"
+
+
+class Access:
+    def __init__(self, node: Node, settings: CoordinatorSettings, trino: Trino) -> None:
+        self._node = node
+        self._settings = settings
+        self._trino = trino
+        self._files = AccessFiles(node, settings, trino.engine, trino.shared_secret)
+        self._listed: AccessList | None = None
+        self._changed_at = 0.0
+        self._reported = ""
+        self._group = ""
+        # Why people cannot log in yet. None until the login server was asked.
+        self._without_oidc: str | None = None if self._awaits_oidc() else ""
+
+    def duties(self) -> dict[str, Callable[[], Look]]:
+        duties = {"access": self.take_list, "certificate": self.publish_days_left}
+        if self._settings.internal_tls:
+            duties["addresses"] = self.follow_addresses
+        if self._awaits_oidc():
+            duties["login"] = self.switch_oidc_on
+        return duties
+
+    def take_list(self) -> Look:
+        listed = self._files.read_list()
+        if listed != self._listed:
+            self._listed, self._changed_at = listed, time.monotonic()
+        problems = self._files.take(listed) + ([self._without_oidc] if self._without_oidc else [])
+        is_new = time.monotonic() - self._changed_at < PERMISSION_SECONDS
+        if is_new and (problems or self._without_oidc is None):
+            return Look(problems, "try again before a problem is reported", 5)
+        said = ";".join(problem.replace(";", ",") for problem in problems)
+        report = f"{listed.revision}: {said}".removesuffix(": ")
+        if report != self._reported:
+            # The plugin takes the tag to mean that Trino has read the files.
+            time.sleep(login.REFRESH_SECONDS + 1)
+            self._node.aws.tag(TAG, report)
+            self._reported = report
+        return Look(f"revision {listed.revision}", said or "Trino has all access settings", READ_SECONDS)
+
+    def follow_addresses(self) -> Look:
+        self._files.write_keystore()
+        return Look("the addresses of this node", "keep the certificate for other nodes valid for all of them", 1)
+
+    def publish_days_left(self) -> Look:
+        if not self._listed or self._listed.publishes != "yes":
+            return Look("no metrics and no alarms", "publish nothing", READ_SECONDS)
+        self._group = self._group or self._node.aws.own_group().name
+        days = certificates.days_left(self._files.good.certificate)
+        self._node.aws.publish_certificate_days(self._group, days)
+        return Look(f"{days} days left", "publish them", PUBLISH_SECONDS)
+
+    def switch_oidc_on(self) -> Look:
+        """Trino takes the login server's addresses only when it starts."""
+        if not self._awaits_oidc():
+            return Look("the login server's metadata", "people can log in", 3600)
+        try:
+            self._files.discover()
+        except NodeError as error:
+            self._without_oidc = f"{OIDC}.issuer: {error}"
+            return Look(self._without_oidc, "only passwords work", READ_SECONDS)
+        if self._trino.counts().running:
+            self._without_oidc = f"{OIDC}.issuer: people can log in after the next moment without a query"
+            return Look("running queries", "wait with the restart", 1)
+        config = login.config(self._settings, self._trino.shared_secret, self._files.metadata, relay.prepare())
+        files.write(CONFIG, properties.replaced(login.without_login(files.read(CONFIG)), config), reader="presto")
+        machine.restart("presto")
+        self._without_oidc = ""
+        return Look("the login server answers", "restart Trino with its addresses", 1)
+
+    def _awaits_oidc(self) -> bool:
+        return bool(self._settings.oidc_issuer) and f"{login.OAUTH}.issuer" not in properties.read(files.read(CONFIG))

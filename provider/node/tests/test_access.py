@@ -1,0 +1,129 @@
+"""Certificate, passwords and rules on a coordinator: what is taken, and what stays after a fault."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+from dataclasses import replace
+from unittest import mock
+
+from starburst_node import releases
+from starburst_node.access_files import AccessFiles
+from starburst_node.access_list import AccessList
+from starburst_node.errors import NodeError
+from starburst_node.node import Cluster
+from starburst_node.render import login
+from starburst_node.system import certificates, sealed
+from starburst_node.system.trino import Counts
+from starburst_node.watch.leaving import PATIENCE, Coordinator
+from tests.world import COORDINATOR, PLACE, OnNode
+
+NAME = "trino.corp.example"
+SECURED = replace(COORDINATOR, access_list="list", login=True, rules=True)
+USERS = json.dumps({user: {"passwordSecretArn": user} for user in ("ada", "ben")})
+LISTED = AccessList(name=NAME, certificate_secret="tls", passwords=USERS)
+
+
+def certificate(name: str = NAME) -> str:
+    """Returns a key and its certificate, which is valid for 30 days."""
+    key = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "-")
+    about = ("-days", "30", "-subj", "/CN=test", "-addext", f"subjectAltName=DNS:{name}")
+    return subprocess.run(["openssl", "req", "-x509", *key, *about], capture_output=True, text=True, check=True).stdout
+
+
+class Certificates(OnNode):
+    def test_the_order_in_a_secret_does_not_matter(self) -> None:
+        own, (other,) = certificate(), certificates.CERTIFICATE.findall(certificate("authority.example"))
+        self.assertEqual(certificates.flaw(certificates.keystore(f"{other}\r\n{own}"), NAME), "")
+
+    def test_a_key_must_be_there_and_belong_to_the_certificate(self) -> None:
+        (alone,), (key,) = certificates.CERTIFICATE.findall(certificate()), certificates.KEY.findall(certificate())
+        for pem, reason in [(key, "no certificate"), (alone, "no private key"), (alone + key, "another certificate")]:
+            self.assertRaisesRegex(NodeError, reason, certificates.keystore, pem)
+
+    def test_a_wildcard_stands_for_one_label(self) -> None:
+        pem = certificates.keystore(certificate("*.corp.example"))
+        names = ["Trino.corp.example.", "a.trino.corp.example", "corp.example"]
+        self.assertEqual([not certificates.flaw(pem, name) for name in names], [True, False, False])
+
+    def test_days_are_counted_to_its_end(self) -> None:
+        pem = certificates.keystore(certificate())
+        self.assertIn(certificates.days_left(pem), (29, 30))
+        self.patch("starburst_node.system.certificates.time.time", return_value=2**33)
+        self.assertIn("expired on", certificates.flaw(pem, NAME))
+
+
+class LastGoodValues(OnNode):
+    def setUp(self) -> None:
+        super().setUp()
+        self.secrets: dict[str, str | NodeError] = {"tls": certificate(), "ada": "one", "ben": "two"}
+        self.patch("starburst_node.system.secrets.read", side_effect=self.read)
+        self.patch("pwd.getpwnam").return_value.pw_gid = os.getgid()
+        self.patch("starburst_node.access_files.AccessFiles._has_rules_of_folder", return_value=False)
+        places = ["access_files.KEYSTORE", "access_files.SAVED"]
+        for name in [*places, "render.login.PASSWORDS", "render.login.GROUPS", "render.login.RULES"]:
+            self.patch(f"starburst_node.{name}", new=self.home / name.rpartition(".")[2])
+        self.files = self.start()
+        self.assertEqual(self.files.take(LISTED), [])
+
+    def read(self, _aws: object, reference: str, _key: str) -> str:
+        value = self.secrets[reference]
+        if isinstance(value, NodeError):
+            raise value
+        return value
+
+    def start(self) -> AccessFiles:
+        return AccessFiles(self.node, SECURED, releases.trino(483), "shared")
+
+    def users(self) -> list[str]:
+        return [line.partition(":")[0] for line in login.PASSWORDS.read_text().splitlines()]
+
+    def test_a_wrong_certificate_stops_no_other_change_and_no_later_boot(self) -> None:
+        served = (self.home / "KEYSTORE").read_text()
+        (self.home / "KEYSTORE").unlink()
+        self.secrets["tls"] = certificate("other.example")
+        problems = self.start().take(replace(LISTED, passwords=json.dumps({"ada": {"passwordSecretArn": "ada"}})))
+        self.assertEqual(problems, [f"presto.https.certificateSecretArn: the certificate is not for {NAME}"])
+        self.assertEqual(((self.home / "KEYSTORE").read_text(), self.users()), (served, ["ada", login.NODE_USER]))
+
+    def test_a_password_outlives_an_outage_but_not_its_secret(self) -> None:
+        self.secrets["ada"] = NodeError("An error occurred (ThrottlingException) when calling")
+        self.secrets["ben"] = NodeError("An error occurred (ResourceNotFoundException) when calling")
+        problems = [problem.removeprefix("presto.authentication.passwords.") for problem in self.files.take(LISTED)]
+        self.assertEqual(
+            problems, ["ada: its secret cannot be read: ThrottlingException", "ben: its secret does not exist"]
+        )
+        self.assertEqual(self.users(), ["ada", login.NODE_USER])
+
+    def test_rules_that_trino_refuses_are_checked_once(self) -> None:
+        before = login.RULES.read_text()
+        self.patch("starburst_node.access_files.Downloads").return_value.text.return_value = "{}"
+        check = self.patch("starburst_node.system.rules_check.refusal", return_value="no")
+        for _ in range(2):
+            problems = self.files.take(replace(LISTED, rules="s3://bucket/rules.json"))
+            self.assertEqual(problems, ["presto.accessControl.rules: Trino refuses the rules: no"])
+        self.assertEqual((check.call_count, login.RULES.read_text()), (1, before))
+
+    def test_a_first_boot_with_wrong_grants_allows_no_table(self) -> None:
+        (self.home / "SAVED").unlink()
+        self.assertEqual(len(self.start().take(replace(LISTED, grants="[{}]"))), 1)
+        self.assertEqual({rule["catalog"] for rule in json.loads(login.RULES.read_text())["tables"]}, {"system"})
+
+    def test_the_saved_values_need_the_key_of_the_stack(self) -> None:
+        self.assertIn("PRIVATE KEY", sealed.read(self.home / "SAVED", "shared"))
+        self.assertEqual(sealed.read(self.home / "SAVED", "another"), "")
+        self.assertNotIn("PRIVATE KEY", (self.home / "SAVED").read_text())
+
+
+class DrainOverHttps(OnNode):
+    def test_queries_are_refused_only_if_no_quiet_moment_comes(self) -> None:
+        clock = self.patch("starburst_node.watch.leaving.time").monotonic
+        refuse = self.patch("starburst_node.node_rules.refuse_queries")
+        clock.return_value, trino, seen = 0, mock.Mock(), []
+        cluster = Cluster(PLACE, releases.trino(483), [], has_keys=False)
+        coordinator = Coordinator(self.node, SECURED, cluster, trino, self.home)
+        for now, submitted in [(1, 1), (4, 1), (5, 2), (PATIENCE, 3), (PATIENCE + 5, 4)]:
+            clock.return_value, trino.counts.return_value = now, Counts(submitted, 0)
+            seen.append((coordinator.see().unused_for, refuse.call_count))
+        self.assertEqual(seen, [(0, 0), (3, 0), (0, 0), (0, 1), (3, 1)])
