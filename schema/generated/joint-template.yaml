@@ -16,6 +16,7 @@ Metadata:
           - Subnet
           - SecurityGroups
           - SelectedSubnetAutoAssignsPublicIp
+          - TrustedCertificates
       - Label: {"default":"The nodes: how many, of which type, and how they are replaced."}
         Parameters:
           - WorkersCount
@@ -51,6 +52,7 @@ Metadata:
       - Label: {"default":"The query engine: ports, access, configuration, distribution."}
         Parameters:
           - PrestoHttpPort
+          - InternalTls
           - AllowExternalAccessOnHttp
           - ExternalAccessCidrs
           - AdditionalCoordinatorConfigurationURI
@@ -69,6 +71,28 @@ Metadata:
         Parameters:
           - PrestoHttpsPort
           - PrestoHttpsCertificateSecretArn
+          - CertificateArn
+      - Label: {"default":"The name of the cluster."}
+        Parameters:
+          - DnsName
+          - HostedZoneId
+      - Label: {"default":"The login: OpenID Connect for people, passwords for programs."}
+        Parameters:
+          - PasswordUsers
+      - Label: {"default":"The login by OpenID Connect."}
+        Parameters:
+          - OidcIssuer
+          - OidcClientId
+          - OidcSecretArn
+          - OidcPrincipal
+          - OidcScopes
+          - OidcUserinfo
+      - Label: {"default":"Who may do what."}
+        Parameters:
+          - UserGroups
+          - Grants
+          - AccessRulesURI
+          - AccessRulesSha256
       - Label: {"default":"The cache: mode, root mount, properties, storage, distribution."}
         Parameters:
           - AlluxioMode
@@ -92,6 +116,7 @@ Metadata:
           - ExternalRdbmsMetastorePassword
           - ExternalRdbmsMetastorePasswordSecretArn
           - ExternalRdbmsMetastoreDatabaseName
+          - MetastoreTls
           - MySqlDownloadUrl
           - MySqlDriverSha256
           - GlueDatabases
@@ -108,6 +133,9 @@ Metadata:
           - EnableCloudWatchMetrics
           - LogRetentionDays
           - AlarmTopic
+      - Label: {"default":"A record of each query, in a log group that outlives the stack."}
+        Parameters:
+          - QueryLogDays
       - Label: {"default":"Apache Superset."}
         Parameters:
           - LaunchSuperset
@@ -167,7 +195,7 @@ Metadata:
           - OnDrainTimeout
           - SecretsRevision
           - MetastoreSecretsRevision
-          - CertificateRevision
+          - AccessRevision
           - OptionsRevision
           - ResourceTypes
 
@@ -187,6 +215,13 @@ Parameters:
   SelectedSubnetAutoAssignsPublicIp:
     Description: >-
       `yes` where the subnet gives its nodes public addresses.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  TrustedCertificates:
+    Description: >-
+      ARN of a Secrets Manager secret with certificate authorities as PEM, such as that of Amazon RDS in your region.
+      Trino, the metastore and Superset trust them beside the public ones. By default: only the public ones.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
@@ -349,16 +384,123 @@ Parameters:
     Type: "Number"
   PrestoHttpsPort:
     Description: >-
-      HTTPS port of the coordinators, 1 to 65535; without effect until `PrestoHttpsCertificateSecretArn` is given.
+      HTTPS port of the coordinators, 1 to 65535; without effect until there is a certificate. With `InternalTls`
+      workers use it too, and a change restarts the cluster.
     Default: 8443
     MaxValue: 65535
     MinValue: 1
     Type: "Number"
   PrestoHttpsCertificateSecretArn:
     Description: >-
-      ARN of the Secrets Manager secret that holds certificate chain and private key as PEM. By default: no HTTPS.
+      ARN of the Secrets Manager secret that holds certificate chain and private key as PEM. Switching HTTPS on or off
+      replaces the coordinators. By default: no HTTPS, unless `CertificateArn` is given.
     AllowedPattern: ".*"
     Default: ""
+    Type: "String"
+  CertificateArn:
+    Description: >-
+      ARN of a certificate of AWS Certificate Manager that can be exported, in place of a secret. Coordinators take
+      each renewal. Switching HTTPS on or off replaces them. By default: none.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  DnsName:
+    Description: >-
+      The name by which clients reach the cluster. `coordinatorUrl` shows it, and the certificate must be valid for
+      it. With a login, another name replaces the Superset node. By default: clients use the IP address.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  HostedZoneId:
+    Description: >-
+      The hosted zone of Route 53 in which the stack points the name at `coordinatorAddress`. By default: you create
+      the record.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  OidcIssuer:
+    Description: >-
+      Issuer of the OpenID Connect server at which people log in, exactly as that server writes it. By default: no
+      login by OpenID Connect.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  OidcClientId:
+    Description: >-
+      Id of the cluster's client at the login server. Its redirect URI is `coordinatorUrl` followed by
+      `/oauth2/callback`. It is required for a login by OpenID Connect.
+    AllowedPattern: ".*"
+    Default: ""
+    MaxLength: 255
+    Type: "String"
+  OidcSecretArn:
+    Description: >-
+      ARN of a Secrets Manager secret with the client's secret: its text, the key `client_secret` of a JSON secret, or
+      the key in `ARN:key::`. It is required for a login by OpenID Connect.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  OidcPrincipal:
+    Description: >-
+      The claim that is a person's user name in Trino, such as `email`. Choose one that people cannot change
+      themselves.
+    AllowedPattern: ".*"
+    Default: "sub"
+    MaxLength: 128
+    Type: "String"
+  OidcScopes:
+    Description: >-
+      Up to 10 scopes that Trino asks for. With `offline_access` it renews tokens. By default: `openid`, with `email`
+      or `profile` if the principal field is `email` or `preferred_username`.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  OidcUserinfo:
+    Description: >-
+      Whether Trino asks the login server about each access token. Otherwise the token must be a JWT, which Trino
+      checks itself.
+    AllowedValues: ["yes","no"]
+    Default: "yes"
+    Type: "String"
+  PasswordUsers:
+    Description: >-
+      Users who log in by password, by name. Switching the login on or off replaces the coordinators. By default:
+      none.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  UserGroups:
+    Description: >-
+      The user names of each group's members, by the name of the group. By default: no groups.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  Grants:
+    Description: >-
+      Who may read or write which tables. All else is denied, and users see only their own queries. By default:
+      everybody who logs in may read and write everything, unless there are rules.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  AccessRulesURI:
+    Description: >-
+      A JSON file of Trino's system access control rules, in place of grants, such as for row filters and column
+      masks: an `s3://` URI, or a local file, which the provider uploads. By default: none.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  AccessRulesSha256:
+    Description: >-
+      SHA-256 of the file at the `s3://` URI in `AccessRulesURI`, in hexadecimal. Nodes refuse a file with another
+      one. By default: nodes check only files that the provider uploads.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  InternalTls:
+    Description: >-
+      Whether Trino encrypts the traffic between its nodes. It needs a certificate and `DnsName`.
+    AllowedValues: ["yes","no"]
+    Default: "no"
     Type: "String"
   AllowExternalAccessOnHttp:
     Description: >-
@@ -574,6 +716,14 @@ Parameters:
     Default: ""
     MaxLength: 64
     Type: "String"
+  MetastoreTls:
+    Description: >-
+      TLS to the database. `verify` demands it and checks the certificate and the host name; see
+      `TrustedCertificates`. `require` demands it and checks nothing. `off` uses none. By default: TLS without checks,
+      if the server offers it.
+    AllowedValues: ["verify","require","off"]
+    Default: ""
+    Type: "String"
   MySqlDownloadUrl:
     Description: >-
       URI of the MySQL JDBC driver, for `mysql` only. By default: a public one.
@@ -658,6 +808,13 @@ Parameters:
     Description: >-
       ARN of the SNS topic that gets the alarms of the cluster. By default: no alarm is sent.
     AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  QueryLogDays:
+    Description: >-
+      How many days CloudWatch keeps the record of a query; one of the values of `LogRetentionDays`. Switching the log
+      on or off replaces the coordinators. By default: no query log.
+    AllowedPattern: "[0-9]*"
     Default: ""
     Type: "String"
   LaunchSuperset:
@@ -814,8 +971,8 @@ Parameters:
     Type: "String"
   AlluxioWebPorts:
     Description: >-
-      `open`, or `closed` to all but the nodes: the ports show every property that Alluxio does not know as a
-      credential.
+      `open`, or `closed` to all but the nodes: the ports have no login, and show every property that Alluxio does not
+      know as a credential.
     Default: "open"
     Type: "String"
   CatalogManagement:
@@ -932,9 +1089,10 @@ Parameters:
       The same for the password of the metastore's database.
     Default: ""
     Type: "String"
-  CertificateRevision:
+  AccessRevision:
     Description: >-
-      The same for the certificate: version id of its secret.
+      A counter that changes with certificate, users, groups and rules; coordinators say in a tag which one they have
+      taken.
     Default: ""
     Type: "String"
   OptionsRevision:
@@ -978,11 +1136,11 @@ Mappings:
           python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-          echo '9415d6d5515216bc7fe0f95eb3e917aa3595c843df8c58185a4ead10e8cb083f  node.sh' | sha256sum -c --status && exec bash node.sh boot
+          echo 'ac18f121ebb158278521da1d077c42d0a9a327f151099092bd256d6dc8423f96  node.sh' | sha256sum -c --status && exec bash node.sh boot
         }
         for _ in {1..60}; do
           start PackedNodeScript4{A..C}
-          start NodeScript4{A..H}
+          start NodeScript4{A..K}
           sleep $((RANDOM % 20))
         done
         instance=$(metadata ": $token" meta-data/instance-id)
@@ -1102,7 +1260,18 @@ Conditions:
   KnowsAddress: {Fn::Not: [{Fn::Equals: [{Ref: ClientAddress}, ""]}]}
   HasAlluxioAddress: {Fn::And: [{Condition: Full}, {Fn::Equals: [{Ref: AlluxioMode}, cluster]}]}
   ShowsAlluxio: {Fn::Equals: [{Ref: AlluxioWebPorts}, open]}
-  HasHttps: {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}
+  HasAcmCertificate: {Fn::Not: [{Fn::Equals: [{Ref: CertificateArn}, ""]}]}
+  HasHttps: {Fn::Or: [{Condition: HasAcmCertificate}, {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}]}
+  HasInternalTls: {Fn::Equals: [{Ref: InternalTls}, "yes"]}
+  HasName: {Fn::Not: [{Fn::Equals: [{Ref: DnsName}, ""]}]}
+  HasDnsRecord: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: HostedZoneId}, ""]}]}]}
+  HasLogin: {Fn::Not: [{Fn::And: [{Fn::Equals: [{Ref: OidcIssuer}, ""]}, {Fn::Equals: [{Ref: PasswordUsers}, ""]}]}]}
+  HasRules:
+    Fn::Or:
+      - {Condition: HasLogin}
+      - Fn::Not:
+          - Fn::And: [{Fn::Equals: [{Ref: UserGroups}, ""]}, {Fn::Equals: [{Ref: Grants}, ""]}, {Fn::Equals: [{Ref: AccessRulesURI}, ""]}]
+  SupersetLogsIn: {Fn::And: [{Condition: HasSuperset}, {Condition: HasLogin}]}
   IsOpen: {Fn::Equals: [{Ref: AllowExternalAccessOnHttp}, "yes"]}
   HasPublicAddress: {Fn::And: [{Condition: Full}, {Condition: IsOpen}, {Fn::Equals: [{Ref: SelectedSubnetAutoAssignsPublicIp}, "yes"]}]}
 
@@ -1124,6 +1293,10 @@ Conditions:
   # Monitoring
   HasMetrics: {Fn::Equals: [{Ref: EnableCloudWatchMetrics}, "yes"]}
   HasAlarms: {Fn::Not: [{Fn::Equals: [{Ref: AlarmTopic}, ""]}]}
+  HasQueryLog: {Fn::Not: [{Fn::Equals: [{Ref: QueryLogDays}, ""]}]}
+  HasCertificateAlarm: {Fn::And: [{Condition: HasHttps}, {Condition: HasAlarms}]}
+  WatchesCertificate: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: HasMetrics}]}
+  CoordinatorsPublish: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: Scales}]}
 
 Resources:
   # VPC endpoints, so that nodes without public addresses reach AWS. Private DNS leads everyone in the VPC to them, so their
@@ -1350,9 +1523,28 @@ Resources:
                   - HasPasswords
                   - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: PropertyPasswords}}
                   - {Ref: AWS::NoValue}
-              # Say how many workers the queries need
               - Fn::If:
-                  - Scales
+                  - HasHttps
+                  - Effect: Allow
+                    Action: secretsmanager:GetSecretValue
+                    Resource: [{Ref: AccessList}, {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, {Ref: AWS::NoValue}]}]
+                  - {Ref: AWS::NoValue}
+              # This call returns only the secrets that the role may read one by one
+              - Fn::If:
+                  - HasLogin
+                  - {Effect: Allow, Action: secretsmanager:BatchGetSecretValue, Resource: "*"}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
+                  - HasAcmCertificate
+                  - {Effect: Allow, Action: [acm:DescribeCertificate, acm:ExportCertificate], Resource: {Ref: CertificateArn}}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
+                  - HasQueryLog
+                  - {Effect: Allow, Action: [logs:CreateLogStream, logs:PutLogEvents], Resource: {Fn::GetAtt: [QueryLog, Arn]}}
+                  - {Ref: AWS::NoValue}
+              # Say how many workers the queries need, and how long the certificate lasts
+              - Fn::If:
+                  - CoordinatorsPublish
                   - Effect: Allow
                     Action: cloudwatch:PutMetricData
                     Resource: "*"
@@ -1468,8 +1660,12 @@ Resources:
             Statement:
               - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SupersetPassword}}
               - Fn::If:
+                  - SupersetLogsIn
+                  - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SupersetLogin}}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
                   - SupersetReadsAny
-                  - {Effect: Allow, Action: s3:GetObject, Resource: {Ref: SupersetReads}}
+                  - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: SupersetReads}}
                   - {Ref: AWS::NoValue}
   SupersetProfile:
     Type: AWS::IAM::InstanceProfile
@@ -1511,7 +1707,7 @@ Resources:
             Resource: "*"
             Condition:
               StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}
-              ForAllValues:StringEquals: {aws:TagKeys: ["starburst:status", "starburst:catalogs"]}
+              ForAllValues:StringEquals: {aws:TagKeys: ["starburst:status", "starburst:catalogs", "starburst:access"]}
           - Effect: Allow
             Action: [logs:CreateLogStream, logs:PutLogEvents]
             Resource: {Fn::GetAtt: [LogGroup, Arn]}
@@ -1787,6 +1983,7 @@ Resources:
                     metrics=${EnableCloudWatchMetrics}
                     session_manager=${SessionManager}
                     mirror=${PackageMirror}
+                    trusted=${TrustedCertificates}
                     count=${HACoordinatorsCount}
                     port=${PrestoHttpPort}
                     version=${PrestoVersion}
@@ -1820,11 +2017,23 @@ Resources:
                     passwords=${Passwords}
                     passwords_revision=${PasswordsRevision}
                     https_port=${PrestoHttpsPort}
-                    certificate=${PrestoHttpsCertificateSecretArn}
-                    certificate_revision=${CertificateRevision}
+                    internal_tls=${InternalTls}
+                    access_list=${Secured}
+                    login=${Login}
+                    rules=${Rules}
+                    oidc_issuer=${OidcIssuer}
+                    oidc_client=${OidcClientId}
+                    oidc_principal=${OidcPrincipal}
+                    oidc_scopes=${OidcScopes}
+                    oidc_userinfo=${OidcUserinfo}
+                    query_log=${Queries}
                   - NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
                     Passwords: {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, ""]}
                     List: {Fn::If: [IsLive, {Ref: CatalogList}, {Ref: CatalogFiles}]}
+                    Secured: {Fn::If: [HasHttps, {Ref: AccessList}, ""]}
+                    Login: {Fn::If: [HasLogin, "yes", ""]}
+                    Rules: {Fn::If: [HasRules, "yes", ""]}
+                    Queries: {Fn::If: [HasQueryLog, {Ref: QueryLog}, ""]}
   # One tag lists interface and volume of each slot. Another one names what nodes need for as long as they drain, each other and
   # their ways to AWS: what a resource refers to comes before it and goes after it.
   # A new coordinator needs a free slot, so an old one goes before its successor comes, which is waited for as long as the
@@ -1927,6 +2136,7 @@ Resources:
                     metrics=${EnableCloudWatchMetrics}
                     session_manager=${SessionManager}
                     mirror=${PackageMirror}
+                    trusted=${TrustedCertificates}
                     count=${HACoordinatorsCount}
                     port=${PrestoHttpPort}
                     version=${PrestoVersion}
@@ -1959,6 +2169,8 @@ Resources:
                     catalogs=${List}
                     passwords=${Passwords}
                     passwords_revision=${PasswordsRevision}
+                    https_port=${TlsPort}
+                    internal_tls=${InternalTls}
                     storage=${AlluxioStorageMedium}
                     storage_percent=${AlluxioStoragePercent}
                     volume=${WorkerMountVolume}
@@ -1968,6 +2180,7 @@ Resources:
                     NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
                     Passwords: {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, ""]}
                     List: {Fn::If: [IsDynamic, {Ref: CatalogList}, {Ref: CatalogFiles}]}
+                    TlsPort: {Fn::If: [HasInternalTls, {Ref: PrestoHttpsPort}, ""]}
   # After the coordinators: a worker's boot ends when coordinator and master know it, and its drain needs both.
   Workers:
     Type: AWS::AutoScaling::AutoScalingGroup
@@ -2207,11 +2420,13 @@ Resources:
                     metrics=${EnableCloudWatchMetrics}
                     session_manager=${SessionManager}
                     mirror=${PackageMirror}
+                    trusted=${TrustedCertificates}
                     metastore=${MetastoreType}
                     host=${ExternalMetastoreHost}
                     port=${ExternalMetastorePort}
                     user=${ExternalRdbmsMetastoreUserName}
                     database=${ExternalRdbmsMetastoreDatabaseName}
+                    tls=${MetastoreTls}
                     password_secret=${PasswordArn}
                     password_revision=${MetastoreSecretsRevision}
                     driver=${MySqlDownloadUrl}
@@ -2284,7 +2499,8 @@ Resources:
             Fn::Join:
               - ""
               - - {Fn::FindInMap: [Node, User, Data]}
-                - Fn::Sub: |
+                - Fn::Sub:
+                  - |
                     role=superset
                     resource=Superset
                     stack=${AWS::StackName}
@@ -2292,10 +2508,15 @@ Resources:
                     metrics=${EnableCloudWatchMetrics}
                     session_manager=${SessionManager}
                     mirror=${PackageMirror}
+                    trusted=${TrustedCertificates}
                     superset_sha256=${SupersetPackageSha256}
                     port=${PrestoHttpPort}
                     metastore=${MetastoreType}
                     password_secret=${SupersetPassword}
+                    login_secret=${Login}
+                    https=${Https}
+                  - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
+                    Https: {Fn::If: [SupersetLogsIn, {Fn::Sub: "${DnsName}:${PrestoHttpsPort}"}, ""]}
   Superset:
     Type: AWS::AutoScaling::AutoScalingGroup
     Condition: HasSuperset
@@ -2320,6 +2541,68 @@ Resources:
               - ","
               - - {Fn::If: [Full, {Ref: SupersetSlot}, "-"]}
                 - {Fn::If: [HasSupersetVolume, {Ref: SupersetVolume}, "-"]}
+
+  # The name, the login and the query log.
+  DnsRecord:
+    Type: AWS::Route53::RecordSet
+    Condition: HasDnsRecord
+    Properties:
+      HostedZoneId: {Ref: HostedZoneId}
+      Name: {Ref: DnsName}
+      Type: A
+      TTL: "60"
+      ResourceRecords: [{Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}]
+  # Coordinators read it while Trino runs (access_list.py of the node program), so a change of it replaces no node.
+  AccessList:
+    Type: AWS::SecretsManager::Secret
+    Condition: HasHttps
+    Properties:
+      SecretString:
+        Fn::Sub:
+          - |
+            revision=${AccessRevision}
+            name=${DnsName}
+            certificate_secret=${PrestoHttpsCertificateSecretArn}
+            certificate=${CertificateArn}
+            passwords=${PasswordUsers}
+            client_secret=${OidcSecretArn}
+            superset_secret=${Login}
+            groups=${UserGroups}
+            grants=${Grants}
+            rules=${AccessRulesURI}
+            rules_sha256=${AccessRulesSha256}
+            publishes=${Publishes}
+          - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
+            Publishes: {Fn::If: [WatchesCertificate, "yes", "no"]}
+  # The password with which Superset logs in to Trino.
+  SupersetLogin:
+    Type: AWS::SecretsManager::Secret
+    Condition: SupersetLogsIn
+    Properties:
+      GenerateSecretString: {PasswordLength: 32, ExcludePunctuation: true}
+  # It stays when the stack is deleted or the log is switched off. Its records expire by themselves.
+  QueryLog:
+    Type: AWS::Logs::LogGroup
+    Condition: HasQueryLog
+    DeletionPolicy: RetainExceptOnCreate
+    UpdateReplacePolicy: Retain
+    Properties:
+      RetentionInDays: {Ref: QueryLogDays}
+  # Each coordinator publishes the days of the certificate that it serves, every five minutes.
+  CertificateExpires:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasCertificateAlarm
+    Properties:
+      AlarmActions: [{Ref: AlarmTopic}]
+      OKActions: [{Ref: AlarmTopic}]
+      Namespace: Starburst
+      MetricName: CertificateDaysLeft
+      Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Coordinators}}]
+      Statistic: Minimum
+      Period: 900
+      EvaluationPeriods: 1
+      ComparisonOperator: LessThanThreshold
+      Threshold: 14
 
   # Logs, dashboard and alarms. The groups' own counts are free; all else only where metrics are enabled.
   LogGroup:
@@ -2413,7 +2696,7 @@ Resources:
         import os
         import sys
 
-        from starburst_node import paths, settings
+        from starburst_node import paths, relay, settings
         from starburst_node.boot import run as boot
         from starburst_node.node import Node
         from starburst_node.system import files, log, waiting
@@ -2429,10 +2712,13 @@ Resources:
             commands.add_parser("status", help="show what the node sees and what it last decided")
             commands.add_parser("boot", help="install and start the services; user data runs this once")
             commands.add_parser("watch", help="look after the node and drain it; the service starburst-watch runs this")
+            commands.add_parser("relay", help="write the query log and fetch tokens for Trino; the service relay runs this")
             command = parser.parse_args().command
             if command == "status":
                 sys.stdout.write(status.describe(paths.RUN))
                 return 0
+            if command == "relay":
+                return relay.run()
             os.umask(0o022)
             log.start(paths.HOME / "node.log")
             text = files.read(paths.HOME / "node.conf")
@@ -2448,9 +2734,287 @@ Resources:
         if __name__ == "__main__":
             sys.exit(main())
         END_OF_FILE
+        cat >starburst_node/access_files.py <<'END_OF_FILE'
+        """Certificate, passwords, groups and rules on a coordinator's disk, for the boot and for the watch.
+
+        Each part is taken by itself. Where one is wrong, its last good value stays, and the others go on.
+        """
+
+        from __future__ import annotations
+
+        import json
+        import threading
+        from collections.abc import Callable, Mapping
+        from dataclasses import asdict, dataclass, field
+
+        from starburst_node import paths, relay
+        from starburst_node.access_list import AccessList
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Download, Engine
+        from starburst_node.node import Node, tolerated
+        from starburst_node.render import access, grants, login
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import certificates, files, login_server, network, rules_check, sealed, secrets
+        from starburst_node.system.downloads import Downloads
+
+        KEYSTORE = paths.TRINO_ETC / "tls.pem"
+        # On the slot's volume, so that the next coordinator boots although an input is wrong or the login server is down.
+        SAVED = paths.DATA / "access"
+        OIDC = "presto.authentication.oidc"
+
+
+        @dataclass
+        class Good:
+            """The last good value of each part. A source says what a value was made from."""
+
+            certificate: str = field(default="", repr=False)
+            certificate_source: str = ""
+            # The secret's ARN and the hash, by user.
+            passwords: dict[str, list[str]] = field(default_factory=dict, repr=False)
+            client_secret: str = field(default="", repr=False)
+            metadata: dict[str, str] = field(default_factory=dict)
+            rules: str = ""
+            rules_source: str = ""
+
+
+        class AccessFiles:
+            def __init__(self, node: Node, settings: CoordinatorSettings, engine: Engine, shared_secret: str) -> None:
+                self._node = node
+                self._settings = settings
+                self._engine = engine
+                self._shared_secret = shared_secret
+                self._saved = sealed.read(SAVED, shared_secret)
+                known = json.loads(self._saved or "{}")
+                self.good = Good(**{name: known[name] for name in vars(Good()) if name in known})
+                self._refused_rules = ("", "")
+                self._writing_keystore = threading.Lock()
+
+            def read_list(self) -> AccessList:
+                return AccessList.parse(secrets.read(self._node.aws, self._settings.access_list))
+
+            def take(self, listed: AccessList) -> list[str]:
+                """Writes what has changed. Returns a line for each problem, which begins with its input."""
+                problems: list[str] = []
+
+                def part(name: str, take: Callable[[], None]) -> None:
+                    try:
+                        take()
+                    except NodeError as error:
+                        problems.append(str(error) if str(error).startswith(name) else f"{name}: {error}")
+                    except (ValueError, LookupError, TypeError, AttributeError):
+                        problems.append(f"{name}: the value has another form than this input")
+
+                users: dict[str, str] = {}
+                part("presto.authentication.passwords", lambda: users.update(_password_secrets(listed)))
+                values = secrets.Batch(self._node.aws, [listed.certificate_secret, listed.client_secret, *users.values()])
+                if self._settings.login:
+                    problems += self._take_passwords(users, values)
+                part(listed.certificate_input, lambda: self._take_certificate(listed, values))
+                self.write_keystore()
+                if self._settings.oidc_issuer:
+                    part(f"{OIDC}.clientSecretArn", lambda: self._take_client_secret(listed, values))
+                    relay.set_login_server(self._settings.oidc_client, self.good.client_secret, self.metadata)
+                if self._settings.rules:
+                    part("presto.accessControl.groups", lambda: _take_groups(listed))
+                    part("presto.accessControl." + ("rules" if listed.rules else "grants"), lambda: self._take_rules(listed))
+                    files.update(login.RULES, self.good.rules or _text(grants.rules([])), reader="presto")
+                self._save()
+                return problems
+
+            @property
+            def metadata(self) -> Mapping[str, str]:
+                """What the login server last said of itself. Empty if it never answered."""
+                is_current = self._settings.oidc_issuer and self.good.metadata.get("issuer") == self._settings.oidc_issuer
+                return self.good.metadata if is_current else {}
+
+            def discover(self) -> None:
+                self.good.metadata = login_server.metadata(self._settings.oidc_issuer)
+                relay.set_login_server(self._settings.oidc_client, self.good.client_secret, self.metadata)
+
+            def write_keystore(self) -> None:
+                """When this file changes, Trino makes its certificate for other nodes again, for the current addresses."""
+                with self._writing_keystore:
+                    addresses = f"{' '.join(sorted(network.devices()))}\n" if self._settings.internal_tls else ""
+                    if self.good.certificate:
+                        files.update(KEYSTORE, self.good.certificate + addresses, reader="presto")
+
+            def _take_passwords(self, users: Mapping[str, str], values: secrets.Batch) -> list[str]:
+                problems, taken = [], {}
+                for user, reference in users.items():
+                    try:
+                        if not (password := values.read(reference, "password")):
+                            raise secrets.GoneError("its secret is empty")
+                        taken[user] = [reference, login.password_hash(self._shared_secret, user, password)]
+                    except NodeError as error:
+                        problems.append(f"presto.authentication.passwords.{user}: {error}")
+                        # Whoever deletes a secret means to end its password.
+                        if user in self.good.passwords and not isinstance(error, secrets.GoneError):
+                            taken[user] = self.good.passwords[user]
+                self.good.passwords = taken
+                own = login.password_hash(self._shared_secret, login.NODE_USER, login.key(self._shared_secret, login.NODE_USER))
+                hashes = {user: hashed for user, (_, hashed) in taken.items()} | {login.NODE_USER: own}
+                files.update(login.PASSWORDS, login.password_file(hashes), reader="presto")
+                return problems
+
+            def _take_certificate(self, listed: AccessList, values: secrets.Batch) -> None:
+                aws, good = self._node.aws, self.good
+                source = certificates.version_in_acm(aws, listed.certificate) if listed.certificate else ""
+                if source and source == good.certificate_source:
+                    pem = good.certificate
+                elif source:
+                    pem = certificates.export(aws, listed.certificate)
+                else:
+                    pem = certificates.keystore(values.read(listed.certificate_secret))
+                flaw = certificates.flaw(pem, listed.name)
+                # A first certificate is better than none: clients can choose to accept it.
+                if not flaw or not good.certificate:
+                    good.certificate, good.certificate_source = pem, source
+                if flaw:
+                    raise NodeError(flaw)
+
+            def _take_client_secret(self, listed: AccessList, values: secrets.Batch) -> None:
+                if not (secret := values.read(listed.client_secret, "client_secret")):
+                    raise NodeError("its secret is empty")
+                self.good.client_secret = secret
+
+            def _take_rules(self, listed: AccessList) -> None:
+                if (listed.rules or listed.grants) and self._has_rules_of_folder():
+                    raise NodeError("presto.coordinatorConfiguration has an access control too")
+                source = f"{listed.rules} {listed.rules_sha256}" if listed.rules else ""
+                if not source:
+                    self.good.rules = _text(grants.rules(json.loads(listed.grants)) if listed.grants else grants.OPEN)
+                elif source == self._refused_rules[0]:
+                    raise NodeError(self._refused_rules[1])
+                elif source != self.good.rules_source:
+                    wanted = Download("presto.accessControl.rules", listed.rules, listed.rules_sha256)
+                    text = Downloads(self._node.aws, "").text(wanted, self._node.home).removeprefix("\ufeff")
+                    if refusal := rules_check.refusal(self._engine, text, self._node.home):
+                        self._refused_rules = (source, f"Trino refuses the rules: {refusal}")
+                        raise NodeError(self._refused_rules[1])
+                    self.good.rules = _text(json.loads(text))
+                self.good.rules_source = source
+
+            @staticmethod
+            def _has_rules_of_folder() -> bool:
+                return not (paths.TRINO_ETC / access.OF_INPUTS).exists()
+
+            def _save(self) -> None:
+                text = json.dumps(asdict(self.good))
+                if text != self._saved:
+                    with tolerated("the last good access settings were not saved"):
+                        sealed.write(SAVED, text, self._shared_secret)
+                        self._saved = text
+
+
+        def _password_secrets(listed: AccessList) -> dict[str, str]:
+            users = {user: one["passwordSecretArn"] for user, one in json.loads(listed.passwords or "{}").items()}
+            return users | ({login.SUPERSET_USER: listed.superset_secret} if listed.superset_secret else {})
+
+
+        def _take_groups(listed: AccessList) -> None:
+            try:
+                text = grants.group_file(json.loads(listed.groups or "{}"))
+            except (ValueError, TypeError, AttributeError):
+                # Trino does not start without the file.
+                files.update(login.GROUPS, files.read(login.GROUPS), reader="presto")
+                raise
+            files.update(login.GROUPS, text, reader="presto")
+            if text and str(login.GROUPS) not in files.read(paths.TRINO_ETC / access.GROUP_PROVIDER):
+                raise NodeError("presto.coordinatorConfiguration has a group provider too")
+
+
+        def _text(rules: grants.Rules) -> str:
+            return json.dumps(grants.with_node_user(rules)) + "\n"
+        END_OF_FILE
+        cat >starburst_node/access_list.py <<'END_OF_FILE'
+        """The stack's secret `AccessList`: the inputs that a coordinator takes while Trino runs. It only names secrets."""
+
+        from __future__ import annotations
+
+        import dataclasses
+        from dataclasses import dataclass
+
+
+        @dataclass(frozen=True)
+        class AccessList:
+            """One NAME=VALUE a line. Passwords, groups and grants are JSON, as the inputs have them."""
+
+            revision: str = ""
+            name: str = ""
+            certificate_secret: str = ""
+            certificate: str = ""
+            passwords: str = ""
+            client_secret: str = ""
+            superset_secret: str = ""
+            groups: str = ""
+            grants: str = ""
+            rules: str = ""
+            rules_sha256: str = ""
+            publishes: str = "no"
+
+            @staticmethod
+            def parse(text: str) -> AccessList:
+                """Passes over lines of a later template, whose list reaches the old coordinators before they are replaced."""
+                names = {field.name for field in dataclasses.fields(AccessList)}
+                lines = (line.partition("=") for line in text.split("\n"))
+                return AccessList(**{name: value for name, _, value in lines if name in names})
+
+            @property
+            def certificate_input(self) -> str:
+                return "presto.https.certificateArn" if self.certificate else "presto.https.certificateSecretArn"
+        END_OF_FILE
         mkdir starburst_node/boot
         cat >starburst_node/boot/__init__.py <<'END_OF_FILE'
         """The first boot of each role. Begin with `run`."""
+        END_OF_FILE
+        cat >starburst_node/boot/access.py <<'END_OF_FILE'
+        """HTTPS, login, rules and the query log of a coordinator that boots."""
+
+        from __future__ import annotations
+
+        from collections.abc import Mapping
+
+        from starburst_node import relay
+        from starburst_node.access_files import OIDC, AccessFiles
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Node, tolerated
+        from starburst_node.render import access, login, properties, query_log
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import waiting
+
+        # A role that got a permission just now may still be refused.
+        PERMISSION_SECONDS = 60
+
+
+        def etc_files(
+            settings: CoordinatorSettings, etc: Mapping[str, str], taken: AccessFiles | None, shared_secret: str
+        ) -> dict[str, str]:
+            """Returns all of `etc`, once the user's folder is in it. No line of the folder switches the login off."""
+            files = dict(etc)
+            url = relay.prepare() if settings.has_relay else ""
+            if taken and settings.oidc_issuer:
+                with tolerated(f"{OIDC}.issuer"):
+                    taken.discover()
+            if taken and settings.login:
+                config = login.config(settings, shared_secret, taken.metadata, url)
+                files["config.properties"] = properties.replaced(files["config.properties"], config)
+                files[login.AUTHENTICATOR] = login.authenticator()
+            files |= access.of_coordinator(settings, files)
+            return files | (query_log.files(files, url) if settings.query_log else {})
+
+
+        def take_list(node: Node, taken: AccessFiles) -> None:
+            """Only a missing certificate fails the boot. The watch reports all other problems."""
+
+            def take() -> None:
+                listed = taken.read_list()
+                problems = taken.take(listed)
+                if not taken.good.certificate:
+                    raise NodeError(next(problem for problem in problems if problem.startswith(listed.certificate_input)))
+                for problem in problems:
+                    node.report(problem)
+
+            waiting.retry(take, PERMISSION_SECONDS)
         END_OF_FILE
         cat >starburst_node/boot/alluxio.py <<'END_OF_FILE'
         """Alluxio on a coordinator or worker: a master or a worker, and the S3 interface through which Trino reads."""
@@ -2565,6 +3129,10 @@ Resources:
             except NodeError as error:
                 raise NodeError(f"{settings.root_mount} cannot be mounted in Alluxio a second time: {error}") from None
         END_OF_FILE
+  NodeScript4B:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/configuration.py <<'END_OF_FILE'
         """Trino's `etc` folder, with the user's folder and bootstrap script."""
 
@@ -2577,6 +3145,8 @@ Resources:
         from secrets import token_hex
 
         from starburst_node import catalog_files
+        from starburst_node.access_files import AccessFiles
+        from starburst_node.boot import access as access_settings
         from starburst_node.errors import NodeError
         from starburst_node.facts import Download, S3Secrets
         from starburst_node.node import Cluster, Node, tolerated
@@ -2584,7 +3154,7 @@ Resources:
         from starburst_node.render import access, catalogs, folder, properties, trino, trino_cache
         from starburst_node.render.memory import Shares
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
-        from starburst_node.system import files, process, secrets, waiting
+        from starburst_node.system import files, process, secrets, trust, waiting
         from starburst_node.system.downloads import TIMEOUT, Downloads, shown
         from starburst_node.system.log import log
 
@@ -2621,10 +3191,15 @@ Resources:
                 etc["log.properties"] = etc.get("log.properties", "") + "Bootstrap=WARN\nio.trino.bootstrap=WARN\n"
             of_user, executables = read_folder(node, settings)
             etc = folder.merge(settings, etc, of_user)
+            taken = None
             if isinstance(settings, CoordinatorSettings):
-                etc |= access.of_coordinator(settings, etc)
+                shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
+                taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
+                etc = access_settings.etc_files(settings, etc, taken, shared_secret)
             for name, text in etc.items():
                 files.write(TRINO_ETC / name, text, reader=SERVICE_USER, executable=name in executables)
+            if taken:
+                access_settings.take_list(node, taken)
             files.restrict(SERVICE_USER, TRINO_ETC)
             # Trino stores the catalogs that it creates while it runs.
             files.give(SERVICE_USER, TRINO_ETC / "catalog", trino.DATA)
@@ -2645,13 +3220,12 @@ Resources:
         def _of_server(node: Node, settings: TrinoSettings, cluster: Cluster, heap: int) -> dict[str, str]:
             place, engine = cluster.place, cluster.engine
             shared_secret = secrets.read(node.aws, settings.shared_secret)
+            of_trust = properties.lines(trust.java_options(node.aws, settings, engine.java))
             etc = {
-                "node.properties": trino.node_properties(place),
-                "jvm.config": trino.jvm_config(engine, heap),
+                "node.properties": trino.node_properties(settings, place),
+                "jvm.config": trino.jvm_config(engine, heap) + of_trust,
                 "config.properties": trino.config_properties(settings, engine, place, shared_secret),
             }
-            if isinstance(settings, CoordinatorSettings) and settings.certificate:
-                etc["tls.pem"] = trino.keystore(secrets.read(node.aws, settings.certificate))
             # PrestoDB asks for no permission to shut down.
             if settings.role == "worker" and engine.distribution != "prestodb":
                 user = f"drain-{token_hex(16)}"
@@ -2749,12 +3323,13 @@ Resources:
         from starburst_node.render import metastore, properties
         from starburst_node.render.catalogs import METASTORE_PORT
         from starburst_node.settings import MetastoreSettings
-        from starburst_node.system import files, machine, probes, process, secrets, waiting, web
+        from starburst_node.system import files, machine, probes, process, secrets, trust, waiting, web
         from starburst_node.system.downloads import Downloads
         from starburst_node.system.log import log
 
         USER = "metastore"
         JAVA = 17
+        OPTIONS = METASTORE / "conf/java-options"
 
 
         def boot(node: Node, settings: MetastoreSettings) -> None:
@@ -2769,6 +3344,7 @@ Resources:
             site = metastore.site(settings, node.aws.region, password, secrets.of_s3(node.aws, settings))
             files.write(METASTORE / "conf/metastore-site.xml", site, reader=USER)
             files.write(METASTORE / "conf/sql", metastore.sqlline_login(settings, password), reader=USER)
+            files.write(OPTIONS, properties.lines(trust.java_options(node.aws, settings, JAVA)))
             _prepare_database(settings)
             node.begin("starting the metastore")
             server = ("org.apache.hadoop.hive.metastore.HiveMetaStore", "-p", str(METASTORE_PORT))
@@ -2796,6 +3372,7 @@ Resources:
         def _java(*arguments: str) -> list[str]:
             return [
                 f"{machine.java_home(JAVA)}/bin/java",
+                f"@{OPTIONS}",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Dlog4j2.level=WARN",
                 "-Dderby.stream.error.field=java.lang.System.err",
@@ -2872,7 +3449,7 @@ Resources:
                 if self._settings.version:
                     javas.add(releases.trino(self._settings.version).java)
                 # Bootstrap scripts may use unzip. With iptables a coordinator that leaves refuses new queries.
-                machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft")
+                machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl")
                 machine.add_user("presto", paths.HOME)
                 network.allow_low_ports()
                 for package in self._packages:
@@ -2973,10 +3550,6 @@ Resources:
                 files.write(node.home / name, text)
             process.run(AGENT, "-a", "fetch-config", "-m", "ec2", "-s", "-c", f"file:{node.home}/agent.json")
         END_OF_FILE
-  NodeScript4B:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/storage.py <<'END_OF_FILE'
         """The slot of a node, and the disks of a worker."""
 
@@ -3057,6 +3630,10 @@ Resources:
                 shutil.chown(mounts[0], "presto")
             return folders
         END_OF_FILE
+  NodeScript4C:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/superset.py <<'END_OF_FILE'
         """The boot of Apache Superset, with its own database on the slot's volume."""
 
@@ -3064,6 +3641,7 @@ Resources:
 
         import contextlib
         import hashlib
+        import json
         from functools import partial
         from pathlib import Path
         from secrets import token_urlsafe
@@ -3075,7 +3653,7 @@ Resources:
         from starburst_node.paths import DATA, HOME, SUPERSET
         from starburst_node.render import properties, superset
         from starburst_node.settings import SupersetSettings
-        from starburst_node.system import files, machine, probes, process, secrets, waiting
+        from starburst_node.system import files, machine, probes, process, secrets, trust, waiting
         from starburst_node.system.downloads import Downloads
         from starburst_node.system.log import log
 
@@ -3114,8 +3692,18 @@ Resources:
                 raise _failed("the database of Superset cannot be prepared", error) from None
             node.begin("starting Superset")
             options = ("-k", "gthread", "-w", "2", "--threads", "16", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
-            machine.start("superset", USER, [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"], ENVIRONMENT)
+            command = [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"]
+            machine.start("superset", USER, command, ENVIRONMENT | _trust(node, settings))
             waiting.until(probes.superset_answers, 180, "Superset does not answer")
+
+
+        def _trust(node: Node, settings: SupersetSettings) -> dict[str, str]:
+            """Returns the variable by which Trino's client trusts the user's authorities beside the public ones."""
+            if not (own := trust.fetch(node.aws, settings)):
+                return {}
+            public = process.run(SUPERSET / "bin/python", "-m", "certifi", "--contents")
+            files.write(SUPERSET / "trusted.pem", public + properties.lines(own))
+            return {"REQUESTS_CA_BUNDLE": f"{SUPERSET}/trusted.pem"}
 
 
         def _failed(reason: str, error: process.ProcessError) -> NodeError:
@@ -3151,7 +3739,12 @@ Resources:
 
         def _prepare(node: Node, settings: SupersetSettings) -> None:
             slots = node.aws.slots(node.aws.groups(), "Coordinators")
-            uri = superset.connection(settings, next((slot.second_address for slot in slots if slot.second_address), ""))
+            address = next((slot.second_address for slot in slots if slot.second_address), "")
+            uri = superset.connection(settings, address)
+            if name := settings.https.partition(":")[0]:
+                # The user's DNS record may be missing yet, or may name the public address.
+                with Path("/etc/hosts").open("a") as hosts:
+                    hosts.write(f"{address} {name}\n")
             files.give(USER, DATA)
             if not _read(DATA / "key"):
                 files.write_as(USER, DATA / "key", token_urlsafe(42))
@@ -3159,10 +3752,10 @@ Resources:
             run = partial(process.run, "env", f"HOME={DATA}", user=USER, environment=ENVIRONMENT, timeout=1800)
             run(SUPERSET / "bin/superset", "db", "upgrade")
             run(SUPERSET / "bin/superset", "init")
-            password = secrets.read(node.aws, settings.password_secret)
+            passwords = json.dumps([secrets.read(node.aws, one) for one in (settings.password_secret, settings.login_secret)])
             # With -P, this file is not taken for the package `superset`.
             script = ("-P", Path(__file__).with_name("superset_admin.py"))
-            run(SUPERSET / "bin/python", *script, uri, _read(DATA / "connection"), stdin=password)
+            run(SUPERSET / "bin/python", *script, uri, _read(DATA / "connection"), stdin=passwords)
             files.write_as(USER, DATA / "connection", f"{uri}\n")
 
 
@@ -3175,15 +3768,17 @@ Resources:
         cat >starburst_node/boot/superset_admin.py <<'END_OF_FILE'
         """Sets the password of Superset's admin, and its connection to the cluster. Runs in Superset's own Python.
 
-        The arguments are the connection and the one that the last boot wrote. The password is the standard input.
+        The arguments are the connection and the one that the last boot wrote. The standard input is a JSON list:
+        the admin's password, and the one for Trino.
         """
 
+        import json
         import sys
 
         from superset.app import create_app
 
         connection, former_connection = sys.argv[1:]
-        password = sys.stdin.read()
+        password, trino_password = json.load(sys.stdin)
 
         with create_app().app_context():
             # These need the application.
@@ -3200,6 +3795,7 @@ Resources:
             if not database or database.sqlalchemy_uri == former_connection:
                 database = database or Database(database_name="Presto")
                 database.set_sqlalchemy_uri(connection)
+                database.password = trino_password or None
                 db.session.add(database)
             db.session.commit()
         END_OF_FILE
@@ -3212,14 +3808,14 @@ Resources:
         from concurrent.futures import Future
         from dataclasses import replace
 
-        from starburst_node import catalog_files, paths
+        from starburst_node import catalog_files, paths, relay
         from starburst_node.boot import alluxio, configuration, storage, trino_cache
         from starburst_node.boot.preparation import Preparation
         from starburst_node.decide.catalogs import refused
         from starburst_node.facts import Engine, Place, S3Secrets, Slot
         from starburst_node.node import Cluster, Node, tolerated
         from starburst_node.render import catalogs, memory, trino
-        from starburst_node.settings import TrinoSettings
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
         from starburst_node.system import files, machine, network, secrets, waiting, web
         from starburst_node.system.alluxio import leader_info
 
@@ -3236,7 +3832,7 @@ Resources:
             node.begin("configuring")
             shares = memory.share(settings, machine.memory_mib())
             keys = secrets.of_s3(node.aws, settings)
-            cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key), has_alluxio=settings.has_alluxio)
+            cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key))
             # The first line is for the catalogs, the rest for Alluxio.
             of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
             if settings.has_alluxio:
@@ -3250,6 +3846,8 @@ Resources:
             node.begin("running the bootstrap script")
             configuration.run_script(node, settings)
             configuration.leave_out_missing_agents()
+            if isinstance(settings, CoordinatorSettings) and settings.has_relay:
+                relay.start(cluster.trino(settings))
             storage_answers = waiting.beside(lambda: _start_storage(node, settings, place, keys, shares))
             _start(engine)
             hold_until(storage_answers, settings.port)
@@ -3332,7 +3930,7 @@ Resources:
 
 
         def _wait_for_trino(node: Node, settings: TrinoSettings, cluster: Cluster, removable: set[str]) -> None:
-            server = cluster.trino(settings.port)
+            server = cluster.trino(settings)
 
             def answers() -> bool:
                 if server.answers():
@@ -3348,7 +3946,7 @@ Resources:
 
 
         def _wait_for_registration(settings: TrinoSettings, cluster: Cluster) -> None:
-            place, server = cluster.place, cluster.trino(settings.port)
+            place, server = cluster.place, cluster.trino(settings)
 
             def is_known() -> bool:
                 workers = waiting.retry(lambda: server.workers(place.client_address), START_SECONDS)
@@ -3625,7 +4223,7 @@ Resources:
             """
             return seen.oldest_query is not None and seen.unused_for - seen.oldest_query >= NOTICE
         END_OF_FILE
-  NodeScript4C:
+  NodeScript4D:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -3951,6 +4549,7 @@ Resources:
         from starburst_node.errors import NodeError
         from starburst_node.facts import Engine, Place, Slot
         from starburst_node.render import properties
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
         from starburst_node.system import files
         from starburst_node.system.aws import Aws
         from starburst_node.system.log import log
@@ -4014,7 +4613,6 @@ Resources:
             # Of the coordinators. Empty for a stack without slots.
             slots: list[Slot]
             has_keys: bool
-            has_alluxio: bool = True
 
             @property
             def own_slot(self) -> Slot | None:
@@ -4028,13 +4626,42 @@ Resources:
                 saved = json.loads(files.read(home / "cluster.json"))
                 slots = [Slot(**slot) for slot in saved["slots"]]
                 place, engine = Place(**saved["place"]), Engine(**saved["engine"])
-                return Cluster(place, engine, slots, saved["has_keys"], saved["has_alluxio"])
+                return Cluster(place, engine, slots, saved["has_keys"])
 
-            def trino(self, port: int) -> Trino:
+            def trino(self, settings: TrinoSettings) -> Trino:
                 """Takes the shared secret from Trino's file, where the user's folder or script may have changed it."""
                 config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
                 secret = config.get("internal-communication.shared-secret", "").strip()
-                return Trino(self.engine, self.place.instance, self.place.address, port, secret)
+                has_login = isinstance(settings, CoordinatorSettings) and settings.login
+                https = (settings.https_port, settings.internal_tls, has_login)
+                return Trino(self.engine, self.place.instance, self.place.address, settings.port, secret, *https)
+        END_OF_FILE
+        cat >starburst_node/node_rules.py <<'END_OF_FILE'
+        """The node's own access rules while Trino runs. A change of catalogs and a drain can write them at the same time."""
+
+        import threading
+
+        from starburst_node import paths
+        from starburst_node.render import access
+        from starburst_node.system import files
+
+        FILE = paths.TRINO_ETC / access.NODE_RULES
+        # It outlives a restart of the watch.
+        REFUSING = paths.RUN / "refuses-queries"
+        # Trino reads these rules every second.
+        DELAY = 2
+        _writing = threading.Lock()
+
+
+        def let_manage_catalogs(user: str) -> None:
+            with _writing:
+                files.write(FILE, access.catalog_rules(user, takes_queries=not REFUSING.exists()), reader="presto")
+
+
+        def refuse_queries() -> None:
+            """Trino checks this right only when a query begins, so running ones go on."""
+            files.write(REFUSING, "")
+            let_manage_catalogs(access.NOBODY)
         END_OF_FILE
         mkdir starburst_node/packages
         cat >starburst_node/packages/alluxio.txt <<'END_OF_FILE'
@@ -4146,7 +4773,160 @@ Resources:
         RAMDISK = Path("/mnt/ramdisk")
         # The cache inside Trino. On a worker it is a link to the memory or disk that holds it.
         CACHE = HOME / "cache"
+        # Certificate authorities of the user's, as PEM.
+        TRUSTED = HOME / "trusted.pem"
         COMMAND = Path("/usr/local/bin/starburst-node")
+        END_OF_FILE
+  NodeScript4E:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/relay.py <<'END_OF_FILE'
+        """A service on the coordinator's loopback address, with a user of its own.
+
+        It writes the query log, adds the current client secret to Trino's requests for tokens, and fetches Trino's metrics for
+        the CloudWatch agent. Trino's two addresses have a random part, so that no other process can use them.
+        """
+
+        from __future__ import annotations
+
+        import base64
+        import json
+        import logging
+        import threading
+        from collections.abc import Mapping
+        from dataclasses import asdict
+        from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+        from logging.handlers import RotatingFileHandler
+        from pathlib import Path
+        from secrets import token_hex
+        from typing import Any
+        from urllib.parse import quote_plus
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Engine
+        from starburst_node.render import query_log
+        from starburst_node.render.agent import RELAY_PORT
+        from starburst_node.system import files, login_server, machine
+        from starburst_node.system.trino import Trino
+
+        USER = "relay"
+        FOLDER = paths.HOME / "relay"
+        LARGEST_FILE = 64 * 2**20
+        # Trino repeats an event whose answer it has missed.
+        REMEMBERED_QUERIES = 10_000
+        METRICS_TYPE = "application/openmetrics-text; version=1.0.0; charset=utf-8"
+
+
+        def prepare() -> str:
+            """Returns the URL for Trino."""
+            machine.add_user(USER, FOLDER)
+            path = files.read(FOLDER / "path") or f"/{token_hex(16)}"
+            files.update(FOLDER / "path", path, reader=USER)
+            return f"http://127.0.0.1:{RELAY_PORT}{path}"
+
+
+        def set_login_server(client: str, client_secret: str, metadata: Mapping[str, str]) -> None:
+            login = {"client": client, "secret": client_secret, "url": metadata.get("token_endpoint", "")}
+            files.update(FOLDER / "login.json", json.dumps(login), reader=USER)
+
+
+        def start(trino: Trino) -> None:
+            files.write(FOLDER / "trino.json", json.dumps(asdict(trino)), reader=USER)
+            files.give(USER, query_log.FILE.parent)
+            query_log.FILE.parent.chmod(0o700)
+            machine.start("relay", USER, [str(paths.COMMAND), "relay"])
+
+
+        def run() -> int:
+            Relay(RELAY_PORT, FOLDER, query_log.FILE).serve_forever()
+            return 0
+
+
+        class Relay(ThreadingHTTPServer):
+            # Many queries can end at once.
+            request_queue_size = 1024
+
+            def __init__(self, port: int, folder: Path, log: Path) -> None:
+                super().__init__(("127.0.0.1", port), _Request)
+                self.secret_path = files.read(folder / "path")
+                self._folder = folder
+                self._log = RotatingFileHandler(log, "a", LARGEST_FILE, 3, "utf-8", errors="replace")
+                self._logging = threading.Lock()
+                self._logged: dict[str, None] = {}
+
+            def log_query(self, event: Any) -> None:
+                query, line = event["metadata"]["queryId"], query_log.record(event)
+                with self._logging:
+                    if query in self._logged:
+                        return
+                    self._log.emit(logging.makeLogRecord({"msg": line}))
+                    self._logged[query] = None
+                    if len(self._logged) > REMEMBERED_QUERIES:
+                        del self._logged[next(iter(self._logged))]
+
+            def tokens(self, form: bytes) -> tuple[int, bytes]:
+                """Source of the header: RFC 6749, section 2.3.1."""
+                login = json.loads(files.read(self._folder / "login.json"))
+                pair = base64.b64encode(f"{quote_plus(login['client'])}:{quote_plus(login['secret'])}".encode()).decode()
+                headers = {"Authorization": f"Basic {pair}", "Content-Type": "application/x-www-form-urlencoded"}
+                return login_server.ask(login["url"], form, headers)
+
+            def metrics(self) -> bytes:
+                saved = json.loads(files.read(self._folder / "trino.json"))
+                return Trino(**{**saved, "engine": Engine(**saved["engine"])}).metrics().encode()
+
+            def server_close(self) -> None:
+                super().server_close()
+                self._log.close()
+
+
+        class _Request(BaseHTTPRequestHandler):
+            server: Relay
+            protocol_version = "HTTP/1.1"
+            timeout = 300
+
+            def do_GET(self) -> None:
+                if self.path != "/metrics":
+                    return self._answer(404)
+                try:
+                    return self._answer(200, self.server.metrics(), METRICS_TYPE)
+                except NodeError:
+                    return self._answer(502)
+
+            def do_POST(self) -> None:
+                if self.path == f"{self.server.secret_path}/queries":
+                    self.server.log_query(json.loads(self._body()))
+                    return self._answer(200)
+                if self.path != f"{self.server.secret_path}/token":
+                    self.close_connection = True
+                    return self._answer(404)
+                try:
+                    return self._answer(*self.server.tokens(self._body()))
+                except NodeError as error:
+                    self.log_error("%s", error)
+                    return self._answer(502)
+
+            def log_request(self, code: object = "", size: object = "") -> None:
+                """The path is a secret."""
+
+            def _body(self) -> bytes:
+                if self.headers.get("Transfer-Encoding") != "chunked":
+                    return self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                chunks = []
+                while size := int(self.rfile.readline().partition(b";")[0], 16):
+                    chunks.append(self.rfile.read(size))
+                    self.rfile.readline()
+                self.rfile.readline()
+                return b"".join(chunks)
+
+            def _answer(self, status: int, body: bytes = b"", kind: str = "application/json") -> None:
+                self.send_response(status)
+                self.send_header("Content-Type", kind)
+                self.send_header("Content-Length", str(len(body)))
+                self.end_headers()
+                self.wfile.write(body)
         END_OF_FILE
         cat >starburst_node/releases.py <<'END_OF_FILE'
         """The packages that nodes install, and what each release of Trino needs. The lists are in `packages`."""
@@ -4223,12 +5003,8 @@ Resources:
         cat >starburst_node/render/__init__.py <<'END_OF_FILE'
         """The text of every file that a node writes, as pure functions of its settings."""
         END_OF_FILE
-  NodeScript4D:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/access.py <<'END_OF_FILE'
-        """Trino's access rules that the node needs for itself."""
+        """Trino's access controls: those that the node needs for itself, and the one for the inputs."""
 
         from __future__ import annotations
 
@@ -4236,11 +5012,15 @@ Resources:
         from collections.abc import Mapping
 
         from starburst_node.paths import TRINO_ETC
-        from starburst_node.render import properties
+        from starburst_node.render import login, properties
         from starburst_node.settings import CoordinatorSettings
 
         ACCESS_CONTROL = "access-control.properties"
         CONFIG_FILES = "access-control.config-files"
+        GROUP_PROVIDER = "group-provider.properties"
+        OF_INPUTS = "access/rules.properties"
+        OF_NODE = "catalog-rules.properties"
+        NODE_RULES = "rules.json"
         # A regular expression that no name matches.
         NOBODY = "(?!)"
 
@@ -4248,53 +5028,56 @@ Resources:
         def of_worker(drain_user: str) -> dict[str, str]:
             """Lets one user shut the worker down. Only this node knows the name. All may read, as by default."""
             rules = {"system_information": [{"user": drain_user, "allow": ["read", "write"]}, {"allow": ["read"]}]}
-            return {"drain.json": json.dumps(rules) + "\n", ACCESS_CONTROL: _file_rules("drain.json")}
+            return {"drain.json": json.dumps(rules) + "\n", ACCESS_CONTROL: _file_rules(str(TRINO_ETC / "drain.json"))}
 
 
         def of_coordinator(settings: CoordinatorSettings, etc: Mapping[str, str]) -> dict[str, str]:
-            """Returns the files to add or replace, once the user's folder is in `etc`."""
+            """Returns the files to add or replace, once the user's folder is in `etc`. The folder's rules and groups stay."""
             text = etc["config.properties"]
             config = properties.read(text)
             # A Trino that asks for passwords refuses requests for metrics unless they have a user. The user's own rules might
             # deny that one, and with it the workers, which ask whether they are registered.
-            has_login = settings.certificate and "http-server.authentication.type" in config
-            has_rules = ACCESS_CONTROL in etc or CONFIG_FILES in config
-            if settings.metrics and has_login and not has_rules and "management.user" not in config:
+            has_own_login = settings.has_https and "http-server.authentication.type" in config
+            has_own_rules = ACCESS_CONTROL in etc or CONFIG_FILES in config
+            asks_for_user = settings.metrics and has_own_login and not settings.relays_metrics
+            if asks_for_user and not has_own_rules and "management.user" not in config:
                 text += "management.user=metrics\n"
-            if settings.catalog_management != "dynamic":
+            if settings.catalog_management != "dynamic" and not settings.rules:
                 return {"config.properties": text}
+            files = {OF_NODE: _file_rules(str(TRINO_ETC / NODE_RULES), 1), NODE_RULES: catalog_rules(NOBODY)}
             others = config.get(CONFIG_FILES, TRINO_ETC / ACCESS_CONTROL)
-            controls = f"{CONFIG_FILES}={others},{TRINO_ETC}/catalog-rules.properties\n"
-            files = {
-                "config.properties": properties.without(text, [CONFIG_FILES]) + controls,
-                "catalog-rules.properties": _file_rules("rules.json") + "security.refresh-period=1s\n",
-                "rules.json": catalog_rules(NOBODY),
-            }
-            if not has_rules:
+            if settings.rules and not has_own_rules:
+                others = TRINO_ETC / OF_INPUTS
+                files[OF_INPUTS] = _file_rules(str(login.RULES), login.REFRESH_SECONDS)
+            elif not has_own_rules:
                 files[ACCESS_CONTROL] = "access-control.name=default\n"
-            return files
+            if settings.rules and GROUP_PROVIDER not in etc:
+                files[GROUP_PROVIDER] = login.group_provider()
+            return files | {"config.properties": properties.replaced(text, {CONFIG_FILES: f"{others},{TRINO_ETC / OF_NODE}"})}
 
 
-        def catalog_rules(owner: str) -> str:
+        def catalog_rules(owner: str, *, takes_queries: bool = True) -> str:
             """Lets only the owner create catalogs, because a catalog can send the secrets of others to any server.
 
             A request must pass all access controls, so what is allowed here is left to the user's.
             """
+            hidden = {"queryOwner": f"catalogs-[0-9a-f]{{32}}|{login.NODE_USER}", "allow": []}
             rules = {
                 "catalogs": [{"user": owner, "allow": "owner"}, {"allow": "all"}],
                 # /v1/resourceGroupState names the users of running queries, and the owner's name is a secret.
                 "system_information": [{"allow": ["read", "write"] if owner == NOBODY else []}],
                 "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
                 "procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
-                "queries": [{"queryOwner": "catalogs-[0-9a-f]{32}", "allow": []}, {"allow": ["execute", "view", "kill"]}],
+                "queries": [hidden, {"allow": ["execute", "view", "kill"] if takes_queries else ["view", "kill"]}],
                 "impersonation": [{"new_user": ".*"}],
                 "authorization": [{"new_user": ".*", "allow": True}, {"new_role": ".*", "allow": True}],
             }
             return json.dumps(rules) + "\n"
 
 
-        def _file_rules(name: str) -> str:
-            return properties.write({"access-control.name": "file", "security.config-file": TRINO_ETC / name})
+        def _file_rules(path: str, refresh_seconds: int = 0) -> str:
+            refresh = {"security.refresh-period": f"{refresh_seconds}s"} if refresh_seconds else {}
+            return properties.write({"access-control.name": "file", "security.config-file": path, **refresh})
         END_OF_FILE
         cat >starburst_node/render/agent.py <<'END_OF_FILE'
         """The configuration of the CloudWatch agent.
@@ -4307,9 +5090,11 @@ Resources:
         import json
 
         from starburst_node import paths
-        from starburst_node.settings import Settings, TrinoSettings
+        from starburst_node.render import query_log
+        from starburst_node.settings import CoordinatorSettings, Settings, TrinoSettings
 
-        LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset")
+        LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay")
+        RELAY_PORT = 39997
         DIMENSION = "AutoScalingGroupName"
         # Of some four thousand values. Others would be paid for as logs.
         KEPT = (
@@ -4329,6 +5114,11 @@ Resources:
                 for name in LOGS
             ]
             logs: dict[str, object] = {"logs_collected": {"files": {"collect_list": streams}}}
+            if isinstance(settings, CoordinatorSettings) and settings.query_log:
+                file = str(query_log.FILE)
+                streams.append({"file_path": file, "log_group_name": settings.query_log, "log_stream_name": instance})
+                # A machine that is lost takes the records with it that were not sent yet.
+                logs["force_flush_interval"] = 1
             agent: dict[str, object] = {"agent": {"omit_hostname": True}, "logs": logs}
             documents = {"agent.json": agent}
             if settings.metrics:
@@ -4366,7 +5156,8 @@ Resources:
 
 
         def _scrape(settings: TrinoSettings, instance: str, group: str) -> dict[str, object]:
-            targets = [{"targets": [f"127.0.0.1:{settings.port}"], "labels": {DIMENSION: group}}]
+            port = RELAY_PORT if isinstance(settings, CoordinatorSettings) and settings.relays_metrics else settings.port
+            targets = [{"targets": [f"127.0.0.1:{port}"], "labels": {DIMENSION: group}}]
             if settings.role == "coordinator" and settings.has_alluxio:
                 labels = {DIMENSION: group, "__metrics_path__": "/metrics/prometheus/"}
                 targets.append({"targets": ["127.0.0.1:19999"], "labels": labels})
@@ -4504,6 +5295,10 @@ Resources:
             """Returns the lines of NAME=VALUE,NAME=VALUE."""
             return properties.lines(pair for pair in pairs.split(",") if pair)
         END_OF_FILE
+  NodeScript4F:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/catalogs.py <<'END_OF_FILE'
         """Catalogs: from the plugin's list to Trino's files and statements.
 
@@ -4748,6 +5543,225 @@ Resources:
             found = re.match(r" *-(?:agentpath|javaagent):(/[^=\s]*)", option)
             return found[1] if found else None
         END_OF_FILE
+        cat >starburst_node/render/grants.py <<'END_OF_FILE'
+        """From groups and grants to Trino's files.
+
+        The first rule that matches decides. Source: Trino, "File-based access control".
+        """
+
+        from __future__ import annotations
+
+        import re
+        from collections.abc import Iterable, Mapping
+        from typing import Any
+
+        from starburst_node.errors import NodeError
+        from starburst_node.render import properties
+        from starburst_node.render.login import NODE_USER
+
+        Rules = dict[str, Any]
+
+        WRITE = ["SELECT", "INSERT", "UPDATE", "DELETE", "OWNERSHIP", "GRANT_SELECT"]
+        PART = r'("(?:[^"]|"")+"|[^."]+)'
+        ANY = ".*"
+        # What Trino allows without rules.
+        OPEN: Rules = {
+            "system_information": [{"allow": ["read"]}],
+            "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
+            "procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
+        }
+        # Clients list what they may see through these. Trino shows each user only their own part.
+        FOR_EVERYBODY: Rules = {
+            "tables": [
+                {"catalog": "system", "schema": "jdbc|metadata", "privileges": ["SELECT"]},
+                {"catalog": "system", "schema": "runtime", "table": "queries", "privileges": ["SELECT"]},
+            ],
+            "procedures": [
+                {"catalog": "system", "schema": "builtin", "privileges": ["EXECUTE", "GRANT_EXECUTE"]},
+                {"catalog": "system", "schema": "runtime", "procedure": "kill_query", "privileges": ["EXECUTE"]},
+            ],
+        }
+
+
+        def literal(text: str) -> str:
+            """Returns the pattern that matches only this text, in Java as in Python."""
+            return re.sub(r"[!-/:-@\[-^`{-~ ]", r"\\\g<0>", text)
+
+
+        def patterns(tables: str) -> list[str]:
+            """Returns the patterns for catalog, schema and table. Trino has all these names in lower case."""
+            found = re.fullmatch(rf"{PART}\.{PART}\.{PART}", tables.lower())
+            if not found:
+                raise NodeError(f"{tables} is not CATALOG.SCHEMA.TABLE")
+            return [
+                literal(part[1:-1].replace('""', '"')) if part[0] == '"' else ANY.join(map(literal, re.split(r"\*+", part)))
+                for part in found.groups()
+            ]
+
+
+        def rules(grants: Iterable[Mapping[str, str]]) -> Rules:
+            """Denies all that the grants do not allow."""
+            made: Rules = {"catalogs": [], "schemas": [], "tables": [], "procedures": [], "queries": [{"allow": ["execute"]}]}
+            # Writers come first, so that a grant to read hides no grant to write.
+            for grant in sorted(grants, key=lambda grant: grant["allow"] != "write"):
+                _add(made, grant)
+            for section, more in FOR_EVERYBODY.items():
+                made[section] += more
+            # Trino allows this catalog last. A grant to read it would otherwise come first.
+            made["catalogs"].insert(0, {"catalog": "system", "allow": "all"})
+            return made
+
+
+        def _add(made: Rules, grant: Mapping[str, str]) -> None:
+            catalog, schema, table = patterns(grant["tables"])
+            kind = "group" if "group" in grant else "user"
+            who = {kind: literal(grant[kind]), "catalog": catalog}
+            # A name such as orders$snapshots belongs to its table.
+            tables = {**who, "schema": schema, "table": rf"{table}(\$.*)?"}
+            if grant["allow"] != "write":
+                made["catalogs"].append({**who, "allow": "read-only"})
+                # These rules let every reader run ALTER TABLE EXECUTE, which can roll a table back. A row filter forbids it.
+                made["tables"].append({**tables, "privileges": ["SELECT"], "filter": "true"})
+                return
+            made["catalogs"].append({**who, "allow": "all"})
+            made["tables"].append({**tables, "privileges": WRITE})
+            if table == ANY:
+                made["schemas"].append({**who, "schema": schema, "owner": True})
+            if table == schema == ANY:
+                made["procedures"].append({**who, "privileges": ["EXECUTE"]})
+
+
+        def with_node_user(of_users: Rules) -> Rules:
+            """Lets the node manage catalogs and warm a standby up, and lets nobody act as it. A missing section allows all."""
+            node = {"user": literal(NODE_USER)}
+            first: Rules = {
+                "queries": {**node, "allow": ["execute"]},
+                "tables": {**node, "catalog": "system", "schema": "runtime", "privileges": ["SELECT"]},
+                "impersonation": {"new_user": NODE_USER, "allow": False},
+            }
+            present = {name: [rule, *of_users[name]] for name, rule in first.items() if of_users.get(name) is not None}
+            catalogs = [{"allow": "all"}] if of_users.get("catalogs") is None else of_users["catalogs"]
+            return {**of_users, **present, "catalogs": [{**node, "allow": "owner"}, *catalogs]}
+
+
+        def group_file(groups: Mapping[str, list[str]]) -> str:
+            return properties.lines(f"{name}:{','.join(members)}" for name, members in groups.items() if members)
+        END_OF_FILE
+        cat >starburst_node/render/login.py <<'END_OF_FILE'
+        """Trino's settings for passwords and for OpenID Connect."""
+
+        from __future__ import annotations
+
+        import base64
+        import hashlib
+        import hmac
+        from collections.abc import Mapping
+
+        from starburst_node.paths import TRINO_ETC
+        from starburst_node.render import properties
+        from starburst_node.settings import CoordinatorSettings
+
+        # The user as whom a coordinator changes catalogs, and the one of the stack's Superset.
+        NODE_USER = "starburst-node"
+        SUPERSET_USER = "superset"
+        PASSWORDS = TRINO_ETC / "access/passwords"
+        GROUPS = TRINO_ETC / "access/groups"
+        RULES = TRINO_ETC / "access/rules.json"
+        AUTHENTICATOR = "access/passwords.properties"
+        # How often Trino looks at these files and at the certificate.
+        REFRESH_SECONDS = 2
+        # Trino keeps the result of each check until it reads the file again.
+        ITERATIONS = 20_000
+        OAUTH = "http-server.authentication.oauth2"
+        # Trino's property for each address in a login server's metadata. Tokens come through the relay.
+        ADDRESSES = {
+            "authorization_endpoint": "auth-url",
+            "jwks_uri": "jwks-url",
+            "userinfo_endpoint": "userinfo-url",
+            "end_session_endpoint": "end-session-url",
+            "access_token_issuer": "access-token-issuer",
+        }
+        SCOPE_OF_CLAIM = {"email": "email", "preferred_username": "profile"}
+
+
+        def key(shared_secret: str, purpose: str) -> str:
+            """Returns a secret that is the same on all coordinators, so that a session outlives a failover."""
+            return base64.b64encode(hmac.digest(shared_secret.encode(), purpose.encode(), "sha256")).decode()
+
+
+        def password_hash(shared_secret: str, user: str, password: str) -> str:
+            """Returns PBKDF2 as Trino reads it. The salt is secret, and is the same each time, so the file does not change."""
+            salt = hmac.digest(shared_secret.encode(), f"salt of {user}".encode(), "sha256")[:16]
+            return f"{ITERATIONS}:{salt.hex()}:{hashlib.pbkdf2_hmac('sha1', password.encode(), salt, ITERATIONS).hex()}"
+
+
+        def password_file(hashes: Mapping[str, str]) -> str:
+            return properties.lines(f"{user}:{hashed}" for user, hashed in hashes.items())
+
+
+        def authenticator() -> str:
+            return _of_file("password-authenticator.name", "file.password-file", str(PASSWORDS))
+
+
+        def group_provider() -> str:
+            return _of_file("group-provider.name", "file.group-file", str(GROUPS))
+
+
+        def _of_file(kind: str, name: str, path: str) -> str:
+            return properties.write({kind: "file", name: path, "file.refresh-period": f"{REFRESH_SECONDS}s"})
+
+
+        def config(
+            settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], relay: str
+        ) -> dict[str, str]:
+            """Returns lines of config.properties. Without the login server's metadata, only passwords work."""
+            common = {
+                "http-server.authentication.allow-insecure-over-http": "false",
+                "password-authenticator.config-files": str(TRINO_ETC / AUTHENTICATOR),
+            }
+            if not metadata:
+                return common | {
+                    "http-server.authentication.type": "PASSWORD",
+                    "web-ui.shared-secret": key(shared_secret, "web interface"),
+                }
+            oauth = {f"{OAUTH}.{name}": value for name, value in _oauth(settings, shared_secret, metadata, relay).items()}
+            # A password is tried first, so that it never waits for the login server.
+            return (
+                common | oauth | {"http-server.authentication.type": "PASSWORD,oauth2", "web-ui.authentication.type": "oauth2"}
+            )
+
+
+        def _oauth(
+            settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], relay: str
+        ) -> dict[str, str]:
+            scopes = settings.oidc_scopes or ",".join(filter(None, ["openid", SCOPE_OF_CLAIM.get(settings.oidc_principal)]))
+            texts = {name: metadata[field] for field, name in ADDRESSES.items() if field in metadata}
+            if not settings.oidc_userinfo:
+                texts.pop("userinfo-url", None)
+            texts |= {
+                "issuer": settings.oidc_issuer,
+                "client-id": settings.oidc_client,
+                "principal-field": settings.oidc_principal,
+                "scopes": scopes,
+            }
+            oauth = {name: properties.escape(text) for name, text in texts.items()} | {
+                # Trino would not start while the login server is down.
+                "oidc.discovery": "false",
+                # Trino reads the client secret only once. The relay puts the current one in its place.
+                "token-url": f"{relay}/token",
+                "client-secret": "unused",
+                "state-key": key(shared_secret, "state"),
+                "user-mapping.pattern": f"((?!(?:{NODE_USER}|{SUPERSET_USER})$).+)",
+            }
+            if "offline_access" in scopes.split(","):
+                oauth |= {"refresh-tokens": "true", "refresh-tokens.secret-key": key(shared_secret, "refresh tokens")}
+            return oauth
+
+
+        def without_login(text: str) -> str:
+            """Returns config.properties without what `config` writes for passwords alone."""
+            return properties.without(text, ["http-server.authentication.type", "web-ui.shared-secret"])
+        END_OF_FILE
         cat >starburst_node/render/memory.py <<'END_OF_FILE'
         """How the memory of a coordinator or worker is shared out. All sizes are MiB."""
 
@@ -4784,10 +5798,6 @@ Resources:
                 )
             return Shares(trino, alluxio, proxy, cache)
         END_OF_FILE
-  NodeScript4E:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/metastore.py <<'END_OF_FILE'
         """The files of Hive's standalone metastore, and what its database's answers mean."""
 
@@ -4829,6 +5839,16 @@ Resources:
             ),
         }
 
+        # Parameters of the URL for each value of `hiveMetastore.tls`. With `verify`, both drivers use Java's trust store.
+        TLS = {
+            "postgresql": {
+                "verify": "sslmode=verify-full&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory",
+                "require": "sslmode=require",
+                "off": "sslmode=disable",
+            },
+            "mysql": {"verify": "sslMode=VERIFY_IDENTITY", "require": "sslMode=REQUIRED", "off": "sslMode=DISABLED"},
+        }
+
 
         def port(settings: MetastoreSettings) -> int:
             return settings.port or DIALECTS[settings.metastore].usual_port
@@ -4839,6 +5859,8 @@ Resources:
             if settings.metastore == "standalone":
                 return {"url": f"jdbc:derby:{paths.DATA}/metastore;create=true", "driver": driver, "user": "APP"}
             url = f"jdbc:{settings.metastore}://{settings.host}:{port(settings)}/{settings.database}"
+            if settings.tls:
+                url += f"?{TLS[settings.metastore][settings.tls]}"
             return {"url": url, "driver": driver, "user": settings.user}
 
 
@@ -4900,9 +5922,15 @@ Resources:
                 return f"{database} does not exist, or hiveMetastore.userName may not use it"
             if re.search("authentication failed|Access denied", answer):
                 return f"{host} refuses hiveMetastore.userName {settings.user} or its password"
+            if settings.tls and re.search("SSL|PKIX|certificate|Communications link failure", answer):
+                return f"{host} does not meet hiveMetastore.tls {settings.tls}: see network.trustedCertificatesSecretArn"
             error = next((line for line in answer.splitlines() if "Error" in line), "no answer")
             return f"{host}: {error[:120]}"
         END_OF_FILE
+  NodeScript4G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/properties.py <<'END_OF_FILE'
         """Java's property files."""
 
@@ -4932,6 +5960,10 @@ Resources:
             return lines(line for line in text.removesuffix("\n").split("\n") if unwanted.isdisjoint(read(line)))
 
 
+        def replaced(text: str, properties: Mapping[str, object]) -> str:
+            return without(text, properties) + write(properties)
+
+
         def escape(text: str) -> str:
             """Returns a value in which no character has a meaning: each is written by its number."""
             return re.sub("....", r"\\u\g<0>", text.encode("utf-16-be").hex())
@@ -4941,11 +5973,91 @@ Resources:
             units = re.sub(r"\\(?:u(....)|(.))", lambda found: found[2] or chr(int(found[1], 16)), value)
             return units.encode("utf-16", "surrogatepass").decode("utf-16")
         END_OF_FILE
+        cat >starburst_node/render/query_log.py <<'END_OF_FILE'
+        """The query log: Trino's event listener, and the short record that is kept of each event."""
+
+        from __future__ import annotations
+
+        import json
+        from collections.abc import Mapping
+        from typing import Any
+
+        from starburst_node import paths
+        from starburst_node.render import properties
+
+        FILE = paths.LOGS / "queries/queries.jsonl"
+        LISTENER = "query-log.properties"
+        LISTENERS = "event-listener.config-files"
+        USUAL_LISTENER = "event-listener.properties"
+        # Characters and tables of a record. With these it stays below the 256 KB that the CloudWatch agent sends of a line.
+        LONGEST_TEXT = 16_000
+        LONGEST_ERROR = 1_000
+        MOST_TABLES = 100
+        # How long a coordinator that leaves waits for the agent.
+        FLUSH_SECONDS = 15
+
+
+        def files(etc: Mapping[str, str], relay: str) -> dict[str, str]:
+            """Returns the files to add or replace. Listeners of the user's folder stay."""
+            text = etc["config.properties"]
+            others = properties.read(text).get(
+                LISTENERS, str(paths.TRINO_ETC / USUAL_LISTENER) if USUAL_LISTENER in etc else ""
+            )
+            listeners = ",".join(filter(None, [others, str(paths.TRINO_ETC / LISTENER)]))
+            listener = {
+                "event-listener.name": "http",
+                "http-event-listener.log-completed": "true",
+                "http-event-listener.connect-ingest-uri": f"{relay}/queries",
+                # By default Trino drops an event that it cannot deliver. These retries outlast a restart of the relay.
+                "http-event-listener.connect-retry-count": 10,
+            }
+            return {
+                "config.properties": properties.replaced(text, {LISTENERS: listeners}),
+                LISTENER: properties.write(listener),
+            }
+
+
+        def record(event: Any) -> str:
+            """Returns one line of JSON. Source of the names: Trino's `QueryCompletedEvent`."""
+            about, context, statistics = event["metadata"], event["context"], event["statistics"]
+            failure, output = event.get("failureInfo") or {}, event["ioMetadata"].get("output")
+            read = {f"{one['catalog']}.{one['schema']}.{one['table']}" for one in about.get("tables", [])}
+            error = failure.get("errorCode", {}).get("name")
+            fields = {
+                "queryId": about["queryId"],
+                "user": context["user"],
+                "principal": context.get("principal"),
+                "address": context.get("remoteClientAddress"),
+                "source": context.get("source", "")[:LONGEST_ERROR] or None,
+                "text": about["query"][:LONGEST_TEXT],
+                "preparedText": about.get("preparedQuery", "")[:LONGEST_TEXT] or None,
+                "isCut": max(len(about["query"]), len(about.get("preparedQuery", ""))) > LONGEST_TEXT
+                or len(read) > MOST_TABLES
+                or None,
+                "tables": sorted(read)[:MOST_TABLES],
+                "writtenTable": output and f"{output['catalogName']}.{output['schema']}.{output['table']}",
+                "result": "refused" if error == "PERMISSION_DENIED" else about["queryState"].lower(),
+                "error": error,
+                "message": failure.get("failureMessage", "")[:LONGEST_ERROR] or None,
+                "created": event["createTime"],
+                "ended": event["endTime"],
+                "queuedSeconds": statistics["queuedTime"],
+                "cpuSeconds": statistics["cpuTime"],
+                "readBytes": statistics["physicalInputBytes"],
+                "returnedBytes": statistics["outputBytes"],
+                "writtenBytes": statistics["writtenBytes"],
+            }
+            kept = {name: value for name, value in fields.items() if value is not None}
+            return json.dumps(kept, ensure_ascii=False, separators=(",", ":"))
+        END_OF_FILE
         cat >starburst_node/render/superset.py <<'END_OF_FILE'
         """Superset's configuration, and its connection to the cluster."""
 
         from starburst_node.paths import DATA
+        from starburst_node.render.login import SUPERSET_USER
         from starburst_node.settings import SupersetSettings
+
+        PASSWORD_MASK = "X" * 10
 
 
         def config() -> str:
@@ -4957,20 +6069,22 @@ Resources:
 
 
         def connection(settings: SupersetSettings, client_address: str) -> str:
+            """Returns the URI as Superset stores it: the password is in a column of its own."""
             catalog = "" if settings.metastore == "none" else "/hive"
-            return f"trino://superset@{client_address}:{settings.port}{catalog}"
+            if not settings.login_secret:
+                return f"trino://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
+            name, _, port = settings.https.partition(":")
+            return f"trino://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
         END_OF_FILE
         cat >starburst_node/render/trino.py <<'END_OF_FILE'
         """Trino's own files, before the user's configuration folder."""
 
         from __future__ import annotations
 
-        import re
-
         from starburst_node import paths
         from starburst_node.errors import NodeError
         from starburst_node.facts import Engine, Place
-        from starburst_node.render import properties, trino_cache
+        from starburst_node.render import login, properties, trino_cache
         from starburst_node.render.catalogs import key_variables
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
@@ -4980,12 +6094,14 @@ Resources:
         OPENS = [f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in ("java.lang", "java.nio", "java.util", "sun.nio.ch")]
 
 
-        def node_properties(place: Place) -> str:
+        def node_properties(settings: TrinoSettings, place: Place) -> str:
+            # By this name in a TLS handshake, a coordinator knows that another node asks, and not a client.
+            address = f"{place.address.replace('.', '-')}.ip" if settings.internal_tls else place.address
             return properties.write(
                 {
                     "node.environment": "cluster",
                     "node.id": place.instance,
-                    "node.internal-address": place.address,
+                    "node.internal-address": address,
                     "node.data-dir": DATA,
                 }
             )
@@ -5026,6 +6142,8 @@ Resources:
             if settings.catalog_management == "dynamic":
                 config["catalog.management"] = "dynamic"
             config |= _of_coordinator(settings, engine) if isinstance(settings, CoordinatorSettings) else _of_worker(engine)
+            if settings.internal_tls:
+                config |= _internal_tls(settings, engine, discovery)
             if not settings.has_alluxio:
                 config |= trino_cache.of_server(engine, settings.role)
             if settings.exchange:
@@ -5045,14 +6163,29 @@ Resources:
             }
             if engine.distribution != "trino":
                 config["discovery-server.enabled"] = "true"
-            if settings.certificate:
+            if (settings.rules or settings.query_log) and engine.distribution != "trino":
+                raise NodeError("presto.authentication, presto.accessControl and monitoring.queryLog need Trino or Starburst")
+            if settings.has_https:
                 if engine.distribution == "prestodb":
                     raise NodeError("presto.https needs Trino, Starburst or PrestoSQL: PrestoDB reads no PEM")
                 # HTTP stays for the nodes. The security group keeps clients away from it.
                 config["http-server.https.enabled"] = "true"
                 config["http-server.https.port"] = settings.https_port
                 config["http-server.https.keystore.path"] = paths.TRINO_ETC / "tls.pem"
+                config["http-server.https.ssl-context.refresh-time"] = f"{login.REFRESH_SECONDS}s"
             return config
+
+
+        def _internal_tls(settings: TrinoSettings, engine: Engine, discovery: str) -> dict[str, object]:
+            """Each node makes its own certificate from the shared secret."""
+            if engine.distribution != "trino":
+                raise NodeError("presto.internalTls needs Trino or Starburst")
+            return {
+                "http-server.https.enabled": "true",
+                "http-server.https.port": settings.https_port,
+                "internal-communication.https.required": "true",
+                "discovery.uri": f"https://{discovery}:{settings.https_port}",
+            }
 
 
         def _of_worker(engine: Engine) -> dict[str, object]:
@@ -5064,14 +6197,6 @@ Resources:
                 "discovery.http-client.idle-timeout": "4s",
                 "discovery.http-client.request-timeout": "4s",
             }
-
-
-        def keystore(pem: str) -> str:
-            if "BEGIN CERTIFICATE" not in pem or not re.search("BEGIN .*PRIVATE KEY", pem):
-                raise NodeError(
-                    "the secret of presto.https.certificateSecretArn holds no certificate chain and private key as PEM"
-                )
-            return f"{pem}\n"
 
 
         def exchange_manager(settings: TrinoSettings, region: str, *, has_keys: bool) -> str:
@@ -5232,6 +6357,7 @@ Resources:
             mirror: str = ""
             port: int = 0
             metastore: str = "none"
+            trusted: str = ""
 
 
         @dataclass(frozen=True)
@@ -5285,6 +6411,9 @@ Resources:
             catalog_secrets: str = ""
             catalogs: str = ""
             passwords: str = ""
+            internal_tls: bool = False
+            # Zero on a worker without TLS.
+            https_port: int = 0
 
             @property
             def has_alluxio(self) -> bool:
@@ -5299,8 +6428,31 @@ Resources:
 
         @dataclass(frozen=True)
         class CoordinatorSettings(TrinoSettings):
-            https_port: int = 0
-            certificate: str = ""
+            # The secret with the certificate's source, users, groups and grants. Empty without HTTPS.
+            access_list: str = ""
+            login: bool = False
+            # Whether groups and access rules come from that list.
+            rules: bool = False
+            oidc_issuer: str = ""
+            oidc_client: str = ""
+            oidc_principal: str = "sub"
+            oidc_scopes: str = ""
+            oidc_userinfo: bool = True
+            # The log group.
+            query_log: str = ""
+
+            @property
+            def has_https(self) -> bool:
+                return bool(self.access_list)
+
+            @property
+            def relays_metrics(self) -> bool:
+                """Whether Trino could refuse the CloudWatch agent, which cannot log in."""
+                return self.metrics and self.rules
+
+            @property
+            def has_relay(self) -> bool:
+                return bool(self.relays_metrics or self.oidc_issuer or self.query_log)
 
 
         @dataclass(frozen=True)
@@ -5322,12 +6474,16 @@ Resources:
             password_secret: str = ""
             driver: str = ""
             driver_sha256: str = ""
+            tls: str = ""
 
 
         @dataclass(frozen=True)
         class SupersetSettings(Settings):
             superset_sha256: str = ""
             password_secret: str = ""
+            # For a Trino that asks for a login: the secret with Superset's password, and HOST:PORT. HOST can be empty.
+            login_secret: str = ""
+            https: str = ""
 
 
         ROLES: dict[str, type[Settings]] = {
@@ -5369,9 +6525,34 @@ Resources:
             return int(value or 0)
         END_OF_FILE
         mkdir starburst_node/system
+        cat >starburst_node/system/CheckRules.java <<'END_OF_FILE'
+        import io.trino.plugin.base.security.FileBasedSystemAccessControlRules;
+        import io.trino.plugin.base.util.JsonUtils;
+        import java.nio.file.Path;
+
+        /** Prints why Trino refuses a file of access rules, or nothing. */
+        public class CheckRules {
+            public static void main(String[] arguments) {
+                try {
+                    JsonUtils.parseJson(Path.of(arguments[0]), FileBasedSystemAccessControlRules.class).getCatalogRules();
+                } catch (RuntimeException error) {
+                    Throwable cause = error;
+                    while (cause.getCause() != null) {
+                        cause = cause.getCause();
+                    }
+                    String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("no reason");
+                    System.out.println(reason.replaceAll(" \\(class io\\.trino.*", ""));
+                }
+            }
+        }
+        END_OF_FILE
         cat >starburst_node/system/__init__.py <<'END_OF_FILE'
         """All effects: processes, files, the network and AWS. Each has a timeout, and fails with `NodeError` or `OSError`."""
         END_OF_FILE
+  NodeScript4H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/alluxio.py <<'END_OF_FILE'
         """Alluxio's commands and HTTP interfaces."""
 
@@ -5474,10 +6655,6 @@ Resources:
                 except NodeError as error:
                     log.info("the abandoned upload of %s stays: %s", key, error)
         END_OF_FILE
-  NodeScript4F:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/aws.py <<'END_OF_FILE'
         """AWS, through the `aws` command. Images have no boto3. The command joins all pages of an answer."""
 
@@ -5524,9 +6701,9 @@ Resources:
                     "AWS_METADATA_SERVICE_NUM_ATTEMPTS": "5",
                 }
 
-            def call(self, service: str, action: str, timeout: float = 300, **request: object) -> Any:
+            def call(self, service: str, action: str, timeout: float = 300, *options: str, **request: object) -> Any:
                 """Passes the request as JSON, so that no value is read as an option or as the name of a file."""
-                command = ("aws", service, action, "--output", "json", "--cli-input-json", json.dumps(request))
+                command = ("aws", service, action, "--output", "json", *options, "--cli-input-json", json.dumps(request))
                 return json.loads(process.run(*command, timeout=timeout, environment=self.environment) or "{}")
 
             def groups(self, timeout: float = 300) -> list[Group]:
@@ -5601,6 +6778,9 @@ Resources:
             def publish_missing_workers(self, group: str, number: int) -> None:
                 self._publish(group, {"MissingWorkers": number}, 9, StorageResolution=1)
 
+            def publish_certificate_days(self, group: str, days: int) -> None:
+                self._publish(group, {"CertificateDaysLeft": days}, 30)
+
             def publish_bytes(self, group: str, values: Mapping[str, int], timestamp: int) -> None:
                 self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
 
@@ -5637,6 +6817,102 @@ Resources:
             others = (one["PrivateIpAddress"] for one in interface.get("PrivateIpAddresses", []) if not one["Primary"])
             volume = volume if volume.startswith("vol-") else ""
             return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
+        END_OF_FILE
+        cat >starburst_node/system/certificates.py <<'END_OF_FILE'
+        """The coordinators' certificate, through the `openssl` command. No key is an argument of a process."""
+
+        from __future__ import annotations
+
+        import re
+        import ssl
+        import tempfile
+        import time
+        from pathlib import Path
+        from secrets import token_hex
+
+        from starburst_node.errors import NodeError
+        from starburst_node.system import process
+        from starburst_node.system.aws import Aws
+
+        CERTIFICATE = re.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
+        KEY = re.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
+        DAY = 24 * 3600
+
+
+        def keystore(pem: str, passphrase: str = "") -> str:
+            """Returns the chain and its key in the form that Trino reads."""
+            chain, key = CERTIFICATE.findall(pem), KEY.search(pem)
+            if not chain:
+                raise NodeError("it holds no certificate as PEM")
+            if not key:
+                raise NodeError("it holds no private key as PEM")
+            try:
+                plain = _openssl(key[0], "pkey", "-passin", "env:PASSPHRASE", passphrase=passphrase)
+            except process.ProcessError:
+                raise NodeError("its private key is damaged or has a passphrase") from None
+            try:
+                public_keys = [_openssl(certificate, "x509", "-noout", "-pubkey") for certificate in chain]
+            except process.ProcessError:
+                raise NodeError("one of its certificates is damaged") from None
+            own = _openssl(plain, "pkey", "-pubout")
+            if own not in public_keys:
+                raise NodeError("its private key belongs to another certificate")
+            chain.insert(0, chain.pop(public_keys.index(own)))
+            return "\n".join([*chain, plain])
+
+
+        def flaw(pem: str, name: str) -> str:
+            """Returns why clients would refuse a certificate, or nothing."""
+            begins, ends = _validity(pem)
+            if ends < time.time():
+                return f"the certificate expired on {time.strftime('%Y-%m-%d', time.gmtime(ends))}"
+            if begins > time.time():
+                return "the certificate is not valid yet"
+            if name and not any(_matches(listed, name.lower().removesuffix(".")) for listed in _names(pem)):
+                return f"the certificate is not for {name}"
+            return ""
+
+
+        def days_left(pem: str) -> int:
+            return int(_validity(pem)[1] - time.time()) // DAY
+
+
+        def version_in_acm(aws: Aws, arn: str) -> str:
+            """Returns a text that changes with each renewal."""
+            about = aws.call("acm", "describe-certificate", 60, CertificateArn=arn)["Certificate"]
+            if about["Status"] != "ISSUED":
+                raise NodeError(f"the certificate has the status {about['Status']}")
+            return f"{arn} {about['Serial']}"
+
+
+        def export(aws: Aws, arn: str) -> str:
+            passphrase = token_hex(32)
+            with tempfile.TemporaryDirectory() as private:
+                # Versions 1 and 2 of the command read bytes alike only from a file.
+                Path(private, "passphrase").write_text(passphrase)
+                options = ("--passphrase", f"fileb://{private}/passphrase")
+                answer = aws.call("acm", "export-certificate", 60, *options, CertificateArn=arn)
+            return keystore(
+                "\n".join(answer.get(part, "") for part in ("Certificate", "CertificateChain", "PrivateKey")), passphrase
+            )
+
+
+        def _validity(pem: str) -> tuple[float, float]:
+            dates = dict(line.split("=") for line in _openssl(pem, "x509", "-noout", "-dates").splitlines())
+            return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
+
+
+        def _names(pem: str) -> list[str]:
+            """Clients no longer look at the common name."""
+            return re.findall(r"DNS:([^,\s]+)", _openssl(pem, "x509", "-noout", "-ext", "subjectAltName"))
+
+
+        def _matches(listed: str, name: str) -> bool:
+            return listed.lower() in (name, f"*.{name.partition('.')[2]}")
+
+
+        def _openssl(stdin: str, *arguments: str, passphrase: str = "") -> str:
+            return process.run("openssl", *arguments, stdin=stdin, environment={"PASSPHRASE": passphrase})
         END_OF_FILE
         cat >starburst_node/system/disks.py <<'END_OF_FILE'
         """Volumes and the instance's own disks."""
@@ -5711,7 +6987,7 @@ Resources:
         # CloudFormation waits no longer for a boot.
         TIMEOUT = 3600
         # The plugin names an upload by the first half of the SHA-256 of its length, in eight bytes, and its content.
-        UPLOAD = re.compile(r"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{32})\.(?:zip|sh)")
+        UPLOAD = re.compile(r"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{32})\.(?:zip|sh|json)")
         GZIP = b"\x1f\x8b"
         GUNZIP = shlex.join([sys.executable, "-I", str(Path(__file__).with_name("gunzip.py"))])
         # Six retries take a minute. A download that stands still for as long begins anew.
@@ -5858,6 +7134,12 @@ Resources:
                 Path(name).unlink(missing_ok=True)
 
 
+        def update(path: Path, text: str, *, reader: str) -> None:
+            """Writes a file unless it has this text."""
+            if not path.exists() or read(path) != text:
+                write(path, text, reader=reader)
+
+
         def write_as(user: str, path: Path, text: str) -> None:
             """Writes into a folder of a service's user. Root writes nothing where that user could have put a link."""
             process.run("install", "-T", "-m", "600", "/dev/null", path, user=user)
@@ -5909,6 +7191,10 @@ Resources:
         with gzip.open(sys.stdin.buffer) as archive:
             shutil.copyfileobj(archive, sys.stdout.buffer, 2**20)
         END_OF_FILE
+  NodeScript4I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/log.py <<'END_OF_FILE'
         """The node's log. The CloudWatch agent sends it to the stream `node`."""
 
@@ -5932,6 +7218,58 @@ Resources:
             for handler in log.handlers:
                 handler.setFormatter(form)
             log.setLevel(logging.INFO)
+        END_OF_FILE
+        cat >starburst_node/system/login_server.py <<'END_OF_FILE'
+        """Requests to the login server. They verify its certificate, and follow no redirect."""
+
+        from __future__ import annotations
+
+        import http.client
+        import json
+        import ssl
+        from collections.abc import Mapping
+        from contextlib import closing
+        from urllib.parse import urlsplit
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+
+        TIMEOUT = 10
+        LARGEST_ANSWER = 2**20
+        REQUIRED = ("authorization_endpoint", "token_endpoint", "jwks_uri")
+
+
+        def metadata(issuer: str) -> dict[str, str]:
+            """Returns what the server says of itself. Source: OpenID Connect Discovery 1.0, section 4."""
+            status, body = ask(f"{issuer.removesuffix('/')}/.well-known/openid-configuration")
+            try:
+                said = {name: value for name, value in json.loads(body).items() if isinstance(value, str)}
+            except (ValueError, AttributeError):
+                said = {}
+            if status != 200 or not all(said.get(name, "").startswith("https://") for name in REQUIRED):
+                raise NodeError(f"the login server has no metadata of OpenID Connect there (status {status})")
+            if said.get("issuer") != issuer:
+                raise NodeError(f"the login server calls itself {said.get('issuer')}")
+            return said
+
+
+        def ask(url: str, form: bytes | None = None, headers: Mapping[str, str] | None = None) -> tuple[int, bytes]:
+            parts = urlsplit(url)
+            context = ssl.create_default_context()
+            if paths.TRUSTED.exists():
+                context.load_verify_locations(paths.TRUSTED)
+            try:
+                with closing(http.client.HTTPSConnection(parts.netloc, timeout=TIMEOUT, context=context)) as connection:
+                    target = f"{parts.path}?{parts.query}".removesuffix("?")
+                    all_headers = {"Accept": "application/json", **(headers or {})}
+                    connection.request("GET" if form is None else "POST", target, form, all_headers)
+                    answer = connection.getresponse()
+                    return answer.status, answer.read(LARGEST_ANSWER)
+            except ssl.SSLCertVerificationError as error:
+                hint = "see network.trustedCertificatesSecretArn"
+                raise NodeError(f"the certificate of {parts.netloc} is refused ({error.verify_message}): {hint}") from None
+            except (OSError, http.client.HTTPException) as error:
+                raise NodeError(f"{parts.netloc} does not answer: {error}") from None
         END_OF_FILE
         cat >starburst_node/system/machine.py <<'END_OF_FILE'
         """The operating system: packages, users, services and memory."""
@@ -6084,9 +7422,14 @@ Resources:
 
 
         def refuse_queries(port: int) -> None:
-            """Resets the requests that begin a query. Over HTTPS they cannot be told from others, and go on."""
-            match = ("-p", "tcp", "--dport", str(port), "-m", "string", "--algo", "bm", "--string", "POST /v1/statement ")
-            process.run("iptables", "-I", "INPUT", *match, "-j", "REJECT", "--reject-with", "tcp-reset")
+            """Resets the requests that begin a query. Over HTTPS they cannot be told from others."""
+            refuse(port, "-m", "string", "--algo", "bm", "--string", "POST /v1/statement ")
+
+
+        def refuse(port: int, *match: str) -> None:
+            """Resets connections. Trino's clients try again."""
+            reset = ("-j", "REJECT", "--reject-with", "tcp-reset")
+            process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *match, *reset)
         END_OF_FILE
         cat >starburst_node/system/probes.py <<'END_OF_FILE'
         """Whether the metastore and Superset of this node answer."""
@@ -6107,10 +7450,6 @@ Resources:
         def superset_answers() -> bool:
             return "OK" in web.answer(f"http://127.0.0.1:{SUPERSET_PORT}/health")
         END_OF_FILE
-  NodeScript4G:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/process.py <<'END_OF_FILE'
         """Other programs."""
 
@@ -6185,12 +7524,63 @@ Resources:
                 return False
             return True
         END_OF_FILE
+        cat >starburst_node/system/rules_check.py <<'END_OF_FILE'
+        """Asks Trino's own parser about a file of rules. A running Trino would fail every query for a file that it refuses."""
+
+        import tempfile
+        from pathlib import Path
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Engine
+        from starburst_node.system import files, machine, process
+
+        PROGRAM = Path(__file__).with_name("CheckRules.java")
+
+
+        def refusal(engine: Engine, rules: str, beside: Path) -> str:
+            """Returns Trino's reason, or nothing."""
+            java = (machine.java_home(engine.java) / "bin/java", "-Xmx256m")
+            with tempfile.TemporaryDirectory(dir=beside) as folder:
+                Path(folder).chmod(0o711)
+                file = Path(folder, "rules.json")
+                files.write(file, rules, reader="presto")
+                try:
+                    return process.run(*java, "-cp", f"{paths.TRINO}/lib/*", PROGRAM, file, user="presto").strip()
+                except process.ProcessError as error:
+                    raise NodeError(f"the rules cannot be checked: {error}") from None
+        END_OF_FILE
+        cat >starburst_node/system/sealed.py <<'END_OF_FILE'
+        """An encrypted file on a slot's volume. A snapshot of the volume outlives the stack, and the key does not."""
+
+        from pathlib import Path
+
+        from starburst_node.system import files, process
+
+        CIPHER = ("openssl", "enc", "-aes-256-cbc", "-pbkdf2", "-base64", "-pass", "env:KEY")
+
+
+        def write(path: Path, text: str, key: str) -> None:
+            files.write(path, process.run(*CIPHER, stdin=text, environment={"KEY": key}), reader="root")
+
+
+        def read(path: Path, key: str) -> str:
+            """Returns nothing for a file that is missing or has another key."""
+            try:
+                text = process.run(*CIPHER, "-d", stdin=files.read(path), environment={"KEY": key})
+            except process.ProcessError:
+                return ""
+            return text if text.isascii() else ""
+        END_OF_FILE
         cat >starburst_node/system/secrets.py <<'END_OF_FILE'
         """Secrets Manager. No value is logged, or is an argument of a process."""
 
         from __future__ import annotations
 
+        import contextlib
         import json
+        import re
+        from collections.abc import Iterable
 
         from starburst_node.errors import NodeError
         from starburst_node.facts import S3Secrets
@@ -6199,6 +7589,12 @@ Resources:
 
         # Parts of a secret's ARN, between colons.
         ARN_PARTS = 7
+        # Source: Secrets Manager, BatchGetSecretValue.
+        LARGEST_BATCH = 20
+
+
+        class GoneError(NodeError):
+            """A secret does not exist, is being deleted, or is empty."""
 
 
         def read(aws: Aws, reference: str, usual_key: str = "") -> str:
@@ -6215,7 +7611,39 @@ Resources:
             answer = aws.call(
                 "secretsmanager", "get-secret-value", 300, **{name: text for name, text in request.items() if text}
             )
-            text: str = answer.get("SecretString", "").rstrip("\n")
+            return _value(answer.get("SecretString", ""), key, usual_key)
+
+
+        class Batch:
+            """Secrets that are read again and again. One call reads many, because each call starts a Python."""
+
+            def __init__(self, aws: Aws, references: Iterable[str]) -> None:
+                self._aws = aws
+                self._texts: dict[str, str] = {}
+                arns = sorted({":".join(reference.split(":")[:ARN_PARTS]) for reference in references if reference})
+                for at in range(0, len(arns) if len(arns) > 1 else 0, LARGEST_BATCH):
+                    with contextlib.suppress(NodeError):
+                        wanted = arns[at : at + LARGEST_BATCH]
+                        answer = aws.call("secretsmanager", "batch-get-secret-value", 60, SecretIdList=wanted)
+                        self._texts |= {one["ARN"]: one.get("SecretString", "") for one in answer.get("SecretValues", [])}
+
+            def read(self, reference: str, usual_key: str = "") -> str:
+                """Reads by itself what the batch lacks, and versions other than the current one."""
+                parts = reference.split(":")
+                arn, (key, *version) = ":".join(parts[:ARN_PARTS]), parts[ARN_PARTS:] or [""]
+                if arn in self._texts and not any(version):
+                    return _value(self._texts[arn], key, usual_key)
+                try:
+                    return read(self._aws, reference, usual_key)
+                except NodeError as error:
+                    if re.search("ResourceNotFoundException|marked for deletion", str(error)):
+                        raise GoneError("its secret does not exist") from None
+                    code = re.search(r"\((\w+)\) when calling", str(error))
+                    raise NodeError(f"its secret cannot be read: {code[1] if code else error}") from None
+
+
+        def _value(text: str, key: str, usual_key: str) -> str:
+            text = text.rstrip("\n")
             try:
                 value = json.loads(text)[key or usual_key]
             except (ValueError, KeyError, TypeError):
@@ -6254,10 +7682,10 @@ Resources:
         from functools import partial
         from statistics import mean
         from typing import Any
-        from urllib.parse import urlsplit
 
         from starburst_node.errors import NodeError
         from starburst_node.facts import Engine
+        from starburst_node.render import login
         from starburst_node.system import waiting, web
 
         LOCAL = "127.0.0.1"
@@ -6281,6 +7709,9 @@ Resources:
             address: str
             port: int
             shared_secret: str = field(repr=False)
+            https_port: int = 0
+            internal_tls: bool = False
+            has_login: bool = False
 
             def answers(self, host: str = LOCAL, timeout: float = 5) -> bool:
                 return '"starting":false' in web.answer(f"http://{host}:{self.port}/v1/info", timeout)
@@ -6288,7 +7719,7 @@ Resources:
             def workers(self, coordinator: str) -> list[str]:
                 """Returns the addresses that announced themselves to a coordinator."""
                 listed = self._internal(coordinator, f"/v1/{self.engine.workers_resource}")
-                return sorted(set(re.findall("//([0-9.]+)", listed)) - {coordinator})
+                return sorted(set(_addresses(listed)) - {coordinator})
 
             def counts(self) -> Counts:
                 with contextlib.suppress(NodeError, KeyError):
@@ -6314,9 +7745,9 @@ Resources:
             def introduce_workers(self, standby: str) -> None:
                 """Announces this coordinator's workers to another one, as they would themselves."""
                 for worker in self._list(self.address, "announce"):
-                    if urlsplit(worker).hostname != self.address:
+                    if _addresses(worker) != [self.address]:
                         headers = {**self._member(), "Content-Type": "text/plain"}
-                        web.request(f"http://{standby}:{self.port}/v1/announce", "POST", worker, headers)
+                        web.request(f"{self._url(standby)}/v1/announce", "POST", worker, headers)
 
             def busy_threads(self, running: int) -> float:
                 """Returns how many threads work. If the list hides queries, a few workers stand for all."""
@@ -6329,10 +7760,13 @@ Resources:
                 busy = [_threads(_running(tasks.result())) for tasks in asked if not tasks.exception()]
                 return mean(busy) * len(workers) if busy else 0
 
+            def metrics(self) -> str:
+                return self._internal(self.address, "/metrics")
+
             def cache_bytes(self, source: str) -> dict[str, int]:
                 """Returns for each catalog how much its file system cache has read from `Cache` or `External`."""
                 pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
-                found = re.findall(pattern, self._internal(self.address, "/metrics"), re.MULTILINE)
+                found = re.findall(pattern, self.metrics(), re.MULTILINE)
                 return {name: int(float(value)) for name, value in found}
 
             def shut_down(self, user: str) -> None:
@@ -6340,10 +7774,15 @@ Resources:
                 web.request(f"http://{LOCAL}:{self.port}/v1/info/state", "PUT", '"SHUTTING_DOWN"', headers, 10)
 
             def execute(self, user: str, statement: str, host: str = LOCAL) -> str:
-                """Returns Trino's error, or nothing if the statement succeeded."""
-                ask = partial(web.request, headers={f"{self.engine.header}-User": user}, timeout=99)
+                """Returns Trino's error, or nothing if the statement succeeded. With a login, the user is the node's own."""
+                url, headers = self._url(host), {f"{self.engine.header}-User": user}
+                if self.has_login:
+                    pair = f"{login.NODE_USER}:{login.key(self.shared_secret, login.NODE_USER)}"
+                    url = f"https://{host}:{self.https_port}"
+                    headers = {"Authorization": f"Basic {base64.b64encode(pair.encode()).decode()}"}
+                ask = partial(web.request, headers=headers, timeout=99)
                 began = time.monotonic()
-                answer = json.loads(ask(f"http://{host}:{self.port}/v1/statement", "POST", statement))
+                answer = json.loads(ask(f"{url}/v1/statement", "POST", statement))
                 while "nextUri" in answer and "error" not in answer:
                     spent = time.monotonic() - began
                     if spent > STATEMENT_SECONDS:
@@ -6364,7 +7803,11 @@ Resources:
                 return json.loads(self._internal(host, f"/v1/{resource}"))
 
             def _internal(self, host: str, path: str) -> str:
-                return web.request(f"http://{host}:{self.port}{path}", headers=self._member(), timeout=10)
+                return web.request(f"{self._url(host)}{path}", headers=self._member(), timeout=10)
+
+            def _url(self, host: str) -> str:
+                is_encrypted = self.internal_tls and host not in (LOCAL, self.address)
+                return f"https://{host}:{self.https_port}" if is_encrypted else f"http://{host}:{self.port}"
 
             def _member(self) -> dict[str, str]:
                 """Returns the header of the cluster's members. A user's name beside it would be refused as impersonation."""
@@ -6378,6 +7821,11 @@ Resources:
                 claims = {"sub": self.instance, "exp": int(time.time()) + 60}
                 signed = ".".join(_base64(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
                 return f"{signed}.{_base64(hmac.digest(key, signed.encode(), 'sha256'))}"
+
+
+        def _addresses(uris: str) -> list[str]:
+            """With TLS between nodes, the host of 10.0.0.5 is 10-0-0-5.ip."""
+            return [host.replace("-", ".") for host in re.findall(r"//(\d+(?:[.-]\d+){3})", uris)]
 
 
         def _base64(data: bytes) -> str:
@@ -6404,6 +7852,55 @@ Resources:
         def _seconds(duration: str) -> float:
             unit = duration.lstrip(".0123456789")
             return float(duration.removesuffix(unit)) * SECONDS[unit]
+        END_OF_FILE
+  NodeScript4J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/system/trust.py <<'END_OF_FILE'
+        """Certificate authorities that a node trusts beside the public ones."""
+
+        from __future__ import annotations
+
+        import shutil
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.render import properties
+        from starburst_node.settings import Settings
+        from starburst_node.system import certificates, files, machine, process, secrets, waiting
+        from starburst_node.system.aws import Aws
+
+        INPUT = "network.trustedCertificatesSecretArn"
+        STORE = paths.HOME / "trusted.jks"
+        # Java's own. The store holds nothing secret.
+        STORE_PASSWORD = "changeit"
+
+
+        def fetch(aws: Aws, settings: Settings) -> list[str]:
+            """Returns the certificates, and writes them to `paths.TRUSTED`."""
+            if not settings.trusted:
+                return []
+            found = certificates.CERTIFICATE.findall(waiting.retry(lambda: secrets.read(aws, settings.trusted), 30))
+            if not found:
+                raise NodeError(f"{INPUT}: it holds no certificate as PEM")
+            files.write(paths.TRUSTED, properties.lines(found))
+            return found
+
+
+        def java_options(aws: Aws, settings: Settings, java: int) -> list[str]:
+            """Returns the options with which Java trusts them too."""
+            if not (found := fetch(aws, settings)):
+                return []
+            home = machine.java_home(java)
+            shutil.copyfile(home / "lib/security/cacerts", STORE)
+            for number, certificate in enumerate(found, 1):
+                store = ("-keystore", str(STORE), "-storepass", STORE_PASSWORD, "-alias", f"of-input-{number}")
+                try:
+                    process.run(home / "bin/keytool", "-importcert", "-noprompt", *store, stdin=certificate)
+                except process.ProcessError:
+                    raise NodeError(f"{INPUT}: certificate {number} is damaged") from None
+            return [f"-Djavax.net.ssl.trustStore={STORE}", f"-Djavax.net.ssl.trustStorePassword={STORE_PASSWORD}"]
         END_OF_FILE
         cat >starburst_node/system/waiting.py <<'END_OF_FILE'
         """Waits, retries, and work beside other work."""
@@ -6466,6 +7963,7 @@ Resources:
 
         import http.client
         import socket
+        import ssl
         from collections.abc import Mapping
         from contextlib import closing
         from urllib.parse import urlsplit
@@ -6479,7 +7977,7 @@ Resources:
             """Returns the answer. It uses no proxy and follows no redirect, because headers can hold tokens."""
             parts = urlsplit(url)
             try:
-                with closing(http.client.HTTPConnection(parts.netloc, timeout=timeout)) as connection:
+                with closing(_connection(parts.scheme, parts.netloc, timeout)) as connection:
                     target = f"{parts.path}?{parts.query}".removesuffix("?")
                     connection.request(method, target, None if body is None else body.encode(), dict(headers or {}))
                     answer = connection.getresponse()
@@ -6488,6 +7986,15 @@ Resources:
                     return answer.read().decode(errors="replace")
             except (OSError, http.client.HTTPException) as error:
                 raise NodeError(f"{parts.netloc} does not answer: {error}") from None
+
+
+        def _connection(scheme: str, place: str, timeout: float) -> http.client.HTTPConnection:
+            if scheme == "http":
+                return http.client.HTTPConnection(place, timeout=timeout)
+            # No certificate names the address of a node. A VPC delivers packets only to the holder of an address.
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+            return http.client.HTTPSConnection(place, timeout=timeout, context=context)
 
 
         def answer(url: str, timeout: float = 5) -> str:
@@ -6514,6 +8021,105 @@ Resources:
         mkdir starburst_node/watch
         cat >starburst_node/watch/__init__.py <<'END_OF_FILE'
         """What looks after a node for as long as it lives. Begin with `run`."""
+        END_OF_FILE
+        cat >starburst_node/watch/access.py <<'END_OF_FILE'
+        """The duties of a coordinator with HTTPS: take changed and rotated access settings while Trino runs."""
+
+        from __future__ import annotations
+
+        import time
+        from collections.abc import Callable
+
+        from starburst_node import relay
+        from starburst_node.access_files import OIDC, AccessFiles
+        from starburst_node.access_list import AccessList
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Node
+        from starburst_node.paths import TRINO_ETC
+        from starburst_node.render import login, properties
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import certificates, files, machine
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import Look
+
+        TAG = "starburst:access"
+        READ_SECONDS = 15
+        # The stack gives the role its permissions together with the list, and IAM takes some seconds.
+        PERMISSION_SECONDS = 30
+        PUBLISH_SECONDS = 300
+        CONFIG = TRINO_ETC / "config.properties"
+
+
+        class Access:
+            def __init__(self, node: Node, settings: CoordinatorSettings, trino: Trino) -> None:
+                self._node = node
+                self._settings = settings
+                self._trino = trino
+                self._files = AccessFiles(node, settings, trino.engine, trino.shared_secret)
+                self._listed: AccessList | None = None
+                self._changed_at = 0.0
+                self._reported = ""
+                self._group = ""
+                # Why people cannot log in yet. None until the login server was asked.
+                self._without_oidc: str | None = None if self._awaits_oidc() else ""
+
+            def duties(self) -> dict[str, Callable[[], Look]]:
+                duties = {"access": self.take_list, "certificate": self.publish_days_left}
+                if self._settings.internal_tls:
+                    duties["addresses"] = self.follow_addresses
+                if self._awaits_oidc():
+                    duties["login"] = self.switch_oidc_on
+                return duties
+
+            def take_list(self) -> Look:
+                listed = self._files.read_list()
+                if listed != self._listed:
+                    self._listed, self._changed_at = listed, time.monotonic()
+                problems = self._files.take(listed) + ([self._without_oidc] if self._without_oidc else [])
+                is_new = time.monotonic() - self._changed_at < PERMISSION_SECONDS
+                if is_new and (problems or self._without_oidc is None):
+                    return Look(problems, "try again before a problem is reported", 5)
+                said = ";".join(problem.replace(";", ",") for problem in problems)
+                report = f"{listed.revision}: {said}".removesuffix(": ")
+                if report != self._reported:
+                    # The plugin takes the tag to mean that Trino has read the files.
+                    time.sleep(login.REFRESH_SECONDS + 1)
+                    self._node.aws.tag(TAG, report)
+                    self._reported = report
+                return Look(f"revision {listed.revision}", said or "Trino has all access settings", READ_SECONDS)
+
+            def follow_addresses(self) -> Look:
+                self._files.write_keystore()
+                return Look("the addresses of this node", "keep the certificate for other nodes valid for all of them", 1)
+
+            def publish_days_left(self) -> Look:
+                if not self._listed or self._listed.publishes != "yes":
+                    return Look("no metrics and no alarms", "publish nothing", READ_SECONDS)
+                self._group = self._group or self._node.aws.own_group().name
+                days = certificates.days_left(self._files.good.certificate)
+                self._node.aws.publish_certificate_days(self._group, days)
+                return Look(f"{days} days left", "publish them", PUBLISH_SECONDS)
+
+            def switch_oidc_on(self) -> Look:
+                """Trino takes the login server's addresses only when it starts."""
+                if not self._awaits_oidc():
+                    return Look("the login server's metadata", "people can log in", 3600)
+                try:
+                    self._files.discover()
+                except NodeError as error:
+                    self._without_oidc = f"{OIDC}.issuer: {error}"
+                    return Look(self._without_oidc, "only passwords work", READ_SECONDS)
+                if self._trino.counts().running:
+                    self._without_oidc = f"{OIDC}.issuer: people can log in after the next moment without a query"
+                    return Look("running queries", "wait with the restart", 1)
+                config = login.config(self._settings, self._trino.shared_secret, self._files.metadata, relay.prepare())
+                files.write(CONFIG, properties.replaced(login.without_login(files.read(CONFIG)), config), reader="presto")
+                machine.restart("presto")
+                self._without_oidc = ""
+                return Look("the login server answers", "restart Trino with its addresses", 1)
+
+            def _awaits_oidc(self) -> bool:
+                return bool(self._settings.oidc_issuer) and f"{login.OAUTH}.issuer" not in properties.read(files.read(CONFIG))
         END_OF_FILE
         cat >starburst_node/watch/cache.py <<'END_OF_FILE'
         """The duty of a worker that publishes how much its cache helps, under the same names in both modes."""
@@ -6545,7 +8151,7 @@ Resources:
             def look(self) -> Look:
                 minute = int(time.time()) // PERIOD
                 if minute == self._minute:
-                    return Look(self._published, "publish once a minute", 1)
+                    return Look(self._published, "publish once a minute", _until_next_minute())
                 self._group = self._group or self._aws.own_group().name
                 counts = self._count()
                 values = {
@@ -6555,12 +8161,16 @@ Resources:
                 }
                 self._aws.publish_bytes(self._group, values, minute * PERIOD)
                 self._published, self._minute = counts, minute
-                return Look(counts, "publish once a minute", 1)
+                return Look(counts, "publish once a minute", _until_next_minute())
 
 
         def of_trino(trino: Trino) -> CacheCounts:
             """The cache has its memory or disk for itself."""
             return CacheCounts(trino.cache_bytes("Cache"), trino.cache_bytes("External"), files.used_bytes(paths.CACHE))
+
+
+        def _until_next_minute() -> float:
+            return PERIOD - time.time() % PERIOD
 
 
         def _growth(before: Mapping[str, int], now: Mapping[str, int]) -> int:
@@ -6577,11 +8187,10 @@ Resources:
         from concurrent.futures import ThreadPoolExecutor
         from secrets import token_hex
 
-        from starburst_node import catalog_files
+        from starburst_node import catalog_files, node_rules
         from starburst_node.decide.catalogs import Action, Seen, changed, decide
         from starburst_node.node import Cluster, Node
-        from starburst_node.paths import TRINO_ETC
-        from starburst_node.render import access, catalogs
+        from starburst_node.render import access, catalogs, login
         from starburst_node.settings import TrinoSettings
         from starburst_node.system import files, machine, secrets, web
         from starburst_node.system.log import log
@@ -6592,8 +8201,6 @@ Resources:
         WORKERS_HEAD_START = 10
         # How often a coordinator reads the list. It looks for its first worker more often, because the plugin waits for that.
         READ_SECONDS = 10
-        # Trino reads its rules every second.
-        RULES_DELAY = 2
 
 
         class Catalogs:
@@ -6651,7 +8258,7 @@ Resources:
                 self._loaded.save(self._node.home)
 
             def _change(self, wanted: dict[str, str]) -> list[str]:
-                """Drops and creates what differs, as a user with a random name whom the rules allow it meanwhile."""
+                """Drops and creates what differs, as a user whom the rules allow it meanwhile."""
                 names = changed(self._loaded.texts, wanted)
                 if not names:
                     return []
@@ -6659,13 +8266,13 @@ Resources:
                 self._loaded.listed = ""
                 self._loaded.texts |= dict.fromkeys(names, "")
                 self._loaded.save(self._node.home)
-                user = _hidden_user()
+                user = self._hidden_user()
                 try:
-                    _allow(user)
-                    time.sleep(RULES_DELAY)
+                    node_rules.let_manage_catalogs(user)
+                    time.sleep(node_rules.DELAY)
                     errors = {name: self._replace(user, name, wanted.get(name)) for name in names}
                 finally:
-                    _allow(access.NOBODY)
+                    node_rules.let_manage_catalogs(access.NOBODY)
                 return [catalogs.problem(name, error) for name, error in errors.items() if error]
 
             def _replace(self, user: str, name: str, text: str | None) -> str:
@@ -6679,7 +8286,7 @@ Resources:
                 return error
 
             def _try_all(self) -> list[str]:
-                user, names = _hidden_user(), sorted(self._loaded.texts)
+                user, names = self._hidden_user(), sorted(self._loaded.texts)
                 with ThreadPoolExecutor(64) as pool:
                     errors = pool.map(
                         lambda name: self._trino.execute(user, f"SHOW SCHEMAS FROM {catalogs.quoted(name)}"), names
@@ -6697,19 +8304,10 @@ Resources:
                     machine.restart("presto")
                 self._loaded.texts = wanted
 
-
-        def _hidden_user() -> str:
-            """Returns a name whose queries the rules hide from everybody."""
-            return f"catalogs-{token_hex(16)}"
-
-
-        def _allow(owner: str) -> None:
-            files.write(TRINO_ETC / "rules.json", access.catalog_rules(owner), reader="presto")
+            def _hidden_user(self) -> str:
+                """Returns a name whose queries the rules hide. Without a login anybody could use it, so it is random."""
+                return login.NODE_USER if self._trino.has_login else f"catalogs-{token_hex(16)}"
         END_OF_FILE
-  NodeScript4H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/drain.py <<'END_OF_FILE'
         """The drain: refuse new work, let running queries end, leave the cluster, and answer the lifecycle hook."""
 
@@ -6723,6 +8321,7 @@ Resources:
         from starburst_node.decide import drain
         from starburst_node.errors import NodeError
         from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
         from starburst_node.system import files, waiting
         from starburst_node.system.trino import Trino
         from starburst_node.watch import status
@@ -6740,11 +8339,13 @@ Resources:
 
 
         class Drain:
-            def __init__(self, node: Node, cluster: Cluster, trino: Trino, folder: Path) -> None:
+            def __init__(self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino, folder: Path) -> None:
                 self._node = node
                 self._role = node.aws.member.role
                 self._steps: Coordinator | Worker = (
-                    Coordinator(node, cluster, trino, folder) if self._role == "coordinator" else Worker(node, cluster, trino)
+                    Coordinator(node, settings, cluster, trino, folder)
+                    if isinstance(settings, CoordinatorSettings)
+                    else Worker(node, settings, cluster, trino)
                 )
                 self._folder = folder
                 # Both come from AWS, beside the drain. Until then no deadline ends a query.
@@ -6862,6 +8463,10 @@ Resources:
 
                 threading.Thread(target=repeat, name=self._name, daemon=True).start()
         END_OF_FILE
+  NodeScript4K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/failover.py <<'END_OF_FILE'
         """The duty that keeps one coordinator at the clients' address."""
 
@@ -6982,13 +8587,16 @@ Resources:
         from concurrent.futures import Future
         from pathlib import Path
 
+        from starburst_node import node_rules
         from starburst_node.decide.drain import NOTICE, Seen
         from starburst_node.errors import NodeError
         from starburst_node.facts import Slot
         from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.render import query_log
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
         from starburst_node.system import alluxio, files, machine, network, waiting
         from starburst_node.system.log import log
-        from starburst_node.system.trino import Trino
+        from starburst_node.system.trino import Counts, Trino
         from starburst_node.watch.duty import Duty, Look
 
         # Trino gave no answer, or one of an unknown form.
@@ -6996,17 +8604,20 @@ Resources:
         # A coordinator asks announced workers for their state every five seconds, and uses the answers in the next round.
         # The rest is for a first query. Clients are still served meanwhile.
         INTRODUCTION_SECONDS = 20
+        # Over HTTPS only Trino itself can refuse a query, and clients do not repeat such a one. So a coordinator first waits
+        # this long for a moment without queries.
+        PATIENCE = 30
         WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
 
 
         class Worker:
             pause = 2.0
 
-            def __init__(self, node: Node, cluster: Cluster, trino: Trino) -> None:
+            def __init__(self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino) -> None:
                 self._home = node.home
                 self._coordinator = cluster.place.client_address
                 self._trino = trino
-                self._masters = cluster.place.coordinators if cluster.has_alluxio else ()
+                self._masters = cluster.place.coordinators if settings.has_alluxio else ()
                 self._shuts_down = False
                 self._known_queries: set[str] = set()
                 self._used_at = time.monotonic()
@@ -7047,7 +8658,10 @@ Resources:
             # Clients wait meanwhile.
             pause = 0.25
 
-            def __init__(self, node: Node, cluster: Cluster, trino: Trino, status_folder: Path) -> None:
+            def __init__(
+                self, node: Node, settings: CoordinatorSettings, cluster: Cluster, trino: Trino, status_folder: Path
+            ) -> None:
+                self._settings = settings
                 self._aws = node.aws
                 self._cluster = cluster
                 self._address = cluster.place.client_address
@@ -7058,7 +8672,9 @@ Resources:
                 self._can_introduce = cluster.engine.workers_resource == "announce"
                 self._is_replaced = False
                 self._warm_up: Future[str] | None = None
-                self._refused_at = time.monotonic()
+                self._refused_at = self._used_at = time.monotonic()
+                self._refuses_https = False
+                self._counts: Counts | None = None
 
             def refuse_work(self) -> None:
                 """Prepares the successor first. Trino cannot be told to shut a coordinator down, so a packet filter refuses."""
@@ -7067,16 +8683,31 @@ Resources:
                     time.sleep(INTRODUCTION_SECONDS)
                 with tolerated("new queries cannot be refused"):
                     network.refuse_queries(self._trino.port)
-                self._refused_at = time.monotonic()
+                self._refused_at = self._used_at = time.monotonic()
 
             def see(self) -> Seen:
                 with contextlib.suppress(*NO_ANSWER):
-                    refused_for = round(time.monotonic() - self._refused_at, 1)
-                    return Seen(trino_runs=True, queries=self._trino.counts().running, unused_for=refused_for)
+                    counts = self._trino.counts()
+                    if self._settings.has_https and not self._refuses_https:
+                        self._wait_for_quiet(counts)
+                    unused_for = round(max(0, time.monotonic() - self._used_at), 1)
+                    return Seen(trino_runs=True, queries=counts.running, unused_for=unused_for)
                 return Seen(machine.runs("presto"), None)
+
+            def _wait_for_quiet(self, counts: Counts) -> None:
+                now = time.monotonic()
+                if counts != self._counts:
+                    self._counts, self._used_at = counts, now
+                if now - self._refused_at >= PATIENCE:
+                    self._refuses_https, self._used_at = True, now + node_rules.DELAY
+                    with tolerated("new queries over HTTPS cannot be refused"):
+                        node_rules.refuse_queries()
 
             def leave(self) -> None:
                 """Gives the clients' address to a healthy standby, which would otherwise wait for half a minute."""
+                if self._settings.has_https:
+                    with tolerated("clients were not sent away"):
+                        network.refuse(self._settings.https_port)
                 with tolerated("the clients' address was not handed over"):
                     if successor := self._successor():
                         self._aws.move_address(self._address, successor)
@@ -7084,6 +8715,8 @@ Resources:
                         if device := network.devices().get(self._address):
                             network.remove_address(self._address, device)
                 self._left.set()
+                if self._settings.query_log:
+                    time.sleep(query_log.FLUSH_SECONDS)
 
             def _successor(self) -> Slot | None:
                 if self._is_replaced or self._address not in network.devices():
@@ -7115,6 +8748,7 @@ Resources:
         from starburst_node.node import Cluster, Node
         from starburst_node.system import alluxio, network
         from starburst_node.watch import cache, health
+        from starburst_node.watch.access import Access
         from starburst_node.watch.catalogs import Catalogs
         from starburst_node.watch.drain import Drain, leave_group
         from starburst_node.watch.duty import Duty, Look
@@ -7149,7 +8783,7 @@ Resources:
             leaving.wait()
             if isinstance(own, settings.TrinoSettings):
                 cluster = Cluster.load(node.home)
-                Drain(node, cluster, cluster.trino(own.port), paths.RUN).run()
+                Drain(node, own, cluster, cluster.trino(own), paths.RUN).run()
             else:
                 leave_group(node)
             return 0
@@ -7159,7 +8793,7 @@ Resources:
             if not isinstance(own, settings.TrinoSettings):
                 return {"health": health.Health(node, health.of_service(own.role)).look}
             cluster = Cluster.load(node.home)
-            trino = cluster.trino(own.port)
+            trino = cluster.trino(own)
 
             def is_active() -> bool:
                 return cluster.place.client_address in network.devices()
@@ -7167,7 +8801,9 @@ Resources:
             duties: dict[str, Callable[[], Look]] = {"health": health.Health(node, health.of_trino(own, trino)).look}
             if own.has_live_catalogs:
                 duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).look
-            if own.role == "coordinator":
+            if isinstance(own, settings.CoordinatorSettings):
+                if own.has_https:
+                    duties |= Access(node, own, trino).duties()
                 duties["scaling"] = Scaling(node.aws, trino, is_active).look
                 if own.has_alluxio:
                     duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
@@ -7278,9 +8914,12 @@ Outputs:
       Fn::Join:
         - ""
         - - {Fn::If: [HasHttps, "https://", "http://"]}
-          - {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}
+          - {Fn::If: [HasName, {Ref: DnsName}, {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}]}
           - ":"
           - {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+  PrestoAddress:
+    Condition: Full
+    Value: {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}
   PrestoPublicAddress:
     Condition: HasPublicAddress
     Value: {Ref: PublicAddress}
@@ -7308,6 +8947,9 @@ Outputs:
     Value: {Fn::Sub: "https://${AWS::Region}.console.aws.amazon.com/cloudwatch/home#dashboards:name=${Dashboard}"}
   LogGroupName:
     Value: {Ref: LogGroup}
+  QueryLogGroupName:
+    Condition: HasQueryLog
+    Value: {Ref: QueryLog}
   CoordinatorAutoScalingGroupName:
     Value: {Ref: Coordinators}
   WorkerAutoScalingGroupName:

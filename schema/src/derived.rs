@@ -4,7 +4,7 @@
 use crate::field::Field;
 use crate::field::ParameterType::{self, CommaDelimitedList, Number, String};
 use crate::fields::{
-    alluxio, catalogs, ec2, hive_metastore, monitoring, network, packages, presto, s3, stack, superset,
+    access, alluxio, catalogs, ec2, hive_metastore, monitoring, network, packages, presto, s3, stack, superset,
 };
 
 /// One derived template parameter.
@@ -38,6 +38,10 @@ const NODE_SECRETS: &[&Field] = &[
 ];
 /// Fields that name something which coordinators read: secrets, and files in S3.
 const COORDINATOR_READS: &[&Field] = &[
+    &network::TRUSTED_CERTIFICATES_SECRET_ARN,
+    &access::OIDC_CLIENT_SECRET_ARN,
+    &access::PASSWORDS,
+    &access::RULES,
     &presto::COORDINATOR_CONFIGURATION,
     &presto::BOOTSTRAP_SCRIPT,
     &presto::LICENSE_URI,
@@ -52,6 +56,7 @@ const COORDINATOR_READS: &[&Field] = &[
 ];
 /// The same for workers.
 const WORKER_READS: &[&Field] = &[
+    &network::TRUSTED_CERTIFICATES_SECRET_ARN,
     &presto::WORKER_CONFIGURATION,
     &presto::BOOTSTRAP_SCRIPT,
     &presto::LICENSE_URI,
@@ -65,6 +70,7 @@ const WORKER_READS: &[&Field] = &[
 ];
 /// The same for the metastore.
 const METASTORE_READS: &[&Field] = &[
+    &network::TRUSTED_CERTIFICATES_SECRET_ARN,
     &hive_metastore::MYSQL_DRIVER_URI,
     &hive_metastore::PASSWORD_SECRET_ARN,
     &s3::ACCESS_KEY_SECRET_ARN,
@@ -86,6 +92,19 @@ const READS: &[&Field] = &[
     &s3::ACCESS_KEY_SECRET_ARN,
     &s3::SECRET_KEY_SECRET_ARN,
     &packages::MIRROR_URI,
+];
+/// Fields that coordinators take while Trino runs.
+const ACCESS: &[&Field] = &[
+    &presto::HTTPS_CERTIFICATE_SECRET_ARN,
+    &presto::HTTPS_CERTIFICATE_ARN,
+    &presto::DNS_NAME,
+    &access::OIDC_ISSUER,
+    &access::OIDC_CLIENT_SECRET_ARN,
+    &access::PASSWORDS,
+    &access::GROUPS,
+    &access::GRANTS,
+    &access::RULES,
+    &access::RULES_SHA256,
 ];
 /// Fields that say how the workers' group is cut into batches.
 const BATCHES: &[&Field] = &[
@@ -169,7 +188,7 @@ pub static DERIVED: &[Derived] = &[
         &[&network::SUBNET_ID, &alluxio::EXTERNAL_ACCESS_CIDRS, &superset::EXTERNAL_ACCESS_CIDRS],
         "The subnet's network twice: it reaches the web ports of Alluxio, and that of Superset; a loopback network where the input for that port names it already."),
     row("VpcEndpoints", CommaDelimitedList, "no,no,no,no,no,no,no,no,no,no",
-        &[&network::VPC_ID, &network::SUBNET_ID, &network::VPC_ENDPOINTS, &monitoring::CLOUD_WATCH_METRICS, &hive_metastore::TYPE, &catalogs::CATALOGS, &ec2::SESSION_MANAGER, &ec2::AUTO_SCALING_MAX_WORKERS],
+        &[&network::VPC_ID, &network::SUBNET_ID, &network::VPC_ENDPOINTS, &monitoring::CLOUD_WATCH_METRICS, &hive_metastore::TYPE, &catalogs::CATALOGS, &ec2::SESSION_MANAGER, &ec2::AUTO_SCALING_MAX_WORKERS, &monitoring::ALARM_TOPIC_ARN, &presto::HTTPS_CERTIFICATE_SECRET_ARN, &presto::HTTPS_CERTIFICATE_ARN],
         "`yes` or `no` for the VPC endpoints of s3, cloudformation, ec2, autoscaling, secretsmanager, logs, monitoring, glue, ssm, ssmmessages, in this order. By hand none is made: each changes the way to its service for the whole VPC."),
     row("ClientAddress", String, "", &[],
         "Address at which clients reach the coordinators, once the stack is there: one of them may have moved it to another slot."),
@@ -179,7 +198,7 @@ pub static DERIVED: &[Derived] = &[
         "ARNs of the S3 objects and secrets that inputs name and coordinators read: `arn:PARTITION:s3:::bucket/key` of each s3:// URI (of the mirror with `/*`), and the given secret ARNs; `none` for none."),
     row("WorkerReads", CommaDelimitedList, "none", WORKER_READS, "The same for workers."),
     row("MetastoreReads", CommaDelimitedList, "none", METASTORE_READS, "The same for the metastore's node."),
-    row("SupersetReads", CommaDelimitedList, "none", &[&packages::MIRROR_URI], "The same for Superset's node."),
+    row("SupersetReads", CommaDelimitedList, "none", &[&packages::MIRROR_URI, &network::TRUSTED_CERTIFICATES_SECRET_ARN], "The same for Superset's node."),
     row("ReadableArns", CommaDelimitedList, "none", READS,
         "The same for all nodes together.").until(2),
     row("LastingKey", String, "alias/aws/ebs", &[],
@@ -201,8 +220,8 @@ pub static DERIVED: &[Derived] = &[
         "Properties of Alluxio that contain a password, as KEY=VALUE,KEY=VALUE.").secret(),
     row("PasswordsRevision", String, "", &[&catalogs::CATALOGS, &alluxio::PROPERTIES],
         "A counter that changes with CatalogPasswords and AlluxioPasswords; while it is empty, nodes get neither."),
-    row("AlluxioWebPorts", String, "open", &[&alluxio::PROPERTIES, &alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN],
-        "`open`, or `closed` to all but the nodes: the ports show every property that Alluxio does not know as a credential."),
+    row("AlluxioWebPorts", String, "open", &[&alluxio::PROPERTIES, &alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN, &alluxio::EXTERNAL_ACCESS_CIDRS, &access::OIDC_ISSUER, &access::PASSWORDS],
+        "`open`, or `closed` to all but the nodes: the ports have no login, and show every property that Alluxio does not know as a credential."),
     row("CatalogManagement", String, "static", &[&presto::VERSION, &presto::PACKAGE_URI],
         "`dynamic` when Trino takes changes of CatalogFiles while it runs; with `static` they replace coordinators and workers."),
     row("CatalogsUseGlue", String, "no", &[&catalogs::CATALOGS, &hive_metastore::TYPE],
@@ -242,7 +261,9 @@ pub static DERIVED: &[Derived] = &[
         &[&hive_metastore::PASSWORD, &hive_metastore::PASSWORD_SECRET_ARN, &stack::SECRETS_REFRESH],
         "The same for the password of the metastore's database."),
     row("CertificateRevision", String, "", &[&presto::HTTPS_CERTIFICATE_SECRET_ARN, &stack::SECRETS_REFRESH],
-        "The same for the certificate: version id of its secret."),
+        "The same for the certificate: version id of its secret.").until(3),
+    row("AccessRevision", String, "", ACCESS,
+        "A counter that changes with certificate, users, groups and rules; coordinators say in a tag which one they have taken."),
     row("OptionsRevision", String, "none", OPTIONS,
         "Digest that changes with inputs which may reach no resource; stands in the log group's metadata alone, so that CloudFormation carries the change out."),
     row("ResourceTypes", String, "full", &[],

@@ -39,7 +39,7 @@ impl From<DefaultValue> for serde_json::Value {
 /// the `const` builder methods below.
 #[derive(Debug, Clone, Copy)]
 pub struct Field {
-    /// Dotted path in camelCase, `section.leaf` or `section.object.leaf`; unique in the table.
+    /// Dotted path in camelCase, such as `section.leaf` or `section.object.leaf`; unique in the table.
     pub path: &'static str,
     /// The shape of the value.
     pub kind: Kind,
@@ -60,7 +60,8 @@ pub struct Field {
     /// Which clients offer the field.
     pub clients: Clients,
     /// Whether an empty element of a list or map is checked like any other, and not left out. Without its one element
-    /// a list of accounts would allow all, and a list of credentials files would mean the default file.
+    /// a list of accounts would allow all, and a list of credentials files would mean the default file. For objects:
+    /// whether none at all is a mistake, because an absent value would allow more.
     pub keeps_empty: bool,
     /// Environment variables that give the value of a setting when it is absent; the first that is set wins.
     pub environment: &'static [&'static str],
@@ -87,6 +88,8 @@ pub enum Kind {
     Set,
     /// Text by text key.
     Map,
+    /// A set of texts by text key.
+    Sets,
     /// A file: a text (URI or local path) or, under Pulumi, an asset.
     File,
     /// A folder or archive: a text (URI or local path) or, under Pulumi, an archive.
@@ -95,6 +98,8 @@ pub enum Kind {
     Objects(&'static [Field]),
     /// Objects by the user's names. Each has exactly one of these forms; a form without any value has a meaning too.
     Named(&'static [Form]),
+    /// Objects by the user's names, all with these leaves.
+    Keyed(&'static [Field]),
 }
 
 /// One form of an object of [`Kind::Named`].

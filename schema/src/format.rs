@@ -6,12 +6,14 @@
 mod forms;
 mod meaning;
 mod quantity;
+mod tables;
 #[cfg(test)]
 mod tests;
 
 pub use forms::{control, s3_parts};
 pub use meaning::network;
 pub use quantity::{BatchSize, parse_batch_size, parse_duration};
+pub use tables::{Name, parse_tables};
 
 /// The form of a text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -70,6 +72,20 @@ pub enum Format {
     TagKey,
     /// A tag's value: at most 256 characters.
     TagValue,
+    /// The issuer of an OpenID Connect server: an `https://` URL without query and fragment.
+    Issuer,
+    /// A scope of OAuth 2.0.
+    Scope,
+    /// The name of a user as Trino's group file can hold it.
+    UserName,
+    /// The same before the colon of Trino's files: a user with a password, or a group.
+    LoginName,
+    /// `CATALOG.SCHEMA.TABLE`, with `*` for any characters.
+    Tables,
+    /// A DNS name with a domain.
+    DnsName,
+    /// The id of a hosted zone of Route 53.
+    HostedZone,
     /// One of these texts.
     OneOf(&'static [&'static str]),
 }
@@ -118,6 +134,13 @@ impl Format {
             Self::Region => "an AWS region such as `eu-central-1`",
             Self::AccountId => "an account id of 12 digits",
             Self::Json => "a JSON document",
+            Self::Issuer => "a URL such as `https://login.corp.example`, without `/.well-known` and without a query",
+            Self::Scope => "a scope such as `openid`: at most 100 characters, without blanks, commas and quotes",
+            Self::UserName => "a name of at most 255 characters, without commas and without `{{`",
+            Self::LoginName => "a name of at most 255 characters, without commas, colons and `{{`",
+            Self::Tables => "catalog, schema and table, such as `lake.sales.*`",
+            Self::DnsName => "a DNS name such as `trino.corp.example`, without scheme and port",
+            Self::HostedZone => "the id of a hosted zone, such as `Z0123456789ABCDEFGHIJ`",
             Self::TagKey => "a tag key of 1 to 128 characters that does not begin with `aws:`",
             Self::TagValue => "a tag value of 1 to 256 characters",
         };
@@ -163,6 +186,20 @@ impl Format {
             Self::Json => serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok(),
             Self::TagKey => (1..=128).contains(&text.chars().count()) && !text.to_ascii_lowercase().starts_with("aws:"),
             Self::TagValue => (1..=256).contains(&text.chars().count()),
+            Self::Issuer => {
+                let is_plain = !text.contains(['?', '#', '@']) && !text.contains("/.well-known");
+                text.starts_with("https://") && forms::is_http_url(text) && is_plain
+            }
+            Self::Scope => {
+                (1..=100).contains(&text.len()) && text.chars().all(|c| c.is_ascii_graphic() && !",\"\\".contains(c))
+            }
+            Self::UserName => forms::is_user_name(text),
+            Self::LoginName => forms::is_user_name(text) && !text.contains(':'),
+            Self::Tables => parse_tables(text).is_some() && !text.contains(forms::DYNAMIC_REFERENCE),
+            Self::DnsName => forms::is_host(text) && text.contains('.') && text.parse::<std::net::Ipv4Addr>().is_err(),
+            Self::HostedZone => {
+                (2..=32).contains(&text.len()) && text.chars().all(|c| c.is_ascii_uppercase() || c.is_ascii_digit())
+            }
             Self::OneOf(texts) => texts.contains(&text),
         }
     }

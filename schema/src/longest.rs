@@ -26,12 +26,12 @@ impl Field {
         let bound = self.constraints.iter().find_map(|constraint| match constraint {
             Constraint::Length(_, most) => Some(*most),
             Constraint::Range(_, most) => Some(most.to_string().len()),
-            Constraint::Form(Format::S3Uri | Format::S3Mount | Format::Uri | Format::HttpUrl | Format::S3UriOrPath) => {
-                Some(URI)
-            }
+            Constraint::Form(
+                Format::S3Uri | Format::S3Mount | Format::Uri | Format::HttpUrl | Format::S3UriOrPath | Format::Issuer,
+            ) => Some(URI),
             Constraint::Form(Format::Arn("secretsmanager")) => Some(ARN),
             Constraint::Form(Format::Sha256) => Some(64),
-            Constraint::Form(Format::Host) => Some(255),
+            Constraint::Form(Format::Host | Format::DnsName | Format::Scope) => Some(255),
             _ => None,
         });
         bound.unwrap_or(LONGEST_PARAMETER).min(LONGEST_PARAMETER)

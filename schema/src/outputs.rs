@@ -58,6 +58,8 @@ pub const STACK_NAME: &str = "stackName";
 pub const REGION: &str = "region";
 /// Name of the output with the URL for clients.
 pub const COORDINATOR_URL: &str = "coordinatorUrl";
+/// Name of the output with the private address.
+pub const COORDINATOR_ADDRESS: &str = "coordinatorAddress";
 /// Name of the output with the Elastic IP address.
 pub const COORDINATOR_PUBLIC_ADDRESS: &str = "coordinatorPublicAddress";
 /// Name of output `supersetAdminPassword`.
@@ -110,11 +112,21 @@ pub static OUTPUTS: &[Output] = &[
         exposure: Exposure::Plain,
         stack_outputs: &["PrestoCoordinatorURL", "StarburstCoordinatorURL", "CoordinatorDashboard"],
         always: false,
-        reach: Reach::Fields(&["presto.httpPort", "presto.https"]),
+        reach: Reach::Fields(&["presto.httpPort", "presto.https", "presto.dns.name"]),
         doc: "URL of the coordinator, for the web interface, JDBC and REST. By default only clients in the cluster's \
               subnet can connect, unless a group in `network.securityGroupIds` allows more. To let in other networks, \
-              set `presto.allowExternalAccessOnHttp` and `presto.externalAccessCidrs`. The URL has a private IP \
-              address: from the internet, use `coordinatorPublicAddress`.",
+              set `presto.allowExternalAccessOnHttp` and `presto.externalAccessCidrs`. The URL has `presto.dns.name`, or \
+              else a private IP address: from the internet, use `coordinatorPublicAddress`.",
+    },
+    Output {
+        name: COORDINATOR_ADDRESS,
+        kind: OutputKind::Text,
+        exposure: Exposure::Plain,
+        stack_outputs: &["PrestoAddress"],
+        always: false,
+        reach: Reach::Replacement,
+        doc: "Private IP address of the active coordinator, such as for a DNS record. It stays as long as the cluster exists. \
+              Absent before version 4 of the bundled template.",
     },
     Output {
         name: COORDINATOR_PUBLIC_ADDRESS,
@@ -180,6 +192,15 @@ pub static OUTPUTS: &[Output] = &[
         always: false,
         reach: Reach::Replacement,
         doc: "Name of the CloudWatch log group of the nodes.",
+    },
+    Output {
+        name: "queryLogGroupName",
+        kind: OutputKind::Text,
+        exposure: Exposure::Plain,
+        stack_outputs: &["QueryLogGroupName"],
+        always: false,
+        reach: Reach::Fields(&["monitoring.queryLog"]),
+        doc: "Name of the CloudWatch log group with the record of each query. Absent without `monitoring.queryLog`.",
     },
     Output {
         name: "sshCommand",

@@ -378,6 +378,16 @@ pub static TYPES: &[TypeNeed] = &[
         ],
     },
     TypeNeed {
+        kind: "AWS::Route53::RecordSet",
+        actions: &[
+            "route53:ChangeResourceRecordSets",
+            "route53:GetChange",
+            "route53:GetHostedZone",
+            "route53:ListHostedZones",
+            "route53:ListResourceRecordSets",
+        ],
+    },
+    TypeNeed {
         kind: "AWS::SecretsManager::Secret",
         actions: &[
             "secretsmanager:CreateSecret",

@@ -15,15 +15,14 @@ const LAUNCHED_FROM: [(Role, &str); 4] = [
 ];
 
 /// Derived parameters that a change of one of their fields always changes.
-const ALWAYS: [&str; 5] =
-    ["SecretsRevision", "MetastoreSecretsRevision", "CertificateRevision", "SupersetImageId", "CatalogFiles"];
+const ALWAYS: [&str; 4] = ["SecretsRevision", "MetastoreSecretsRevision", "SupersetImageId", "CatalogFiles"];
 
 /// Parameters of other fields that the plugin fills in from these: images of Amazon's, and one image for all nodes.
 const FILLED_IN: [(&str, &str); 3] =
     [("ec2.imageId", "WorkerImageId"), ("ec2.imageRefresh", "ImageId"), ("ec2.imageRefresh", "WorkerImageId")];
 
 /// Fields whose effect follows from the value too: `diff` knows it.
-const BY_VALUE: [&str; 2] = ["hiveMetastore.host", "hiveMetastore.port"];
+const BY_VALUE: [&str; 3] = ["hiveMetastore.host", "hiveMetastore.port", "presto.https.port"];
 
 fn template() -> Value {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("generated/joint-template.json");

@@ -209,7 +209,7 @@ fn encodings_fit_the_kinds() {
             (ParameterEncoding::KeyValues, Kind::Map) => true,
             (ParameterEncoding::Places(..), Kind::List) => true,
             (ParameterEncoding::Seconds, Kind::Text) | (ParameterEncoding::RestOfHundred, Kind::Integer) => true,
-            (ParameterEncoding::Json, Kind::Named(_) | Kind::Objects(_)) => true,
+            (ParameterEncoding::Json, Kind::Named(_) | Kind::Objects(_) | Kind::Keyed(_) | Kind::Sets) => true,
             (ParameterEncoding::UploadedUri, Kind::File | Kind::Folder) => true,
             (ParameterEncoding::Literal(literals), Kind::Choice(choices)) => {
                 choices.iter().copied().eq(literals.iter().map(|(ours, _)| *ours))
@@ -353,8 +353,9 @@ fn rules_fit_the_kinds() {
                 }
                 Constraint::Length(least, most) => text && least < most,
                 Constraint::Bytes(most) => (text || matches!(kind, Kind::Map)) && *most > 0,
-                Constraint::Form(_) => text || many,
-                Constraint::Keys(_) | Constraint::Values(_) => matches!(kind, Kind::Map),
+                Constraint::Form(_) => text || many || matches!(kind, Kind::Sets),
+                Constraint::Keys(_) => matches!(kind, Kind::Map | Kind::Keyed(_) | Kind::Sets),
+                Constraint::Values(_) => matches!(kind, Kind::Map),
                 Constraint::Lines => matches!(kind, Kind::Text | Kind::Map),
             };
             assert!(fits, "{name}: {constraint:?} says nothing of {kind:?}");

@@ -86,7 +86,11 @@ fn commands() -> Result<Vec<String>> {
         let name = entry.path().strip_prefix(&sources)?.to_string_lossy().replace('\\', "/");
         if entry.file_type().is_dir() {
             commands.push(format!("mkdir {name}\n"));
-        } else if entry.path().extension().is_some_and(|ending| ending == "py" || ending == "txt") {
+        } else if entry
+            .path()
+            .extension()
+            .is_some_and(|ending| ["py", "txt", "java"].iter().any(|known| ending == *known))
+        {
             let text = source(&name)?;
             ensure!(
                 text.ends_with('\n') && !text.contains(END),

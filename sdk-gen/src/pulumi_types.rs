@@ -24,7 +24,7 @@ pub fn types() -> Map<String, Value> {
             Kind::Choice(choices) => {
                 types.insert(enum_token(field.path), enumeration(field.doc, choices));
             }
-            Kind::Objects(leaves) => {
+            Kind::Objects(leaves) | Kind::Keyed(leaves) => {
                 let doc = format!("One element of `{}`.", field.path);
                 let object = element(&element_name(field.path), &doc, leaves, &mut types);
                 types.insert(element_token(field.path), object);
@@ -120,7 +120,8 @@ fn shape(field: &Field) -> Value {
         Kind::Objects(_) => {
             json!({ "type": "array", "items": { "$ref": format!("#/types/{}", element_token(field.path)) } })
         }
-        Kind::Named(_) => {
+        Kind::Sets => json!({ "type": "object", "additionalProperties": { "type": "array", "items": text } }),
+        Kind::Named(_) | Kind::Keyed(_) => {
             let element = json!({ "$ref": format!("#/types/{}", element_token(field.path)) });
             json!({ "type": "object", "additionalProperties": element })
         }
@@ -227,13 +228,14 @@ fn rule(field: &Field, constraint: &Constraint) -> Option<String> {
 }
 
 fn is_many(kind: Kind) -> bool {
-    matches!(kind, Kind::List | Kind::Set)
+    matches!(kind, Kind::List | Kind::Set | Kind::Sets)
 }
 
 /// Returns what a change does, in a sentence.
 pub fn effect(field: &Field) -> &'static str {
     match field.effect {
         _ if field.path == catalogs::CATALOGS.path => "Changing this usually replaces no node.",
+        Effect::InPlace if field.doc.contains(" replaces the") => "Other changes replace no node.",
         Effect::Replace => "Changing this replaces the cluster.",
         Effect::InPlace => "Changing this replaces no node.",
         Effect::Roll([Role::Worker]) => "Changing this replaces all workers, in batches.",

@@ -75,7 +75,7 @@ fn body(field: &Field) -> String {
         tags.push("Terraform only".to_owned());
     }
     let mut text = format!("*{}* — {}\n", tags.join(", "), description(field));
-    if let Kind::Objects(leaves) = field.kind {
+    if let Kind::Objects(leaves) | Kind::Keyed(leaves) = field.kind {
         text.push('\n');
         leaves.iter().for_each(|leaf| text.push_str(&element(leaf)));
     }
@@ -132,7 +132,8 @@ fn kind(kind: Kind) -> String {
         Kind::File => "string or asset",
         Kind::Folder => "string or archive",
         Kind::Objects(_) => "list of objects",
-        Kind::Named(_) => "map of objects",
+        Kind::Named(_) | Kind::Keyed(_) => "map of objects",
+        Kind::Sets => "map of sets of strings",
     };
     name.to_owned()
 }

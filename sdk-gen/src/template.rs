@@ -15,8 +15,18 @@ use crate::node_script::NodeScript;
 
 const SOURCES: &str = "provider/core/src/template";
 /// Fragments whose members are resources, in the order in which they are read.
-const RESOURCES: &[&str] =
-    &["network", "security", "iam", "secrets", "coordinators", "workers", "metastore", "superset", "monitoring"];
+const RESOURCES: &[&str] = &[
+    "network",
+    "security",
+    "iam",
+    "secrets",
+    "coordinators",
+    "workers",
+    "metastore",
+    "superset",
+    "access",
+    "monitoring",
+];
 /// Newest Amazon Linux 2023 for a launch by hand; the plugin always sends an image that it resolved once.
 const NEWEST_IMAGE: &str = "resolve:ssm:/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64";
 /// Columns of a line of text.

@@ -27,8 +27,8 @@ const KEPT: &[(&str, &[&str])] = &[
     ("AWS::Logs::LogGroup", &["LogGroupName"]),
 ];
 
-/// These hold what parameters say, and can be made again.
-const MADE_AGAIN: [&str; 2] = ["CatalogList", "PropertyPasswords"];
+/// These can be made again. Most hold what parameters say. A query log that leaves the stack is retained.
+const MADE_AGAIN: [&str; 5] = ["AccessList", "CatalogList", "PropertyPasswords", "QueryLog", "SupersetLogin"];
 
 /// Returns what an update from one to the other would replace or remove.
 fn lost(from: &Value, to: &Value) -> Vec<String> {

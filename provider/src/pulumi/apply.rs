@@ -135,7 +135,14 @@ async fn preview(
     let previewed = cluster::preview(context, prior, inputs, PreviewUse::Shown).await;
     if let Ok(Previewed { plan, warnings, status_notice, change_set, cost, no_catalog, .. }) = &previewed {
         status_notice.iter().for_each(|status_notice| progress.warning(status_notice.render(Client::Pulumi)));
-        let notes = plan.notes.iter().chain(cost).chain(no_catalog).chain(&plan.default_tags).chain(&change_set.lines);
+        let notes = plan
+            .notes
+            .iter()
+            .chain(&plan.access)
+            .chain(cost)
+            .chain(no_catalog)
+            .chain(&plan.default_tags)
+            .chain(&change_set.lines);
         notes.for_each(|note| progress.info(note));
         change_set.warnings.iter().for_each(|warning| progress.warning(warning.render(Client::Pulumi)));
         plan.warnings.iter().chain(warnings).for_each(|warning| progress.warning(in_words(warning)));

@@ -71,6 +71,7 @@ fn shape(attribute: &Attribute) -> Value {
         Shape::List => (LIST, text()),
         Shape::Set => (SET, text()),
         Shape::Map => (MAP, text()),
+        Shape::Sets => (MAP, json!({ "schema": { "type": SET, "element": text() } })),
         Shape::Object(inner) => (MAP, json!({ "resource": shapes(inner) })),
         Shape::Objects(inner) => (LIST, json!({ "resource": shapes(inner) })),
         // A map whose element is a resource is a single object there.

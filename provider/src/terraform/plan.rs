@@ -30,6 +30,8 @@ const STANDING: &str = "The stack is not ready";
 const TAGS: &str = "Default tags of the provider";
 /// Headline over prices or node-hours.
 const COST: &str = "What the cluster costs";
+/// Title of the lines about login and grants.
+const ACCESS: &str = "Who gains and loses access";
 /// Headline over the advice to add a catalog.
 const NO_CATALOG: &str = "The cluster has no catalog";
 /// Headline over what a change set does.
@@ -190,6 +192,7 @@ fn warnings(change: &Plan, of_template: bool) -> Vec<Diagnostic> {
         (false, true) => diagnostics::notes(TEMPLATE, &change.notes),
         (false, false) => Vec::new(),
     };
+    found.extend(diagnostics::notes(ACCESS, &change.access));
     found.extend(diagnostics::notes(TAGS, change.default_tags.as_slice()));
     let warnings = change.warnings.iter().filter(|found| found.severity == Severity::Warning);
     found.extend(warnings.map(|warning| diagnostics::violation(warning, &CLUSTER)));

@@ -1,5 +1,6 @@
 //! SB1…: the program can be corrected; no mutating call was made.
 
+mod access;
 mod aws;
 mod cluster;
 mod stack;
@@ -7,6 +8,7 @@ mod values;
 
 use super::Code;
 
+pub use access::*;
 pub use aws::*;
 pub use cluster::*;
 pub use stack::*;
@@ -145,4 +147,12 @@ pub static CODES: &[&Code] = &[
     &NEEDS_ALLUXIO_SERVERS,
     &ENGINE_WITHOUT_CACHE,
     &CACHE_SHARES_CHANGE,
+    &ACCESS_NEEDS,
+    &SET_TWICE,
+    &GRANT_UNKNOWN,
+    &ENGINE_WITHOUT_SECURITY,
+    &ACCESS_UNREACHABLE,
+    &AROUND_THE_LOGIN,
+    &RULES_UNREADABLE,
+    &SUPERSET_WITHOUT_GRANT,
 ];

@@ -53,5 +53,15 @@ pub static STUCK: Code = Code::new(
     "Look at the stack with the command in the message, and decide what to do.",
 );
 
+/// The coordinators refused a certificate, a password or rules.
+pub static ACCESS_NOT_TAKEN: Code = Code::new(
+    4007,
+    "the coordinators did not take an access setting",
+    "The stack is updated. The coordinators could not read a certificate, password or file of rules, or found it wrong. \
+     They keep the last good value of that input, and have taken all other changes.",
+    "Correct the secret or the input that the message names. Coordinators take a corrected secret by themselves.",
+);
+
 /// All codes of this file, ascending.
-pub static CODES: &[&Code] = &[&ROLLED_BACK, &ROLLBACK_FAILED, &DELETE_FAILED, &PAUSED, &DEAD, &STUCK];
+pub static CODES: &[&Code] =
+    &[&ROLLED_BACK, &ROLLBACK_FAILED, &DELETE_FAILED, &PAUSED, &DEAD, &STUCK, &ACCESS_NOT_TAKEN];

@@ -60,6 +60,13 @@ const PASSWORD_SECRET_ARN: Field = Field::new("passwordSecretArn", Kind::Text)
     )
     .example("\"arn:aws:secretsmanager:eu-central-1:123456789012:secret:crm-AbCdEf\"");
 
+/// How a database is reached, also that of the metastore.
+pub(super) const TLS_MODES: &[&str] = &["verify", "require", "off"];
+pub(super) const TLS_DOC: &str = "TLS to the database. `verify` demands it and checks the certificate and the host name; see \
+    `network.trustedCertificatesSecretArn`. `require` demands it and checks nothing. `off` uses none. Absent: TLS without \
+    checks, if the server offers it.";
+const TLS: Field = Field::new("tls", Kind::Choice(TLS_MODES)).doc(TLS_DOC).example("\"verify\"");
+
 const POSTGRESQL: &[Field] = &[
     HOST,
     PORT.doc("Port of the database. Absent: 5432."),
@@ -70,6 +77,7 @@ const POSTGRESQL: &[Field] = &[
         .example("\"crm\""),
     USER_NAME,
     PASSWORD_SECRET_ARN,
+    TLS,
     PROPERTIES,
     SECRET_PROPERTIES,
 ];
@@ -78,6 +86,7 @@ const MYSQL: &[Field] = &[
     PORT.doc("Port of the server. Absent: 3306.").example("3306"),
     USER_NAME,
     PASSWORD_SECRET_ARN,
+    TLS,
     PROPERTIES,
     SECRET_PROPERTIES,
 ];

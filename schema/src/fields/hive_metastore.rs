@@ -87,6 +87,13 @@ pub static DATABASE_NAME: Field = Field::new("hiveMetastore.databaseName", Kind:
     )
     .example("\"hive\"");
 
+/// `hiveMetastore.tls`.
+pub static TLS: Field = Field::new("hiveMetastore.tls", Kind::Choice(super::catalogs::TLS_MODES))
+    .effect(Effect::Roll(METASTORE))
+    .parameter(Parameter::text("MetastoreTls"))
+    .doc(super::catalogs::TLS_DOC)
+    .example("\"verify\"");
+
 /// `hiveMetastore.mysqlDriverUri`.
 pub static MYSQL_DRIVER_URI: Field = Field::new("hiveMetastore.mysqlDriverUri", Kind::Text)
     .constraints(&[Constraint::Form(Format::Uri)])
@@ -129,6 +136,7 @@ pub static FIELDS: &[&Field] = &[
     &PASSWORD,
     &PASSWORD_SECRET_ARN,
     &DATABASE_NAME,
+    &TLS,
     &MYSQL_DRIVER_URI,
     &MYSQL_DRIVER_SHA256,
     &GLUE_DATABASES,

@@ -1,5 +1,6 @@
 //! The one ordered table of fields.
 
+pub mod access;
 pub mod alluxio;
 pub mod catalogs;
 pub mod ec2;
@@ -35,11 +36,16 @@ pub static SECTIONS: &[Section] = &[
     Section { path: "ec2.rollingUpdate", doc: "How rolling updates replace nodes." },
     Section { path: "presto", doc: "The query engine: ports, access, configuration, distribution." },
     Section { path: "presto.https", doc: "HTTPS on the coordinators." },
+    Section { path: "presto.dns", doc: "The name of the cluster." },
+    Section { path: "presto.authentication", doc: "The login: OpenID Connect for people, passwords for programs." },
+    Section { path: "presto.authentication.oidc", doc: "The login by OpenID Connect." },
+    Section { path: "presto.accessControl", doc: "Who may do what." },
     Section { path: "alluxio", doc: "The cache: mode, root mount, properties, storage, distribution." },
     Section { path: "alluxio.workerStorage", doc: "Where workers keep cached blocks, and how much." },
     Section { path: "hiveMetastore", doc: "The Hive metastore." },
     Section { path: "s3", doc: "Access to S3 or to S3-compatible storage for the Hive catalog and the root mount." },
     Section { path: "monitoring", doc: "Metrics, logs and alarms." },
+    Section { path: "monitoring.queryLog", doc: "A record of each query, in a log group that outlives the stack." },
     Section { path: "superset", doc: "Apache Superset." },
     Section { path: "packages", doc: "Where nodes get their software." },
     Section { path: "stack", doc: "The CloudFormation stack of the cluster." },
@@ -63,6 +69,7 @@ pub static FIELDS: &[&Field] = &[
     &network::SUBNET_AUTO_ASSIGNS_PUBLIC_IP,
     &network::VPC_ENDPOINTS,
     &network::ROUTE_TABLE_IDS,
+    &network::TRUSTED_CERTIFICATES_SECRET_ARN,
     &ec2::WORKER_COUNT,
     &ec2::WORKER_SCALING,
     &ec2::AUTO_SCALING_MIN_WORKERS,
@@ -95,6 +102,21 @@ pub static FIELDS: &[&Field] = &[
     &presto::HTTP_PORT,
     &presto::HTTPS_PORT,
     &presto::HTTPS_CERTIFICATE_SECRET_ARN,
+    &presto::HTTPS_CERTIFICATE_ARN,
+    &presto::DNS_NAME,
+    &presto::DNS_HOSTED_ZONE_ID,
+    &access::OIDC_ISSUER,
+    &access::OIDC_CLIENT_ID,
+    &access::OIDC_CLIENT_SECRET_ARN,
+    &access::OIDC_PRINCIPAL_FIELD,
+    &access::OIDC_SCOPES,
+    &access::OIDC_USE_USERINFO_ENDPOINT,
+    &access::PASSWORDS,
+    &access::GROUPS,
+    &access::GRANTS,
+    &access::RULES,
+    &access::RULES_SHA256,
+    &presto::INTERNAL_TLS,
     &presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP,
     &presto::EXTERNAL_ACCESS_CIDRS,
     &presto::COORDINATOR_CONFIGURATION,
@@ -126,6 +148,7 @@ pub static FIELDS: &[&Field] = &[
     &hive_metastore::PASSWORD,
     &hive_metastore::PASSWORD_SECRET_ARN,
     &hive_metastore::DATABASE_NAME,
+    &hive_metastore::TLS,
     &hive_metastore::MYSQL_DRIVER_URI,
     &hive_metastore::MYSQL_DRIVER_SHA256,
     &hive_metastore::GLUE_DATABASES,
@@ -139,6 +162,7 @@ pub static FIELDS: &[&Field] = &[
     &monitoring::CLOUD_WATCH_METRICS,
     &monitoring::LOG_RETENTION_DAYS,
     &monitoring::ALARM_TOPIC_ARN,
+    &monitoring::QUERY_LOG_RETENTION_DAYS,
     &superset::ENABLED,
     &superset::INSTANCE_TYPE,
     &superset::EXTERNAL_ACCESS_CIDRS,
@@ -180,7 +204,7 @@ pub static FIELDS: &[&Field] = &[
 #[must_use]
 pub fn all_rows() -> Vec<&'static Field> {
     let inner = FIELDS.iter().flat_map(|field| match field.kind {
-        Kind::Objects(rows) => rows.iter().collect(),
+        Kind::Objects(rows) | Kind::Keyed(rows) => rows.iter().collect(),
         Kind::Named(forms) => forms.iter().flat_map(|form| form.fields).collect(),
         _ => Vec::new(),
     });

@@ -14,12 +14,15 @@ pub static CLOUD_WATCH_METRICS: Field = Field::new("monitoring.cloudWatchMetrics
     )
     .example("true");
 
+/// Source: CloudWatch Logs, `PutRetentionPolicy`.
+const RETENTION: &[Constraint] = &[Constraint::OneOf(&[
+    1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653,
+])];
+
 /// `monitoring.logRetentionDays`.
 pub static LOG_RETENTION_DAYS: Field = Field::new("monitoring.logRetentionDays", Kind::Integer)
     .default_integer(30)
-    .constraints(&[Constraint::OneOf(&[
-        1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653,
-    ])])
+    .constraints(RETENTION)
     .parameter(Parameter::number("LogRetentionDays"))
     .doc(
         "How many days CloudWatch keeps the logs of the nodes; one of 1, 3, 5, 7, 14, 30, 60, 90, 120, \
@@ -34,5 +37,16 @@ pub static ALARM_TOPIC_ARN: Field = Field::new("monitoring.alarmTopicArn", Kind:
     .doc("ARN of the SNS topic that gets the alarms of the cluster. Absent: no alarm is sent.")
     .example("\"arn:aws:sns:eu-central-1:123456789012:alarms\"");
 
+/// `monitoring.queryLog.retentionDays`.
+pub static QUERY_LOG_RETENTION_DAYS: Field = Field::new("monitoring.queryLog.retentionDays", Kind::Integer)
+    .constraints(RETENTION)
+    .parameter(Parameter::text("QueryLogDays"))
+    .doc(
+        "How many days CloudWatch keeps the record of a query; one of the values of `monitoring.logRetentionDays`. Switching \
+         the log on or off replaces the coordinators. Absent: no query log.",
+    )
+    .example("365");
+
 /// All fields of this section, in order.
-pub static FIELDS: &[&Field] = &[&CLOUD_WATCH_METRICS, &LOG_RETENTION_DAYS, &ALARM_TOPIC_ARN];
+pub static FIELDS: &[&Field] =
+    &[&CLOUD_WATCH_METRICS, &LOG_RETENTION_DAYS, &ALARM_TOPIC_ARN, &QUERY_LOG_RETENTION_DAYS];

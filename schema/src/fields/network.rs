@@ -60,6 +60,24 @@ pub static ROUTE_TABLE_IDS: Field = Field::new("network.routeTableIds", Kind::Se
     .doc("Ids of the route tables that get a route to the S3 gateway endpoint. Absent: the route table of the subnet.")
     .example("[\"rtb-0123456789abcdef0\"]");
 
+/// Certificate authorities of the user's.
+pub static TRUSTED_CERTIFICATES_SECRET_ARN: Field = Field::new("network.trustedCertificatesSecretArn", Kind::Text)
+    .constraints(&[Constraint::Form(Format::Arn("secretsmanager"))])
+    .effect(Effect::Roll(ALL_NODES))
+    .parameter(Parameter::text("TrustedCertificates"))
+    .doc(
+        "ARN of a Secrets Manager secret with certificate authorities as PEM, such as that of Amazon RDS in your region. \
+         Trino, the metastore and Superset trust them beside the public ones. Absent: only the public ones.",
+    )
+    .example("\"arn:aws:secretsmanager:eu-central-1:123456789012:secret:authorities-AbCdEf\"");
+
 /// All fields of this section, in order.
-pub static FIELDS: &[&Field] =
-    &[&VPC_ID, &SUBNET_ID, &SECURITY_GROUP_IDS, &SUBNET_AUTO_ASSIGNS_PUBLIC_IP, &VPC_ENDPOINTS, &ROUTE_TABLE_IDS];
+pub static FIELDS: &[&Field] = &[
+    &VPC_ID,
+    &SUBNET_ID,
+    &SECURITY_GROUP_IDS,
+    &SUBNET_AUTO_ASSIGNS_PUBLIC_IP,
+    &VPC_ENDPOINTS,
+    &ROUTE_TABLE_IDS,
+    &TRUSTED_CERTIFICATES_SECRET_ARN,
+];

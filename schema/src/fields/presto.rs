@@ -1,5 +1,6 @@
 //! Fields of section `presto`: the query engine.
 
+use super::access;
 use crate::field::{
     COORDINATORS, Constraint, Effect, Field, Kind, Parameter, ParameterEncoding, ParameterType, QUERY_NODES, WORKERS,
 };
@@ -22,20 +23,57 @@ pub static HTTPS_PORT: Field = Field::new("presto.https.port", Kind::Integer)
     .parameter(Parameter::number("PrestoHttpsPort"))
     .doc(
         "HTTPS port of the coordinators, 1 to 65535; without effect until \
-         `presto.https.certificateSecretArn` is given.",
+         there is a certificate. With `presto.internalTls` workers use it too, and a change restarts the cluster.",
     )
     .example("8443");
 
 /// `presto.https.certificateSecretArn`.
 pub static HTTPS_CERTIFICATE_SECRET_ARN: Field = Field::new("presto.https.certificateSecretArn", Kind::Text)
     .constraints(&[Constraint::Form(Format::Arn("secretsmanager"))])
-    .effect(Effect::Roll(COORDINATORS))
     .parameter(Parameter::text("PrestoHttpsCertificateSecretArn"))
     .doc(
-        "ARN of the Secrets Manager secret that holds certificate chain and private key as PEM. Absent: \
-         no HTTPS.",
+        "ARN of the Secrets Manager secret that holds certificate chain and private key as PEM. Switching HTTPS on or off \
+         replaces the coordinators. Absent: no HTTPS, unless `presto.https.certificateArn` is given.",
     )
     .example("\"arn:aws:secretsmanager:eu-central-1:123456789012:secret:presto-tls-AbCdEf\"");
+
+/// `presto.https.certificateArn`.
+pub static HTTPS_CERTIFICATE_ARN: Field = Field::new("presto.https.certificateArn", Kind::Text)
+    .constraints(&[Constraint::Form(Format::Arn("acm"))])
+    .parameter(Parameter::text("CertificateArn"))
+    .doc(
+        "ARN of a certificate of AWS Certificate Manager that can be exported, in place of a secret. Coordinators take each \
+         renewal. Switching HTTPS on or off replaces them. Absent: none.",
+    )
+    .example("\"arn:aws:acm:eu-central-1:123456789012:certificate/12345678-1234-1234-1234-123456789012\"");
+
+/// `presto.dns.name`.
+pub static DNS_NAME: Field = Field::new("presto.dns.name", Kind::Text)
+    .constraints(&[Constraint::Form(Format::DnsName)])
+    .parameter(Parameter::text("DnsName"))
+    .doc(
+        "The name by which clients reach the cluster. `coordinatorUrl` shows it, and the certificate must be valid for it. \
+         With a login, another name replaces the Superset node. Absent: clients use the IP address.",
+    )
+    .example("\"trino.corp.example\"");
+
+/// `presto.dns.hostedZoneId`.
+pub static DNS_HOSTED_ZONE_ID: Field = Field::new("presto.dns.hostedZoneId", Kind::Text)
+    .constraints(&[Constraint::Form(Format::HostedZone)])
+    .parameter(Parameter::text("HostedZoneId"))
+    .doc(
+        "The hosted zone of Route 53 in which the stack points the name at `coordinatorAddress`. Absent: you create the \
+         record.",
+    )
+    .example("\"Z0123456789ABCDEFGHIJ\"");
+
+/// `presto.internalTls`.
+pub static INTERNAL_TLS: Field = Field::new("presto.internalTls", Kind::Bool)
+    .default_bool(false)
+    .effect(Effect::Restart)
+    .parameter(Parameter::yes_no("InternalTls"))
+    .doc("Whether Trino encrypts the traffic between its nodes. It needs a certificate and `presto.dns.name`.")
+    .example("true");
 
 /// `presto.allowExternalAccessOnHttp`.
 pub static ALLOW_EXTERNAL_ACCESS_ON_HTTP: Field = Field::new("presto.allowExternalAccessOnHttp", Kind::Bool)
@@ -200,6 +238,21 @@ pub static FIELDS: &[&Field] = &[
     &HTTP_PORT,
     &HTTPS_PORT,
     &HTTPS_CERTIFICATE_SECRET_ARN,
+    &HTTPS_CERTIFICATE_ARN,
+    &DNS_NAME,
+    &DNS_HOSTED_ZONE_ID,
+    &access::OIDC_ISSUER,
+    &access::OIDC_CLIENT_ID,
+    &access::OIDC_CLIENT_SECRET_ARN,
+    &access::OIDC_PRINCIPAL_FIELD,
+    &access::OIDC_SCOPES,
+    &access::OIDC_USE_USERINFO_ENDPOINT,
+    &access::PASSWORDS,
+    &access::GROUPS,
+    &access::GRANTS,
+    &access::RULES,
+    &access::RULES_SHA256,
+    &INTERNAL_TLS,
     &ALLOW_EXTERNAL_ACCESS_ON_HTTP,
     &EXTERNAL_ACCESS_CIDRS,
     &COORDINATOR_CONFIGURATION,

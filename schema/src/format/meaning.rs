@@ -21,6 +21,9 @@ impl Format {
         match self {
             Self::InstanceType | Self::Region => text.to_ascii_lowercase(),
             Self::BatchSize => text.replace(' ', ""),
+            // Other resources give these with a dot at the end, and with a path in front.
+            Self::DnsName => text.trim_end_matches('.').to_ascii_lowercase(),
+            Self::HostedZone => text.trim_start_matches("/hostedzone/").to_owned(),
             _ => text.to_owned(),
         }
     }
@@ -65,7 +68,13 @@ impl Format {
     fn is_one_word(self) -> bool {
         !matches!(
             self,
-            Self::Json | Self::TagKey | Self::TagValue | Self::DatabaseName | Self::GlueDatabase | Self::ParameterName
+            Self::Json
+                | Self::TagKey
+                | Self::TagValue
+                | Self::DatabaseName
+                | Self::GlueDatabase
+                | Self::ParameterName
+                | Self::LoginName
         )
     }
 }

@@ -63,6 +63,8 @@ pub enum Shape {
     Set,
     /// Text by text key.
     Map,
+    /// A map of sets of strings.
+    Sets,
     /// A nested object.
     Object(Vec<Attribute>),
     /// A list of nested objects.
@@ -172,6 +174,8 @@ impl From<Kind> for Shape {
             Kind::List => Self::List,
             Kind::Set => Self::Set,
             Kind::Map => Self::Map,
+            Kind::Sets => Self::Sets,
+            Kind::Keyed(fields) => Self::Named(fields.iter().map(resource::element).collect()),
             Kind::Objects(fields) => Self::Objects(fields.iter().map(resource::element).collect()),
             Kind::Named(forms) => Self::Named(forms.iter().map(resource::form).collect()),
         }

@@ -15,7 +15,7 @@ const UNLIMITED: [&str; 11] = [
     "ec2:CreateSecurityGroup",
     "ec2:CreateVpcEndpoint",
     "ec2:GetManagedPrefixListEntries",
-    "route53:AssociateVPCWithHostedZone",
+    "secretsmanager:BatchGetSecretValue",
     "secretsmanager:GetRandomPassword",
     "ssm:UpdateInstanceInformation",
     "ssmmessages:*",
@@ -41,6 +41,8 @@ enum Scope {
     Objects,
     Keys,
     Metrics,
+    /// Records of type A. Route 53 has no conditions on tags.
+    Records,
 }
 
 fn scope(action: &str) -> Scope {
@@ -49,6 +51,8 @@ fn scope(action: &str) -> Scope {
         ("s3", _) => Scope::Objects,
         ("kms", _) => Scope::Keys,
         ("cloudwatch", "PutMetricData") => Scope::Metrics,
+        ("route53", "ChangeResourceRecordSets") => Scope::Records,
+        ("route53", _) => Scope::Any,
         ("cloudformation", _)
         | ("autoscaling", "CreateAutoScalingGroup" | "CreateOrUpdateTags")
         | ("secretsmanager", "CreateSecret" | "DescribeSecret" | "TagResource")
@@ -82,6 +86,10 @@ pub fn statements<'a>(actions: impl Iterator<Item = &'a str>, template: &Value) 
             Scope::Named => statement["Resource"] = json!(names(&actions, template)),
             Scope::Objects => statement["Resource"] = json!(BUCKETS),
             Scope::Keys => statement["Condition"] = json!({ "Null": { "kms:ViaService": "false" } }),
+            Scope::Records => {
+                statement["Condition"] =
+                    json!({ "ForAllValues:StringEquals": { "route53:ChangeResourceRecordSetsRecordTypes": "A" } })
+            }
             Scope::Metrics => {
                 statement["Condition"] = json!({ "StringEquals": { "cloudwatch:namespace": "Starburst" } })
             }

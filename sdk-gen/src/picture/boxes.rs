@@ -17,7 +17,7 @@ pub struct Part {
 }
 
 /// All boxes. A resource of the template that fits none of them is an error: it gets its place here.
-pub const PARTS: [Part; 9] = [
+pub const PARTS: [Part; 10] = [
     Part {
         title: "Coordinators",
         purpose: "Presto coordinator, Alluxio master",
@@ -61,6 +61,13 @@ pub const PARTS: [Part; 9] = [
         resources: &["*Access", "SecurityGroup", "NodeToNode"],
     },
     Part {
+        title: "Name and login",
+        purpose: "and the query log",
+        input: None,
+        at: (28, 566, 250, 290),
+        resources: &["DnsRecord", "AccessList", "SupersetLogin", "QueryLog", "CertificateExpires"],
+    },
+    Part {
         title: "VPC endpoints",
         purpose: "the ways to AWS of a subnet without a way out",
         input: Some("network.vpcEndpoints"),
@@ -71,7 +78,7 @@ pub const PARTS: [Part; 9] = [
         title: "Roles and secrets",
         purpose: "what nodes may do, and know",
         input: None,
-        at: (1010, 242, 230, 290),
+        at: (1010, 242, 230, 310),
         resources: &[
             "*Role",
             "*Profile",
@@ -88,7 +95,7 @@ pub const PARTS: [Part; 9] = [
         title: "Monitoring",
         purpose: "logs, metrics, the node program",
         input: None,
-        at: (1010, 546, 230, 216),
+        at: (1010, 566, 230, 216),
         resources: &["NodeScript*", "LogGroup", "Dashboard", "CoordinatorsMissing", "WorkersMissing"],
     },
 ];

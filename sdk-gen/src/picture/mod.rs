@@ -121,7 +121,11 @@ fn decided(resources: &[Deciding]) -> Option<String> {
     let of_all: Inputs = first.directly.iter().filter(|at| others.iter().all(|one| one.has(at))).copied().collect();
     let of_any: Inputs = resources.iter().flat_map(|one| &one.directly).copied().collect();
     let (word, inputs) = if of_all.is_empty() { ("count by", of_any) } else { ("by", of_all) };
-    let inputs: Vec<&str> = inputs.into_iter().collect();
+    // Several inputs of one object are named by that object.
+    let object = |input: &'static str| input.match_indices('.').nth(1).map_or(input, |(at, _)| &input[..at]);
+    let shares_object = |input| inputs.iter().filter(|other| object(other) == object(input)).count() > 1;
+    let named: Inputs = inputs.iter().map(|input| if shares_object(input) { object(input) } else { input }).collect();
+    let inputs: Vec<&str> = named.into_iter().collect();
     (!inputs.is_empty()).then(|| format!("{word} {}", inputs.join(" or ")))
 }
 

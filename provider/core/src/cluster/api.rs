@@ -195,6 +195,8 @@ pub struct Plan {
     pub stable_outputs: BTreeSet<String>,
     /// What users should read before they agree, one line each: rolls, outages, losses.
     pub notes: Vec<Message>,
+    /// Who gains and loses access, and which connections are not encrypted.
+    pub access: Vec<Message>,
     /// What other default tags of the provider change: no input shows it.
     pub default_tags: Option<Message>,
     /// Warnings that come from the change itself.

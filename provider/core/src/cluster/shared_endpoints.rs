@@ -7,7 +7,7 @@ use starburst_schema::fields::{ec2, hive_metastore, monitoring, network};
 
 use super::api::Prior;
 use super::inputs::effective::Inputs;
-use super::inputs::{catalogs, parameters};
+use super::inputs::{access, catalogs, parameters};
 use super::observe::read::all_stacks;
 use crate::cluster::facts::Facts;
 use crate::cluster::ownership::CLUSTER_TAG;
@@ -44,7 +44,11 @@ pub fn service(endpoint: &VpcEndpoint) -> &str {
 pub fn is_called(inputs: &Inputs, service: &str) -> bool {
     let on = |field| inputs.is_on(field);
     match service {
-        "monitoring" => on(&monitoring::CLOUD_WATCH_METRICS) || Owner::of(inputs).range().is_some(),
+        "monitoring" => {
+            on(&monitoring::CLOUD_WATCH_METRICS)
+                || Owner::of(inputs).range().is_some()
+                || access::watches_certificate(inputs)
+        }
         "glue" => inputs.is(&hive_metastore::TYPE, "glue") || catalogs::use_glue(inputs),
         "ssm" | "ssmmessages" => on(&ec2::SESSION_MANAGER),
         _ => true,

@@ -146,6 +146,8 @@ pub struct SecurityGroup {
     pub id: String,
     /// VPC id.
     pub vpc_id: String,
+    /// Who may connect.
+    pub ingress: Vec<super::IngressRule>,
 }
 
 /// A route table.

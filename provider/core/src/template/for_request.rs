@@ -25,13 +25,42 @@ pub(super) const LONGEST_VALUE: usize = 4_096;
 const OF_PLUGIN: [&str; 6] =
     ["AvailabilityZone", "PasswordsRevision", "ResourceTypes", "RouteTables", "ScheduledWorkers", "VpcEndpoints"];
 
+/// Parameters of the name, the login and the query log.
+const OF_ACCESS: [&str; 12] = [
+    "AccessRulesURI",
+    "CertificateArn",
+    "DnsName",
+    "Grants",
+    "HostedZoneId",
+    "InternalTls",
+    "Oidc",
+    "PasswordUsers",
+    "PrestoHttpsCertificateSecretArn",
+    "QueryLogDays",
+    "TrustedCertificates",
+    "UserGroups",
+];
+
 /// Which parameters a text is made for. Another value of such a parameter needs another text.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Fixed {
     /// Those of [`OF_PLUGIN`]. All inputs can still be changed in the console.
     OfPlugin,
+    /// Also those of [`OF_ACCESS`].
+    OfAccess,
     /// All of them.
     All,
+}
+
+impl Fixed {
+    fn includes(self, parameter: &str) -> bool {
+        let is_among = |beginnings: &[&str]| beginnings.iter().any(|beginning| parameter.starts_with(beginning));
+        match self {
+            Self::OfPlugin => is_among(&OF_PLUGIN),
+            Self::OfAccess => is_among(&OF_PLUGIN) || is_among(&OF_ACCESS),
+            Self::All => true,
+        }
+    }
 }
 
 impl Version {
@@ -39,8 +68,9 @@ impl Version {
     /// stays in the template with its condition. `recorded`: see [`Version::with_settings`].
     #[must_use]
     pub fn for_request(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value) -> RequestText {
-        let general = self.text(parameters, recorded, Fixed::OfPlugin);
-        if general.body.len() <= LARGEST_BODY { general } else { self.shortest(parameters, recorded) }
+        let mut general =
+            [Fixed::OfPlugin, Fixed::OfAccess].into_iter().map(|fixed| self.text(parameters, recorded, fixed));
+        general.find(|text| text.body.len() <= LARGEST_BODY).unwrap_or_else(|| self.shortest(parameters, recorded))
     }
 
     /// Returns the text that holds for these very values of all parameters.
@@ -141,7 +171,7 @@ impl Known<'_> {
 
     fn text(&self, node: &Value) -> Option<String> {
         if let Some(name) = node["Ref"].as_str() {
-            if self.fixed == Fixed::OfPlugin && !OF_PLUGIN.iter().any(|beginning| name.starts_with(beginning)) {
+            if !self.fixed.includes(name) {
                 return None;
             }
             return match self.parameters.get(name) {

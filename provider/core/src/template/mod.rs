@@ -41,6 +41,8 @@ pub fn tree() -> &'static Value {
 pub const VERSION: u32 = 4;
 /// The first version whose nodes take passwords from a secret of the stack, and keys of JSON secrets.
 pub const HIDES_PASSWORDS: u32 = 4;
+/// The first version whose coordinators take a certificate, users, groups and rules while Trino runs.
+pub const LIVE_ACCESS: u32 = 4;
 
 /// Beginning of the logical ids of the resources that have the node script in their metadata. A text for a request has it
 /// packed, behind the prefix [`PACKED`], because CloudFormation updates no resource of this type.
@@ -79,6 +81,8 @@ pub const DRAIN_HEARTBEAT: u64 = 600;
 pub const STATUS_TAG: &str = "starburst:status";
 /// Tag in which a coordinator says which list of catalogs it has, and which of them do not answer.
 pub const CATALOGS_TAG: &str = "starburst:catalogs";
+/// Tag in which a coordinator says which access settings it has, and which of them it did not take.
+pub const ACCESS_TAG: &str = "starburst:access";
 
 /// Parameter that holds the largest size of the worker group.
 pub const WORKER_MAXIMUM: &str = "WorkersMaximum";
@@ -173,6 +177,11 @@ pub const FIELDS_OF_RESOURCES: &[(&str, &str)] = &[
     ("SupersetVolume", "ec2.kmsKeyId"),
     ("SupersetNode", "superset.instanceType"),
     (SUPERSET, "superset.instanceType"),
+    ("DnsRecord", "presto.dns.hostedZoneId"),
+    ("AccessList", "presto.https.certificateSecretArn"),
+    ("SupersetLogin", "superset.enabled"),
+    ("QueryLog", "monitoring.queryLog.retentionDays"),
+    ("CertificateExpires", "monitoring.alarmTopicArn"),
     ("LogGroup", "monitoring.logRetentionDays"),
     ("Dashboard", "monitoring.cloudWatchMetrics"),
     ("WorkersMissing", "monitoring.alarmTopicArn"),

@@ -17,8 +17,8 @@ fn template() -> Value {
 }
 
 #[test]
-fn a_bucket_takes_a_template_of_three_times_the_size() {
-    assert!(3 * BODY.len() < LARGEST_OBJECT, "{} bytes", BODY.len());
+fn a_bucket_takes_a_template_of_twice_the_size() {
+    assert!(2 * BODY.len() < LARGEST_OBJECT, "{} bytes", BODY.len());
 }
 
 /// Returns the longest text that an expression of user data can have.

@@ -116,7 +116,8 @@ pub fn image(image: types::Image) -> Image {
 }
 
 pub fn security_group(group: types::SecurityGroup) -> SecurityGroup {
-    SecurityGroup { id: group.group_id.unwrap_or_default(), vpc_id: group.vpc_id.unwrap_or_default() }
+    let ingress = group.ip_permissions().iter().flat_map(rules).collect();
+    SecurityGroup { id: group.group_id.unwrap_or_default(), vpc_id: group.vpc_id.unwrap_or_default(), ingress }
 }
 
 pub fn access_group(group: types::SecurityGroup) -> AccessGroup {

@@ -99,9 +99,6 @@ async fn groups_of_a_network_and_of_a_stack() {
         </securityGroupInfo>";
     let (server, aws) = ec2(&[("DescribeSecurityGroups", groups)]).await;
 
-    let found = aws.compute.security_groups(&texts(&["sg-1", "sg-7"])).await.expect("an answer");
-    assert_eq!(found, [SecurityGroup { id: "sg-1".into(), vpc_id: "vpc-1".into() }]);
-    let found = aws.compute.access_groups("arn:aws:cloudformation:us-east-1:1:stack/a/b").await.expect("an answer");
     let rule = |source: &str| IngressRule {
         protocol: "tcp".into(),
         from_port: Some(8443),
@@ -110,6 +107,9 @@ async fn groups_of_a_network_and_of_a_stack() {
     };
     let all = IngressRule { protocol: "-1".into(), from_port: None, to_port: None, source: "10.9.0.0/16".into() };
     let ingress = vec![rule("10.0.0.0/16"), rule("::/0"), rule("sg-2"), rule("pl-1"), all];
+    let found = aws.compute.security_groups(&texts(&["sg-1", "sg-7"])).await.expect("an answer");
+    assert_eq!(found, [SecurityGroup { id: "sg-1".into(), vpc_id: "vpc-1".into(), ingress: ingress.clone() }]);
+    let found = aws.compute.access_groups("arn:aws:cloudformation:us-east-1:1:stack/a/b").await.expect("an answer");
     assert_eq!(found, [AccessGroup { id: "sg-1".into(), logical_id: "Access".into(), ingress }]);
     let sent = [
         "Action=DescribeSecurityGroups&Version=2016-11-15&Filter.1.Name=group-id&Filter.1.Value.1=sg-1\

@@ -1,14 +1,16 @@
 //! The command that reaches a cluster from this machine, and runs a statement there. Changes nothing in AWS.
 //!
 //! Map: `ways` tries the network and Session Manager · `tunnel` is the session · `trino` speaks the client protocol ·
-//! `table` prints the result.
+//! `login` has password and token · `table` prints the result.
 
+mod login;
 mod table;
 mod text;
 mod trino;
 mod tunnel;
 mod ways;
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Args, ValueEnum};
@@ -17,6 +19,7 @@ use starburst_core::failure::Client;
 use starburst_core::ports::{Progress, ProgressSink};
 use starburst_core::stack::arn;
 
+use self::login::{Login, PASSWORD};
 use self::trino::{MOST_ROWS, Trino};
 use self::tunnel::Tunnel;
 use super::place::Place;
@@ -43,6 +46,9 @@ pub struct Connect {
     /// User name for Trino; by default the one on this machine.
     #[arg(long)]
     user: Option<String>,
+    /// PEM file with the authority of the cluster's certificate; by default this machine's authorities.
+    #[arg(long, value_name = "FILE")]
+    ca_file: Option<PathBuf>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -56,6 +62,7 @@ pub fn after_help(program: &str) -> String {
     format!(
         "Session Manager needs the AWS command line and its Session Manager plugin. Without a statement, the session \
          stays open until you press Ctrl-C. A result shows at most {MOST_ROWS} rows.\n\n\
+         For a login by password, set {PASSWORD}. Without it, a cluster with OpenID Connect prints a page to log in at.\n\n\
          Exit status: 0 on success; 1 if the cluster cannot be reached or the statement fails; 130 if interrupted.\n\n\
          Examples:\n  \
          {program} connect analytics-dev --region eu-central-1\n  \
@@ -105,7 +112,9 @@ async fn reach_and_ask(connect: &Connect, client: Client, open: &mut Open) -> Re
     let search = ways::Search { connect, entrance: &entrance, region: &ports.identity.region(), client };
     let trino = open.trino.insert(search.reach(&mut open.tunnel).await?);
     if let Some(statement) = &connect.statement {
-        let answer = trino.run(&user(connect), statement).await?;
+        // A password never goes over HTTP.
+        let password = std::env::var(PASSWORD).ok().filter(|password| !password.is_empty() && trino.is_encrypted());
+        let answer = trino.run(Login::new(user(connect), password.as_deref())?, statement).await?;
         super::print(&table::of(&answer));
         return Ok(());
     }

@@ -27,7 +27,9 @@ pub struct Search<'a> {
 impl Search<'_> {
     /// Returns a coordinator that answers. A session that it starts is left in `tunnel`, also after an error.
     pub async fn reach(&self, tunnel: &mut Option<Tunnel>) -> Result<Trino, String> {
-        let url = self.url()?;
+        let named = self.url()?;
+        // The name may have no record here, or one for another address.
+        let url = self.entrance.address.as_deref().and_then(|address| at(&named, address, None)).unwrap_or(named);
         let mut tried = Vec::new();
         if self.connect.via != Some(Way::SessionManager) {
             match self.by_network(&url).await {
@@ -52,19 +54,12 @@ impl Search<'_> {
     }
 
     fn url(&self) -> Result<Url, String> {
-        let Connect { stack, statement, .. } = self.connect;
+        let stack = &self.connect.stack;
         let url = self.entrance.url.as_deref().and_then(|url| Url::parse(url).ok());
-        let url = url.filter(|url| matches!(url.scheme(), "http" | "https")).ok_or_else(|| {
+        url.filter(|url| matches!(url.scheme(), "http" | "https")).ok_or_else(|| {
             let status = &self.entrance.status;
             format!("stack {stack} ({status}) has no output with the URL of a coordinator; a new cluster has it once it is created")
-        })?;
-        if statement.is_some() && url.scheme() == "https" {
-            return Err(format!(
-                "{stack} uses HTTPS, and this command runs statements over HTTP only\n  \
-                 run it without a statement, and give the URL that it prints to Trino's own command line"
-            ));
-        }
-        Ok(url)
+        })
     }
 
     async fn by_network(&self, url: &Url) -> Result<Trino, String> {
@@ -98,7 +93,7 @@ impl Search<'_> {
     /// Another network can have the same private address, so the server has to be one of the cluster's coordinators.
     /// Only the bundled template is known to name a node after its instance.
     async fn answering(&self, url: &Url) -> Result<Trino, String> {
-        let trino = Trino::new(url)?;
+        let trino = Trino::new(url, &self.url()?, self.entrance.address.as_deref(), self.connect.ca_file.as_deref())?;
         let is_bundled = self.entrance.offers_sessions.is_some();
         match trino.node_id().await? {
             Some(id) if is_bundled && !self.entrance.coordinators.contains(&id) => {

@@ -53,7 +53,7 @@ impl Search<'_> {
                 }
             }
             // The keys of a map are the user's own.
-            Shape::Map | Shape::Bool | Shape::Number | Shape::Text | Shape::List | Shape::Set => {}
+            Shape::Map | Shape::Sets | Shape::Bool | Shape::Number | Shape::Text | Shape::List | Shape::Set => {}
         }
     }
 

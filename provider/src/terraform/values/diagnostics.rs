@@ -128,6 +128,10 @@ pub fn attribute_path(path: &Path, attributes: &[Attribute]) -> AttributePath {
             (_, Some(Shape::Set)) => break,
             (Step::Index(at), _) => Selector::ElementKeyInt(i64::try_from(*at).unwrap_or(i64::MAX)),
             (Step::Key(key), Some(Shape::Map)) => Selector::ElementKeyString(key.clone()),
+            (Step::Key(key), Some(Shape::Sets)) => {
+                steps.push(WireStep { selector: Some(Selector::ElementKeyString(key.clone())) });
+                break;
+            }
             (Step::Key(key), Some(Shape::Named(_))) => {
                 steps.push(WireStep { selector: Some(Selector::ElementKeyString(key.clone())) });
                 // What follows is an attribute of the object behind the key.

@@ -26,6 +26,7 @@ pub fn type_of(shape: &Shape) -> &'static str {
         Shape::List => r#"["list","string"]"#,
         Shape::Set => r#"["set","string"]"#,
         Shape::Map => r#"["map","string"]"#,
+        Shape::Sets => r#"["map",["set","string"]]"#,
         // Objects are nested attributes, which have no type of this form.
         Shape::Object(_) | Shape::Objects(_) | Shape::Named(_) => r#""dynamic""#,
     }

@@ -3,17 +3,17 @@
 
 use starburst_schema::fields::catalogs::CATALOGS;
 
+use super::coordinators::said;
 use crate::cluster::api::Plan;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::interrupted;
 use crate::cluster::observe::drift;
 use crate::cluster::plan::catalogs::are_live;
-use crate::cluster::stack_groups;
 use crate::cluster::state::ClusterState;
 use crate::failure::{Failure, Message};
 use crate::ports::{Ports, Progress, Stack, until_cancelled};
 use crate::stack::token;
-use crate::template::{CATALOGS_TAG, COORDINATORS, WORKERS};
+use crate::template::CATALOGS_TAG;
 use crate::time::{Millis, Timestamp};
 
 /// How long coordinators are waited for. They look every 10 seconds, and give the workers 10 more.
@@ -42,21 +42,17 @@ pub async fn wait(
     let told = |message: Message| ports.progress.report(Progress::Warning(message));
     let until = Timestamp(ports.clock.now().0 + LONGEST.0);
     loop {
-        let Some(said) = until_cancelled(ports, said(ports, stack)).await else {
+        let Some(said) = until_cancelled(ports, said(ports, stack, CATALOGS_TAG)).await else {
             return Err(interrupted("the run was cancelled while the coordinators took the catalogs"));
         };
-        let Some(Said { answers, without_workers }) = said else { return Ok(()) };
-        if without_workers {
+        let Some(said) = said else { return Ok(()) };
+        if said.without_workers {
             let later =
                 ": the cluster has no workers now; the coordinators take the change when the next worker serves";
             ports.progress.report(Progress::Info(Message::of(&CATALOGS).text(later)));
             return Ok(());
         }
-        if !answers.is_empty() && answers.iter().all(|answer| answer.starts_with(taken)) {
-            let problems = answers.iter().filter_map(|answer| answer.split_once(": "));
-            let mut problems: Vec<&str> = problems.flat_map(|(_, said)| said.split(';')).collect();
-            problems.sort_unstable();
-            problems.dedup();
+        if let Some(problems) = said.problems(taken) {
             if problems.is_empty() {
                 ports
                     .progress
@@ -73,26 +69,4 @@ pub async fn wait(
         }
         drift::pause(ports).await?;
     }
-}
-
-/// What the coordinators in service say of the catalogs.
-struct Said {
-    answers: Vec<String>,
-    /// Trino begins no statement then, so that no coordinator takes a list.
-    without_workers: bool,
-}
-
-/// Returns `None` where it cannot be read.
-async fn said(ports: Ports<'_>, stack: &Stack) -> Option<Said> {
-    let groups = ports.auto_scaling.stack_groups(&stack.id).await.ok()?;
-    let groups = stack_groups::by_logical_id(&stack.id, groups);
-    // The groups of some emulators have no instances.
-    let nodes = &groups.get(COORDINATORS).filter(|group| !group.instances.is_empty())?.instances;
-    let nodes: Vec<String> =
-        nodes.iter().filter(|node| node.lifecycle_state == "InService").map(|node| node.id.clone()).collect();
-    let tags = ports.compute.tag_of(&nodes, CATALOGS_TAG).await.ok()?;
-    Some(Said {
-        answers: nodes.iter().map(|id| tags.get(id).cloned().unwrap_or_default()).collect(),
-        without_workers: groups.get(WORKERS).is_some_and(|workers| workers.desired == 0),
-    })
 }

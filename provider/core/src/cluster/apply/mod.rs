@@ -1,8 +1,10 @@
 //! Create, update and delete: from a plan to the stack engine and back to outputs.
 
+mod access;
 mod beside;
 mod catalogs;
 pub(crate) mod change_set;
+mod coordinators;
 mod groups;
 mod left_versions;
 pub(crate) mod preview;
@@ -126,7 +128,7 @@ async fn first_request(
 /// 4. The stack is updated. If that did not begin or was rolled back, step 3 is undone. After any other failure the
 ///    update may still go on, so the record keeps the workers' sizes for the next run.
 /// 5. Operators get their sizes back before drift is reverted, because the revert keeps the sizes that it finds.
-/// 6. Catalogs are waited for last, because the steps before can replace the coordinators.
+/// 6. Catalogs and access settings are waited for last, because the steps before can replace the coordinators.
 ///
 /// # Errors
 /// See [`FailedApply`]. An update that AWS rolled back keeps the old values in the client's state.
@@ -220,7 +222,11 @@ async fn finished(
     applied: Applied,
     stack: &Stack,
 ) -> Result<Applied, FailedApply> {
-    match catalogs::wait(ports, inputs, plan, &applied.record, stack).await {
+    let taken = async {
+        catalogs::wait(ports, inputs, plan, &applied.record, stack).await?;
+        access::wait(ports, inputs, plan, &applied.record, stack).await
+    };
+    match taken.await {
         Ok(()) => Ok(applied),
         Err(failure) => Err(FailedApply { failure, partial: Some(applied) }),
     }

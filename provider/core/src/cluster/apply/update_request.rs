@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use starburst_schema::fields::{presto, stack as stack_fields};
+use starburst_schema::outputs::COORDINATOR_ADDRESS;
 
 use super::secrets;
 use crate::cluster::api::{Context, Plan, Prior, Settings};
@@ -148,6 +149,9 @@ async fn ignored_tags(
 
 /// Returns the address in the URL of the coordinators.
 fn client_address(prior: &Prior) -> Option<String> {
+    if let Some(address) = prior.outputs.at(&Path::field(COORDINATOR_ADDRESS)).as_text() {
+        return Some(address.to_owned());
+    }
     let url = prior.outputs.at(&Path::field("coordinatorUrl"));
     let (_, place) = url.as_text()?.split_once("://")?;
     place.split(':').next().filter(|host| host.parse::<std::net::Ipv4Addr>().is_ok()).map(str::to_owned)

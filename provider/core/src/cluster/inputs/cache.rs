@@ -22,6 +22,7 @@ pub fn cached_catalogs(inputs: &Inputs) -> BTreeSet<String> {
     let own = (!inputs.is(&hive_metastore::TYPE, "none")).then(|| "hive".to_owned());
     let catalogs = inputs.value(&CATALOGS);
     let of_files = connectors(&catalogs).into_iter().filter(|one| one.has_metastore());
-    let cached = of_files.filter(|one| one.pairs("properties").all(|(name, _)| name != SWITCH));
+    let cached = of_files
+        .filter(|one| one.pairs("properties").chain(one.pairs("secretProperties")).all(|(name, _)| name != SWITCH));
     cached.map(|one| one.catalog.to_owned()).chain(own).collect()
 }

@@ -123,12 +123,27 @@ impl Connector<'_> {
             _ => None,
         };
         if let Some(place) = place {
-            lines.push(property("connection-url", format!("jdbc:{}://{place}", self.form)));
+            lines.push(property("connection-url", format!("jdbc:{}://{place}{}", self.form, self.tls())));
             lines.push(property("connection-user", self.text("userName")));
             let password = self.value("passwordSecretArn").as_text();
             lines.extend(password.map(|arn| Line::Secret("connection-password".to_owned(), arn.to_owned())));
         }
         lines
+    }
+
+    /// Returns the query of the URL. With `verify`, both drivers use Java's trust store.
+    fn tls(&self) -> &'static str {
+        match (self.form, self.value("tls").as_text()) {
+            ("postgresql", Some("verify")) => {
+                "?sslmode=verify-full&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory"
+            }
+            ("postgresql", Some("require")) => "?sslmode=require",
+            ("postgresql", Some("off")) => "?sslmode=disable",
+            ("mysql", Some("verify")) => "?sslMode=VERIFY_IDENTITY",
+            ("mysql", Some("require")) => "?sslMode=REQUIRED",
+            ("mysql", Some("off")) => "?sslMode=DISABLED",
+            _ => "",
+        }
     }
 
     /// Iceberg calls its metastores otherwise than the other connectors, and has one more.

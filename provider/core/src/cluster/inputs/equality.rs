@@ -30,7 +30,7 @@ fn identity(field: &Field, value: &Value) -> Value {
             if items.is_empty() { Value::Null } else { Value::List(items) }
         }
         (_, Value::Map(map)) if map.is_empty() => Value::Null,
-        (Kind::Named(_), value) => value.without_nulls(),
+        (Kind::Named(_) | Kind::Keyed(_), value) => value.without_nulls(),
         (_, Value::Text(text)) if text.is_empty() => Value::Null,
         (_, Value::File(file)) => content(&file),
         (_, text @ Value::Text(_)) => of_text(field, text),
@@ -76,10 +76,9 @@ fn meaning(field: &Field, text: String) -> Value {
 /// Keeps the inputs in the spelling of the last run wherever they mean the same: what AWS and the nodes have stays
 /// untouched.
 pub fn keep_spelling(prior: &Value, inputs: &mut Value) {
-    for field in FIELDS
-        .iter()
-        .filter(|field| !matches!(field.kind, Kind::File | Kind::Folder | Kind::Objects(_) | Kind::Named(_)))
-    {
+    for field in FIELDS.iter().filter(|field| {
+        !matches!(field.kind, Kind::File | Kind::Folder | Kind::Objects(_) | Kind::Named(_) | Kind::Keyed(_))
+    }) {
         let path = Path::from(*field);
         let (was, now) = (prior.at(&path), inputs.at(&path));
         if was.is_null() || now.is_null() || was.exposed() == now.exposed() || !same(field, was, now) {

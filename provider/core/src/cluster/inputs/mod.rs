@@ -1,5 +1,6 @@
 //! What a program says: effective values, the template parameters that carry them, files and properties of the user's.
 
+pub(crate) mod access;
 pub(crate) mod cache;
 pub(crate) mod catalogs;
 pub(crate) mod connectors;

@@ -2,7 +2,9 @@
 
 use starburst_schema::codes::observe::GONE;
 use starburst_schema::fields::ec2;
-use starburst_schema::outputs::{COORDINATOR_AUTO_SCALING_GROUP_NAME, COORDINATOR_PUBLIC_ADDRESS, COORDINATOR_URL};
+use starburst_schema::outputs::{
+    COORDINATOR_ADDRESS, COORDINATOR_AUTO_SCALING_GROUP_NAME, COORDINATOR_PUBLIC_ADDRESS, COORDINATOR_URL,
+};
 
 use super::guard;
 use super::lookup::serves;
@@ -16,8 +18,10 @@ use crate::stack::diagnosis::call_failure::from_call;
 pub struct Entrance {
     /// The status of the stack.
     pub status: String,
-    /// With the private address. `None` until the stack has its outputs.
+    /// With the DNS name or the private address. `None` until the stack has its outputs.
     pub url: Option<String>,
+    /// The private address, if the template has an output for it.
+    pub address: Option<String>,
     /// The Elastic IP address, if the cluster has one.
     pub public_address: Option<String>,
     /// Whether the nodes may use Session Manager. `None` for a template without that parameter.
@@ -48,6 +52,7 @@ pub async fn entrance(ports: Ports<'_>, id_or_name: &str) -> Result<Entrance, Fa
     let sessions = ec2::SESSION_MANAGER.parameter.and_then(|parameter| stack.parameters.get(parameter.name));
     Ok(Entrance {
         url: stack_output(&stack, COORDINATOR_URL),
+        address: stack_output(&stack, COORDINATOR_ADDRESS),
         public_address: stack_output(&stack, COORDINATOR_PUBLIC_ADDRESS),
         offers_sessions: sessions.map(|value| value == "yes"),
         coordinators: nodes().map(|node| node.id.clone()).collect(),

@@ -7,6 +7,7 @@ use starburst_schema::{Constraint, FIELDS, Field, Format};
 
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::passwords;
+use crate::cluster::plan::access;
 use crate::cluster::state::ClusterState;
 use crate::failure::Message;
 use crate::ports::Ports;
@@ -44,7 +45,8 @@ pub async fn versions(
 /// is noted in the record; one that may not be looked at is passed over.
 pub async fn rotated(ports: Ports<'_>, inputs: &Inputs, state: &mut ClusterState) -> Vec<Message> {
     let mut notes = Vec::new();
-    for (field, arn) in named(inputs) {
+    let version = state.template_version;
+    for (field, arn) in named(inputs).filter(|(field, _)| !access::is_live(field, version)) {
         let Some(live) = ports.secrets.version(&arn).await.ok().flatten() else { continue };
         let known = state.secret_versions.entry(field.path.to_owned()).or_insert_with(|| live.clone());
         if *known != live {

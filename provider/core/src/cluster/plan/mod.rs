@@ -1,5 +1,7 @@
 //! What a change does, computed once: which nodes roll, what is replaced, which outputs it can alter.
 
+pub(crate) mod access;
+mod access_lines;
 mod cache;
 pub(crate) mod catalogs;
 pub(crate) mod computed_values;
@@ -82,11 +84,13 @@ fn creation(inputs: &Inputs) -> Plan {
     plan.warnings.extend(secrets::violations(None, inputs, plan.template.next_version()));
     plan.warnings.extend(template_version::known_faults(&plan.template));
     plan.notes = notes::of_creation(&plan.template);
+    plan.access = access_lines::lines(None, inputs);
     plan
 }
 
 fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Option<u32>) -> Plan {
     catalogs::set_effects(prior, inputs, &mut changes);
+    access::set_effects(prior, inputs, &mut changes);
     let paths = |wanted: &dyn Fn(Effect) -> bool| -> Vec<Path> {
         changes.iter().filter(|change| wanted(change.effect)).map(|change| change.path.clone()).collect()
     };
@@ -133,6 +137,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
     plan.warnings.extend(template_version::known_faults(&plan.template).filter(|_| plan.replace.is_empty()));
     plan.warnings.extend(cache::new_shares(prior, inputs, &plan));
     plan.notes = notes::of_change(from, to, &plan);
+    plan.access = access_lines::lines(Some(&prior.inputs), inputs);
     plan.default_tags = tags::of_settings(prior, inputs, &plan.changes);
     plan
 }

@@ -150,6 +150,17 @@ fn another(field: &Field) -> Value {
     }
 }
 
+/// The first value of these switches on what Trino reads only at its start. Later changes are made in place.
+const SWITCH_ON: [&str; 7] = [
+    "presto.https.certificateSecretArn",
+    "presto.https.certificateArn",
+    "presto.authentication.passwords",
+    "presto.accessControl.groups",
+    "presto.accessControl.grants",
+    "presto.accessControl.rules",
+    "monitoring.queryLog.retentionDays",
+];
+
 #[test]
 fn every_field_does_what_its_row_says() {
     for field in FIELDS {
@@ -171,6 +182,10 @@ fn every_field_does_what_its_row_says() {
                 let there: Vec<Role> =
                     roles.iter().copied().filter(|role| matches!(role, Role::Worker | Role::Coordinator)).collect();
                 assert_eq!(rolled, there, "{}: the base has no metastore and no Superset", field.path);
+            }
+            Effect::InPlace if SWITCH_ON.contains(&field.path) => {
+                let rolled: Vec<Role> = plan.rolls.iter().map(|roll| roll.role).collect();
+                assert_eq!(rolled, [Role::Coordinator], "{}", field.path);
             }
             Effect::InPlace | Effect::AsPreviewed => assert!(plan.rolls.is_empty(), "{}", field.path),
         }

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use starburst_schema::codes::input::{EMPTY_SCRIPT, FOLDER_WITHOUT_ETC, UNREADABLE_FILE};
+use starburst_schema::fields::access::RULES;
 use starburst_schema::{FIELDS, Kind};
 
-use super::{Case, configuration, contents, removed, single_machine};
+use super::{Case, access, configuration, contents, removed, single_machine};
 use crate::cluster::inputs::local_files::local_entries;
 use crate::cluster::validate::Violations;
 use crate::failure::{Failure, Message};
@@ -34,10 +35,14 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
             Ok(Some(entries)) if matches!(field.kind, Kind::Folder) => {
                 folder(&path, &entries, found);
                 configuration::rules(&path, inputs, &entries, found);
+                access::folder(&path, inputs, &entries, found);
                 removed::of_folder(case, &path, &entries, found);
                 single_machine::rules(plan.template.next_version(), &path, &entries, found);
                 contents::folder(&path, &entries, found);
                 shared.insert(path, single_machine::shared_settings(&entries));
+            }
+            Ok(Some(entries)) if field.path == RULES.path => {
+                access::rules_file(entries.first().map_or(&[], |entry| &entry.content), found);
             }
             Ok(Some(entries)) => {
                 script(&path, &entries, found);

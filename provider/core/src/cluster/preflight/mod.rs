@@ -1,6 +1,7 @@
 //! Rules that need reads of AWS, run before anything is changed: in previews, and again before the first mutating
 //! call. Makes read-only calls; violations of all rules come at once.
 
+mod access;
 mod catalog_rights;
 mod configuration;
 mod contents;
@@ -31,12 +32,13 @@ use std::collections::BTreeMap;
 
 use starburst_schema::codes::input::TYPE_NOT_OFFERED;
 use starburst_schema::codes::refused::NAME_TAKEN;
-use starburst_schema::fields::{alluxio, stack};
-use starburst_schema::{FIELDS, Kind};
+use starburst_schema::fields::{alluxio, presto, stack};
+use starburst_schema::{FIELDS, Field, Kind};
 
 use self::reads::Readings;
 use self::scope::Scope;
 use super::api::{Context, Plan, Prior, Replaces, Requester, Settings};
+use super::inputs::access::{CERTIFICATES, CONTROLS, LOGINS};
 use super::inputs::marks;
 use super::observe::guard;
 use super::observe::provisioned_product::{self, Wanted};
@@ -65,11 +67,19 @@ struct Case<'a> {
 }
 
 impl Case<'_> {
-    /// Returns whether the nodes get another release of Trino, another cache or another version of the template.
+    /// Returns whether the nodes get another release of Trino, another cache, other security inputs or another version
+    /// of the template.
     fn nodes_differ(&self) -> bool {
         release::changes(self.prior, self.inputs)
             || self.plan.touches(&alluxio::MODE)
+            || LOGINS.iter().chain(&CONTROLS).chain(&CERTIFICATES).any(|field| self.switches(field))
+            || self.plan.touches(&presto::INTERNAL_TLS)
             || self.plan.template.other_version().is_some()
+    }
+
+    /// Returns whether an input comes or goes.
+    fn switches(&self, field: &Field) -> bool {
+        self.prior.is_some_and(|prior| prior.inputs.is_written(field) != self.inputs.is_written(field))
     }
 
     /// Returns the derived parameters as far as rules need them: local files have names of the right length only.
@@ -141,6 +151,7 @@ pub async fn preflight(
     network::rules(&case, scope, &mut found);
     if !is_custom {
         nodes::rules(&case, &mut found);
+        access::rules(&case, &mut found);
         policy_size::rules(&case, &mut found);
         removed::of_catalogs(&case, &mut found);
         catalog_rights::rules(&case, &mut found);

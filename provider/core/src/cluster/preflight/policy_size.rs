@@ -2,7 +2,7 @@
 
 use starburst_schema::Field;
 use starburst_schema::codes::input::POLICY_TOO_LARGE;
-use starburst_schema::fields::{catalogs, ec2, hive_metastore, s3};
+use starburst_schema::fields::{access, catalogs, ec2, hive_metastore, s3};
 
 use super::Case;
 use crate::cluster::expected::Expected;
@@ -19,7 +19,8 @@ const LIMIT: usize = 10_240;
 /// Logical id of the role.
 const ROLE: &str = "Role";
 /// Inputs whose entries the policies name one by one.
-static LISTS: [&Field; 3] = [&hive_metastore::GLUE_DATABASES, &s3::DATA_BUCKETS, &catalogs::CATALOGS];
+static LISTS: [&Field; 4] =
+    [&access::PASSWORDS, &hive_metastore::GLUE_DATABASES, &s3::DATA_BUCKETS, &catalogs::CATALOGS];
 
 /// Refuses inputs with which IAM would refuse the role, at the input that takes most room.
 pub fn rules(case: &Case<'_>, found: &mut Violations) {
@@ -70,5 +71,8 @@ fn size(case: &Case<'_>, inputs: &Inputs) -> usize {
     for (id, _) in resources.iter().filter(|(_, kind)| *kind == "AWS::SecretsManager::Secret") {
         text = text.replace(&format!("${{{id}}}"), &arn("secretsmanager", format!("secret:{id}-{:012}-{:06}", 0, 0)));
     }
-    text.replace("${LogGroup.Arn}", &arn("logs", format!("log-group:{name}-LogGroup-{:012}:*", 0))).len()
+    for (id, _) in resources.iter().filter(|(_, kind)| *kind == "AWS::Logs::LogGroup") {
+        text = text.replace(&format!("${{{id}.Arn}}"), &arn("logs", format!("log-group:{name}-{id}-{:012}:*", 0)));
+    }
+    text.len()
 }

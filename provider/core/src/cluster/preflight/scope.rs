@@ -1,6 +1,6 @@
 //! Which reads a change needs: a create all of them, an update those whose inputs change. Knows no port.
 
-use starburst_schema::fields::{alluxio, ec2, network, packages, presto, s3, stack, superset};
+use starburst_schema::fields::{access, alluxio, ec2, network, packages, presto, s3, stack, superset};
 use starburst_schema::{DERIVED, Effect, Field};
 
 use crate::cluster::api::Plan;
@@ -80,8 +80,8 @@ impl Scope {
                 || any(network::FIELDS)
                 // Without the routes an endpoint would be made that nobody needs.
                 || any(endpoints)
-                || any(&[&packages::MIRROR_URI, &ec2::WORKER_COUNT, &ec2::HA_COORDINATOR_COUNT, &superset::ENABLED]),
-            groups: any(&[&network::SECURITY_GROUP_IDS]),
+                || any(&[&packages::MIRROR_URI, &ec2::WORKER_COUNT, &ec2::HA_COORDINATOR_COUNT, &superset::ENABLED, &access::OIDC_ISSUER]),
+            groups: any(&[&network::SECURITY_GROUP_IDS, &access::OIDC_ISSUER, &access::PASSWORDS]),
             key: any(&[&ec2::KEY_NAME]),
             types: images,
             images,
@@ -91,6 +91,7 @@ impl Scope {
                 &presto::COORDINATOR_CONFIGURATION,
                 &presto::WORKER_CONFIGURATION,
                 &presto::BOOTSTRAP_SCRIPT,
+                &access::RULES,
                 &stack::ASSET_BUCKET,
             ]),
             name: false,

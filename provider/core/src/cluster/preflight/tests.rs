@@ -43,7 +43,7 @@ pub(super) fn world() -> World {
             dns_hostnames: true,
             ..Vpc::default()
         }],
-        groups: vec![SecurityGroup { id: "sg-00000001".into(), vpc_id: "vpc-00000001".into() }],
+        groups: vec![SecurityGroup { id: "sg-00000001".into(), vpc_id: "vpc-00000001".into(), ingress: Vec::new() }],
         keys: ["analytics".to_owned()].into(),
         tables: vec![RouteTable {
             id: "rtb-00000001".into(),
@@ -537,8 +537,9 @@ fn every_rule_with_reads_has_a_row() {
     // 1161 needs no read: the plan itself tells it.
     let codes = starburst_schema::codes::input::CODES.iter().map(|code| code.number);
     let codes = codes.filter(|number| *number >= 1130 && *number != 1161);
-    // Scenarios of `tests/suite`: `canaries/properties.rs`, `preview_warnings.rs`, `cache_modes.rs` and `endpoints.rs`.
-    let on_the_simulator = [1168, 1169, 1170, 1171, 1172, 1173, 1174, 1175, 1176, 1177, 1178, 1179, 1180, 1181];
+    // Scenarios of `tests/suite`: `canaries/properties.rs`, `preview_warnings.rs`, `cache_modes.rs`, `endpoints.rs`
+    // and `access.rs`.
+    let on_the_simulator = (1168..=1189).collect::<Vec<_>>();
     assert_eq!(
         codes.collect::<Vec<_>>(),
         [&here[..], of_own_templates, &[1164, 1165, 1166, 1167], &on_the_simulator].concat()

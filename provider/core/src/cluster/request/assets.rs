@@ -226,7 +226,11 @@ async fn pack(ports: Ports<'_>, field: &Field, value: &Value, prefix: &str) -> R
 /// Returns the key of a local file or folder with this content.
 pub fn key_of(prefix: &str, field: &Field, content: &[u8]) -> String {
     let name = field.path.rsplit('.').next().unwrap_or(field.path);
-    let ending = if matches!(field.kind, Kind::Folder) { "zip" } else { "sh" };
+    let ending = match field.kind {
+        Kind::Folder => "zip",
+        _ if field.path == starburst_schema::fields::access::RULES.path => "json",
+        _ => "sh",
+    };
     format!("{prefix}/{name}-{}.{ending}", name_of(content))
 }
 

@@ -3,14 +3,16 @@
 
 use std::collections::BTreeMap;
 
-use starburst_schema::fields::{alluxio, catalogs as fields, ec2, network, packages, presto, superset};
+use starburst_schema::fields::{
+    access as access_fields, alluxio, catalogs as fields, ec2, network, packages, presto, superset,
+};
 use starburst_schema::{DERIVED, FIELDS, Field, Role, in_places};
 
 use crate::cluster::api::Plan;
 use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::parameters::{Uploaded, canonical_network, plain_json};
-use crate::cluster::inputs::{catalogs, passwords, web_ports};
+use crate::cluster::inputs::{access, catalogs, passwords, web_ports};
 use crate::cluster::plan::{release, rolls};
 use crate::cluster::shared_endpoints::is_called;
 use crate::cluster::workers::schedule;
@@ -202,12 +204,17 @@ impl DeriveContext<'_> {
         changes.any(|change| passwords::differ(field, &change.before, &change.after))
     }
 
-    /// Closed ports open only when a secret changes: an imported stack has secrets that no input shows.
+    /// Closed ports open only when a secret or the login changes: an imported stack has secrets that no input shows.
     fn web_ports(&self, name: &str) -> String {
-        let stays_closed = self.stored.get(name).is_some_and(|ports| ports == "closed")
-            && !self.changes(&[&alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN])
-            && !self.changes_passwords(&alluxio::PROPERTIES);
-        if stays_closed || web_ports::exposing(self.inputs).is_some() { "closed" } else { "open" }.to_owned()
+        let has_login = access::has_login(self.inputs);
+        let may_open = self.changes(&[&alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN])
+            || self.changes_passwords(&alluxio::PROPERTIES)
+            || self.changes(&access::LOGINS) && !has_login
+            || self.changes(&[&alluxio::EXTERNAL_ACCESS_CIDRS]) && has_login;
+        let stays_closed = self.stored.get(name).is_some_and(|ports| ports == "closed") && !may_open;
+        let is_behind_login = has_login && !self.inputs.is_written(&alluxio::EXTERNAL_ACCESS_CIDRS);
+        if stays_closed || is_behind_login || web_ports::exposing(self.inputs).is_some() { "closed" } else { "open" }
+            .to_owned()
     }
 
     fn restarts(&self) -> bool {
@@ -250,6 +257,9 @@ impl DeriveContext<'_> {
         let mut arns = std::collections::BTreeSet::new();
         if behind(name).any(|field| field.path == fields::CATALOGS.path) {
             arns.extend(catalogs::secrets(self.inputs));
+        }
+        if behind(name).any(|field| field.path == access_fields::PASSWORDS.path) {
+            arns.extend(access::password_secrets(self.inputs));
         }
         for field in behind(name) {
             let path = Path::from(field);

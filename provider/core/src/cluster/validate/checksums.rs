@@ -2,7 +2,7 @@
 
 use starburst_schema::Field;
 use starburst_schema::codes::input::{DIGEST_WITHOUT_PACKAGE, PACKAGE_WITHOUT_DIGEST};
-use starburst_schema::fields::{alluxio, hive_metastore, packages, presto, stack, superset};
+use starburst_schema::fields::{access, alluxio, hive_metastore, packages, presto, stack, superset};
 
 use super::{Rule, View, Violations};
 use crate::failure::Message;
@@ -12,7 +12,8 @@ use crate::template::releases;
 pub static RULES: &[Rule] = &[downloads, release, superset_from_mirror, template];
 
 /// What nodes download, each with the input for its SHA-256.
-static DOWNLOADS: [(&Field, &Field); 7] = [
+static DOWNLOADS: [(&Field, &Field); 8] = [
+    (&access::RULES, &access::RULES_SHA256),
     (&presto::PACKAGE_URI, &presto::PACKAGE_SHA256),
     (&alluxio::PACKAGE_URI, &alluxio::PACKAGE_SHA256),
     (&presto::COORDINATOR_CONFIGURATION, &presto::COORDINATOR_CONFIGURATION_SHA256),

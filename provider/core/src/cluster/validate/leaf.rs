@@ -33,6 +33,12 @@ pub fn normalise(field: &Field, path: &Path, value: &Value, found: &mut Violatio
         Kind::List => list(field, path, value, false, found),
         Kind::Set => list(field, path, value, true, found),
         Kind::Map => map(field, path, value, found),
+        Kind::Sets => keyed(field, path, value, found, &|path, item, found| {
+            // An empty set stays: a group may have no member yet.
+            let members = list(field, path, &as_kind(&Field { kind: Kind::Set, ..*field }, item), true, found);
+            if members.is_null() { Value::List(Vec::new()) } else { members }
+        }),
+        Kind::Keyed(rows) => keyed(field, path, value, found, &|path, item, found| object(rows, path, item, found)),
         Kind::File => file(field, path, value, false, found),
         Kind::Folder => file(field, path, value, true, found),
         Kind::Objects(rows) => objects(field, rows, path, value, found),
@@ -377,7 +383,45 @@ fn objects(field: &Field, rows: &'static [Field], path: &Path, value: &Value, fo
         items.iter().enumerate().map(|(at, item)| object(rows, &path.index(at), item, found)).collect();
     let unknown = normal.iter().filter(|item| item.is_unknown()).count();
     count(field, path, normal.len() - unknown, unknown, found);
-    if normal.is_empty() { Value::Null } else { Value::List(normal) }
+    if normal.is_empty() { none(field, path, value, found) } else { Value::List(normal) }
+}
+
+/// Returns a map whose keys are the user's, with each value in its normal form.
+fn keyed(
+    field: &Field,
+    path: &Path,
+    value: &Value,
+    found: &mut Violations,
+    normalise: &dyn Fn(&Path, &Value, &mut Violations) -> Value,
+) -> Value {
+    let Some(entries) = value.as_map() else {
+        wrong_kind(path, value, "an object", found);
+        return value.clone();
+    };
+    let mut normal = BTreeMap::new();
+    for (key, item) in entries.iter().filter(|(key, item)| !item.is_null() && *key != "__defaults") {
+        keys_form(field, &path.key(key), key, found);
+        normal.insert(
+            key.clone(),
+            if item.is_unknown() { Value::Unknown } else { normalise(&path.key(key), item, found) },
+        );
+    }
+    if normal.is_empty() { none(field, path, value, found) } else { Value::Map(normal) }
+}
+
+/// Returns what a value without any object means: nothing, unless nothing would allow more.
+fn none(field: &Field, path: &Path, value: &Value, found: &mut Violations) -> Value {
+    if !field.keeps_empty {
+        return Value::Null;
+    }
+    let message = Message::new("the value is empty, and without this input the cluster is open to more users");
+    found.error_at(
+        &OUT_OF_BOUNDS,
+        path.clone(),
+        message,
+        Message::new("write at least one element, or leave the input out"),
+    );
+    value.clone()
 }
 
 fn named(field: &Field, forms: &'static [Form], path: &Path, value: &Value, found: &mut Violations) -> Value {

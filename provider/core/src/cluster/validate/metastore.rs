@@ -24,8 +24,14 @@ fn needed(kind: &str) -> Vec<&'static Field> {
 
 /// Returns inputs that a type has no use for.
 fn refused(kind: &str) -> Vec<&'static Field> {
-    let of_database =
-        [&hive::USER_NAME, &hive::PASSWORD, &hive::PASSWORD_SECRET_ARN, &hive::DATABASE_NAME, &hive::MYSQL_DRIVER_URI];
+    let of_database = [
+        &hive::USER_NAME,
+        &hive::PASSWORD,
+        &hive::PASSWORD_SECRET_ARN,
+        &hive::DATABASE_NAME,
+        &hive::TLS,
+        &hive::MYSQL_DRIVER_URI,
+    ];
     let of_place = [&hive::HOST, &hive::PORT];
     let mut refused = match kind {
         "mysql" => vec![],

@@ -1,12 +1,14 @@
 //! Rules of the inputs that need no AWS: first those of each value alone, then those between fields, one function a
 //! rule. A rule that meets an unknown value says nothing. Knows no port.
 
+mod access;
 mod alluxio;
 mod catalogs;
 mod checksums;
 mod ec2;
 mod embedded_cache;
 mod files;
+mod grants;
 mod leaf;
 mod metastore;
 mod names;
@@ -52,6 +54,8 @@ pub static RULES: &[&[Rule]] = &[
     storage::RULES,
     rolling::RULES,
     presto::RULES,
+    access::RULES,
+    grants::RULES,
     checksums::RULES,
     alluxio::RULES,
     embedded_cache::RULES,

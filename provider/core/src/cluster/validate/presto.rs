@@ -8,6 +8,7 @@ use starburst_schema::codes::input::{
 use starburst_schema::fields::{alluxio, hive_metastore, presto, superset};
 
 use super::{Rule, View, Violations};
+use crate::cluster::inputs::access::{CERTIFICATES, has_https, has_login};
 use crate::cluster::inputs::cache::is_embedded;
 use crate::failure::Message;
 use crate::path::Path;
@@ -32,7 +33,7 @@ const TAKEN: &[i64] =
 
 fn ports(view: &View<'_>, found: &mut Violations) {
     let http = view.integer(&presto::HTTP_PORT);
-    let certificate = view.known(&presto::HTTPS_CERTIFICATE_SECRET_ARN);
+    let certificate = CERTIFICATES.iter().any(|field| view.known(field));
     let https = view.integer(&presto::HTTPS_PORT).filter(|_| certificate);
     for (field, port) in [(&presto::HTTP_PORT, http), (&presto::HTTPS_PORT, https)] {
         if let Some(port) = port.filter(|port| TAKEN.contains(port)) {
@@ -49,7 +50,7 @@ fn ports(view: &View<'_>, found: &mut Violations) {
 }
 
 fn https(view: &View<'_>, found: &mut Violations) {
-    if view.known(&presto::HTTPS_PORT) && view.is_absent(&presto::HTTPS_CERTIFICATE_SECRET_ARN) {
+    if view.known(&presto::HTTPS_PORT) && !has_https(view) {
         let message = Message::new("a port for HTTPS does nothing without a certificate");
         let instead = Message::new("write ").field(&presto::HTTPS_CERTIFICATE_SECRET_ARN).text(", or remove the port");
         found.error(&HTTPS_WITHOUT_CERTIFICATE, &presto::HTTPS_PORT, message, instead);
@@ -104,11 +105,8 @@ fn open_to_everyone(view: &View<'_>, found: &mut Violations) {
         if unused || !networks.iter().any(|network| network.ends_with("/0")) {
             continue;
         }
-        let guard = if field.path == presto::EXTERNAL_ACCESS_CIDRS.path {
-            Message::new("write smaller networks; else callers are asked who they are only with HTTPS by ")
-                .field(&presto::HTTPS_CERTIFICATE_SECRET_ARN)
-                .text(" and authentication in ")
-                .field(&presto::COORDINATOR_CONFIGURATION)
+        let guard = if field.path == presto::EXTERNAL_ACCESS_CIDRS.path && !has_login(view) {
+            Message::new("write smaller networks, and ask for a login in ").path(&Path::field("presto.authentication"))
         } else {
             Message::new("write smaller networks")
         };

@@ -30,7 +30,8 @@ impl<'a> View<'a> {
                 Step::Index(at) => path.index(*at),
             });
             if !values.at(&whole).is_null() {
-                values.put(&whole, Value::Unknown);
+                let rest = without(values.at(&whole), &path.steps()[whole.steps().len()..]);
+                values.put(&whole, rest);
             }
         }
         if let Some(prior) = prior {
@@ -55,6 +56,13 @@ impl<'a> View<'a> {
     pub fn known(&self, field: &Field) -> bool {
         let value = self.written(field);
         !value.is_null() && !value.has_unknown() && *value.peeled() != default_of(field)
+    }
+
+    /// Returns the same for a value that may hold unknown parts, but is known to be there.
+    #[must_use]
+    pub fn is_given(&self, field: &Field) -> bool {
+        let value = self.written(field);
+        !value.is_null() && !value.is_unknown() && *value.peeled() != default_of(field)
     }
 
     /// Returns the effective texts, when all are known; empty for none.
@@ -98,6 +106,16 @@ impl<'a> View<'a> {
             .into_iter()
             .all(|field| self.is_absent(field))
     }
+}
+
+/// Returns a value whose wrong part is unknown. In a list of objects, the other members are still judged.
+fn without(value: &Value, wrong: &[Step]) -> Value {
+    let (Value::List(items), [Step::Index(at), Step::Key(key)]) = (value, wrong) else { return Value::Unknown };
+    let mut items = items.clone();
+    if let Some(item) = items.get_mut(*at) {
+        item.put(&Path::root().key(key), Value::Unknown);
+    }
+    Value::List(items)
 }
 
 impl Deref for View<'_> {

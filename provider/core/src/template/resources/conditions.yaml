@@ -108,7 +108,18 @@ KeepsNodeSecrets:
 KnowsAddress: {Fn::Not: [{Fn::Equals: [{Ref: ClientAddress}, ""]}]}
 HasAlluxioAddress: {Fn::And: [{Condition: Full}, {Fn::Equals: [{Ref: AlluxioMode}, cluster]}]}
 ShowsAlluxio: {Fn::Equals: [{Ref: AlluxioWebPorts}, open]}
-HasHttps: {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}
+HasAcmCertificate: {Fn::Not: [{Fn::Equals: [{Ref: CertificateArn}, ""]}]}
+HasHttps: {Fn::Or: [{Condition: HasAcmCertificate}, {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}]}
+HasInternalTls: {Fn::Equals: [{Ref: InternalTls}, "yes"]}
+HasName: {Fn::Not: [{Fn::Equals: [{Ref: DnsName}, ""]}]}
+HasDnsRecord: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: HostedZoneId}, ""]}]}]}
+HasLogin: {Fn::Not: [{Fn::And: [{Fn::Equals: [{Ref: OidcIssuer}, ""]}, {Fn::Equals: [{Ref: PasswordUsers}, ""]}]}]}
+HasRules:
+  Fn::Or:
+    - {Condition: HasLogin}
+    - Fn::Not:
+        - Fn::And: [{Fn::Equals: [{Ref: UserGroups}, ""]}, {Fn::Equals: [{Ref: Grants}, ""]}, {Fn::Equals: [{Ref: AccessRulesURI}, ""]}]
+SupersetLogsIn: {Fn::And: [{Condition: HasSuperset}, {Condition: HasLogin}]}
 IsOpen: {Fn::Equals: [{Ref: AllowExternalAccessOnHttp}, "yes"]}
 HasPublicAddress: {Fn::And: [{Condition: Full}, {Condition: IsOpen}, {Fn::Equals: [{Ref: SelectedSubnetAutoAssignsPublicIp}, "yes"]}]}
 
@@ -130,3 +141,7 @@ SSMMessages: {Fn::Equals: [{Fn::Select: [9, {Ref: VpcEndpoints}]}, "yes"]}
 # Monitoring
 HasMetrics: {Fn::Equals: [{Ref: EnableCloudWatchMetrics}, "yes"]}
 HasAlarms: {Fn::Not: [{Fn::Equals: [{Ref: AlarmTopic}, ""]}]}
+HasQueryLog: {Fn::Not: [{Fn::Equals: [{Ref: QueryLogDays}, ""]}]}
+HasCertificateAlarm: {Fn::And: [{Condition: HasHttps}, {Condition: HasAlarms}]}
+WatchesCertificate: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: HasMetrics}]}
+CoordinatorsPublish: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: Scales}]}

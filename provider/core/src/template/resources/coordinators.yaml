@@ -100,6 +100,7 @@ CoordinatorNode:
                   metrics=${EnableCloudWatchMetrics}
                   session_manager=${SessionManager}
                   mirror=${PackageMirror}
+                  trusted=${TrustedCertificates}
                   count=${HACoordinatorsCount}
                   port=${PrestoHttpPort}
                   version=${PrestoVersion}
@@ -133,11 +134,23 @@ CoordinatorNode:
                   passwords=${Passwords}
                   passwords_revision=${PasswordsRevision}
                   https_port=${PrestoHttpsPort}
-                  certificate=${PrestoHttpsCertificateSecretArn}
-                  certificate_revision=${CertificateRevision}
+                  internal_tls=${InternalTls}
+                  access_list=${Secured}
+                  login=${Login}
+                  rules=${Rules}
+                  oidc_issuer=${OidcIssuer}
+                  oidc_client=${OidcClientId}
+                  oidc_principal=${OidcPrincipal}
+                  oidc_scopes=${OidcScopes}
+                  oidc_userinfo=${OidcUserinfo}
+                  query_log=${Queries}
                 - NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
                   Passwords: {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, ""]}
                   List: {Fn::If: [IsLive, {Ref: CatalogList}, {Ref: CatalogFiles}]}
+                  Secured: {Fn::If: [HasHttps, {Ref: AccessList}, ""]}
+                  Login: {Fn::If: [HasLogin, "yes", ""]}
+                  Rules: {Fn::If: [HasRules, "yes", ""]}
+                  Queries: {Fn::If: [HasQueryLog, {Ref: QueryLog}, ""]}
 # One tag lists interface and volume of each slot. Another one names what nodes need for as long as they drain, each other and
 # their ways to AWS: what a resource refers to comes before it and goes after it.
 # A new coordinator needs a free slot, so an old one goes before its successor comes, which is waited for as long as the

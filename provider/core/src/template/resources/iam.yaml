@@ -27,9 +27,28 @@ Role:
                 - HasPasswords
                 - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: PropertyPasswords}}
                 - {Ref: AWS::NoValue}
-            # Say how many workers the queries need
             - Fn::If:
-                - Scales
+                - HasHttps
+                - Effect: Allow
+                  Action: secretsmanager:GetSecretValue
+                  Resource: [{Ref: AccessList}, {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, {Ref: AWS::NoValue}]}]
+                - {Ref: AWS::NoValue}
+            # This call returns only the secrets that the role may read one by one
+            - Fn::If:
+                - HasLogin
+                - {Effect: Allow, Action: secretsmanager:BatchGetSecretValue, Resource: "*"}
+                - {Ref: AWS::NoValue}
+            - Fn::If:
+                - HasAcmCertificate
+                - {Effect: Allow, Action: [acm:DescribeCertificate, acm:ExportCertificate], Resource: {Ref: CertificateArn}}
+                - {Ref: AWS::NoValue}
+            - Fn::If:
+                - HasQueryLog
+                - {Effect: Allow, Action: [logs:CreateLogStream, logs:PutLogEvents], Resource: {Fn::GetAtt: [QueryLog, Arn]}}
+                - {Ref: AWS::NoValue}
+            # Say how many workers the queries need, and how long the certificate lasts
+            - Fn::If:
+                - CoordinatorsPublish
                 - Effect: Allow
                   Action: cloudwatch:PutMetricData
                   Resource: "*"
@@ -145,8 +164,12 @@ SupersetRole:
           Statement:
             - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SupersetPassword}}
             - Fn::If:
+                - SupersetLogsIn
+                - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SupersetLogin}}
+                - {Ref: AWS::NoValue}
+            - Fn::If:
                 - SupersetReadsAny
-                - {Effect: Allow, Action: s3:GetObject, Resource: {Ref: SupersetReads}}
+                - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: SupersetReads}}
                 - {Ref: AWS::NoValue}
 SupersetProfile:
   Type: AWS::IAM::InstanceProfile
@@ -188,7 +211,7 @@ EveryNode:
           Resource: "*"
           Condition:
             StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}
-            ForAllValues:StringEquals: {aws:TagKeys: ["starburst:status", "starburst:catalogs"]}
+            ForAllValues:StringEquals: {aws:TagKeys: ["starburst:status", "starburst:catalogs", "starburst:access"]}
         - Effect: Allow
           Action: [logs:CreateLogStream, logs:PutLogEvents]
           Resource: {Fn::GetAtt: [LogGroup, Arn]}

@@ -43,11 +43,13 @@ MetastoreNode:
                   metrics=${EnableCloudWatchMetrics}
                   session_manager=${SessionManager}
                   mirror=${PackageMirror}
+                  trusted=${TrustedCertificates}
                   metastore=${MetastoreType}
                   host=${ExternalMetastoreHost}
                   port=${ExternalMetastorePort}
                   user=${ExternalRdbmsMetastoreUserName}
                   database=${ExternalRdbmsMetastoreDatabaseName}
+                  tls=${MetastoreTls}
                   password_secret=${PasswordArn}
                   password_revision=${MetastoreSecretsRevision}
                   driver=${MySqlDownloadUrl}

@@ -5,9 +5,12 @@ PrestoCoordinatorURL:
     Fn::Join:
       - ""
       - - {Fn::If: [HasHttps, "https://", "http://"]}
-        - {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}
+        - {Fn::If: [HasName, {Ref: DnsName}, {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}]}
         - ":"
         - {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+PrestoAddress:
+  Condition: Full
+  Value: {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}
 PrestoPublicAddress:
   Condition: HasPublicAddress
   Value: {Ref: PublicAddress}
@@ -35,6 +38,9 @@ DashboardURL:
   Value: {Fn::Sub: "https://${AWS::Region}.console.aws.amazon.com/cloudwatch/home#dashboards:name=${Dashboard}"}
 LogGroupName:
   Value: {Ref: LogGroup}
+QueryLogGroupName:
+  Condition: HasQueryLog
+  Value: {Ref: QueryLog}
 CoordinatorAutoScalingGroupName:
   Value: {Ref: Coordinators}
 WorkerAutoScalingGroupName:

@@ -34,7 +34,8 @@ SupersetNode:
           Fn::Join:
             - ""
             - - {Fn::FindInMap: [Node, User, Data]}
-              - Fn::Sub: |
+              - Fn::Sub:
+                - |
                   role=superset
                   resource=Superset
                   stack=${AWS::StackName}
@@ -42,10 +43,15 @@ SupersetNode:
                   metrics=${EnableCloudWatchMetrics}
                   session_manager=${SessionManager}
                   mirror=${PackageMirror}
+                  trusted=${TrustedCertificates}
                   superset_sha256=${SupersetPackageSha256}
                   port=${PrestoHttpPort}
                   metastore=${MetastoreType}
                   password_secret=${SupersetPassword}
+                  login_secret=${Login}
+                  https=${Https}
+                - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
+                  Https: {Fn::If: [SupersetLogsIn, {Fn::Sub: "${DnsName}:${PrestoHttpsPort}"}, ""]}
 Superset:
   Type: AWS::AutoScaling::AutoScalingGroup
   Condition: HasSuperset

@@ -43,6 +43,7 @@ WorkerNode:
                   metrics=${EnableCloudWatchMetrics}
                   session_manager=${SessionManager}
                   mirror=${PackageMirror}
+                  trusted=${TrustedCertificates}
                   count=${HACoordinatorsCount}
                   port=${PrestoHttpPort}
                   version=${PrestoVersion}
@@ -75,6 +76,8 @@ WorkerNode:
                   catalogs=${List}
                   passwords=${Passwords}
                   passwords_revision=${PasswordsRevision}
+                  https_port=${TlsPort}
+                  internal_tls=${InternalTls}
                   storage=${AlluxioStorageMedium}
                   storage_percent=${AlluxioStoragePercent}
                   volume=${WorkerMountVolume}
@@ -84,6 +87,7 @@ WorkerNode:
                   NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
                   Passwords: {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, ""]}
                   List: {Fn::If: [IsDynamic, {Ref: CatalogList}, {Ref: CatalogFiles}]}
+                  TlsPort: {Fn::If: [HasInternalTls, {Ref: PrestoHttpsPort}, ""]}
 # After the coordinators: a worker's boot ends when coordinator and master know it, and its drain needs both.
 Workers:
   Type: AWS::AutoScaling::AutoScalingGroup

@@ -1,0 +1,140 @@
+//! HTTPS, login and access control as the inputs have them. A value that is not known yet counts as written.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use starburst_schema::Field;
+use starburst_schema::fields::{access, monitoring, presto};
+
+use super::effective::Inputs;
+use super::passwords;
+use crate::path::Path;
+use crate::value::Value;
+
+/// The user as whom a coordinator changes catalogs.
+pub const NODE_USER: &str = "starburst-node";
+/// The user as whom the stack's Superset logs in.
+pub const SUPERSET_USER: &str = "superset";
+
+/// The sources of a certificate.
+pub static CERTIFICATES: [&Field; 2] = [&presto::HTTPS_CERTIFICATE_SECRET_ARN, &presto::HTTPS_CERTIFICATE_ARN];
+/// The inputs that switch the login on.
+pub static LOGINS: [&Field; 2] = [&access::OIDC_ISSUER, &access::PASSWORDS];
+/// The inputs of access control.
+pub static CONTROLS: [&Field; 3] = [&access::GROUPS, &access::GRANTS, &access::RULES];
+
+fn any(inputs: &Inputs, fields: &[&Field]) -> bool {
+    fields.iter().any(|field| inputs.is_written(field))
+}
+
+/// Returns whether the coordinators have a certificate.
+#[must_use]
+pub fn has_https(inputs: &Inputs) -> bool {
+    any(inputs, &CERTIFICATES)
+}
+
+/// Returns whether inputs, and not a folder, make Trino ask for a login.
+#[must_use]
+pub fn has_login(inputs: &Inputs) -> bool {
+    any(inputs, &LOGINS)
+}
+
+/// Returns whether Trino takes its groups and rules from the inputs. With a login it does so even without any, so that
+/// the first grant replaces no node.
+#[must_use]
+pub fn has_rules(inputs: &Inputs) -> bool {
+    has_login(inputs) || any(inputs, &CONTROLS)
+}
+
+/// Returns whether the coordinators publish how long their certificate lasts.
+#[must_use]
+pub fn watches_certificate(inputs: &Inputs) -> bool {
+    let is_watched = inputs.is_on(&monitoring::CLOUD_WATCH_METRICS) || inputs.is_written(&monitoring::ALARM_TOPIC_ARN);
+    has_https(inputs) && is_watched
+}
+
+/// Returns the reference to each user's password; empty where it is not known yet.
+#[must_use]
+pub fn password_users(inputs: &Inputs) -> BTreeMap<&str, &str> {
+    let users = inputs.written(&access::PASSWORDS).as_map().into_iter().flatten();
+    users.map(|(name, user)| (name.as_str(), text(user, "passwordSecretArn").unwrap_or_default())).collect()
+}
+
+/// Returns the ARNs of the secrets with passwords.
+pub fn password_secrets(inputs: &Inputs) -> impl Iterator<Item = String> {
+    let references = password_users(inputs).into_values().filter(|reference| !reference.is_empty());
+    references.map(|reference| passwords::secret_arn(reference).to_owned())
+}
+
+/// Returns the known members of each group.
+#[must_use]
+pub fn groups(inputs: &Inputs) -> BTreeMap<&str, BTreeSet<&str>> {
+    let groups = inputs.written(&access::GROUPS).as_map().into_iter().flatten();
+    groups
+        .map(|(name, members)| {
+            (name.as_str(), members.as_list().into_iter().flatten().filter_map(Value::as_text).collect())
+        })
+        .collect()
+}
+
+/// Who gets a grant.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Grantee<'a> {
+    /// The members of a group.
+    Group(&'a str),
+    /// One user.
+    User(&'a str),
+}
+
+impl fmt::Display for Grantee<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Group(name) => name.fmt(f),
+            Self::User(name) => write!(f, "user {name}"),
+        }
+    }
+}
+
+/// One element of `grants`.
+#[derive(Debug, Clone, Copy)]
+pub struct Grant<'a> {
+    /// Its place in the list.
+    pub at: usize,
+    value: &'a Value,
+}
+
+impl<'a> Grant<'a> {
+    /// Returns the path of one of its inputs.
+    #[must_use]
+    pub fn path(&self, key: &str) -> Path {
+        Path::from(&access::GRANTS).index(self.at).key(key)
+    }
+
+    /// Returns whether one of its inputs is written.
+    #[must_use]
+    pub fn has(&self, key: &str) -> bool {
+        !self.value.at(&Path::root().key(key)).is_null()
+    }
+
+    /// Returns a known text.
+    #[must_use]
+    pub fn text(&self, key: &str) -> Option<&'a str> {
+        text(self.value, key)
+    }
+
+    /// Returns who gets it, if that is known.
+    #[must_use]
+    pub fn grantee(&self) -> Option<Grantee<'a>> {
+        self.text("group").map(Grantee::Group).or_else(|| self.text("user").map(Grantee::User))
+    }
+}
+
+/// Returns the grants that are objects.
+pub fn grants(inputs: &Inputs) -> impl Iterator<Item = Grant<'_>> {
+    let all = inputs.written(&access::GRANTS).as_list().into_iter().flatten().enumerate();
+    all.filter(|(_, value)| value.as_map().is_some()).map(|(at, value)| Grant { at, value })
+}
+
+fn text<'a>(object: &'a Value, key: &str) -> Option<&'a str> {
+    object.as_map()?.get(key)?.as_text()
+}

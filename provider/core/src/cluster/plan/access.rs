@@ -1,0 +1,48 @@
+//! What a change of HTTPS, login and access control does to nodes. Coordinators take most changes while Trino runs.
+
+use starburst_schema::field::{COORDINATORS, SUPERSET};
+use starburst_schema::fields::{monitoring, presto, superset};
+use starburst_schema::{DERIVED, Effect, Field, Role};
+
+use crate::cluster::api::{Change, Prior};
+use crate::cluster::inputs::access::{CERTIFICATES, CONTROLS, LOGINS, has_https, has_login, has_rules};
+use crate::cluster::inputs::effective::Inputs;
+use crate::path::Path;
+use crate::template::LIVE_ACCESS;
+
+/// The parameter by which coordinators say which access settings they have.
+pub const REVISION: &str = "AccessRevision";
+
+/// Returns whether coordinators take this input, and the secrets that it names, while Trino runs.
+#[must_use]
+pub fn is_live(field: &Field, template_version: u32) -> bool {
+    template_version >= LIVE_ACCESS && DERIVED.iter().any(|row| row.name == REVISION && row.is_from(field.path))
+}
+
+/// Sets the effect of each change that switches something on or off, which nodes read only when they boot.
+pub fn set_effects(prior: &Prior, inputs: &Inputs, changes: &mut [Change]) {
+    let before = &prior.inputs;
+    let switches = |is_on: fn(&Inputs) -> bool| is_on(before) != is_on(inputs);
+    let both = |is_on: &dyn Fn(&Inputs) -> bool| is_on(before) && is_on(inputs);
+    let keeps_superset = both(&|inputs| inputs.flag(&superset::ENABLED) != Some(false));
+    let superset_logs_in = keeps_superset && both(&has_login);
+    let is_old = prior.record.template_version < LIVE_ACCESS;
+    for change in changes {
+        let is = |fields: &[&Field]| fields.iter().any(|field| change.path == Path::from(*field));
+        change.effect = if is(&LOGINS) && switches(has_login) {
+            Effect::Roll(if keeps_superset { &[Role::Coordinator, Role::Superset] } else { COORDINATORS })
+        } else if is(&CONTROLS) && switches(has_rules) || is(&CERTIFICATES) && (is_old || switches(has_https)) {
+            Effect::Roll(COORDINATORS)
+        } else if is(&[&presto::HTTPS_PORT]) && both(&|inputs| inputs.flag(&presto::INTERNAL_TLS) != Some(false)) {
+            Effect::Restart
+        } else if is(&[&presto::HTTPS_PORT]) && superset_logs_in {
+            Effect::Roll(&[Role::Coordinator, Role::Superset])
+        } else if is(&[&presto::DNS_NAME]) && superset_logs_in {
+            Effect::Roll(SUPERSET)
+        } else if is(&[&monitoring::QUERY_LOG_RETENTION_DAYS]) && change.before.is_null() != change.after.is_null() {
+            Effect::Roll(COORDINATORS)
+        } else {
+            continue;
+        };
+    }
+}

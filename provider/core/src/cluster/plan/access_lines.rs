@@ -1,0 +1,123 @@
+//! What a preview says of security: who gains and loses access, and which connections are not encrypted.
+
+use std::collections::BTreeSet;
+
+use starburst_schema::fields::{access, catalogs::CATALOGS, hive_metastore, presto, s3, superset};
+use starburst_schema::{Field, Role};
+
+use super::rolls;
+use crate::cluster::inputs::access::{CONTROLS, Grantee, LOGINS, grants, groups, has_login, has_rules, password_users};
+use crate::cluster::inputs::cache::is_embedded;
+use crate::cluster::inputs::connectors::connectors;
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::equality::same;
+use crate::cluster::inputs::marks;
+use crate::failure::Message;
+use crate::path::Path;
+
+/// Who has something, and what. Sorted by this, the lines of one group or user stand together.
+type Right = (String, String);
+
+/// Returns the lines for a change; `before` is `None` for a new cluster. Empty if no security input is written.
+#[must_use]
+pub fn lines(before: Option<&Inputs>, after: &Inputs) -> Vec<Message> {
+    if !has_rules(after) && !before.is_some_and(has_rules) {
+        return Vec::new();
+    }
+    let changes = |field: &&Field| match before {
+        Some(before) => !same(field, before.written(field), after.written(field)),
+        None => after.is_written(field),
+    };
+    let unreadable = |field: &&Field| {
+        let is_hidden = |inputs: &Inputs| {
+            let path = Path::from(*field);
+            let mut is_marked = false;
+            marks::walk(inputs.at(&path), &path, &mut |path, _| is_marked |= marks::is_marked(inputs, path));
+            is_marked
+        };
+        names_unknown(after, field) || is_hidden(after) || before.is_some_and(is_hidden)
+    };
+    let (hidden, shown): (Vec<&Field>, Vec<&Field>) = LOGINS.into_iter().chain(CONTROLS).partition(unreadable);
+    let (had, has) = (before.map(|before| rights(before, &shown)).unwrap_or_default(), rights(after, &shown));
+    let sign = |right: &Right| if has.contains(right) { '+' } else { '-' };
+    let line = |right @ (who, what): &Right| Message::new(format!("{who}: {} {what}", sign(right)));
+    let mut lines: Vec<Message> = had.symmetric_difference(&has).map(line).collect();
+    let untold = " changes; its value is secret or not known yet";
+    lines.extend(hidden.into_iter().filter(changes).map(|field| Message::of(field).text(untold)));
+    if after.is_written(&access::RULES) && [&access::RULES, &access::RULES_SHA256].iter().any(changes) {
+        lines.push(Message::of(&access::RULES).text(" decides who may do what; read the change in that file"));
+    }
+    let open = unencrypted(after);
+    if !open.is_empty()
+        && before.is_none_or(|before| !has_rules(before) || unencrypted(before) != open)
+        && has_rules(after)
+    {
+        lines.push(Message::new(format!("not encrypted: {}", open.join("; "))));
+    }
+    lines
+}
+
+/// A secret's ARN that is not known yet hides no name.
+fn names_unknown(inputs: &Inputs, field: &Field) -> bool {
+    let value = inputs.written(field);
+    match field.path {
+        path if path == access::PASSWORDS.path => value.is_unknown(),
+        path => path != access::RULES.path && value.has_unknown(),
+    }
+}
+
+fn rights(inputs: &Inputs, shown: &[&Field]) -> BTreeSet<Right> {
+    let is_shown = |field: &Field| shown.iter().any(|one| one.path == field.path);
+    let mut rights = BTreeSet::new();
+    let mut add = |who: &dyn ToString, what: String| rights.insert((who.to_string(), what));
+    let has_folder = inputs.is_written(&presto::COORDINATOR_CONFIGURATION);
+    if !has_login(inputs) && !has_folder {
+        add(&"everybody", "access without a login".to_owned());
+    }
+    if !inputs.is_written(&access::GRANTS) && !inputs.is_written(&access::RULES) {
+        let limit = if has_folder { ", as far as the folder allows it" } else { "" };
+        add(&"every user", format!("write *.*.*{limit}"));
+    }
+    if let Some(issuer) = inputs.text(&access::OIDC_ISSUER).filter(|_| is_shown(&access::OIDC_ISSUER)) {
+        add(&format!("people of {issuer}"), "login by OpenID Connect".to_owned());
+    }
+    for user in password_users(inputs).into_keys().filter(|_| is_shown(&access::PASSWORDS)) {
+        add(&Grantee::User(user), "login by password".to_owned());
+    }
+    for (group, members) in groups(inputs).into_iter().filter(|_| is_shown(&access::GROUPS)) {
+        for member in members {
+            add(&Grantee::Group(group), format!("member {member}"));
+        }
+    }
+    for grant in grants(inputs).filter(|_| is_shown(&access::GRANTS)) {
+        if let (Some(who), Some(allow), Some(tables)) = (grant.grantee(), grant.text("allow"), grant.text("tables")) {
+            add(&who, format!("{allow} {}", tables.to_lowercase()));
+        }
+    }
+    rights
+}
+
+/// Returns the connections that are not encrypted, or need not be.
+fn unencrypted(inputs: &Inputs) -> Vec<String> {
+    let has_database = ["mysql", "postgresql"].iter().any(|kind| inputs.is(&hive_metastore::TYPE, kind));
+    let may_be_open = |tls: Option<&str>| matches!(tls, None | Some("off"));
+    let has_thrift = rolls::nodes(Role::Metastore, inputs) > 0 || inputs.is(&hive_metastore::TYPE, "external");
+    let fixed = [
+        (inputs.flag(&presto::INTERNAL_TLS) == Some(false), "Trino between nodes"),
+        (!is_embedded(inputs), "Alluxio between nodes"),
+        (has_thrift, "nodes to the metastore"),
+        (has_database && may_be_open(inputs.text(&hive_metastore::TLS).as_deref()), "the metastore to its database"),
+        (inputs.is_on(&superset::ENABLED), "browsers to Superset"),
+        (inputs.text(&s3::ENDPOINT).is_some_and(|endpoint| endpoint.starts_with("http://")), "nodes to S3"),
+    ];
+    let catalogs = inputs.value(&CATALOGS);
+    let of_catalogs = connectors(&catalogs).into_iter().filter_map(|one| {
+        let text = |key: &str| one.fields.at(&Path::root().key(key)).as_text();
+        let is_open = match one.form {
+            "postgresql" | "mysql" => may_be_open(text("tls")),
+            _ => text("metastore").is_some_and(|uri| uri.starts_with("thrift://") || uri.starts_with("http://")),
+        };
+        is_open.then(|| format!("catalog {} to its server", one.catalog))
+    });
+    fixed.into_iter().filter(|(is_open, _)| *is_open).map(|(_, name)| name.to_owned()).chain(of_catalogs).collect()
+}

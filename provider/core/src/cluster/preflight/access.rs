@@ -1,0 +1,191 @@
+//! Rules of login and TLS that need the network, the release or local files. Reads nothing itself.
+
+use std::net::Ipv4Addr;
+
+use starburst_schema::Field;
+use starburst_schema::codes::input::{
+    ACCESS_NEEDS, ACCESS_UNREACHABLE, AROUND_THE_LOGIN, ENGINE_WITHOUT_SECURITY, RULES_UNREADABLE, SET_TWICE,
+};
+use starburst_schema::fields::{access, alluxio, network, presto};
+
+use super::Case;
+use super::configuration::properties;
+use crate::cluster::inputs::access::{CONTROLS, LOGINS, has_login};
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::plan::release;
+use crate::cluster::shared_endpoints::service;
+use crate::cluster::validate::Violations;
+use crate::failure::Message;
+use crate::nearest::nearest;
+use crate::path::Path;
+use crate::ports::{IngressRule, LocalEntry};
+
+/// Their workers cannot register over TLS. Source: Trino's release notes, 479.
+const WITHOUT_INTERNAL_TLS: [u32; 2] = [477, 478];
+/// Ports of the metastore and of Alluxio that give data or names without a login.
+const WITHOUT_LOGIN: [i64; 6] = [9083, 19_998, 19_999, 29_999, 30_000, 39_999];
+/// Source: Trino 483, `FileBasedSystemAccessControlRules`.
+const SECTIONS: [&str; 12] = [
+    "authorization",
+    "catalog_session_properties",
+    "catalogs",
+    "functions",
+    "impersonation",
+    "principals",
+    "procedures",
+    "queries",
+    "schemas",
+    "system_information",
+    "system_session_properties",
+    "tables",
+];
+/// Trino parses the file every two seconds. This is some five thousand rules.
+const LARGEST_RULES: usize = 1 << 20;
+
+/// What inputs set: the inputs, then files of a folder and beginnings of names in its `config.properties`.
+static SET_BY_INPUTS: [(&[&Field], &[&str]); 6] = [
+    (
+        &LOGINS,
+        &[
+            "etc/password-authenticator.properties",
+            "http-server.authentication.type",
+            "http-server.authentication.allow-insecure-over-http",
+            "password-authenticator.config-files",
+            "web-ui.authentication.type",
+            "management.user",
+        ],
+    ),
+    (
+        &[&access::OIDC_ISSUER],
+        &["http-server.authentication.oauth2.issuer", "http-server.authentication.oauth2.client-"],
+    ),
+    (&[&access::GRANTS, &access::RULES], &["etc/access-control.properties", "access-control.config-files"]),
+    (&[&access::GROUPS], &["etc/group-provider.properties"]),
+    (&[&presto::HTTPS_CERTIFICATE_ARN], &["http-server.https.keystore."]),
+    (&[&presto::INTERNAL_TLS], &["internal-communication.https.", "http-server.https.keystore."]),
+];
+
+/// Applies the rules that need no file.
+pub fn rules(case: &Case<'_>, found: &mut Violations) {
+    internal_tls(case, found);
+    security_groups(case, found);
+    alluxio_ports(case.inputs, found);
+    if case.read.facts.way_out(case.inputs) == Some(false) {
+        login_server(case.inputs, found);
+        acm(case, found);
+    }
+}
+
+fn internal_tls(case: &Case<'_>, found: &mut Violations) {
+    let release = release::installed(case.prior, case.inputs).filter(|release| WITHOUT_INTERNAL_TLS.contains(release));
+    if let Some(release) = release.filter(|_| case.inputs.is_on(&presto::INTERNAL_TLS)) {
+        let message = Message::new(format!("workers of Trino {release} cannot register over TLS"));
+        let instead = Message::new("write 479 or later in ").field(&presto::VERSION);
+        found.error(&ENGINE_WITHOUT_SECURITY, &presto::INTERNAL_TLS, message, instead);
+    }
+}
+
+fn security_groups(case: &Case<'_>, found: &mut Violations) {
+    let opens = |rule: &&IngressRule| {
+        let ports = rule.from_port.unwrap_or(0)..=rule.to_port.unwrap_or(i64::MAX);
+        rule.protocol == "-1"
+            || matches!(rule.protocol.as_str(), "tcp" | "6") && WITHOUT_LOGIN.iter().any(|port| ports.contains(port))
+    };
+    for group in case.read.groups.iter().flatten().filter(|_| has_login(case.inputs)) {
+        let sources: Vec<&str> = group.ingress.iter().filter(opens).map(|rule| rule.source.as_str()).collect();
+        if !sources.is_empty() {
+            let message =
+                format!("{} lets {} reach Alluxio or the metastore, which have no login", group.id, sources.join(", "));
+            let instead = Message::new("limit its rules to the ports that clients need, or use a group without rules");
+            found.warn(&AROUND_THE_LOGIN, &network::SECURITY_GROUP_IDS, Message::new(message), instead);
+        }
+    }
+}
+
+/// It is told with the security groups: of the warnings with one code, Terraform prints only those of one call.
+fn alluxio_ports(inputs: &Inputs, found: &mut Violations) {
+    if has_login(inputs) && inputs.is_written(&alluxio::EXTERNAL_ACCESS_CIDRS) {
+        let message = Message::new("these networks and the subnet see the names of all cached files without a login");
+        let instead = Message::new("remove the input; then only the nodes reach Alluxio's web ports");
+        found.warn(&AROUND_THE_LOGIN, &alluxio::EXTERNAL_ACCESS_CIDRS, message, instead);
+    }
+}
+
+/// A name may stand for a server inside the network, so only a public address is an error.
+fn login_server(inputs: &Inputs, found: &mut Violations) {
+    let Some(issuer) = inputs.text(&access::OIDC_ISSUER) else { return };
+    let host = issuer.trim_start_matches("https://").split([':', '/']).next().unwrap_or_default();
+    let message = Message::new(format!("the subnet has no route to the internet, and coordinators must reach {host}"));
+    match host.parse::<Ipv4Addr>() {
+        Ok(address) if address.is_private() => {}
+        Ok(_) => found.error(&ACCESS_UNREACHABLE, &access::OIDC_ISSUER, message, Message::new("add a route to it")),
+        Err(_) => {
+            let instead = Message::new("add a route to it, unless it is inside your network; else only passwords work");
+            found.warn(&ACCESS_UNREACHABLE, &access::OIDC_ISSUER, message, instead);
+        }
+    }
+}
+
+fn acm(case: &Case<'_>, found: &mut Violations) {
+    let Some(endpoints) = &case.read.facts.endpoints else { return };
+    if case.inputs.is_written(&presto::HTTPS_CERTIFICATE_ARN) && endpoints.iter().all(|one| service(one) != "acm") {
+        let message = Message::new("the subnet has no route to the internet, and the VPC has no endpoint for acm");
+        let instead = Message::new("create that endpoint, or use ").field(&presto::HTTPS_CERTIFICATE_SECRET_ARN);
+        found.error(&ACCESS_UNREACHABLE, &presto::HTTPS_CERTIFICATE_ARN, message, instead);
+    }
+}
+
+/// Applies the rules of a configuration folder.
+pub fn folder(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut Violations) {
+    let config = entries.iter().find(|entry| entry.name == "etc/config.properties");
+    let config = config.map(|entry| String::from_utf8_lossy(&entry.content)).unwrap_or_default();
+    let names: Vec<&str> =
+        entries.iter().map(|entry| entry.name.as_str()).chain(properties(&config).map(|(name, _)| name)).collect();
+    let is_coordinator = *path == Path::from(&presto::COORDINATOR_CONFIGURATION);
+    let is_set = |field: &&&Field| inputs.is_written(field) && inputs.flag(field) != Some(false);
+    for (fields, beginnings) in SET_BY_INPUTS {
+        let field =
+            fields.iter().find(is_set).filter(|field| is_coordinator || field.path == presto::INTERNAL_TLS.path);
+        let set: Vec<&str> =
+            names.iter().copied().filter(|name| beginnings.iter().any(|one| name.starts_with(one))).collect();
+        if let Some(field) = field.filter(|_| !set.is_empty()) {
+            let message = Message::new(format!("the folder has `{}`, and ", set.join("`, `")))
+                .field(field)
+                .text(" sets the same");
+            found.error_at(&SET_TWICE, path.clone(), message, Message::new("remove one of the two"));
+        }
+    }
+    let lacks_login = is_coordinator && !has_login(inputs) && !names.contains(&"http-server.authentication.type");
+    if let Some(field) = CONTROLS.iter().find(is_set).filter(|_| lacks_login) {
+        let [issuer, passwords] = LOGINS;
+        let message = Message::new("the folder has no login, so everybody can choose any user name");
+        found.error(&ACCESS_NEEDS, field, message, Message::new("write ").field(issuer).text(" or ").field(passwords));
+    }
+}
+
+/// Applies the rules of a file of Trino's rules. Coordinators ask Trino's own parser about the rest.
+pub fn rules_file(content: &[u8], found: &mut Violations) {
+    let mut refuse = |why: String, instead: String| {
+        found.error(&RULES_UNREADABLE, &access::RULES, Message::new(why), Message::new(instead));
+    };
+    if content.len() > LARGEST_RULES {
+        return refuse(
+            format!("the file has {} bytes, and may have {LARGEST_RULES}", content.len()),
+            "use groups and patterns".into(),
+        );
+    }
+    let text = content.strip_prefix("\u{feff}".as_bytes()).unwrap_or(content);
+    let sections: serde_json::Map<String, serde_json::Value> = match serde_json::from_slice(text) {
+        Ok(sections) => sections,
+        Err(error) => return refuse(format!("the file is no JSON object: {error}"), String::new()),
+    };
+    for (name, rules) in sections {
+        if !SECTIONS.contains(&name.as_str()) {
+            let instead = nearest(&name, SECTIONS).map(|near| format!("write `{near}`")).unwrap_or_default();
+            refuse(format!("Trino's rules have no section {name:?}"), instead);
+        } else if !rules.is_null() && !rules.as_array().is_some_and(|all| all.iter().all(serde_json::Value::is_object))
+        {
+            refuse(format!("the section `{name}` is no list of objects"), String::new());
+        }
+    }
+}

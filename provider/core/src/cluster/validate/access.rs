@@ -1,0 +1,115 @@
+//! Rules of HTTPS, login and TLS between nodes: what each input needs, and what excludes another.
+
+use starburst_schema::Field;
+use starburst_schema::codes::input::{ACCESS_NEEDS, BAD_FORM, ENGINE_WITHOUT_SECURITY, SET_TWICE};
+use starburst_schema::fields::{access, monitoring, presto, superset};
+
+use super::{Rule, View, Violations};
+use crate::cluster::inputs::access::{
+    CERTIFICATES, CONTROLS, LOGINS, NODE_USER, SUPERSET_USER, has_https, has_login, password_users,
+};
+use crate::failure::Message;
+use crate::path::Path;
+use crate::template::releases;
+
+/// The rules.
+pub static RULES: &[Rule] = &[certificate, name, oidc, login, twice, own_users, engine];
+
+/// Returns the first of these fields that is known to be written.
+fn first<'a>(view: &View<'_>, fields: impl IntoIterator<Item = &'a Field>) -> Option<&'a Field> {
+    fields.into_iter().find(|field| view.is_given(field))
+}
+
+fn needs(missing: &Field, by: &Field, why: &str, found: &mut Violations) {
+    let message = Message::of(by).text(format!(" needs {why}"));
+    found.error(&ACCESS_NEEDS, missing, message, Message::new(format!("write a value such as {}", missing.example)));
+}
+
+fn certificate(view: &View<'_>, found: &mut Violations) {
+    let users = LOGINS.into_iter().chain(CONTROLS).chain([&presto::INTERNAL_TLS]);
+    if let Some(by) = first(view, users).filter(|_| !has_https(view)) {
+        let [secret, of_acm] = CERTIFICATES;
+        let instead = Message::new("write ").field(secret).text(" or ").field(of_acm);
+        found.error(&ACCESS_NEEDS, secret, Message::of(by).text(" needs a certificate"), instead);
+    }
+}
+
+fn name(view: &View<'_>, found: &mut Violations) {
+    let users = [
+        (&presto::DNS_HOSTED_ZONE_ID, "the name of the record"),
+        (&access::OIDC_ISSUER, "a name, to which the login server sends browsers back"),
+        (&presto::INTERNAL_TLS, "a name: clients that use the address get the certificate for other nodes"),
+    ];
+    let user = users.into_iter().find(|(field, _)| view.is_given(field));
+    if let Some((by, why)) = user.filter(|_| view.is_absent(&presto::DNS_NAME)) {
+        needs(&presto::DNS_NAME, by, why, found);
+    }
+}
+
+fn oidc(view: &View<'_>, found: &mut Violations) {
+    let required = [
+        (&access::OIDC_ISSUER, "the login server"),
+        (&access::OIDC_CLIENT_ID, "the id of the cluster's client"),
+        (&access::OIDC_CLIENT_SECRET_ARN, "the secret of the cluster's client"),
+    ];
+    let optional = [&access::OIDC_PRINCIPAL_FIELD, &access::OIDC_SCOPES, &access::OIDC_USE_USERINFO_ENDPOINT];
+    let Some(by) = first(view, required.map(|(field, _)| field).into_iter().chain(optional)) else { return };
+    for (field, why) in required.into_iter().filter(|(field, _)| view.is_absent(field)) {
+        needs(field, by, why, found);
+    }
+}
+
+/// A folder may have a login of another kind, such as LDAP.
+fn login(view: &View<'_>, found: &mut Violations) {
+    let may_have_login = has_login(view) || view.is_written(&presto::COORDINATOR_CONFIGURATION);
+    let has_half_of_oidc = view.is_written(&access::OIDC_CLIENT_ID) || view.is_written(&access::OIDC_CLIENT_SECRET_ARN);
+    if let Some(field) = first(view, CONTROLS).filter(|_| !may_have_login && !has_half_of_oidc) {
+        let [issuer, passwords] = LOGINS;
+        let message = Message::new("without a login, everybody can choose any user name");
+        found.error(&ACCESS_NEEDS, field, message, Message::new("write ").field(issuer).text(" or ").field(passwords));
+    }
+}
+
+fn twice(view: &View<'_>, found: &mut Violations) {
+    for ([one, other], what) in
+        [(CERTIFICATES, "the certificate"), ([&access::GRANTS, &access::RULES], "who may do what")]
+    {
+        if view.is_given(one) && view.is_given(other) {
+            let message = Message::of(one).text(format!(" sets {what} too"));
+            found.error(&SET_TWICE, other, message, Message::new("remove one of the two"));
+        }
+    }
+}
+
+fn own_users(view: &View<'_>, found: &mut Violations) {
+    for user in password_users(view).into_keys() {
+        let owner = match user {
+            NODE_USER => "the coordinators log in",
+            SUPERSET_USER if view.is_on(&superset::ENABLED) => "the cluster's Superset logs in",
+            _ => continue,
+        };
+        let message = Message::new(format!("{owner} under this name, with a password that the stack makes"));
+        found.error_at(
+            &BAD_FORM,
+            Path::from(&access::PASSWORDS).key(user),
+            message,
+            Message::new("choose another name"),
+        );
+    }
+}
+
+/// Judges a package by its name. The node refuses one of another name when it has unpacked it.
+fn engine(view: &View<'_>, found: &mut Violations) {
+    if !view.text(&presto::PACKAGE_URI).is_some_and(|uri| releases::is_presto(&uri)) {
+        return;
+    }
+    let users =
+        LOGINS.into_iter().chain(CONTROLS).chain([&presto::INTERNAL_TLS, &monitoring::QUERY_LOG_RETENTION_DAYS]);
+    if let Some(field) = first(view, users) {
+        let message = Message::new("this needs Trino or Starburst, and ")
+            .field(&presto::PACKAGE_URI)
+            .text(" names another engine");
+        let instead = Message::new("configure that engine in ").field(&presto::COORDINATOR_CONFIGURATION);
+        found.error(&ENGINE_WITHOUT_SECURITY, field, message, instead);
+    }
+}

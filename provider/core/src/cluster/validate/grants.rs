@@ -1,0 +1,114 @@
+//! Rules of the grants: each names one user or group that exists, and a catalog that exists.
+
+use std::collections::BTreeSet;
+
+use starburst_schema::Field;
+use starburst_schema::codes::input::{GRANT_UNKNOWN, ONE_FORM, SUPERSET_WITHOUT_GRANT};
+use starburst_schema::fields::{access, catalogs::CATALOGS, hive_metastore, presto, superset};
+use starburst_schema::format::parse_tables;
+
+use super::{Rule, View, Violations};
+use crate::cluster::inputs::access::{Grantee, SUPERSET_USER, grants, groups, has_login, password_users};
+use crate::failure::Message;
+use crate::nearest::nearest;
+use crate::path::Path;
+
+/// The rules.
+pub static RULES: &[Rule] = &[one_grantee, groups_exist, users_exist, catalogs_exist, of_superset];
+
+fn one_grantee(view: &View<'_>, found: &mut Violations) {
+    for grant in grants(view).filter(|grant| grant.has("user") == grant.has("group")) {
+        let wrong = if grant.has("user") { "has a user and a group" } else { "has no user and no group" };
+        let path = Path::from(&access::GRANTS).index(grant.at);
+        found.error_at(
+            &ONE_FORM,
+            path,
+            Message::new(format!("the grant {wrong}")),
+            Message::new("write one of the two"),
+        );
+    }
+}
+
+/// Returns the advice for a name that an input lacks.
+fn instead<'a>(name: &str, known: impl IntoIterator<Item = &'a str>, field: &Field) -> Message {
+    let near = nearest(name, known);
+    near.map_or_else(|| Message::new("add it to ").field(field), |near| Message::new(format!("write `{near}`")))
+}
+
+fn groups_exist(view: &View<'_>, found: &mut Violations) {
+    let written = view.written(&access::GROUPS);
+    // A folder may have a group provider of its own.
+    if written.is_unknown() || (written.is_null() && view.is_written(&presto::COORDINATOR_CONFIGURATION)) {
+        return;
+    }
+    let groups = groups(view);
+    for grant in grants(view) {
+        if let Some(name) = grant.text("group").filter(|name| !groups.contains_key(name)) {
+            let instead = instead(name, groups.keys().copied(), &access::GROUPS);
+            found.error_at(
+                &GRANT_UNKNOWN,
+                grant.path("group"),
+                Message::new(format!("there is no group `{name}`")),
+                instead,
+            );
+        }
+    }
+}
+
+/// Only with passwords alone are all users known. A user may be left in a group for later, so this is a warning.
+fn users_exist(view: &View<'_>, found: &mut Violations) {
+    if view.is_written(&access::OIDC_ISSUER) || view.written(&access::PASSWORDS).as_map().is_none() {
+        return;
+    }
+    let mut users: BTreeSet<&str> = password_users(view).into_keys().collect();
+    users.extend((view.flag(&superset::ENABLED) != Some(false)).then_some(SUPERSET_USER));
+    let of_grants = grants(view).filter_map(|grant| Some((grant.path("user"), grant.text("user")?)));
+    let members = groups(view).into_iter().flat_map(|(group, members)| {
+        members.into_iter().map(move |member| (Path::from(&access::GROUPS).key(group), member))
+    });
+    for (path, name) in of_grants.chain(members).filter(|(_, name)| !users.contains(name)) {
+        let instead = instead(name, users.iter().copied(), &access::PASSWORDS);
+        found.warn_at(&GRANT_UNKNOWN, path, Message::new(format!("nobody can log in as `{name}`")), instead);
+    }
+}
+
+fn catalogs_exist(view: &View<'_>, found: &mut Violations) {
+    let written = view.written(&CATALOGS);
+    if written.is_unknown() || !view.has_bundled_template() {
+        return;
+    }
+    let mut catalogs: Vec<&str> = written.as_map().into_iter().flatten().map(|(name, _)| name.as_str()).collect();
+    catalogs.extend(["system"].into_iter().chain((!view.is(&hive_metastore::TYPE, "none")).then_some("hive")));
+    let may_have_more =
+        view.is_written(&presto::COORDINATOR_CONFIGURATION) || view.is_written(&presto::BOOTSTRAP_SCRIPT);
+    for grant in grants(view) {
+        let Some([catalog, ..]) = grant.text("tables").and_then(parse_tables) else { continue };
+        if catalogs.iter().any(|name| catalog.covers(name)) {
+            continue;
+        }
+        let (name, path) = (catalog.text(), grant.path("tables"));
+        let instead = instead(name, catalogs.iter().copied(), &CATALOGS);
+        if may_have_more {
+            let message = format!("there is no catalog `{name}`, unless the folder or the bootstrap script makes it");
+            found.warn_at(&GRANT_UNKNOWN, path, Message::new(message), instead);
+        } else {
+            found.error_at(&GRANT_UNKNOWN, path, Message::new(format!("there is no catalog `{name}`")), instead);
+        }
+    }
+}
+
+fn of_superset(view: &View<'_>, found: &mut Violations) {
+    let is_known = view.known(&access::GRANTS) && !view.written(&access::GROUPS).has_unknown();
+    if !is_known || !has_login(view) || !view.is_on(&superset::ENABLED) {
+        return;
+    }
+    let groups = groups(view);
+    let is_of_superset = |grantee| match grantee {
+        Grantee::User(name) => name == SUPERSET_USER,
+        Grantee::Group(name) => groups.get(name).is_some_and(|members| members.contains(SUPERSET_USER)),
+    };
+    if !grants(view).filter_map(|grant| grant.grantee()).any(is_of_superset) {
+        let instead = Message::new(format!("add a grant for the user `{SUPERSET_USER}`"));
+        found.warn(&SUPERSET_WITHOUT_GRANT, &access::GRANTS, Message::new("Superset will see no table"), instead);
+    }
+}

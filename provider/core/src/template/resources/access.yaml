@@ -1,0 +1,61 @@
+# The name, the login and the query log.
+DnsRecord:
+  Type: AWS::Route53::RecordSet
+  Condition: HasDnsRecord
+  Properties:
+    HostedZoneId: {Ref: HostedZoneId}
+    Name: {Ref: DnsName}
+    Type: A
+    TTL: "60"
+    ResourceRecords: [{Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}]
+# Coordinators read it while Trino runs (access_list.py of the node program), so a change of it replaces no node.
+AccessList:
+  Type: AWS::SecretsManager::Secret
+  Condition: HasHttps
+  Properties:
+    SecretString:
+      Fn::Sub:
+        - |
+          revision=${AccessRevision}
+          name=${DnsName}
+          certificate_secret=${PrestoHttpsCertificateSecretArn}
+          certificate=${CertificateArn}
+          passwords=${PasswordUsers}
+          client_secret=${OidcSecretArn}
+          superset_secret=${Login}
+          groups=${UserGroups}
+          grants=${Grants}
+          rules=${AccessRulesURI}
+          rules_sha256=${AccessRulesSha256}
+          publishes=${Publishes}
+        - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
+          Publishes: {Fn::If: [WatchesCertificate, "yes", "no"]}
+# The password with which Superset logs in to Trino.
+SupersetLogin:
+  Type: AWS::SecretsManager::Secret
+  Condition: SupersetLogsIn
+  Properties:
+    GenerateSecretString: {PasswordLength: 32, ExcludePunctuation: true}
+# It stays when the stack is deleted or the log is switched off. Its records expire by themselves.
+QueryLog:
+  Type: AWS::Logs::LogGroup
+  Condition: HasQueryLog
+  DeletionPolicy: RetainExceptOnCreate
+  UpdateReplacePolicy: Retain
+  Properties:
+    RetentionInDays: {Ref: QueryLogDays}
+# Each coordinator publishes the days of the certificate that it serves, every five minutes.
+CertificateExpires:
+  Type: AWS::CloudWatch::Alarm
+  Condition: HasCertificateAlarm
+  Properties:
+    AlarmActions: [{Ref: AlarmTopic}]
+    OKActions: [{Ref: AlarmTopic}]
+    Namespace: Starburst
+    MetricName: CertificateDaysLeft
+    Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Coordinators}}]
+    Statistic: Minimum
+    Period: 900
+    EvaluationPeriods: 1
+    ComparisonOperator: LessThanThreshold
+    Threshold: 14

@@ -1,0 +1,71 @@
+//! How `connect` logs in: by password, or in the user's browser.
+//!
+//! Source: Trino, "OAuth 2.0 authentication", and the token exchange of its own clients.
+
+use base64::Engine as _;
+use reqwest::header::{AUTHORIZATION, HeaderMap, HeaderValue, WWW_AUTHENTICATE};
+use reqwest::{RequestBuilder, Url};
+
+/// The variable from which Trino's own command line takes the password.
+pub const PASSWORD: &str = "TRINO_PASSWORD";
+
+/// Who runs a statement.
+#[derive(Clone)]
+pub struct Login {
+    user: String,
+    /// A password or a token. Either says who the user is.
+    authorization: Option<HeaderValue>,
+}
+
+impl Login {
+    /// Returns a user, with a password if there is one. Trino reads the pair as ISO-8859-1.
+    pub fn new(user: String, password: Option<&str>) -> Result<Self, String> {
+        let basic = |password| {
+            let pair: Result<Vec<u8>, _> = format!("{user}:{password}").chars().map(u8::try_from).collect();
+            let pair = pair.map_err(|_| "Trino takes only characters of ISO-8859-1 in user name and password")?;
+            secret(&format!("Basic {}", base64::engine::general_purpose::STANDARD.encode(pair)))
+        };
+        Ok(Self { authorization: password.map(basic).transpose()?, user })
+    }
+
+    /// Returns the person to whom the login server gave this token.
+    pub fn of_token(token: &str) -> Result<Self, String> {
+        Ok(Self { user: String::new(), authorization: Some(secret(&format!("Bearer {token}"))?) })
+    }
+
+    /// Returns whether a password or a token goes with each request.
+    pub fn has_proof(&self) -> bool {
+        self.authorization.is_some()
+    }
+
+    pub fn sign(&self, request: RequestBuilder) -> RequestBuilder {
+        let request = request.header("X-Trino-Source", "starburst-connect");
+        match &self.authorization {
+            Some(authorization) => request.header(AUTHORIZATION, authorization),
+            None => request.header("X-Trino-User", &self.user),
+        }
+    }
+}
+
+fn secret(text: &str) -> Result<HeaderValue, String> {
+    let mut value = HeaderValue::from_str(text).map_err(|_| "the token cannot be sent in a header")?;
+    value.set_sensitive(true);
+    Ok(value)
+}
+
+/// Where a person logs in, and where the token is afterwards.
+pub struct Challenge {
+    pub page: Url,
+    pub token: Url,
+}
+
+impl Challenge {
+    /// Reads the headers of a refusal; `None` if Trino offers no login in a browser.
+    pub fn of(headers: &HeaderMap) -> Option<Self> {
+        let url = |name: &str| {
+            let mut offers = headers.get_all(WWW_AUTHENTICATE).iter().filter_map(|offer| offer.to_str().ok());
+            offers.find_map(|offer| Url::parse(offer.split_once(&format!("{name}=\""))?.1.split('"').next()?).ok())
+        };
+        Some(Self { page: url("x_redirect_server")?, token: url("x_token_server")? })
+    }
+}
