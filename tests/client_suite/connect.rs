@@ -164,10 +164,9 @@ fn a_session_that_cannot_start_says_why() -> Result<()> {
 }
 
 #[test]
-fn no_statement_is_sent_to_a_cluster_with_https() -> Result<()> {
+fn a_cluster_with_https_that_does_not_answer_is_named() -> Result<()> {
     or_skip(
-        Cluster::new(Some("https://127.0.0.1:1"), "no").and_then(|cluster| {
-            fails_with(cluster.connect(&[STACK, "small"])?, &["uses HTTPS", "without a statement"])
-        }),
+        Cluster::new(Some("https://127.0.0.1:1"), "no")
+            .and_then(|cluster| fails_with(cluster.connect(&[STACK, "small"])?, &["127.0.0.1:1"])),
     )
 }

@@ -189,6 +189,40 @@ fn workers_that_follow_the_queries_by_terraform() -> Result<()> {
     or_skip(elastic(Client::Terraform115))
 }
 
+/// Name, certificate and secrets of the secure example, under Pulumi's and Terraform's names.
+const SECURE: [(&str, &str, &str); 6] = [
+    ("name", "name", "trino.corp.example"),
+    ("hostedZoneId", "hosted_zone_id", seed::HOSTED_ZONE),
+    ("certificateArn", "certificate_arn", "arn:aws:acm:us-east-1:123456789012:certificate/1"),
+    ("issuer", "issuer", "https://login.corp.example"),
+    ("clientSecretArn", "client_secret_arn", "arn:aws:secretsmanager:us-east-1:123456789012:secret:oidc-AbCdEf"),
+    ("dbtSecretArn", "dbt_secret_arn", "arn:aws:secretsmanager:us-east-1:123456789012:secret:dbt-AbCdEf"),
+];
+
+fn secure_config() -> Vec<(&'static str, &'static str)> {
+    SECURE.iter().map(|(name, _, value)| (*name, *value)).chain([("subnetId", seed::PUBLIC_SUBNET)]).collect()
+}
+
+#[test]
+fn a_name_a_login_and_grants() -> Result<()> {
+    or_skip(runs("secure", &secure_config(), &[]))
+}
+
+fn secure(client: Client) -> Result<()> {
+    let variables = SECURE.iter().map(|(_, name, value)| (*name, *value)).collect();
+    terraform(client, "secure", "analytics-secure", variables, |_| Ok(()))
+}
+
+#[test]
+fn a_name_a_login_and_grants_by_opentofu() -> Result<()> {
+    or_skip(secure(Client::Tofu))
+}
+
+#[test]
+fn a_name_a_login_and_grants_by_terraform() -> Result<()> {
+    or_skip(secure(Client::Terraform115))
+}
+
 fn of_the_vendor() -> Result<()> {
     let stand_in = StandIn::start(Aws::Model, SPEED)?;
     let template = include_str!("existing_stacks/templates/vendor-before.yaml");

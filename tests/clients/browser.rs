@@ -1,5 +1,5 @@
-//! A real browser without a screen: Chromium of the distribution, driven by Playwright. Knows two places: Superset's page
-//! and the documentation's site.
+//! A real browser without a screen: Chromium of the distribution, driven by Playwright. Knows three places: Superset's
+//! page, Trino's login and the documentation's site.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -7,6 +7,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
+use serde_json::Value;
 
 use super::command::run;
 use super::python::Environment;
@@ -14,6 +15,8 @@ use super::{debian, place};
 
 /// Bound on a look at the site.
 const LIMIT: Duration = Duration::from_secs(180);
+/// Bound on a thousand statements.
+const LIMIT_OF_TRINO: Duration = Duration::from_secs(600);
 /// The package, and its program below a root.
 const PACKAGE: &str = "chromium-headless-shell";
 const PROGRAM: &str = "usr/lib/chromium/chromium-headless-shell";
@@ -76,6 +79,23 @@ impl Browser {
         script.arg(place::pins().join("python/look_at_site.py")).arg(self.root.join(PROGRAM)).arg(site).arg(word);
         script.arg(picture).env("LD_LIBRARY_PATH", self.libraries());
         run(&mut script, LIMIT)?.success().map(drop)
+    }
+
+    /// Returns what `trino_user.py` prints for an action of a user with this name and password.
+    ///
+    /// # Errors
+    /// What the browser or Trino's client says of the step that failed.
+    pub fn trino_user(
+        &self,
+        url: &str,
+        folder: &Path,
+        (user, password): (&str, &str),
+        action: &[&str],
+    ) -> Result<Value> {
+        let mut script = Command::new(&self.python);
+        script.arg(place::pins().join("python/trino_user.py")).arg(self.root.join(PROGRAM)).arg(url).arg(folder);
+        script.arg(user).args(action).env("PASSWORD", password).env("LD_LIBRARY_PATH", self.libraries());
+        Ok(serde_json::from_str(&run(&mut script, LIMIT_OF_TRINO)?.success()?.stdout)?)
     }
 
     /// Returns where its shared libraries lie when it is no program of this machine.

@@ -65,6 +65,20 @@ pub fn mirror() -> Result<PathBuf> {
     Ok(FOUND.get_or_init(|| folder).clone())
 }
 
+/// Returns Trino's JDBC driver, downloaded now if this is the first time.
+///
+/// # Errors
+/// Those of [`mirror`].
+pub fn jdbc_driver() -> Result<PathBuf> {
+    let driver = Package {
+        uri: "https://repo1.maven.org/maven2/io/trino/trino-jdbc/476/trino-jdbc-476.jar".to_owned(),
+        sha256: "a3736d21609a5a317d2ce88b3835e312e9b6f41393c1d4b09f2ad6e7aeb3bb90".to_owned(),
+    };
+    let kept = place::tool_folder("downloads");
+    download::all(std::slice::from_ref(&driver), &kept)?;
+    Ok(kept.join(driver.sha256))
+}
+
 /// Returns the packages of the mirror that are downloaded as they are: engine, metastore and its jars.
 ///
 /// # Errors

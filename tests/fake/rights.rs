@@ -48,7 +48,9 @@ impl Asked {
                     found.stacks.values().find(|stack| [&stack.arn, &stack.name].contains(&&named("StackName")));
                 stack.map(|stack| stack.arn.clone()).unwrap_or_default()
             }
+            "secretsmanager" if action == "BatchGetSecretValue" => "*".to_owned(),
             "secretsmanager" => named("SecretId"),
+            "acm" => named("CertificateArn"),
             "logs" => place.arn("logs", &format!("log-group:{}:log-stream:", named("logGroupName"))),
             _ => "*".to_owned(),
         };
@@ -97,7 +99,10 @@ fn objects(found: &Region, place: &Place, params: &Value, all: &mut Vec<Resource
 /// profile is the user's own.
 #[must_use]
 pub fn allows(found: &Region, place: &Place, instance: &str, service: &str, action: &str, params: &Value) -> bool {
+    // AWS answers with the allowed secrets of a batch. The model refuses all of it, so that a test notices.
+    let mut of_batch = params["SecretIdList"].as_array().into_iter().flatten();
     permits(found, instance, &Asked::of(found, place, service, action, params))
+        && of_batch.all(|id| allows(found, place, instance, service, "GetSecretValue", &json!({ "SecretId": id })))
 }
 
 /// Returns the same for a request that is described already.

@@ -2,6 +2,7 @@
 
 use super::state::{Bucket, Place, Region};
 use super::time::Timestamp;
+use crate::resources::records::Zone;
 use serde_json::{Value, json};
 
 /// The seeded VPC.
@@ -22,6 +23,8 @@ pub const SECURITY_GROUP: &str = "sg-0a0a0a0a0a0a0a0a0";
 pub const SECOND_SECURITY_GROUP: &str = "sg-0b0b0b0b0b0b0b0b0";
 /// A security group of the second VPC.
 pub const OTHER_SECURITY_GROUP: &str = "sg-0f0f0f0f0f0f0f0f0";
+/// The hosted zone of `corp.example`.
+pub const HOSTED_ZONE: &str = "Z0123456789ABCDEFGHIJ";
 /// The key pair.
 pub const KEY_PAIR: &str = "analytics";
 /// The bucket.
@@ -169,4 +172,10 @@ fn images(r: &mut Region, place: &Place) {
         }
     }
     r.ssm.insert("/aws/service/global-infrastructure/current-region".into(), place.region.clone());
+}
+
+/// Returns the hosted zones of the account.
+#[must_use]
+pub fn zones() -> std::collections::BTreeMap<String, Zone> {
+    [(HOSTED_ZONE.to_owned(), Zone { name: "corp.example.".to_owned(), ..Zone::default() })].into()
 }

@@ -38,6 +38,8 @@ pub struct Settings {
     pub left_out_with_values: Vec<String>,
     /// What coordinators say of catalogs that do not answer.
     pub catalogs_say: String,
+    /// What coordinators say of access settings that they do not take.
+    pub access_says: String,
     /// Properties that a drift-aware change set leaves as they are, as JSON pointers.
     pub not_reverted: Vec<String>,
     /// AWS's words on a drift detection that ends as DETECTION_FAILED with the results that it has.
@@ -94,6 +96,7 @@ impl Default for Settings {
             validations: Vec::new(),
             left_out_with_values: Vec::new(),
             catalogs_say: String::new(),
+            access_says: String::new(),
             not_reverted: Vec::new(),
             drift_failure: None,
             denied: Vec::new(),

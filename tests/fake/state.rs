@@ -107,6 +107,8 @@ pub struct Region {
     /// Everything else by type and physical id. IAM's are the same in all regions of an account.
     pub objects: BTreeMap<(String, String), Object>,
     pub secrets: BTreeMap<String, Secret>,
+    /// Certificates of ACM by ARN.
+    pub certificates: BTreeMap<String, crate::services::acm::Certificate>,
     pub buckets: BTreeMap<String, Bucket>,
     pub ssm: BTreeMap<String, String>,
     /// CloudWatch alarms by ARN: whether they are in ALARM.
@@ -175,6 +177,8 @@ pub struct State {
     pub durations: Durations,
     pub settings: super::settings::Settings,
     pub places: BTreeMap<Place, Region>,
+    /// Hosted zones by id.
+    pub zones: BTreeMap<String, super::resources::records::Zone>,
     pub faults: Faults,
     /// Presto and Alluxio of each stack, by its ARN.
     pub clusters: BTreeMap<String, super::cluster::Cluster>,
@@ -201,6 +205,7 @@ impl State {
             durations,
             settings,
             places: BTreeMap::new(),
+            zones: super::seed::zones(),
             faults: Faults::default(),
             clusters: BTreeMap::new(),
             past: super::lag::Past::default(),
@@ -221,6 +226,7 @@ impl State {
             durations: self.durations.clone(),
             settings: self.settings.clone(),
             places: self.places.clone(),
+            zones: self.zones.clone(),
             faults: self.faults.clone(),
             clusters: self.clusters.clone(),
             past: super::lag::Past::default(),

@@ -360,6 +360,7 @@ fn dispatch(w: &mut State, place: &Place, service: &str, action: &str, params: &
         "sts" => sts::call(w, place, action, params),
         "iam" => sts::iam(w, place, action, params),
         "secretsmanager" => json::secretsmanager(w, place, action, params),
+        "acm" => crate::services::acm::call(w, place, action, params),
         "logs" => outside::logs(w, place, action, params),
         "monitoring" => outside::monitoring(w, place, action, params),
         "ssm" => json::ssm(w, place, action, params),
@@ -399,7 +400,7 @@ fn denied(place: &Place, service: &str, action: &str) -> ApiError {
         );
         return ApiError::new(403, "UnauthorizedOperation", text);
     }
-    let code = if matches!(service, "secretsmanager" | "ssm" | "kms" | "pricing") {
+    let code = if matches!(service, "acm" | "secretsmanager" | "ssm" | "kms" | "pricing") {
         "AccessDeniedException"
     } else {
         "AccessDenied"

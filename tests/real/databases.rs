@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 
+use super::authority::Issued;
 use super::network::{HERE, run};
 use real_clients::{command, debian, place};
 
@@ -87,6 +88,18 @@ impl Database {
     /// # Errors
     /// A server that cannot be set up or does not answer in time; with what it logged.
     pub fn start(kind: Kind, found: &Path) -> Result<Self> {
+        Self::serving(kind, found, None)
+    }
+
+    /// Starts one that has this certificate. PostgreSQL then takes no other connection from the network than by TLS.
+    ///
+    /// # Errors
+    /// Those of [`Self::start`].
+    pub fn with_tls(kind: Kind, found: &Path, certificate: &Issued) -> Result<Self> {
+        Self::serving(kind, found, Some(certificate))
+    }
+
+    fn serving(kind: Kind, found: &Path, certificate: Option<&Issued>) -> Result<Self> {
         let base = Path::new(PLACE).join(kind.name());
         let (root, data) = (base.join("root"), base.join("data"));
         for folder in [&root, &data] {
@@ -105,6 +118,9 @@ impl Database {
             Kind::PostgreSql => postgresql(&root, &server, &data)?,
             Kind::MariaDb => mariadb(&root, &server, &data)?,
         };
+        if let Some(certificate) = certificate {
+            starts.args(tls(kind, &data, certificate)?);
+        }
         let process =
             starts.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log).spawn().context("starting it")?;
         let mut database = Self { kind, root, data, process };
@@ -154,6 +170,20 @@ impl Drop for Database {
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
+}
+
+/// Writes the certificate, and returns the options by which a server takes it.
+fn tls(kind: Kind, data: &Path, issued: &Issued) -> Result<Vec<String>> {
+    let file = data.join("tls.pem").display().to_string();
+    fs::write(&file, format!("{}{}", issued.certificate, issued.key))?;
+    run("chown", &[NOBODY, &file])?;
+    run("chmod", &["600", &file])?;
+    if kind == Kind::MariaDb {
+        return Ok(vec![format!("--ssl-cert={file}"), format!("--ssl-key={file}")]);
+    }
+    let rules = data.join("pg/pg_hba.conf");
+    fs::write(&rules, fs::read_to_string(&rules)?.replace("host all", "hostssl all"))?;
+    Ok(vec!["--ssl=on".to_owned(), format!("--ssl-cert-file={file}"), format!("--ssl-key-file={file}")])
 }
 
 /// A program of `root` as the user without rights, which ends with this process.

@@ -12,6 +12,7 @@
 //! What it models is written in `SPEC.md` beside this file. Only [`cluster`] knows of the plugin; the world needs root, `ip`, `unshare`
 //! and Java, and says by name what is missing.
 
+pub mod authority;
 pub mod cluster;
 pub mod credentials;
 pub mod databases;

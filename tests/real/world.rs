@@ -125,6 +125,11 @@ impl RealWorld {
         self.s3.store().put(bucket, key, bytes).map(drop)
     }
 
+    /// Reads or changes what AWS has in the world's region.
+    pub fn in_region<T>(&self, work: impl FnOnce(&mut fake::state::Region) -> T) -> T {
+        self.model.with(|w| work(w.region(&Place { account: ACCOUNT.to_owned(), region: REGION.to_owned() })))
+    }
+
     /// The instances that run, as EC2 shows them.
     #[must_use]
     pub fn instances(&self) -> Vec<Value> {

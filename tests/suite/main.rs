@@ -1,5 +1,6 @@
 //! Scenarios on the model of AWS, by theme: the front ends by wire messages, in virtual time.
 
+mod access;
 mod busy_groups;
 mod cache_modes;
 mod canaries;

@@ -89,9 +89,10 @@ fn another_spelling_is_no_change_and_the_first_one_stays() {
 #[test]
 fn an_empty_text_is_an_absent_one_for_every_optional_field() {
     let none = checked(&Value::from(&json!({ "stack": { "name": "joint" } })), None);
-    let lists =
-        |field: &Field| matches!(field.kind, Kind::List | Kind::Set | Kind::Map | Kind::Objects(_) | Kind::Named(_));
-    for field in FIELDS.iter().filter(|field| !field.required && !lists(field)) {
+    let is_single = |field: &Field| {
+        matches!(field.kind, Kind::Text | Kind::Integer | Kind::Bool | Kind::Choice(_) | Kind::File | Kind::Folder)
+    };
+    for field in FIELDS.iter().filter(|field| !field.required && is_single(field)) {
         for empty in ["", " "] {
             assert_eq!(checked(&program(field, &json!(empty)), None), none, "{}", field.path);
         }

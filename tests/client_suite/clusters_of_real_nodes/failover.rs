@@ -61,7 +61,8 @@ fn takeovers(cluster: &Cluster, url: &str, address: &str) -> Result<()> {
         ensure!(holder != active || how == "KILL", "the address stayed on {active}");
         if holder != active {
             let log = cluster.world.on(&holder, "cat", &["/opt/starburst/node.log"])?;
-            let (_, since) = log.rsplit_once("taking its address").context("the new coordinator says what it did")?;
+            let (_, since) =
+                log.rsplit_once("taking its address").with_context(|| format!("it took no address:\n{log}"))?;
             ensure!(!since.contains("is a standby"), "it gave the address up while its metadata lagged:{since}");
         }
         if how == "STOP" {

@@ -8,9 +8,6 @@ use serde_json::json;
 use starburst_tests::real::cluster::Cluster;
 use starburst_tests::real::query::query_as;
 
-/// Workers take part in it.
-const SQL: &str = "SELECT count(*) FROM tpch.tiny.nation";
-const CLIENT: [&str; 4] = ["-H", "X-Trino-User: test", "--connect-timeout", "1"];
 /// A query may wait for the boot of a worker, which a busy machine stretches.
 const LIMIT: Duration = Duration::from_secs(600);
 const PAUSE: Duration = Duration::from_secs(1);
@@ -28,37 +25,56 @@ pub struct Seen {
     pub longest_wait: Duration,
 }
 
-/// Sends queries until `change` has ended.
+/// Who asks where. Workers take part in each query.
+pub struct Client<'a> {
+    pub url: &'a str,
+    /// What `curl` needs to be let in.
+    pub options: &'a [&'a str],
+    /// The nations of TPC-H.
+    pub table: &'a str,
+}
+
+/// Sends queries without a login until `change` has ended.
 pub fn during(cluster: &Cluster, change: impl FnOnce() -> Result<()>) -> Result<Seen> {
-    let (url, over) = (cluster.coordinator()?, AtomicBool::new(false));
-    let seen = std::thread::scope(|scope| {
-        let client = scope.spawn(|| ask_until(&url, &over));
-        let changed = change();
-        over.store(true, Ordering::Relaxed);
-        changed.and(client.join().map_err(|_| anyhow!("the client panicked")))
-    })?;
+    let options = ["-H", "X-Trino-User: test", "--connect-timeout", "1"];
+    let seen = Client { url: &cluster.coordinator()?, options: &options, table: "tpch.tiny.nation" }.during(change)?;
     cluster.say(&format!("{seen:?}"));
-    ensure!(seen.answered > 0, "no query was answered");
     Ok(seen)
 }
 
-fn ask_until(url: &str, over: &AtomicBool) -> Seen {
-    let (mut seen, mut since) = (Seen::default(), Instant::now());
-    while !over.load(Ordering::Relaxed) {
-        let answer = query_as(&CLIENT, url, SQL, LIMIT);
-        seen.longest_wait = seen.longest_wait.max(since.elapsed());
-        match answer {
-            Ok(rows) if rows == [json!([25])] => {
-                seen.answered += 1;
-                std::thread::sleep(PAUSE);
-                since = Instant::now();
-                continue;
-            }
-            // Only the error of an accepted query names its text.
-            Err(error) if !error.to_string().contains(SQL) => seen.refused += 1,
-            other => seen.failed.push(format!("{other:?}")),
-        }
-        std::thread::sleep(PAUSE_BEFORE_RETRY);
+impl Client<'_> {
+    /// Sends queries until `change` has ended.
+    pub fn during(&self, change: impl FnOnce() -> Result<()>) -> Result<Seen> {
+        let over = AtomicBool::new(false);
+        let seen = std::thread::scope(|scope| {
+            let client = scope.spawn(|| self.ask_until(&over));
+            let changed = change();
+            over.store(true, Ordering::Relaxed);
+            changed.and(client.join().map_err(|_| anyhow!("the client panicked")))
+        })?;
+        ensure!(seen.answered > 0, "no query was answered");
+        Ok(seen)
     }
-    seen
+
+    fn ask_until(&self, over: &AtomicBool) -> Seen {
+        let sql = format!("SELECT count(*) FROM {}", self.table);
+        let (mut seen, mut since) = (Seen::default(), Instant::now());
+        while !over.load(Ordering::Relaxed) {
+            let answer = query_as(self.options, self.url, &sql, LIMIT);
+            seen.longest_wait = seen.longest_wait.max(since.elapsed());
+            match answer {
+                Ok(rows) if rows == [json!([25])] => {
+                    seen.answered += 1;
+                    std::thread::sleep(PAUSE);
+                    since = Instant::now();
+                    continue;
+                }
+                // Only the error of an accepted query names its text.
+                Err(error) if !error.to_string().contains(&sql) => seen.refused += 1,
+                other => seen.failed.push(format!("{other:?}")),
+            }
+            std::thread::sleep(PAUSE_BEFORE_RETRY);
+        }
+        seen
+    }
 }

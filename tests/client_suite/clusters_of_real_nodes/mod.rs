@@ -14,6 +14,7 @@ mod failover;
 mod hidden_queries;
 mod https;
 mod load;
+mod login;
 mod measured;
 mod metastore;
 mod monitoring;

@@ -57,7 +57,7 @@ fn a_user_logs_in_with_the_clusters_password_and_asks_the_cluster() -> Result<()
 }
 
 /// Adds the wheels of Superset to the package mirror.
-fn with_superset(world: &RealWorld) -> Result<()> {
+pub fn with_superset(world: &RealWorld) -> Result<()> {
     let (folder, line) = node_packages::superset()?;
     let sums = std::fs::read_to_string(node_packages::mirror()?.join("SHA256SUMS"))?;
     world.s3.store().of_folder(PACKAGES, "mirror", &folder)?;
@@ -65,7 +65,7 @@ fn with_superset(world: &RealWorld) -> Result<()> {
 }
 
 /// The Python that nodes install is the machine's own in this world.
-fn python_of_nodes() -> Result<()> {
+pub fn python_of_nodes() -> Result<()> {
     let tried = Command::new("/usr/bin/python3.11").args(["-c", "import ensurepip, venv"]).output();
     let why = "nodes of Superset run on it; install python3.11-venv";
     match tried {

@@ -83,6 +83,14 @@ fn of_the_highly_available() -> Result<()> {
 }
 
 #[test]
+fn of_the_secure() -> Result<()> {
+    let wrong = [("issuer", "http://login.corp.example"), ("name", "https://trino.corp.example")];
+    let mut config = super::secure_config();
+    config.retain(|(name, _)| wrong.iter().all(|(other, _)| name != other));
+    or_skip(pulumi("secure", &[&config[..], &wrong].concat(), &[]))
+}
+
+#[test]
 fn of_the_elastic() -> Result<()> {
     // The cluster starts with two workers, and in the morning it has four.
     let config = [("subnetId", seed::PUBLIC_SUBNET), ("exchangeUri", EXCHANGE), ("maxWorkers", "1")];

@@ -18,6 +18,10 @@ use crate::progress::Progress;
 
 /// What the archive of 476 gives: how the server is started. For each plugin it also gives the jar that names its class.
 const LAUNCHER: [&str; 2] = ["bin", "lib/io.trino_trino-server-main-476.jar"];
+/// Plugins that Maven Central has for no later release. They are taken from the archive of 476 as they are.
+const OLD_PLUGINS: [&str; 2] = ["plugin/http-event-listener", "plugin/password-authenticators"];
+/// A class that the old event listener names, and that later releases lack. Nothing uses it there.
+const OLD_CLASS: &str = "io/trino/spi/eventlistener/SplitCompletedEvent.class";
 
 /// Puts the server archive of a release into the mirror, under its published name, and returns its SHA-256.
 ///
@@ -28,16 +32,20 @@ pub fn release(number: u32) -> Result<String> {
     let file = format!("trino-server-{number}.tar.gz");
     let list = place::pins().join(format!("java/trino-{number}.txt"));
     let folder = place::tool_folder(&format!("trino-server-{number}"));
-    place::fill_once(&folder, &place::digest_of(std::slice::from_ref(&list))?, |folder| {
+    let digest = format!("{} {} {OLD_CLASS}", place::digest_of(std::slice::from_ref(&list))?, OLD_PLUGINS.join(" "));
+    place::fill_once(&folder, &digest, |folder| {
         let jars = read(&list)?;
         let kept = place::tool_folder("downloads");
         download::all(&jars.iter().map(|(package, _)| package.clone()).collect::<Vec<_>>(), &kept)?;
         let _progress = Progress::start(format!("packing Trino {number} (once, about a minute)"));
         pack(&jars, &kept, &mirror, folder, &file, number)
     })?;
-    let offered = mirror.join(&file);
-    if !offered.exists() {
-        link(&folder.join(&file), &offered)?;
+    let (made, offered) = (folder.join(&file), mirror.join(&file));
+    let length = |file: &Path| fs::metadata(file).map(|about| about.len()).ok();
+    if length(&offered) != length(&made) {
+        // It is missing, or was packed from other pins.
+        let _ = fs::remove_file(&offered);
+        link(&made, &offered)?;
     }
     let sum = place::sha256(&offered)?;
     let sums = mirror.join("SHA256SUMS");
@@ -83,12 +91,28 @@ fn pack(
     unpack.arg("-C").arg(&top).args(["--strip-components=1", "-xzf"]).arg(mirror.join(format!("{ENGINE}.tar.gz")));
     let parts = LAUNCHER.map(str::to_owned).into_iter().chain(named).map(|part| format!("{ENGINE}/{part}"));
     run(unpack.args(parts), PACK_LIMIT)?.success().context("unpacking the launcher of Trino")?;
+    add_old_plugins(&tar, mirror, &top, staging.path())?;
     ensure!(top.join("bin/launcher").is_file(), "the archive of Trino has no launcher");
     let mut pack = Command::new(tar);
     pack.arg("-C").arg(staging.path()).args(["--sort=name", "--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"]);
     pack.args(["--mode=u=rwX,go=rX", "--hard-dereference", "--use-compress-program=gzip -1", "-cf"]);
     let top = top.file_name().context("a name")?.to_owned();
     run(pack.arg(folder.join(file)).arg(top), PACK_LIMIT)?.success().context("packing Trino")?;
+    Ok(())
+}
+
+/// The archive has each jar once, and links to it from other folders. So all of it is unpacked.
+fn add_old_plugins(tar: &Path, mirror: &Path, top: &Path, staging: &Path) -> Result<()> {
+    let mut unpack = Command::new(tar);
+    unpack.arg("-C").arg(staging).arg("-xzf").arg(mirror.join(format!("{ENGINE}.tar.gz")));
+    run(&mut unpack, PACK_LIMIT)?.success().context("unpacking Trino")?;
+    for plugin in OLD_PLUGINS {
+        fs::rename(staging.join(ENGINE).join(plugin), top.join(plugin)).with_context(|| format!("moving {plugin}"))?;
+    }
+    let mut old = zip::ZipArchive::new(fs::File::open(staging.join(ENGINE).join("lib/io.trino_trino-spi-476.jar"))?)?;
+    let mut jar = zip::ZipWriter::new(fs::File::create(top.join("lib/old-event.jar"))?);
+    jar.raw_copy_file(old.by_name(OLD_CLASS)?)?;
+    jar.finish()?;
     Ok(())
 }
 

@@ -17,7 +17,10 @@ pub fn changed(w: &mut State, place: &Place, stack: &str) {
     w.after(TAKES, move |w| {
         let groups = w.region(&place).groups.values().filter(|g| g.stack == stack && g.logical == "Coordinators");
         let nodes: Vec<String> = groups.flat_map(|g| g.instances.iter().map(|one| one.id.clone())).collect();
-        nodes.iter().for_each(|id| take(w, &place, &stack, id));
+        for id in &nodes {
+            take(w, &place, &stack, id);
+            super::access::take(w, &place, &stack, id);
+        }
     });
 }
 

@@ -2,6 +2,7 @@
 //! queries run where, which blocks are cached. Everything happens in virtual time and follows from the seed. What
 //! groups, hooks and CloudFormation do is not known here.
 
+pub mod access;
 pub mod catalogs;
 pub mod demand;
 pub mod drain;

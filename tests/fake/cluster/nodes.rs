@@ -97,7 +97,10 @@ fn join(w: &mut State, place: &Place, name: &str, id: &str, tries: u32) {
         status(w, place, id, "ready");
         if role == Role::Coordinator {
             let (p, s, i) = (place.clone(), stack.clone(), id.to_owned());
-            w.after(RETRY, move |w| catalogs::take(w, &p, &s, &i));
+            w.after(RETRY, move |w| {
+                catalogs::take(w, &p, &s, &i);
+                super::access::take(w, &p, &s, &i);
+            });
         }
         watch::measure(w, &stack);
         signal(w, place, name, id, true);

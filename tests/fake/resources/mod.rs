@@ -6,6 +6,7 @@ pub mod compute;
 mod inline_policies;
 pub mod network;
 pub mod objects;
+pub mod records;
 pub mod secrets;
 pub mod table;
 
@@ -88,6 +89,7 @@ pub fn create(w: &mut State, r: &Request) -> Result<Made, String> {
             groups::policies::watch(w);
             objects::create(w, r)
         }
+        "AWS::Route53::RecordSet" => records::put(w, r, None),
         "AWS::SecretsManager::Secret" => secrets::create(w, r),
         nested::KIND => nested::create(w, r),
         "AWS::EC2::LaunchTemplate" => compute::create_template(w, r),
@@ -107,6 +109,7 @@ pub fn update(w: &mut State, r: &Request, old: &Resource) -> Result<Made, String
             scheduled(w, r, &old.physical)?;
             objects::update(w, r, old)
         }
+        "AWS::Route53::RecordSet" => records::put(w, r, Some(old)),
         "AWS::SecretsManager::Secret" => secrets::update(w, r, old),
         nested::KIND => nested::update(w, r, old),
         "AWS::EC2::LaunchTemplate" => compute::update_template(w, r, old),
@@ -120,6 +123,7 @@ pub fn delete(w: &mut State, r: &Request, old: &Resource) -> Result<Outcome, Str
     match r.kind.as_str() {
         "AWS::AutoScaling::AutoScalingGroup" => groups::resource::delete(w, r, old),
         "AWS::AutoScaling::LifecycleHook" => groups::resource::delete_hook(w, r, old),
+        "AWS::Route53::RecordSet" => Ok(records::delete(w, old)),
         "AWS::SecretsManager::Secret" => secrets::delete(w, r, old),
         nested::KIND => nested::delete(w, r, old),
         k if k.starts_with("AWS::EC2::") => network::delete(w, r, old),

@@ -318,7 +318,7 @@ pub fn rule_of(permission: &Value) -> Value {
 /// Returns a template's rule as groups store it.
 #[must_use]
 pub fn permission(rule: &Value) -> Value {
-    let p = |name: &str| rule.get(name).map_or(Value::Null, |v| json!(text(v)));
+    let p = |name: &str| rule.get(name).filter(|v| !v.is_null()).map_or(Value::Null, |v| json!(text(v)));
     let one = |value: Value, field: &str| {
         if value.is_null() { json!([]) } else { json!([{ field: value, "description": rule.get("Description") }]) }
     };

@@ -248,6 +248,13 @@ pub static TYPES: &[Type] = &[
         ..t("AWS::AutoScaling::ScalingPolicy", Arn("autoscaling", "scalingPolicy:"))
     },
     Type { replace: &["AutoScalingGroupName"], taggable: false, ..t("AWS::AutoScaling::ScheduledAction", Name) },
+    Type {
+        replace: &["HostedZoneId", "HostedZoneName", "Name"],
+        required: &["Name", "Type"],
+        taggable: false,
+        modern: false,
+        ..t("AWS::Route53::RecordSet", Own)
+    },
     Type { replace: &["Name"], name_property: "Name", attributes: &["Id"], ..t("AWS::SecretsManager::Secret", Own) },
     Type { taggable: false, ..t("AWS::SecretsManager::ResourcePolicy", Arn("secretsmanager", "secret:")) },
     Type {

@@ -53,6 +53,22 @@ pub fn secretsmanager(w: &mut State, place: &Place, action: &str, p: &Value) -> 
                 "VersionStages": stages, "CreatedDate": secret.created.seconds(),
             }))
         }
+        "BatchGetSecretValue" => {
+            let ids = crate::stacks::checks::list(p, "SecretIdList");
+            if !(1..=20).contains(&ids.len()) {
+                return Err(ApiError::new(400, "ValidationException", "SecretIdList must have 1 to 20 members"));
+            }
+            let (mut values, mut errors) = (Vec::new(), Vec::new());
+            for id in ids {
+                match secretsmanager(w, place, "GetSecretValue", &json!({ "SecretId": id })) {
+                    Ok(value) => values.push(value),
+                    Err(error) => {
+                        errors.push(json!({ "SecretId": id, "ErrorCode": error.code, "Message": error.message }))
+                    }
+                }
+            }
+            Ok(json!({ "SecretValues": values, "Errors": errors }))
+        }
         "DescribeSecret" => {
             let secret = find(w, place, &id)?;
             let stages: serde_json::Map<String, Value> =

@@ -1,6 +1,7 @@
 //! Tests of the model in virtual time. R12 and the like are rules: `SPEC.md` has them at the end of its lines. F4 and the
 //! like are failures: files in `tests/corpus/diagnosis` begin with them.
 
+mod access;
 mod calls;
 mod failures;
 mod machines;

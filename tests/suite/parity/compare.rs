@@ -163,7 +163,8 @@ pub fn camel(path: &str, attributes: &[Attribute]) -> String {
 /// Returns where a violation stands, as both clients can say it: elements of sets and values of maps have no place of
 /// their own.
 pub fn place(path: &str) -> String {
-    let whole = FIELDS.iter().filter(|field| matches!(field.kind, Kind::Set | Kind::Map)).map(|field| field.path);
+    let whole =
+        FIELDS.iter().filter(|field| matches!(field.kind, Kind::Set | Kind::Map | Kind::Sets)).map(|field| field.path);
     let inside = |field: &&str| path.strip_prefix(field).is_some_and(|rest| rest.starts_with(['.', '[']));
     whole.into_iter().find(inside).unwrap_or(path).to_owned()
 }
@@ -243,6 +244,10 @@ fn sorted(field: &Field, value: Json) -> Json {
             items.retain(|item| item != "");
             items.sort_by_key(Json::to_string);
             if items.is_empty() { Json::Null } else { Json::Array(items) }
+        }
+        (Kind::Sets, Json::Object(mut sets)) => {
+            sets.values_mut().filter_map(Json::as_array_mut).for_each(|items| items.sort_by_key(Json::to_string));
+            Json::Object(sets)
         }
         (Kind::List, Json::Array(items)) if items.is_empty() => Json::Null,
         (Kind::Text | Kind::File | Kind::Folder, Json::String(text)) if text.is_empty() => Json::Null,

@@ -36,6 +36,26 @@ const OTHER_SUM: &str = r#""bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb
 const DATABASE: &str = r#"{ "hiveMetastore": {
     "type": "mysql", "host": "db.example.com", "userName": "hive", "password": "a-password", "databaseName": "hive"
 } }"#;
+/// Two secrets.
+const SECRET: &str = r#""arn:aws:secretsmanager:us-east-1:123456789012:secret:one-AbCdEf""#;
+const OTHER_SECRET: &str = r#""arn:aws:secretsmanager:us-east-1:123456789012:secret:other-AbCdEf""#;
+/// A name, a certificate and a login.
+const LOGIN: &str = r#"{ "presto": {
+    "dns": { "name": "trino.corp.example" },
+    "https": { "certificateSecretArn": "arn:aws:secretsmanager:us-east-1:123456789012:secret:tls-AbCdEf" },
+    "authentication": { "oidc": {
+        "issuer": "https://login.corp.example", "clientId": "trino",
+        "clientSecretArn": "arn:aws:secretsmanager:us-east-1:123456789012:secret:oidc-AbCdEf"
+    } }
+} }"#;
+/// The same with a file of rules.
+const RULES: &str = r#"{ "presto": {
+    "https": { "certificateSecretArn": "arn:aws:secretsmanager:us-east-1:123456789012:secret:tls-AbCdEf" },
+    "authentication": { "passwords": {
+        "dbt": { "passwordSecretArn": "arn:aws:secretsmanager:us-east-1:123456789012:secret:dbt-AbCdEf" }
+    } },
+    "accessControl": { "rules": "s3://analytics-data/rules.json" }
+} }"#;
 /// A template of the user's, which makes a topic of its parameters.
 pub const OWN_TEMPLATE: &str = r#"{ "stack": { "template": { "body": "Parameters: {VPC: {Type: String}, Subnet: {Type: String}, SecurityGroups: {Type: CommaDelimitedList}, WorkersCount: {Type: Number, Default: 1}, NodeCount: {Type: Number, Default: 1}, AlluxioS3RootMount: {Type: String}, EnableFips: {Type: String, Default: 'no'}, Password: {Type: String, NoEcho: true, Default: ''}}\nResources: {Topic: {Type: 'AWS::SNS::Topic', Properties: {DisplayName: !Sub '${VPC} ${WorkersCount} ${NodeCount} ${EnableFips} ${Password}'}}}" } } }"#;
 /// The same as the text of a field.
@@ -60,6 +80,7 @@ pub static ROWS: &[Row] = &[
     Row::new("network.vpcEndpoints", r#""none""#, r#""all""#),
     Row::new("network.routeTableIds", r#"["rtb-0a0a0a0a0a0a0a0a0"]"#, r#"["rtb-0b0b0b0b0b0b0b0b0"]"#)
         .with(r#"{"network": {"vpcEndpoints": "all"}}"#),
+    Row::new("network.trustedCertificatesSecretArn", SECRET, OTHER_SECRET),
     Row::new("ec2.workerCount", "3", "5"),
     Row::new("ec2.workerScaling", r#""external""#, r#""fixed""#),
     Row::new("ec2.autoScaling.minWorkers", "1", "2").with(r#"{"ec2": {"autoScaling": {"maxWorkers": 8}}}"#),
@@ -110,6 +131,36 @@ pub static ROWS: &[Row] = &[
         r#""arn:aws:secretsmanager:us-east-1:123456789012:secret:presto-tls-AbCdEf""#,
         r#""arn:aws:secretsmanager:us-east-1:123456789012:secret:presto-next-AbCdEf""#,
     ),
+    Row::new(
+        "presto.https.certificateArn",
+        r#""arn:aws:acm:us-east-1:123456789012:certificate/one""#,
+        r#""arn:aws:acm:us-east-1:123456789012:certificate/other""#,
+    ),
+    Row::new("presto.dns.name", r#""trino.corp.example""#, r#""sql.corp.example""#),
+    Row::new("presto.dns.hostedZoneId", r#""Z0123456789ABCDEFGHIJ""#, "null").with(LOGIN),
+    Row::new("presto.authentication.oidc.issuer", r#""https://one.example""#, r#""https://other.example/""#).with(LOGIN),
+    Row::new("presto.authentication.oidc.clientId", r#""one""#, r#""other""#).with(LOGIN),
+    Row::new("presto.authentication.oidc.clientSecretArn", SECRET, OTHER_SECRET).with(LOGIN),
+    Row::new("presto.authentication.oidc.principalField", r#""email""#, r#""upn""#).with(LOGIN),
+    Row::new("presto.authentication.oidc.scopes", r#"["openid"]"#, r#"["email", "openid"]"#).with(LOGIN),
+    Row::new("presto.authentication.oidc.useUserinfoEndpoint", "false", "true").with(LOGIN),
+    Row::new(
+        "presto.authentication.passwords",
+        r#"{"dbt": {"passwordSecretArn": "arn:aws:secretsmanager:us-east-1:123456789012:secret:one-AbCdEf"}}"#,
+        r#"{"a.b@c": {"passwordSecretArn": "arn:aws:secretsmanager:us-east-1:123456789012:secret:one-AbCdEf:key::"}}"#,
+    )
+    .with(LOGIN),
+    Row::new("presto.accessControl.groups", r#"{"analysts": ["ben", "ada"]}"#, r#"{"analysts": [], "b.i": ["o'neil"]}"#)
+        .with(LOGIN),
+    Row::new(
+        "presto.accessControl.grants",
+        r#"[{"user": "ada", "tables": "hive.sales.*", "allow": "read"}]"#,
+        r#"[{"user": "ben", "tables": "*.*.*", "allow": "write"}, {"user": "ada", "tables": "hive.*.*", "allow": "read"}]"#,
+    )
+    .with(LOGIN),
+    Row::new("presto.accessControl.rules", r#""s3://analytics-data/a.json""#, r#""s3://analytics-data/b.json""#).with(LOGIN),
+    Row::new("presto.accessControl.rulesSha256", SUM, OTHER_SUM).with(RULES),
+    Row::new("presto.internalTls", "true", "false").with(LOGIN),
     Row::new("presto.allowExternalAccessOnHttp", "true", "false")
         .with(r#"{"presto": {"externalAccessCidrs": ["203.0.113.0/24"]}}"#),
     Row::new("presto.externalAccessCidrs", r#"["203.0.113.0/24"]"#, r#"["198.51.100.0/24"]"#),
@@ -175,6 +226,7 @@ pub static ROWS: &[Row] = &[
          \"databaseName\": \"hive\"}}",
     ),
     Row::new("hiveMetastore.databaseName", r#""hive""#, r#""other""#).with(DATABASE),
+    Row::new("hiveMetastore.tls", r#""verify""#, r#""require""#).with(DATABASE),
     Row::new("hiveMetastore.mysqlDriverUri", r#""s3://analytics-data/a.jar""#, r#""s3://analytics-data/b.jar""#)
         .with(DATABASE),
     Row::new("hiveMetastore.mysqlDriverSha256", SUM, OTHER_SUM).with(
@@ -214,6 +266,7 @@ pub static ROWS: &[Row] = &[
         r#""arn:aws:sns:us-east-1:123456789012:alarms""#,
         r#""arn:aws:sns:us-east-1:123456789012:others""#,
     ),
+    Row::new("monitoring.queryLog.retentionDays", "365", "30"),
     Row::new("superset.enabled", "true", "false"),
     Row::new("superset.instanceType", r#""m5.xlarge""#, r#""m5.2xlarge""#).with(r#"{"superset": {"enabled": true}}"#),
     Row::new("superset.packageSha256", SUM, OTHER_SUM)

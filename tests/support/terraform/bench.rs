@@ -12,7 +12,7 @@ use starburst_provider::terraform::wire::ClientCapabilities;
 
 use super::client::{Client, Object, PlanAnswer, Told, errors};
 use super::core::{self, Action};
-use super::schema::Attribute;
+use super::schema::{Attribute, Shape};
 use super::value::{complete, join};
 use crate::support::model_world::{self, Started};
 use crate::support::pulumi::REGION;
@@ -222,6 +222,9 @@ impl TerraformBench {
             if attribute.required && value.is_null() {
                 let (is_error, summary) = (true, "Missing required argument".to_owned());
                 found.push(Told { is_error, summary, detail: format!("{path} is required."), path });
+            } else if matches!(attribute.shape, Shape::NestedMap(_)) {
+                let named = value.as_object().into_iter().flatten().map(|(_, one)| one).filter(|one| one.is_object());
+                found.extend(named.flat_map(|one| Self::missing(attribute.children(), one, &path)));
             } else if value.is_object() {
                 found.extend(Self::missing(attribute.children(), value, &path));
             }

@@ -77,6 +77,10 @@ pub fn complete(value: &Json, attributes: &[Attribute]) -> Result<Json> {
                 other => other.clone(),
             },
             Shape::Set(_) => sorted(&converted(value, &attribute.shape)),
+            Shape::Map(of) if matches!(**of, Shape::Set(_)) => match converted(value, &attribute.shape) {
+                Json::Object(sets) => sets.iter().map(|(name, set)| (name.clone(), sorted(set))).collect(),
+                other => other,
+            },
             shape => converted(value, shape),
         };
         Ok((attribute.name.clone(), value))

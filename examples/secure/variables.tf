@@ -1,0 +1,55 @@
+variable "vpc_id" {
+  type        = string
+  description = "The VPC of the cluster."
+}
+
+variable "subnet_id" {
+  type        = string
+  description = "The subnet of all nodes."
+}
+
+variable "security_group_ids" {
+  type        = set(string)
+  description = "One to four security groups of that VPC, on every node."
+}
+
+variable "s3_root_mount" {
+  type        = string
+  description = "The folder of the tables, as s3://bucket/dir."
+}
+
+variable "name" {
+  type        = string
+  description = "The DNS name of the cluster."
+}
+
+variable "hosted_zone_id" {
+  type        = string
+  description = "The hosted zone of that name."
+}
+
+variable "certificate_arn" {
+  type        = string
+  description = "A certificate of ACM for that name that can be exported."
+}
+
+variable "issuer" {
+  type        = string
+  description = "The issuer of the login server."
+}
+
+variable "client_secret_arn" {
+  type        = string
+  description = "The secret of the client trino at the login server."
+}
+
+variable "dbt_secret_arn" {
+  type        = string
+  description = "The secret with the password of the user dbt."
+}
+
+variable "stack_name" {
+  type        = string
+  description = "Name of the CloudFormation stack of the cluster."
+  default     = "analytics-secure"
+}

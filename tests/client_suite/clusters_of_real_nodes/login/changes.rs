@@ -1,0 +1,63 @@
+//! Changes that coordinators take while Trino runs: no node is replaced, and no query fails.
+
+use anyhow::{Context, Result, ensure};
+use serde_json::json;
+
+use super::clients::{PERSON, as_user};
+use super::grants::allows;
+use super::login_server::LoginServer;
+use super::secured::{Secured, URL, password};
+use crate::clusters_of_real_nodes::load;
+
+pub const ROTATED: &str = "canary, rotated";
+
+fn under_queries(secured: &mut Secured, change: impl FnOnce(&mut Secured) -> Result<()>) -> Result<()> {
+    let (nodes, login) = (secured.cluster.nodes(""), secured.curl("dbt", &password("dbt")));
+    let client = load::Client { url: URL, options: &login.each_ref().map(String::as_str), table: "bench.tiny.nation" };
+    let seen = client.during(|| change(secured))?;
+    secured.cluster.say(&format!("{seen:?}"));
+    ensure!(seen.failed.is_empty() && seen.refused == 0, "{seen:?}");
+    ensure!(secured.cluster.nodes("") == nodes, "a node was replaced");
+    Ok(())
+}
+
+/// All of it holds as soon as `pulumi up` has ended.
+pub fn of_program(secured: &mut Secured) -> Result<()> {
+    under_queries(secured, |secured| {
+        secured.new_certificate()?;
+        let secret = secured.secret("joiner", &password("joiner"))?;
+        let users = secured.presto["authentication"]["passwords"].as_object_mut().context("users")?;
+        users.remove("leaver");
+        users.insert("joiner".to_owned(), json!({ "passwordSecretArn": secret }));
+        let control = &mut secured.presto["accessControl"];
+        control["groups"]["analysts"] = json!([PERSON, "joiner"]);
+        let grant = json!({ "group": "analysts", "tables": "more.tiny.region", "allow": "read" });
+        control["grants"].as_array_mut().context("grants")?.push(grant);
+        secured.sections["catalogs"]["more"] = json!({ "tpch": {} });
+        let began = std::time::Instant::now();
+        let said = secured.up()?.success()?.text();
+        secured.cluster.say(&format!("pulumi up took {} s", began.elapsed().as_secs()));
+        ensure!(said.contains("the coordinators have the catalogs, and all answer"), "{said}");
+        ensure!(secured.serves_certificate()?, "clients get the old certificate");
+        ensure!(secured.ask("leaver", "SELECT 1").is_err(), "a removed user logs in");
+        ensure!(allows(secured, "joiner", "SELECT * FROM more.tiny.region")?, "the new grant does not hold");
+        ensure!(!allows(secured, "ben", "SELECT * FROM lake.sales.orders")?, "a former member keeps the group's grant");
+        Ok(())
+    })
+}
+
+pub fn of_secrets(secured: &mut Secured) -> Result<()> {
+    under_queries(secured, |secured| {
+        secured.rotate("client", ROTATED)?;
+        secured.rotate("joiner", ROTATED)?;
+        secured.renew()?;
+        secured.login_server = None;
+        ensure!(secured.ask("dbt", "SELECT 1").is_ok(), "passwords need the login server");
+        secured.login_server = Some(LoginServer::start(secured, ROTATED)?);
+        secured.until("the renewed certificate is served", || secured.serves_certificate())?;
+        secured.until("the new password works", || Ok(secured.ask_with("joiner", ROTATED, "SELECT 1").is_ok()))?;
+        ensure!(secured.ask("joiner", "SELECT 1").is_err(), "the old password still works");
+        ensure!(as_user(secured, PERSON, &["oidc"])? == json!([PERSON]));
+        Ok(())
+    })
+}

@@ -1,0 +1,47 @@
+//! The npm package `oidc-provider` as a login server on this side's address.
+
+use std::process::{Child, Command, Stdio};
+
+use anyhow::Result;
+use real_clients::{node, place};
+use starburst_tests::real::authority::LAST_YEAR;
+use starburst_tests::real::network::HERE;
+
+use super::secured::{Secured, URL};
+
+const PORT: u16 = 9443;
+
+pub fn issuer() -> String {
+    format!("https://{HERE}:{PORT}")
+}
+
+/// Dropping it ends the server.
+pub struct LoginServer(Child);
+
+impl LoginServer {
+    pub fn start(secured: &Secured, client_secret: &str) -> Result<Self> {
+        let folder = secured.folder.join("login-server");
+        if !folder.exists() {
+            std::fs::create_dir(&folder)?;
+            node::link_dependencies(&folder)?;
+        }
+        let issued = secured.authority.issue(&HERE.to_string(), LAST_YEAR)?;
+        std::fs::write(folder.join("certificate.pem"), issued.certificate)?;
+        std::fs::write(folder.join("key.pem"), issued.key)?;
+        std::fs::copy(place::pins().join("node/login_server.mjs"), folder.join("server.mjs"))?;
+        let mut command = Command::new(node::find("node")?);
+        command.args(["server.mjs", &issuer(), &format!("{URL}/oauth2/callback"), "certificate.pem", "key.pem"]);
+        command.current_dir(&folder).env("CLIENT_SECRET", client_secret);
+        let server = Self(command.stdout(Stdio::null()).stderr(std::fs::File::create(folder.join("log"))?).spawn()?);
+        secured.until("the login server listens", || Ok(std::net::TcpStream::connect((HERE, PORT)).is_ok()))?;
+        Ok(server)
+    }
+}
+
+impl Drop for LoginServer {
+    fn drop(&mut self) {
+        // It may have ended by itself.
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}

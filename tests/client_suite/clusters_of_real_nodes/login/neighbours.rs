@@ -1,0 +1,90 @@
+//! Superset logs in to Trino, and catalogs and the metastore verify the certificates of their databases.
+
+use anyhow::{Result, ensure};
+use real_clients::{browser, node_packages, place};
+use serde_json::{Value, json};
+use starburst_tests::real::authority::{Authority, LAST_YEAR};
+use starburst_tests::real::databases::{self, Database, Kind};
+use starburst_tests::real::network::HERE;
+
+use super::secured::Secured;
+use super::{Step, run};
+use crate::clusters_of_real_nodes::cache_mode::Mode;
+use crate::clusters_of_real_nodes::superset::{python_of_nodes, with_superset};
+
+/// A coordinator, a worker, the metastore, Superset, two databases and a browser.
+const MEMORY: u64 = 12;
+const PASSWORD: &str = "canary of a database";
+
+fn catalogs(secret: &str) -> Value {
+    let of =
+        |tls: &str| json!({ "host": HERE.to_string(), "userName": "trino", "passwordSecretArn": secret, "tls": tls });
+    let mut postgresql = of("verify");
+    postgresql["database"] = "crm".into();
+    json!({
+        "lake": { "memory": {} }, "bench": { "tpch": {} }, "crm": { "postgresql": postgresql },
+        "shop": { "mysql": of("verify") }, "unchecked": { "mysql": of("require") },
+    })
+}
+
+fn of_superset(secured: &mut Secured) -> Result<()> {
+    let (url, password) = (secured.output("supersetUrl")?, secured.output("supersetAdminPassword")?);
+    let (query, picture) =
+        ("SELECT count(*) AS orders FROM bench.tiny.orders", place::target().join("tmp/superset.png"));
+    browser::find()?.superset_query(&url, &password, query, "15000", &picture)
+}
+
+fn of_databases(secured: &mut Secured) -> Result<()> {
+    for catalog in ["hive", "crm", "unchecked"] {
+        secured.ask("dbt", &format!("SHOW SCHEMAS FROM {catalog}"))?;
+    }
+    ensure!(secured.ask("dbt", "SHOW SCHEMAS FROM shop").is_err(), "a certificate of an unknown authority is taken");
+    Ok(())
+}
+
+#[test]
+fn superset_logs_in_and_databases_are_verified() -> Result<()> {
+    let needs = || {
+        node_packages::superset()?;
+        browser::find()?;
+        [Kind::PostgreSql, Kind::MariaDb].into_iter().try_for_each(|kind| databases::find(kind).map(drop))?;
+        python_of_nodes()
+    };
+    let name = "login::neighbours::superset_logs_in_and_databases_are_verified";
+    crate::clusters_of_real_nodes::in_a_long_world_with(name, MEMORY, needs, |base| {
+        let mut secured = Secured::new(base, 476, 1, Mode::Cluster)?;
+        with_superset(&secured.cluster.world)?;
+        let start = |kind, authority: &Authority| {
+            Database::with_tls(kind, &databases::find(kind)?, &authority.issue(&HERE.to_string(), LAST_YEAR)?)
+        };
+        // Both take TLS alone. The nodes know only the authority of the first.
+        let (postgresql, mariadb) =
+            (start(Kind::PostgreSql, &secured.authority)?, start(Kind::MariaDb, &Authority::new()?)?);
+        postgresql.sql("", &format!("create user trino password '{PASSWORD}'"))?;
+        for database in ["crm", "hive"] {
+            postgresql.sql("", &format!("create database {database} owner trino"))?;
+        }
+        mariadb.sql(
+            "",
+            &format!("create user trino identified by '{PASSWORD}' require ssl; grant select on *.* to trino"),
+        )?;
+        let secret = secured.secret("database", PASSWORD)?;
+        secured.sections["catalogs"] = catalogs(&secret);
+        secured.sections["hiveMetastore"] = json!({
+            "type": "postgresql", "host": HERE.to_string(), "userName": "trino", "passwordSecretArn": secret,
+            "databaseName": "hive", "tls": "verify",
+        });
+        secured.sections["superset"] = json!({ "enabled": true, "instanceType": "t3.large" });
+        secured.sections["monitoring"] = Value::Null;
+        secured.presto["authentication"]["oidc"] = Value::Null;
+        let reads = |user: &str, tables: &str| json!({ "user": user, "tables": tables, "allow": "read" });
+        secured.presto["accessControl"] =
+            json!({ "grants": [reads("dbt", "*.*.*"), reads("superset", "bench.tiny.*")] });
+        let said = secured.up()?.success().map_err(|error| secured.cluster.with_logs(&error))?.text();
+        ensure!(said.contains("catalogs.shop: ") && !said.contains("catalogs.crm: "), "{said}");
+        secured.resolve_name()?;
+        let steps: [Step; 2] = [("databases", of_databases), ("Superset", of_superset)];
+        run(&mut secured, &steps)?;
+        secured.cluster.world.end().map(drop)
+    })
+}

@@ -1,0 +1,89 @@
+//! What a secured cluster records: the query log and metrics, and no password.
+
+use anyhow::{Context, Result, ensure};
+use serde_json::{Value, json};
+use starburst_tests::real::network::HERE;
+
+use super::clients::as_user;
+use super::secured::Secured;
+
+const QUERIES: usize = 1000;
+
+/// Returns the records of the query log.
+pub fn records(secured: &Secured, group: &str) -> Vec<Value> {
+    let streams = secured.cluster.world.in_region(|region| region.objects.clone());
+    let of_group = streams.into_iter().filter(|((_, name), _)| name.starts_with(&format!("{group}:")));
+    let events = of_group.flat_map(|(_, stream)| stream.properties.as_array().cloned().unwrap_or_default());
+    events.filter_map(|event| serde_json::from_str(event["message"].as_str()?).ok()).collect()
+}
+
+fn with_text(records: Vec<Value>, part: &str) -> Vec<Value> {
+    records.into_iter().filter(|record| record["text"].as_str().is_some_and(|text| text.contains(part))).collect()
+}
+
+pub fn of_queries(secured: &mut Secured) -> Result<()> {
+    let group = secured.output("queryLogGroupName")?;
+    let numbered = || {
+        with_text(records(secured, &group), "/* number ").into_iter().filter(|record| record["user"] == "axb").count()
+    };
+    as_user(secured, "axb", &["password", &QUERIES.to_string()])?;
+    secured.until("all queries are in the log", || Ok(numbered() >= QUERIES))?;
+    ensure!(numbered() == QUERIES, "{} records for {QUERIES} queries", numbered());
+
+    let last =
+        |part: &str| with_text(records(secured, &group), part).pop().with_context(|| format!("no record of {part}"));
+    let read = last("count(*) FROM bench.tiny.nation")?;
+    secured.cluster.say(&read.to_string());
+    let facts = |record: &Value| json!([record["user"], record["address"], record["tables"], record["result"]]);
+    ensure!(facts(&read) == json!(["dbt", HERE.to_string(), ["bench.tiny.nation"], "finished"]), "{read}");
+    ensure!(read["returnedBytes"].as_u64() > Some(0) && read["created"].as_str() < read["ended"].as_str(), "{read}");
+    ensure!(last("CREATE TABLE lake.\"hr\".\"pay\"")?["writtenTable"] == "lake.hr.pay");
+    let refused = last("DROP TABLE lake.sales.orders")?;
+    ensure!(refused["user"] == "ben" && refused["result"] == "refused", "{refused}");
+    Ok(())
+}
+
+pub fn of_metrics(secured: &mut Secured) -> Result<()> {
+    let has = |name: &str| {
+        Ok(secured
+            .cluster
+            .world
+            .in_region(|region| region.metrics.data.keys().any(|metric| metric.name.ends_with(name))))
+    };
+    secured.until("the certificate's days are published", || has("CertificateDaysLeft"))?;
+    secured.until("Trino's metrics are published", || has("QueryManager_RunningQueries"))
+}
+
+pub fn show_no_password(secured: &mut Secured) -> Result<()> {
+    let world = &secured.cluster.world;
+    let mut shown = secured.cluster.project.run(&["stack", "export", "--show-secrets"])?.success()?.stdout;
+    let calls = world.model.calls().into_iter().filter(|call| call.service != "secretsmanager");
+    shown.extend(calls.map(|call| call.params.to_string()));
+    shown.extend(
+        world
+            .in_region(|region| region.objects.clone())
+            .into_iter()
+            .filter_map(|((kind, _), object)| kind.starts_with("AWS::Logs::").then(|| object.properties.to_string())),
+    );
+    for node in secured.cluster.nodes("coordinator") {
+        let readable = "ps -eo args; cat /opt/starburst/node.* /var/log/starburst/*.log /run/starburst/* /var/lib/starburst/access";
+        shown += &world.on(&node, "bash", &["-c", &format!("{readable}; true")])?;
+    }
+    for secret in ["canary", ":20000:", "PRIVATE KEY-----\nM"] {
+        let line = shown.lines().find(|line| line.contains(secret)).unwrap_or_default();
+        ensure!(!shown.contains(secret), "{secret} is shown: {}", line.chars().take(300).collect::<String>());
+    }
+    Ok(())
+}
+
+/// Destroys the cluster right after a query.
+pub fn outlive_the_stack(secured: &Secured) -> Result<()> {
+    let group = secured.output("queryLogGroupName")?;
+    secured.ask("dbt", "SELECT 'the last one'")?;
+    secured.cluster.act(real_clients::pulumi::DESTROY)?;
+    let key = ("AWS::Logs::LogGroup".to_owned(), group.clone());
+    ensure!(secured.cluster.world.in_region(|region| region.objects.contains_key(&key)), "the log went with the stack");
+    ensure!(with_text(records(secured, &group), "the last one").len() == 1, "the last query is not in the log");
+    ensure!(secured.address().is_err(), "the DNS record stays");
+    Ok(())
+}

@@ -1,0 +1,247 @@
+//! The program of a secured cluster, its secrets, and a client that logs in.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::{Context, Result, anyhow};
+use fake_aws::services::acm::Certificate;
+use fake_aws::{ACCOUNT, seed};
+use real_clients::Run;
+use real_clients::pulumi::UP;
+use serde_json::{Value, json};
+use starburst_tests::real::authority::{Authority, Issued, LAST_YEAR};
+use starburst_tests::real::cluster::{Cluster, Wanted};
+use starburst_tests::real::query::query_as;
+use starburst_tests::real::world::{Options, REGION};
+use starburst_tests::real::{RealWorld, Wait, network};
+
+use super::login_server::{self, LoginServer};
+use crate::clusters_of_real_nodes::cache_mode::Mode;
+use crate::clusters_of_real_nodes::catalogs::of_release;
+
+pub const NAME: &str = "trino.corp.example";
+pub const URL: &str = "https://trino.corp.example:8443";
+/// What URLs, forms and property files read as something else.
+pub const CLIENT_SECRET: &str = "canary client+secret&%=:\\";
+/// A name with what patterns, SQL and JSON read as something else.
+pub const ODD: &str = "o'neil+\"x\"@corp.example";
+/// The users with passwords. `a.b` as a pattern would match `axb`.
+pub const USERS: [&str; 6] = ["dbt", "ben", ODD, "a.b", "axb", "leaver"];
+const LIMIT: Duration = Duration::from_secs(120);
+
+/// Where the certificate is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Source {
+    Secret,
+    Acm,
+}
+
+pub struct Secured {
+    pub cluster: Cluster,
+    pub folder: PathBuf,
+    pub authority: Authority,
+    pub source: Source,
+    /// The last good certificate.
+    pub certificate: Issued,
+    /// Inputs of `presto`, and whole sections.
+    pub presto: Value,
+    pub sections: Value,
+    pub login_server: Option<LoginServer>,
+    /// What the first preview said.
+    pub preview: String,
+    usual: String,
+    versions: u32,
+}
+
+/// Returns the first password of a user.
+pub fn password(user: &str) -> String {
+    format!("canary: \"{user}\" $HOME \\")
+}
+
+impl Secured {
+    /// Returns a cluster that is not made yet.
+    pub fn new(base: &Path, release: u32, coordinators: u32, mode: Mode) -> Result<Self> {
+        Self::in_world(RealWorld::start(base, &Options::default())?, base, release, coordinators, mode)
+    }
+
+    /// Returns one for what is measured.
+    pub fn with_usual_java(base: &Path, release: u32, mode: Mode) -> Result<Self> {
+        Self::in_world(
+            RealWorld::start(base, &Options { usual_java: true, ..Options::default() })?,
+            base,
+            release,
+            1,
+            mode,
+        )
+    }
+
+    fn in_world(world: RealWorld, base: &Path, release: u32, coordinators: u32, mode: Mode) -> Result<Self> {
+        let wanted = Wanted { coordinators, workers: 1, metastore: "none" };
+        let usual = mode.program(&of_release(base, wanted, release)?)?;
+        let (cluster, authority) = (Cluster::of(world, wanted, usual.clone())?, Authority::new()?);
+        std::fs::write(base.join("authority.pem"), &authority.pem)?;
+        let mut secured = Self {
+            certificate: authority.issue(NAME, LAST_YEAR)?,
+            cluster,
+            folder: base.to_path_buf(),
+            authority,
+            source: Source::Secret,
+            presto: json!({}),
+            sections: json!({}),
+            login_server: None,
+            preview: String::new(),
+            usual,
+            versions: 0,
+        };
+        secured.add_inputs()?;
+        secured.new_certificate()?;
+        Ok(secured)
+    }
+
+    fn add_inputs(&mut self) -> Result<()> {
+        let mut passwords = json!({});
+        for (number, user) in USERS.into_iter().enumerate() {
+            let text = if number % 2 == 0 { password(user) } else { json!({ "password": password(user) }).to_string() };
+            passwords[user] = json!({ "passwordSecretArn": self.secret(&format!("user-{number}"), &text)? });
+        }
+        let client_secret = self.secret("client", CLIENT_SECRET)?;
+        let oidc = json!({
+            "issuer": login_server::issuer(), "clientId": "trino", "clientSecretArn": client_secret, "principalField": "email",
+        });
+        self.presto = json!({
+            "dns": { "name": NAME, "hostedZoneId": seed::HOSTED_ZONE },
+            "authentication": { "oidc": oidc, "passwords": passwords },
+            "accessControl": super::grants::inputs(),
+        });
+        let alarms = format!("arn:aws:sns:{REGION}:{ACCOUNT}:alarms");
+        self.sections = json!({
+            "network": {
+                "vpcId": seed::VPC, "subnetId": seed::PUBLIC_SUBNET, "securityGroupIds": [seed::SECURITY_GROUP],
+                "trustedCertificatesSecretArn": self.secret("authority", &self.authority.pem)?,
+            },
+            "catalogs": { "lake": { "memory": {} }, "bench": { "tpch": {} } },
+            "monitoring": { "queryLog": { "retentionDays": 365 }, "cloudWatchMetrics": true, "alarmTopicArn": alarms },
+        });
+        Ok(())
+    }
+
+    /// Makes a secret and returns its ARN.
+    pub fn secret(&self, name: &str, text: &str) -> Result<String> {
+        let made = self.call("CreateSecret", json!({ "Name": name, "SecretString": text }))?;
+        Ok(made["ARN"].as_str().context("an ARN")?.to_owned())
+    }
+
+    /// Gives a secret another text, as its owner would.
+    pub fn rotate(&self, id: &str, text: &str) -> Result<()> {
+        self.call("PutSecretValue", json!({ "SecretId": id, "SecretString": text })).map(drop)
+    }
+
+    fn call(&self, action: &str, request: Value) -> Result<Value> {
+        self.cluster.world.model.call("secretsmanager", action, request).map_err(|error| anyhow!("{action}: {error}"))
+    }
+
+    /// Names a good certificate under another ARN in the program.
+    pub fn new_certificate(&mut self) -> Result<()> {
+        let name = format!("certificate-{}", self.versions);
+        self.presto["https"] = match self.source {
+            Source::Secret => json!({ "certificateSecretArn": self.secret(&name, "not yet")? }),
+            Source::Acm => json!({ "certificateArn": format!("arn:aws:acm:{REGION}:{ACCOUNT}:certificate/{name}") }),
+        };
+        self.renew()
+    }
+
+    /// Puts another good certificate under the same ARN.
+    pub fn renew(&mut self) -> Result<()> {
+        self.certificate = self.authority.issue(NAME, LAST_YEAR)?;
+        self.put_certificate(self.certificate.clone())
+    }
+
+    pub fn put_certificate(&mut self, Issued { certificate, key }: Issued) -> Result<()> {
+        self.versions += 1;
+        let arn =
+            self.presto["https"].as_object().and_then(|https| https.values().next()?.as_str()).context("an ARN")?;
+        let chain = self.authority.pem.clone();
+        if self.source == Source::Secret {
+            return self.rotate(arn, &format!("{certificate}{chain}{key}"));
+        }
+        let issued = Certificate { serial: self.versions, certificate, chain, key, is_exportable: true };
+        self.cluster.world.in_region(|region| region.certificates.insert(arn.to_owned(), issued));
+        Ok(())
+    }
+
+    /// Writes the program.
+    pub fn write(&self) -> Result<()> {
+        let lines = |inputs: &Value, indent: &str| -> String {
+            let written = inputs.as_object().into_iter().flatten().filter(|(_, value)| !value.is_null());
+            written.map(|(name, value)| format!("{indent}{name}: {value}\n")).collect()
+        };
+        let is_replaced = |line: &str| {
+            line.strip_prefix("      ")
+                .and_then(|line| line.split_once(':'))
+                .is_some_and(|(name, _)| !self.sections[name].is_null())
+        };
+        let kept: String = self.usual.split_inclusive('\n').filter(|line| !is_replaced(line)).collect();
+        let presto = format!("{}      presto:\n{}", lines(&self.sections, "      "), lines(&self.presto, "        "));
+        let file = self.cluster.project.folder().join("Pulumi.yaml");
+        let before = std::fs::read_to_string(&file)?;
+        let plugins = &before[before.find("\nplugins:").context("the project names its plugin")?..];
+        let outputs = ["queryLogGroupName", "supersetUrl", "supersetAdminPassword", "stackName"];
+        let outputs: String = outputs.map(|name| format!("  {name}: ${{analytics.{name}}}\n")).concat();
+        Ok(std::fs::write(file, kept.replacen("      presto:\n", &presto, 1) + &outputs + plugins)?)
+    }
+
+    /// Runs `pulumi up` with the inputs as they are now. It may fail.
+    pub fn up(&self) -> Result<Run> {
+        self.write()?;
+        self.cluster.project.stream(UP, &mut |_| {})
+    }
+
+    pub fn output(&self, name: &str) -> Result<String> {
+        Ok(self.cluster.project.run(&["stack", "output", name, "--show-secrets"])?.success()?.stdout.trim().to_owned())
+    }
+
+    /// Returns the address in the stack's DNS record.
+    pub fn address(&self) -> Result<String> {
+        let key = (format!("{NAME}."), "A".to_owned());
+        let found = self.cluster.world.model.with(|state| state.zones[seed::HOSTED_ZONE].records.get(&key).cloned());
+        found.and_then(|mut values| values.pop()).context("the zone has no record for the name")
+    }
+
+    /// Lets the programs of this world find the name as Route 53 has it.
+    pub fn resolve_name(&self) -> Result<()> {
+        let hosts = self.folder.join("hosts");
+        std::fs::write(&hosts, format!("127.0.0.1 localhost\n{} {NAME}\n", self.address()?))?;
+        network::run("mount", &["--bind", &hosts.display().to_string(), "/etc/hosts"])
+    }
+
+    /// Returns the options with which `curl` verifies the certificate and logs in.
+    pub fn curl(&self, user: &str, password: &str) -> [String; 4] {
+        let authority = self.folder.join("authority.pem").display().to_string();
+        ["--cacert".to_owned(), authority, "-u".to_owned(), format!("{user}:{password}")]
+    }
+
+    pub fn ask(&self, user: &str, sql: &str) -> Result<Vec<Value>> {
+        self.ask_with(user, &password(user), sql)
+    }
+
+    pub fn ask_with(&self, user: &str, password: &str, sql: &str) -> Result<Vec<Value>> {
+        query_as(&self.curl(user, password).each_ref().map(String::as_str), URL, sql, LIMIT)
+    }
+
+    /// Returns whether clients get the last good certificate.
+    pub fn serves_certificate(&self) -> Result<bool> {
+        let mut openssl = std::process::Command::new("openssl");
+        openssl.args(["s_client", "-connect", &format!("{NAME}:8443")]).stdin(std::process::Stdio::null());
+        Ok(String::from_utf8_lossy(&openssl.output()?.stdout).contains(self.certificate.certificate.trim()))
+    }
+
+    /// Waits until something holds, and says how long that took.
+    pub fn until(&self, what: &str, holds: impl Fn() -> Result<bool>) -> Result<()> {
+        let (mut wait, began) = (Wait::new(&self.cluster.world), std::time::Instant::now());
+        while !holds()? {
+            wait.pause(&format!("it never holds that {what}"))?;
+        }
+        self.cluster.say(&format!("{what} after {} s", began.elapsed().as_secs()));
+        Ok(())
+    }
+}

@@ -1,0 +1,127 @@
+//! Mistakes in the inputs of login and TLS. A preview tells them together, before anything changes.
+
+use anyhow::{Result, anyhow, bail};
+use fake_aws::seed;
+use serde_json::{Value as Json, json};
+use starburst_tests::support::terraform::core::Action;
+use starburst_tests::support::with;
+
+use super::{secret, secured};
+use crate::parity::both::{Both, Outcome};
+use crate::preview_warnings::{says, with_folder};
+
+#[tokio::test]
+async fn mistakes_of_the_program_are_told_at_once() -> Result<()> {
+    let mut program = secured();
+    let presto = &mut program["presto"];
+    presto["https"] = Json::Null;
+    presto["authentication"]["oidc"]["clientId"] = Json::Null;
+    presto["authentication"]["passwords"]["starburst-node"] = json!({ "passwordSecretArn": secret("node") });
+    presto["accessControl"]["rules"] = json!("s3://analytics-data/rules.json");
+    presto["accessControl"]["grants"] = json!([
+        { "group": "analyst", "tables": "lake.sales.*", "allow": "read" },
+        { "user": "dbt", "tables": "lakes.*.*", "allow": "write" },
+        { "user": "dbt", "tables": "lake.sales", "allow": "write" },
+        { "tables": "lake.*.*", "allow": "read" },
+    ]);
+    let mut both = Both::instant().await?;
+    says(&both.previewed(&program).await?, &["write `analysts`", "write `lake`", "needs a certificate"])?;
+    let Outcome::Refused(found) = both.apply(&program).await? else { bail!("it passes") };
+    let mut places: Vec<&str> = found.iter().map(|(_, place)| place.trim_start_matches("presto.")).collect();
+    places.sort_unstable();
+    let expected = [
+        "accessControl.grants[0].group",
+        "accessControl.grants[1].tables",
+        "accessControl.grants[2].tables",
+        "accessControl.grants[3]",
+        "accessControl.rules",
+        "authentication.oidc.clientId",
+        "authentication.passwords[\"starburst-node\"]",
+        "https.certificateSecretArn",
+    ];
+    assert_eq!(places, expected);
+    assert_eq!(both.changes(), Vec::<String>::new());
+    Ok(())
+}
+
+/// An empty list would otherwise be an absent one, which allows everything.
+#[tokio::test]
+async fn the_last_grant_or_user_is_not_removed_by_accident() -> Result<()> {
+    for (place, empty) in [("/presto/accessControl/grants", json!([])), ("/presto/authentication/passwords", json!({}))]
+    {
+        let outcome = Both::instant().await?.apply(&with(secured(), place, empty)).await?;
+        assert!(matches!(outcome, Outcome::Refused(_)), "{place}: {outcome:?}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_folder_that_sets_the_same_is_refused() -> Result<()> {
+    let (_folder, by_folder) = with_folder(&[
+        ("config.properties", "http-server.authentication.type=PASSWORD\n"),
+        ("access-control.properties", "access-control.name=read-only\n"),
+    ])?;
+    let mut program = with(secured(), "/stack", by_folder["stack"].clone());
+    program["presto"]["coordinatorConfiguration"] = by_folder["presto"]["coordinatorConfiguration"].clone();
+    let mut both = Both::instant().await?;
+    says(&both.previewed(&program).await?, &["`http-server.authentication.type`", "`etc/access-control.properties`"])?;
+    assert_eq!(both.apply(&program).await?, Outcome::failed("SB1183"));
+    Ok(())
+}
+
+#[tokio::test]
+async fn tls_between_nodes_needs_a_release_that_has_it() -> Result<()> {
+    for (release, outcome) in [(477, Outcome::failed("SB1185")), (479, Outcome::Done(Action::Create))] {
+        let program = with(with(secured(), "/presto/internalTls", json!(true)), "/presto/version", json!(release));
+        assert_eq!(Both::instant().await?.apply(&program).await?, outcome);
+    }
+    let presto = with(secured(), "/presto/packageUri", json!("s3://analytics-data/presto-server-0.287.tar.gz"));
+    says(&Both::instant().await?.previewed(&presto).await?, &["SB1185", "names another engine"])
+}
+
+#[tokio::test]
+async fn an_isolated_subnet_is_told_what_it_cannot_reach() -> Result<()> {
+    let mut program = with(secured(), "/network/subnetId", json!(seed::ISOLATED_SUBNET));
+    program["packages"] = json!({ "mirrorUri": "s3://analytics-data/packages" });
+    program["ec2"] =
+        json!({ "workerCount": 1, "workerInstanceType": "r5.4xlarge", "coordinatorInstanceType": "r5.4xlarge" });
+    let mut both = Both::instant().await?;
+    says(&both.previewed(&program).await?, &["SB1186", "coordinators must reach login.corp.example"])?;
+    let public = with(program.clone(), "/presto/authentication/oidc/issuer", json!("https://203.0.113.7"));
+    assert_eq!(both.apply(&public).await?, Outcome::failed("SB1186"));
+    let of_acm = json!({ "certificateArn": "arn:aws:acm:us-east-1:123456789012:certificate/1" });
+    says(&both.previewed(&with(program.clone(), "/presto/https", of_acm)).await?, &["no endpoint for acm"])?;
+    assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
+    Ok(())
+}
+
+#[tokio::test]
+async fn ways_around_the_login_and_a_superset_without_tables_are_warned_of() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let all_ports =
+        json!([{ "IpProtocol": "tcp", "FromPort": 0, "ToPort": 65535, "IpRanges": [{ "CidrIp": "10.0.0.0/8" }] }]);
+    let request = json!({ "GroupId": seed::SECURITY_GROUP, "IpPermissions": all_ports });
+    both.terraform.model.call("ec2", "AuthorizeSecurityGroupIngress", request).map_err(|error| anyhow!("{error}"))?;
+    let mut program = with(secured(), "/superset", json!({ "enabled": true }));
+    program["alluxio"]["externalAccessCidrs"] = json!(["203.0.113.0/24"]);
+    let said = both.previewed(&program).await?;
+    says(&said, &["lets 10.0.0.0/8 reach Alluxio", "names of all cached files", "SB1189", "Superset will see no table"])
+}
+
+#[tokio::test]
+async fn a_file_of_rules_is_read_at_the_preview() -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    let file = folder.path().join("rules.json");
+    let mut program = with(secured(), "/presto/accessControl", json!({ "rules": file }));
+    program["stack"]["assetBucket"] = json!(seed::BUCKET);
+    let too_large = format!("{{\"tables\": [{}{{}}]}}", "{},".repeat(1 << 19));
+    let wrong =
+        [("{\"table\": []}", "write `tables`"), ("tables:", "no JSON object"), (&too_large, "may have 1048576")];
+    for (text, words) in wrong {
+        std::fs::write(&file, text)?;
+        says(&Both::instant().await?.previewed(&program).await?, &["SB1188", words])?;
+    }
+    std::fs::write(&file, "\u{feff}{\"tables\": [{\"privileges\": [\"SELECT\"]}]}")?;
+    assert_eq!(Both::instant().await?.apply(&program).await?, Outcome::Done(Action::Create));
+    Ok(())
+}
