@@ -1136,7 +1136,7 @@ Mappings:
           python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-          echo 'ac18f121ebb158278521da1d077c42d0a9a327f151099092bd256d6dc8423f96  node.sh' | sha256sum -c --status && exec bash node.sh boot
+          echo '6278be92ef92d7f412de393e3b6cc8130e3cffe7ad45057a1aea40ae773c8675  node.sh' | sha256sum -c --status && exec bash node.sh boot
         }
         for _ in {1..60}; do
           start PackedNodeScript4{A..C}
@@ -3796,6 +3796,10 @@ Resources:
                 database = database or Database(database_name="Presto")
                 database.set_sqlalchemy_uri(connection)
                 database.password = trino_password or None
+                extra = json.loads(database.extra or "{}")
+                arguments = extra.setdefault("engine_params", {}).setdefault("connect_args", {})
+                arguments["http_scheme"] = "https" if trino_password else "http"
+                database.extra = json.dumps(extra)
                 db.session.add(database)
             db.session.commit()
         END_OF_FILE

@@ -124,7 +124,7 @@ pub static OUTPUTS: &[Output] = &[
         exposure: Exposure::Plain,
         stack_outputs: &["PrestoAddress"],
         always: false,
-        reach: Reach::Replacement,
+        reach: Reach::Fields(&["stack.templateVersion"]),
         doc: "Private IP address of the active coordinator, such as for a DNS record. It stays as long as the cluster exists. \
               Absent before version 4 of the bundled template.",
     },

@@ -22,7 +22,8 @@ const FILLED_IN: [(&str, &str); 3] =
     [("ec2.imageId", "WorkerImageId"), ("ec2.imageRefresh", "ImageId"), ("ec2.imageRefresh", "WorkerImageId")];
 
 /// Fields whose effect follows from the value too: `diff` knows it.
-const BY_VALUE: [&str; 3] = ["hiveMetastore.host", "hiveMetastore.port", "presto.https.port"];
+const BY_VALUE: [&str; 4] =
+    ["hiveMetastore.host", "hiveMetastore.port", "presto.https.port", "presto.authentication.oidc.issuer"];
 
 fn template() -> Value {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("generated/joint-template.json");

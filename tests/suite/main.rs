@@ -16,6 +16,7 @@ mod lifecycle;
 mod newer_record;
 mod ownership;
 mod parity;
+mod parsers;
 mod permissions;
 mod polling;
 mod preview_warnings;

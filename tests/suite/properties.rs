@@ -50,6 +50,7 @@ async fn share(first: usize) -> Result<()> {
         let tree = programs.new_tree(&mut runner).map_err(|why| anyhow::anyhow!("{why}"))?;
         // Every account and region is empty again but for its seed.
         bench.model.with(|state| state.places.clear());
+        bench.model.with(|state| state.zones = fake_aws::seed::zones());
         bench.model.clear_calls();
         one(&bench, &tree.current()).await.with_context(|| format!("program {number}: {:?}", tree.current()))?;
     }

@@ -58,12 +58,12 @@ pub fn otherwise(program: &Json, choice: usize) -> Json {
     })
 }
 
-fn checked(inputs: &Value, prior: Option<&Inputs>) -> Inputs {
+pub fn checked(inputs: &Value, prior: Option<&Inputs>) -> Inputs {
     let naming = StackNaming::Propose("joint".to_owned());
     check(&CheckRequest { requester: &Requester::new(Client::Terraform, "urn"), inputs, prior, naming: &naming }).inputs
 }
 
-fn program(field: &Field, value: &Json) -> Value {
+pub fn program(field: &Field, value: &Json) -> Value {
     Value::from(&set(&json!({ "stack": { "name": "joint" } }), field.path, value))
 }
 

@@ -154,8 +154,8 @@ pub static ROWS: &[Row] = &[
         .with(LOGIN),
     Row::new(
         "presto.accessControl.grants",
-        r#"[{"user": "ada", "tables": "hive.sales.*", "allow": "read"}]"#,
-        r#"[{"user": "ben", "tables": "*.*.*", "allow": "write"}, {"user": "ada", "tables": "hive.*.*", "allow": "read"}]"#,
+        r#"[{"user": "ada", "tables": "*.sales.*", "allow": "read"}]"#,
+        r#"[{"user": "ben", "tables": "*.*.*", "allow": "write"}, {"user": "ada", "tables": "system.*.*", "allow": "read"}]"#,
     )
     .with(LOGIN),
     Row::new("presto.accessControl.rules", r#""s3://analytics-data/a.json""#, r#""s3://analytics-data/b.json""#).with(LOGIN),

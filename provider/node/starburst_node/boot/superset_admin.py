@@ -28,5 +28,9 @@ with create_app().app_context():
         database = database or Database(database_name="Presto")
         database.set_sqlalchemy_uri(connection)
         database.password = trino_password or None
+        extra = json.loads(database.extra or "{}")
+        arguments = extra.setdefault("engine_params", {}).setdefault("connect_args", {})
+        arguments["http_scheme"] = "https" if trino_password else "http"
+        database.extra = json.dumps(extra)
         db.session.add(database)
     db.session.commit()
