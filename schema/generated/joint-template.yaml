@@ -721,7 +721,7 @@ Parameters:
       TLS to the database. `verify` demands it and checks the certificate and the host name; see
       `TrustedCertificates`. `require` demands it and checks nothing. `off` uses none. By default: TLS without checks,
       if the server offers it.
-    AllowedValues: ["verify","require","off"]
+    AllowedValues: ["","verify","require","off"]
     Default: ""
     Type: "String"
   MySqlDownloadUrl:

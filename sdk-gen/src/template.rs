@@ -381,6 +381,7 @@ fn allowed_values(field: &Field, parameter: Parameter) -> Option<Value> {
         (ParameterEncoding::Literal(literals), _) => literals.iter().map(|(_, literal)| *literal).collect(),
         (ParameterEncoding::YesNo, _) if field.default.is_none() => return None,
         (ParameterEncoding::YesNo, _) => vec!["yes", "no"],
+        (_, Kind::Choice(choices)) if field.default.is_none() && !field.required => [&[""], choices].concat(),
         (_, Kind::Choice(choices)) => choices.to_vec(),
         _ => return None,
     };

@@ -57,14 +57,14 @@ pub const PARTS: [Part; 10] = [
         title: "Access",
         purpose: "who may come in; node to node",
         input: None,
-        at: (28, 372, 220, 180),
+        at: (28, 278, 220, 166),
         resources: &["*Access", "SecurityGroup", "NodeToNode"],
     },
     Part {
         title: "Name and login",
         purpose: "and the query log",
         input: None,
-        at: (28, 566, 250, 290),
+        at: (28, 678, 250, 280),
         resources: &["DnsRecord", "AccessList", "SupersetLogin", "QueryLog", "CertificateExpires"],
     },
     Part {

@@ -18,7 +18,7 @@ use self::references::between;
 use self::svg::{Anchor, Canvas, Style};
 
 const WIDTH: u32 = 1268;
-const HEIGHT: u32 = 874;
+const HEIGHT: u32 = 976;
 /// The bucket, which is the user's and no resource of the stack.
 const BUCKET: (u32, u32, u32, u32) = (1010, 120, 230, 104);
 
@@ -221,7 +221,7 @@ fn lower(title: &str) -> String {
 fn clients(canvas: &mut Canvas, template: &Value) -> Result<()> {
     let rules = template.pointer("/Resources/SecurityGroup/Properties/SecurityGroupIngress/Fn::If/1");
     let rules = rules.and_then(Value::as_array).context("the security group has rules")?;
-    let at = (28, 570, 220, 166);
+    let at = (28, 498, 220, 166);
     canvas.part(at, "Clients", "of networks in the prefix list", false)?;
     let mut lines = Vec::new();
     for rule in rules.iter().map(|rule| rule.pointer("/Fn::If/1").unwrap_or(rule)) {

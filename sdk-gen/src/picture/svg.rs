@@ -46,6 +46,7 @@ text { font-family: system-ui, 'DejaVu Sans', sans-serif; fill: #1f2937; }
 /// The picture while it is made.
 pub struct Canvas {
     document: Document,
+    parts: Vec<Place>,
 }
 
 impl Canvas {
@@ -58,7 +59,7 @@ impl Canvas {
             .add(Title::new(title))
             .add(Description::new().add(::svg::node::Text::new(words)));
         let page = Rectangle::new().set("width", width).set("height", height).set("class", "page");
-        Self { document: document.add(Sheet::new(SHEET)).add(tips).add(page) }
+        Self { document: document.add(Sheet::new(SHEET)).add(tips).add(page), parts: Vec::new() }
     }
 
     fn add(&mut self, node: impl Node) {
@@ -82,9 +83,14 @@ impl Canvas {
     /// Draws a box with its name and a line below it.
     ///
     /// # Errors
-    /// A text that is wider than the box.
+    /// A text that is wider than the box, or a box that covers another one.
     pub fn part(&mut self, at: Place, title: &str, below: &str, optional: bool) -> Result<()> {
         let (x, y, width, height) = at;
+        let covers = |other: &Place| {
+            x < other.0 + other.2 && other.0 < x + width && y < other.1 + other.3 && other.1 < y + height
+        };
+        ensure!(!self.parts.iter().any(covers), "the box {title:?} covers another one");
+        self.parts.push(at);
         let class = if optional { "part optional" } else { "part" };
         let rectangle = Rectangle::new().set("x", x).set("y", y).set("width", width).set("height", height);
         self.add(rectangle.set("rx", 8).set("class", class));
