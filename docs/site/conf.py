@@ -29,6 +29,7 @@ Environments <environments>
 :caption: Operate
 
 Security <security>
+Secrets and roles <secrets>
 Data <data>
 The cache <cache>
 Monitoring <monitoring>
