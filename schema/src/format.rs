@@ -134,7 +134,9 @@ impl Format {
             Self::Region => "an AWS region such as `eu-central-1`",
             Self::AccountId => "an account id of 12 digits",
             Self::Json => "a JSON document",
-            Self::Issuer => "a URL such as `https://login.corp.example`, without `/.well-known` and without a query",
+            Self::Issuer => {
+                "an HTTPS URL such as `https://login.corp.example`, without `/.well-known` and without a query"
+            }
             Self::Scope => "a scope such as `openid`: at most 100 characters, without blanks, commas and quotes",
             Self::UserName => "a name of at most 255 characters, without commas and without `{{`",
             Self::LoginName => "a name of at most 255 characters, without commas, colons and `{{`",

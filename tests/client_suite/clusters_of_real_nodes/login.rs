@@ -52,6 +52,7 @@ fn on(name: &str, release: u32, prepare: impl FnOnce(&mut Secured) -> Result<()>
     };
     super::in_a_long_world_with(&format!("login::{name}"), MEMORY, needs, |base| {
         let mut secured = Secured::new(base, release, 2, Mode::Embedded)?;
+        secured.measure_load();
         prepare(&mut secured)?;
         secured.write()?;
         secured.preview = secured.cluster.command(PREVIEW, &mut |_| {})?.text();

@@ -125,6 +125,12 @@ impl Secured {
         Ok(())
     }
 
+    /// Lets the coordinator measure how many workers are missing. None comes.
+    pub fn measure_load(&mut self) {
+        let scaling = "      ec2:\n        autoScaling: { minWorkers: 1, maxWorkers: 1 }\n";
+        self.usual = self.usual.replacen("      ec2:\n", scaling, 1);
+    }
+
     /// Makes a secret and returns its ARN.
     pub fn secret(&self, name: &str, text: &str) -> Result<String> {
         let made = self.call("CreateSecret", json!({ "Name": name, "SecretString": text }))?;
