@@ -17,6 +17,8 @@ use super::text::printable;
 const DOCUMENT: &str = "AWS-StartPortForwardingSessionToRemoteHost";
 /// How long the session may take to say goodbye to AWS.
 const GOODBYE: Duration = Duration::from_secs(3);
+#[cfg(unix)]
+const BETWEEN_LOOKS: Duration = Duration::from_millis(50);
 
 /// A running `aws ssm start-session`.
 pub struct Tunnel {
@@ -80,6 +82,13 @@ impl Tunnel {
         if tokio::time::timeout(GOODBYE, self.aws.wait()).await.is_err() {
             let _ = kill_process_group(group, Signal::KILL);
         }
+        // The plugin holds the port, and can end after the command line.
+        let closed = async {
+            while tokio::net::TcpStream::connect((Ipv4Addr::LOCALHOST, self.port)).await.is_ok() {
+                tokio::time::sleep(BETWEEN_LOOKS).await;
+            }
+        };
+        let _ = tokio::time::timeout(GOODBYE, closed).await;
     }
 
     /// Ends the command line and its plugin.
