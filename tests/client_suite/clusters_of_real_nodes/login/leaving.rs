@@ -15,13 +15,6 @@ const LONG: &str = "SELECT count(*) FROM bench.sf100000.lineitem WHERE comment L
 const RUNNING: &str =
     "SELECT query_id FROM system.runtime.queries WHERE state = 'RUNNING' AND query LIKE 'SELECT count%sf100000%'";
 
-fn misses_workers(secured: &Secured) -> bool {
-    secured.cluster.world.in_region(|region| {
-        let mut missing = region.metrics.data.iter().filter(|(metric, _)| metric.name == "MissingWorkers");
-        missing.any(|(_, data)| data.last().is_some_and(|last| last.value > 0.0))
-    })
-}
-
 pub fn drain_and_fail_over(secured: &mut Secured) -> Result<()> {
     let (world, address) = (&secured.cluster.world, secured.address()?);
     let active = world.holder(&address);
@@ -34,7 +27,10 @@ pub fn drain_and_fail_over(secured: &mut Secured) -> Result<()> {
     secured.until("the long query runs", || Ok(!secured.ask("dbt", RUNNING)?.is_empty()))?;
     let query = secured.ask("dbt", RUNNING)?[0][0].as_str().unwrap_or_default().to_owned();
 
-    secured.until("scaling sees the query's work", || Ok(misses_workers(secured)))?;
+    let status = || world.on(&active, "starburst-node", &["status"]);
+    secured.until("scaling sees the query's work", || {
+        Ok(status()?.contains("1 workers are needed for the running work"))
+    })?;
 
     let request = json!({ "InstanceId": active, "ShouldDecrementDesiredCapacity": false });
     world
