@@ -14,6 +14,14 @@ use real_clients::descriptors;
 
 /// Official parts that the plugin leaves out, by the beginning of their facts, with the reason.
 const LEFT_OUT: &[(&str, &str)] = &[
+    ("field pulumirpc.CheckRequest.old_outputs", "Diff gets the outputs from every engine, and decides there"),
+    ("field pulumirpc.ProviderHandshakeRequest.sends_old_outputs_to_check", "the same"),
+    ("field pulumirpc.ProviderHandshakeRequest.accepts_outputs_in_", "the plugin needs no dependencies of values"),
+    ("field pulumirpc.ProviderHandshakeResponse.accepts_outputs_in_", "the same; the engine then sends plain values"),
+    (
+        "message pulumirpc.ErrorResourceAwaitFailed",
+        "it stores no state, and a stack that is under way must be in the state",
+    ),
     ("field pulumirpc.PackageDependency.", "the package resolver is neither served nor called"),
     ("field pulumirpc.PackageParameterization.", "the package resolver is neither served nor called"),
     ("field pulumirpc.PackageSpec.", "the package resolver is neither served nor called"),

@@ -73,6 +73,7 @@ impl PulumiProject {
         for name in ["project", "state", "home"] {
             fs::create_dir(folder.path().join(name)).with_context(|| format!("making the folder {name}"))?;
         }
+        tools::install_yaml_host(&folder.path().join("home"))?;
         let prepared = options.program.prepare(&folder.path().join("project"), options.plugin.as_deref())?;
         let ambient = std::env::var_os("PATH").unwrap_or_default();
         let path = std::env::join_paths(prepared.path.into_iter().chain(std::env::split_paths(&ambient)))?;

@@ -20,6 +20,7 @@ const BUILD_LIMIT: Duration = Duration::from_secs(40 * 60);
 const PKG: &str = "github.com/pulumi/pulumi/pkg/v3";
 const SDK: &str = "github.com/pulumi/pulumi/sdk/v3";
 const YAML: &str = "github.com/pulumi/pulumi-yaml";
+const YAML_HOST: &str = "pulumi-language-yaml";
 const TOFU: &str = "github.com/opentofu/opentofu";
 const TERRAFORM: &str = "github.com/hashicorp/terraform";
 const PLUGIN_GO: &str = "github.com/hashicorp/terraform-plugin-go";
@@ -252,10 +253,21 @@ pub(super) fn module_folder(tool: Tool, path: &str) -> Result<PathBuf> {
     Ok(PathBuf::from(listed))
 }
 
+/// Gives a `PULUMI_HOME` the language host of YAML. Pulumi would download it: it does not look for this one beside itself.
+pub(super) fn install_yaml_host(home: &Path) -> Result<()> {
+    let host = pulumi()?.with_file_name(YAML_HOST);
+    if host.is_file() {
+        let folder = home.join(format!("plugins/language-yaml-v{}", Tool::Yaml.version()?));
+        fs::create_dir_all(&folder)?;
+        std::os::unix::fs::symlink(host, folder.join(YAML_HOST))?;
+    }
+    Ok(())
+}
+
 fn installed() -> Result<Option<PathBuf>> {
     let Some(pulumi) = place::on_path("pulumi") else { return Ok(None) };
     let beside = |host: &str| fs::canonicalize(&pulumi).is_ok_and(|real| real.with_file_name(host).is_file());
-    let hosts = ["pulumi-language-nodejs", "pulumi-language-python", PYTHON_EXEC, "pulumi-language-yaml"];
+    let hosts = ["pulumi-language-nodejs", "pulumi-language-python", PYTHON_EXEC, YAML_HOST];
     if hosts.iter().any(|host| !beside(host) && place::on_path(host).is_none()) {
         return Ok(None);
     }
