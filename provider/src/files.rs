@@ -69,6 +69,16 @@ impl LocalFiles for ProgramFiles {
     }
 }
 
+/// Reads a file of the user's as text, however an editor saved it.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn read_text(path: &Path) -> std::io::Result<String> {
+    let content = tidy::text(std::fs::read(path)?);
+    // What is no UTF-8 is taken for Latin-1.
+    Ok(String::from_utf8(content).unwrap_or_else(|error| error.as_bytes().iter().copied().map(char::from).collect()))
+}
+
 fn tidied(entry: LocalEntry) -> LocalEntry {
     let content = tidy::text(entry.content);
     let content = if entry.name.ends_with(".properties") { tidy::properties(content) } else { content };

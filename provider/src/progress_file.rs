@@ -111,7 +111,7 @@ fn line(time: Timestamp, stack: &str, text: &str) -> String {
 }
 
 /// UTC with whole seconds: `2026-11-30T09:15:02Z`.
-fn rfc3339(time: Timestamp) -> String {
+pub(crate) fn rfc3339(time: Timestamp) -> String {
     let seconds = time.0 / 1000;
     let (mut day, second) = (seconds / 86_400, seconds % 86_400);
     let mut year = 1970;

@@ -27,6 +27,7 @@ Metadata:
           - SessionManager
           - IamInstanceProfile
           - PermissionsBoundary
+          - RolePath
           - ImageId
           - WorkerImageId
           - VolumeKmsKey
@@ -177,6 +178,11 @@ Metadata:
           - PasswordsRevision
           - AlluxioWebPorts
           - CatalogManagement
+          - GlueRegions
+          - CoordinatorLaunchTags
+          - WorkerLaunchTags
+          - MetastoreLaunchTags
+          - SupersetLaunchTags
           - WorkerThreads
           - ScheduledWorkers1
           - ScheduledWorkers2
@@ -227,16 +233,17 @@ Parameters:
     Type: "String"
   WorkersCount:
     Description: >-
-      Number of workers, 1 to 1000, beside the coordinators; each runs Presto and Alluxio. With fewer workers, those
-      that leave are drained first.
+      Number of workers, 0 to 1000, beside the coordinators; each runs Presto and Alluxio. With fewer workers, those
+      that leave are drained first. Without workers, no query runs.
     MaxValue: 1000
-    MinValue: 1
+    MinValue: 0
     Type: "Number"
   AutoScalingMinimum:
     Description: >-
-      Least number of workers, 1 to 1000. With this and `maxWorkers`, the number of workers follows the queries.
-      `WorkersCount` is the number at the start. By default: the number stays as the program sets it.
+      Least number of workers, 0 to 1000. With this and `AutoScalingMaximum`, the number of workers follows the
+      queries. `WorkersCount` is the number at the start. By default: the number stays at `WorkersCount`.
     AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
     Default: ""
     Type: "String"
   AutoScalingMaximum:
@@ -244,33 +251,35 @@ Parameters:
       Largest number of workers, 1 to 1000, also during a rolling update. By default: the number does not follow the
       queries.
     AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
     Default: ""
     Type: "String"
   AutoScalingSchedule:
     Description: >-
-      Up to six times at which the least number of workers changes, for example in the morning and in the evening. By
-      default: it is always `AutoScalingMinimum`.
+      Only a record of the plugin: what it made `ScheduledWorkers1` to 6 from, as JSON.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
   AutoScalingIdleStop:
     Description: >-
-      After this time without a query, `5m` or more, all workers leave. The next query waits for a new worker. By
-      default: `AutoScalingMinimum` stay.
-    AllowedPattern: ".*"
+      Seconds without a query, 300 or more, after which all workers leave. The next query waits for a new worker. By
+      default `AutoScalingMinimum` stay.
+    AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
     Default: ""
     Type: "String"
   OnDemandPercentage:
     Description: >-
-      Share of the workers that are Spot Instances, in percent, 1 to 100. EC2 can take them back with two minutes'
-      notice. By default: none.
-    AllowedPattern: "[0-9]*"
+      Share of the workers that are On-Demand Instances, in percent, 0 to 100. The others are Spot Instances, which
+      EC2 can take back with two minutes' notice. By default there are no Spot Instances.
+    AllowedPattern: "100|[0-9]{0,2}"
+    ConstraintDescription: "a number from 0 to 100, or nothing"
     Default: ""
     Type: "String"
   SpotInstanceTypes:
     Description: >-
-      Up to five instance types that workers may have beside `WorkerInstanceType`. Choose types of the same size: EC2
-      takes those that it has the most of. By default: none.
+      Exactly five entries: instance types that workers may have beside `WorkerInstanceType`, and `none` in each free
+      place. Choose types of the same size. Without `OnDemandPercentage` they have no effect.
     Default: "none,none,none,none,none"
     Type: "CommaDelimitedList"
   WorkerInstanceType:
@@ -321,6 +330,12 @@ Parameters:
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
+  RolePath:
+    Description: >-
+      IAM path of the roles and instance profiles that the stack makes, with a slash at both ends.
+    AllowedPattern: "/([\\w+=,.@/-]*/)?"
+    Default: "/"
+    Type: "String"
   ImageId:
     Description: >-
       AMI of the nodes, of the architecture of the coordinators. By default each new node runs the Amazon Linux 2023
@@ -360,6 +375,7 @@ Parameters:
       Size of an extra encrypted volume of each worker, mounted at `/data`, in GiB, 4 to 16384; `io1` starts at 10,
       `st1` at 125. By default: workers have no such volume.
     AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
     Default: ""
     Type: "String"
   WorkerVolumeType:
@@ -373,6 +389,7 @@ Parameters:
       Provisioned operations per second of the extra volume, 100 to 64000, for `gp3` (from 3000), `io1` and `io2`,
       which need it. By default: what EBS gives `gp3` by itself.
     AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
     Default: ""
     Type: "String"
   PrestoHttpPort:
@@ -450,8 +467,8 @@ Parameters:
     Type: "String"
   OidcScopes:
     Description: >-
-      Up to 10 scopes that Trino asks for. With `offline_access` it renews tokens. By default: `openid`, with `email`
-      or `profile` if the principal field is `email` or `preferred_username`.
+      Scopes that Trino asks for, separated by commas. With `offline_access` it renews tokens. By default `openid`,
+      with `email` or `profile` if `OidcPrincipal` is `email` or `preferred_username`.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
@@ -464,36 +481,35 @@ Parameters:
     Type: "String"
   PasswordUsers:
     Description: >-
-      Users who log in by password, by name. Switching the login on or off replaces the coordinators. By default:
-      none.
+      Users who log in by password, as JSON: {"etl":{"passwordSecretArn":"arn:..."}}. Add each secret to
+      `CoordinatorReads`. Switching the login on or off replaces the coordinators. By default none.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
   UserGroups:
     Description: >-
-      The user names of each group's members, by the name of the group. By default: no groups.
+      The members of each group, as JSON: {"analysts":["ada","ben"]}. By default no groups.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
   Grants:
     Description: >-
-      Who may read or write which tables. All else is denied, and users see only their own queries. By default:
-      everybody who logs in may read and write everything, unless there are rules.
+      Who may read or write which tables, as JSON: [{"group":"analysts","allow":"read","tables":"lake.sales.*"}]. All
+      else is denied. By default everybody who logs in may do everything, unless there are rules.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
   AccessRulesURI:
     Description: >-
-      A JSON file of Trino's system access control rules, in place of grants, such as for row filters and column
-      masks: an `s3://` URI, or a local file, which the provider uploads. By default: none.
+      `s3://` URI of a JSON file with Trino's system access control rules, in place of `Grants`. By default none.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
   AccessRulesSha256:
     Description: >-
       SHA-256 of the file at the `s3://` URI in `AccessRulesURI`, in hexadecimal. Nodes refuse a file with another
-      one. By default: nodes check only files that the provider uploads.
-    AllowedPattern: ".*"
+      one. By default: nodes do not check it.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
     Default: ""
     Type: "String"
   InternalTls:
@@ -525,8 +541,8 @@ Parameters:
   CoordinatorConfigurationSha256:
     Description: >-
       SHA-256 of the archive at the `s3://` URI in `AdditionalCoordinatorConfigurationURI`, in hexadecimal. Nodes
-      refuse a file with another one. By default: nodes check only files that the provider uploads.
-    AllowedPattern: ".*"
+      refuse a file with another one. By default: nodes do not check it.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
     Default: ""
     Type: "String"
   AdditionalWorkersConfigurationURI:
@@ -539,8 +555,8 @@ Parameters:
   WorkerConfigurationSha256:
     Description: >-
       SHA-256 of the archive at the `s3://` URI in `AdditionalWorkersConfigurationURI`, in hexadecimal. Nodes refuse a
-      file with another one. By default: nodes check only files that the provider uploads.
-    AllowedPattern: ".*"
+      file with another one. By default: nodes do not check it.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
     Default: ""
     Type: "String"
   BootstrapScriptURI:
@@ -553,8 +569,8 @@ Parameters:
   BootstrapScriptSha256:
     Description: >-
       SHA-256 of the script at the `s3://` URI in `BootstrapScriptURI`, in hexadecimal. Nodes refuse a file with
-      another one. By default: nodes check only files that the provider uploads.
-    AllowedPattern: ".*"
+      another one. By default: nodes do not check it.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
     Default: ""
     Type: "String"
   LicenseURI:
@@ -567,7 +583,7 @@ Parameters:
     Description: >-
       SHA-256 of the file in `LicenseURI`, in hexadecimal. Nodes refuse a file with another one. By default: nodes do
       not check it.
-    AllowedPattern: ".*"
+    AllowedPattern: "([0-9a-fA-F]{64})?"
     Default: ""
     Type: "String"
   ExchangeURI:
@@ -579,9 +595,10 @@ Parameters:
     Type: "String"
   PrestoVersion:
     Description: >-
-      Release of Trino to install. For other distributions and builds, use `PrestoPackageURI` instead. By default: a
-      new cluster gets 483, or 476 if `PackageMirror` is given. After that, the cluster keeps its release.
+      Release of Trino to install, such as 483. For other distributions and builds, use `PrestoPackageURI` instead. By
+      default 476.
     AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
     Default: ""
     Type: "String"
   PrestoPackageURI:
@@ -595,7 +612,7 @@ Parameters:
     Description: >-
       SHA-256 of the package in `PrestoPackageURI` or of `PrestoVersion`, in hexadecimal. Nodes check it before they
       install the package. By default: nodes check only the releases 476, 483 and 484 of Trino.
-    AllowedPattern: ".*"
+    AllowedPattern: "([0-9a-fA-F]{64})?"
     Default: ""
     Type: "String"
   AlluxioMode:
@@ -614,14 +631,15 @@ Parameters:
     Type: "String"
   AlluxioProperties:
     Description: >-
-      Site properties of Alluxio by key; they win over what is preconfigured. Secret values belong in
-      `AlluxioSecretProperties`. By default: the preconfigured ones alone.
+      Site properties of Alluxio as KEY=VALUE,KEY=VALUE; a comma in a value is written \u002c. They win over what is
+      preconfigured. Secret values belong in `AlluxioSecretProperties`. By default none.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
   AlluxioSecretProperties:
     Description: >-
-      Site properties of Alluxio by key whose values are secret. Give this or `AlluxioSecretPropertiesSecretArn`.
+      Site properties of Alluxio whose values are secret, as KEY=VALUE,KEY=VALUE. Give this or
+      `AlluxioSecretPropertiesSecretArn`.
     AllowedPattern: ".*"
     Default: ""
     NoEcho: true
@@ -650,7 +668,7 @@ Parameters:
     Description: >-
       SHA-256 of `AlluxioPackageURI` in hexadecimal, which nodes check before they install it. By default: no check,
       but for the distribution that the template pins.
-    AllowedPattern: ".*"
+    AllowedPattern: "([0-9a-fA-F]{64})?"
     Default: ""
     Type: "String"
   AlluxioStorageMedium:
@@ -664,6 +682,7 @@ Parameters:
     Description: >-
       Share of that medium that the cache takes in percent, 1 to 95. By default: 33 of memory, 90 of disks.
     AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
     Default: ""
     Type: "String"
   MetastoreType:
@@ -675,8 +694,7 @@ Parameters:
     Type: "String"
   ExternalMetastoreHost:
     Description: >-
-      Host of the database for `mysql` and `postgresql`, of the metastore for `external`; not allowed for the other
-      types.
+      Host of the database for `mysql` and `postgresql`, of the metastore for `external`, without a port.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
@@ -734,7 +752,7 @@ Parameters:
     Description: >-
       SHA-256 of the driver in `MySqlDownloadUrl`, in hexadecimal. Nodes refuse a file with another one. By default:
       nodes check only the default driver.
-    AllowedPattern: ".*"
+    AllowedPattern: "([0-9a-fA-F]{64})?"
     Default: ""
     Type: "String"
   GlueDatabases:
@@ -782,13 +800,13 @@ Parameters:
     Type: "String"
   DataBuckets:
     Description: >-
-      Names of up to 10 other buckets whose tables queries may read and write, beside the root mount. The role of the
-      nodes gets rights on all that is in them; an `IamInstanceProfile` has to bring its own. By default: none.
+      Names of up to 10 other buckets whose tables queries may read and write, separated by commas; `none` for none.
+      The roles of the nodes get rights on all that is in them.
     Default: "none"
     Type: "CommaDelimitedList"
   Catalogs:
     Description: >-
-      What the plugin makes `CatalogFiles` from, as JSON. Nodes do not read it. By default none.
+      Only a record of the plugin: what it made `CatalogFiles` from, as JSON.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
@@ -802,6 +820,7 @@ Parameters:
     Description: >-
       How many days CloudWatch keeps the logs of the nodes; one of 1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365,
       400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653.
+    AllowedValues: [1,3,5,7,14,30,60,90,120,150,180,365,400,545,731,1096,1827,2192,2557,2922,3288,3653]
     Default: 30
     Type: "Number"
   AlarmTopic:
@@ -815,6 +834,8 @@ Parameters:
       How many days CloudWatch keeps the record of a query; one of the values of `LogRetentionDays`. Switching the log
       on or off replaces the coordinators. By default: no query log.
     AllowedPattern: "[0-9]*"
+    AllowedValues: ["","1","3","5","7","14","30","60","90","120","150","180","365","400","545","731","1096","1827","2192","2557","2922","3288","3653"]
+    ConstraintDescription: "a whole number without a unit, or nothing"
     Default: ""
     Type: "String"
   LaunchSuperset:
@@ -839,7 +860,7 @@ Parameters:
     Description: >-
       SHA-256 of the archive of Superset's Python packages in `PackageMirror`, in hexadecimal. Nodes refuse a file
       with another one. By default: the mirror's own checksum counts.
-    AllowedPattern: ".*"
+    AllowedPattern: "([0-9a-fA-F]{64})?"
     Default: ""
     Type: "String"
   PackageMirror:
@@ -897,8 +918,8 @@ Parameters:
     Type: "CommaDelimitedList"
   CoordinatorReads:
     Description: >-
-      ARNs of the S3 objects and secrets that inputs name and coordinators read: `arn:PARTITION:s3:::bucket/key` of
-      each s3:// URI (of the mirror with `/*`), and the given secret ARNs; `none` for none.
+      ARNs of the S3 objects and secrets that coordinators read, and of the roles that catalogs assume:
+      `arn:PARTITION:s3:::bucket/key` for each s3:// URI (for the mirror with `/*`); `none` for none.
     Default: "none"
     Type: "CommaDelimitedList"
   WorkerReads:
@@ -986,6 +1007,32 @@ Parameters:
       `yes` when a catalog has its tables in AWS Glue, which the nodes may use then.
     Default: "no"
     Type: "String"
+  GlueRegions:
+    Description: >-
+      Other regions, separated by commas, in which the nodes may use AWS Glue; `none` for none.
+    Default: "none"
+    Type: "String"
+  CoordinatorLaunchTags:
+    Description: >-
+      Only a record of the plugin: the tags that it wrote into the coordinators' launch template, as JSON. They change
+      when the nodes are replaced.
+    Default: ""
+    Type: "String"
+  WorkerLaunchTags:
+    Description: >-
+      The same record for workers.
+    Default: ""
+    Type: "String"
+  MetastoreLaunchTags:
+    Description: >-
+      The same record for the metastore's node.
+    Default: ""
+    Type: "String"
+  SupersetLaunchTags:
+    Description: >-
+      The same record for Superset's node.
+    Default: ""
+    Type: "String"
   WorkerMountVolume:
     Description: >-
       `yes` when workers have the extra volume of WorkerVolumeSize.
@@ -999,8 +1046,8 @@ Parameters:
     Type: "Number"
   ScheduledWorkers1:
     Description: >-
-      A time of the schedule: recurrence, time zone and least size of the worker group, with vertical bars between
-      them. Each keeps its place, because EC2 Auto Scaling takes no two with the same next time.
+      A time of the schedule: recurrence, time zone and least size of the worker group, such as `30 7 * *
+      MON-FRI|Europe/Berlin|4`. Each keeps its place, because EC2 Auto Scaling takes no two with the same next time.
     Default: ""
     Type: "String"
   ScheduledWorkers2:
@@ -1036,8 +1083,8 @@ Parameters:
     Type: "Number"
   WorkersMinInService:
     Description: >-
-      Workers that stay in service during a roll: minInService, else the worker count; 0 in an update that restarts
-      the cluster.
+      Workers that stay in service during a rolling update: minInService, else the worker count; 0 in an update that
+      restarts the cluster.
     Default: 0
     Type: "Number"
   WorkersBatchSize:
@@ -1048,8 +1095,8 @@ Parameters:
     Type: "Number"
   CoordinatorsMinInService:
     Description: >-
-      Coordinators that stay in service during a roll: one less than there are; 0 in an update that restarts the
-      cluster.
+      Coordinators that stay in service during a rolling update: one less than there are; 0 in an update that restarts
+      the cluster.
     Default: 0
     Type: "Number"
   CoordinatorsBatchSize:
@@ -1059,8 +1106,8 @@ Parameters:
     Type: "Number"
   CoordinatorsPause:
     Description: >-
-      How long a roll waits for a new coordinator: boot and drain time, at most PT1H; its slot may be taken until the
-      drain ends.
+      How long a rolling update waits for a new coordinator: boot and drain time, at most PT1H; its slot may be taken
+      until the drain ends.
     Default: "PT45M"
     Type: "String"
   BootTimeout:
@@ -1108,6 +1155,75 @@ Parameters:
     Default: "full"
     Type: "String"
 
+Rules:
+  # Mistakes that CloudFormation tells before a launch by hand. The plugin checks these itself, and many more.
+  # Rules can use neither conditions nor Fn::If. An empty list has one empty member.
+  ExternalAccess:
+    RuleCondition: {Fn::Equals: [{Ref: AllowExternalAccessOnHttp}, "yes"]}
+    Assertions:
+      - Assert: {Fn::Not: [{Fn::Contains: [{Ref: ExternalAccessCidrs}, ""]}]}
+        AssertDescription: AllowExternalAccessOnHttp needs a network in ExternalAccessCidrs.
+  ScalingBounds:
+    RuleCondition: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: AutoScalingMinimum}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: AutoScalingMaximum}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: AutoScalingIdleStop}, ""]}]}]}
+    Assertions:
+      - Assert: {Fn::And: [{Fn::Not: [{Fn::Equals: [{Ref: AutoScalingMinimum}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: AutoScalingMaximum}, ""]}]}]}
+        AssertDescription: Scaling needs both AutoScalingMinimum and AutoScalingMaximum.
+  Schedule:
+    RuleCondition: {Fn::Not: [{Fn::Contains: [["", "[]"], {Ref: AutoScalingSchedule}]}]}
+    Assertions:
+      - Assert: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers1}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers2}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers3}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers4}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers5}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers6}, ""]}]}]}
+        AssertDescription: AutoScalingSchedule is only a record of the plugin. Write the times into ScheduledWorkers1 to 6.
+  CatalogsAsFiles:
+    RuleCondition: {Fn::Not: [{Fn::Contains: [["", "{}"], {Ref: Catalogs}]}]}
+    Assertions:
+      - Assert: {Fn::Not: [{Fn::Equals: [{Ref: CatalogFiles}, ""]}]}
+        AssertDescription: Catalogs is only a record of the plugin. Write the catalogs into CatalogFiles.
+  WorkerVolume:
+    RuleCondition: {Fn::Or: [{Fn::Equals: [{Ref: WorkerMountVolume}, "yes"]}, {Fn::Not: [{Fn::Equals: [{Ref: WorkerVolumeSize}, ""]}]}, {Fn::Equals: [{Ref: AlluxioStorageMedium}, volume]}]}
+    Assertions:
+      - Assert: {Fn::And: [{Fn::Equals: [{Ref: WorkerMountVolume}, "yes"]}, {Fn::Not: [{Fn::Equals: [{Ref: WorkerVolumeSize}, ""]}]}]}
+        AssertDescription: An extra volume of the workers needs both WorkerVolumeSize and WorkerMountVolume = yes.
+  ProvisionedVolume:
+    RuleCondition: {Fn::And: [{Fn::Equals: [{Ref: WorkerMountVolume}, "yes"]}, {Fn::Contains: [[io1, io2], {Ref: WorkerVolumeType}]}]}
+    Assertions:
+      - Assert: {Fn::Not: [{Fn::Equals: [{Ref: WorkerVolumeIOPS}, ""]}]}
+        AssertDescription: Volumes of the types io1 and io2 need WorkerVolumeIOPS.
+  MetastoreHost:
+    RuleCondition: {Fn::Contains: [[mysql, postgresql, external], {Ref: MetastoreType}]}
+    Assertions:
+      - Assert: {Fn::Not: [{Fn::Equals: [{Ref: ExternalMetastoreHost}, ""]}]}
+        AssertDescription: This MetastoreType needs ExternalMetastoreHost.
+  MetastoreDatabase:
+    RuleCondition: {Fn::Contains: [[mysql, postgresql], {Ref: MetastoreType}]}
+    Assertions:
+      - Assert: {Fn::And: [{Fn::Not: [{Fn::Equals: [{Ref: ExternalRdbmsMetastoreUserName}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: ExternalRdbmsMetastoreDatabaseName}, ""]}]}]}
+        AssertDescription: This MetastoreType needs ExternalRdbmsMetastoreUserName and ExternalRdbmsMetastoreDatabaseName.
+  Login:
+    RuleCondition: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: OidcIssuer}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: PasswordUsers}, ""]}]}, {Fn::Equals: [{Ref: InternalTls}, "yes"]}]}
+    Assertions:
+      - Assert: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: CertificateArn}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}]}
+        AssertDescription: A login and InternalTls need CertificateArn or PrestoHttpsCertificateSecretArn.
+  OpenIdConnect:
+    RuleCondition: {Fn::Not: [{Fn::Equals: [{Ref: OidcIssuer}, ""]}]}
+    Assertions:
+      - Assert: {Fn::And: [{Fn::Not: [{Fn::Equals: [{Ref: OidcClientId}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: OidcSecretArn}, ""]}]}]}
+        AssertDescription: OidcIssuer needs OidcClientId and OidcSecretArn.
+  Name:
+    RuleCondition: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: HostedZoneId}, ""]}]}, {Fn::Equals: [{Ref: InternalTls}, "yes"]}]}
+    Assertions:
+      - Assert: {Fn::Not: [{Fn::Equals: [{Ref: DnsName}, ""]}]}
+        AssertDescription: HostedZoneId and InternalTls need DnsName.
+  CoordinatorFiles:
+    RuleCondition: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: AdditionalCoordinatorConfigurationURI}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: BootstrapScriptURI}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: LicenseURI}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: PackageMirror}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: OidcSecretArn}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: AccessRulesURI}, ""]}]}]}
+    Assertions:
+      - Assert: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: IamInstanceProfile}, ""]}]}, {Fn::Not: [{Fn::Contains: [{Ref: CoordinatorReads}, none]}]}]}
+        AssertDescription: Coordinators may read only the S3 objects and secrets whose ARNs are in CoordinatorReads.
+  WorkerFiles:
+    RuleCondition: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: AdditionalWorkersConfigurationURI}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: BootstrapScriptURI}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: LicenseURI}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: PackageMirror}, ""]}]}]}
+    Assertions:
+      - Assert: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: IamInstanceProfile}, ""]}]}, {Fn::Not: [{Fn::Contains: [{Ref: WorkerReads}, none]}]}]}
+        AssertDescription: Workers may read only the S3 objects and secrets whose ARNs are in WorkerReads.
+
 Mappings:
   # What every node runs first. User data may have 16,384 bytes, so the node script is in the metadata of other resources,
   # in pieces. A template that went with the request has it packed. Its SHA-256 is here, so that another script is another
@@ -1136,11 +1252,11 @@ Mappings:
           python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-          echo '6278be92ef92d7f412de393e3b6cc8130e3cffe7ad45057a1aea40ae773c8675  node.sh' | sha256sum -c --status && exec bash node.sh boot
+          echo '81b984da5ca703ad331c1cee75f21e2cee07715d0c0c4e075e84adf7e16ccbb5  node.sh' | sha256sum -c --status && exec bash node.sh boot
         }
         for _ in {1..60}; do
           start PackedNodeScript4{A..C}
-          start NodeScript4{A..K}
+          start NodeScript4{A..L}
           sleep $((RANDOM % 20))
         done
         instance=$(metadata ": $token" meta-data/instance-id)
@@ -1206,6 +1322,8 @@ Conditions:
   OffersSessions: {Fn::Equals: [{Ref: SessionManager}, "yes"]}
   OwnProfile: {Fn::Equals: [{Ref: IamInstanceProfile}, ""]}
   HasBoundary: {Fn::Not: [{Fn::Equals: [{Ref: PermissionsBoundary}, ""]}]}
+  # CloudFormation takes a path that is written for the first time for a new one, also `/`
+  HasRolePath: {Fn::Not: [{Fn::Equals: [{Ref: RolePath}, /]}]}
   CoordinatorsRead: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: CoordinatorReads}]}, none]}]}
   WorkersRead: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: WorkerReads}]}, none]}]}
   MetastoreReadsAny: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: MetastoreReads}]}, none]}]}
@@ -1301,6 +1419,7 @@ Conditions:
 Resources:
   # VPC endpoints, so that nodes without public addresses reach AWS. Private DNS leads everyone in the VPC to them, so their
   # security group lets in the VPC, not the nodes alone.
+  # It is there without endpoints too: users may have attached it, so no upgrade removes it.
   EndpointGroup:
     Type: AWS::EC2::SecurityGroup
     Properties:
@@ -1496,7 +1615,7 @@ Resources:
 
   # A role and an instance profile for each kind of node, unless the user brings a profile: who breaks into a node gets what
   # its own work needs. No names, so CAPABILITY_IAM is enough. What can be bounded to this stack is: by ARN, or by the tags
-  # that CloudFormation puts on the stack's resources. Only a policy with variables would need a version.
+  # that CloudFormation puts on the stack's resources.
 
   # Coordinators. Before version 3 this was the role of all nodes; those that are still there keep what they need until they
   # are gone.
@@ -1504,20 +1623,21 @@ Resources:
     Type: AWS::IAM::Role
     Condition: OwnProfile
     Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
       PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
       AssumeRolePolicyDocument:
-        # As in versions 1 and 2: no upgrade changes whom this role trusts
         Version: "2012-10-17"
         Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
       Policies:
         - PolicyName: coordinator
           PolicyDocument:
+            Version: "2012-10-17"
             Statement:
               # Move the clients' address to the own slot
               - Effect: Allow
                 Action: ec2:AssignPrivateIpAddresses
                 Resource: "*"
-                Condition: {StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}}
+                Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}}}
               - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
               - Fn::If:
                   - HasPasswords
@@ -1550,10 +1670,10 @@ Resources:
                     Resource: "*"
                     Condition: {StringEquals: {cloudwatch:namespace: Starburst}}
                   - {Ref: AWS::NoValue}
-              # What the inputs name for coordinators: secrets, configuration, scripts and packages in S3
+              # What the inputs name for coordinators: secrets, roles of catalogs, configuration, scripts and packages in S3
               - Fn::If:
                   - CoordinatorsRead
-                  - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: CoordinatorReads}}
+                  - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue, sts:AssumeRole], Resource: {Ref: CoordinatorReads}}
                   - {Ref: AWS::NoValue}
               - Fn::If:
                   - IsGlue
@@ -1565,16 +1685,19 @@ Resources:
                       - glue:CreateDatabase
                       - glue:CreatePartition
                       - glue:CreateTable
+                      - glue:CreateUserDefinedFunction
                       - glue:DeleteColumnStatisticsForPartition
                       - glue:DeleteColumnStatisticsForTable
                       - glue:DeleteDatabase
                       - glue:DeletePartition
                       - glue:DeleteTable
+                      - glue:DeleteUserDefinedFunction
                       - glue:UpdateColumnStatisticsForPartition
                       - glue:UpdateColumnStatisticsForTable
                       - glue:UpdateDatabase
                       - glue:UpdatePartition
                       - glue:UpdateTable
+                      - glue:UpdateUserDefinedFunction
                     Resource:
                       Fn::Split:
                         - ","
@@ -1587,24 +1710,28 @@ Resources:
                             - "/*,arn:*:glue:*:*:userDefinedFunction/"
                             - {Fn::Join: ["/*,arn:*:glue:*:*:userDefinedFunction/", {Ref: GlueDatabases}]}
                             - "/*"
-                    Condition: {StringEquals: {aws:RequestedRegion: {Ref: AWS::Region}}}
+                    Condition: {StringEquals: {aws:RequestedRegion: {Fn::Split: [",", {Fn::Sub: "${AWS::Region},${GlueRegions}"}]}}}
                   - {Ref: AWS::NoValue}
   InstanceProfile:
     Type: AWS::IAM::InstanceProfile
     Condition: OwnProfile
     DependsOn: [EveryNode, SlotHolders, TableUsers]
     Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
       Roles: [{Ref: Role}]
   WorkerRole:
     Type: AWS::IAM::Role
     Condition: OwnProfile
     Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
       PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
       AssumeRolePolicyDocument:
+        Version: "2012-10-17"
         Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
       Policies:
         - PolicyName: worker
           PolicyDocument:
+            Version: "2012-10-17"
             Statement:
               - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
               - Fn::If:
@@ -1613,32 +1740,37 @@ Resources:
                   - {Ref: AWS::NoValue}
               - Fn::If:
                   - WorkersRead
-                  - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: WorkerReads}}
+                  - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue, sts:AssumeRole], Resource: {Ref: WorkerReads}}
                   - {Ref: AWS::NoValue}
   WorkerProfile:
     Type: AWS::IAM::InstanceProfile
     Condition: OwnProfile
     DependsOn: [EveryNode, TableUsers]
     Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
       Roles: [{Ref: WorkerRole}]
   MetastoreRole:
     Type: AWS::IAM::Role
     Condition: OwnMetastoreProfile
     Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
       PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
       AssumeRolePolicyDocument:
+        Version: "2012-10-17"
         Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
       Policies:
         - Fn::If:
             - KeepsPassword
             - PolicyName: password
               PolicyDocument:
+                Version: "2012-10-17"
                 Statement: [{Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: MetastorePassword}}]
             - {Ref: AWS::NoValue}
         - Fn::If:
             - MetastoreReadsAny
             - PolicyName: reads
               PolicyDocument:
+                Version: "2012-10-17"
                 Statement: [{Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: MetastoreReads}}]
             - {Ref: AWS::NoValue}
   MetastoreProfile:
@@ -1646,17 +1778,21 @@ Resources:
     Condition: OwnMetastoreProfile
     DependsOn: [EveryNode, SlotHolders, TableUsers]
     Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
       Roles: [{Ref: MetastoreRole}]
   SupersetRole:
     Type: AWS::IAM::Role
     Condition: OwnSupersetProfile
     Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
       PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
       AssumeRolePolicyDocument:
+        Version: "2012-10-17"
         Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
       Policies:
         - PolicyName: superset
           PolicyDocument:
+            Version: "2012-10-17"
             Statement:
               - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SupersetPassword}}
               - Fn::If:
@@ -1672,6 +1808,7 @@ Resources:
     Condition: OwnSupersetProfile
     DependsOn: [EveryNode, SlotHolders]
     Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
       Roles: [{Ref: SupersetRole}]
   # What several kinds of nodes may. A profile comes after its policies and goes before them: nodes that drain keep their rights.
   EveryNode:
@@ -1685,6 +1822,7 @@ Resources:
         - {Fn::If: [RunsMetastore, {Ref: MetastoreRole}, {Ref: AWS::NoValue}]}
         - {Fn::If: [HasSuperset, {Ref: SupersetRole}, {Ref: AWS::NoValue}]}
       PolicyDocument:
+        Version: "2012-10-17"
         Statement:
           # Read the node script, report the boot, find the other nodes, read one's own group and hook
           - Effect: Allow
@@ -1740,15 +1878,16 @@ Resources:
         - {Fn::If: [RunsMetastore, {Ref: MetastoreRole}, {Ref: AWS::NoValue}]}
         - {Fn::If: [HasSuperset, {Ref: SupersetRole}, {Ref: AWS::NoValue}]}
       PolicyDocument:
+        Version: "2012-10-17"
         Statement:
           - Effect: Allow
             Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
             Resource: "*"
             Condition: {StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}}
-          # Not every version of the schema of volumes has CloudFormation put its own tags on them
+          # Not every version of the schemas of interfaces and volumes has CloudFormation put its own tags on them
           - Effect: Allow
-            Action: ec2:AttachVolume
-            Resource: "arn:*:ec2:*:*:volume/*"
+            Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
+            Resource: "*"
             Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}}}
           # Attaching an encrypted volume of a customer's key asks EC2 to use that key
           - Fn::If:
@@ -1769,6 +1908,7 @@ Resources:
         - {Ref: WorkerRole}
         - {Fn::If: [RunsMetastore, {Ref: MetastoreRole}, {Ref: AWS::NoValue}]}
       PolicyDocument:
+        Version: "2012-10-17"
         Statement:
           # The root mount of Alluxio, with a slash at its end or without, all below it, and nothing beside it. Alluxio asks for
           # the mount itself as an object too, and takes a refusal for a failure
@@ -1843,7 +1983,7 @@ Resources:
                         - "/*,arn:*:glue:*:*:userDefinedFunction/"
                         - {Fn::Join: ["/*,arn:*:glue:*:*:userDefinedFunction/", {Ref: GlueDatabases}]}
                         - "/*"
-                Condition: {StringEquals: {aws:RequestedRegion: {Ref: AWS::Region}}}
+                Condition: {StringEquals: {aws:RequestedRegion: {Fn::Split: [",", {Fn::Sub: "${AWS::Region},${GlueRegions}"}]}}}
               - {Ref: AWS::NoValue}
 
   # Secrets. Nodes read them from Secrets Manager; none stands in user data. The stack keeps what a parameter carries and
@@ -1891,6 +2031,7 @@ Resources:
       SubnetId: {Ref: Subnet}
       SecondaryPrivateIpAddressCount: 1
       GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
   # It follows the private address wherever a coordinator moves that.
   PublicAddress:
     Type: AWS::EC2::EIP
@@ -1912,7 +2053,7 @@ Resources:
   Slot2:
     Type: AWS::EC2::NetworkInterface
     Condition: Slot2
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
   Journal2:
     Type: AWS::EC2::Volume
     Condition: Volume2
@@ -1922,7 +2063,7 @@ Resources:
   Slot3:
     Type: AWS::EC2::NetworkInterface
     Condition: Slot3
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
   Journal3:
     Type: AWS::EC2::Volume
     Condition: Volume3
@@ -1932,7 +2073,7 @@ Resources:
   Slot4:
     Type: AWS::EC2::NetworkInterface
     Condition: Slot4
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
   Journal4:
     Type: AWS::EC2::Volume
     Condition: Volume4
@@ -1942,7 +2083,7 @@ Resources:
   Slot5:
     Type: AWS::EC2::NetworkInterface
     Condition: Slot5
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
   Journal5:
     Type: AWS::EC2::Volume
     Condition: Volume5
@@ -1951,6 +2092,8 @@ Resources:
     Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 10, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
   CoordinatorNode:
     Type: AWS::EC2::LaunchTemplate
+    # The plugin writes these tags into LaunchTemplateData: no function of CloudFormation makes a list of tags
+    Metadata: {Tags: {Ref: CoordinatorLaunchTags}}
     Properties:
       # CloudFormation gives a launch template no tags of the stack. The policies of `permissions` need this one
       TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
@@ -2094,6 +2237,7 @@ Resources:
   # Workers.
   WorkerNode:
     Type: AWS::EC2::LaunchTemplate
+    Metadata: {Tags: {Ref: WorkerLaunchTags}}
     Properties:
       TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
       LaunchTemplateData:
@@ -2193,7 +2337,7 @@ Resources:
         MinInstancesInService: {Ref: WorkersMinInService}
         PauseTime: {Ref: BootTimeout}
         WaitOnResourceSignals: true
-        SuspendProcesses: [AlarmNotification, HealthCheck, ReplaceUnhealthy, ScheduledActions]
+        SuspendProcesses: [AlarmNotification, AZRebalance, HealthCheck, ReplaceUnhealthy, ScheduledActions]
       AutoScalingScheduledAction: {IgnoreUnmodifiedGroupSizeProperties: true}
     Properties:
       MinSize: {Fn::If: [StopsIdle, 0, {Fn::If: [Scales, {Ref: AutoScalingMinimum}, {Ref: WorkersCount}]}]}
@@ -2247,7 +2391,8 @@ Resources:
             - {Ref: AWS::NoValue}
   # The active coordinator publishes every ten seconds how many workers the queries lack or, with a minus, do not need
   # (decide/scaling.py). Without its values both alarms end, and the group keeps its size. Each step begins between two whole
-  # numbers; workers leave in smaller steps than they come.
+  # numbers. Workers that drain still count, so the next removal waits for them: each takes at least half of the idle ones.
+  # A policy has at most 20 steps.
   Scaling:
     Type: AWS::AutoScaling::ScalingPolicy
     Condition: Scales
@@ -2259,9 +2404,20 @@ Resources:
       EstimatedInstanceWarmup: 1
       MetricAggregationType: Maximum
       StepAdjustments:
-        - {MetricIntervalUpperBound: -7.5, ScalingAdjustment: -8}
-        - {MetricIntervalLowerBound: -7.5, MetricIntervalUpperBound: -3.5, ScalingAdjustment: -4}
-        - {MetricIntervalLowerBound: -3.5, MetricIntervalUpperBound: -1.5, ScalingAdjustment: -2}
+        - {MetricIntervalUpperBound: -383.5, ScalingAdjustment: -384}
+        - {MetricIntervalLowerBound: -383.5, MetricIntervalUpperBound: -191.5, ScalingAdjustment: -192}
+        - {MetricIntervalLowerBound: -191.5, MetricIntervalUpperBound: -95.5, ScalingAdjustment: -96}
+        - {MetricIntervalLowerBound: -95.5, MetricIntervalUpperBound: -63.5, ScalingAdjustment: -64}
+        - {MetricIntervalLowerBound: -63.5, MetricIntervalUpperBound: -47.5, ScalingAdjustment: -48}
+        - {MetricIntervalLowerBound: -47.5, MetricIntervalUpperBound: -31.5, ScalingAdjustment: -32}
+        - {MetricIntervalLowerBound: -31.5, MetricIntervalUpperBound: -23.5, ScalingAdjustment: -24}
+        - {MetricIntervalLowerBound: -23.5, MetricIntervalUpperBound: -15.5, ScalingAdjustment: -16}
+        - {MetricIntervalLowerBound: -15.5, MetricIntervalUpperBound: -11.5, ScalingAdjustment: -12}
+        - {MetricIntervalLowerBound: -11.5, MetricIntervalUpperBound: -7.5, ScalingAdjustment: -8}
+        - {MetricIntervalLowerBound: -7.5, MetricIntervalUpperBound: -5.5, ScalingAdjustment: -6}
+        - {MetricIntervalLowerBound: -5.5, MetricIntervalUpperBound: -3.5, ScalingAdjustment: -4}
+        - {MetricIntervalLowerBound: -3.5, MetricIntervalUpperBound: -2.5, ScalingAdjustment: -3}
+        - {MetricIntervalLowerBound: -2.5, MetricIntervalUpperBound: -1.5, ScalingAdjustment: -2}
         - {MetricIntervalLowerBound: -1.5, MetricIntervalUpperBound: 0, ScalingAdjustment: -1}
         - {MetricIntervalLowerBound: 0, MetricIntervalUpperBound: 1.5, ScalingAdjustment: 1}
         - {MetricIntervalLowerBound: 1.5, MetricIntervalUpperBound: 2.5, ScalingAdjustment: 2}
@@ -2379,7 +2535,7 @@ Resources:
   MetastoreSlot:
     Type: AWS::EC2::NetworkInterface
     Condition: HasMetastoreSlot
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
   MetastoreVolume:
     Type: AWS::EC2::Volume
     Condition: HasMetastoreVolume
@@ -2389,6 +2545,7 @@ Resources:
   MetastoreNode:
     Type: AWS::EC2::LaunchTemplate
     Condition: RunsMetastore
+    Metadata: {Tags: {Ref: MetastoreLaunchTags}}
     Properties:
       TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
       LaunchTemplateData:
@@ -2467,7 +2624,7 @@ Resources:
   SupersetSlot:
     Type: AWS::EC2::NetworkInterface
     Condition: HasSupersetSlot
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
   SupersetVolume:
     Type: AWS::EC2::Volume
     Condition: HasSupersetVolume
@@ -2477,6 +2634,7 @@ Resources:
   SupersetNode:
     Type: AWS::EC2::LaunchTemplate
     Condition: HasSuperset
+    Metadata: {Tags: {Ref: SupersetLaunchTags}}
     Properties:
       TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
       LaunchTemplateData:
@@ -2887,7 +3045,7 @@ Resources:
                     raise NodeError(self._refused_rules[1])
                 elif source != self.good.rules_source:
                     wanted = Download("presto.accessControl.rules", listed.rules, listed.rules_sha256)
-                    text = Downloads(self._node.aws, "").text(wanted, self._node.home).removeprefix("\ufeff")
+                    text = Downloads(self._node.aws, "").text(wanted, self._node.home)
                     if refusal := rules_check.refusal(self._engine, text, self._node.home):
                         self._refused_rules = (source, f"Trino refuses the rules: {refusal}")
                         raise NodeError(self._refused_rules[1])
@@ -3153,6 +3311,7 @@ Resources:
         from starburst_node.paths import TRINO_ETC
         from starburst_node.render import access, catalogs, folder, properties, trino, trino_cache
         from starburst_node.render.memory import Shares
+        from starburst_node.render.text import tidy
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
         from starburst_node.system import files, process, secrets, trust, waiting
         from starburst_node.system.downloads import TIMEOUT, Downloads, shown
@@ -3264,7 +3423,7 @@ Resources:
                     raise NodeError(f"{wanted.input}: {shown(wanted.uri)} is no zip archive")
                 with zipfile.ZipFile(file) as archive:
                     entries = _below_etc(archive, wanted)
-                    texts = {name: archive.read(entry).decode(errors="surrogateescape") for name, entry in entries.items()}
+                    texts = {name: tidy(archive.read(entry)) for name, entry in entries.items()}
             # The upper half of the attributes is the file's mode.
             return texts, {name for name, entry in entries.items() if entry.external_attr >> 16 & 0o100}
 
@@ -4390,6 +4549,7 @@ Resources:
 
         import math
         import re
+        from collections.abc import Mapping, Sequence
         from dataclasses import dataclass
 
         # Share of a worker's threads that should be busy.
@@ -4398,6 +4558,8 @@ Resources:
         SATURATED = 0.9
         # The alarm that removes workers looks back so long, which is part of the idle time.
         ALARM_WINDOW = 300
+        # Looks over which busy threads are averaged, about a minute. Workers report a task's times only every few seconds.
+        LOOKS = 8
 
 
         @dataclass(frozen=True)
@@ -4418,12 +4580,24 @@ Resources:
 
 
         @dataclass(frozen=True)
+        class Work:
+            """A running query or task: for how many seconds threads have worked for it, and for how many it has run."""
+
+            worked: float
+            age: float
+            waits_for_memory: bool = False
+
+
+        @dataclass(frozen=True)
         class Load:
             # The desired capacity, so workers that boot count as there.
             workers: int
             queries: int
             busy_threads: float
             idle_for: float
+            # The group's minimum size, which the schedule changes.
+            minimum: int = 0
+            waits_for_memory: bool = False
 
 
         @dataclass(frozen=True)
@@ -4433,16 +4607,31 @@ Resources:
             reason: str
 
 
+        def busy_threads(looks: Sequence[Mapping[str, Work]]) -> float:
+            """Returns the threads that have lately worked for what runs at the last look. The oldest look comes first."""
+
+            def threads(name: str, now: Work) -> float:
+                before = next((look[name] for look in looks[-LOOKS : -LOOKS // 2] if name in look), Work(0, 0))
+                return max(0, now.worked - before.worked) / max(1, now.age - before.age)
+
+            return sum(threads(name, now) for name, now in looks[-1].items())
+
+
         def decide(rule: Rule, load: Load) -> Decision:
             busy_workers = load.busy_threads / rule.threads_per_worker
             needs = [(math.ceil(busy_workers / TARGET), "the running work")]
             if load.queries:
+                one_each = min(load.queries, max(1, 2 * load.workers))
                 needs.append((rule.usual_minimum, "the minimum"))
                 if busy_workers >= SATURATED * load.workers:
-                    needs.append((min(load.queries, max(1, 2 * load.workers)), "queries that wait"))
+                    needs.append((one_each, "queries that wait"))
+                if load.waits_for_memory:
+                    needs.append((max(one_each, load.workers), "queries that wait for memory"))
             elif load.idle_for < rule.idle_stop - ALARM_WINDOW:
                 # No worker comes without a query: a new coordinator knows nothing of earlier ones.
                 needs.append((min(rule.usual_minimum, load.workers), "the time until the idle stop"))
+            # Otherwise the alarm of an idle cluster would never end.
+            needs.append((min(load.minimum, load.workers), "the minimum"))
             needed, cause = max(needs, key=lambda need: need[0])
             return Decision(needed - load.workers, f"{needed} workers are needed for {cause}, and {load.workers} are there")
         END_OF_FILE
@@ -5328,6 +5517,8 @@ Resources:
         CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
         METASTORE_PORT = 9083
         # Twice Trino's own. Each core has a writer, and a writer holds two parts. More would not fit types with 2 GiB a core.
+        SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
+        RENAMES_TIMEOUT = 477
         PART_SIZE = "64MB"
 
 
@@ -5397,6 +5588,9 @@ Resources:
             """Returns the text of a catalog. `shares` is the number of catalogs that use the cache inside Trino."""
             is_delta = "connector.name=delta_lake" in lines
             file_systems = _file_systems(context, is_delta=is_delta)
+            # Trino refuses a property under both of its names.
+            if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
+                file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
             if not context.settings.has_alluxio and trino_cache.is_cached(lines):
                 file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
             filled = {
@@ -5443,7 +5637,7 @@ Resources:
             # Delta Lake goes past Alluxio, which ignores the condition that lets only one of two writers commit.
             if has_alluxio and not is_delta:
                 # Alluxio answers the end of an upload when it has written the whole file. A retry would write it again.
-                config["s3.socket-read-timeout"] = "10m"
+                config[SOCKET_TIMEOUTS[context.engine.release >= RENAMES_TIMEOUT]] = "10m"
                 # A file that fits one part is written once. Parts are written, read and written again, and then copied.
                 config["s3.streaming.part-size"] = PART_SIZE
                 config["s3.security-mapping.enabled"] = "true"
@@ -5802,6 +5996,10 @@ Resources:
                 )
             return Shares(trino, alluxio, proxy, cache)
         END_OF_FILE
+  NodeScript4G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/metastore.py <<'END_OF_FILE'
         """The files of Hive's standalone metastore, and what its database's answers mean."""
 
@@ -5931,10 +6129,6 @@ Resources:
             error = next((line for line in answer.splitlines() if "Error" in line), "no answer")
             return f"{host}: {error[:120]}"
         END_OF_FILE
-  NodeScript4G:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/properties.py <<'END_OF_FILE'
         """Java's property files."""
 
@@ -6080,6 +6274,24 @@ Resources:
             name, _, port = settings.https.partition(":")
             return f"trino://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
         END_OF_FILE
+        cat >starburst_node/render/text.py <<'END_OF_FILE'
+        """Users' files as editors save them. The plugin does the same to the files that it uploads."""
+
+        from __future__ import annotations
+
+        import codecs
+        import contextlib
+
+
+        def tidy(content: bytes) -> str:
+            """Returns a text without a byte order mark and with Unix line ends. Other bytes survive `files.write`."""
+            if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+                with contextlib.suppress(UnicodeError):
+                    content = content.decode("utf-16").encode()
+            if b"\0" not in content:
+                content = content.removeprefix(codecs.BOM_UTF8).replace(b"\r\n" if b"\n" in content else b"\r", b"\n")
+            return content.decode(errors="surrogateescape")
+        END_OF_FILE
         cat >starburst_node/render/trino.py <<'END_OF_FILE'
         """Trino's own files, before the user's configuration folder."""
 
@@ -6112,7 +6324,7 @@ Resources:
 
 
         def jvm_config(engine: Engine, heap: int) -> str:
-            """Returns the options that Trino's deployment page recommends."""
+            """Returns the options that Trino's deployment page recommends, but for the heap dump: it outgrows the disk."""
             options = [
                 "-server",
                 f"-Xmx{heap}M",
@@ -6120,6 +6332,7 @@ Resources:
                 "-XX:G1HeapRegionSize=32M",
                 "-XX:+ExplicitGCInvokesConcurrent",
                 "-XX:+ExitOnOutOfMemoryError",
+                "-XX:-OmitStackTraceInFastThrow",
                 "-XX:ReservedCodeCacheSize=512M",
                 "-XX:PerMethodRecompilationCutoff=10000",
                 "-XX:PerBytecodeRecompilationCutoff=10000",
@@ -6328,6 +6541,10 @@ Resources:
                 ]
             )
         END_OF_FILE
+  NodeScript4H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/settings.py <<'END_OF_FILE'
         """The settings that the launch template gives a node, one NAME=VALUE a line. Secrets are named by ARN."""
 
@@ -6553,10 +6770,6 @@ Resources:
         cat >starburst_node/system/__init__.py <<'END_OF_FILE'
         """All effects: processes, files, the network and AWS. Each has a timeout, and fails with `NodeError` or `OSError`."""
         END_OF_FILE
-  NodeScript4H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/alluxio.py <<'END_OF_FILE'
         """Alluxio's commands and HTTP interfaces."""
 
@@ -6682,6 +6895,7 @@ Resources:
         class Group:
             name: str
             resource: str
+            minimum: int
             desired: int
             tags: Mapping[str, str]
             # The lifecycle state by instance.
@@ -6814,7 +7028,7 @@ Resources:
             tags = {tag["Key"]: tag.get("Value", "") for tag in group.get("Tags", [])}
             instances = {instance["InstanceId"]: instance["LifecycleState"] for instance in group.get("Instances", [])}
             resource = tags.get("aws:cloudformation:logical-id", "")
-            return Group(group["AutoScalingGroupName"], resource, group["DesiredCapacity"], tags, instances)
+            return Group(group["AutoScalingGroupName"], resource, group["MinSize"], group["DesiredCapacity"], tags, instances)
 
 
         def _slot(number: int, interface: Any, volume: str) -> Slot:
@@ -6969,6 +7183,10 @@ Resources:
             if not process.succeeds("mountpoint", "-q", folder):
                 process.run("mount", *source, folder)
         END_OF_FILE
+  NodeScript4I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/downloads.py <<'END_OF_FILE'
         """The one way to download. A file is compared before anything uses it."""
 
@@ -6984,6 +7202,7 @@ Resources:
 
         from starburst_node.errors import NodeError
         from starburst_node.facts import Download
+        from starburst_node.render.text import tidy
         from starburst_node.system import files, process, waiting
         from starburst_node.system.aws import Aws
         from starburst_node.system.log import log
@@ -7031,7 +7250,7 @@ Resources:
                 """Returns a small file that only root may see."""
                 with tempfile.TemporaryDirectory(dir=beside) as folder:
                     self.fetch(wanted, Path(folder, "file"))
-                    return files.read(Path(folder, "file"))
+                    return tidy(Path(folder, "file").read_bytes())
 
             def unpack(self, wanted: Download, target: Path, top_folders: int = 1) -> None:
                 """Unpacks an archive as root's own, so that no service can change its programs."""
@@ -7195,10 +7414,6 @@ Resources:
         with gzip.open(sys.stdin.buffer) as archive:
             shutil.copyfileobj(archive, sys.stdout.buffer, 2**20)
         END_OF_FILE
-  NodeScript4I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/log.py <<'END_OF_FILE'
         """The node's log. The CloudWatch agent sends it to the stream `node`."""
 
@@ -7666,6 +7881,10 @@ Resources:
                 properties.strip(),
             )
         END_OF_FILE
+  NodeScript4J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/trino.py <<'END_OF_FILE'
         """Trino's HTTP interface.
 
@@ -7679,14 +7898,13 @@ Resources:
         import hashlib
         import hmac
         import json
-        import random
         import re
         import time
         from dataclasses import dataclass, field
         from functools import partial
-        from statistics import mean
         from typing import Any
 
+        from starburst_node.decide.scaling import Work
         from starburst_node.errors import NodeError
         from starburst_node.facts import Engine
         from starburst_node.render import login
@@ -7753,16 +7971,16 @@ Resources:
                         headers = {**self._member(), "Content-Type": "text/plain"}
                         web.request(f"{self._url(standby)}/v1/announce", "POST", worker, headers)
 
-            def busy_threads(self, running: int) -> float:
-                """Returns how many threads work. If the list hides queries, a few workers stand for all."""
+            def work(self, running: int) -> tuple[dict[str, Work], float]:
+                """Returns what runs, and the factor to all work: if the list hides queries, a few workers stand for all."""
                 queries = _running(self._list(self.address, "query"))
                 if len(queries) >= running:
-                    return _threads(queries)
+                    return {query["queryId"]: _work(query["queryStats"]) for query in queries}, 1
                 workers = self.workers(self.address)
-                sample = random.sample(workers, min(len(workers), SAMPLED_WORKERS))
-                asked = [waiting.beside(partial(self._list, worker, "task?summarize")) for worker in sample]
-                busy = [_threads(_running(tasks.result())) for tasks in asked if not tasks.exception()]
-                return mean(busy) * len(workers) if busy else 0
+                asked = [waiting.beside(partial(self._list, worker, "task?summarize")) for worker in workers[:SAMPLED_WORKERS]]
+                lists = [tasks.result() for tasks in asked if not tasks.exception()]
+                work = {task["taskStatus"]["taskId"]: _work(task["stats"]) for tasks in lists for task in _running(tasks)}
+                return work, len(workers) / max(1, len(lists))
 
             def metrics(self) -> str:
                 return self._internal(self.address, "/metrics")
@@ -7844,23 +8062,16 @@ Resources:
             return {task["taskStatus"]["taskId"].partition(".")[0] for task in tasks}
 
 
-        def _threads(queries_or_tasks: list[Any]) -> float:
-            """Divides the time that threads worked for each by the time that it has run."""
-            statistics = (one.get("queryStats") or one["stats"] for one in queries_or_tasks)
-            return sum(
-                _seconds(times["totalScheduledTime"]) / max(1, _seconds(times.get("executionTime") or times["elapsedTime"]))
-                for times in statistics
-            )
+        def _work(statistics: Any) -> Work:
+            age = statistics.get("executionTime") or statistics["elapsedTime"]
+            waits = "WAITING_FOR_MEMORY" in statistics.get("blockedReasons", ())
+            return Work(_seconds(statistics["totalScheduledTime"]), _seconds(age), waits)
 
 
         def _seconds(duration: str) -> float:
             unit = duration.lstrip(".0123456789")
             return float(duration.removesuffix(unit)) * SECONDS[unit]
         END_OF_FILE
-  NodeScript4J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/trust.py <<'END_OF_FILE'
         """Certificate authorities that a node trusts beside the public ones."""
 
@@ -8181,6 +8392,10 @@ Resources:
             """A counter begins again at zero with its service or catalog."""
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         END_OF_FILE
+  NodeScript4K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/catalogs.py <<'END_OF_FILE'
         """The duty that takes a changed list of catalogs while Trino runs."""
 
@@ -8467,10 +8682,6 @@ Resources:
 
                 threading.Thread(target=repeat, name=self._name, daemon=True).start()
         END_OF_FILE
-  NodeScript4K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/failover.py <<'END_OF_FILE'
         """The duty that keeps one coordinator at the clients' address."""
 
@@ -8739,6 +8950,10 @@ Resources:
                         self._warm_up = waiting.beside(lambda: self._trino.execute("handover", WARM_UP, successor.address))
                 return Look(successor, "prepare the standby that takes over", 5)
         END_OF_FILE
+  NodeScript4L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/run.py <<'END_OF_FILE'
         """The watch: duties until the group lets the node go, then the drain. systemd restarts it if it dies."""
 
@@ -8846,6 +9061,7 @@ Resources:
         from __future__ import annotations
 
         import time
+        from collections import deque
         from collections.abc import Callable
 
         from starburst_node.decide import scaling
@@ -8863,6 +9079,7 @@ Resources:
                 self._trino = trino
                 self._is_active = is_active
                 self._submitted = 0
+                self._looks: deque[dict[str, scaling.Work]] = deque(maxlen=scaling.LOOKS)
                 self._busy_at = time.monotonic()
 
             def look(self) -> Look:
@@ -8877,8 +9094,16 @@ Resources:
                 counts = self._trino.counts()
                 if counts != Counts(self._submitted, running=0):
                     self._submitted, self._busy_at = counts.submitted, now
-                threads = self._trino.busy_threads(counts.running)
-                load = scaling.Load(group.desired, counts.running, threads, round(now - self._busy_at))
+                work, factor = self._trino.work(counts.running)
+                self._looks.append(work)
+                load = scaling.Load(
+                    workers=group.desired,
+                    queries=counts.running,
+                    busy_threads=factor * scaling.busy_threads(list(self._looks)),
+                    idle_for=round(now - self._busy_at),
+                    minimum=group.minimum,
+                    waits_for_memory=any(one.waits_for_memory for one in work.values()),
+                )
                 decision = scaling.decide(rule, load)
                 self._aws.publish_missing_workers(group.name, decision.missing_workers)
                 return Look(load, decision.reason, max(1, now + PERIOD - time.monotonic()))

@@ -10,7 +10,7 @@ mod tables;
 #[cfg(test)]
 mod tests;
 
-pub use forms::{control, s3_parts};
+pub use forms::{control, host_and_port, s3_parts};
 pub use meaning::network;
 pub use quantity::{BatchSize, parse_batch_size, parse_duration};
 pub use tables::{Name, parse_tables};
@@ -30,7 +30,7 @@ pub enum Format {
     KmsKey,
     /// An `s3://bucket/key` URI.
     S3Uri,
-    /// An `s3://bucket/directory` URI that may end in a slash; a whole bucket needs the slash.
+    /// An `s3://bucket/directory` URI that may end in a slash. A whole bucket gets the slash.
     S3Mount,
     /// An `s3://`, `http://` or `https://` URI.
     Uri,
@@ -52,7 +52,7 @@ pub enum Format {
     BatchSize,
     /// A length of time such as `90s`, `15m`, `1m30s`, `2h`.
     Duration,
-    /// A host name or an IPv4 address, without scheme and port.
+    /// A host name or an IPv4 address, with a port or without, as Amazon RDS gives its endpoints.
     Host,
     /// The name of a database as it stands in a JDBC URL: nothing that ends the name there.
     DatabaseName,
@@ -86,6 +86,8 @@ pub enum Format {
     DnsName,
     /// The id of a hosted zone of Route 53.
     HostedZone,
+    /// The path of an IAM role or instance profile.
+    IamPath,
     /// One of these texts.
     OneOf(&'static [&'static str]),
 }
@@ -111,7 +113,7 @@ impl Format {
             Self::InstanceType => "an instance type such as `r5.4xlarge`",
             Self::KmsKey => "the id or the ARN of a KMS key, or an alias such as `alias/analytics`",
             Self::S3Uri => "a URI such as `s3://bucket/key`",
-            Self::S3Mount => "a URI such as `s3://bucket/directory`; for a whole bucket `s3://bucket/`",
+            Self::S3Mount => "a URI such as `s3://bucket/directory`",
             Self::Uri => "a URI that begins with `s3://`, `https://` or `http://`",
             Self::HttpUrl => "a URL that begins with `https://` or `http://`",
             Self::S3UriOrPath => "a URI such as `s3://bucket/key`, or a local path",
@@ -122,7 +124,7 @@ impl Format {
             Self::BucketName => "the name of an S3 bucket: 3 to 63 lower-case letters, digits, dots and hyphens",
             Self::BatchSize => "a number of nodes such as `2`, or a share such as `10%`",
             Self::Duration => "a length of time such as `90s`, `15m` or `2h`",
-            Self::Host => "a host name or an IPv4 address, without scheme and port",
+            Self::Host => "a host name or an IPv4 address, with a port or without, and without a scheme",
             Self::DatabaseName => {
                 "the name of a database such as `hive`, without a question mark, ampersand, semicolon, slash or hash"
             }
@@ -143,6 +145,7 @@ impl Format {
             Self::Tables => "catalog, schema and table, such as `lake.sales.*`",
             Self::DnsName => "a DNS name such as `trino.corp.example`, without scheme and port",
             Self::HostedZone => "the id of a hosted zone, such as `Z0123456789ABCDEFGHIJ`",
+            Self::IamPath => "a path such as `/analytics/`: at most 512 letters, digits, slashes and the signs _+=,.@-",
             Self::TagKey => "a tag key of 1 to 128 characters that does not begin with `aws:`",
             Self::TagValue => "a tag value of 1 to 256 characters",
         };
@@ -172,7 +175,7 @@ impl Format {
             Self::BucketName => forms::is_bucket(text),
             Self::BatchSize => parse_batch_size(text).is_some(),
             Self::Duration => parse_duration(text).is_some(),
-            Self::Host => forms::is_host(text),
+            Self::Host => forms::is_host(host_and_port(text).0),
             Self::DatabaseName => !text.contains(['?', '&', ';', '/', '#']),
             Self::GlueDatabase => {
                 let fits = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "_-*".contains(c);
@@ -201,6 +204,10 @@ impl Format {
             Self::DnsName => forms::is_host(text) && text.contains('.') && text.parse::<std::net::Ipv4Addr>().is_err(),
             Self::HostedZone => {
                 (2..=32).contains(&text.len()) && text.chars().all(|c| c.is_ascii_uppercase() || c.is_ascii_digit())
+            }
+            Self::IamPath => {
+                let fits = |c: char| c.is_ascii_alphanumeric() || "_+=,.@-/".contains(c);
+                text.starts_with('/') && text.ends_with('/') && text.len() <= 512 && text.chars().all(fits)
             }
             Self::OneOf(texts) => texts.contains(&text),
         }

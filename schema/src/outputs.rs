@@ -261,6 +261,8 @@ pub static OUTPUTS: &[Output] = &[
             "ec2.imageRefresh",
             "ec2.workerInstanceType",
             "ec2.coordinatorInstanceType",
+            "superset.enabled",
+            "superset.instanceType",
         ]),
         doc: "AMI ids of the nodes, by role.",
     },

@@ -59,7 +59,10 @@ fn resources(template: &Value) -> Value {
 
 /// Returns the most that roles of the nodes may have.
 fn boundary(template: &Value) -> Value {
-    policy(scopes::statements(node_actions(template).iter().map(AsRef::as_ref), template))
+    // Another role could do more than the boundary allows, so `permissions boundary --catalog-roles` names each.
+    let actions = node_actions(template);
+    let actions = actions.iter().map(AsRef::as_ref).filter(|action| *action != "sts:AssumeRole");
+    policy(scopes::statements(actions, template))
 }
 
 fn statement(need: &Need) -> Value {
@@ -103,9 +106,11 @@ fn page() -> String {
          | option | effect |\n| --- | --- |\n\
          | `--boundary ARN` | roles can only be created and changed with this permissions boundary |\n\
          | `--stacks PREFIX` | allows only stacks whose names begin with this prefix, and their roles |\n\
+         | `--role-path PATH` | with `--stacks`: the path of these roles, as in `ec2.rolePath` |\n\
          | `--buckets NAME,…` | allows only these buckets. Without it, `caller` lists any bucket and writes below \
          `starburst/` in it, and `boundary` allows all objects. `stack.template.url` needs its bucket here |\n\
          | `--secrets ARN,…` | the secrets that your inputs name. Without it, `boundary` allows none of them |\n\
+         | `--catalog-roles ARN,…` | the roles that your catalogs assume. Without it, `boundary` allows none |\n\
          | `--role ARN` | allows only this service role for CloudFormation |\n\n\
          ```sh\n\
          pulumi-resource-starburst permissions caller --stacks analytics- --buckets my-bucket --role arn:aws:iam::123456789012:role/cloudformation > caller.json\n\

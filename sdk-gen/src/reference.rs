@@ -209,7 +209,11 @@ fn parameters() -> String {
         let hidden = if derived.secret { ", NoEcho" } else { "" };
         let kind = derived.kind.as_cloudformation();
         let default = if derived.default.is_empty() { String::new() } else { format!("`{}`", derived.default) };
-        page.push_str(&format!("| `{}` | `{kind}`{hidden} | {default} | {} |\n", derived.name, derived.doc));
+        page.push_str(&format!(
+            "| `{}` | `{kind}`{hidden} | {default} | {} |\n",
+            derived.name,
+            derived.doc.replace('|', "\\|")
+        ));
     }
     page
 }
@@ -259,7 +263,7 @@ mod tests {
         for name in of_fields.chain(DERIVED.iter().map(|derived| derived.name)) {
             assert_eq!(page.matches(&format!("\n| `{name}`")).count(), 1, "{name}");
         }
-        assert!(DERIVED.iter().all(|derived| !derived.doc.contains('|')), "a bar would cut the table");
+        assert!(page.contains("MON-FRI\\|Europe/Berlin"), "a bar would cut the table");
     }
 
     #[test]

@@ -118,6 +118,8 @@ fn index() -> Artifact {
          What it does beyond a stack of your own: arguments are checked before anything is changed; a plan says which \
          nodes are replaced and what goes out of service; workers are drained before they leave; errors name the \
          argument to change; drift is shown argument by argument; a run that was stopped goes on with the next one.\n\n\
+         Read the warnings of a plan. Terraform and OpenTofu silently drop a misspelt argument inside a section, and the \
+         provider can only warn of it.\n\n\
          Works with Terraform from 1.0 and every OpenTofu. Write-only secrets need 1.11, `moved` across types needs \
          Terraform 1.8 or OpenTofu, `terraform query` needs Terraform 1.14.\n\n\
          ## Example Usage\n\n{}\n\
@@ -138,7 +140,8 @@ fn cluster() -> Artifact {
     let tree = resource::cluster();
     let text = format!(
         "# {CLUSTER} (Resource)\n\n{about}\n\n\
-         `network`, `ec2`, `alluxio` and `stack` are required; the other sections have defaults. An argument that is \
+         `network`, `ec2`, `alluxio` and `stack` are required for a new cluster; the other sections have defaults. The \
+         schema lists the first three as optional, because an imported stack may lack them. An argument that is \
          absent and has a default goes back to it; one that the provider filled in keeps its value.\n\n\
          ## Example Usage\n\n{}\n{}\n\
          ## Schema\n\n{}\n\

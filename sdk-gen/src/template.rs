@@ -2,6 +2,8 @@
 //! the program in `provider/node/`. Once as a tree, for those who compute with it, and once as the text that people read,
 //! which holds the same and the reasons.
 
+mod descriptions;
+
 use anyhow::{Context, Result, ensure};
 use serde_json::{Map, Value, json};
 use starburst_core::template::VERSION;
@@ -10,6 +12,7 @@ use starburst_schema::{
     ParameterType, SECTIONS, in_places,
 };
 
+use self::descriptions::{ASKED_BY_HAND, documented};
 use crate::artifact::root;
 use crate::node_script::NodeScript;
 
@@ -60,6 +63,7 @@ pub fn joint_template() -> Result<(Value, NodeScript)> {
         "AWSTemplateFormatVersion": "2010-09-09",
         "Metadata": { "Starburst": { "TemplateVersion": VERSION } },
         "Parameters": parameters(),
+        "Rules": fragment("rules")?,
         "Mappings": { "Node": { "User": { "Data": user_data } } },
         "Conditions": fragment("conditions")?,
         "Resources": resources,
@@ -96,6 +100,7 @@ pub fn readable(template: &Value, script: &NodeScript) -> Result<String> {
     for (name, doc) in documented() {
         text.push_str(&parameter(name, &template["Parameters"][name], &doc));
     }
+    text.push_str(&format!("\nRules:\n{}", indented(&source("rules")?, 2)));
     text.push_str(&format!(
         "\nMappings:\n{}  # The settings of its role come behind it.\n  Node:\n    User:\n      Data: |\n",
         indented(&NodeScript::about_user_data()?, 2)
@@ -159,88 +164,6 @@ fn groups() -> String {
     group("Computed by the plugin; by hand, they follow from what is chosen above.", asked);
     group("Computed by the plugin; the defaults suit a launch by hand.", computed);
     text
-}
-
-/// Derived parameters whose defaults leave something out that others ask for.
-const ASKED_BY_HAND: &[&str] = &[
-    "AvailabilityZone",
-    "AccessCidrs",
-    "SubnetCidrs",
-    "CoordinatorReads",
-    "WorkerReads",
-    "MetastoreReads",
-    "SupersetReads",
-    "LastingKey",
-    "CatalogFiles",
-    "CatalogsUseGlue",
-    "WorkerMountVolume",
-];
-
-/// Descriptions of parameters that take less than the input of the plugin behind them.
-const BY_HAND: &[(&str, &str)] = &[
-    ("SelectedSubnetAutoAssignsPublicIp", "`yes` where the subnet gives its nodes public addresses."),
-    (
-        "IamInstanceProfile",
-        "Name of an existing instance profile for the nodes. By default the stack makes roles and profiles with the \
-         permissions that the nodes need.",
-    ),
-    (
-        "ImageId",
-        "AMI of the nodes, of the architecture of the coordinators. By default each new node runs the Amazon Linux 2023 for \
-         x86_64 that is the newest then.",
-    ),
-    ("WorkerImageId", "AMI of the workers, of their architecture. The default is that of `ImageId`."),
-    (
-        "ExternalAccessCidrs",
-        "A network in CIDR notation that reaches Presto from outside the subnet; required with `AllowExternalAccessOnHttp`. \
-         Others belong to `AccessCidrs`.",
-    ),
-    (
-        "AdditionalCoordinatorConfigurationURI",
-        "Configuration of the coordinators: the `s3://` URI of a zip archive with `etc/` at its top. By default the \
-         preconfigured files alone.",
-    ),
-    (
-        "AdditionalWorkersConfigurationURI",
-        "Configuration of the workers: the `s3://` URI of a zip archive with `etc/` at its top. By default the preconfigured \
-         files alone.",
-    ),
-    (
-        "BootstrapScriptURI",
-        "`s3://` URI of a Bash script that every node runs before Presto starts, with `coordinator` or `worker` as its \
-         argument. By default none.",
-    ),
-    (
-        "AlluxioCidrs",
-        "Two networks in CIDR notation that reach Alluxio's web ports 19999 and 30000 from outside the subnet; a free place \
-         holds a loopback network. The ports ask for no login, and show names of files, settings and logs.",
-    ),
-    ("Catalogs", "What the plugin makes `CatalogFiles` from, as JSON. Nodes do not read it. By default none."),
-    (
-        "SupersetCidrs",
-        "Two networks in CIDR notation that reach Superset's port 8088 from outside the subnet: its login page, over HTTP \
-         without encryption. A free place holds a loopback network.",
-    ),
-];
-
-/// Returns names of all parameters with what the table says of them, in the words of the template; derived ones last.
-fn documented() -> impl Iterator<Item = (&'static str, String)> {
-    let of_fields = FIELDS.iter().filter_map(|field| Some((field.parameter?.name, field.doc)));
-    let all = of_fields.chain(derived().map(|derived| (derived.name, derived.doc)));
-    all.map(|(name, doc)| {
-        let own = BY_HAND.iter().find(|(of, _)| *of == name).map(|(_, doc)| (*doc).to_owned());
-        (name, own.unwrap_or_else(|| in_parameters(doc)))
-    })
-}
-
-/// Returns a description of an input with names of parameters in place of those of inputs.
-fn in_parameters(doc: &str) -> String {
-    let named = FIELDS.iter().filter_map(|field| Some((field.path, field.parameter?.name)));
-    let sections = [("ec2.workerVolume", "WorkerVolumeSize")];
-    let text = named
-        .chain(sections)
-        .fold(doc.to_owned(), |text, (path, name)| text.replace(&format!("`{path}`"), &format!("`{name}`")));
-    text.replace("Absent:", "By default:")
 }
 
 fn parameter(name: &str, declared: &Value, doc: &str) -> String {
@@ -332,8 +255,12 @@ fn of_field(field: &Field, parameter: Parameter) -> Value {
     let is_line = is_free && !optional_number;
     // Nodes write texts into files of their services, where a line break makes another setting of what follows it. A point
     // stands for every other character. Source: CloudFormation, parameters: patterns are Java's, and hold for the whole value.
-    if is_free && matches!(field.kind, Kind::Integer) {
+    if parameter.encoding == ParameterEncoding::RestOfHundred {
+        declared["AllowedPattern"] = json!("100|[0-9]{0,2}");
+        declared["ConstraintDescription"] = json!("a number from 0 to 100, or nothing");
+    } else if is_free && (matches!(field.kind, Kind::Integer) || parameter.encoding == ParameterEncoding::Seconds) {
         declared["AllowedPattern"] = json!("[0-9]*");
+        declared["ConstraintDescription"] = json!("a whole number without a unit, or nothing");
     } else if is_line && !field.constraints.iter().any(|constraint| matches!(constraint, Constraint::Lines)) {
         declared["AllowedPattern"] = json!(".*");
     }
@@ -349,6 +276,13 @@ fn of_field(field: &Field, parameter: Parameter) -> Value {
             Constraint::Form(Format::S3Mount) => {
                 let empty = if field.required { "" } else { "|" };
                 declared["AllowedPattern"] = json!(format!(r"s3://[^/\s]+/.*{empty}"));
+            }
+            Constraint::Form(Format::IamPath) => declared["AllowedPattern"] = json!(r"/([\w+=,.@/-]*/)?"),
+            Constraint::Form(Format::Sha256) => declared["AllowedPattern"] = json!("([0-9a-fA-F]{64})?"),
+            Constraint::OneOf(numbers) => {
+                let none = is_free.then(|| json!(""));
+                let all = numbers.iter().map(|number| as_default(kind, &number.to_string()));
+                declared["AllowedValues"] = none.into_iter().chain(all).collect();
             }
             _ => {}
         }
@@ -386,19 +320,4 @@ fn allowed_values(field: &Field, parameter: Parameter) -> Option<Value> {
         _ => return None,
     };
     Some(json!(texts))
-}
-
-#[cfg(test)]
-mod tests {
-    use starburst_schema::FIELDS;
-
-    use super::documented;
-
-    #[test]
-    fn no_description_of_a_parameter_names_an_input() {
-        for (name, doc) in documented() {
-            let input = FIELDS.iter().find(|field| doc.contains(&format!("`{}", field.path)));
-            assert!(input.is_none() && !doc.contains("uploaded"), "{name}: {doc}");
-        }
-    }
 }

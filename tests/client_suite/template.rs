@@ -413,3 +413,24 @@ async fn a_cluster_that_is_not_there_is_named() -> Result<()> {
     ensure!(unknown.contains("getNothing") && unknown.contains("getJointTemplate"), "{unknown}");
     Ok(())
 }
+
+#[test]
+fn mistakes_of_a_launch_by_hand_are_told_before_anything_is_made() {
+    for (name, value, told) in [
+        ("AllowExternalAccessOnHttp", "yes", "ExternalAccessCidrs"),
+        ("AutoScalingMaximum", "8", "both AutoScalingMinimum"),
+        ("AutoScalingIdleStop", "30m", "a whole number without a unit"),
+        ("AutoScalingSchedule", r#"[{"recurrence":"0 7 * * *"}]"#, "ScheduledWorkers1"),
+        ("Catalogs", r#"{"bench":{"tpch":{}}}"#, "CatalogFiles"),
+        ("WorkerVolumeSize", "500", "WorkerMountVolume"),
+        ("MetastoreType", "external", "ExternalMetastoreHost"),
+        ("PasswordUsers", "ada", "CertificateArn"),
+        ("HostedZoneId", seed::HOSTED_ZONE, "DnsName"),
+        ("BootstrapScriptURI", "s3://analytics-data/boot.sh", "CoordinatorReads"),
+    ] {
+        let mut parameters = by_hand(seed::VPC, seed::PUBLIC_SUBNET, seed::SECURITY_GROUP, 3);
+        parameters.insert(name.to_owned(), value.to_owned());
+        let refusal = launch(&parameters).err().map(|error| error.to_string()).unwrap_or_default();
+        assert!(refusal.starts_with("CreateStack") && refusal.contains(told), "{name}: {refusal}");
+    }
+}

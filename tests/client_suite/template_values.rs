@@ -78,6 +78,39 @@ const CLUSTERS: &[(&str, &[(&str, &str)])] = &[
         ],
     ),
     (
+        "scaling by the clock, on Spot Instances",
+        &[
+            ("AutoScalingMinimum", "0"),
+            ("AutoScalingMaximum", "8"),
+            ("AutoScalingIdleStop", "1800"),
+            ("ScheduledWorkers1", "30 7 * * MON-FRI|Europe/Berlin|4"),
+            ("OnDemandPercentage", "30"),
+            ("SpotInstanceTypes", "r5.4xlarge,r5a.4xlarge,none,none,none"),
+            ("ExchangeURI", "s3://analytics-data/exchange"),
+        ],
+    ),
+    (
+        "catalogs in another account and region, tags and a path",
+        &[
+            ("CatalogsUseGlue", "yes"),
+            ("GlueRegions", "eu-west-3"),
+            ("CoordinatorReads", "arn:aws:iam::210987654321:role/lake-readers"),
+            ("WorkerReads", "arn:aws:iam::210987654321:role/lake-readers"),
+            ("WorkerLaunchTags", r#"{"team":"data"}"#),
+            ("RolePath", "/analytics/"),
+        ],
+    ),
+    (
+        "a name, a login and a query log",
+        &[
+            ("DnsName", "trino.corp.example"),
+            ("HostedZoneId", "Z0123456789ABCDEFGHIJ"),
+            ("CertificateArn", "arn:aws:acm:us-east-1:123456789012:certificate/01234567-89ab-cdef-0123-456789abcdef"),
+            ("PasswordUsers", "ada"),
+            ("QueryLogDays", "30"),
+        ],
+    ),
+    (
         "another store, sessions and a key pair",
         &[
             ("S3Endpoint", "https://store.example.com"),
@@ -214,7 +247,6 @@ fn judged() -> Result<()> {
 }
 
 #[test]
-fn cfn_lint_finds_no_error_in_the_resources_of_ten_clusters() -> Result<()> {
-    ensure!(CLUSTERS.len() == 10, "{} clusters", CLUSTERS.len());
-    lint_if_due("cfn_lint_finds_no_error_in_the_resources_of_ten_clusters", judged)
+fn cfn_lint_finds_no_error_in_the_resources_of_typical_clusters() -> Result<()> {
+    lint_if_due("cfn_lint_finds_no_error_in_the_resources_of_typical_clusters", judged)
 }

@@ -243,7 +243,7 @@ fn every_mistake_is_told_at_its_line_before_anything_is_called() -> Result<()> {
     for client in Client::ALL {
         let run = || {
             let stand_in = StandIn::start(Aws::Model, SPEED)?;
-            let lines = "  ec2 = {\n    worker_count = 0\n    rolling_update = { boot_timeout = \"2h\" }\n  }\n  presto = { http_port = 99999 }";
+            let lines = "  ec2 = {\n    worker_count = -1\n    rolling_update = { boot_timeout = \"2h\" }\n  }\n  presto = { http_port = 99999 }";
             let project = project_of(client, &stand_in, &module(&stand_in, lines))?;
             let told = project.validate()?.failure()?.text();
             for place in ["ec2.worker_count", "ec2.rolling_update.boot_timeout", "presto.http_port"] {

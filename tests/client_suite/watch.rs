@@ -101,15 +101,14 @@ async fn a_running_create_is_shown_to_its_end() -> Result<()> {
     let run = aws.watched(&[&id]).await?;
     ended(&run, 0)?;
     let lines: Vec<&str> = run.stdout.lines().collect();
-    let own = format!("{STACK} (AWS::CloudFormation::Stack): ");
     for line in [
         &format!("stack {STACK}: following what is under way"),
-        "Group (AWS::EC2::SecurityGroup): created, ",
-        "Profile (AWS::IAM::InstanceProfile): creating, ",
-        &format!("{own}created, 2 of 2 begun resources done"),
+        "; Group: created (AWS::EC2::SecurityGroup)",
+        "; Profile: creating (AWS::IAM::InstanceProfile)",
+        &format!("2 of 2 begun resources done; {STACK}: created ("),
         &format!("stack {id}: ended well, it is in CREATE_COMPLETE"),
     ] {
-        let found = lines.iter().filter(|found| found.starts_with(line)).count();
+        let found = lines.iter().filter(|found| found.contains(line)).count();
         ensure!(found >= 1, "{line} is missing: {run}");
     }
     let mut once = lines.clone();
@@ -136,7 +135,7 @@ async fn a_failure_is_told_with_its_cause_in_the_words_of_the_programs_name() ->
         for part in ["SB4001: ", "cause: Profile (AWS::IAM::InstanceProfile): The role nodes cannot be found.", words] {
             ensure!(run.stderr.contains(part), "{part} is missing: {run}");
         }
-        ensure!(run.stdout.contains("Profile (AWS::IAM::InstanceProfile): failed to create: The role"), "{run}");
+        ensure!(run.stdout.contains("Profile: failed to create: The role"), "{run}");
         aws.reads_only()?;
     }
     Ok(())

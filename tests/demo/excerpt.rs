@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 /// Words of the provider's own lines, as Pulumi prints them.
 const OF_THE_PROVIDER: [&str; 7] =
-    [" an hour, ", "node-hours", "workers roll: ", "workers: from ", " connect ", "): ready", "): draining"];
+    [" an hour, ", "node-hours", "workers are replaced: ", "workers: from ", " connect ", ": ready", ": draining"];
 /// Beginnings of the results of OpenTofu.
 const RESULTS: [&str; 4] = ["Plan: ", "Apply complete", "Destroy complete", "No changes"];
 /// Ends of the results of Pulumi, such as `+ 2 to create`.
@@ -24,7 +24,9 @@ impl Excerpt {
         self.in_list = line.starts_with("- ") || self.in_list && !line.is_empty();
         let line = line.trim();
         // Pulumi puts the resource and the elapsed time before a line of progress.
-        let line = line.find("workers: ").map_or(line, |start| &line[start..]);
+        let progress = line.split_once("s) ").filter(|(resource, _)| resource.contains("starburst:index:"));
+        let line = progress.map_or(line, |(_, progress)| progress).trim();
+        let line = line.split_once("]; ").filter(|_| line.starts_with("[diff: ")).map_or(line, |(_, rest)| rest);
         let is_change = line.starts_with('~') && [" => ", " -> "].iter().any(|arrow| line.contains(arrow));
         let is_count = line.split(' ').nth(1).is_some_and(|word| word.parse::<u32>().is_ok())
             && COUNTS.iter().any(|count| line.ends_with(count));
@@ -49,16 +51,16 @@ mod tests {
     #[test]
     fn progress_of_pulumi_comes_once_and_without_its_seconds() {
         let output = "      ~ workerCount: 3 => 5
- ~  starburst:index:PrestoAlluxioCluster analytics updating (1s) Role (AWS::IAM::Role): creating
- ~  starburst:index:PrestoAlluxioCluster analytics updating (2s) workers: new node 1 of 2 (i-1): ready
-    workers: new node 1 of 2 (i-1): ready
+ ~  starburst:index:PrestoAlluxioCluster analytics updating (1s) 1 of 9 resources done; Role: creating (AWS::IAM::Role)
+ ~  starburst:index:PrestoAlluxioCluster analytics updating (2s) [diff: ~ec2]; 1 of 2 new workers ready; i-1: ready
+    1 of 2 new workers ready; i-1: ready
     ~ 1 updated";
-        assert_eq!(excerpt(output), ["~ workerCount: 3 => 5", "workers: new node 1 of 2 (i-1): ready", "~ 1 updated"]);
+        assert_eq!(excerpt(output), ["~ workerCount: 3 => 5", "1 of 2 new workers ready; i-1: ready", "~ 1 updated"]);
     }
 
     #[test]
     fn a_warning_of_opentofu_keeps_its_wrapped_lines() {
-        let output = "  ~ image_id = \"a\" -> (known after apply)\n- workers roll: 5\nnodes\n\nStill modifying...\nPlan: 1 to add";
-        assert_eq!(excerpt(output), ["- workers roll: 5", "nodes", "Plan: 1 to add"]);
+        let output = "  ~ image_id = \"a\" -> (known after apply)\n- workers are replaced: 5\nnodes\n\nStill modifying...\nPlan: 1 to add";
+        assert_eq!(excerpt(output), ["- workers are replaced: 5", "nodes", "Plan: 1 to add"]);
     }
 }

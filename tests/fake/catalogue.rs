@@ -39,6 +39,7 @@ const fn s(name: &'static str, vcpus: u32, gib: u64, architecture: &'static str,
 /// All types.
 pub static SPECS: &[Spec] = &[
     s("t2.large", 2, 8, X86, (0, 0)),
+    s("t3.micro", 2, 1, X86, (0, 0)),
     s("t3.medium", 2, 4, X86, (0, 0)),
     s("t3.large", 2, 8, X86, (0, 0)),
     s("t3.xlarge", 4, 16, X86, (0, 0)),

@@ -22,6 +22,7 @@ pub mod priming;
 pub mod reach;
 pub mod resources;
 pub mod rights;
+pub mod rules;
 pub mod seed;
 pub mod services;
 pub mod settings;

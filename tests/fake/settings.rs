@@ -17,6 +17,27 @@ pub enum RepeatedTokens {
     TokenAlreadyExists,
 }
 
+/// A behaviour that is the opposite of what the product assumes. `cargo demo --aws real` must notice each.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Opposite {
+    /// DescribeStackResource returns metadata without evaluating its functions.
+    MetadataAsWritten,
+    /// A change of metadata alone is no update.
+    MetadataIsNoChange,
+    /// Instances do not get the tags that CloudFormation gives to their group.
+    InstancesLackStackTags,
+    /// A change of a stack's tags adds a version to its launch templates.
+    TagsMakeLaunchVersions,
+    /// An update that changes one size of a group sets all three.
+    OneSizeSetsAll,
+    /// The rolling update of a group without instances waits for a signal.
+    EmptyGroupWaits,
+    /// An instance that ends before its signal counts as a failure.
+    LostInstanceFails,
+    /// Instances that leave count as capacity when a step policy adds more.
+    LeavingInstancesCount,
+}
+
 /// Settings that a test may change.
 #[derive(Clone, Debug)]
 pub struct Settings {
@@ -57,6 +78,10 @@ pub struct Settings {
     pub roll_waits_for_hook: bool,
     /// Whether the FAILURE signal of an instance that leaves ends a roll.
     pub failure_of_leaving_nodes: bool,
+    /// Where the model does the opposite of what is assumed.
+    pub opposites: Vec<Opposite>,
+    /// Tags without which no instance, volume or interface is launched, as a service control policy demands them.
+    pub required_tags: Vec<String>,
     /// Whether the first DescribeStacks after an update or a deletion has begun still gives the status of before.
     pub stale_first_read: bool,
     /// How far reads of EC2 and Auto Scaling lie behind, in milliseconds; 0 for not at all.
@@ -105,6 +130,8 @@ impl Default for Settings {
             role_allowed: None,
             roll_waits_for_hook: false,
             failure_of_leaving_nodes: true,
+            opposites: Vec::new(),
+            required_tags: Vec::new(),
             stale_first_read: true,
             lag: 0,
             rates: BTreeMap::new(),
@@ -144,6 +171,12 @@ impl WorldConfig {
 }
 
 impl Settings {
+    /// Returns whether the model behaves in this way.
+    #[must_use]
+    pub fn does(&self, opposite: Opposite) -> bool {
+        self.opposites.contains(&opposite)
+    }
+
     /// Returns whether callers may not do this: a call that is denied, or whose IAM action is not among those allowed.
     #[must_use]
     pub fn refuses(&self, service: &str, call: &str) -> bool {

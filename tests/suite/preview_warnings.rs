@@ -180,28 +180,32 @@ async fn a_drain_that_outlasts_cloudformation_is_told_where_a_coordinator_is_rep
 }
 
 #[tokio::test]
-async fn a_catalog_that_needs_a_role_or_glue_of_another_region_is_told() -> Result<()> {
-    let role = "arn:aws:iam::210987654321:role/lake-readers";
-    let lake = |properties: Json| {
-        with(
-            named_cluster(),
-            "/catalogs",
-            json!({ "lake": { "iceberg": { "metastore": "glue", "properties": properties } } }),
-        )
+async fn a_known_fault_of_trino_is_told_once_where_a_catalog_meets_it() -> Result<()> {
+    let of = |connector: &str, release: u32| {
+        let program = with(named_cluster(), "/catalogs", json!({ "lake": { connector: { "metastore": "glue" } } }));
+        with(program, "/presto", json!({ "version": release }))
     };
+    let retrying = |program| with(program, "/presto/exchangeUri", json!("s3://analytics-data/exchange"));
     let mut both = Both::instant().await?;
-    for (name, value, words) in [
-        ("hive.metastore.glue.iam-role", role, "no other role"),
-        ("s3.iam-role", role, "no other role"),
-        ("hive.metastore.glue.region", "eu-west-3", "only in the region"),
-    ] {
-        says(&both.previewed(&lake(json!({ name: value }))).await?, &["SB1178", words])?;
-    }
-    let own_profile = with(lake(json!({ "s3.iam-role": role })), "/ec2/instanceProfile", json!("analytics"));
-    let own_keys = lake(json!({ "s3.iam-role": role, "s3.aws-access-key": "${ENV:KEY}" }));
-    for quiet in [lake(json!({ "hive.metastore.glue.region": REGION })), own_profile, own_keys] {
+    says(&both.previewed(&of("delta", 476)).await?, &["SB1191", "#28885", "#29361"])?;
+    says(&both.previewed(&retrying(of("iceberg", 483))).await?, &["SB1191", "#31246", "484 or later"])?;
+    for quiet in [of("iceberg", 483), retrying(of("hive", 483)), retrying(of("iceberg", 484))] {
         let said = both.previewed(&quiet).await?;
-        ensure!(!said.contains("SB1178"), "{said}");
+        ensure!(!said.contains("SB1191"), "{said}");
     }
+    both.apply(&of("delta", 476)).await?;
+    let said = both.previewed(&with(of("delta", 476), "/ec2/workerCount", json!(4))).await?;
+    ensure!(!said.contains("SB1191"), "{said}");
+    Ok(())
+}
+
+#[tokio::test]
+async fn an_object_that_nodes_need_and_s3_lacks_is_told() -> Result<()> {
+    let program = with(named_cluster(), "/presto", json!({ "bootstrapScript": "s3://analytics-data/boot.sh" }));
+    let mut both = Both::instant().await?;
+    says(&both.previewed(&program).await?, &["SB1190", "boot.sh does not exist"])?;
+    both.terraform.model.put_object(REGION, seed::BUCKET, "boot.sh", "true");
+    let said = both.previewed(&program).await?;
+    ensure!(!said.contains("SB1190"), "{said}");
     Ok(())
 }

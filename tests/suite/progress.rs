@@ -76,13 +76,9 @@ fn events(model: &fake::World, stack: &str) -> Result<Vec<Event>> {
 
 /// Returns what the lines say of events: resource, type, and what became of it.
 fn told(lines: &[String]) -> Result<Vec<Event>> {
-    let form = Regex::new(r"(?:^|Z \S+ )([A-Za-z0-9-]+) \((AWS::[A-Za-z0-9:]+)\): ([a-z, ]+)")?;
-    let part = |found: &regex::Captures<'_>, at: usize| {
-        let words = found.get(at).map_or("", |part| part.as_str()).trim_end_matches([' ', ',']);
-        words.trim_end_matches(", no resource begun yet").to_owned()
-    };
+    let form = Regex::new(r"(?:^|Z \S+ |; )([A-Za-z0-9-]+): ([a-z, ]+?)(?:: .*)? \((AWS::[A-Za-z0-9:]+)\)$")?;
     let found = lines.iter().filter_map(|line| form.captures(line));
-    Ok(found.map(|found| (part(&found, 1), part(&found, 2), part(&found, 3))).collect())
+    Ok(found.map(|found| (found[1].to_owned(), found[3].to_owned(), found[2].to_owned())).collect())
 }
 
 /// Returns whether the words fit the status.
@@ -142,8 +138,8 @@ async fn every_event_reaches_the_engine_once_and_in_order() -> Result<()> {
     let lines = engine.take();
     same("create", &lines, &made)?;
     let resources: BTreeSet<&str> = made.iter().map(|(id, ..)| id.as_str()).filter(|id| *id != STACK).collect();
-    let all = format!("created, {0} of {0} resources done", resources.len());
-    ensure!(lines.iter().any(|line| line.ends_with(&all)), "no line says {all}: {lines:#?}");
+    let all = format!("{0} of {0} resources done; {STACK}: created", resources.len());
+    ensure!(lines.iter().any(|line| line.starts_with(&all)), "no line says {all}: {lines:#?}");
     let next = format!("run `pulumi-resource-starburst connect {STACK} --region us-east-1`");
     ensure!(lines.iter().any(|line| line.ends_with(&next)), "no line says {next}: {lines:#?}");
 

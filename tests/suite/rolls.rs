@@ -16,6 +16,7 @@ use starburst_provider::environment::Connection;
 use starburst_schema::Role;
 
 use starburst_tests::support::model_world::{self, Started};
+use starburst_tests::support::pulumi::REGION;
 
 /// Nobody cancels, and every line is kept.
 #[derive(Default)]
@@ -178,13 +179,17 @@ impl Roll {
 }
 
 /// Whether CloudFormation announced what the preview said.
-fn announced(plan: &cluster::Plan, lines: &[String]) -> Result<()> {
+fn announced(model: &fake::World, plan: &cluster::Plan, lines: &[String]) -> Result<()> {
     let roll = plan.rolls.first().context("no roll in the preview")?;
     let start = format!("Terminating {} obsolete instance(s) in batches of {}", roll.nodes, roll.batch_size);
     ensure!(lines.iter().any(|line| line.contains(&start)), "`{start}` is not among {lines:#?}");
     let size = format!("setting autoscaling group MinSize and DesiredCapacity to {}.", roll.largest);
     ensure!(lines.iter().any(|line| line.contains(&size)), "`{size}` is not among {lines:#?}");
-    let rounds = lines.iter().filter(|line| line.contains("Terminating instance(s) [")).count();
+    let rounds = model
+        .events(REGION, "rolls")
+        .iter()
+        .filter(|(.., reason)| reason.starts_with("Terminating instance(s) ["))
+        .count();
     assert_eq!(rounds, usize::try_from(roll.batches)?, "batches: {lines:#?}");
     Ok(())
 }
@@ -197,7 +202,7 @@ async fn a_roll_goes_as_the_preview_says() -> Result<()> {
         let mut after = inputs(settings);
         after.put(&Path::field("ec2.workerInstanceType"), Value::text("r5.4xlarge"));
         let (plan, lines) = roll.update(&after).await?;
-        announced(&plan, &lines)?;
+        announced(&roll.started.model, &plan, &lines)?;
     }
     Ok(())
 }
@@ -213,8 +218,10 @@ async fn each_node_of_a_roll_is_told_and_costs_little() -> Result<()> {
     let began = roll.started.model.now().0;
     let (_, lines) = roll.update(&after).await?;
     for number in 1..=3 {
-        for (node, said) in [("node", "draining"), ("new node", "ready")] {
-            let begin = format!("workers: {node} {number} of 3 (i-");
+        for (begin, said) in [
+            (format!("{} of 3 old workers done; i-", number - 1), "draining"),
+            (format!("{number} of 3 new workers ready; i-"), "ready"),
+        ] {
             let told = lines.iter().any(|line| line.starts_with(&begin) && line.contains(said));
             ensure!(told, "`{begin}…{said}` is not among {lines:#?}");
         }
@@ -243,7 +250,7 @@ async fn a_size_that_is_the_operators_is_rolled_and_kept() -> Result<()> {
     let (mut roll, after) = of_operators((2, 5, 20), "ec2.workerInstanceType").await?;
     let (plan, lines) = roll.update(&after).await?;
     assert_eq!(plan.rolls.first().map(|roll| (roll.nodes, roll.floor, roll.largest)), Some((5, 5, 6)));
-    announced(&plan, &lines)?;
+    announced(&roll.started.model, &plan, &lines)?;
     assert_eq!(roll.sizes()?, (2, 5, 20), "smallest, desired and largest size as operators set them");
     Ok(())
 }

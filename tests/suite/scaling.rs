@@ -1,10 +1,13 @@
 //! Workers that follow the queries, on the model of AWS in virtual time: an hour of changing load beside a policy on CPU,
 //! while EC2 takes workers back, and what updates, refreshes, the clock and lost metrics make of a size that scaling chose.
 
+mod zero;
+
 use std::collections::BTreeSet;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::cluster::{self as nodes, Clients, Load};
+use fake_aws::settings::Opposite;
 use fake_aws::state::Place;
 use fake_aws::{ACCOUNT, World};
 use serde_json::{Value as Json, json};
@@ -553,5 +556,30 @@ async fn a_type_without_capacity_is_replaced_by_another_one() -> Result<()> {
     ask(&bench.model, 4)?;
     pass(&bench.model, 600);
     ensure!(desired(&bench.model)? > 2 && workers(&bench.model)?.1.len() > 2, "{:?}", workers(&bench.model)?);
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_hundred_idle_workers_leave_in_few_rounds() -> Result<()> {
+    let ec2 = json!({ "workerCount": 100, "autoScaling": { "minWorkers": 1, "maxWorkers": 100 } });
+    let (bench, _) = created(&with(three_workers(), "/ec2", ec2)).await?;
+    let mut sizes = vec![100];
+    for _ in 0..3600 / LOOK {
+        pass(&bench.model, LOOK);
+        sizes.push(desired(&bench.model)?);
+        sizes.dedup();
+    }
+    ensure!(sizes.len() <= 4 && sizes.last() == Some(&1), "{sizes:?}");
+    Ok(())
+}
+
+#[tokio::test]
+async fn new_bounds_keep_the_workers_also_if_cloudformation_then_sets_all_sizes() -> Result<()> {
+    let (bench, stored, size) = grown().await?;
+    bench.model.settings(|settings| settings.opposites = vec![Opposite::OneSizeSetsAll]);
+    let before = workers(&bench.model)?.1;
+    let program = with(elastic(), "/ec2/autoScaling/maxWorkers", json!(12));
+    bench.update(&stored, &program).await?.map_err(|trouble| anyhow!("{}", trouble.text))?;
+    assert_eq!(workers(&bench.model)?, ((1, size, 12), before));
     Ok(())
 }

@@ -150,7 +150,7 @@ class AccessFiles:
             raise NodeError(self._refused_rules[1])
         elif source != self.good.rules_source:
             wanted = Download("presto.accessControl.rules", listed.rules, listed.rules_sha256)
-            text = Downloads(self._node.aws, "").text(wanted, self._node.home).removeprefix("\ufeff")
+            text = Downloads(self._node.aws, "").text(wanted, self._node.home)
             if refusal := rules_check.refusal(self._engine, text, self._node.home):
                 self._refused_rules = (source, f"Trino refuses the rules: {refusal}")
                 raise NodeError(self._refused_rules[1])

@@ -35,9 +35,21 @@ class Scaling(unittest.TestCase):
             ("before the idle stop", stops, scaling.Load(2, 0, 0, 1499), 0),
             ("at the idle stop", stops, scaling.Load(2, 0, 0, 1500), -2),
             ("a new coordinator starts none", stops, scaling.Load(0, 0, 0, 0), 0),
+            ("idle at the group's minimum", usual, scaling.Load(2, 0, 0, 0, minimum=2), 0),
+            ("idle above it", usual, scaling.Load(5, 0, 0, 0, minimum=2), -3),
+            ("eight queries wait for memory", usual, scaling.Load(4, 8, 8, 0, waits_for_memory=True), 4),
+            ("one query waits for memory", usual, scaling.Load(4, 1, 1, 0, waits_for_memory=True), 0),
         ]:
             with self.subTest(name):
                 self.assertEqual(scaling.decide(rule, load).missing_workers, missing)
+
+    def test_only_the_last_minute_of_a_query_counts(self) -> None:
+        def looks(worked: int, threads: int) -> list[dict[str, scaling.Work]]:
+            return [{"query": scaling.Work(worked + threads * second, 3600 + second)} for second in range(0, 80, 8)]
+
+        self.assertEqual(scaling.busy_threads(looks(worked=0, threads=32)), 32)
+        self.assertEqual(scaling.busy_threads(looks(worked=32 * 3600, threads=0)), 0)
+        self.assertEqual(scaling.busy_threads([{}, {"young": scaling.Work(40, 5)}]), 8)
 
     def test_the_text_of_a_tag_is_not_evaluated(self) -> None:
         for tag in ("", "0", "900*2", "32 1+1 600", "32 1 600*2", "1 2 3 4"):

@@ -10,6 +10,7 @@ from starburst_node import releases
 from starburst_node.errors import NodeError
 from starburst_node.facts import S3Secrets
 from starburst_node.render import access, alluxio, catalogs, folder, memory, properties, trino
+from starburst_node.render.text import tidy
 from tests.world import COORDINATOR, PLACE, PROJECT, WORKER
 
 
@@ -107,3 +108,15 @@ class Alluxio(unittest.TestCase):
     def test_each_disk_of_the_cache_has_a_size(self) -> None:
         free = {Path("/data/alluxio"): 1000, Path("/data1/alluxio"): 2000}
         self.assertIn("quota=900MB,1800MB\n", alluxio.storage(replace(WORKER, storage="instanceStore"), "", 0, free))
+
+
+class Texts(unittest.TestCase):
+    def test_every_editor_gives_the_same_text(self) -> None:
+        text = "echo gr\u00fc\u00df\nexit\n"
+        for encoding in ("utf-8", "utf-8-sig", "utf-16"):
+            for end in ("\n", "\r\n", "\r"):
+                self.assertEqual(tidy(text.replace("\n", end).encode(encoding)), text, (encoding, end))
+
+    def test_a_key_store_keeps_its_bytes(self) -> None:
+        store = b"\xfe\xed\xfe\xed\0\0\r\n"
+        self.assertEqual(tidy(store).encode(errors="surrogateescape"), store)

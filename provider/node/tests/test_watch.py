@@ -52,13 +52,21 @@ class Measuring(OnNode):
         Duty("scaling", Scaling(self.aws, trino, lambda: True).look, self.home).turn()
         return [request["MetricData"][0]["Value"] for request in self.aws.requests("put-metric-data")]
 
+    def test_queries_that_wait_for_memory_get_more_workers(self) -> None:
+        times = {"totalScheduledTime": "1.00s", "elapsedTime": "1.00m", "blockedReasons": ["WAITING_FOR_MEMORY"]}
+        answers = {
+            "/metrics": f"{COUNTER.format('Submitted')} 4.0\n{COUNTER.format('Completed')} 0.0\n",
+            "/v1/query": [{"queryId": str(number), "state": "RUNNING", "queryStats": times} for number in range(4)],
+        }
+        self.assertEqual(self.published(answers), [2])
+
     def test_queries_that_the_list_hides_are_counted(self) -> None:
         times = {"totalScheduledTime": "64.00m", "elapsedTime": "1.00m"}
         answers = {
             "/metrics": f"{COUNTER.format('Submitted')} 10.0\n{COUNTER.format('Completed')} 2.0\n",
             "/v1/query": [],
             "/v1/announce": ["http://127.0.0.1:8080"],
-            "/v1/task": [{"taskStatus": {"state": "RUNNING"}, "stats": times}],
+            "/v1/task": [{"taskStatus": {"taskId": "query.0.0.0", "state": "RUNNING"}, "stats": times}],
         }
         self.assertEqual(self.published(answers), [2])
 

@@ -44,6 +44,7 @@ def workers_group(threads: str = "") -> dict[str, Any]:
     tags = {"aws:cloudformation:logical-id": "Workers", "starburst:threads": threads}
     group = {
         "AutoScalingGroupName": "workers",
+        "MinSize": 0,
         "DesiredCapacity": 2,
         "Instances": [{"InstanceId": "i-1", "LifecycleState": "InService"}],
         "Tags": [{"Key": key, "Value": value} for key, value in tags.items()],

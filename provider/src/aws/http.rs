@@ -148,14 +148,13 @@ fn tls(config: &AwsConfig) -> Result<TlsContext, String> {
 
 fn read_bundle(path: &Path) -> Result<Vec<u8>, String> {
     let shown = path.display();
-    let pem = std::fs::read(path)
+    let text = crate::files::read_text(path)
         .map_err(|error| format!("customCaBundle (AWS_CA_BUNDLE) {shown} cannot be read: {error}"))?;
-    let text = String::from_utf8_lossy(&pem);
     let begins = text.matches("-----BEGIN CERTIFICATE-----").count();
     if begins == 0 || begins != text.matches("-----END CERTIFICATE-----").count() {
         return Err(format!("customCaBundle (AWS_CA_BUNDLE) {shown} holds no complete certificate in PEM form"));
     }
-    Ok(pem)
+    Ok(text.into_bytes())
 }
 
 #[cfg(test)]

@@ -4,12 +4,13 @@
 mod fetch;
 mod store;
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::{Args, Subcommand};
 use starburst_core::failure::Client;
-use starburst_core::template::packages;
+use starburst_core::template::{packages, releases};
 
 use super::place::Place;
 use super::watch::tell;
@@ -38,6 +39,9 @@ pub struct MirrorArguments {
     /// the package is checked.
     #[arg(long = "package", value_name = "URI")]
     packages: Vec<String>,
+    /// Release of Trino to copy; can be given several times. By default those that new and older clusters install.
+    #[arg(long = "release", value_name = "NUMBER", conflicts_with = "without_defaults")]
+    releases: Vec<u32>,
     /// Leave out the packages that nodes install by default.
     #[arg(long, requires = "packages")]
     without_defaults: bool,
@@ -51,7 +55,7 @@ pub struct MirrorArguments {
 
 const AFTER: &str = concat!(
     "\
-The default packages take 1.2 GB. If the command is interrupted, run it again: it continues with what is missing. For \
+The default packages take about 2 GB, with two releases of Trino. If the command is interrupted, run it again: it continues with what is missing. For \
 an additional package without a checksum, the mirror's SHA256SUMS has the checksum of the file in the folder.
 
 The Python packages of Superset are not published as one archive. If you want Superset, first create \
@@ -123,7 +127,9 @@ async fn mirror(arguments: &MirrorArguments, objects: &crate::aws::s3::S3Client)
 fn wanted(arguments: &MirrorArguments) -> Result<Vec<Wanted>, String> {
     let mut all = Vec::new();
     if !arguments.without_defaults {
-        all.extend(packages::defaults().iter().map(|package| Wanted {
+        all.extend(trino(arguments));
+        let others = packages::defaults().into_iter().filter(|package| releases::of_package(package.uri).is_none());
+        all.extend(others.map(|package| Wanted {
             uri: Some(package.uri.to_owned()),
             file: package.file().to_owned(),
             sha256: Some(package.sha256.to_owned()),
@@ -148,6 +154,27 @@ fn wanted(arguments: &MirrorArguments) -> Result<Vec<Wanted>, String> {
         }
     }
     if wrong.is_empty() { Ok(all) } else { Err(wrong.join("\nerror: ")) }
+}
+
+/// Returns the releases of Trino. Without `--release`, a folder that is used offline needs only one of the two, and a
+/// package of the user's takes the place of the newer one.
+fn trino(arguments: &MirrorArguments) -> Vec<Wanted> {
+    let of = |release: u32| Wanted {
+        uri: Some(releases::uri(release)),
+        file: releases::file(release),
+        sha256: releases::checksum(release).map(str::to_owned),
+    };
+    if !arguments.releases.is_empty() {
+        return BTreeSet::from_iter(&arguments.releases).into_iter().copied().map(of).collect();
+    }
+    let (current, pinned) = (of(releases::CURRENT), of(releases::DEFAULT));
+    let is_own = arguments.packages.iter().any(|text| own(text).is_ok_and(|package| package.file == current.file));
+    let mut both = if is_own { vec![pinned] } else { vec![current, pinned] };
+    let is_there = |one: &Wanted| arguments.folder.join(&one.file).is_file();
+    if arguments.offline && both.iter().any(is_there) {
+        both.retain(is_there);
+    }
+    both
 }
 
 /// Returns a package of the user's: `URI` or `URI#sha256=HEX`.
@@ -181,6 +208,27 @@ fn all_there(wanted: &[Wanted], folder: &Path) -> Result<(), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_mirror_gets_the_release_of_new_clusters_and_that_of_older_ones() {
+        #[derive(clap::Parser)]
+        struct Line {
+            #[command(flatten)]
+            arguments: MirrorArguments,
+        }
+        let folder = tempfile::tempdir().expect("a folder");
+        let copied = |more: &[&str]| {
+            let line = ["mirror", "s3://bucket/packages", "--folder", folder.path().to_str().expect("a path")];
+            let arguments = <Line as clap::Parser>::parse_from(line.iter().chain(more)).arguments;
+            let all = wanted(&arguments).expect("packages");
+            all.iter().filter_map(|one| releases::of_package(&one.file)).collect::<Vec<_>>()
+        };
+        assert_eq!(copied(&[]), [483, 476]);
+        assert_eq!(copied(&["--release", "484"]), [484]);
+        assert_eq!(copied(&["--package", &releases::uri(483)]), [476, 483]);
+        std::fs::write(folder.path().join(releases::file(476)), "").expect("a file");
+        assert_eq!(copied(&["--offline"]), [476]);
+    }
 
     #[test]
     fn a_package_of_ones_own_may_carry_its_checksum() {

@@ -38,9 +38,15 @@ pub struct Permissions {
     /// For `resources`: the permissions boundary that every role of the nodes must have (ec2.permissionsBoundaryArn).
     #[arg(long, value_name = "ARN", value_parser = arn)]
     boundary: Option<String>,
+    /// For `boundary`: the roles that catalogs assume.
+    #[arg(long, value_name = "ARN,...", value_delimiter = ',', value_parser = arn)]
+    catalog_roles: Vec<String>,
     /// Allow only stacks whose names begin with this prefix, and their roles.
     #[arg(long, value_name = "PREFIX", value_parser = prefix)]
     stacks: Option<String>,
+    /// With --stacks: the path of the stacks' roles (ec2.rolePath).
+    #[arg(long, value_name = "PATH", requires = "stacks", value_parser = |text: &str| of_form(Format::IamPath, text))]
+    role_path: Option<String>,
     /// For `caller`: the only role that may be passed to CloudFormation (stack.roleArn).
     #[arg(long, value_name = "ARN", value_parser = arn)]
     role: Option<String>,
@@ -87,6 +93,7 @@ pub fn run(what: &Permissions) -> ExitCode {
         ("--boundary", what.boundary.is_some(), &[Whose::Resources][..]),
         ("--buckets", !what.buckets.is_empty(), &[Whose::Caller, Whose::Boundary]),
         ("--secrets", !what.secrets.is_empty(), &[Whose::Caller, Whose::Boundary]),
+        ("--catalog-roles", !what.catalog_roles.is_empty(), &[Whose::Boundary]),
         ("--role", what.role.is_some(), &[Whose::Caller]),
     ] {
         if given && !of.contains(&what.of) {
@@ -118,7 +125,8 @@ pub fn run(what: &Permissions) -> ExitCode {
         eprintln!("This policy can pass any role to CloudFormation. Use --role ARN to allow only one.");
     }
     if let Some(stacks) = &what.stacks {
-        narrow(&mut policy, &|sid, resource| of_stacks(sid, resource, stacks));
+        let path = what.role_path.as_deref().unwrap_or("/");
+        narrow(&mut policy, &|sid, resource| of_stacks(sid, resource, stacks, path));
     } else if what.of == Whose::Resources {
         eprintln!(
             "This policy can change every role in the account and pass it to nodes. Use --stacks PREFIX to allow only \
@@ -132,6 +140,7 @@ pub fn run(what: &Permissions) -> ExitCode {
         eprintln!("This policy allows no secret that your inputs name. Use --secrets ARN,... to allow them.");
     }
     name_data(&mut policy, what.of, &what.buckets, &what.secrets);
+    allow(&mut policy, "CatalogRoles", "sts:AssumeRole", &what.catalog_roles);
     print(&format!("{policy:#}"))
 }
 
@@ -148,8 +157,13 @@ fn name_data(policy: &mut Value, of: Whose, buckets: &[String], secrets: &[Strin
         Whose::Caller => ("s3:GetObject", in_buckets("/*")),
         _ => ("secretsmanager:GetSecretValue", secrets.to_vec()),
     };
-    if let Some(statements) = policy["Statement"].as_array_mut().filter(|_| !read.is_empty()) {
-        statements.push(json!({ "Sid": "Inputs", "Effect": "Allow", "Action": [action], "Resource": read }));
+    allow(policy, "Inputs", action, &read);
+}
+
+/// Adds a statement, if there are resources for it.
+fn allow(policy: &mut Value, sid: &str, action: &str, resources: &[String]) {
+    if let Some(statements) = policy["Statement"].as_array_mut().filter(|_| !resources.is_empty()) {
+        statements.push(json!({ "Sid": sid, "Effect": "Allow", "Action": [action], "Resource": resources }));
     }
 }
 
@@ -167,11 +181,12 @@ fn narrow(policy: &mut Value, by: &dyn Fn(&str, &str) -> Vec<String>) {
 
 /// Returns what a statement may touch where it is for stacks whose names begin so. Their roles, groups, alarms and log
 /// groups carry the same beginning.
-fn of_stacks(sid: &str, resource: &str, prefix: &str) -> Vec<String> {
+fn of_stacks(sid: &str, resource: &str, prefix: &str, role_path: &str) -> Vec<String> {
     let named = |all: &str| format!("{}{prefix}*", all.trim_end_matches('*'));
+    let in_path = |all: &str| named(&all.replace("/*", role_path));
     match (sid, resource) {
-        ("Roles" | "BoundRoles", "*") => vec![named(ROLES), named(PROFILES)],
-        ("NodeRole", ROLES) => vec![named(ROLES)],
+        ("Roles" | "BoundRoles", "*") => vec![in_path(ROLES), in_path(PROFILES)],
+        ("NodeRole", ROLES) => vec![in_path(ROLES)],
         (_, stacks) if stacks.ends_with(":stack/*") => vec![named(stacks)],
         (_, other) => vec![other.split_once("*-").map_or(other.to_owned(), |(beginning, _)| named(beginning))],
     }
@@ -241,6 +256,14 @@ mod tests {
     }
 
     #[test]
+    fn roles_are_allowed_under_their_path() {
+        assert_eq!(
+            of_stacks("Roles", "*", "analytics-", "/data/"),
+            ["arn:*:iam::*:role/data/analytics-*", "arn:*:iam::*:instance-profile/data/analytics-*"]
+        );
+    }
+
+    #[test]
     fn for_ones_own_stacks_nothing_touches_roles_of_others() {
         for text in [
             include_str!("../../../schema/generated/policies/caller.json"),
@@ -248,7 +271,7 @@ mod tests {
         ] {
             let whole: Value = serde_json::from_str(text).unwrap_or_default();
             let mut narrowed = bounded(whole, "arn:aws:iam::123456789012:policy/nodes");
-            narrow(&mut narrowed, &|sid, resource| of_stacks(sid, resource, "analytics-"));
+            narrow(&mut narrowed, &|sid, resource| of_stacks(sid, resource, "analytics-", "/"));
             for statement in narrowed["Statement"].as_array().into_iter().flatten() {
                 let (actions, resource) = (statement["Action"].to_string(), statement["Resource"].to_string());
                 let roles = actions.contains("\"iam:") && !actions.contains("ServiceLinkedRole");

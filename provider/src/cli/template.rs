@@ -34,7 +34,7 @@ pub fn check(file: &Path, client: Client) -> ExitCode {
 }
 
 fn report(file: &Path, client: Client) -> Result<String, String> {
-    let text = std::fs::read_to_string(file).map_err(|error| error.to_string())?;
+    let text = crate::files::read_text(file).map_err(|error| error.to_string())?;
     if text.len() > LARGEST {
         return Err(format!("it has {} bytes, and CloudFormation takes {LARGEST} at most", text.len()));
     }

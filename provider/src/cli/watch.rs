@@ -2,7 +2,7 @@
 //! nothing in AWS.
 
 use std::convert::Infallible;
-use std::io::Write as _;
+use std::io::{IsTerminal as _, Write as _};
 use std::process::ExitCode;
 
 use async_trait::async_trait;
@@ -18,6 +18,7 @@ use tokio::sync::Notify;
 use super::place::Place;
 use crate::clock::SystemClock;
 use crate::environment::Environment as _;
+use crate::progress_file::rfc3339;
 use crate::system_environment::SystemEnvironment;
 
 /// What a shell calls a program that was interrupted: 128 and the number of the signal.
@@ -68,7 +69,10 @@ async fn until_interrupted(watch: &Watch, client: Client) -> ExitCode {
         },
         // Dropped in the middle of whatever it reads.
         interrupted = tokio::signal::ctrl_c() => match interrupted {
-            Ok(()) => ExitCode::from(INTERRUPTED),
+            Ok(()) => {
+                eprintln!("stopped watching; CloudFormation goes on with what is under way");
+                ExitCode::from(INTERRUPTED)
+            }
             Err(error) => {
                 eprintln!("the program cannot listen for signals: {error}");
                 ExitCode::FAILURE
@@ -194,7 +198,13 @@ struct Lines {
 impl Lines {
     fn print(&self, line: &str) {
         let mut out = std::io::stdout().lock();
-        if writeln!(out, "{line}").and_then(|()| out.flush()).is_err() {
+        // Scripts get the lines alone.
+        let time = if out.is_terminal() {
+            format!("{} ", &rfc3339(SystemClock.now())["YYYY-MM-DDT".len()..])
+        } else {
+            String::new()
+        };
+        if writeln!(out, "{time}{line}").and_then(|()| out.flush()).is_err() {
             self.unread.notify_one();
         }
     }

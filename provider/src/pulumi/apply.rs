@@ -142,6 +142,7 @@ async fn preview(
             .chain(cost)
             .chain(no_catalog)
             .chain(&plan.default_tags)
+            .chain(&plan.launch_tags)
             .chain(&change_set.lines);
         notes.for_each(|note| progress.info(note));
         change_set.warnings.iter().for_each(|warning| progress.warning(warning.render(Client::Pulumi)));

@@ -9,6 +9,7 @@ use starburst_core::path::Path;
 use starburst_core::time::Millis;
 use starburst_core::value::Value;
 use starburst_schema::Effect;
+use starburst_schema::fields::ec2::WORKER_COUNT;
 
 use super::planned::From;
 use super::provider::Provider;
@@ -28,6 +29,7 @@ const TEMPLATE: &str = "What the template makes of this plan";
 const STANDING: &str = "The stack is not ready";
 /// Headline of what no attribute shows.
 const TAGS: &str = "Default tags of the provider";
+const LAUNCH_TAGS: &str = "Tags of the nodes";
 /// Headline over prices or node-hours.
 const COST: &str = "What the cluster costs";
 /// Title of the lines about login and grants.
@@ -186,7 +188,9 @@ fn is_of_template(change: &Plan, updates: bool) -> bool {
 /// Returns one warning, only when nodes roll, are replaced or go out of service, or when a template decides what
 /// happens; and what the change itself is warned of.
 fn warnings(change: &Plan, of_template: bool) -> Vec<Diagnostic> {
-    let disturbs = !change.rolls.is_empty() || !change.restart.is_empty() || !change.replace.is_empty();
+    let parks =
+        change.changes.iter().any(|one| one.path == Path::from(&WORKER_COUNT) && one.after.as_integer() == Some(0));
+    let disturbs = parks || !change.rolls.is_empty() || !change.restart.is_empty() || !change.replace.is_empty();
     let mut found = match (disturbs, of_template) {
         (true, _) => diagnostics::notes(WARNING, &change.notes),
         (false, true) => diagnostics::notes(TEMPLATE, &change.notes),
@@ -194,6 +198,7 @@ fn warnings(change: &Plan, of_template: bool) -> Vec<Diagnostic> {
     };
     found.extend(diagnostics::notes(ACCESS, &change.access));
     found.extend(diagnostics::notes(TAGS, change.default_tags.as_slice()));
+    found.extend(diagnostics::notes(LAUNCH_TAGS, change.launch_tags.as_slice()));
     let warnings = change.warnings.iter().filter(|found| found.severity == Severity::Warning);
     found.extend(warnings.map(|warning| diagnostics::violation(warning, &CLUSTER)));
     found

@@ -155,4 +155,6 @@ pub static CODES: &[&Code] = &[
     &AROUND_THE_LOGIN,
     &RULES_UNREADABLE,
     &SUPERSET_WITHOUT_GRANT,
+    &OBJECT_MISSING,
+    &TRINO_FAULT,
 ];

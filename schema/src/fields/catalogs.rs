@@ -44,7 +44,7 @@ const ICEBERG: &[Field] = &[
 const HOST: Field = Field::new("host", Kind::Text)
     .required()
     .constraints(&[Constraint::Form(Format::Host)])
-    .doc("Host of the database.")
+    .doc("Host of the database, or `HOST:PORT`.")
     .example("\"db.example.com\"");
 const PORT: Field = Field::new("port", Kind::Integer).constraints(&[Constraint::Range(1, 65535)]).example("5432");
 const USER_NAME: Field = Field::new("userName", Kind::Text)

@@ -9,11 +9,11 @@ use crate::format::Format;
 /// `ec2.workerCount`.
 pub static WORKER_COUNT: Field = Field::new("ec2.workerCount", Kind::Integer)
     .required()
-    .constraints(&[Constraint::Range(1, 1000)])
+    .constraints(&[Constraint::Range(0, 1000)])
     .parameter(Parameter::number("WorkersCount"))
     .doc(
-        "Number of workers, 1 to 1000, beside the coordinators; each runs Presto and Alluxio. With fewer \
-         workers, those that leave are drained first.",
+        "Number of workers, 0 to 1000, beside the coordinators; each runs Presto and Alluxio. With fewer \
+         workers, those that leave are drained first. Without workers, no query runs.",
     )
     .example("3");
 
@@ -30,11 +30,11 @@ pub static WORKER_SCALING: Field = Field::new("ec2.workerScaling", Kind::Choice(
 
 /// `ec2.autoScaling.minWorkers`.
 pub static AUTO_SCALING_MIN_WORKERS: Field = Field::new("ec2.autoScaling.minWorkers", Kind::Integer)
-    .constraints(&[Constraint::Range(1, 1000)])
+    .constraints(&[Constraint::Range(0, 1000)])
     .parameter(Parameter::text("AutoScalingMinimum"))
     .doc(
-        "Least number of workers, 1 to 1000. With this and `maxWorkers`, the number of workers follows the queries. \
-         `ec2.workerCount` is the number at the start. Absent: the number stays as the program sets it.",
+        "Least number of workers, 0 to 1000. With this and `ec2.autoScaling.maxWorkers`, the number of workers follows \
+         the queries. `ec2.workerCount` is the number at the start. Absent: the number stays as the program sets it.",
     )
     .example("1");
 
@@ -62,8 +62,8 @@ pub static SCHEDULED: &[Field] = &[
         .example("\"Europe/Berlin\""),
     Field::new("minWorkers", Kind::Integer)
         .required()
-        .constraints(&[Constraint::Range(1, 1000)])
-        .doc("Least number of workers from then on, 1 to 1000.")
+        .constraints(&[Constraint::Range(0, 1000)])
+        .doc("Least number of workers from then on, 0 to 1000. A query that finds no worker starts one.")
         .example("4"),
 ];
 
@@ -92,11 +92,11 @@ pub static AUTO_SCALING_IDLE_STOP: Field = Field::new("ec2.autoScaling.idleStop"
 
 /// `ec2.spot.percentage`.
 pub static SPOT_PERCENTAGE: Field = Field::new("ec2.spot.percentage", Kind::Integer)
-    .constraints(&[Constraint::Range(1, 100)])
+    .constraints(&[Constraint::Range(0, 100)])
     .effect(Effect::Roll(WORKERS))
     .parameter(Parameter::text("OnDemandPercentage").encoding(ParameterEncoding::RestOfHundred))
     .doc(
-        "Share of the workers that are Spot Instances, in percent, 1 to 100. EC2 can take them back with two minutes' \
+        "Share of the workers that are Spot Instances, in percent, 0 to 100. EC2 can take them back with two minutes' \
          notice. Absent: none.",
     )
     .example("70");
@@ -188,6 +188,16 @@ pub static PERMISSIONS_BOUNDARY_ARN: Field = Field::new("ec2.permissionsBoundary
     .parameter(Parameter::text("PermissionsBoundary"))
     .doc("ARN of the IAM policy that bounds the role which the stack makes. Absent: no boundary.")
     .example("\"arn:aws:iam::123456789012:policy/boundary\"");
+
+/// `ec2.rolePath`.
+pub static ROLE_PATH: Field = Field::new("ec2.rolePath", Kind::Text)
+    .default_text("/")
+    .constraints(&[Constraint::Form(Format::IamPath)])
+    // IAM moves no role, and nodes whose role goes could not drain.
+    .effect(Effect::Replace)
+    .parameter(Parameter::text("RolePath"))
+    .doc("IAM path of the roles and instance profiles that the stack makes, with a slash at both ends.")
+    .example("\"/analytics/\"");
 
 /// `ec2.imageId`.
 pub static IMAGE_ID: Field = Field::new("ec2.imageId", Kind::Text)
@@ -348,6 +358,7 @@ pub static FIELDS: &[&Field] = &[
     &SESSION_MANAGER,
     &INSTANCE_PROFILE,
     &PERMISSIONS_BOUNDARY_ARN,
+    &ROLE_PATH,
     &IMAGE_ID,
     &WORKER_IMAGE_ID,
     &IMAGE_REFRESH,

@@ -32,7 +32,7 @@ pub static HOST: Field = Field::new("hiveMetastore.host", Kind::Text)
     .parameter(Parameter::text("ExternalMetastoreHost").aliases(&["HiveMetastoreURI", "HiveIPAddress"]))
     .doc(
         "Host of the database for `mysql` and `postgresql`, of the metastore for `external`; not allowed \
-         for the other types.",
+         for the other types. It may end with `:PORT`.",
     )
     .example("\"metastore.example.com\"");
 

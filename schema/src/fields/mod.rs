@@ -85,6 +85,7 @@ pub static FIELDS: &[&Field] = &[
     &ec2::SESSION_MANAGER,
     &ec2::INSTANCE_PROFILE,
     &ec2::PERMISSIONS_BOUNDARY_ARN,
+    &ec2::ROLE_PATH,
     &ec2::IMAGE_ID,
     &ec2::WORKER_IMAGE_ID,
     &ec2::IMAGE_REFRESH,

@@ -56,7 +56,7 @@ pub static TAGS: Field = Field::new("stack.tags", Kind::Map)
     .doc(
         "Tags of the stack, its resources, nodes and volumes: at most 45, including the provider's default tags. Keys \
          have up to 128 characters and do not begin with `aws:` or `starburst:`. Values have up to 256 characters. \
-         Absent: only the provider's default tags.",
+         The nodes' own volumes and interfaces get a change at their next rolling update. Absent: only the provider's default tags.",
     )
     .example("{\"team\": \"analytics\"}");
 

@@ -143,3 +143,10 @@ pub(super) fn is_region(text: &str) -> bool {
         && parts.iter().all(|part| !part.is_empty() && part.chars().all(is_lower_alphanumeric))
         && parts.last().is_some_and(|last| is_decimal(last))
 }
+
+/// Returns the host of `HOST` or `HOST:PORT`, and the port.
+#[must_use]
+pub fn host_and_port(text: &str) -> (&str, Option<u16>) {
+    let both = text.split_once(':').and_then(|(host, port)| Some((host, port.parse().ok().filter(|port| *port > 0)?)));
+    both.map_or((text, None), |(host, port)| (host, Some(port)))
+}

@@ -3,7 +3,7 @@
 
 use std::net::IpAddr;
 
-use super::{BatchSize, Format, parse_batch_size, parse_duration, s3_parts};
+use super::{BatchSize, Format, forms, parse_batch_size, parse_duration, s3_parts};
 
 /// Where a name begins in the ARN of what has one, and in the ARN of a key.
 const ARN: &str = "arn:";
@@ -12,6 +12,9 @@ impl Format {
     /// Returns the text as AWS takes it: without blanks around it, and in lower case where that alone is known.
     #[must_use]
     pub fn accepted(self, text: &str) -> String {
+        if self == Self::Json {
+            return text.trim_start_matches('\u{feff}').to_owned();
+        }
         if !self.is_one_word() {
             return text.to_owned();
         }
@@ -24,6 +27,15 @@ impl Format {
             // Other resources give these with a dot at the end, and with a path in front.
             Self::DnsName => text.trim_end_matches('.').to_ascii_lowercase(),
             Self::HostedZone => text.trim_start_matches("/hostedzone/").to_owned(),
+            Self::BucketName if text.starts_with(ARN) => text
+                .split_once(":s3:::")
+                .map(|(_, name)| name)
+                .filter(|name| forms::is_bucket(name))
+                .unwrap_or(text)
+                .to_owned(),
+            Self::S3Mount if text.strip_prefix("s3://").is_some_and(|bucket| !bucket.contains('/')) => {
+                format!("{text}/")
+            }
             _ => text.to_owned(),
         }
     }
@@ -68,8 +80,7 @@ impl Format {
     fn is_one_word(self) -> bool {
         !matches!(
             self,
-            Self::Json
-                | Self::TagKey
+            Self::TagKey
                 | Self::TagValue
                 | Self::DatabaseName
                 | Self::GlueDatabase

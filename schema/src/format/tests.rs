@@ -56,8 +56,8 @@ const ROWS: &[(Format, &[&str], &[&str])] = &[
     ),
     (
         Format::S3Mount,
-        &["s3://bucket/", "s3://bucket/dir/", "s3://bucket/dir"],
-        &["s3://bucket", "bucket/dir", "s3://", "s3:///dir", "s3://Bucket/dir"],
+        &["s3://bucket/", "s3://bucket/dir/", "s3://bucket/dir", "s3://bucket"],
+        &["bucket/dir", "s3://", "s3:///dir", "s3://Bucket/dir"],
     ),
     (Format::Uri, &["s3://bucket/k", "https://example.com/x"], &["ftp://x", "https://", "file:///x", "example.com/x"]),
     (
@@ -78,13 +78,17 @@ const ROWS: &[(Format, &[&str], &[&str])] = &[
     ),
     (Format::StackName, &["a", "analytics-dev", "A1"], &["1a", "a_b", "", "-a", "ä"]),
     (Format::ParameterName, &["WorkersCount"], &["", "Workers-Count", "Workers.Count"]),
-    (Format::BucketName, &["my-bucket.1", "abc"], &["My-bucket", "ab", "-ab", "ab-", "a..b", "10.0.0.1", "a_b"]),
+    (
+        Format::BucketName,
+        &["my-bucket.1", "abc", "arn:aws:s3:::abc"],
+        &["arn:aws:s3:::abc/*", "arn:aws:s3:::\tabc", "My-bucket", "ab", "-ab", "ab-", "a..b", "10.0.0.1", "a_b"],
+    ),
     (Format::BatchSize, &["2", "10%"], &["0", "two"]),
     (Format::Duration, &["90s", "1h30m", "100h"], &["90", "1d", "30m1h", "1m1m", ""]),
     (
         Format::Host,
-        &["db.example.com", "10.0.0.1", "db.example.com.", "my_db"],
-        &["http://x", "x:1", "", "a..b", "-a.b"],
+        &["db.example.com", "10.0.0.1", "db.example.com.", "my_db", "db:5432"],
+        &["http://x", "x:0", "x:65536", "x:", "", "a..b", "-a.b"],
     ),
     (Format::PropertyName, &["connection-url", "s3.region", "google_sheets"], &["", "a b", "a=b", "[a]", "!a", "a|b"]),
     (
@@ -102,6 +106,7 @@ const ROWS: &[(Format, &[&str], &[&str])] = &[
         &["eu-central-1", "EU-central-1", "us-gov-west-1", "us-isob-east-1"],
         &["eu", "eu-central", "eu-central-1a", "eu--1"],
     ),
+    (Format::IamPath, &["/", "/analytics/", "/a/b-c/"], &["", "analytics/", "/analytics", "/a b/", "/*/"]),
     (Format::AccountId, &["123456789012"], &["12345678901", "12345678901a"]),
     (Format::Json, &["{}", " [1] ", "{\"Statement\":[]}"], &["x", "{", "{} {}", ""]),
     (Format::TagKey, &["team", "cost centre", "a:b/c"], &["", "aws:cloudformation:stack-name", "AWS:x"]),

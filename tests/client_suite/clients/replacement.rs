@@ -1,4 +1,4 @@
-//! `pulumi up --replace`: a cluster is made anew, or nothing is touched.
+//! Replacements under Pulumi: a cluster is made anew, or nothing is touched.
 
 use anyhow::{Context, Result, ensure};
 use real_clients::missing::or_skip;
@@ -48,5 +48,24 @@ fn replaced() -> Result<()> {
     ensure!(after != before, "it is the same stack");
     project.preview(&["--expect-no-changes"])?.success()?;
     project.destroy()?.success()?;
+    Ok(())
+}
+
+#[test]
+fn under_another_name_the_new_cluster_comes_first() -> Result<()> {
+    or_skip(renamed())
+}
+
+fn renamed() -> Result<()> {
+    let stand_in = StandIn::start(Aws::Model, SPEED)?;
+    let project = project(&stand_in, Program::yaml_example())?;
+    project.up()?.success()?;
+    let file = project.folder().join("Pulumi.yaml");
+    let program = std::fs::read_to_string(&file)?;
+    std::fs::write(&file, program.replace("      stack:\n", "      stack:\n        name: next\n"))?;
+    let said = project.up()?.success()?.text();
+    let order = said.find("created replacement").zip(said.find("deleting original"));
+    ensure!(order.is_some_and(|(created, deleting)| created < deleting), "{said}");
+    ensure!(cluster(&project)?.1.contains(":stack/next/"), "{said}");
     Ok(())
 }

@@ -146,11 +146,11 @@ fn the_default_release_takes_catalogs_while_it_runs() -> Result<()> {
 #[test]
 fn a_release_between_takes_catalogs_while_it_runs() -> Result<()> {
     on("a_release_between_takes_catalogs_while_it_runs", 478, "none", |cluster| {
-        let more = json!({ "bench": { "tpch": {} }, "other": { "tpch": {} } });
-        takes(cluster, &more, "SELECT count(*) FROM bench.tiny.nation", 25)?;
+        let more = json!({ "bench": { "tpch": {} }, "2024-other": { "tpch": {} } });
+        takes(cluster, &more, r#"SELECT count(*) FROM "2024-other".tiny.nation"#, 25)?;
         change(cluster, &json!({ "bench": { "tpch": {} } }))?;
         let left = cluster.query("SHOW CATALOGS")?;
-        ensure!(left.contains(&json!(["bench"])) && !left.contains(&json!(["other"])), "{left:?}");
+        ensure!(left.contains(&json!(["bench"])) && !left.contains(&json!(["2024-other"])), "{left:?}");
         Ok(())
     })
 }

@@ -34,7 +34,7 @@ fn program(base: &Path, wanted: Wanted) -> Result<String> {
         std::fs::write(folder.join("etc").join(name), text)?;
     }
     let presto = format!("      presto:\n        coordinatorConfiguration: '{}'\n", folder.display());
-    let ec2 = "      ec2:\n        autoScaling: { minWorkers: 1, maxWorkers: 1 }\n";
+    let ec2 = "      ec2:\n        autoScaling: { minWorkers: 0, maxWorkers: 1 }\n";
     let text = super::catalogs::of_release(base, wanted, 483)?;
     Ok(text.replacen("      presto:\n", &presto, 1).replacen("      ec2:\n", ec2, 1))
 }
@@ -117,6 +117,7 @@ fn scaling_and_draining_see_queries_that_rules_hide() -> Result<()> {
             ensure!(as_ada("superset:")? == [json!(["ada"])], "the user's rule lets Superset act for Ada");
             ensure!(as_ada("ben:").is_err(), "and nobody else");
             ensure!(query(&url, "NO SQL", LIMIT).is_err(), "a query that never starts must not count as running");
+            // Without a minimum the idle worker is one too many. The alarm that would remove it takes five minutes.
             until_missing(&cluster, |missing| missing < 0.0)?;
 
             let coordinator = cluster.nodes("coordinator").pop().context("a coordinator")?;

@@ -103,7 +103,7 @@ fn of_an_environment() -> Result<()> {
         ("subnetId", seed::PUBLIC_SUBNET),
         ("region", "us-east-1"),
         ("accountId", "123456789012"),
-        ("workerCount", "0"),
+        ("workerCount", "1001"),
         ("workerInstanceType", "r5.4xlarg"),
     ];
     or_skip(pulumi("multi-environment/pulumi", &config, &[]))

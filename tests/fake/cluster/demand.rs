@@ -14,6 +14,8 @@ use crate::time::Timestamp;
 const THREADS: &str = "starburst:threads";
 /// How often EC2 publishes, in milliseconds.
 const MINUTE: i64 = 60_000;
+/// Looks that are kept, at least as many as the rule reads.
+const LOOKS: usize = 8;
 
 /// One look at every group of workers.
 pub fn publish(w: &mut State) {
@@ -25,7 +27,8 @@ pub fn publish(w: &mut State) {
         .filter(|(_, group)| group.logical == "Workers" && !group.deleting)
         .collect();
     for (place, group) in groups {
-        let Some(cluster) = w.clusters.get(&group.stack) else { continue };
+        let Some(cluster) = w.clusters.get_mut(&group.stack) else { continue };
+        note_work(cluster, now);
         let (lacking, cpu) = (lacking(cluster, &group, now), cpu(cluster));
         let of_group = vec![("AutoScalingGroupName".to_owned(), group.name.clone())];
         if let Some(lacking) = lacking {
@@ -38,20 +41,30 @@ pub fn publish(w: &mut State) {
     }
 }
 
+/// Adds a look at the running queries, in the form of the rule's `Work`.
+fn note_work(cluster: &mut Cluster, now: Timestamp) {
+    let running = cluster.queries.iter().enumerate().filter(|(_, query)| query.outcome == queries::Outcome::Running);
+    let seconds = |milliseconds: i64| milliseconds as f64 / 1000.0;
+    let work = running.map(|(at, query)| {
+        (at.to_string(), json!({ "worked": seconds(query.scheduled(now)), "age": seconds(now.0 - query.begin.0) }))
+    });
+    let look = work.collect();
+    cluster.looks.push(look);
+    cluster.looks.drain(..cluster.looks.len().saturating_sub(LOOKS));
+}
+
 /// Returns how many workers the queries lack or, with a minus, do not need. `None` where nobody measures.
 fn lacking(cluster: &Cluster, group: &Group, now: Timestamp) -> Option<f64> {
     let coordinator = cluster.nodes.get(cluster.coordinator()?)?;
     let tag = text(&group.tags.iter().find(|tag| tag["Key"] == THREADS)?["Value"]);
-    let running: Vec<_> = cluster.queries.iter().filter(|query| query.outcome == queries::Outcome::Running).collect();
-    let share = |query: &&queries::Query| query.scheduled(now) as f64 / (now.0 - query.begin.0).max(1000) as f64;
     let last = cluster.queries.iter().map(|query| query.end.unwrap_or(now)).max().unwrap_or(coordinator.ready);
     let load = json!({
         "workers": group.desired,
-        "queries": running.len(),
-        "busy_threads": running.iter().map(share).sum::<f64>(),
+        "minimum": group.min,
+        "queries": queries::in_flight(cluster),
         "idle_for": (now.0 - last.max(coordinator.ready).0) / 1000,
     });
-    scaling_rule::missing_workers(&tag, &load)
+    scaling_rule::missing_workers(&tag, &load, &cluster.looks)
 }
 
 /// Returns percentage of the workers' threads that work; `None` where nobody limits them.

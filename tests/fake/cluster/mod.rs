@@ -94,6 +94,8 @@ pub struct Cluster {
     /// Nodes that were told to go, in order.
     pub orders: Vec<Order>,
     pub report: Report,
+    /// What the coordinator saw of the running queries lately, oldest first.
+    looks: Vec<serde_json::Value>,
     /// State of the generator of durations and places.
     random: u64,
 }

@@ -1,4 +1,4 @@
-"""Answers each line `[TAG, LOAD]` with the number of missing workers. The argument is the source of the rule."""
+"""Answers each line `[TAG, LOAD, LOOKS]` with the number of missing workers. The argument is the source of the rule."""
 
 import json
 import sys
@@ -7,6 +7,8 @@ from types import ModuleType
 scaling = sys.modules["scaling"] = ModuleType("scaling")
 exec(sys.argv[1], vars(scaling))
 for line in sys.stdin:
-    tag, load = json.loads(line)
+    tag, load, looks = json.loads(line)
+    work = [{name: scaling.Work(**times) for name, times in look.items()} for look in looks]
+    load["busy_threads"] = scaling.busy_threads(work)
     rule = scaling.Rule.parse(tag)
     print(json.dumps(scaling.decide(rule, scaling.Load(**load)).missing_workers if rule else None), flush=True)

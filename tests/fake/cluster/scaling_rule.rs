@@ -9,9 +9,10 @@ use serde_json::{Value, json};
 
 const RULE: &str = include_str!("../../../provider/node/starburst_node/decide/scaling.py");
 
-/// Returns what a coordinator publishes for the group's tag and the fields of the rule's `Load`.
-pub fn missing_workers(tag: &str, load: &Value) -> Option<f64> {
-    ask(&json!([tag, load])).unwrap_or_else(|error| panic!("the simulator needs python3 to scale workers: {error:#}"))
+/// Returns what a coordinator publishes for the group's tag, the fields of the rule's `Load`, and its last looks.
+pub fn missing_workers(tag: &str, load: &Value, looks: &[Value]) -> Option<f64> {
+    ask(&json!([tag, load, looks]))
+        .unwrap_or_else(|error| panic!("the simulator needs python3 to scale workers: {error:#}"))
 }
 
 fn ask(question: &Value) -> Result<Option<f64>> {

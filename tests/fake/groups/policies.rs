@@ -3,6 +3,7 @@
 use super::{Group, group, scaling, schedule};
 use crate::intrinsics::text;
 use crate::services::metrics;
+use crate::settings::Opposite;
 use crate::stacks::checks::get;
 use crate::state::{Object, Place, State};
 use serde_json::{Value, json};
@@ -67,16 +68,20 @@ pub fn invoke(w: &mut State, place: &Place, alarm: &str, arn: &str, threshold: f
     let (name, now) = (get(&policy, "AutoScalingGroupName"), w.now);
     let warm_up =
         number(&policy, "EstimatedInstanceWarmup").unwrap_or(300.0) as i64 * 1000 + w.durations.instance_running;
+    let counts_leaving = get(&policy, "PolicyType") == "StepScaling";
+    let also_when_growing = w.settings.does(Opposite::LeavingInstancesCount);
     let Some(g) = group(w, place, &name).filter(|g| !g.deleting && !g.suspended.contains("AlarmNotification")) else {
         return;
     };
     let is_warm = |i: &&super::Instance| i.state == "InService" && i.launched.plus_ms(warm_up) <= now;
     let capacity = g.live().filter(is_warm).count();
-    let Some(wanted) = wanted(&policy, capacity, threshold, values) else { return };
-    let size = match wanted {
-        more if more > capacity => more.max(g.desired),
+    let Some(size) = wanted(&policy, capacity, threshold, values) else { return };
+    let leaving = if counts_leaving { g.instances.len() - g.live().count() } else { 0 };
+    let with_leaving = wanted(&policy, capacity + leaving, threshold, values).unwrap_or(size);
+    let size = match size {
+        more if more > capacity => if also_when_growing { with_leaving } else { more }.max(g.desired),
         // Nothing leaves while something is still on its way.
-        fewer if capacity == g.live().count() => fewer.min(g.desired),
+        _ if capacity == g.live().count() => with_leaving.min(g.desired),
         _ => return,
     };
     resize(w, place, &name, size, alarm, arn);

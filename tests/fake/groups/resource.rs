@@ -4,6 +4,7 @@ use super::watch::{Plan, Stage, Work};
 use super::{Group, Hook, group, rolling, rolls_on, scaling};
 use crate::intrinsics::text;
 use crate::resources::{Made, Outcome, Request, compute, handler_error};
+use crate::settings::Opposite;
 use crate::stacks::Resource;
 use crate::state::{Place, State};
 use serde_json::{Map, Value, json};
@@ -217,7 +218,8 @@ pub fn update(w: &mut State, r: &Request, old: &Resource) -> Result<Made, String
     plan.rolls = rolls;
     plan.target = target;
     let mut work = Work::new(r, plan, Stage::Sizing);
-    let grown = g.desired.saturating_sub(before.live().count());
+    let waits_in_vain = changed && g.desired == 0 && w.settings.does(Opposite::EmptyGroupWaits);
+    let grown = g.desired.saturating_sub(before.live().count()) + usize::from(waits_in_vain);
     if rolling_policy.is_some() {
         for process in &work.plan.suspend {
             if g.suspended.insert(process.clone()) {
@@ -249,7 +251,9 @@ fn resize(
         if is_kept { live } else { number(&r.properties, name).unwrap_or(live) }
     };
     // A rollback sets all of them to the template's.
-    let keeps = |name: &str| ignore && same(name) && !r.restoring;
+    let sets_all =
+        w.settings.does(Opposite::OneSizeSetsAll) && !["MinSize", "MaxSize", "DesiredCapacity"].into_iter().all(same);
+    let keeps = |name: &str| ignore && same(name) && !r.restoring && !sets_all;
     g.min = wanted("MinSize", before.min, keeps("MinSize"));
     g.max = wanted("MaxSize", before.max, keeps("MaxSize"));
     let is_live = keeps("DesiredCapacity");

@@ -3,6 +3,7 @@
 use super::{Instance, group, nodes, rolling, spot};
 use crate::faults::NodeFate;
 use crate::resources::compute;
+use crate::settings::Opposite;
 use crate::state::{Place, State};
 use crate::time::Timestamp;
 use serde_json::{Value, json};
@@ -55,7 +56,10 @@ fn launch(w: &mut State, place: &Place, name: &str, before: usize) -> bool {
     let policy = if g.cause.is_empty() { String::new() } else { format!("{}  ", g.cause) };
     let Some(subnet) = subnet(g) else { return false };
     let protected = g.protect_new;
-    let tags = g.tags.clone();
+    let mut tags = g.tags.clone();
+    if w.settings.does(Opposite::InstancesLackStackTags) {
+        tags.retain(|tag| !tag["Key"].as_str().is_some_and(|key| key.starts_with("aws:cloudformation:")));
+    }
     let region = w.region(place);
     let zone =
         region.ec2("subnet", &subnet).and_then(|s| s["availabilityZone"].as_str()).unwrap_or_default().to_owned();

@@ -3,6 +3,7 @@
 use super::{Made, Outcome, Request, network};
 use crate::intrinsics::text;
 use crate::machines;
+use crate::settings::Opposite;
 use crate::stacks::Resource;
 use crate::state::{Place, Region, State};
 use serde_json::{Map, Value, json};
@@ -48,12 +49,13 @@ pub fn update_template(w: &mut State, r: &Request, old: &Resource) -> Result<Mad
         "The specified launch template, with template ID {}, does not exist. (Service: AmazonEC2; Status Code: 400; Error Code: InvalidLaunchTemplateId.NotFound; Proxy: null)",
         old.physical
     );
+    let always = w.settings.does(Opposite::TagsMakeLaunchVersions);
     let template = w.region(&r.place).kind("launch-template").get_mut(&old.physical).ok_or(missing)?;
     let data = r.properties.get("LaunchTemplateData").cloned().unwrap_or_default();
     let tags = r.tag_set();
     let mut latest = latest(template);
     if !r.restoring
-        && old.properties.get("LaunchTemplateData") != Some(&data)
+        && (always || old.properties.get("LaunchTemplateData") != Some(&data))
         && let Some(versions) = template["versions"].as_array_mut()
     {
         versions.push(data);
@@ -106,6 +108,14 @@ pub fn launch_problem(w: &mut State, place: &Place, data: &Value, zone: &str) ->
     let (image, kind, key) = (get("ImageId"), get("InstanceType"), get("KeyName"));
     let image = resolve_image(w, place, &image);
     let no_capacity = w.faults.no_capacity.contains(&kind);
+    for made in ["instance", "volume", "network-interface"] {
+        let tags = launch_tags(data, made);
+        if !w.settings.required_tags.iter().all(|key| tags.iter().any(|tag| tag["key"] == **key)) {
+            return Some(format!(
+                "You are not authorized to perform: ec2:RunInstances on resource: {made}/* with an explicit deny in a service control policy"
+            ));
+        }
+    }
     let region = w.region(place);
     let Some(found) = region.ec2("image", &image) else {
         return Some(format!("The image id '[{image}]' does not exist"));
@@ -134,6 +144,13 @@ pub fn launch_problem(w: &mut State, place: &Place, data: &Value, zone: &str) ->
     no_capacity.then(|| format!(
         "We currently do not have sufficient {kind} capacity in the Availability Zone you requested ({zone}). Our system will be working on provisioning additional capacity."
     ))
+}
+
+/// Returns the tags that launch data gives to a type of resource.
+fn launch_tags(data: &Value, kind: &str) -> Vec<Value> {
+    let of_kind = data["TagSpecifications"].as_array().into_iter().flatten().filter(|one| one["ResourceType"] == kind);
+    let tags = of_kind.filter_map(|one| one["Tags"].as_array()).flatten();
+    tags.map(|tag| json!({ "key": tag["Key"], "value": tag["Value"] })).collect()
 }
 
 fn resolve_image(w: &mut State, place: &Place, image: &str) -> String {
@@ -167,6 +184,10 @@ pub fn record_instance(
     let groups: Vec<Value> = security_groups(data).iter().map(|g| json!({ "groupId": g })).collect();
     let profile =
         data.pointer("/IamInstanceProfile/Arn").or_else(|| data.pointer("/IamInstanceProfile/Name")).map(text);
+    // A tag of the group wins over one of the launch template.
+    let mut tags = tags.as_array().cloned().unwrap_or_default();
+    let keys: Vec<Value> = tags.iter().map(|tag| tag["key"].clone()).collect();
+    tags.extend(launch_tags(data, "instance").into_iter().filter(|tag| !keys.contains(&tag["key"])));
     let public = found["mapPublicIpOnLaunch"] == json!(true);
     let mut shape = json!({
         "instanceId": id, "imageId": image, "instanceState": { "code": 0, "name": "pending" },
@@ -214,7 +235,7 @@ fn add_volumes(w: &mut State, place: &Place, instance: &str, data: &Value, root:
         let Some(ebs) = disk.get("Ebs") else { continue };
         let id = format!("vol-{at:x}{}", instance.trim_start_matches("i-").get(1..).unwrap_or_default());
         // CloudFormation gives its tags to no volume of a block device mapping (template reference, resource tagging).
-        let mut volume = network::volume(w, &id, zone, ebs, "VolumeSize", json!([]));
+        let mut volume = network::volume(w, &id, zone, ebs, "VolumeSize", json!(launch_tags(data, "volume")));
         machines::attached(&mut volume, instance, "", &text(&disk["DeviceName"]));
         let stays = ebs.get("DeleteOnTermination").is_some_and(|goes| text(goes) == "false");
         volume["attachmentSet"][0]["deleteOnTermination"] = json!(!stays);

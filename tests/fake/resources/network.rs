@@ -435,6 +435,12 @@ pub fn delete(w: &mut State, r: &Request, old: &Resource) -> Result<Outcome, Str
             ));
         }
     }
+    if store == "volume" && old.definition["DeletionPolicy"] == "Snapshot" {
+        let id = old.physical.replace("vol-", "snap-");
+        let snapshot =
+            json!({ "snapshotId": id, "volumeId": old.physical, "status": "completed", "ownerId": r.place.account });
+        w.region(&r.place).kind("snapshot").insert(id, snapshot);
+    }
     rule(w, r, &old.properties, false);
     w.region(&r.place).kind(store).remove(&old.physical);
     Ok(Outcome::After(w.durations.cleanup))

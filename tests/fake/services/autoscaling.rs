@@ -1,9 +1,10 @@
 //! EC2 Auto Scaling's actions.
 
 use crate::error::{Answer, ApiError};
-use crate::groups::{Group, Hook, group, health, nodes, policies, scaling};
+use crate::groups::{Group, Hook, group, health, nodes, policies, rolling, scaling};
 use crate::intrinsics::text;
 use crate::paging;
+use crate::settings::Opposite;
 use crate::stacks::checks::{flag, get, list};
 use crate::state::{Place, State, object};
 use serde_json::{Value, json};
@@ -47,6 +48,11 @@ pub fn call(w: &mut State, place: &Place, action: &str, p: &Value) -> Answer {
         "PutScalingPolicy" => {
             find(w, place, &name)?;
             Ok(policies::put(w, place, p))
+        }
+        "ExecutePolicy" => {
+            let value = |name: &str| get(p, name).parse().unwrap_or_default();
+            policies::invoke(w, place, "", &get(p, "PolicyName"), value("BreachThreshold"), &[value("MetricValue")]);
+            Ok(json!({}))
         }
         "DeleteAutoScalingGroup" => delete(w, place, &name, flag(p, "ForceDelete")),
         "UpdateAutoScalingGroup" => update(w, place, &name, p),
@@ -231,6 +237,9 @@ fn terminate(w: &mut State, place: &Place, p: &Value) -> Answer {
     }
     let cause =
         format!("At {} instance {id} was taken out of service in response to a user request.", w.now.iso_seconds());
+    if w.settings.does(Opposite::LostInstanceFails) {
+        rolling::signalled(w, place, &name, &id, false);
+    }
     nodes::terminate(w, place, &name, &id, &cause);
     scaling::reconcile(w, place, &name);
     Ok(

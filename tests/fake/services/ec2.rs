@@ -75,6 +75,14 @@ static READS: &[Read] = &[
         "The volume '{}' does not exist.",
     ),
     Read(
+        "DescribeSnapshots",
+        "snapshot",
+        "SnapshotId",
+        "snapshotSet",
+        "InvalidSnapshot.NotFound",
+        "The snapshot '{}' does not exist.",
+    ),
+    Read(
         "DescribeNetworkInterfaces",
         "network-interface",
         "NetworkInterfaceId",
@@ -138,6 +146,12 @@ pub fn call(w: &mut State, place: &Place, action: &str, p: &Value) -> Answer {
         }
         "CreateTags" | "DeleteTags" => tags::write(w, place, p, action == "CreateTags"),
         "DescribeTags" => tags::describe(w, place, p),
+        "DeleteSnapshot" => {
+            let id = get(p, "SnapshotId");
+            let missing =
+                || ApiError::new(400, "InvalidSnapshot.NotFound", format!("The snapshot '{id}' does not exist."));
+            w.region(place).kind("snapshot").remove(&id).map(|_| json!({ "return": true })).ok_or_else(missing)
+        }
         "TerminateInstances" => {
             for id in list(p, "InstanceId") {
                 compute::terminate(w, place, &id);
@@ -198,7 +212,9 @@ fn describe(w: &mut State, place: &Place, read: &Read, p: &Value) -> Answer {
         .filter(|(_, o)| filters.iter().all(|(name, values)| matches(o, name, values)))
         .filter(|(_, o)| {
             owners.is_empty()
-                || owners.iter().any(|x| o["imageOwnerAlias"] == x.as_str() || o["imageOwnerId"] == x.as_str())
+                || owners
+                    .iter()
+                    .any(|x| ["imageOwnerAlias", "imageOwnerId", "ownerId"].iter().any(|key| o[key] == x.as_str()))
         })
         .map(|(_, o)| shown(o))
         .collect();

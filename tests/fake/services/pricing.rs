@@ -9,7 +9,7 @@ use crate::state::Place;
 /// Regions that have the API.
 const ENDPOINTS: [&str; 5] = ["us-east-1", "eu-central-1", "ap-south-1", "cn-northwest-1", "eusc-de-east-1"];
 /// Dollars an hour in us-east-1. Every region of the simulator has these prices.
-const INSTANCES: [(&str, f64); 8] = [
+const INSTANCES: [(&str, f64); 9] = [
     ("m5.large", 0.096),
     ("m6g.large", 0.077),
     ("r4.4xlarge", 1.064),
@@ -17,6 +17,7 @@ const INSTANCES: [(&str, f64); 8] = [
     ("r5.large", 0.126),
     ("r5.xlarge", 0.252),
     ("r6i.4xlarge", 1.008),
+    ("t3.micro", 0.0104),
     ("t3.large", 0.0832),
 ];
 /// Volume type, unit and dollars.

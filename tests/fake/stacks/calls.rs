@@ -5,6 +5,7 @@ use super::{Config, Kind, Operation, Stack, engine, events, plan};
 use crate::early_validation::{self, Finding};
 use crate::error::{Answer, ApiError};
 use crate::intrinsics::text;
+use crate::settings::Opposite;
 use crate::state::{Place, Region, State};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -226,7 +227,9 @@ pub fn update(w: &mut State, place: &Place, params: &Value) -> Answer {
         return Err(ApiError::validation(text));
     }
     let changes = plan::changes(w, &stack, &config).map_err(ApiError::validation)?;
-    if has_nothing_to_do(w, &stack, &config, &changes) {
+    let is_metadata = |change: &plan::Change| change.properties.iter().all(|(name, ..)| name == "Metadata");
+    let is_ignored = w.settings.does(Opposite::MetadataIsNoChange) && changes.iter().all(is_metadata);
+    if is_ignored || has_nothing_to_do(w, &stack, &config, &changes) {
         return Err(ApiError::validation("No updates are to be performed."));
     }
     let findings = match flag(params, "DisableValidation") {

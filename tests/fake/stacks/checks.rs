@@ -129,6 +129,7 @@ pub fn config(w: &mut State, place: &Place, params: &Value, stack: Option<&Stack
     let previous = stack.map(|s| &s.config.parameters);
     let given = params.get("Parameters").cloned().unwrap_or_default();
     let parameters = parameters::resolve(&template, &given, previous, w.region(place))?;
+    crate::rules::check(&template, &parameters)?;
     let capabilities = list(params, "Capabilities");
     known_capabilities(&capabilities)?;
     if let Some((needed, _)) = template.capabilities()

@@ -6,6 +6,7 @@ use crate::early_validation;
 use crate::error::{Answer, ApiError};
 use crate::intrinsics::text;
 use crate::paging;
+use crate::settings::Opposite;
 use crate::state::{Place, State, object};
 use crate::time::Timestamp;
 use serde_json::{Value, json};
@@ -291,6 +292,7 @@ pub fn resources(w: &mut State, place: &Place, params: &Value) -> Answer {
 pub fn one_resource(w: &mut State, place: &Place, params: &Value) -> Answer {
     let logical = get(params, "LogicalResourceId");
     let name = get(params, "StackName");
+    let as_written = w.settings.does(Opposite::MetadataAsWritten);
     let stack = find(w, place, params).map_err(|_| ApiError::validation(format!("Stack '{name}' does not exist")))?;
     let found = stack
         .resources
@@ -300,7 +302,8 @@ pub fn one_resource(w: &mut State, place: &Place, params: &Value) -> Answer {
     if let Some(map) = detail.as_object_mut() {
         map.insert("StackId".into(), json!(stack.arn));
         map.insert("StackName".into(), json!(stack.name));
-        map.insert("Metadata".into(), json!(as_stored(&found.metadata.to_string())));
+        let metadata = if as_written { &found.definition["Metadata"] } else { &found.metadata };
+        map.insert("Metadata".into(), json!(as_stored(&metadata.to_string())));
     }
     Ok(json!({ "StackResourceDetail": detail }))
 }

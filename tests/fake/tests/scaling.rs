@@ -106,3 +106,13 @@ fn a_policy_that_tracks_a_target_gets_its_alarms_and_scales_in_proportion() {
     }
     assert_eq!(size(&w), 6, "three instances at 90 % are six at 50 %");
 }
+
+#[test]
+fn a_removal_waits_for_the_instances_that_still_terminate() {
+    let w = created(&scaled(), &[]);
+    w.with(|state| state.durations.instance_termination = 600_000);
+    publish(&w, 10.0, 500);
+    assert_eq!(size(&w), 2, "the one that leaves still counts");
+    publish(&w, 10.0, 600);
+    assert_eq!(size(&w), 1);
+}

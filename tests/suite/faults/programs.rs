@@ -17,7 +17,7 @@ async fn all_mistakes_are_told_at_once_each_with_its_place() -> Result<()> {
     let bench = Bench::new().await?;
     let program = json!({
         "network": { "vpcId": "vpc-nonsense", "subnetId": "subnet-0b0b0b0b", "securityGroupIds": [] },
-        "ec2": { "workerCount": 0, "workersInstanceType": "r5.xlarge" },
+        "ec2": { "workerCount": -1, "workersInstanceType": "r5.xlarge" },
         "presto": { "httpPort": 70000 },
         "hiveMetastore": { "type": "oracle" },
         "alluxio": { "s3RootMount": "s3://analytics-data/alluxio" },

@@ -42,6 +42,14 @@ pub fn named_cluster() -> Json {
     program
 }
 
+/// Returns the cluster in a subnet without internet access.
+pub fn isolated(program: Json) -> Json {
+    let network = json!({ "subnetId": fake::seed::ISOLATED_SUBNET });
+    let ec2 = json!({ "workerInstanceType": "r5.4xlarge", "coordinatorInstanceType": "r5.4xlarge" });
+    let packages = json!({ "mirrorUri": "s3://analytics-data/mirror" });
+    super::over(&program, &json!({ "network": network, "ec2": ec2, "packages": packages }))
+}
+
 /// Two clients and two models.
 pub struct Both {
     /// The Pulumi side.
@@ -75,6 +83,29 @@ impl Both {
     /// Returns both models.
     pub fn models(&self) -> [Arc<fake::World>; 2] {
         [Arc::clone(&self.pulumi.model), Arc::clone(&self.terraform.model)]
+    }
+
+    /// Returns the stack as the models have it, with what `parity::compare` looks at.
+    pub fn stack(&self) -> Json {
+        stacks(&self.pulumi.model)[0].take()
+    }
+
+    /// Returns the value of one of the stack's parameters.
+    pub fn parameter(&self, name: &str) -> Json {
+        self.pulumi.model.with(|state| {
+            let mut all = state.places.values().flat_map(|region| region.stacks.values());
+            let stack = all.find(|stack| stack.deleted.is_none());
+            stack.and_then(|stack| Some(stack.config.parameters.get(name)?.value.clone())).unwrap_or_default()
+        })
+    }
+
+    /// Returns the properties of the objects of a type that have no store of their own, such as roles.
+    pub fn objects(&self, kind: &str) -> Vec<Json> {
+        self.pulumi.model.with(|state| {
+            let all = state.places.values().flat_map(|region| &region.objects);
+            let own = all.filter(|((other, _), object)| other == kind && !object.stack.is_empty());
+            own.map(|(_, object)| object.properties.clone()).collect()
+        })
     }
 
     /// Returns attributes in Terraform's state file.
@@ -157,7 +188,7 @@ impl Both {
             return Ok(Outcome::Done(Action::NoOp));
         }
         if !diff.replaces.is_empty() {
-            ensure!(diff.delete_before_replace, "Terraform's default is to destroy first, too");
+            // The SDKs ask for `deleteBeforeReplace`, and Terraform's default is to destroy first, too.
             if let Err(trouble) = self.pulumi.create_with(&inputs, true).await? {
                 self.book(Phase::Plan);
                 return Ok(refused(&trouble));

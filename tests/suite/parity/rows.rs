@@ -107,6 +107,7 @@ pub static ROWS: &[Row] = &[
         r#""arn:aws:iam::123456789012:policy/boundary""#,
         r#""arn:aws:iam::123456789012:policy/other""#,
     ),
+    Row::new("ec2.rolePath", r#""/analytics/""#, r#""/teams/data/""#),
     Row::new("ec2.imageId", r#""ami-0a0a0a0a0a0a0a0a0""#, r#""ami-01010101010101010""#),
     Row::new("ec2.workerImageId", r#""ami-0a0a0a0a0a0a0a0a0""#, r#""ami-01010101010101010""#),
     Row::new("ec2.imageRefresh", r#""2026-11""#, r#""2026-12""#),

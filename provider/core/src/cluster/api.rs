@@ -199,6 +199,8 @@ pub struct Plan {
     pub access: Vec<Message>,
     /// What other default tags of the provider change: no input shows it.
     pub default_tags: Option<Message>,
+    /// The note on tags that reach the launch templates only later.
+    pub launch_tags: Option<Message>,
     /// Warnings that come from the change itself.
     pub warnings: Vec<Violation>,
     /// The template of the stack.

@@ -12,7 +12,8 @@ pub fn check(request: &CheckRequest<'_>) -> Checked {
     let mut found = Violations::default();
     let mut inputs = Inputs::from(validate::normalise(request.requester.client, request.inputs, &mut found));
     if let Some(prior) = request.prior {
-        keep_spelling(prior, &mut inputs);
+        // Terraform's state has what the user wrote, also where AWS takes only another spelling.
+        keep_spelling(&validate::normalise(request.requester.client, prior, &mut Violations::default()), &mut inputs);
     }
     validate::settle_name(&mut inputs, request.prior, request.naming, &mut found);
     let view = View::new(&inputs, request.prior, found.paths());

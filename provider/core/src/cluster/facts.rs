@@ -7,6 +7,7 @@ use starburst_schema::fields::network;
 use crate::cluster::custom_template::{Before, CustomTemplate};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::instance_types::architecture_of;
+use crate::cluster::mirror::Mirror;
 use crate::failure::Violation;
 use crate::ports::{Image, InstanceType, RouteTable, Stack, Subnet, Vpc, VpcEndpoint};
 
@@ -31,6 +32,8 @@ pub struct Facts {
     pub images: BTreeMap<String, Image>,
     /// The newest Amazon Linux 2023 image by architecture, for roles whose image is not written.
     pub newest_images: BTreeMap<String, Image>,
+    /// What the package mirror holds.
+    pub mirror: Option<Mirror>,
     /// ARN of the stack that an earlier create of this very resource began, when a create finds one.
     pub began: Option<String>,
     /// Status of that stack.

@@ -17,6 +17,7 @@ mod first_steps;
 pub mod inputs;
 mod interruption;
 mod joint_template;
+pub mod mirror;
 mod node_times;
 mod observe;
 mod outputs;

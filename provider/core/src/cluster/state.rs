@@ -58,6 +58,9 @@ pub struct ClusterState {
     /// SHA-256 of a user's template as an import found it: a program that holds this very text changes nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub imported_template: Option<String>,
+    /// The same for the stack policy that came with it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub imported_policy: Option<String>,
     /// How many updates sent a secret: tells one from the next, as no digest may.
     #[serde(skip_serializing_if = "is_zero")]
     pub secrets_revision: u64,
@@ -90,7 +93,7 @@ impl ClusterState {
             return Ok(Self { version: STATE_VERSION, ..Self::default() });
         };
         // The version comes first: the other fields of a newer form may have other types.
-        let json: serde_json::Value = serde_json::from_str(text).unwrap_or_default();
+        let json = serde_json::Value::Object(serde_json::from_str(text).unwrap_or_default());
         match json["version"].as_u64() {
             Some(version) if version > u64::from(STATE_VERSION) => Err(newer_state(version)),
             _ => Ok(serde_json::from_value(json).unwrap_or_default()),

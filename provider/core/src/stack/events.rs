@@ -286,22 +286,22 @@ pub fn how_far(feed: &Feed, expected: Option<usize>) -> String {
     }
 }
 
-/// Returns the line for one event.
+/// Returns the line for one event: its reason, or else how far the operation is. A narrow terminal shows only the
+/// beginning, so the type comes last.
 #[must_use]
-pub fn line(event: &StackEvent, feed: &Feed, expected: Option<usize>) -> Message {
-    let subject = format!("{} ({}): {}", event.logical_id, event.resource_type, words(&event.status));
-    let far = how_far(feed, expected);
-    Message::new(if event.reason.is_empty() || is_routine(&event.reason) {
-        format!("{subject}, {far}")
+pub fn line(event: &StackEvent, with_reason: bool, feed: &Feed, expected: Option<usize>) -> Message {
+    let (subject, kind) = (format!("{}: {}", event.logical_id, words(&event.status)), &event.resource_type);
+    Message::new(if with_reason {
+        format!("{subject}: {} ({kind})", event.reason)
     } else {
-        format!("{subject}: {}", event.reason)
+        format!("{}; {subject} ({kind})", how_far(feed, expected))
     })
 }
 
 /// Returns whether a reason is what AWS says of every resource.
 #[must_use]
 pub fn is_routine(reason: &str) -> bool {
-    ["Resource creation Initiated", "User Initiated", "Eventual consistency check initiated"].contains(&reason)
+    ["", "Resource creation Initiated", "User Initiated", "Eventual consistency check initiated"].contains(&reason)
         || reason.starts_with("Requested update requires the creation of a new physical resource")
 }
 

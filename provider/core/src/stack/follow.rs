@@ -268,15 +268,15 @@ impl ObservedOperation {
 struct ThrottledProgress<'a> {
     to: &'a dyn ProgressSink,
     clock: &'a dyn Clock,
-    prefix: String,
+    subject: String,
     last: Mutex<Timestamp>,
 }
 
 impl<'a> ThrottledProgress<'a> {
     fn new(ports: Ports<'a>, stack: &str) -> Self {
-        // Lines of events begin with a logical id, which holds no blank.
-        let prefix = format!("stack {stack}: ");
-        Self { to: ports.progress, clock: ports.clock, prefix, last: Mutex::new(ports.clock.now()) }
+        // Lines of nodes do not name the stack.
+        let subject = format!("stack {stack}: ");
+        Self { to: ports.progress, clock: ports.clock, subject, last: Mutex::new(ports.clock.now()) }
     }
 }
 
@@ -284,7 +284,7 @@ impl ProgressSink for ThrottledProgress<'_> {
     fn report(&self, line: Progress) {
         let now = self.clock.now();
         let Ok(mut last) = self.last.lock() else { return };
-        let far = matches!(&line, Progress::Status(text) if text.render(Client::Pulumi).starts_with(&self.prefix));
+        let far = matches!(&line, Progress::Status(text) if text.render(Client::Pulumi).contains(&self.subject));
         if !far || now - *last >= SILENCE {
             *last = now;
             self.to.report(line);

@@ -47,6 +47,11 @@ pub fn write(template: &Value) -> String {
     text
 }
 
+/// Returns a value in one line.
+pub fn line(value: &Value) -> String {
+    node(value, false)
+}
+
 fn node(value: &Value, in_conditions: bool) -> String {
     match value {
         Value::Object(map) => match function(map, in_conditions) {
@@ -56,8 +61,13 @@ fn node(value: &Value, in_conditions: bool) -> String {
         Value::Array(items) => sequence(items, in_conditions),
         Value::String(text) if is_plain(text) => text.clone(),
         Value::String(text) if is_shorter_in_single_quotes(text) => format!("'{text}'"),
-        other => other.to_string(),
+        other => other.to_string().chars().map(in_ascii).collect(),
     }
+}
+
+/// Returns a character of a text in double quotes. CloudFormation returns `?` for those outside ASCII.
+fn in_ascii(character: char) -> String {
+    if character.is_ascii() { character.to_string() } else { format!("\\U{:08x}", u32::from(character)) }
 }
 
 fn function(map: &Map<String, Value>, in_conditions: bool) -> Option<(&str, &Value)> {

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use starburst_schema::{DERIVED, Derived, ParameterType};
 
 use super::conditions::Conditions;
-use super::{LARGEST_BODY, LARGEST_PIECE, PACKED, Version, compact_yaml, settings};
+use super::{LARGEST_BODY, LARGEST_PIECE, PACKED, Version, compact_yaml, launch_tags, settings};
 use crate::ports::{ParameterValue, RequestText};
 
 /// What decides how a parameter is filled; the rest of a declaration is for people.
@@ -21,9 +21,17 @@ const LONGEST_ITEMS: usize = 30;
 /// Bytes of a parameter's value. Source: CloudFormation, quotas.
 pub(super) const LONGEST_VALUE: usize = 4_096;
 
-/// Beginnings of the names of parameters that only the plugin sets. Deciding their conditions makes most clusters fit.
-const OF_PLUGIN: [&str; 6] =
-    ["AvailabilityZone", "PasswordsRevision", "ResourceTypes", "RouteTables", "ScheduledWorkers", "VpcEndpoints"];
+/// Beginnings of the names of parameters that only the plugin sets, or that never change. Deciding their conditions
+/// makes most clusters fit.
+const OF_PLUGIN: [&str; 7] = [
+    "AvailabilityZone",
+    "PasswordsRevision",
+    "ResourceTypes",
+    "RolePath",
+    "RouteTables",
+    "ScheduledWorkers",
+    "VpcEndpoints",
+];
 
 /// Parameters of the name, the login and the query log.
 const OF_ACCESS: [&str; 12] = [
@@ -112,6 +120,7 @@ fn shortened(known: &Known<'_>, version: &Version) -> (Value, BTreeMap<String, S
             *member = known.chosen(member);
         }
     }
+    launch_tags::write_into_tree(&mut template, parameters);
     let script = take_script(&mut template, version);
     for (parameter, declaration) in template["Parameters"].as_object_mut().into_iter().flatten() {
         if let Some(declaration) = declaration.as_object_mut() {

@@ -5,6 +5,7 @@ mod compact_yaml;
 pub mod conditions;
 pub mod document;
 mod for_request;
+pub mod launch_tags;
 pub mod packages;
 pub mod releases;
 mod settings;
@@ -18,7 +19,7 @@ use std::sync::LazyLock;
 use serde_json::Value;
 use starburst_schema::Role;
 
-pub use settings::{Bundled, recognise};
+pub use settings::{Bundled, is_edited, recognise};
 pub use versions::{NEWEST, Version, version};
 
 /// The template as people read it. It is too large for a request.
@@ -39,10 +40,18 @@ pub fn tree() -> &'static Value {
 /// Its version. A change of the template after a release raises it; the text as released stands under
 /// `schema/template-versions/` then, and never changes.
 pub const VERSION: u32 = 4;
+/// The first version whose nodes install the release of Trino that a parameter names.
+pub const CHOOSES_RELEASE: u32 = 3;
 /// The first version whose nodes take passwords from a secret of the stack, and keys of JSON secrets.
 pub const HIDES_PASSWORDS: u32 = 4;
 /// The first version whose coordinators take a certificate, users, groups and rules while Trino runs.
 pub const LIVE_ACCESS: u32 = 4;
+/// The first version whose nodes take any name of a catalog, assume its roles, and use AWS Glue in its region.
+pub const FOLLOWS_CATALOGS: u32 = 4;
+/// The first version that takes a cluster without workers.
+pub const TAKES_NO_WORKERS: u32 = 4;
+/// The first version whose launch templates have the tags.
+pub const TAGS_AT_LAUNCH: u32 = 4;
 
 /// Beginning of the logical ids of the resources that have the node script in their metadata. A text for a request has it
 /// packed, behind the prefix [`PACKED`], because CloudFormation updates no resource of this type.

@@ -1,6 +1,8 @@
 //! What changed with which release of Trino, read from the table that nodes are made with: `packages/releases.txt`. Knows
 //! no cluster.
 
+use super::packages::{self, Package};
+
 const TABLE: &str = include_str!("../../../node/starburst_node/packages/releases.txt");
 
 /// The one property of its prefix that belongs to the Hive connector, and not to the removed file system.
@@ -67,10 +69,28 @@ pub fn successor(property: &str) -> Option<&'static str> {
     lines("now ").find(|(pattern, _)| matches(pattern, property)).map(|(_, successor)| successor)
 }
 
-/// Returns whether the plugin carries the SHA-256 of this release.
+/// Returns the SHA-256 of a release's package, if the plugin carries it.
 #[must_use]
-pub fn has_checksum(release: u32) -> bool {
-    release == DEFAULT || rows().any(|row| row.release == release && row.sha256 != "-")
+pub fn checksum(release: u32) -> Option<&'static str> {
+    let pinned = || pinned(release).map(|package| package.sha256);
+    rows().find(|row| row.release == release && row.sha256 != "-").map(|row| row.sha256).or_else(pinned)
+}
+
+/// Returns where nodes download a release.
+#[must_use]
+pub fn uri(release: u32) -> String {
+    let published = || format!("https://github.com/trinodb/trino/releases/download/{release}/{}", file(release));
+    pinned(release).map_or_else(published, |package| package.uri.to_owned())
+}
+
+/// Returns the name of a release's package in a mirror.
+#[must_use]
+pub fn file(release: u32) -> String {
+    format!("trino-server-{release}.tar.gz")
+}
+
+fn pinned(release: u32) -> Option<Package> {
+    packages::defaults().into_iter().find(|package| of_package(package.uri) == Some(release))
 }
 
 /// Returns the first word and the rest of each line of one kind.
@@ -132,6 +152,14 @@ mod tests {
         assert_eq!(package, Some(DEFAULT));
         assert_eq!(of_package("s3://bucket/trino-server-483-few-plugins.tar.gz"), Some(483));
         assert_eq!(of_package("s3://bucket/presto-server-0.287.tar.gz"), None);
+    }
+
+    #[test]
+    fn a_mirror_gets_a_release_from_where_nodes_get_it() {
+        let folder =
+            super::uri(super::CURRENT).replace(&format!("/{0}/{1}", super::CURRENT, super::file(super::CURRENT)), "");
+        assert!(crate::template::BODY.contains(&format!("GITHUB = \"{folder}\"")), "{folder}");
+        assert!(super::uri(DEFAULT).starts_with("https://repo1.maven.org/") && super::checksum(DEFAULT).is_some());
     }
 
     #[test]

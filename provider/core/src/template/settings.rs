@@ -3,7 +3,7 @@
 
 use serde_json::{Map, Value};
 
-use super::{LARGEST_BODY, LARGEST_OBJECT, Version};
+use super::{LARGEST_BODY, LARGEST_OBJECT, Version, document, launch_tags, version};
 
 /// What a template says of itself.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -61,6 +61,21 @@ pub fn recognise(body: &str) -> Option<Bundled> {
     })
 }
 
+/// Returns whether a text with the record of a version is a copy of the whole template that somebody changed.
+#[must_use]
+pub fn is_edited(body: &str, number: u32) -> bool {
+    // Nobody edits a text for a request, and its form depends on the parameters.
+    let is_whole = body.lines().any(|line| line.starts_with("  Starburst: "));
+    let Some(bundled) = version(number).filter(|_| is_whole) else { return false };
+    let sections = |text: &str| {
+        // CloudFormation returns `?` for characters outside ASCII.
+        let mut tree = document::tree(&text.replace(|character: char| !character.is_ascii(), "?")).ok()?;
+        launch_tags::remove(&mut tree);
+        Some(["Parameters", "Conditions", "Resources", "Outputs"].map(|section| tree[section].take()))
+    };
+    sections(body) != sections(bundled.body)
+}
+
 #[cfg(test)]
 mod tests {
     use super::recognise;
@@ -86,6 +101,19 @@ mod tests {
         assert!(body.len() <= super::LARGEST_BODY, "{} bytes", body.len());
         let bundled = recognise(&body).unwrap_or_default();
         assert_eq!(serde_json::Value::Object(bundled.settings), serde_json::json!({ "stack.onConflict": "wait" }));
+    }
+
+    #[test]
+    fn an_edited_copy_is_told_from_what_the_plugin_sends() {
+        for number in 1..=VERSION {
+            let sent = version(number).expect("a version").with_settings(&serde_json::json!({ "a": 1 }));
+            assert!(!super::is_edited(&sent, number), "{number}");
+        }
+        let mut tagged = newest().body.to_owned();
+        let tags = crate::ports::ParameterValue::Text(r#"{"team":"data"}"#.to_owned());
+        super::launch_tags::write_into_text(&mut tagged, &[("WorkerLaunchTags".to_owned(), tags)].into());
+        assert!(tagged != newest().body && !super::is_edited(&tagged, VERSION));
+        assert!(super::is_edited(&tagged.replace("HeartbeatTimeout: 600", "HeartbeatTimeout: 900"), VERSION));
     }
 
     #[test]

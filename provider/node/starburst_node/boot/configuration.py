@@ -17,6 +17,7 @@ from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.paths import TRINO_ETC
 from starburst_node.render import access, catalogs, folder, properties, trino, trino_cache
 from starburst_node.render.memory import Shares
+from starburst_node.render.text import tidy
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import files, process, secrets, trust, waiting
 from starburst_node.system.downloads import TIMEOUT, Downloads, shown
@@ -128,7 +129,7 @@ def read_folder(node: Node, settings: TrinoSettings) -> tuple[dict[str, str], se
             raise NodeError(f"{wanted.input}: {shown(wanted.uri)} is no zip archive")
         with zipfile.ZipFile(file) as archive:
             entries = _below_etc(archive, wanted)
-            texts = {name: archive.read(entry).decode(errors="surrogateescape") for name, entry in entries.items()}
+            texts = {name: tidy(archive.read(entry)) for name, entry in entries.items()}
     # The upper half of the attributes is the file's mode.
     return texts, {name for name, entry in entries.items() if entry.external_attr >> 16 & 0o100}
 

@@ -22,6 +22,8 @@ CACHE_PORT = 39999
 CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
 METASTORE_PORT = 9083
 # Twice Trino's own. Each core has a writer, and a writer holds two parts. More would not fit types with 2 GiB a core.
+SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
+RENAMES_TIMEOUT = 477
 PART_SIZE = "64MB"
 
 
@@ -91,6 +93,9 @@ def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
     """Returns the text of a catalog. `shares` is the number of catalogs that use the cache inside Trino."""
     is_delta = "connector.name=delta_lake" in lines
     file_systems = _file_systems(context, is_delta=is_delta)
+    # Trino refuses a property under both of its names.
+    if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
+        file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
     if not context.settings.has_alluxio and trino_cache.is_cached(lines):
         file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
     filled = {
@@ -137,7 +142,7 @@ def _file_systems(context: Context, *, is_delta: bool) -> dict[str, str]:
     # Delta Lake goes past Alluxio, which ignores the condition that lets only one of two writers commit.
     if has_alluxio and not is_delta:
         # Alluxio answers the end of an upload when it has written the whole file. A retry would write it again.
-        config["s3.socket-read-timeout"] = "10m"
+        config[SOCKET_TIMEOUTS[context.engine.release >= RENAMES_TIMEOUT]] = "10m"
         # A file that fits one part is written once. Parts are written, read and written again, and then copied.
         config["s3.streaming.part-size"] = PART_SIZE
         config["s3.security-mapping.enabled"] = "true"

@@ -29,7 +29,7 @@ def node_properties(settings: TrinoSettings, place: Place) -> str:
 
 
 def jvm_config(engine: Engine, heap: int) -> str:
-    """Returns the options that Trino's deployment page recommends."""
+    """Returns the options that Trino's deployment page recommends, but for the heap dump: it outgrows the disk."""
     options = [
         "-server",
         f"-Xmx{heap}M",
@@ -37,6 +37,7 @@ def jvm_config(engine: Engine, heap: int) -> str:
         "-XX:G1HeapRegionSize=32M",
         "-XX:+ExplicitGCInvokesConcurrent",
         "-XX:+ExitOnOutOfMemoryError",
+        "-XX:-OmitStackTraceInFastThrow",
         "-XX:ReservedCodeCacheSize=512M",
         "-XX:PerMethodRecompilationCutoff=10000",
         "-XX:PerBytecodeRecompilationCutoff=10000",

@@ -20,6 +20,7 @@ LONGEST_TAG = 256
 class Group:
     name: str
     resource: str
+    minimum: int
     desired: int
     tags: Mapping[str, str]
     # The lifecycle state by instance.
@@ -152,7 +153,7 @@ def _group(group: Any) -> Group:
     tags = {tag["Key"]: tag.get("Value", "") for tag in group.get("Tags", [])}
     instances = {instance["InstanceId"]: instance["LifecycleState"] for instance in group.get("Instances", [])}
     resource = tags.get("aws:cloudformation:logical-id", "")
-    return Group(group["AutoScalingGroupName"], resource, group["DesiredCapacity"], tags, instances)
+    return Group(group["AutoScalingGroupName"], resource, group["MinSize"], group["DesiredCapacity"], tags, instances)
 
 
 def _slot(number: int, interface: Any, volume: str) -> Slot:

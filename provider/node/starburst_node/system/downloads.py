@@ -12,6 +12,7 @@ from pathlib import Path
 
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download
+from starburst_node.render.text import tidy
 from starburst_node.system import files, process, waiting
 from starburst_node.system.aws import Aws
 from starburst_node.system.log import log
@@ -59,7 +60,7 @@ class Downloads:
         """Returns a small file that only root may see."""
         with tempfile.TemporaryDirectory(dir=beside) as folder:
             self.fetch(wanted, Path(folder, "file"))
-            return files.read(Path(folder, "file"))
+            return tidy(Path(folder, "file").read_bytes())
 
     def unpack(self, wanted: Download, target: Path, top_folders: int = 1) -> None:
         """Unpacks an archive as root's own, so that no service can change its programs."""

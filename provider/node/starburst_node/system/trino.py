@@ -10,14 +10,13 @@ import contextlib
 import hashlib
 import hmac
 import json
-import random
 import re
 import time
 from dataclasses import dataclass, field
 from functools import partial
-from statistics import mean
 from typing import Any
 
+from starburst_node.decide.scaling import Work
 from starburst_node.errors import NodeError
 from starburst_node.facts import Engine
 from starburst_node.render import login
@@ -84,16 +83,16 @@ class Trino:
                 headers = {**self._member(), "Content-Type": "text/plain"}
                 web.request(f"{self._url(standby)}/v1/announce", "POST", worker, headers)
 
-    def busy_threads(self, running: int) -> float:
-        """Returns how many threads work. If the list hides queries, a few workers stand for all."""
+    def work(self, running: int) -> tuple[dict[str, Work], float]:
+        """Returns what runs, and the factor to all work: if the list hides queries, a few workers stand for all."""
         queries = _running(self._list(self.address, "query"))
         if len(queries) >= running:
-            return _threads(queries)
+            return {query["queryId"]: _work(query["queryStats"]) for query in queries}, 1
         workers = self.workers(self.address)
-        sample = random.sample(workers, min(len(workers), SAMPLED_WORKERS))
-        asked = [waiting.beside(partial(self._list, worker, "task?summarize")) for worker in sample]
-        busy = [_threads(_running(tasks.result())) for tasks in asked if not tasks.exception()]
-        return mean(busy) * len(workers) if busy else 0
+        asked = [waiting.beside(partial(self._list, worker, "task?summarize")) for worker in workers[:SAMPLED_WORKERS]]
+        lists = [tasks.result() for tasks in asked if not tasks.exception()]
+        work = {task["taskStatus"]["taskId"]: _work(task["stats"]) for tasks in lists for task in _running(tasks)}
+        return work, len(workers) / max(1, len(lists))
 
     def metrics(self) -> str:
         return self._internal(self.address, "/metrics")
@@ -175,13 +174,10 @@ def _queries_of(tasks: list[Any]) -> set[str]:
     return {task["taskStatus"]["taskId"].partition(".")[0] for task in tasks}
 
 
-def _threads(queries_or_tasks: list[Any]) -> float:
-    """Divides the time that threads worked for each by the time that it has run."""
-    statistics = (one.get("queryStats") or one["stats"] for one in queries_or_tasks)
-    return sum(
-        _seconds(times["totalScheduledTime"]) / max(1, _seconds(times.get("executionTime") or times["elapsedTime"]))
-        for times in statistics
-    )
+def _work(statistics: Any) -> Work:
+    age = statistics.get("executionTime") or statistics["elapsedTime"]
+    waits = "WAITING_FOR_MEMORY" in statistics.get("blockedReasons", ())
+    return Work(_seconds(statistics["totalScheduledTime"]), _seconds(age), waits)
 
 
 def _seconds(duration: str) -> float:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections import deque
 from collections.abc import Callable
 
 from starburst_node.decide import scaling
@@ -20,6 +21,7 @@ class Scaling:
         self._trino = trino
         self._is_active = is_active
         self._submitted = 0
+        self._looks: deque[dict[str, scaling.Work]] = deque(maxlen=scaling.LOOKS)
         self._busy_at = time.monotonic()
 
     def look(self) -> Look:
@@ -34,8 +36,16 @@ class Scaling:
         counts = self._trino.counts()
         if counts != Counts(self._submitted, running=0):
             self._submitted, self._busy_at = counts.submitted, now
-        threads = self._trino.busy_threads(counts.running)
-        load = scaling.Load(group.desired, counts.running, threads, round(now - self._busy_at))
+        work, factor = self._trino.work(counts.running)
+        self._looks.append(work)
+        load = scaling.Load(
+            workers=group.desired,
+            queries=counts.running,
+            busy_threads=factor * scaling.busy_threads(list(self._looks)),
+            idle_for=round(now - self._busy_at),
+            minimum=group.minimum,
+            waits_for_memory=any(one.waits_for_memory for one in work.values()),
+        )
         decision = scaling.decide(rule, load)
         self._aws.publish_missing_workers(group.name, decision.missing_workers)
         return Look(load, decision.reason, max(1, now + PERIOD - time.monotonic()))

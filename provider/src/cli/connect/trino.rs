@@ -78,8 +78,8 @@ impl Trino {
             base.set_host(Some(name)).map_err(|error| error.to_string())?;
         }
         if let Some(file) = authorities {
-            let pem = std::fs::read(file).map_err(|error| format!("{}: {error}", file.display()))?;
-            let found = Certificate::from_pem_bundle(&pem).ok().filter(|found| !found.is_empty());
+            let pem = crate::files::read_text(file).map_err(|error| format!("{}: {error}", file.display()))?;
+            let found = Certificate::from_pem_bundle(pem.as_bytes()).ok().filter(|found| !found.is_empty());
             http = http.tls_certs_only(found.ok_or_else(|| format!("{} holds no certificate as PEM", file.display()))?);
         }
         let shown = if place.host_str() == private { base.clone() } else { place.clone() };

@@ -5,13 +5,11 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use starburst_core::cluster::mirror::SUMS;
 use starburst_core::ports::{CallError, ObjectStore as _};
 
 use super::fetch::bar;
 use crate::aws::s3::S3Client;
-
-/// The list of checksums, at the top of the mirror.
-const SUMS: &str = "SHA256SUMS";
 
 /// An `s3://` prefix.
 pub struct Mirror<'a> {

@@ -178,7 +178,18 @@ pub static ENDPOINTS_IN_USE: Code = Code::new(
 /// A catalog needs rights that the roles of the nodes lack.
 pub static CATALOG_NEEDS_RIGHTS: Code = Code::new(
     1178,
-    "a catalog needs rights that the nodes lack",
-    "The roles of the bundled template may assume no other role, and may use AWS Glue only in the cluster's region.",
-    "Set `ec2.instanceProfile` to a profile whose role has these rights.",
+    "a catalog names a role or a region that the nodes cannot use",
+    "From version 4 of the bundled template on, nodes may assume the roles that `properties` of catalogs name, and use AWS \
+     Glue in their regions. They must also reach AWS STS, or AWS Glue in that region.",
+    "Upgrade the template, or set `ec2.instanceProfile` to a profile with these rights. In a subnet without internet \
+     access, add an endpoint or a route.",
+);
+
+/// An object that nodes need is not in S3.
+pub static OBJECT_MISSING: Code = Code::new(
+    1190,
+    "a file that nodes need is not in S3",
+    "An input names an object that does not exist, or the package mirror lacks its list of checksums or the release of \
+     Trino. Nodes do not boot without them. This is a warning, because the same apply may still upload the file.",
+    "Correct the URI, upload the file, or run `packages mirror`.",
 );

@@ -285,8 +285,8 @@ pub static SPOT_WITHOUT_EXCHANGE: Code = Code::new(
 pub static COMMA_IN_PROPERTY: Code = Code::new(
     1060,
     "a property cannot be passed on",
-    "Properties reach the nodes as KEY=VALUE,KEY=VALUE. A value must not contain commas or line breaks. A name must \
-     not contain commas, equals signs or spaces.",
+    "Properties reach the nodes as KEY=VALUE,KEY=VALUE. A name must not contain commas, equals signs or spaces. \
+     With a custom template, a value must not contain commas.",
     "Correct the name, or set the property in the bootstrap script.",
 );
 
@@ -387,9 +387,8 @@ pub static VERSION_AND_PACKAGE: Code = Code::new(
 pub static CATALOG_NAME: Code = Code::new(
     1073,
     "a catalog cannot have this name",
-    "SQL uses the name without quotes and in any letter case. So it begins with a letter, has lower-case letters, digits \
-     and underscores, is no keyword of SQL, and differs from all other names. `hive` and `system` are catalogs of the \
-     cluster.",
+    "Trino has names of catalogs in lower case. A name has letters, digits, hyphens and underscores. `system` is Trino's \
+     own catalog, and `hive` is that of a cluster with a metastore.",
     "Choose another name.",
 );
 
@@ -567,4 +566,13 @@ pub static CACHE_SHARES_CHANGE: Code = Code::new(
     "Before Trino 484, each catalog has an equal share of the cache inside Trino. When the number of shares changes, \
      the coordinator loads these catalogs again. Running queries go on.",
     "Apply the change at a quiet time.",
+);
+
+/// A catalog meets a known fault of the release of Trino.
+pub static TRINO_FAULT: Code = Code::new(
+    1191,
+    "the release of Trino has a known fault that this catalog can meet",
+    "A later release mends a fault that loses, repeats or exposes data. The warning comes when the catalog is new, or when \
+     the release or `presto.exchangeUri` changes. It covers only the worst faults of the release notes.",
+    "Read the issue that the warning names. If it concerns your tables, set `presto.version` to a release that mends it.",
 );

@@ -43,6 +43,9 @@ use crate::value::Value;
 /// Default time for a create or a delete.
 const DEFAULT_TIMEOUT: Millis = Millis::from_seconds(60 * 60);
 
+/// What the deletion of a stack with volumes leaves.
+const SNAPSHOTS_STAY: &str = "a snapshot of each of the cluster's volumes stays, and AWS charges for it until you delete it: see Backup in the manual";
+
 /// Creates the cluster, by default within 60 minutes.
 ///
 /// # Errors
@@ -94,6 +97,8 @@ async fn first_request(
         stack_id: None,
         workers: None,
         uploaded: &uploaded,
+        tags: &request::users_tags(settings, inputs),
+        region: &ports.identity.region(),
         partition: &ports.identity.partition(),
         basic_resources: settings.basic_resources,
         client_address: None,
@@ -254,6 +259,11 @@ pub async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> 
         _ => {
             let bucket = prior.inputs.text(&stack_fields::ASSET_BUCKET);
             until_cancelled(ports, remove_assets(ports, bucket, &prefix, &prefix)).await;
+            if prior.record.derived.get("AvailabilityZone").is_some_and(|zone| !zone.is_empty())
+                && !prior.inputs.uses_custom_template()
+            {
+                ports.progress.report(Progress::Info(Message::new(SNAPSHOTS_STAY)));
+            }
             Ok(())
         }
     }

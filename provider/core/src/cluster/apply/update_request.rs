@@ -87,6 +87,8 @@ pub async fn build(update: Update<'_>, facts: &Facts, upload: Upload) -> Result<
         stack_id: Some(&prior.id),
         workers: live,
         uploaded: &uploaded,
+        tags: &request::users_tags(settings, inputs),
+        region: &ports.identity.region(),
         partition: &ports.identity.partition(),
         basic_resources: settings.basic_resources,
         client_address: client_address(prior),
@@ -199,4 +201,5 @@ pub fn note_template(state: &mut ClusterState, custom: Option<&CustomTemplate>, 
     state.shown_outputs = custom.and_then(|custom| custom.shown.clone());
     state.secret_parameters = custom.map(|custom| custom.secret.clone()).unwrap_or_default();
     state.imported_template = None;
+    state.imported_policy = None;
 }

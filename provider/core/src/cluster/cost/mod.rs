@@ -64,6 +64,8 @@ fn usages(ports: Ports<'_>, change: Change<'_>) -> Option<(Option<Usage>, Usage)
         stack_id: prior.map(|prior| prior.id.as_str()),
         workers: None,
         uploaded: &BTreeMap::new(),
+        tags: &BTreeMap::new(),
+        region: &ports.identity.region(),
         partition: &ports.identity.partition(),
         basic_resources: false,
         client_address: None,

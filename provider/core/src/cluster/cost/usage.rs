@@ -94,7 +94,7 @@ impl Usage {
             of_the_rest: count.units,
             is_complete: count.is_complete,
             counts_network: network.is_some(),
-            has_spot: !inputs.is_absent(&ec2::SPOT_PERCENTAGE),
+            has_spot: !inputs.is_absent(&ec2::SPOT_PERCENTAGE) && inputs.count(&ec2::SPOT_PERCENTAGE) != Some(0),
         })
     }
 

@@ -73,7 +73,7 @@ fn of_cluster(usage: &Usage, prices: &PriceList) -> String {
     };
     let spot = if usage.has_spot { "; Spot Instances cost less" } else { "" };
     let cost = prices.span(prices.hourly(usage), "");
-    format!("{} nodes: about {cost} (On-Demand prices of {parts}{spot})", between(nodes(usage)))
+    format!("{}: about {cost} (On-Demand prices of {parts}{spot})", counted(usage))
 }
 
 fn of_change(before: &Usage, after: &Usage, prices: &PriceList) -> String {
@@ -93,7 +93,7 @@ fn of_change(before: &Usage, after: &Usage, prices: &PriceList) -> String {
 fn in_node_hours(before: Option<&Usage>, after: &Usage) -> Option<String> {
     let hours = |usage: &Usage| between(nodes(usage).map(|nodes| nodes * 24));
     match before {
-        None => Some(format!("{} nodes, {} node-hours a day", between(nodes(after)), hours(after))),
+        None => Some(format!("{}, {} node-hours a day", counted(after), hours(after))),
         Some(before) if nodes(before) == nodes(after) => None,
         Some(before) => Some(format!("node-hours a day: {} before, {} after", hours(before), hours(after))),
     }
@@ -101,6 +101,10 @@ fn in_node_hours(before: Option<&Usage>, after: &Usage) -> Option<String> {
 
 fn nodes(usage: &Usage) -> [u32; 2] {
     [usage.workers.least, usage.workers.most].map(|workers| workers + usage.other_nodes)
+}
+
+fn counted(usage: &Usage) -> String {
+    if nodes(usage) == [1, 1] { "1 node".to_owned() } else { format!("{} nodes", between(nodes(usage))) }
 }
 
 fn between<T: PartialEq + std::fmt::Display>([least, most]: [T; 2]) -> String {

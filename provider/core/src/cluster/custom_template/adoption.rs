@@ -5,6 +5,8 @@ use starburst_schema::fields::stack as fields;
 use starburst_schema::{DERIVED, Field};
 
 use super::names::Sources;
+use super::source::is_as_imported;
+use super::summary::summary_of;
 use super::thrift;
 use super::values::{fit, ours};
 use crate::cluster::inputs::effective::Inputs;
@@ -14,6 +16,7 @@ use crate::cluster::validate::takes;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::{Stack, TemplateParameter, TemplateSummary};
+use crate::template::document;
 use crate::value::Value;
 
 /// Returns whether a template can be that of a cluster: it knows an input, or makes groups of nodes.
@@ -74,6 +77,22 @@ pub fn refreshed(stack: &Stack, summary: &TemplateSummary, state: &ClusterState,
         put(parameter, live, sources, inputs);
     }
     notes
+}
+
+/// Returns whether the program gives an imported stack the template and the parameters that it has, in whatever words.
+/// Secrets cannot be compared, and do not count.
+#[must_use]
+pub fn repeats_import(state: &ClusterState, prior: &Inputs, inputs: &Inputs) -> bool {
+    let body = inputs.text(&fields::TEMPLATE_BODY).filter(|_| is_as_imported(state, prior, inputs));
+    let Some(tree) = body.and_then(|body| document::tree(&body).ok()) else { return false };
+    let summary = summary_of(&tree);
+    let (before, after) = (Sources::of(&summary, prior), Sources::of(&summary, inputs));
+    let is_equal = |parameter: &TemplateParameter| {
+        let was = described(parameter, before.get(parameter), state, prior).unwrap_or_default();
+        let is = described(parameter, after.get(parameter), state, inputs);
+        is_same(parameter, &is.unwrap_or_default(), &was)
+    };
+    !inputs.has_unknown() && summary.parameters.iter().filter(|parameter| !parameter.no_echo).all(is_equal)
 }
 
 /// Returns whether a text leads to what AWS shows: of a list it takes the blanks behind the commas away.
@@ -174,7 +193,6 @@ mod tests {
     use serde_json::json;
 
     use crate::cluster::custom_template::adoption::*;
-    use crate::cluster::custom_template::summary_of;
     use crate::template::document::tree;
 
     /// The template forgot to hide both.

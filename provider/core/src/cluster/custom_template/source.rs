@@ -33,6 +33,14 @@ pub fn digest(body: &str) -> String {
     sha256(body.trim_end().as_bytes())
 }
 
+/// Returns the SHA-256 of a stack policy, however its JSON is laid out.
+#[must_use]
+pub fn policy_digest(policy: &str) -> String {
+    digest(
+        &serde_json::from_str::<serde_json::Value>(policy).map_or_else(|_| policy.to_owned(), |json| json.to_string()),
+    )
+}
+
 /// Returns whether the program holds the text that the stack already had when it was imported.
 #[must_use]
 pub fn is_as_imported(state: &ClusterState, prior: &Inputs, inputs: &Inputs) -> bool {

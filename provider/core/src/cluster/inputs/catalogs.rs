@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use starburst_schema::fields::catalogs::{ANY, CATALOGS};
 use starburst_schema::fields::hive_metastore;
+use starburst_schema::format::host_and_port;
 
 use super::connectors::{Connector, connectors};
 use super::effective::Inputs;
@@ -114,12 +115,12 @@ impl Connector<'_> {
             lines.push(Line::S3);
             lines.extend(self.of_metastore(metastore));
         }
-        let port = |usual| self.value("port").as_integer().unwrap_or(usual);
+        let endpoint = self.text("host");
+        let (host, port) = host_and_port(&endpoint);
+        let port = |usual| port.map(i64::from).or(self.value("port").as_integer()).unwrap_or(usual);
         let place = match self.form {
-            "postgresql" => {
-                Some(format!("{}:{}/{}", self.text("host"), port(5432), percent_encoded(&self.text("database"))))
-            }
-            "mysql" => Some(format!("{}:{}", self.text("host"), port(3306))),
+            "postgresql" => Some(format!("{host}:{}/{}", port(5432), percent_encoded(&self.text("database")))),
+            "mysql" => Some(format!("{host}:{}", port(3306))),
             _ => None,
         };
         if let Some(place) = place {

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 
 use starburst_schema::Field;
-use starburst_schema::fields::stack;
-use starburst_schema::format::parse_duration;
+use starburst_schema::fields::{hive_metastore, stack};
+use starburst_schema::format::{host_and_port, parse_duration};
 
 use crate::path::Path;
 use crate::time::Millis;
@@ -34,7 +34,21 @@ impl Inputs {
     #[must_use]
     pub fn value(&self, field: &Field) -> Value {
         let written = self.written(field);
-        if written.is_null() { self.default_for(field) } else { written.clone() }
+        self.part_of_endpoint(field)
+            .unwrap_or_else(|| if written.is_null() { self.default_for(field) } else { written.clone() })
+    }
+
+    /// Returns the metastore's host or port, if the program writes both as `HOST:PORT`.
+    pub(crate) fn part_of_endpoint(&self, field: &Field) -> Option<Value> {
+        let is_host = field.path == hive_metastore::HOST.path;
+        if !is_host && field.path != hive_metastore::PORT.path {
+            return None;
+        }
+        let endpoint = self.written(&hive_metastore::HOST);
+        let (host, port) = host_and_port(endpoint.as_text()?);
+        let port = port?;
+        let part = if is_host { Value::text(host) } else { Value::integer(port.into()) };
+        Some(if endpoint.is_secret() { part.secret() } else { part })
     }
 
     /// Returns the default of a field. A custom template has defaults of its own for its parameters, and the table does

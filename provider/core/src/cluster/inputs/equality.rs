@@ -64,7 +64,7 @@ fn meaning(field: &Field, text: String) -> Value {
         _ => None,
     });
     match form {
-        Some(Format::Json) => match serde_json::from_str::<serde_json::Value>(&text) {
+        Some(Format::Json) => match serde_json::from_str::<serde_json::Value>(&Format::Json.accepted(&text)) {
             Ok(json) => Value::from(&json),
             Err(_) => Value::Text(text),
         },

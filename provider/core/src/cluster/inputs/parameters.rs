@@ -12,6 +12,9 @@ use crate::value::{FileSource, Value};
 /// What CloudFormation shows in place of a NoEcho parameter's value. Never sent back.
 pub const NO_ECHO: &str = "****";
 
+/// A comma in a value of `KEY=VALUE,KEY=VALUE`. Nodes write the pairs into a property file, which Java reads.
+pub const COMMA: &str = "\\u002c";
+
 /// Where uploaded files and folders lie, by the path of the field that names them.
 pub type Uploaded = BTreeMap<Path, String>;
 
@@ -71,8 +74,11 @@ pub fn encode(field: &Field, value: &Value) -> Option<String> {
             Some(in_places(&networks, places))
         }
         ParameterEncoding::KeyValues => {
-            let pairs: Option<Vec<String>> =
-                value.as_map()?.iter().map(|(key, value)| Some(format!("{key}={}", scalar(value)?))).collect();
+            let pairs: Option<Vec<String>> = value
+                .as_map()?
+                .iter()
+                .map(|(key, value)| Some(format!("{key}={}", scalar(value)?.replace(',', COMMA))))
+                .collect();
             Some(pairs?.join(","))
         }
         ParameterEncoding::Places(places, free) => {
@@ -127,7 +133,7 @@ pub fn decode(field: &Field, text: &str) -> Value {
         ParameterEncoding::KeyValues => Value::Map(
             text.split(',')
                 .filter_map(|pair| pair.split_once('='))
-                .map(|(key, value)| (key.to_owned(), Value::text(value)))
+                .map(|(key, value)| (key.to_owned(), Value::text(value.replace(COMMA, ","))))
                 .collect(),
         ),
         ParameterEncoding::Json => {

@@ -17,7 +17,7 @@ use crate::stack::arn;
 /// The number of the line and what is wrong with it: a key that is missing, an escape that is none.
 pub fn parse_alluxio_properties(text: &str) -> Result<BTreeMap<String, String>, String> {
     let mut properties = BTreeMap::new();
-    for line in logical_lines(text) {
+    for line in logical_lines(text.trim_start_matches('\u{feff}')) {
         let (key, value) = entry(&line.text).map_err(|why| format!("line {}: {why}", line.number))?;
         properties.insert(key, value);
     }

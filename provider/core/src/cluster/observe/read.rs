@@ -171,10 +171,10 @@ async fn imported(ports: Ports<'_>, stack: &Stack, state: &mut ClusterState) -> 
     let mut inputs = Inputs::default();
     let body = ports.cloud_formation.template(&stack.id).await.map_err(|error| from_call(&error))?;
     state.version = STATE_VERSION;
-    let Some(bundled) = template::recognise(&body) else {
+    let Some(bundled) = template::recognise(&body).filter(|found| !template::is_edited(&body, found.version)) else {
         let summary = ports.cloud_formation.template_summary(SummaryOf::Stack(&stack.id)).await;
         let summary = summary.map_err(|error| from_call(&error))?;
-        if !custom_template::is_a_cluster(&summary) {
+        if !stack.tags.contains_key(CLUSTER_TAG) && !custom_template::is_a_cluster(&summary) {
             return Err(Failure::new(
                 FailureKind::Refused,
                 &codes::refused::FOREIGN_TEMPLATE,
@@ -183,6 +183,9 @@ async fn imported(ports: Ports<'_>, stack: &Stack, state: &mut ClusterState) -> 
         }
         custom_template::adopted(stack, &summary, &mut inputs, state);
         state.imported_template = Some(custom_template::digest(&body));
+        // It is no input: a program without it would then remove the policy.
+        let policy = ports.cloud_formation.stack_policy(&stack.id).await.ok().flatten();
+        state.imported_policy = policy.as_deref().map(custom_template::policy_digest);
         state.shown_outputs = Some(custom_template::shown_outputs_of(&body, &state.secret_parameters));
         inputs.set(&stack_fields::NAME, Value::text(stack.name.as_str()));
         return Ok(inputs);

@@ -6,6 +6,7 @@ use starburst_schema::fields::{alluxio, catalogs::CATALOGS};
 
 use super::release;
 use crate::cluster::api::{Plan, Prior};
+use crate::cluster::facts::Facts;
 use crate::cluster::inputs::cache::{cached_catalogs, is_embedded};
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Message, Violation};
@@ -42,7 +43,8 @@ pub fn new_shares(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Violati
         return None;
     }
     let is_live = plan.changes.iter().any(|one| one.path.is_within(CATALOGS.path) && one.effect == Effect::InPlace);
-    let is_divided = release::installed(Some(prior), inputs).map(releases::cache) == Some(Cache::OfCatalog);
+    let is_divided =
+        release::installed(Some(prior), inputs, &Facts::default()).map(releases::cache) == Some(Cache::OfCatalog);
     let (before, after) = (cached_catalogs(&prior.inputs), cached_catalogs(inputs));
     let staying: Vec<&str> = before.intersection(&after).map(String::as_str).collect();
     (is_live && is_divided && before.len() != after.len() && !staying.is_empty()).then(|| {

@@ -3,12 +3,12 @@
 
 use starburst_schema::field::QUERY_NODES;
 use starburst_schema::fields::{self, ec2, hive_metastore as hive, network, superset};
-use starburst_schema::{Effect, FIELDS, Field, outputs};
+use starburst_schema::{Effect, FIELDS, Field, Kind, outputs};
 
 use super::computed_values::computed_values;
 use super::template_version;
 use crate::cluster::api::{Change, Prior};
-use crate::cluster::custom_template::is_as_imported;
+use crate::cluster::custom_template::{alias, is_as_imported, policy_digest, repeats_import};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::equality::same;
 use crate::cluster::inputs::parameters;
@@ -18,7 +18,28 @@ use crate::value::Value;
 /// Returns all fields whose effective value differs, in the order of the table.
 #[must_use]
 pub fn changes(prior: &Prior, inputs: &Inputs) -> Vec<Change> {
-    FIELDS.iter().filter_map(|field| change(prior, inputs, field)).collect()
+    // An import knows no aliases, and no inputs that the template does not take.
+    let is_repeated = repeats_import(&prior.record, &prior.inputs, inputs);
+    let each = FIELDS.iter().filter_map(|field| {
+        let change = change(prior, inputs, field)?;
+        let is_there = is_repeated && only_fills_parameters(field) || is_imported_policy(prior, field, &change);
+        Some(if is_there { Change { effect: Effect::Operational, ..change } } else { change })
+    });
+    each.collect()
+}
+
+/// Returns whether an input reaches a custom template only by parameters that AWS shows.
+fn only_fills_parameters(field: &Field) -> bool {
+    let by_name = [&fields::stack::TEMPLATE_PARAMETERS, &fields::stack::TEMPLATE_PARAMETER_ALIASES];
+    let is_local = matches!(field.kind, Kind::File | Kind::Folder);
+    by_name.iter().any(|other| other.path == field.path) || field.parameter.is_some() && !field.is_secret() && !is_local
+}
+
+/// Returns whether the program writes the stack policy that an import found.
+fn is_imported_policy(prior: &Prior, field: &Field, change: &Change) -> bool {
+    field.path == fields::stack::POLICY_BODY.path
+        && change.before.is_null()
+        && change.after.as_text().is_some_and(|policy| prior.record.imported_policy == Some(policy_digest(policy)))
 }
 
 /// Returns everything that is written, as additions to nothing.
@@ -46,12 +67,14 @@ fn change(prior: &Prior, inputs: &Inputs, field: &'static Field) -> Option<Chang
         return version_change(prior, inputs, field, versions);
     }
     // Where nothing is written before and after, another default of another template is no change of the program's.
-    if written.is_null() && (is_kept(field) || prior.inputs.at(&path).is_null()) {
+    let is_unwritten = prior.inputs.at(&path).is_null()
+        && [&prior.inputs, inputs].iter().all(|inputs| inputs.part_of_endpoint(field).is_none());
+    if written.is_null() && (is_kept(field) || is_unwritten) {
         return None;
     }
     let mut before = prior.inputs.value(field);
     if before.is_null() && !written.is_null() {
-        before = resolved(prior, field);
+        before = under_alias(prior, inputs, field).unwrap_or_else(|| resolved(prior, field));
     }
     let after = inputs.value(field);
     if same(field, &before, &after) {
@@ -90,6 +113,14 @@ fn is_kept(field: &Field) -> bool {
         fields::REGION.path,
     ];
     field.required || kept.contains(&field.path)
+}
+
+/// Returns the value that the stack has in the parameter which a new alias gives to this input. An import knows no
+/// aliases, so it finds such a value among the template's own parameters.
+fn under_alias(prior: &Prior, inputs: &Inputs, field: &Field) -> Option<Value> {
+    let name = alias(inputs, field.parameter.filter(|_| !field.is_secret())?.name)?;
+    let value = prior.inputs.at(&Path::from(&fields::stack::TEMPLATE_PARAMETERS).key(&name));
+    Some(parameters::decode(field, value.as_text()?))
 }
 
 /// Returns what the plugin filled in for a value that was not written: as the outputs tell it, else as the record has

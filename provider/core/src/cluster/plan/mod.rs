@@ -3,6 +3,7 @@
 pub(crate) mod access;
 mod access_lines;
 mod cache;
+mod catalog_names;
 pub(crate) mod catalogs;
 pub(crate) mod computed_values;
 pub(crate) mod diff;
@@ -10,6 +11,7 @@ pub(crate) mod notes;
 #[cfg(test)]
 mod plan_tests;
 pub(crate) mod release;
+mod replacement;
 pub(crate) mod rolling_update;
 pub(crate) mod rolls;
 #[cfg(test)]
@@ -117,18 +119,9 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
     if replace.is_empty() && unknown_outputs.remove(STACK_ID) {
         stable_outputs.insert(STACK_ID.to_owned());
     }
-    let mut plan = Plan {
-        changes,
-        replace,
-        // The new stack would take the old one's name, fixed addresses and endpoint names.
-        delete_before_replace: true,
-        rolls,
-        restart,
-        unknown_outputs,
-        stable_outputs,
-        template,
-        ..Plan::default()
-    };
+    let mut plan =
+        Plan { changes, replace, rolls, restart, unknown_outputs, stable_outputs, template, ..Plan::default() };
+    plan.delete_before_replace = replacement::conflict(prior, inputs, &plan).is_some();
     plan.warnings = violations(inputs, &plan);
     if plan.touches_stack() {
         let kept = plan.replace.is_empty().then_some(prior);
@@ -139,6 +132,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
     plan.notes = notes::of_change(from, to, &plan);
     plan.access = access_lines::lines(Some(&prior.inputs), inputs);
     plan.default_tags = tags::of_settings(prior, inputs, &plan.changes);
+    plan.launch_tags = tags::of_launches(prior, &plan);
     plan
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use starburst_schema::fields::{ec2, hive_metastore as hive, network, presto, stack, superset};
 use starburst_schema::{Field, Role};
 
-use super::{cache, rolls, template_version};
+use super::{cache, replacement, rolls, template_version};
 use crate::cluster::api::{Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::effective::Inputs;
@@ -50,7 +50,7 @@ pub fn of_older_types(inputs: &Inputs, newer: &BTreeMap<String, String>) -> impl
 pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     let mut notes = Vec::new();
     if !plan.replace.is_empty() {
-        notes.extend(replacement(prior, plan));
+        notes.extend(of_replacement(prior, inputs, plan));
         return notes;
     }
     if !plan.restart.is_empty() {
@@ -94,9 +94,16 @@ fn swap(template: &TemplateChange) -> Vec<Message> {
     ]
 }
 
-fn replacement(prior: &Prior, plan: &Plan) -> Vec<Message> {
-    let mut why = Message::new("a new stack takes the place of the old one, which goes first, because of ");
-    why = why.paths(&plan.replace);
+fn of_replacement(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
+    let order = match replacement::conflict(prior, inputs, plan) {
+        Some(conflict) => format!("; the old one goes first: {conflict}"),
+        None => {
+            "; both can exist together, so the new one comes first in Pulumi without `deleteBeforeReplace`, and in \
+                 Terraform with `create_before_destroy`"
+                .to_owned()
+        }
+    };
+    let why = Message::new("a new stack takes the place of the old one because of ").paths(&plan.replace).text(order);
     let of_alluxio = "the cache and the journal of Alluxio (mounts, pins, times to live)";
     let mut lost = vec![if is_embedded(&prior.inputs) { "the cache" } else { of_alluxio }, "all running queries"];
     if rolls::nodes(Role::Metastore, &prior.inputs) == 1 && is_standalone(&prior.inputs) {
@@ -126,7 +133,7 @@ fn of_roll(inputs: &Inputs, roll: &Roll) -> Message {
     let likely = format!("about {} with short queries, at most ", roll.likely);
     let message = match roll.role {
         Role::Worker => Message::new(format!(
-            "workers roll: {} in {} of {}, at least {} of {} stay in service, {likely}",
+            "workers are replaced: {} in {} of {}, at least {} of {} stay in service, {likely}",
             counted(roll.nodes, "node", "nodes"),
             counted(roll.batches, "batch", "batches"),
             roll.batch_size,
@@ -143,7 +150,7 @@ fn of_roll(inputs: &Inputs, roll: &Roll) -> Message {
                 .span(roll.at_most)
         }
         Role::Coordinator => Message::new(format!(
-            "coordinators roll: {} one by one, at least {} of {} stay in service, running queries end with each switch of \
+            "coordinators are replaced: {} one by one, at least {} of {} stay in service, running queries end with each switch of \
              the active one, {likely}",
             counted(roll.nodes, "node", "nodes"),
             roll.floor,
@@ -163,7 +170,7 @@ fn of_roll(inputs: &Inputs, roll: &Roll) -> Message {
 fn order(plan: &Plan) -> Option<Message> {
     let rolls = |role| plan.rolls.iter().any(|roll| roll.role == role);
     let waits = rolls(Role::Coordinator) && rolls(Role::Worker);
-    waits.then(|| Message::new("coordinators roll first, and workers when all coordinators are ready"))
+    waits.then(|| Message::new("coordinators are replaced first, and workers when all coordinators are ready"))
 }
 
 /// Returns what a change in place or a restart loses.

@@ -202,7 +202,7 @@ fn every_field_does_what_its_row_says() {
             assert!(replacing.into_iter().all(|output| kept(output.name)), "{}", field.path);
         }
         assert_eq!(plan.stable_outputs.len() + plan.unknown_outputs.len(), OUTPUTS.len());
-        assert!(plan.delete_before_replace);
+        assert_eq!(plan.delete_before_replace, field.path != "stack.name", "{}", field.path);
     }
 }
 

@@ -4,20 +4,25 @@ use starburst_schema::fields::{packages, presto};
 
 use super::computed_values::computed_values;
 use crate::cluster::api::Prior;
+use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::Inputs;
 use crate::path::Path;
 use crate::template::releases;
 
-/// Returns the release of a new cluster whose program names none; `None` for the one that the template pins. A mirror holds
-/// what its owner put there, which may be the pinned release alone.
+/// Returns the release of a new cluster whose program names none; `None` for the one that the template pins. A mirror that
+/// cannot be read may hold the pinned release alone.
 #[must_use]
-pub fn of_new_cluster(inputs: &Inputs) -> Option<u32> {
-    inputs.written(&packages::MIRROR_URI).is_null().then_some(releases::CURRENT)
+pub fn of_new_cluster(inputs: &Inputs, facts: &Facts) -> Option<u32> {
+    if inputs.is_written(&packages::MIRROR_URI) {
+        facts.mirror.as_ref()?.best_release()
+    } else {
+        Some(releases::CURRENT)
+    }
 }
 
 /// Returns the release that nodes install; `None` for a package that does not say it.
 #[must_use]
-pub fn installed(prior: Option<&Prior>, inputs: &Inputs) -> Option<u32> {
+pub fn installed(prior: Option<&Prior>, inputs: &Inputs, facts: &Facts) -> Option<u32> {
     let package = inputs.written(&presto::PACKAGE_URI);
     if !package.is_null() {
         return releases::of_package(package.as_text()?);
@@ -27,7 +32,7 @@ pub fn installed(prior: Option<&Prior>, inputs: &Inputs) -> Option<u32> {
     if !written.is_null() {
         return u32::try_from(written.as_integer()?).ok();
     }
-    let Some(prior) = prior else { return of_new_cluster(inputs).or(Some(releases::DEFAULT)) };
+    let Some(prior) = prior else { return of_new_cluster(inputs, facts).or(Some(releases::DEFAULT)) };
     let filled = computed_values(inputs, &prior.record);
     let kept = prior.inputs.at(&path).as_integer().or_else(|| filled.at(&path).as_integer());
     kept.and_then(|release| u32::try_from(release).ok()).or(Some(releases::DEFAULT))
@@ -36,5 +41,6 @@ pub fn installed(prior: Option<&Prior>, inputs: &Inputs) -> Option<u32> {
 /// Returns whether an update installs another release.
 #[must_use]
 pub fn changes(prior: Option<&Prior>, inputs: &Inputs) -> bool {
-    prior.is_some_and(|before| installed(prior, &before.inputs) != installed(prior, inputs))
+    let facts = Facts::default();
+    prior.is_some_and(|before| installed(prior, &before.inputs, &facts) != installed(prior, inputs, &facts))
 }

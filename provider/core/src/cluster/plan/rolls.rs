@@ -17,6 +17,7 @@ use crate::cluster::workers::owner;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::time::Millis;
+use crate::value::Value;
 
 /// Order in which rolls are shown: the template lets workers and Superset wait for the coordinators.
 const ROLES: &[Role] = &[Role::Coordinator, Role::Metastore, Role::Worker, Role::Superset];
@@ -170,12 +171,15 @@ pub fn nodes(role: Role, inputs: &Inputs) -> u32 {
     match role {
         Role::Worker => owner::written(inputs).unwrap_or(1),
         Role::Coordinator => inputs.count(&ec2::HA_COORDINATOR_COUNT).unwrap_or(1),
-        Role::Metastore => match inputs.value(&hive::TYPE).as_text() {
-            Some("standalone" | "mysql" | "postgresql") => 1,
-            _ => 0,
-        },
+        Role::Metastore => u32::from(has_metastore_node(&inputs.value(&hive::TYPE))),
         Role::Superset => u32::from(inputs.is_on(&superset::ENABLED)),
     }
+}
+
+/// Returns whether a metastore of this type has a node.
+#[must_use]
+pub fn has_metastore_node(kind: &Value) -> bool {
+    matches!(kind.as_text(), Some("standalone" | "mysql" | "postgresql"))
 }
 
 /// Returns how long a node may take to boot.

@@ -21,7 +21,7 @@ fn a_roll_of_workers_is_told_in_numbers() {
     assert_eq!(
         lines(&plan),
         [
-            "workers roll: 3 nodes in 3 batches of 1, at least 3 of 4 stay in service, about 24 min with short queries, at most 2 h 36 min (because of ec2.workerInstanceType)"
+            "workers are replaced: 3 nodes in 3 batches of 1, at least 3 of 4 stay in service, about 24 min with short queries, at most 2 h 36 min (because of ec2.workerInstanceType)"
         ]
     );
 }
@@ -131,7 +131,9 @@ fn one_coordinator_is_an_outage_and_several_are_not() {
     let plan = between(three, &after);
     assert_eq!(plan.rolls.first().map(|roll| (roll.batches, roll.floor, roll.largest)), Some((3, 2, 3)));
     assert!(
-        lines(&plan).iter().any(|line| line.starts_with("coordinators roll: 3 nodes one by one, at least 2 of 3")),
+        lines(&plan)
+            .iter()
+            .any(|line| line.starts_with("coordinators are replaced: 3 nodes one by one, at least 2 of 3")),
         "{:?}",
         lines(&plan)
     );
@@ -141,7 +143,7 @@ fn one_coordinator_is_an_outage_and_several_are_not() {
 fn coordinators_come_before_workers_and_the_preview_says_so() {
     let plan = between(base(), &with(&[("ec2.keyName", json!("k"))]));
     assert_eq!(plan.rolls.iter().map(|roll| roll.role).collect::<Vec<_>>(), [Role::Coordinator, Role::Worker]);
-    assert!(lines(&plan).iter().any(|line| line.starts_with("coordinators roll first")), "{:?}", lines(&plan));
+    assert!(lines(&plan).iter().any(|line| line.starts_with("coordinators are replaced first")), "{:?}", lines(&plan));
 }
 
 #[test]

@@ -3,15 +3,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use starburst_schema::FIELDS;
+use starburst_schema::field::ALL_NODES;
 use starburst_schema::fields::stack as stack_fields;
+use starburst_schema::{FIELDS, Role};
 
-use crate::cluster::api::{Change, Prior, Settings};
+use super::rolls;
+use crate::cluster::api::{Change, Plan, Prior, Settings};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::state::ClusterState;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::Stack;
+use crate::template::TAGS_AT_LAUNCH;
 use crate::value::Value;
 
 /// Returns whether the user wants tags of this key left alone.
@@ -72,6 +75,25 @@ pub fn of_settings(prior: &Prior, inputs: &Inputs, changes: &[Change]) -> Option
     Some(Message::new(format!("default tags of the provider change: {}", each.join(", "))))
 }
 
+/// Returns the note on a change of tags that does not reach all launch templates.
+#[must_use]
+pub fn of_launches(prior: &Prior, plan: &Plan) -> Option<Message> {
+    let is_replaced = |role| match role {
+        Role::Coordinator | Role::Worker if !plan.restart.is_empty() => true,
+        _ => {
+            rolls::nodes(role, &prior.inputs) == 0 && role != Role::Worker
+                || plan.rolls.iter().any(|roll| roll.role == role)
+        }
+    };
+    let lags = plan.touches(&stack_fields::TAGS)
+        && plan.replace.is_empty()
+        && plan.template.next_version() >= TAGS_AT_LAUNCH
+        && !ALL_NODES.iter().copied().all(is_replaced);
+    lags.then(|| {
+        Message::new("the nodes' root volumes and interfaces get the new tags at their next rolling update, not before")
+    })
+}
+
 /// Returns default tags under a cluster's own, of which one of the same key wins.
 fn together(defaults: &BTreeMap<String, String>, inputs: &Inputs) -> Value {
     let mut all: BTreeMap<String, Value> =
@@ -102,7 +124,7 @@ mod tests {
     use starburst_schema::Effect;
 
     use crate::cluster::plan::tags::*;
-    use crate::cluster::{Plan, plan_under};
+    use crate::cluster::plan_under;
     use crate::path::Casing;
 
     fn settings(team: &str) -> Settings {

@@ -4,10 +4,11 @@
 use serde_json::Value as Json;
 use starburst_schema::codes::input::{INPUT_NEEDS_VERSION, TEMPLATE_FAULTS};
 use starburst_schema::fields::catalogs::CATALOGS;
-use starburst_schema::fields::stack as fields;
+use starburst_schema::fields::{ec2, stack as fields};
 use starburst_schema::outputs::REGION;
 use starburst_schema::{FIELDS, Role};
 
+use super::catalog_names;
 use crate::cluster::api::{Prior, StackTemplate, TemplateChange};
 use crate::cluster::custom_template::{Source, source};
 use crate::cluster::expected::{Expected, launch_template};
@@ -61,7 +62,30 @@ fn template_of(prior: &Prior) -> StackTemplate {
 pub fn unsupported_inputs(template: &TemplateChange, inputs: &Inputs) -> Vec<Violation> {
     let StackTemplate::Bundled(number) = template.after else { return Vec::new() };
     let all: Vec<Version> = (1..=VERSION).filter_map(template::version).collect();
-    lacking_among(&all, number, inputs)
+    let mut violations = lacking_among(&all, number, inputs);
+    if number < template::TAKES_NO_WORKERS && inputs.count(&ec2::WORKER_COUNT) == Some(0) {
+        violations.push(needs_version(
+            Path::from(&ec2::WORKER_COUNT),
+            template::TAKES_NO_WORKERS,
+            number,
+            "write 1 or more",
+        ));
+    }
+    // Before version 3 there are no catalogs at all.
+    if (3..template::FOLLOWS_CATALOGS).contains(&number) {
+        let names = catalog_names::unusual(inputs).into_iter();
+        violations
+            .extend(names.map(|path| needs_version(path, template::FOLLOWS_CATALOGS, number, "choose another name")));
+    }
+    violations
+}
+
+fn needs_version(path: Path, first: u32, number: u32, otherwise: &str) -> Violation {
+    let message = Message::new(format!(
+        "this needs version {first} of the bundled template, and the cluster has version {number}"
+    ));
+    let instead = Message::new("write ").field(&fields::TEMPLATE_VERSION).text(format!(" = `{first}`, or {otherwise}"));
+    Violation::error(&INPUT_NEEDS_VERSION, path, message, instead)
 }
 
 fn lacking_among(versions: &[Version], number: u32, inputs: &Inputs) -> Vec<Violation> {
@@ -77,12 +101,7 @@ fn lacking_among(versions: &[Version], number: u32, inputs: &Inputs) -> Vec<Viol
         }
         let first = later.iter().find(|version| version.parameters().contains(parameter.name));
         let first = first.map_or(VERSION, |version| version.number);
-        let message = Message::new(format!(
-            "this needs version {first} of the bundled template, and the cluster has version {number}"
-        ));
-        let instead =
-            Message::new("write ").field(&fields::TEMPLATE_VERSION).text(format!(" = `{first}`, or leave it out"));
-        violations.push(Violation::error(&INPUT_NEEDS_VERSION, Path::from(*field), message, instead));
+        violations.push(needs_version(Path::from(*field), first, number, "leave it out"));
     }
     violations
 }

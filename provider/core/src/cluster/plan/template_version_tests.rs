@@ -73,7 +73,7 @@ fn an_upgrade_names_the_versions_and_what_differs_for_this_cluster() {
     assert_eq!(told[0], "the bundled template goes from version 1 to version 4; for this cluster that changes:");
     for line in [
         "  AlluxioAccess (AWS::EC2::PrefixList) is new",
-        "  CoordinatorNode (AWS::EC2::LaunchTemplate): LaunchTemplateData, TagSpecifications",
+        "  CoordinatorNode (AWS::EC2::LaunchTemplate): LaunchTemplateData, TagSpecifications, Metadata",
         "  CoordinatorsMissing (AWS::CloudWatch::Alarm): OKActions",
     ] {
         assert!(told.iter().any(|told| told == line), "{line}: {told:?}");

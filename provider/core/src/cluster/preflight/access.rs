@@ -12,7 +12,6 @@ use super::Case;
 use super::configuration::properties;
 use crate::cluster::inputs::access::{CONTROLS, LOGINS, has_login};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::plan::release;
 use crate::cluster::shared_endpoints::service;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
@@ -77,7 +76,7 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
 }
 
 fn internal_tls(case: &Case<'_>, found: &mut Violations) {
-    let release = release::installed(case.prior, case.inputs).filter(|release| WITHOUT_INTERNAL_TLS.contains(release));
+    let release = case.release().filter(|release| WITHOUT_INTERNAL_TLS.contains(release));
     if let Some(release) = release.filter(|_| case.inputs.is_on(&presto::INTERNAL_TLS)) {
         let message = Message::new(format!("workers of Trino {release} cannot register over TLS"));
         let instead = Message::new("write 479 or later in ").field(&presto::VERSION);

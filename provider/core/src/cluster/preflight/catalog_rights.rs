@@ -1,44 +1,56 @@
-//! Properties of catalogs that need rights which the roles of the bundled template lack. Trino starts with them, and
-//! only a query fails.
+//! Properties of catalogs that name a role or a region which the nodes cannot use. Trino starts with them, and only a
+//! query fails.
 
 use starburst_schema::codes::input::CATALOG_NEEDS_RIGHTS;
-use starburst_schema::fields::catalogs::CATALOGS;
-use starburst_schema::fields::ec2;
+use starburst_schema::fields::{ec2, stack};
 
 use super::Case;
-use crate::cluster::inputs::connectors::connectors;
+use crate::cluster::inputs::catalog_rights::{Need, needs};
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
-use crate::path::Path;
+use crate::template::FOLLOWS_CATALOGS;
 
-/// Properties that name a role for Trino to assume. Source: Trino, "Metastores" and "S3 file system support".
-const ROLES: [&str; 2] = ["hive.metastore.glue.iam-role", "s3.iam-role"];
-const GLUE_REGION: &str = "hive.metastore.glue.region";
-/// Properties with keys of their own: a catalog with one of them does not act with the role of its node.
-const KEYS: [(&str, &str); 2] =
-    [("hive.metastore.glue.", "hive.metastore.glue.aws-access-key"), ("s3.", "s3.aws-access-key")];
-
-/// Warns of each such property, unless the nodes have the user's own instance profile.
+/// Warns of each such property.
 pub fn rules(case: &Case<'_>, found: &mut Violations) {
-    if !case.inputs.is_absent(&ec2::INSTANCE_PROFILE) {
-        return;
-    }
-    let catalogs = case.inputs.value(&CATALOGS);
-    for connector in connectors(&catalogs) {
-        let at = |section: &str, name: &str| connector.fields.at(&Path::root().key(section).key(name));
-        let is_set = |name: &str| !at("properties", name).is_null() || !at("secretProperties", name).is_null();
-        let has_keys = |name: &str| KEYS.iter().any(|(prefix, key)| name.starts_with(prefix) && is_set(key));
-        let roles = ROLES.into_iter().filter(|name| !at("properties", name).is_null());
-        let region = at("properties", GLUE_REGION).as_text().filter(|region| *region != case.region);
-        let needs = roles
-            .map(|name| (name, "may assume no other role".to_owned()))
-            .chain(region.map(|_| (GLUE_REGION, format!("may use AWS Glue only in the region {}", case.region))));
-        for (name, limit) in needs.filter(|(name, _)| !has_keys(name)) {
-            let path = connector.path().key("properties").key(name);
-            let message =
-                Message::new(format!("the roles of the nodes {limit}, so AWS will deny this catalog's queries"));
-            let instead = Message::new("give the nodes a role with that right, by ").field(&ec2::INSTANCE_PROFILE);
+    for (path, need) in needs(case.inputs, &case.region) {
+        if let Some((message, instead)) = denied(case, &need).or_else(|| unreachable(case, &need)) {
             found.push(Violation::warning(&CATALOG_NEEDS_RIGHTS, path, message, instead));
         }
     }
+}
+
+/// Returns what is wrong and what helps, where the roles of the bundled template lack the right.
+fn denied(case: &Case<'_>, need: &Need) -> Option<(Message, Message)> {
+    if !case.inputs.is_absent(&ec2::INSTANCE_PROFILE) {
+        return None;
+    }
+    let instead = if case.plan.template.next_version() < FOLLOWS_CATALOGS {
+        Message::new("write ").field(&stack::TEMPLATE_VERSION).text(format!(" = `{FOLLOWS_CATALOGS}`"))
+    } else if need.can_be_listed() {
+        return None;
+    } else if matches!(need, Need::Role(_)) {
+        Message::new("write the ARN of one role, without commas")
+    } else {
+        Message::new("write a region such as `us-east-1`")
+    };
+    let limit = match need {
+        Need::Role(_) => "may not assume this role".to_owned(),
+        Need::GlueRegion(_) => format!("may use AWS Glue only in the region {}", case.region),
+    };
+    let message = Message::new(format!("the roles of the nodes {limit}, so AWS will deny this catalog's queries"));
+    Some((message, instead.text(", or give the nodes a role with that right, by ").field(&ec2::INSTANCE_PROFILE)))
+}
+
+/// Returns the same where a subnet without internet access does not lead to the service.
+fn unreachable(case: &Case<'_>, need: &Need) -> Option<(Message, Message)> {
+    let facts = &case.read.facts;
+    let has_sts = facts.endpoints.iter().flatten().any(|endpoint| endpoint.service.ends_with(".sts"));
+    let (service, instead) = match need {
+        _ if facts.way_out(case.inputs) != Some(false) => return None,
+        Need::Role(_) if has_sts => return None,
+        Need::Role(_) => ("AWS STS".to_owned(), "add a VPC endpoint for `sts`"),
+        Need::GlueRegion(region) => (format!("AWS Glue in {region}"), "give the subnet a route to that region"),
+    };
+    let message = format!("the subnet has no internet access, so this catalog's queries may not reach {service}");
+    Some((Message::new(message), Message::new(instead)))
 }

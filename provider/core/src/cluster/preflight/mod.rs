@@ -12,8 +12,10 @@ mod duration;
 #[cfg(test)]
 mod duration_tests;
 mod files;
+mod known_faults;
 mod network;
 mod nodes;
+mod objects;
 mod policy_size;
 mod reads;
 mod removed;
@@ -55,6 +57,7 @@ use crate::ports::Stack;
 use crate::stack::Goal;
 use crate::stack::status::StackStatus;
 use crate::stack::table::{self, Decision};
+use crate::template::{CHOOSES_RELEASE, releases};
 
 /// What a rule looks at.
 struct Case<'a> {
@@ -77,6 +80,16 @@ impl Case<'_> {
             || self.plan.template.other_version().is_some()
     }
 
+    /// Returns the release of Trino that nodes install; `None` for a package that does not say it.
+    fn release(&self) -> Option<u32> {
+        let has_no_choice =
+            self.plan.template.next_version() < CHOOSES_RELEASE && !self.inputs.is_written(&presto::PACKAGE_URI);
+        if has_no_choice && !self.plan.template.is_custom() {
+            return Some(releases::DEFAULT);
+        }
+        release::installed(self.prior, self.inputs, &self.read.facts)
+    }
+
     /// Returns whether an input comes or goes.
     fn switches(&self, field: &Field) -> bool {
         self.prior.is_some_and(|prior| prior.inputs.is_written(field) != self.inputs.is_written(field))
@@ -97,6 +110,8 @@ impl Case<'_> {
             stack_id: self.prior.map(|prior| prior.id.as_str()),
             workers: None,
             uploaded: &uploaded.collect(),
+            tags: &BTreeMap::new(),
+            region: &self.region,
             partition: &self.partition,
             basic_resources: false,
             client_address: None,
@@ -133,13 +148,16 @@ pub async fn preflight(
     let scope = if is_custom { scope.of_own_template() } else { scope };
     let mut read = reads::read(ports, inputs, scope).await?;
     read.facts.account = account;
+    let mut found = Violations::default();
+    if !is_custom {
+        read.facts.mirror = objects::read_mirror(ports, inputs, plan, &mut found).await;
+    }
     if let Some(namesake) = &read.namesake
         && !requester.replaces.names(&namesake.id)
         && pending::is_unconfirmed(ports, inputs, requester, namesake).await
     {
         read.facts.unconfirmed = Some(namesake.clone());
     }
-    let mut found = Violations::default();
     let case = Case {
         prior,
         inputs,
@@ -155,6 +173,8 @@ pub async fn preflight(
         policy_size::rules(&case, &mut found);
         removed::of_catalogs(&case, &mut found);
         catalog_rights::rules(&case, &mut found);
+        known_faults::rules(&case, &mut found);
+        objects::rules(ports, &case, &mut found).await;
         tags::of_services(settings, inputs, &mut found);
     }
     storage::rules(&case, &mut found);

@@ -35,7 +35,7 @@ const JAVA_OPTIONS: [&str; 11] = [
 
 /// Applies the rules to the files of a configuration folder.
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
-    let Some(release) = release::installed(case.prior, case.inputs) else { return };
+    let Some(release) = case.release() else { return };
     // A bootstrap script may still correct the files.
     let is_final = !case.inputs.is_written(&presto::BOOTSTRAP_SCRIPT);
     for entry in entries {
@@ -57,7 +57,7 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
 
 /// Applies the rules to the input `catalogs`.
 pub fn of_catalogs(case: &Case<'_>, found: &mut Violations) {
-    let Some(release) = release::installed(case.prior, case.inputs) else { return };
+    let Some(release) = case.release() else { return };
     let field = Path::from(&CATALOGS);
     for connector in connectors(case.inputs.at(&field)) {
         let place = connector.path();

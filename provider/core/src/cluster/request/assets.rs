@@ -174,7 +174,8 @@ pub async fn host_bundled(
     let (true, Some(bundled), Some(bucket)) = (is_needed, template::version(version), bucket(inputs)) else {
         return fits;
     };
-    let text = bundled.with_settings(&request::operational(inputs));
+    let mut text = bundled.with_settings(&request::operational(inputs));
+    template::launch_tags::write_into_text(&mut text, &request.parameters);
     let key = format!("{}/{TEMPLATE}{version}-{}.yaml", prefix(inputs), name_of(text.as_bytes()));
     match hosted(ports, &bucket, &key, text, upload).await {
         Ok(source) => {

@@ -4,22 +4,22 @@
 use std::collections::BTreeMap;
 
 use starburst_schema::fields::{
-    access as access_fields, alluxio, catalogs as fields, ec2, network, packages, presto, superset,
+    access as access_fields, alluxio, catalogs as fields, ec2, hive_metastore, network, packages, presto, superset,
 };
-use starburst_schema::{DERIVED, FIELDS, Field, Role, in_places};
+use starburst_schema::{DERIVED, Derived, FIELDS, Field, Role, in_places};
 
 use crate::cluster::api::Plan;
 use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::parameters::{Uploaded, canonical_network, plain_json};
-use crate::cluster::inputs::{access, catalogs, passwords, web_ports};
+use crate::cluster::inputs::{access, catalog_rights, catalogs, passwords, web_ports};
 use crate::cluster::plan::{release, rolls};
 use crate::cluster::shared_endpoints::is_called;
 use crate::cluster::workers::schedule;
 use crate::path::Path;
 use crate::ports::VpcEndpoint;
 use crate::stack::token;
-use crate::template;
+use crate::template::{self, launch_tags};
 
 /// What derived parameters are computed from.
 pub struct DeriveContext<'a> {
@@ -37,6 +37,10 @@ pub struct DeriveContext<'a> {
     pub workers: Option<u32>,
     /// Where local files lie that were uploaded.
     pub uploaded: &'a Uploaded,
+    /// The provider's default tags, and the cluster's own.
+    pub tags: &'a BTreeMap<String, String>,
+    /// The cluster's region.
+    pub region: &'a str,
     /// Partition of the region, for ARNs.
     pub partition: &'a str,
     /// Whether a stand-in of AWS lacks interfaces, volumes and prefix lists.
@@ -63,8 +67,7 @@ const NONE: &str = "none";
 pub fn derive(from: &DeriveContext<'_>) -> BTreeMap<String, String> {
     let mut all = BTreeMap::new();
     for derived in DERIVED {
-        let passing = PASSING.contains(&derived.name) || from.follows_version(derived.name);
-        let kept = from.stored.get(derived.name).filter(|_| !passing && !from.changes(derived.from));
+        let kept = from.stored.get(derived.name).filter(|_| !from.is_outdated(derived));
         let value = match kept {
             Some(kept) => Some(kept.clone()),
             None => from.compute(derived.name),
@@ -103,11 +106,37 @@ fn behind(name: &str) -> impl Iterator<Item = &'static Field> {
     FIELDS.iter().copied().filter(move |field| derived.is_some_and(|derived| derived.is_from(field.path)))
 }
 
+fn list_or_none(items: impl IntoIterator<Item = String>) -> String {
+    let items: Vec<String> = items.into_iter().collect();
+    if items.is_empty() { NONE.to_owned() } else { items.join(",") }
+}
+
 fn yes_no(flag: bool) -> String {
     if flag { "yes" } else { "no" }.to_owned()
 }
 
 impl DeriveContext<'_> {
+    /// Returns whether a parameter must be computed again.
+    fn is_outdated(&self, derived: &Derived) -> bool {
+        match launch_tags::role_of(derived.name) {
+            // Other tags in a launch template would replace its nodes.
+            Some(role) => self.launches_anew(role),
+            None => PASSING.contains(&derived.name) || self.follows_version(derived.name) || self.changes(derived.from),
+        }
+    }
+
+    /// Returns whether this update replaces all nodes of a role, or makes its first one.
+    fn launches_anew(&self, role: Role) -> bool {
+        let is_switched = match role {
+            Role::Coordinator | Role::Worker => self.restarts(),
+            Role::Metastore => self.plan.changes.iter().any(|change| {
+                change.path == Path::from(&hive_metastore::TYPE) && !rolls::has_metastore_node(&change.before)
+            }),
+            Role::Superset => self.changes(&[&superset::ENABLED]),
+        };
+        is_switched || self.plan.template.leaves_custom() || self.plan.rolls.iter().any(|roll| roll.role == role)
+    }
+
     fn changes(&self, fields: &[&Field]) -> bool {
         let below = |changed: &str, path: &str| {
             changed == path || changed.strip_prefix(path).is_some_and(|rest| rest.starts_with('.'))
@@ -169,6 +198,7 @@ impl DeriveContext<'_> {
                 if known { catalogs::DYNAMIC } else { "static" }.to_owned()
             }
             "CatalogsUseGlue" => yes_no(catalogs::use_glue(inputs)),
+            "GlueRegions" => list_or_none(catalog_rights::glue_regions(inputs, self.region)),
             "WorkerMountVolume" => yes_no(inputs.is_written(&ec2::WORKER_VOLUME_SIZE_GIB)),
             "LastingKey" => self.lasting_key(),
             "RootDeviceName" => self.root_device()?,
@@ -178,7 +208,10 @@ impl DeriveContext<'_> {
             passwords::REVISION => self.passwords_revision(),
             "OptionsRevision" => self.options_revision(name),
             _ if name.ends_with("Revision") => self.next_revision(name),
-            _ => return None,
+            _ => {
+                let has_nodes = |role| role == Role::Worker || rolls::nodes(role, inputs) > 0;
+                if has_nodes(launch_tags::role_of(name)?) { launch_tags::encode(self.tags) } else { String::new() }
+            }
         })
     }
 
@@ -257,6 +290,9 @@ impl DeriveContext<'_> {
         let mut arns = std::collections::BTreeSet::new();
         if behind(name).any(|field| field.path == fields::CATALOGS.path) {
             arns.extend(catalogs::secrets(self.inputs));
+            if self.plan.template.next_version() >= template::FOLLOWS_CATALOGS {
+                arns.extend(catalog_rights::roles(self.inputs));
+            }
         }
         if behind(name).any(|field| field.path == access_fields::PASSWORDS.path) {
             arns.extend(access::password_secrets(self.inputs));
@@ -272,12 +308,11 @@ impl DeriveContext<'_> {
                 arns.insert(format!("arn:{partition}:s3:::{}{all}", rest.trim_end_matches('/')));
             }
         }
-        if arns.is_empty() { NONE.to_owned() } else { arns.into_iter().collect::<Vec<_>>().join(",") }
+        list_or_none(arns)
     }
 
     fn route_tables(&self) -> String {
-        let tables = self.facts.gateway_tables(self.inputs);
-        if tables.is_empty() { NONE.to_owned() } else { tables.join(",") }
+        list_or_none(self.facts.gateway_tables(self.inputs))
     }
 
     /// Returns which endpoints the stack makes, by position.
@@ -321,7 +356,7 @@ impl DeriveContext<'_> {
     /// Returns the release of Trino for a new cluster, and for one that gives up a package of its own.
     fn release(&self, facts: &Facts) -> Option<u32> {
         let is_open = self.stack_id.is_none() || self.changes(&[&presto::PACKAGE_URI]);
-        release::of_new_cluster(self.inputs).filter(|_| is_open && facts.own.is_none())
+        release::of_new_cluster(self.inputs, facts).filter(|_| is_open && facts.own.is_none())
     }
 
     fn root_device(&self) -> Option<String> {

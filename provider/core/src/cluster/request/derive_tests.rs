@@ -81,6 +81,8 @@ fn run(
         workers: None,
         stack_id: (!stored.is_empty()).then_some(STACK_ID),
         uploaded: &Uploaded::new(),
+        tags: &BTreeMap::new(),
+        region: "us-east-1",
         partition: "aws",
         basic_resources: false,
         client_address: (!stored.is_empty()).then(|| "10.0.1.9".to_owned()),
@@ -135,11 +137,13 @@ fn a_change_computes_what_comes_from_it_and_nothing_else() {
         "CoordinatorsMinInService",
         "ClientAddress",
     ];
-    for derived in DERIVED.iter().filter(|derived| !passing.contains(&derived.name)) {
+    // Tags at launch wait for new nodes: see `tests/suite/launch_tags.rs`.
+    let follows = |name: &str| !passing.contains(&name) && crate::template::launch_tags::role_of(name).is_none();
+    for derived in DERIVED.iter().filter(|derived| follows(derived.name)) {
         for path in derived.from.iter().map(|field| field.path) {
             let now = run(&inputs(&[("superset.enabled", json!(true))]), &facts(), &stored, &[path]);
             assert_ne!(now.get(derived.name), stored.get(derived.name), "{} after {path}", derived.name);
-            for other in DERIVED.iter().filter(|other| !passing.contains(&other.name) && !other.is_from(path)) {
+            for other in DERIVED.iter().filter(|other| follows(other.name) && !other.is_from(path)) {
                 assert_eq!(now.get(other.name), stored.get(other.name), "{} after {path}", other.name);
             }
         }

@@ -150,16 +150,19 @@ fn bundled(parts: &Parts<'_>) -> (TemplateSource, BTreeMap<String, ParameterValu
 /// Returns tags of the stack: the provider's defaults, the cluster's own, and the two by which the plugin knows it.
 #[must_use]
 pub fn tags(parts: &Parts<'_>) -> BTreeMap<String, String> {
-    let mut tags = parts.settings.default_tags.clone();
-    if let Some(own) = parts.inputs.value(&stack_fields::TAGS).as_map() {
-        for (key, value) in own {
-            if let Some(text) = value.as_text() {
-                tags.insert(key.clone(), text.to_owned());
-            }
-        }
-    }
+    let mut tags = users_tags(parts.settings, parts.inputs);
     tags.insert(OWNER_TAG.to_owned(), owner_tag(&parts.requester.owner));
     tags.insert(CLUSTER_TAG.to_owned(), parts.inputs.text(&stack_fields::NAME).unwrap_or_default());
+    tags
+}
+
+/// Returns the provider's default tags under the cluster's own.
+#[must_use]
+pub fn users_tags(settings: &Settings, inputs: &Inputs) -> BTreeMap<String, String> {
+    let own = inputs.value(&stack_fields::TAGS);
+    let own = own.as_map().into_iter().flatten();
+    let mut tags = settings.default_tags.clone();
+    tags.extend(own.filter_map(|(key, value)| Some((key.clone(), value.as_text()?.to_owned()))));
     tags
 }
 

@@ -8,6 +8,7 @@ use starburst_schema::fields::alluxio;
 
 use super::parameter_size::max_bytes;
 use super::{Rule, View, Violations};
+use crate::cluster::inputs::parameters::COMMA;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 
@@ -54,9 +55,8 @@ fn carried(view: &View<'_>, found: &mut Violations) {
             if key.is_empty() || key.contains(|c: char| c == '=' || c == ',' || c.is_whitespace()) {
                 let message = Message::new("a property's name has no commas, equals signs or blanks");
                 found.error_at(&COMMA_IN_PROPERTY, path, message, Message::new("correct the name"));
-            } else if value.is_some_and(|value| value.contains([',', '\n', '\r'])) {
-                let message =
-                    Message::new("properties travel as KEY=VALUE,KEY=VALUE: a value has no commas and line breaks");
+            } else if view.uses_custom_template() && value.is_some_and(|value| value.contains(',')) {
+                let message = Message::new("your template takes KEY=VALUE,KEY=VALUE: a value has no commas");
                 let instead = Message::new("set this property in the bootstrap script");
                 found.error_at(&COMMA_IN_PROPERTY, path, message, instead);
             }
@@ -67,7 +67,8 @@ fn carried(view: &View<'_>, found: &mut Violations) {
 fn too_long(view: &View<'_>, found: &mut Violations) {
     for field in [&alluxio::PROPERTIES, &alluxio::SECRET_PROPERTIES] {
         let pairs = view.pairs(field).unwrap_or_default();
-        let bytes: usize = pairs.iter().map(|(key, value)| key.len() + value.as_ref().map_or(0, String::len) + 2).sum();
+        let length = |value: &String| value.replace(',', COMMA).len();
+        let bytes: usize = pairs.iter().map(|(key, value)| key.len() + value.as_ref().map_or(0, length) + 2).sum();
         let bytes = bytes.saturating_sub(1);
         let room = max_bytes(view, field);
         if bytes > room {

@@ -16,36 +16,25 @@ use crate::value::Value;
 /// The rules.
 pub static RULES: &[Rule] = &[names, metastores, twice, in_the_open, too_long];
 
-/// Names that the cluster and Trino themselves take.
-const TAKEN: [&str; 2] = ["hive", "system"];
-/// Words that SQL takes for something else. Source: Trino, "Keywords and identifiers"; read December 2026.
-const RESERVED: &str = " alter and as auto between by case cast constraint create cross cube current_catalog current_date \
-    current_path current_role current_schema current_time current_timestamp current_user deallocate delete describe \
-    distinct drop else end escape except exists extract false for from full group grouping having in inner insert \
-    intersect into is join json_array json_exists json_object json_query json_table json_value left like listagg \
-    localtime localtimestamp natural normalize not null on or order outer prepare primary recursive right rollup select \
-    skip table then trim true uescape union unnest using values when where with ";
 /// Endings of properties whose values are secret.
 const SECRET_ENDINGS: [&str; 6] = ["password", "secret", "secret-key", "token", "credential", "private-key"];
 
 fn names(view: &View<'_>, found: &mut Violations) {
     let catalogs = view.value(&CATALOGS);
     let all = catalogs.as_map().cloned().unwrap_or_default();
+    let has_metastore = view.text(&hive_metastore::TYPE).is_some_and(|kind| kind != "none");
     for name in all.keys() {
         let lower = name.to_lowercase();
-        let fits = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_';
+        let fits = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_' || c == '-';
         let (wrong, instead) = if *name != lower && all.contains_key(&lower) {
             (
                 format!("`{lower}` is another catalog, and SQL does not tell them apart"),
                 "choose another name".to_owned(),
             )
-        } else if !lower.starts_with(|c: char| c.is_ascii_lowercase()) || !lower.chars().all(fits) {
-            let rule = "a name begins with a letter and has letters, digits and underscores";
-            (format!("SQL cannot use the name: {rule}"), "choose another name".to_owned())
-        } else if TAKEN.contains(&lower.as_str()) {
+        } else if lower.is_empty() || !lower.chars().all(fits) {
+            ("a name has only letters, digits, hyphens and underscores".to_owned(), "choose another name".to_owned())
+        } else if lower == "system" || lower == "hive" && has_metastore {
             (format!("the cluster has a catalog `{lower}` of its own"), "choose another name".to_owned())
-        } else if RESERVED.contains(&format!(" {lower} ")) {
-            ("the name is a keyword of SQL".to_owned(), "choose another name".to_owned())
         } else if *name != lower {
             ("catalogs have names in lower case".to_owned(), format!("write `{lower}`"))
         } else {

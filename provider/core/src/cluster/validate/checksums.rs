@@ -54,7 +54,7 @@ fn downloads(view: &View<'_>, found: &mut Violations) {
 
 fn release(view: &View<'_>, found: &mut Violations) {
     let release = view.integer(&presto::VERSION).and_then(|release| u32::try_from(release).ok());
-    if release.is_some_and(|release| !releases::has_checksum(release)) && view.is_absent(&presto::PACKAGE_URI) {
+    if release.is_some_and(|release| releases::checksum(release).is_none()) && view.is_absent(&presto::PACKAGE_URI) {
         let why = "the provider has no SHA-256 of this release, so nodes install whatever they download";
         warn_without(view, (&presto::VERSION, &presto::PACKAGE_SHA256), why, found);
     }

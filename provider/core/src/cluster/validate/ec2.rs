@@ -26,10 +26,12 @@ fn even_coordinators(view: &View<'_>, found: &mut Violations) {
 }
 
 fn boundary(view: &View<'_>, found: &mut Violations) {
-    if view.known(&ec2::PERMISSIONS_BOUNDARY_ARN) && view.known(&ec2::INSTANCE_PROFILE) {
-        let message = Message::new("with ").field(&ec2::INSTANCE_PROFILE).text(" the stack makes no role to put it on");
-        let instead = Message::new("remove one of the two");
-        found.error(&BOUNDARY_WITH_PROFILE, &ec2::PERMISSIONS_BOUNDARY_ARN, message, instead);
+    for field in [&ec2::PERMISSIONS_BOUNDARY_ARN, &ec2::ROLE_PATH] {
+        if view.known(field) && view.known(&ec2::INSTANCE_PROFILE) {
+            let message =
+                Message::new("with ").field(&ec2::INSTANCE_PROFILE).text(" the stack makes no role to put it on");
+            found.error(&BOUNDARY_WITH_PROFILE, field, message, Message::new("remove one of the two"));
+        }
     }
 }
 

@@ -31,7 +31,7 @@ fn every_kind_of_rule_says_what_is_right() {
     let alarm = "arn:aws:cloudwatch:eu-central-1:123456789012:alarm:a";
     let groups: Vec<String> = (1..=5).map(|number| format!("sg-0000000{number}")).collect();
     for (path, value, says) in [
-        ("ec2.workerCount", json!(0), "must be between 1 and 1000"),
+        ("ec2.workerCount", json!(-1), "must be between 0 and 1000"),
         ("ec2.workerCount", json!(1.5), "must be a whole number"),
         ("ec2.workerCount", json!("three"), "must be a whole number"),
         ("ec2.sessionManager", json!("yes"), "must be true or false"),

@@ -7,6 +7,7 @@ mod catalogs;
 mod checksums;
 mod ec2;
 mod embedded_cache;
+mod endpoints;
 mod files;
 mod grants;
 mod leaf;
@@ -60,6 +61,7 @@ pub static RULES: &[&[Rule]] = &[
     alluxio::RULES,
     embedded_cache::RULES,
     metastore::RULES,
+    endpoints::RULES,
     s3::RULES,
     catalogs::RULES,
     files::RULES,

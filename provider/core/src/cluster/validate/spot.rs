@@ -37,7 +37,7 @@ fn architectures(view: &View<'_>, found: &mut Violations) {
 }
 
 fn exchange(view: &View<'_>, found: &mut Violations) {
-    if view.known(&ec2::SPOT_PERCENTAGE) && view.is_absent(&presto::EXCHANGE_URI) {
+    if view.integer(&ec2::SPOT_PERCENTAGE).is_some_and(|share| share > 0) && view.is_absent(&presto::EXCHANGE_URI) {
         let message = Message::new("queries that run for more than two minutes fail when EC2 takes a worker back");
         let instead = Message::new("write ").field(&presto::EXCHANGE_URI).text(", and Trino repeats what was lost");
         found.warn(&SPOT_WITHOUT_EXCHANGE, &ec2::SPOT_PERCENTAGE, message, instead);

@@ -46,9 +46,9 @@ impl std::fmt::Display for Lost {
 #[must_use]
 pub fn of_program(inputs: &Inputs, stack: &Stack, sizes: Sizes, now: Timestamp) -> Sizes {
     match (Owner::of(inputs), owner::written(inputs)) {
-        (owner @ Owner::Queries(Range { least, most }), _) => {
+        (Owner::Queries(Range { least, most }), _) => {
             let min = schedule::in_force(inputs, stack.created, now).unwrap_or(least);
-            Sizes { min, desired: owner.within(sizes.desired).max(min), max: most }
+            Sizes { min, desired: sizes.desired.min(most).max(min), max: most }
         }
         (Owner::Program, Some(wanted)) => {
             let max = stack.parameters.get(template::WORKER_MAXIMUM).and_then(|text| text.parse().ok());

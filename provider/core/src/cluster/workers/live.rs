@@ -26,6 +26,8 @@ pub struct Scaled {
     pub wanted: Option<u32>,
     /// The number that the stack has, if the bounds allow it. A rollback sets the group to the stack's number.
     pub(super) stored: Option<u32>,
+    /// Whether the update changes the bounds. CloudFormation may then set all three sizes.
+    moves_bounds: bool,
     /// Whether an operation on the stack is under way.
     busy: bool,
 }
@@ -60,16 +62,23 @@ impl Scaled {
             _ => group,
         };
         let stored = known.filter(|workers| owner.within(*workers) == *workers);
-        let is_sent = plan.replaces_workers() || stored != known;
+        let moves_bounds = owner.range() != Owner::of(&prior.inputs).range();
+        let is_sent = plan.replaces_workers() || stored != known || moves_bounds;
         let wanted = (owner != Owner::Program).then(|| {
             // CloudFormation gets the number at the beginning. By the workers' turn the schedule may have raised the least
             // size, and EC2 Auto Scaling refuses a smaller number.
             let scheduled = is_sent.then(|| schedule::coming(inputs, ports.clock.now(), turn)).flatten();
-            let workers = owner.within(group.desired.max(scheduled.unwrap_or_default()));
+            let workers = group.desired.max(scheduled.unwrap_or_default());
+            // The schedule may allow fewer than the template does. Such a number stays, and is never sent.
+            let is_allowed = schedule::floors(inputs).first().is_some_and(|floor| *floor <= workers);
+            if is_allowed && workers < owner.within(workers) && stored == known && (workers == 0 || !is_sent) {
+                return workers;
+            }
+            let workers = owner.within(workers);
             // No parameter says that there is no worker.
             workers.max(u32::from(stored != known))
         });
-        Ok(Some(Self { group, owner, wanted, stored, busy }))
+        Ok(Some(Self { group, owner, wanted, stored, moves_bounds, busy }))
     }
 
     /// Raises the largest size among the derived parameters, so that the wanted workers can be replaced.
@@ -85,7 +94,8 @@ impl Scaled {
         let (Some(wanted), Some(parameter)) = (self.wanted, ec2::WORKER_COUNT.parameter) else { return };
         // As long as the template says the same as before, the group keeps the size that it has by then. A rolling update ends with
         // the template's, unless there is no worker.
-        let is_kept = self.group.desired == wanted && !plan.replaces_workers() && self.owner.range().is_some();
+        let is_sent = plan.replaces_workers() || self.moves_bounds;
+        let is_kept = self.group.desired == wanted && !is_sent && self.owner.range().is_some();
         // The group of a custom template makes way for another one.
         let same = self.stored.filter(|_| (wanted == 0 || is_kept) && !plan.template.leaves_custom());
         let size = same.unwrap_or(wanted.max(1)).to_string();

@@ -42,8 +42,13 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Message>
     let before = prior.inputs.integer(&ec2::WORKER_COUNT)?;
     let after = inputs.integer(&ec2::WORKER_COUNT)?;
     let counts = format!("workers: from {before} to {after}");
+    let counts = if after == 0 { format!("{counts}, so no query can run") } else { counts };
     Some(if after < before {
-        Message::new(format!("{counts}; the {} that leave finish their queries first, for at most ", before - after))
+        let leaving = match before - after {
+            1 => "the one that leaves finishes its".to_owned(),
+            count => format!("the {count} that leave finish their"),
+        };
+        Message::new(format!("{counts}; {leaving} queries first, for at most "))
             .span(inputs.duration(&ec2::ROLLING_UPDATE_DRAIN_TIMEOUT).unwrap_or_default())
     } else {
         Message::new(counts)

@@ -2,6 +2,7 @@
 
 use starburst_schema::fields::ec2;
 
+use super::schedule;
 use crate::cluster::inputs::effective::Inputs;
 use crate::value::Value;
 
@@ -66,7 +67,8 @@ pub fn written(inputs: &Inputs) -> Option<u32> {
 #[must_use]
 pub fn span(inputs: &Inputs) -> Option<Range> {
     let workers = written(inputs)?;
-    Some(Owner::of(inputs).range().unwrap_or(Range { least: workers, most: workers }))
+    let Range { least, most } = Owner::of(inputs).range().unwrap_or(Range { least: workers, most: workers });
+    Some(Range { least: schedule::floors(inputs).into_iter().fold(least, u32::min), most })
 }
 
 /// Returns the inputs with the size that the worker group has, where scaling or operators set it.

@@ -421,7 +421,11 @@ impl Machine {
                 self.settle();
             }
             (Step::Delete(request), Reply::Done(Ok(()))) => self.deleting(now, request.stack_id),
-            (Step::Protect(..), Reply::Done(Ok(()))) => self.phase = Phase::Look,
+            (Step::Protect(..), Reply::Done(Ok(()))) => {
+                // A description may lag behind, and each look that shows the old setting counts as an attempt.
+                self.phase = Phase::Look;
+                self.call_at(now + Millis(1_000));
+            }
             (Step::Delete(_), Reply::Done(Err(error))) if error.kind == CallErrorKind::NotFound => {
                 self.phase = Phase::Look;
             }

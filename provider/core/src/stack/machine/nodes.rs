@@ -60,8 +60,10 @@ struct Watched {
     leaving: Vec<String>,
     /// Ids of nodes that came.
     arriving: Vec<String>,
-    /// How many come at least.
-    wanted: usize,
+    /// How many had an older launch template version at the first look, until CloudFormation names their number.
+    outdated: usize,
+    /// How many a larger size adds, before any rolling update.
+    added: usize,
     /// How many a rolling update replaces, in CloudFormation's own words; zero without one.
     obsolete: usize,
     /// What was told of each last.
@@ -81,8 +83,12 @@ impl Watched {
             let kept = group.instances.iter().filter(|node| is_old(node) || old.is_empty());
             let kept = kept.filter(|node| node.lifecycle_state == "InService" && !self.arriving.contains(&node.id));
             self.staying.extend(kept.map(|node| node.id.clone()));
-            let missing = usize::try_from(group.desired).unwrap_or_default().saturating_sub(self.staying.len());
-            self.wanted = self.wanted.max(if old.is_empty() { missing } else { old.len() });
+            let desired = usize::try_from(group.desired).unwrap_or_default();
+            if old.is_empty() {
+                self.added = self.added.max(desired.saturating_sub(self.staying.len()));
+            } else if self.obsolete == 0 {
+                self.outdated = old.len().min(desired);
+            }
         }
         self.doomed.extend(old);
         for node in &group.instances {
@@ -96,6 +102,11 @@ impl Watched {
         }
     }
 
+    /// Returns how many come in all, as far as it is known.
+    fn arrive_in_all(&self) -> usize {
+        (self.added + self.outdated.max(self.obsolete)).max(self.arriving.len())
+    }
+
     /// Returns how many leave in all, as far as it is known.
     fn leave_in_all(&self, group: Option<&Group>) -> usize {
         let surplus = group.map_or(0, |group| {
@@ -105,21 +116,28 @@ impl Watched {
         self.doomed.len().max(self.leaving.len()).max(surplus).max(self.obsolete)
     }
 
-    /// Returns the line for a node, unless the same was told already. A change of numbers alone is a passing line.
+    /// Returns the line for a node, unless the same was told already. Only its result and its drain are kept.
     fn line(&mut self, id: &str, words: &str, of: usize) -> Option<Progress> {
         let before = self.told.insert(id.to_owned(), words.to_owned());
         if before.as_deref() == Some(words) {
             return None;
         }
-        let place = |ids: &[String]| ids.iter().position(|other| other == id).map(|at| at + 1);
-        let node = match (place(&self.leaving), place(&self.arriving)) {
-            (Some(at), _) => format!("node {at} of {}", of.max(at)),
-            (None, Some(at)) => format!("new node {at} of {}", self.wanted.max(self.arriving.len())),
-            (None, None) => return None,
+        let count = |ids: &[String], done: &[&str]| {
+            ids.iter().filter_map(|id| self.told.get(id)).filter(|words| done.contains(&words.as_str())).count()
         };
-        let text = Message::new(format!("{}: {node} ({id}): {words}", self.label));
+        let nodes = if self.label.ends_with('s') { self.label.clone() } else { format!("{} nodes", self.label) };
+        // A narrow terminal shows only the beginning.
+        let far = if self.leaving.iter().any(|other| other == id) {
+            format!("{} of {} old {nodes} done", count(&self.leaving, &[DRAINED, GONE]), of.max(self.leaving.len()))
+        } else if self.arriving.iter().any(|other| other == id) {
+            format!("{} of {} new {nodes} ready", count(&self.arriving, &[READY]), self.arrive_in_all())
+        } else {
+            return None;
+        };
+        let text = Message::new(format!("{far}; {id}: {words}"));
         let beginning = |words: &str| words.split(',').next().unwrap_or_default().to_owned();
-        let passing = before.is_some_and(|before| beginning(&before) == beginning(words));
+        let passing = before.is_some_and(|before| beginning(&before) == beginning(words) || before == DRAINED)
+            || [LAUNCHING, BOOTING, LEAVING].contains(&words);
         Some(if passing { Progress::Status(text) } else { Progress::Info(text) })
     }
 
@@ -133,17 +151,17 @@ impl Watched {
     fn of_event(&mut self, reason: &str) -> Vec<Progress> {
         let mut lines = Vec::new();
         if let Some(obsolete) = number_behind(reason, "Rolling update initiated. Terminating ") {
-            (self.obsolete, self.wanted) = (obsolete, self.wanted.max(obsolete));
+            (self.obsolete, self.outdated) = (obsolete, 0);
         } else if let Some(signals) = number_behind(reason, WAITING).filter(|_| self.obsolete == 0) {
-            self.wanted = self.wanted.max(self.arriving.len() + signals);
+            self.added = self.added.max(signals);
         }
-        for id in ids_behind(reason, "Received SUCCESS signal with UniqueId ") {
+        for id in ids_behind(reason, SUCCEEDED) {
             if !self.staying.contains(id) && !self.doomed.contains(id) {
                 add(&mut self.arriving, id);
                 lines.extend(self.line(id, READY, 0));
             }
         }
-        for id in ids_behind(reason, "Successfully terminated instance(s) ") {
+        for id in ids_behind(reason, TERMINATED) {
             self.staying.remove(id);
             self.doomed.insert(id.to_owned());
             add(&mut self.leaving, id);
@@ -156,19 +174,19 @@ impl Watched {
     }
 
     /// Returns the last word on a group that has changed. CloudFormation goes on while a node still drains in its
-    /// lifecycle hook, although it calls the node terminated.
+    /// lifecycle hook, although it calls the node terminated. The line passes, because an apply ends with a warning of it.
     fn last_line(&self) -> Option<Progress> {
         let left = self
             .leaving
             .iter()
-            .filter(|id| self.told.get(*id).is_none_or(|words| words != GONE && words != "drained"))
+            .filter(|id| self.told.get(*id).is_none_or(|words| words != GONE && words != DRAINED))
             .count();
         let nodes = match left {
             0 => return None,
             1 => "1 old node may still finish its queries, and ends by itself".to_owned(),
             _ => format!("{left} old nodes may still finish their queries, and end by themselves"),
         };
-        Some(Progress::Info(Message::new(format!("{}: {nodes}", self.label))))
+        Some(Progress::Status(Message::new(format!("{}: {nodes}", self.label))))
     }
 
     /// Returns lines of a look. What is ready at the first one is no news.
@@ -183,9 +201,9 @@ impl Watched {
                 (true, Some(tag)) if is_of_leaving(&tag) => tag,
                 (true, _) => LEAVING.to_owned(),
                 (false, Some(tag)) => tag,
-                (false, None) if node.lifecycle_state.starts_with("Pending") => "launching".to_owned(),
+                (false, None) if node.lifecycle_state.starts_with("Pending") => LAUNCHING.to_owned(),
                 (false, None) if tags.is_none() => "in service".to_owned(),
-                (false, None) => "booting".to_owned(),
+                (false, None) => BOOTING.to_owned(),
             };
             if first && words == READY {
                 self.told.insert(node.id.clone(), words);
@@ -202,10 +220,17 @@ impl Watched {
 
 /// How CloudFormation begins to tell how many nodes it waits for: a batch of a roll, or all of a group that grows.
 const WAITING: &str = "New instance(s) added to autoscaling group - Waiting on ";
+/// The same for a node that is ready, for nodes that it ends, and for nodes that it has ended.
+const SUCCEEDED: &str = "Received SUCCESS signal with UniqueId ";
+const TERMINATING: &str = "Terminating instance(s) ";
+const TERMINATED: &str = "Successfully terminated instance(s) ";
 /// How CloudFormation begins to tell which node says that its boot failed.
 const FAILED: &str = "Received FAILURE signal with UniqueId ";
 /// What the node program writes when the node serves.
 const READY: &str = "ready";
+const BOOTING: &str = "booting";
+const DRAINED: &str = "drained";
+const LAUNCHING: &str = "launching";
 const LEAVING: &str = "leaving";
 const GONE: &str = "gone";
 
@@ -247,7 +272,20 @@ fn ids_behind<'a>(reason: &'a str, beginning: &str) -> Vec<&'a str> {
     listed.split(',').map(str::trim).filter(|id| !id.is_empty()).collect()
 }
 
+/// Returns whether a group changes. The nodes of a new group are not read, to keep a creation's calls few.
+fn is_changing(event: &StackEvent) -> bool {
+    matches!(event.status.as_str(), "UPDATE_IN_PROGRESS" | "DELETE_IN_PROGRESS")
+}
+
 impl Machine {
+    /// Returns whether the lines of nodes say what the reason of an event says.
+    pub(super) fn node_lines_tell(&self, event: &StackEvent) -> bool {
+        self.operation.fields.status_tag().is_some()
+            && !self.nodes.ended
+            && is_changing(event)
+            && [SUCCEEDED, WAITING, TERMINATING, TERMINATED].iter().any(|words| event.reason.starts_with(words))
+    }
+
     /// Hears from the events which groups are changed, and which nodes are ready or leave: a change of the last node
     /// is followed by the end of the group, and no look would see it.
     pub(super) fn on_group_events(&mut self, now: Timestamp, new: &[StackEvent]) {
@@ -259,7 +297,7 @@ impl Machine {
             let label = event.logical_id.to_lowercase();
             let failed = ids_behind(&event.reason, FAILED).into_iter().map(|id| (label.clone(), id.to_owned()));
             self.nodes.failed.extend(failed);
-            let changes = matches!(event.status.as_str(), "UPDATE_IN_PROGRESS" | "DELETE_IN_PROGRESS");
+            let changes = is_changing(event);
             if !changes && !self.nodes.groups.contains_key(&event.physical_id) {
                 continue;
             }

@@ -155,10 +155,9 @@ impl Machine {
 
     fn tell(&mut self, now: Timestamp, new: &[StackEvent]) {
         for event in new {
-            let text = events::line(event, &self.feed, self.expected());
-            let kept = event.is_of_stack()
-                || event.status.ends_with("_FAILED")
-                || !(event.reason.is_empty() || events::is_routine(&event.reason));
+            let with_reason = !events::is_routine(&event.reason) && !self.node_lines_tell(event);
+            let text = events::line(event, with_reason, &self.feed, self.expected());
+            let kept = event.is_of_stack() || event.status.ends_with("_FAILED") || with_reason;
             self.report(Progress::Event(EventLine { text, kept, event: Box::new(event.clone()) }));
         }
         self.on_group_events(now, new);
@@ -174,7 +173,7 @@ impl Machine {
                     |event| events::words(&event.status),
                 );
                 let far = events::how_far(&self.feed, self.expected());
-                format!("stack {name}: {doing}, {far}, {} so far", now - self.began)
+                format!("{far}; stack {name}: {doing}, {} so far", now - self.began)
             }
             _ => format!("stack {name}: waiting for an answer of AWS, {} so far", now - self.began),
         }

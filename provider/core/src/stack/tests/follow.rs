@@ -37,7 +37,7 @@ fn lines(world: &World) -> Vec<String> {
 }
 
 fn of_events(world: &World) -> Vec<String> {
-    lines(world).into_iter().filter(|line| !line.starts_with("stack analytics: ")).collect()
+    lines(world).into_iter().filter(|line| !line.contains("stack analytics: ")).collect()
 }
 
 fn reads_only(world: &World) {

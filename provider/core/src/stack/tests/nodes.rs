@@ -78,7 +78,9 @@ impl Fleet {
             other => other.text().render(Client::Pulumi),
         };
         let all = self.world.state().lines.iter().map(|(_, line)| text(line)).collect::<Vec<_>>();
-        all.into_iter().filter(|line| line.contains("node") && !line.contains("Workers")).collect()
+        all.into_iter()
+            .filter(|line| (line.contains("node") || line.contains("; i-")) && !line.contains("Workers"))
+            .collect()
     }
 
     fn calls(&self, action: &str) -> usize {
@@ -208,19 +210,19 @@ fn every_change_of_a_node_is_told_once_and_in_order() {
     assert_eq!(
         fleet.lines(),
         [
-            "workers: new node 1 of 2 (i-c): launching",
-            "workers: new node 1 of 2 (i-c): booting",
-            "workers: new node 1 of 2 (i-c): ready",
-            "workers: node 1 of 2 (i-a): leaving",
-            "workers: node 1 of 2 (i-a): draining, 2 queries left",
-            "~workers: node 1 of 2 (i-a): draining, 1 query left",
-            "workers: node 1 of 2 (i-a): drained",
-            "workers: node 1 of 2 (i-a): gone",
-            "workers: new node 2 of 2 (i-d): launching",
-            "workers: new node 2 of 2 (i-d): booting",
-            "workers: new node 2 of 2 (i-d): ready",
-            "workers: node 2 of 2 (i-b): draining",
-            "workers: node 2 of 2 (i-b): drained",
+            "~0 of 2 new workers ready; i-c: launching",
+            "~0 of 2 new workers ready; i-c: booting",
+            "1 of 2 new workers ready; i-c: ready",
+            "~0 of 2 old workers done; i-a: leaving",
+            "0 of 2 old workers done; i-a: draining, 2 queries left",
+            "~0 of 2 old workers done; i-a: draining, 1 query left",
+            "1 of 2 old workers done; i-a: drained",
+            "~1 of 2 old workers done; i-a: gone",
+            "~1 of 2 new workers ready; i-d: launching",
+            "~1 of 2 new workers ready; i-d: booting",
+            "2 of 2 new workers ready; i-d: ready",
+            "1 of 2 old workers done; i-b: draining",
+            "2 of 2 old workers done; i-b: drained",
         ]
     );
 }
@@ -251,13 +253,13 @@ fn nodes_that_go_before_the_first_look_are_counted() {
     assert_eq!(
         fleet.lines(),
         [
-            "workers: new node 1 of 2 (i-c): ready",
-            "workers: node 1 of 2 (i-a): leaving",
-            "workers: node 1 of 2 (i-a): gone",
-            "workers: new node 2 of 2 (i-d): booting",
-            "workers: new node 2 of 2 (i-d): ready",
-            "workers: node 2 of 2 (i-b): draining",
-            "workers: 1 old node may still finish its queries, and ends by itself",
+            "1 of 2 new workers ready; i-c: ready",
+            "~0 of 2 old workers done; i-a: leaving",
+            "1 of 2 old workers done; i-a: gone",
+            "~1 of 2 new workers ready; i-d: booting",
+            "2 of 2 new workers ready; i-d: ready",
+            "1 of 2 old workers done; i-b: draining",
+            "~workers: 1 old node may still finish its queries, and ends by itself",
         ]
     );
 }
@@ -308,10 +310,10 @@ fn a_scale_in_counts_those_that_leave() {
     assert_eq!(
         fleet.lines(),
         [
-            "workers: node 1 of 2 (i-a): draining, 1 query left",
-            "workers: node 2 of 2 (i-c): not drained within 60 seconds",
-            "workers: node 1 of 2 (i-a): gone",
-            "workers: node 2 of 2 (i-c): gone",
+            "0 of 2 old workers done; i-a: draining, 1 query left",
+            "0 of 2 old workers done; i-c: not drained within 60 seconds",
+            "1 of 2 old workers done; i-a: gone",
+            "2 of 2 old workers done; i-c: gone",
         ]
     );
 }
@@ -341,8 +343,8 @@ fn without_the_right_to_read_tags_the_lifecycle_is_told() {
     assert_eq!(fleet.calls("DescribeTags"), 1);
     let lines = fleet.lines();
     assert!(lines[0].starts_with("what nodes say of themselves is not shown: AWS answered DescribeTags"), "{lines:?}");
-    assert!(lines.contains(&"workers: node 1 of 2 (i-a): leaving".to_owned()), "{lines:?}");
-    assert!(lines.contains(&"workers: new node 1 of 2 (i-c): in service".to_owned()), "{lines:?}");
+    assert!(lines.contains(&"~0 of 2 old workers done; i-a: leaving".to_owned()), "{lines:?}");
+    assert!(lines.contains(&"0 of 2 new workers ready; i-c: in service".to_owned()), "{lines:?}");
 }
 
 #[test]
@@ -366,7 +368,7 @@ fn a_node_writes_one_short_line_and_no_more() {
     fleet.update();
     let lines = fleet.lines();
     assert_eq!(lines.len(), 1, "{lines:?}");
-    assert!(lines[0].starts_with("workers: new node 1 of 1 (i-a): failed: line 7 and [31m much"), "{lines:?}");
+    assert!(lines[0].starts_with("0 of 1 new workers ready; i-a: failed: line 7 and [31m much"), "{lines:?}");
     assert!(!lines[0].contains(char::is_control) && lines[0].len() < 200, "{lines:?}");
 }
 

@@ -54,6 +54,8 @@ HasIops: {Fn::Not: [{Fn::Equals: [{Ref: WorkerVolumeIOPS}, ""]}]}
 OffersSessions: {Fn::Equals: [{Ref: SessionManager}, "yes"]}
 OwnProfile: {Fn::Equals: [{Ref: IamInstanceProfile}, ""]}
 HasBoundary: {Fn::Not: [{Fn::Equals: [{Ref: PermissionsBoundary}, ""]}]}
+# CloudFormation takes a path that is written for the first time for a new one, also `/`
+HasRolePath: {Fn::Not: [{Fn::Equals: [{Ref: RolePath}, /]}]}
 CoordinatorsRead: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: CoordinatorReads}]}, none]}]}
 WorkersRead: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: WorkerReads}]}, none]}]}
 MetastoreReadsAny: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: MetastoreReads}]}, none]}]}

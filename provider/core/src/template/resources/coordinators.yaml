@@ -8,6 +8,7 @@ Slot1:
     SubnetId: {Ref: Subnet}
     SecondaryPrivateIpAddressCount: 1
     GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+    Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
 # It follows the private address wherever a coordinator moves that.
 PublicAddress:
   Type: AWS::EC2::EIP
@@ -29,7 +30,7 @@ Journal1:
 Slot2:
   Type: AWS::EC2::NetworkInterface
   Condition: Slot2
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
 Journal2:
   Type: AWS::EC2::Volume
   Condition: Volume2
@@ -39,7 +40,7 @@ Journal2:
 Slot3:
   Type: AWS::EC2::NetworkInterface
   Condition: Slot3
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
 Journal3:
   Type: AWS::EC2::Volume
   Condition: Volume3
@@ -49,7 +50,7 @@ Journal3:
 Slot4:
   Type: AWS::EC2::NetworkInterface
   Condition: Slot4
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
 Journal4:
   Type: AWS::EC2::Volume
   Condition: Volume4
@@ -59,7 +60,7 @@ Journal4:
 Slot5:
   Type: AWS::EC2::NetworkInterface
   Condition: Slot5
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
 Journal5:
   Type: AWS::EC2::Volume
   Condition: Volume5
@@ -68,6 +69,8 @@ Journal5:
   Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 10, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
 CoordinatorNode:
   Type: AWS::EC2::LaunchTemplate
+  # The plugin writes these tags into LaunchTemplateData: no function of CloudFormation makes a list of tags
+  Metadata: {Tags: {Ref: CoordinatorLaunchTags}}
   Properties:
     # CloudFormation gives a launch template no tags of the stack. The policies of `permissions` need this one
     TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]

@@ -1,6 +1,6 @@
 # A role and an instance profile for each kind of node, unless the user brings a profile: who breaks into a node gets what
 # its own work needs. No names, so CAPABILITY_IAM is enough. What can be bounded to this stack is: by ARN, or by the tags
-# that CloudFormation puts on the stack's resources. Only a policy with variables would need a version.
+# that CloudFormation puts on the stack's resources.
 
 # Coordinators. Before version 3 this was the role of all nodes; those that are still there keep what they need until they
 # are gone.
@@ -8,20 +8,21 @@ Role:
   Type: AWS::IAM::Role
   Condition: OwnProfile
   Properties:
+    Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
     PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
     AssumeRolePolicyDocument:
-      # As in versions 1 and 2: no upgrade changes whom this role trusts
       Version: "2012-10-17"
       Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
     Policies:
       - PolicyName: coordinator
         PolicyDocument:
+          Version: "2012-10-17"
           Statement:
             # Move the clients' address to the own slot
             - Effect: Allow
               Action: ec2:AssignPrivateIpAddresses
               Resource: "*"
-              Condition: {StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}}
+              Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}}}
             - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
             - Fn::If:
                 - HasPasswords
@@ -54,10 +55,10 @@ Role:
                   Resource: "*"
                   Condition: {StringEquals: {cloudwatch:namespace: Starburst}}
                 - {Ref: AWS::NoValue}
-            # What the inputs name for coordinators: secrets, configuration, scripts and packages in S3
+            # What the inputs name for coordinators: secrets, roles of catalogs, configuration, scripts and packages in S3
             - Fn::If:
                 - CoordinatorsRead
-                - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: CoordinatorReads}}
+                - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue, sts:AssumeRole], Resource: {Ref: CoordinatorReads}}
                 - {Ref: AWS::NoValue}
             - Fn::If:
                 - IsGlue
@@ -69,16 +70,19 @@ Role:
                     - glue:CreateDatabase
                     - glue:CreatePartition
                     - glue:CreateTable
+                    - glue:CreateUserDefinedFunction
                     - glue:DeleteColumnStatisticsForPartition
                     - glue:DeleteColumnStatisticsForTable
                     - glue:DeleteDatabase
                     - glue:DeletePartition
                     - glue:DeleteTable
+                    - glue:DeleteUserDefinedFunction
                     - glue:UpdateColumnStatisticsForPartition
                     - glue:UpdateColumnStatisticsForTable
                     - glue:UpdateDatabase
                     - glue:UpdatePartition
                     - glue:UpdateTable
+                    - glue:UpdateUserDefinedFunction
                   Resource:
                     Fn::Split:
                       - ","
@@ -91,24 +95,28 @@ Role:
                           - "/*,arn:*:glue:*:*:userDefinedFunction/"
                           - {Fn::Join: ["/*,arn:*:glue:*:*:userDefinedFunction/", {Ref: GlueDatabases}]}
                           - "/*"
-                  Condition: {StringEquals: {aws:RequestedRegion: {Ref: AWS::Region}}}
+                  Condition: {StringEquals: {aws:RequestedRegion: {Fn::Split: [",", {Fn::Sub: "${AWS::Region},${GlueRegions}"}]}}}
                 - {Ref: AWS::NoValue}
 InstanceProfile:
   Type: AWS::IAM::InstanceProfile
   Condition: OwnProfile
   DependsOn: [EveryNode, SlotHolders, TableUsers]
   Properties:
+    Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
     Roles: [{Ref: Role}]
 WorkerRole:
   Type: AWS::IAM::Role
   Condition: OwnProfile
   Properties:
+    Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
     PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
     AssumeRolePolicyDocument:
+      Version: "2012-10-17"
       Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
     Policies:
       - PolicyName: worker
         PolicyDocument:
+          Version: "2012-10-17"
           Statement:
             - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
             - Fn::If:
@@ -117,32 +125,37 @@ WorkerRole:
                 - {Ref: AWS::NoValue}
             - Fn::If:
                 - WorkersRead
-                - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: WorkerReads}}
+                - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue, sts:AssumeRole], Resource: {Ref: WorkerReads}}
                 - {Ref: AWS::NoValue}
 WorkerProfile:
   Type: AWS::IAM::InstanceProfile
   Condition: OwnProfile
   DependsOn: [EveryNode, TableUsers]
   Properties:
+    Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
     Roles: [{Ref: WorkerRole}]
 MetastoreRole:
   Type: AWS::IAM::Role
   Condition: OwnMetastoreProfile
   Properties:
+    Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
     PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
     AssumeRolePolicyDocument:
+      Version: "2012-10-17"
       Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
     Policies:
       - Fn::If:
           - KeepsPassword
           - PolicyName: password
             PolicyDocument:
+              Version: "2012-10-17"
               Statement: [{Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: MetastorePassword}}]
           - {Ref: AWS::NoValue}
       - Fn::If:
           - MetastoreReadsAny
           - PolicyName: reads
             PolicyDocument:
+              Version: "2012-10-17"
               Statement: [{Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: MetastoreReads}}]
           - {Ref: AWS::NoValue}
 MetastoreProfile:
@@ -150,17 +163,21 @@ MetastoreProfile:
   Condition: OwnMetastoreProfile
   DependsOn: [EveryNode, SlotHolders, TableUsers]
   Properties:
+    Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
     Roles: [{Ref: MetastoreRole}]
 SupersetRole:
   Type: AWS::IAM::Role
   Condition: OwnSupersetProfile
   Properties:
+    Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
     PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
     AssumeRolePolicyDocument:
+      Version: "2012-10-17"
       Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
     Policies:
       - PolicyName: superset
         PolicyDocument:
+          Version: "2012-10-17"
           Statement:
             - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SupersetPassword}}
             - Fn::If:
@@ -176,6 +193,7 @@ SupersetProfile:
   Condition: OwnSupersetProfile
   DependsOn: [EveryNode, SlotHolders]
   Properties:
+    Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
     Roles: [{Ref: SupersetRole}]
 # What several kinds of nodes may. A profile comes after its policies and goes before them: nodes that drain keep their rights.
 EveryNode:
@@ -189,6 +207,7 @@ EveryNode:
       - {Fn::If: [RunsMetastore, {Ref: MetastoreRole}, {Ref: AWS::NoValue}]}
       - {Fn::If: [HasSuperset, {Ref: SupersetRole}, {Ref: AWS::NoValue}]}
     PolicyDocument:
+      Version: "2012-10-17"
       Statement:
         # Read the node script, report the boot, find the other nodes, read one's own group and hook
         - Effect: Allow
@@ -244,15 +263,16 @@ SlotHolders:
       - {Fn::If: [RunsMetastore, {Ref: MetastoreRole}, {Ref: AWS::NoValue}]}
       - {Fn::If: [HasSuperset, {Ref: SupersetRole}, {Ref: AWS::NoValue}]}
     PolicyDocument:
+      Version: "2012-10-17"
       Statement:
         - Effect: Allow
           Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
           Resource: "*"
           Condition: {StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}}
-        # Not every version of the schema of volumes has CloudFormation put its own tags on them
+        # Not every version of the schemas of interfaces and volumes has CloudFormation put its own tags on them
         - Effect: Allow
-          Action: ec2:AttachVolume
-          Resource: "arn:*:ec2:*:*:volume/*"
+          Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
+          Resource: "*"
           Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}}}
         # Attaching an encrypted volume of a customer's key asks EC2 to use that key
         - Fn::If:
@@ -273,6 +293,7 @@ TableUsers:
       - {Ref: WorkerRole}
       - {Fn::If: [RunsMetastore, {Ref: MetastoreRole}, {Ref: AWS::NoValue}]}
     PolicyDocument:
+      Version: "2012-10-17"
       Statement:
         # The root mount of Alluxio, with a slash at its end or without, all below it, and nothing beside it. Alluxio asks for
         # the mount itself as an object too, and takes a refusal for a failure
@@ -347,5 +368,5 @@ TableUsers:
                       - "/*,arn:*:glue:*:*:userDefinedFunction/"
                       - {Fn::Join: ["/*,arn:*:glue:*:*:userDefinedFunction/", {Ref: GlueDatabases}]}
                       - "/*"
-              Condition: {StringEquals: {aws:RequestedRegion: {Ref: AWS::Region}}}
+              Condition: {StringEquals: {aws:RequestedRegion: {Fn::Split: [",", {Fn::Sub: "${AWS::Region},${GlueRegions}"}]}}}
             - {Ref: AWS::NoValue}

@@ -2,7 +2,7 @@
 MetastoreSlot:
   Type: AWS::EC2::NetworkInterface
   Condition: HasMetastoreSlot
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
 MetastoreVolume:
   Type: AWS::EC2::Volume
   Condition: HasMetastoreVolume
@@ -12,6 +12,7 @@ MetastoreVolume:
 MetastoreNode:
   Type: AWS::EC2::LaunchTemplate
   Condition: RunsMetastore
+  Metadata: {Tags: {Ref: MetastoreLaunchTags}}
   Properties:
     TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
     LaunchTemplateData:

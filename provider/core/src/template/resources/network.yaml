@@ -1,5 +1,6 @@
 # VPC endpoints, so that nodes without public addresses reach AWS. Private DNS leads everyone in the VPC to them, so their
 # security group lets in the VPC, not the nodes alone.
+# It is there without endpoints too: users may have attached it, so no upgrade removes it.
 EndpointGroup:
   Type: AWS::EC2::SecurityGroup
   Properties:

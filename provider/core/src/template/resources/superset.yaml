@@ -2,7 +2,7 @@
 SupersetSlot:
   Type: AWS::EC2::NetworkInterface
   Condition: HasSupersetSlot
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
 SupersetVolume:
   Type: AWS::EC2::Volume
   Condition: HasSupersetVolume
@@ -12,6 +12,7 @@ SupersetVolume:
 SupersetNode:
   Type: AWS::EC2::LaunchTemplate
   Condition: HasSuperset
+  Metadata: {Tags: {Ref: SupersetLaunchTags}}
   Properties:
     TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
     LaunchTemplateData:

@@ -1,6 +1,7 @@
 # Workers.
 WorkerNode:
   Type: AWS::EC2::LaunchTemplate
+  Metadata: {Tags: {Ref: WorkerLaunchTags}}
   Properties:
     TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
     LaunchTemplateData:
@@ -100,7 +101,7 @@ Workers:
       MinInstancesInService: {Ref: WorkersMinInService}
       PauseTime: {Ref: BootTimeout}
       WaitOnResourceSignals: true
-      SuspendProcesses: [AlarmNotification, HealthCheck, ReplaceUnhealthy, ScheduledActions]
+      SuspendProcesses: [AlarmNotification, AZRebalance, HealthCheck, ReplaceUnhealthy, ScheduledActions]
     AutoScalingScheduledAction: {IgnoreUnmodifiedGroupSizeProperties: true}
   Properties:
     MinSize: {Fn::If: [StopsIdle, 0, {Fn::If: [Scales, {Ref: AutoScalingMinimum}, {Ref: WorkersCount}]}]}
@@ -154,7 +155,8 @@ Workers:
           - {Ref: AWS::NoValue}
 # The active coordinator publishes every ten seconds how many workers the queries lack or, with a minus, do not need
 # (decide/scaling.py). Without its values both alarms end, and the group keeps its size. Each step begins between two whole
-# numbers; workers leave in smaller steps than they come.
+# numbers. Workers that drain still count, so the next removal waits for them: each takes at least half of the idle ones.
+# A policy has at most 20 steps.
 Scaling:
   Type: AWS::AutoScaling::ScalingPolicy
   Condition: Scales
@@ -166,9 +168,20 @@ Scaling:
     EstimatedInstanceWarmup: 1
     MetricAggregationType: Maximum
     StepAdjustments:
-      - {MetricIntervalUpperBound: -7.5, ScalingAdjustment: -8}
-      - {MetricIntervalLowerBound: -7.5, MetricIntervalUpperBound: -3.5, ScalingAdjustment: -4}
-      - {MetricIntervalLowerBound: -3.5, MetricIntervalUpperBound: -1.5, ScalingAdjustment: -2}
+      - {MetricIntervalUpperBound: -383.5, ScalingAdjustment: -384}
+      - {MetricIntervalLowerBound: -383.5, MetricIntervalUpperBound: -191.5, ScalingAdjustment: -192}
+      - {MetricIntervalLowerBound: -191.5, MetricIntervalUpperBound: -95.5, ScalingAdjustment: -96}
+      - {MetricIntervalLowerBound: -95.5, MetricIntervalUpperBound: -63.5, ScalingAdjustment: -64}
+      - {MetricIntervalLowerBound: -63.5, MetricIntervalUpperBound: -47.5, ScalingAdjustment: -48}
+      - {MetricIntervalLowerBound: -47.5, MetricIntervalUpperBound: -31.5, ScalingAdjustment: -32}
+      - {MetricIntervalLowerBound: -31.5, MetricIntervalUpperBound: -23.5, ScalingAdjustment: -24}
+      - {MetricIntervalLowerBound: -23.5, MetricIntervalUpperBound: -15.5, ScalingAdjustment: -16}
+      - {MetricIntervalLowerBound: -15.5, MetricIntervalUpperBound: -11.5, ScalingAdjustment: -12}
+      - {MetricIntervalLowerBound: -11.5, MetricIntervalUpperBound: -7.5, ScalingAdjustment: -8}
+      - {MetricIntervalLowerBound: -7.5, MetricIntervalUpperBound: -5.5, ScalingAdjustment: -6}
+      - {MetricIntervalLowerBound: -5.5, MetricIntervalUpperBound: -3.5, ScalingAdjustment: -4}
+      - {MetricIntervalLowerBound: -3.5, MetricIntervalUpperBound: -2.5, ScalingAdjustment: -3}
+      - {MetricIntervalLowerBound: -2.5, MetricIntervalUpperBound: -1.5, ScalingAdjustment: -2}
       - {MetricIntervalLowerBound: -1.5, MetricIntervalUpperBound: 0, ScalingAdjustment: -1}
       - {MetricIntervalLowerBound: 0, MetricIntervalUpperBound: 1.5, ScalingAdjustment: 1}
       - {MetricIntervalLowerBound: 1.5, MetricIntervalUpperBound: 2.5, ScalingAdjustment: 2}

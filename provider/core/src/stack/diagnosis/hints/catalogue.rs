@@ -293,7 +293,7 @@ pub const CATALOGUE: &[Hint] = &[
         "limit",
         &[&["vpcendpointlimitexceeded"], &["maximum number of vpc endpoints"]],
         Some(Topic::VpcEndpoints),
-        "the VPC has as many interface endpoints as its quota allows: on the Service Quotas page of Amazon VPC raise Interface VPC endpoints per VPC, or let nodes with a way out do without endpoints",
+        "the VPC has as many interface endpoints as its quota allows: on the Service Quotas page of Amazon VPC raise Interface VPC endpoints per VPC, or let nodes with internet access do without endpoints",
     ),
     hint(
         "limit",

@@ -1,0 +1,72 @@
+//! The roles and the regions of AWS Glue that properties of catalogs name. The nodes need rights for them.
+
+use std::collections::BTreeSet;
+
+use starburst_schema::fields::catalogs::CATALOGS;
+use starburst_schema::format::Format;
+
+use super::connectors::connectors;
+use super::effective::Inputs;
+use crate::path::Path;
+
+/// Properties that name a role for Trino to assume. Source: Trino, "Metastores" and "S3 file system support".
+const ROLES: [&str; 2] = ["hive.metastore.glue.iam-role", "s3.iam-role"];
+const GLUE_REGION: &str = "hive.metastore.glue.region";
+/// Properties with keys of their own: a catalog with one of them does not act with the role of its node.
+const KEYS: [(&str, &str); 2] =
+    [("hive.metastore.glue.", "hive.metastore.glue.aws-access-key"), ("s3.", "s3.aws-access-key")];
+
+/// What a property names.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Need {
+    /// A role, as it is written.
+    Role(String),
+    /// A region of AWS Glue.
+    GlueRegion(String),
+}
+
+impl Need {
+    /// Returns whether the template can list it: its lists are split at commas, and a pattern would allow more.
+    #[must_use]
+    pub fn can_be_listed(&self) -> bool {
+        match self {
+            Self::Role(arn) => {
+                Format::Arn("iam").check(arn).is_ok() && arn.contains(":role/") && !arn.contains([',', '*', '?', '$'])
+            }
+            Self::GlueRegion(region) => Format::Region.check(region).is_ok(),
+        }
+    }
+}
+
+/// Returns each property that needs a right, with its path. `region` is the cluster's own.
+#[must_use]
+pub fn needs(inputs: &Inputs, region: &str) -> Vec<(Path, Need)> {
+    let catalogs = inputs.value(&CATALOGS);
+    let mut found = Vec::new();
+    for connector in connectors(&catalogs) {
+        let at = |section: &str, name: &str| connector.fields.at(&Path::root().key(section).key(name));
+        let is_set = |name: &str| !at("properties", name).is_null() || !at("secretProperties", name).is_null();
+        let has_keys = |name: &str| KEYS.iter().any(|(prefix, key)| name.starts_with(prefix) && is_set(key));
+        let text = |name: &str| at("properties", name).as_text().map(str::to_owned);
+        let roles = ROLES.into_iter().filter_map(|name| Some((name, Need::Role(text(name)?))));
+        let other = text(GLUE_REGION).filter(|other| other != region);
+        let all = roles.chain(other.map(|other| (GLUE_REGION, Need::GlueRegion(other))));
+        let of_nodes = all.filter(|(name, _)| !has_keys(name));
+        found.extend(of_nodes.map(|(name, need)| (connector.path().key("properties").key(name), need)));
+    }
+    found
+}
+
+/// Returns the ARNs of the roles that catalogs assume.
+#[must_use]
+pub fn roles(inputs: &Inputs) -> BTreeSet<String> {
+    let listed = needs(inputs, "").into_iter().filter(|(_, need)| need.can_be_listed());
+    listed.filter_map(|(_, need)| if let Need::Role(arn) = need { Some(arn) } else { None }).collect()
+}
+
+/// Returns the other regions in which catalogs use AWS Glue.
+#[must_use]
+pub fn glue_regions(inputs: &Inputs, region: &str) -> BTreeSet<String> {
+    let listed = needs(inputs, region).into_iter().filter(|(_, need)| need.can_be_listed());
+    listed.filter_map(|(_, need)| if let Need::GlueRegion(other) = need { Some(other) } else { None }).collect()
+}

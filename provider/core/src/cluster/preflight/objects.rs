@@ -1,0 +1,68 @@
+//! Objects in S3 that inputs name, and without which nodes do not boot. The same apply may still write them, so a
+//! missing one is a warning. The caller need not be allowed to read them.
+
+use futures_util::future::join_all;
+use starburst_schema::Field;
+use starburst_schema::codes::input::OBJECT_MISSING;
+use starburst_schema::fields::{access, alluxio, hive_metastore, packages, presto};
+use starburst_schema::format::s3_parts;
+
+use super::Case;
+use crate::cluster::api::Plan;
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::parameters::scalar;
+use crate::cluster::mirror::{Mirror, SUMS};
+use crate::cluster::validate::Violations;
+use crate::failure::Message;
+use crate::ports::Ports;
+use crate::template::releases;
+
+/// Inputs that can name one object.
+static OBJECTS: [&Field; 8] = [
+    &presto::COORDINATOR_CONFIGURATION,
+    &presto::WORKER_CONFIGURATION,
+    &presto::BOOTSTRAP_SCRIPT,
+    &presto::LICENSE_URI,
+    &presto::PACKAGE_URI,
+    &access::RULES,
+    &alluxio::PACKAGE_URI,
+    &hive_metastore::MYSQL_DRIVER_URI,
+];
+
+/// Reads the list of the mirror, if the mirror or the release of Trino is new.
+pub async fn read_mirror(ports: Ports<'_>, inputs: &Inputs, plan: &Plan, found: &mut Violations) -> Option<Mirror> {
+    let is_new =
+        [&packages::MIRROR_URI, &presto::VERSION, &presto::PACKAGE_URI].iter().any(|field| plan.touches(field));
+    let mirror = inputs.text(&packages::MIRROR_URI).filter(|_| is_new || plan.template.leaves_custom())?;
+    let list = format!("{}/{SUMS}", mirror.trim_end_matches('/'));
+    let (bucket, key) = s3_parts(&list)?;
+    let text = ports.objects.text(bucket, key).await.ok()?;
+    if text.is_none() {
+        let message = Message::new(format!("{list} does not exist, so this is no complete mirror yet"));
+        let instead = Message::new(format!("run `pulumi-resource-starburst packages mirror {mirror}`"));
+        found.warn(&OBJECT_MISSING, &packages::MIRROR_URI, message, instead);
+    }
+    text.map(Mirror)
+}
+
+/// Warns of each new URI without an object, and of a release that the mirror lacks.
+pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
+    let changed = OBJECTS.into_iter().filter(|field| case.plan.touches(field));
+    let missing = changed.map(|field| async move {
+        let uri = scalar(case.inputs.written(field))?;
+        let (bucket, key) = s3_parts(&uri)?;
+        (!ports.objects.exists(bucket, key).await.ok()?).then_some((field, uri))
+    });
+    for (field, uri) in join_all(missing).await.into_iter().flatten() {
+        let message = Message::new(format!("{uri} does not exist, and nodes need it when they boot"));
+        found.warn(&OBJECT_MISSING, field, message, Message::new("correct the URI, or upload the file first"));
+    }
+    let release = case.release().filter(|_| !case.inputs.is_written(&presto::PACKAGE_URI));
+    if let Some((mirror, release)) = case.read.facts.mirror.as_ref().zip(release)
+        && !mirror.has(&releases::file(release))
+    {
+        let message = Message::new(format!("the mirror lacks Trino {release}, which the nodes install"));
+        let instead = Message::new(format!("run `packages mirror` again, with `--release {release}`"));
+        found.warn(&OBJECT_MISSING, &packages::MIRROR_URI, message, instead);
+    }
+}

@@ -1,0 +1,141 @@
+//! The tags that EC2 gives to instances, volumes and interfaces at their launch. No function of CloudFormation makes a
+//! list of tags, so they are written into the template's text. A parameter of each role records them.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+use starburst_schema::{LONGEST_PARAMETER, Role};
+
+use super::compact_yaml;
+use crate::ports::ParameterValue;
+
+/// Each role with its parameter and the logical id of its launch template.
+const ROLES: [(Role, &str, &str); 4] = [
+    (Role::Coordinator, "CoordinatorLaunchTags", "CoordinatorNode"),
+    (Role::Worker, "WorkerLaunchTags", super::WORKER_LAUNCH_TEMPLATE),
+    (Role::Metastore, "MetastoreLaunchTags", "MetastoreNode"),
+    (Role::Superset, "SupersetLaunchTags", "SupersetNode"),
+];
+
+/// What a launch makes. Source: EC2 API reference, `LaunchTemplateTagSpecificationRequest`.
+const RESOURCE_TYPES: [&str; 3] = ["instance", "volume", "network-interface"];
+
+/// Returns the role whose tags a parameter records.
+#[must_use]
+pub fn role_of(parameter: &str) -> Option<Role> {
+    ROLES.iter().find(|(_, name, _)| *name == parameter).map(|(role, ..)| *role)
+}
+
+/// Returns the text of the parameter: JSON in ASCII, or nothing without tags. The longest tags are left out if not all
+/// fit.
+#[must_use]
+pub fn encode(tags: &BTreeMap<String, String>) -> String {
+    let mut members: Vec<String> =
+        tags.iter().map(|(key, value)| ascii_json(&format!("{}:{}", json!(key), json!(value)))).collect();
+    members.sort_by_key(String::len);
+    let mut length = 1;
+    members.retain(|member| {
+        length += member.len() + 1;
+        length <= LONGEST_PARAMETER
+    });
+    members.sort();
+    if members.is_empty() { String::new() } else { format!("{{{}}}", members.join(",")) }
+}
+
+/// CloudFormation returns `?` for other characters.
+fn ascii_json(json: &str) -> String {
+    let escaped = |unit: u16| match u8::try_from(unit) {
+        Ok(byte) if byte.is_ascii() => char::from(byte).to_string(),
+        _ => format!("\\u{unit:04x}"),
+    };
+    json.encode_utf16().map(escaped).collect()
+}
+
+/// Writes the tags into the tree of a template.
+pub(super) fn write_into_tree(template: &mut Value, parameters: &BTreeMap<String, ParameterValue>) {
+    for (id, specifications) in specifications(parameters) {
+        if let Some(data) = launch_data(template, id) {
+            data["TagSpecifications"] = specifications;
+        }
+    }
+}
+
+/// Takes them out again.
+pub(super) fn remove(template: &mut Value) {
+    for (.., id) in ROLES {
+        if let Some(data) = launch_data(template, id).and_then(Value::as_object_mut) {
+            data.remove("TagSpecifications");
+        }
+    }
+}
+
+fn launch_data<'a>(template: &'a mut Value, id: &str) -> Option<&'a mut Value> {
+    template.pointer_mut(&format!("/Resources/{id}/Properties/LaunchTemplateData"))
+}
+
+/// Writes the tags into the text that people read.
+pub fn write_into_text(text: &mut String, parameters: &BTreeMap<String, ParameterValue>) {
+    const DATA: &str = "\n      LaunchTemplateData:\n";
+    for (id, specifications) in specifications(parameters) {
+        let Some(resource) = text.find(&format!("\n  {id}:\n")) else { continue };
+        let Some(data) = text[resource..].find(DATA) else { continue };
+        let line = format!("        TagSpecifications: {}\n", compact_yaml::line(&specifications));
+        text.insert_str(resource + data + DATA.len(), &line);
+    }
+}
+
+/// Returns the property `TagSpecifications` by the logical id of each launch template that has tags.
+fn specifications(parameters: &BTreeMap<String, ParameterValue>) -> impl Iterator<Item = (&'static str, Value)> {
+    ROLES.into_iter().filter_map(|(_, parameter, id)| {
+        let ParameterValue::Text(text) = parameters.get(parameter)? else { return None };
+        let mut tags: BTreeMap<String, String> = serde_json::from_str(text).ok()?;
+        // Somebody may have edited the parameter, and CloudFormation would resolve a dynamic reference.
+        tags.retain(|key, value| !key.contains("{{") && !value.contains("{{"));
+        let tags: Vec<Value> = tags.iter().map(|(key, value)| json!({ "Key": key, "Value": value })).collect();
+        let each = RESOURCE_TYPES.map(|kind| json!({ "ResourceType": kind, "Tags": tags }));
+        (!tags.is_empty()).then(|| (id, json!(each)))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::template::{BODY, NEWEST, document};
+
+    #[test]
+    fn both_texts_have_the_tags_of_every_role_as_they_were_written() {
+        let tags = [("Cost Center", "0420"), ("on", "Z\u{fc}rich: \u{20000}")];
+        let text = encode(&tags.map(|(key, value)| (key.to_owned(), value.to_owned())).into());
+        let parameters = ROLES.map(|(_, name, _)| (name.to_owned(), ParameterValue::Text(text.clone()))).into();
+        let mut whole = BODY.to_owned();
+        write_into_text(&mut whole, &parameters);
+        let mut with_all_roles: BTreeMap<_, _> = parameters;
+        for (name, value) in [("LaunchSuperset", "yes"), ("MetastoreType", "standalone")] {
+            with_all_roles.insert(name.to_owned(), ParameterValue::Text(value.to_owned()));
+        }
+        for body in [whole, NEWEST.for_request(&with_all_roles, &Value::Null).body] {
+            assert!(body.is_ascii() && text.is_ascii());
+            let tree = document::tree(&body).expect("a template");
+            for (.., id) in ROLES {
+                let volumes = &tree["Resources"][id]["Properties"]["LaunchTemplateData"]["TagSpecifications"][1];
+                let written = tags.map(|(key, value)| json!({ "Key": key, "Value": value }));
+                assert_eq!(*volumes, json!({ "ResourceType": "volume", "Tags": written }), "{id}");
+            }
+        }
+    }
+
+    #[test]
+    fn the_longest_tags_are_left_out_of_a_full_parameter() {
+        let mut tags: BTreeMap<_, _> = (0..40).map(|number| (format!("long{number}"), "v".repeat(200))).collect();
+        tags.insert("team".to_owned(), "data".to_owned());
+        let text = encode(&tags);
+        let kept: BTreeMap<String, String> = serde_json::from_str(&text).expect("JSON");
+        assert!(text.len() <= LONGEST_PARAMETER && kept.len() == 20 && kept["team"] == "data", "{text}");
+    }
+
+    #[test]
+    fn a_dynamic_reference_in_the_parameter_stays_out_of_the_template() {
+        let edited = ParameterValue::Text(r#"{"a":"{{resolve:secretsmanager:database}}"}"#.to_owned());
+        assert_eq!(specifications(&[("WorkerLaunchTags".to_owned(), edited)].into()).count(), 0);
+    }
+}

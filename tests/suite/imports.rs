@@ -1,0 +1,87 @@
+//! Whatever the resource made can be imported, and the program that made it then changes nothing.
+
+use anyhow::Result;
+use serde_json::{Value as Json, json};
+use starburst_core::template::BODY;
+use starburst_tests::support::model_world::nodes;
+use starburst_tests::support::pulumi::{REGION, STACK};
+use starburst_tests::support::terraform::core::Action;
+use starburst_tests::support::with;
+
+use crate::parity::both::{Both, Outcome, named_cluster};
+
+/// It has neither a group of nodes nor a parameter with a known name.
+const WITHOUT_SIGNS: &str = "
+Parameters:
+  Network: {Type: String}
+  Place: {Type: String}
+  Firewalls: {Type: CommaDelimitedList}
+  Folder: {Type: String}
+  Size: {Type: Number}
+  Flavour: {Type: String, Default: plain}
+Resources:
+  Topic: {Type: AWS::SNS::Topic, Properties: {DisplayName: !Sub '${Flavour} ${Size}'}}
+";
+const POLICY: &str =
+    r#"{ "Statement": [{ "Effect": "Allow", "Action": "Update:*", "Principal": "*", "Resource": "*" }] }"#;
+
+fn own() -> Json {
+    let aliases = json!({
+        "VPC": "Network", "Subnet": "Place", "SecurityGroups": "Firewalls", "AlluxioS3RootMount": "Folder", "WorkersCount": "Size",
+    });
+    let template = json!({ "body": WITHOUT_SIGNS, "parameters": { "Flavour": "spicy" }, "parameterAliases": aliases });
+    with(named_cluster(), "/stack/template", template)
+}
+
+#[tokio::test]
+async fn the_program_that_made_a_stack_changes_nothing_after_its_import() -> Result<()> {
+    let tagged = with(own(), "/stack/tags", json!({ "team": "data" }));
+    for program in [own(), tagged, with(own(), "/stack/policyBody", json!(POLICY))] {
+        let mut both = Both::instant().await?;
+        assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
+        let made = both.stack();
+        both.import(STACK).await?;
+        both.apply(&program).await?;
+        assert_eq!((both.changes(), both.stack()), (Vec::new(), made));
+        assert_eq!(both.apply(&program).await?, Outcome::Done(Action::NoOp));
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_program_that_differs_from_the_import_is_an_update() -> Result<()> {
+    let mut both = Both::instant().await?;
+    both.apply(&own()).await?;
+    both.import(STACK).await?;
+    assert_eq!(both.apply(&with(own(), "/ec2/workerCount", json!(5))).await?, Outcome::Done(Action::Update));
+    assert_eq!([both.parameter("Size"), both.parameter("Flavour")], ["5", "spicy"]);
+    Ok(())
+}
+
+#[tokio::test]
+async fn aliases_after_an_import_replace_nothing_with_a_template_at_a_url() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let [url, _] = both.models().map(|model| model.host_template(REGION, WITHOUT_SIGNS));
+    let program = with(with(own(), "/stack/template/body", Json::Null), "/stack/template/url", json!(url));
+    both.apply(&program).await?;
+    let made = both.stack()["parameters"].take();
+    both.import(STACK).await?;
+    assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Update));
+    assert_eq!(both.stack()["parameters"], made);
+    Ok(())
+}
+
+#[tokio::test]
+async fn an_edited_copy_of_the_bundled_template_is_imported_as_a_custom_one() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let edited = BODY.replace("HeartbeatTimeout: 600", "HeartbeatTimeout: 900");
+    let [url, _] = both.models().map(|model| model.host_template(REGION, &edited));
+    let program = with(named_cluster(), "/stack/template", json!({ "url": url, "capabilities": ["CAPABILITY_IAM"] }));
+    assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
+    both.import(STACK).await?;
+    assert_eq!(both.state()?["stack"]["template"]["current"], true);
+    let before = nodes(&both.pulumi.model);
+    both.apply(&program).await?;
+    assert_eq!((both.stack()["status"].take(), nodes(&both.pulumi.model)), (json!("CREATE_COMPLETE"), before));
+    Ok(())
+}

@@ -1,0 +1,111 @@
+//! Tags that instances, volumes and interfaces get at their launch, as accounts with a policy on tags demand.
+
+use std::collections::BTreeSet;
+
+use anyhow::{Result, ensure};
+use fake_aws as fake;
+use serde_json::{Value as Json, json};
+use starburst_tests::support::model_world::nodes;
+use starburst_tests::support::pulumi::STACK;
+use starburst_tests::support::terraform::core::Action;
+use starburst_tests::support::with;
+
+use crate::parity::both::{Both, Outcome, named_cluster};
+use crate::preview_warnings::says;
+
+const KEY: &str = "Cost Center";
+
+fn tagged(program: Json, value: &str) -> Json {
+    with(program, "/stack/tags", json!({ KEY: value }))
+}
+
+fn with_all_roles(program: Json) -> Json {
+    with(with(program, "/superset", json!({ "enabled": true })), "/hiveMetastore", json!({ "type": "standalone" }))
+}
+
+async fn demanding() -> Result<Both> {
+    let both = Both::instant().await?;
+    for model in both.models() {
+        model.settings(|settings| settings.required_tags = vec![KEY.to_owned()]);
+    }
+    Ok(both)
+}
+
+/// Returns the values of the tag on the root volumes of the nodes in service.
+fn on_volumes(model: &fake::World) -> BTreeSet<String> {
+    model.settle(100_000);
+    let nodes = nodes(model);
+    model.with(|state| {
+        let volumes = state.places.values().filter_map(|region| region.ec2.get("volume")).flat_map(|all| all.values());
+        let is_of_node = |volume: &&Json| nodes.iter().any(|id| volume["attachmentSet"][0]["instanceId"] == **id);
+        let tags = volumes.filter(is_of_node).filter_map(|volume| volume["tagSet"].as_array()).flatten();
+        tags.filter(|tag| tag["key"] == KEY).filter_map(|tag| tag["value"].as_str().map(str::to_owned)).collect()
+    })
+}
+
+#[tokio::test]
+async fn every_node_launches_in_an_account_that_demands_a_tag() -> Result<()> {
+    let untagged = demanding().await?.apply(&named_cluster()).await?;
+    ensure!(matches!(untagged, Outcome::Failed(_)), "{untagged:?}");
+    let program = tagged(with_all_roles(named_cluster()), "0420");
+    assert_eq!(demanding().await?.apply(&program).await?, Outcome::Done(Action::Create));
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_role_that_comes_later_launches_with_the_tags() -> Result<()> {
+    let mut both = demanding().await?;
+    let program = tagged(named_cluster(), "0420");
+    both.apply(&program).await?;
+    assert_eq!(both.apply(&with_all_roles(program)).await?, Outcome::Done(Action::Update));
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_change_of_tags_replaces_no_node_and_catches_up_at_the_next_rolling_update() -> Result<()> {
+    let mut both = Both::instant().await?;
+    both.apply(&tagged(named_cluster(), "old")).await?;
+    let [model, _] = both.models();
+    let before = nodes(&model);
+    let retagged = tagged(named_cluster(), "new");
+    says(&both.previewed(&retagged).await?, &["at their next rolling update"])?;
+    both.apply(&retagged).await?;
+    let later = with(retagged, "/monitoring", json!({ "logRetentionDays": 7 }));
+    both.apply(&later).await?;
+    assert_eq!((nodes(&model), on_volumes(&model)), (before.clone(), ["old".to_owned()].into()));
+
+    // An import takes over what the launch templates have.
+    both.import(STACK).await?;
+    assert_eq!(both.apply(&later).await?, Outcome::Done(Action::NoOp));
+    let workers = with(later, "/ec2/workerInstanceType", json!("r5.4xlarge"));
+    both.apply(&workers).await?;
+    assert_eq!(on_volumes(&model), ["new".to_owned(), "old".to_owned()].into());
+    assert_eq!(nodes(&model).intersection(&before).count(), 1, "the coordinator stays");
+    both.apply(&with(workers, "/ec2/imageRefresh", json!("now"))).await?;
+    assert_eq!(on_volumes(&model), ["new".to_owned()].into());
+    Ok(())
+}
+
+#[tokio::test]
+async fn an_upgrade_of_the_template_brings_the_tags() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let of_version = |version: &str| with(tagged(named_cluster(), "0420"), "/stack/templateVersion", json!(version));
+    both.apply(&of_version("3")).await?;
+    assert_eq!(on_volumes(&both.pulumi.model), BTreeSet::new());
+    both.apply(&of_version("4")).await?;
+    assert_eq!(on_volumes(&both.pulumi.model), ["0420".to_owned()].into());
+    Ok(())
+}
+
+#[tokio::test]
+async fn tags_that_do_not_fit_into_a_request_go_through_the_bucket() -> Result<()> {
+    let mut tags: Json = (0..18).map(|number| (format!("tag{number}"), "v".repeat(200))).collect();
+    tags[KEY] = json!("0420");
+    let program = with(with_all_roles(named_cluster()), "/stack/tags", tags);
+    let mut both = demanding().await?;
+    assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
+    ensure!(both.changes().contains(&"PutObject".to_owned()), "{:?}", both.changes());
+    both.import(STACK).await?;
+    assert_eq!(both.apply(&program).await?, Outcome::Done(Action::NoOp));
+    Ok(())
+}

@@ -1,0 +1,60 @@
+//! Which of the two clusters of a replacement comes first.
+
+use anyhow::{Result, ensure};
+use fake_aws::seed;
+use serde_json::{Value as Json, json};
+use starburst_tests::support::pulumi::{Bench, created};
+use starburst_tests::support::with;
+
+use crate::parity::both::{Both, isolated, named_cluster};
+use crate::parity::rows::OWN_TEMPLATE;
+use crate::preview_warnings::says;
+
+fn renamed(program: &Json) -> Json {
+    with(program.clone(), "/stack/name", json!("analytics-next"))
+}
+
+/// Returns whether Pulumi is told to delete first, and what Terraform's plan says.
+async fn order(before: &Json, after: &Json) -> Result<(bool, String)> {
+    let bench = Bench::instant().await?;
+    let stored = created(&bench, before).await?;
+    let diff = bench.diff(&stored, &bench.checked(Some(&stored.inputs), after).await?).await?;
+    ensure!(!diff.replaces.is_empty(), "it is no replacement");
+    if !diff.delete_before_replace {
+        created(&bench, after).await?;
+        bench.delete_in_run(&stored).await?;
+    }
+    let mut both = Both::instant().await?;
+    both.apply(before).await?;
+    Ok((diff.delete_before_replace, both.previewed(after).await?))
+}
+
+#[tokio::test]
+async fn under_another_name_the_new_cluster_can_come_first() -> Result<()> {
+    let (deletes_first, said) = order(&named_cluster(), &renamed(&named_cluster())).await?;
+    ensure!(!deletes_first, "both can exist together");
+    says(&said, &["both can exist together", "create_before_destroy"])
+}
+
+#[tokio::test]
+async fn the_old_cluster_goes_first_where_both_would_collide() -> Result<()> {
+    let name = json!({ "dns": { "name": "trino.corp.example", "hostedZoneId": seed::HOSTED_ZONE } });
+    let with_record = with(named_cluster(), "/presto", name);
+    let isolated = isolated(named_cluster());
+    let own = with(
+        named_cluster(),
+        "/stack/template",
+        serde_json::from_str::<Json>(OWN_TEMPLATE)?["stack"]["template"].take(),
+    );
+    for (before, after, reason) in [
+        (named_cluster(), with(named_cluster(), "/ec2/rolePath", json!("/analytics/")), "the same name"),
+        (with_record.clone(), renamed(&with_record), "the same DNS record"),
+        (isolated.clone(), renamed(&isolated), "its VPC endpoints"),
+        (own.clone(), renamed(&own), "fixed names"),
+    ] {
+        let (deletes_first, said) = order(&before, &after).await?;
+        ensure!(deletes_first, "{reason}");
+        says(&said, &["the old one goes first", reason])?;
+    }
+    Ok(())
+}

@@ -1,0 +1,78 @@
+//! The roles of the nodes: their path, and the rights that catalogs need.
+
+use anyhow::{Result, ensure};
+use serde_json::{Value as Json, json};
+use starburst_tests::support::model_world::nodes;
+use starburst_tests::support::pulumi::REGION;
+use starburst_tests::support::terraform::core::Action;
+use starburst_tests::support::with;
+
+use crate::parity::both::{Both, Outcome, isolated, named_cluster};
+use crate::preview_warnings::says;
+
+const READERS: &str = "arn:aws:iam::210987654321:role/lake-readers";
+
+fn lake(properties: &Json) -> Json {
+    let catalogs = json!({ "lake": { "iceberg": { "metastore": "glue", "properties": properties } } });
+    with(named_cluster(), "/catalogs", catalogs)
+}
+
+#[tokio::test]
+async fn all_roles_and_profiles_lie_under_the_path() -> Result<()> {
+    let mut program = with(named_cluster(), "/ec2/rolePath", json!("/analytics/"));
+    program["superset"] = json!({ "enabled": true });
+    program["hiveMetastore"] = json!({ "type": "standalone" });
+    let mut both = Both::instant().await?;
+    both.apply(&program).await?;
+    for kind in ["AWS::IAM::Role", "AWS::IAM::InstanceProfile"] {
+        let made = both.objects(kind);
+        ensure!(made.len() >= 4 && made.iter().all(|one| one["Path"] == "/analytics/"), "{made:?}");
+    }
+    assert_eq!(both.apply(&with(program, "/ec2/rolePath", json!("/data/"))).await?, Outcome::Done(Action::Replace));
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_catalog_gets_its_role_and_glue_of_its_region_without_a_new_node() -> Result<()> {
+    let mut both = Both::instant().await?;
+    both.apply(&lake(&json!({ "hive.metastore.glue.region": REGION }))).await?;
+    let before = nodes(&both.pulumi.model);
+    let abroad = lake(&json!({ "hive.metastore.glue.iam-role": READERS, "hive.metastore.glue.region": "eu-west-3" }));
+    let said = both.previewed(&abroad).await?;
+    ensure!(!said.contains("SB1178"), "{said}");
+    both.apply(&abroad).await?;
+    let roles: Vec<String> = both.objects("AWS::IAM::Role").iter().map(Json::to_string).collect();
+    ensure!(roles.iter().all(|role| role.contains(READERS)), "{roles:?}");
+    ensure!(roles.concat().contains(&json!([REGION, "eu-west-3"]).to_string()), "{roles:?}");
+    assert_eq!(nodes(&both.pulumi.model), before);
+
+    both.apply(&lake(&json!({ "hive.metastore.glue.region": REGION }))).await?;
+    let roles = json!(both.objects("AWS::IAM::Role")).to_string();
+    ensure!(!roles.contains(READERS) && !roles.contains("eu-west-3"), "{roles}");
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_role_or_a_region_that_the_nodes_cannot_use_is_told() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let older = |program| with(program, "/stack/templateVersion", json!("3"));
+    for (name, value, denied, unreachable) in [
+        ("hive.metastore.glue.iam-role", READERS, "may not assume", "AWS STS"),
+        ("s3.iam-role", READERS, "may not assume", "AWS STS"),
+        ("hive.metastore.glue.region", "eu-west-3", "only in the region", "AWS Glue in eu-west-3"),
+    ] {
+        let program = lake(&json!({ name: value }));
+        says(&both.previewed(&older(program.clone())).await?, &["SB1178", denied, "template_version"])?;
+        says(&both.previewed(&isolated(program)).await?, &["SB1178", unreachable])?;
+    }
+    let pattern = lake(&json!({ "s3.iam-role": "arn:aws:iam::210987654321:role/*" }));
+    says(&both.previewed(&pattern).await?, &["SB1178", "the ARN of one role"])?;
+
+    let own_profile = with(lake(&json!({ "s3.iam-role": READERS })), "/ec2/instanceProfile", json!("analytics"));
+    let own_keys = lake(&json!({ "s3.iam-role": READERS, "s3.aws-access-key": "${ENV:KEY}" }));
+    for quiet in [lake(&json!({ "hive.metastore.glue.region": REGION })), own_profile, own_keys] {
+        let said = both.previewed(&older(quiet)).await?;
+        ensure!(!said.contains("SB1178"), "{said}");
+    }
+    Ok(())
+}
