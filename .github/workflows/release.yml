@@ -75,12 +75,12 @@ jobs:
       - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with: { name: built, path: built }
-      - name: Sign for the registries of Terraform and OpenTofu
+      - name: Sign the lists of checksums
         env:
           SIGNING_KEY: ${{ secrets.GPG_PRIVATE_KEY }}
         run: |
           printf '%s' "$SIGNING_KEY" | gpg --batch --import
-          gpg --batch --detach-sign built/files/terraform-provider-starburst_*_SHA256SUMS
+          for list in built/files/*SHA256SUMS; do gpg --batch --detach-sign "$list"; done
       # First, because the SDKs download the plugin from here.
       - name: Publish all files
         env:
