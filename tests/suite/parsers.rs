@@ -1,14 +1,17 @@
 //! The plugin's parsers with damaged input: none panics, and what one accepts is read the same way once it is written
 //! again. The damage is seeded. `PROPTEST_CASES` raises the number of cases.
 
+#[path = "../fuzz/checks.rs"]
+mod checks;
+
+use std::path::Path;
+
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::{Config, RngAlgorithm, TestCaseResult, TestRng, TestRunner};
 use serde_json::{Value as Json, json};
 use starburst_core::cluster::inputs::parameters;
-use starburst_core::cluster::{Inputs, Prior, STATE_KEY, escape_property, parse_alluxio_properties};
-use starburst_core::template::document;
-use starburst_core::value::Value;
+use starburst_provider::terraform;
 use starburst_provider::terraform::values::decode::decode;
 use starburst_provider::terraform::values::encode::encode;
 use starburst_provider::terraform::values::shapes::CLUSTER;
@@ -83,32 +86,31 @@ fn holds<S: Strategy>(times: u32, strategy: &S, property: impl Fn(S::Value) -> T
     result.unwrap_or_else(|error| panic!("{error}"));
 }
 
-#[test]
-fn templates() {
-    let yaml = "Parameters: {Count: {Type: Number, Default: 010}}\nResources:\n  Topic: &a\n    Type: AWS::SNS::Topic\n    \
-                Properties:\n      Name: !Sub |\n        ${Count}\n      Tags: [!GetAtt A.B, !If [C, yes, 1.5], 'x']\n";
-    let json = r#"{"Resources": {"Topic": {"Type": "AWS::SNS::Topic", "Properties": {"Tags": [1, true, "\u00e9"]}}}}"#;
-    holds(8, &prop_oneof![text(yaml), text(json)], |text| {
-        if let Ok(tree) = document::tree(&text) {
-            // A replacement character is the sign of another encoding, unless it is written as an escape.
-            let written = tree.to_string().replace('\u{fffd}', "\\ufffd");
-            prop_assert_eq!(document::tree(&written).map(|again| again.to_string().len()), Ok(tree.to_string().len()));
-        }
+/// Runs a check with damaged copies of its seeds.
+fn holds_for_seeds(parser: &str, check: fn(&[u8])) -> anyhow::Result<()> {
+    for seed in std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz/seeds").join(parser))? {
+        let seed = std::fs::read(seed?.path())?;
+        check(&seed);
+        holds_for(4, seed, check);
+    }
+    Ok(())
+}
+
+fn holds_for(times: u32, sample: Vec<u8>, check: fn(&[u8])) {
+    holds(times, &damaged(sample), |bytes| {
+        check(&bytes);
         Ok(())
     });
 }
 
 #[test]
-fn property_files() {
-    holds(8, &text("# a\r\na.b = c\\\n  d\n! e\nf\\ g:\\u00e9\\t\nh \\ud83d\\ude00\ni\n"), |text| {
-        if let Ok(read) = parse_alluxio_properties(&text) {
-            let escaped = |text: &str| text.chars().map(escape_property).collect::<String>();
-            let lines: Vec<String> =
-                read.iter().map(|(key, value)| format!("{}={}", escaped(key), escaped(value))).collect();
-            prop_assert_eq!(parse_alluxio_properties(&lines.join("\n")), Ok(read));
-        }
-        Ok(())
-    });
+fn templates() -> anyhow::Result<()> {
+    holds_for_seeds("templates", checks::template)
+}
+
+#[test]
+fn property_files() -> anyhow::Result<()> {
+    holds_for_seeds("properties", checks::property_file)
 }
 
 #[tokio::test]
@@ -118,33 +120,21 @@ async fn values_of_terraform() -> anyhow::Result<()> {
     let stored = DynamicValue { json: both.state()?.to_string().into(), ..DynamicValue::default() };
     let state =
         decode(Some(&stored), &CLUSTER).ok().flatten().ok_or_else(|| anyhow::anyhow!("the state is unreadable"))?;
-    let packed = damaged(encode(Some(&state), &CLUSTER).msgpack).prop_map(|msgpack| (msgpack, Vec::new()));
-    holds(4, &prop_oneof![packed, damaged(stored.json).prop_map(|json| (Vec::new(), json))], |(msgpack, json)| {
-        if let Ok(value) = decode(Some(&DynamicValue { msgpack, json }), &CLUSTER) {
-            let again = decode(Some(&encode(value.as_ref(), &CLUSTER)), &CLUSTER);
-            prop_assert_eq!(again.ok(), Some(value));
-        }
-        Ok(())
-    });
-    Ok(())
+    for sample in [encode(Some(&state), &CLUSTER).msgpack, stored.json] {
+        holds_for(2, sample, checks::terraform_value);
+    }
+    holds_for_seeds("terraform", checks::terraform_value)
 }
 
 #[test]
-fn the_record() {
-    let read = |text: Value| {
-        let outputs = Value::Map([(STATE_KEY.to_owned(), text)].into());
-        Prior::new("arn", Inputs::default(), outputs).ok().map(|prior| prior.record)
-    };
-    holds(
-        8,
-        &text(r#"{"version":1,"templateVersion":4,"derived":{"AccessRevision":"12","ImageId":"ami-1"}}"#),
-        |text| {
-            if let Some(record) = read(Value::text(text)) {
-                prop_assert_eq!(read(record.to_value()), Some(record));
-            }
-            Ok(())
-        },
-    );
+fn the_record() -> anyhow::Result<()> {
+    holds_for_seeds("record", checks::record)
+}
+
+#[test]
+fn arns_and_durations() -> anyhow::Result<()> {
+    holds_for_seeds("arns", checks::arn)?;
+    holds_for_seeds("durations", checks::duration)
 }
 
 /// These are ARNs, durations, networks, schedules and all other forms, from a program and from a stack's parameters.
