@@ -1,6 +1,7 @@
 //! What long runs print. A test keeps it, so that it is shown only if the test fails.
 
 use std::cell::RefCell;
+use std::io::Write as _;
 
 thread_local! {
     static KEPT: RefCell<Option<Vec<String>>> = const { RefCell::new(None) };
@@ -10,7 +11,8 @@ thread_local! {
 pub fn say(line: String) {
     KEPT.with_borrow_mut(|kept| match kept {
         Some(lines) => lines.push(line),
-        None => println!("{line}"),
+        // The work goes on if the terminal is gone: it may be the removal of a cluster.
+        None => drop(writeln!(std::io::stdout(), "{line}")),
     });
 }
 

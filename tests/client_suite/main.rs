@@ -18,6 +18,7 @@ mod handshake;
 mod killed;
 mod node_packages;
 mod node_program;
+mod on_aws;
 mod process;
 mod programs;
 mod readme;

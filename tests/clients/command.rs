@@ -142,7 +142,12 @@ impl Running {
     /// Waits for the end and hands every further line to `each` as it comes.
     ///
     /// A program that takes longer than its limit is interrupted, then killed, and an error tells what it printed.
-    pub fn wait(mut self, each: &mut dyn FnMut(&Line)) -> Result<Run> {
+    pub fn wait(self, each: &mut dyn FnMut(&Line)) -> Result<Run> {
+        self.wait_unless(&|| false, each)
+    }
+
+    /// Does the same, and treats the program as out of time once `is_stopped` says so.
+    pub fn wait_unless(mut self, is_stopped: &dyn Fn() -> bool, each: &mut dyn FnMut(&Line)) -> Result<Run> {
         let mut interrupted = None;
         loop {
             if let Some(line) = self.next(TICK) {
@@ -162,7 +167,7 @@ impl Running {
                 std::thread::sleep(EXIT_TICK);
             }
             match interrupted {
-                None if self.started.elapsed() > self.limit => {
+                None if self.started.elapsed() > self.limit || is_stopped() => {
                     // Whether it can still be interrupted does not matter: it is killed after the grace.
                     let _ = self.interrupt();
                     interrupted = Some(Instant::now());

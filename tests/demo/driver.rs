@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use anyhow::{Result, bail, ensure};
 use serde_json::{Value, json};
@@ -11,6 +12,9 @@ use super::stand_in::StandIn;
 use real_clients::pulumi::{DESTROY, PREVIEW, REFRESH, UP};
 use real_clients::terraform::{APPLY, ProjectOptions};
 use real_clients::{Client, Line, Options, Program, PulumiProject, Run, TerraformProject, place, plugin};
+
+/// How long one command may take on AWS.
+const ON_AWS: Duration = Duration::from_secs(90 * 60);
 
 /// A client with a program and a stand-in for AWS.
 pub enum Driver {
@@ -45,8 +49,12 @@ impl Driver {
             Language::Yaml => Program::yaml_example(),
         };
         let folder = plugin::folder()?.to_path_buf();
-        let project =
-            PulumiProject::with(Options { plugin: Some(folder), env: stand_in.env(), ..Options::new(program) })?;
+        let options = Options { plugin: Some(folder), env: stand_in.env(), ..Options::new(program) };
+        // The name of Pulumi's stack is part of that of CloudFormation's.
+        let project = PulumiProject::with(match stand_in.run() {
+            Some(run) => Options { stack: Some(run.to_owned()), limit: ON_AWS, ..options },
+            None => options,
+        })?;
         stand_in.configure(&project)?;
         Ok(Self::Pulumi(project))
     }
@@ -74,6 +82,17 @@ impl Driver {
         }
     }
 
+    /// Gives all nodes of the program's copy another instance type.
+    pub fn use_type(&self, instance_type: &str) -> Result<()> {
+        for name in ["Pulumi.yaml", "index.ts", "__main__.py", "main.tf", "variables.tf"] {
+            let file = self.folder().join(name);
+            if file.exists() {
+                std::fs::write(&file, std::fs::read_to_string(&file)?.replace("r5.large", instance_type))?;
+            }
+        }
+        Ok(())
+    }
+
     /// Returns what a user would type.
     pub fn command(&self, act: Act) -> &'static str {
         match (self, act) {
@@ -90,12 +109,13 @@ impl Driver {
         }
     }
 
-    /// Does it, with every line handed on as it is printed.
-    pub fn act(&self, act: Act, each: &mut dyn FnMut(&Line)) -> Result<Run> {
-        let run = match self {
-            Self::Pulumi(project) => project.stream(&pulumi_arguments(act), each)?,
-            Self::Tofu(project, _) => project.stream(&tofu_arguments(act), each)?,
+    /// Does it, with every line handed on as it is printed. The client is interrupted once `is_stopped` says so.
+    pub fn act(&self, act: Act, is_stopped: &dyn Fn() -> bool, each: &mut dyn FnMut(&Line)) -> Result<Run> {
+        let running = match self {
+            Self::Pulumi(project) => project.spawn(&pulumi_arguments(act))?,
+            Self::Tofu(project, _) => project.spawn(&tofu_arguments(act))?,
         };
+        let run = running.wait_unless(is_stopped, each)?;
         ensure!(run.status.success(), "`{}` ended with {}:\n{}", run.command, run.status, run.text());
         Ok(run)
     }
@@ -154,14 +174,16 @@ fn tofu_arguments(act: Act) -> Vec<&'static str> {
 pub fn quickstart(client: Client, stand_in: &StandIn) -> Result<TerraformProject> {
     let folder = place::workspace().join("examples/terraform/quickstart");
     let options = ProjectOptions::of_folder(client, &folder)?;
-    let project = TerraformProject::new(ProjectOptions { env: stand_in.env(), ..options })?;
+    let limit = if stand_in.run().is_some() { ON_AWS } else { options.limit };
+    let project = TerraformProject::new(ProjectOptions { env: stand_in.env(), limit, ..options })?;
     project.set_variables(&json!(variables(stand_in)))?;
     Ok(project)
 }
 
 /// Returns values of the quick start's variables for what there is in a stand-in.
 pub fn variables(stand_in: &StandIn) -> BTreeMap<String, Value> {
-    let mut values = BTreeMap::new();
+    let name = stand_in.run().map(|run| ("stack_name".to_owned(), json!(format!("starburst-{run}-cluster"))));
+    let mut values = BTreeMap::from_iter(name);
     for (key, value) in &stand_in.ids {
         match key.split_once('[') {
             Some((list, _)) => {

@@ -42,6 +42,13 @@ impl Screen {
         self.done.push((what.to_owned(), fact.to_owned(), took));
     }
 
+    /// What a trial came to.
+    pub fn tried(&mut self, what: &str, is_good: bool, answer: &str, took: Duration) {
+        let mark = if is_good { self.paint("32", "✓") } else { self.paint("31", "✗") };
+        say(format!("   {mark} {what}: {answer}"));
+        self.done.push((what.to_owned(), answer.to_owned(), took));
+    }
+
     /// What this world leaves out, and why.
     pub fn left_out(&mut self, what: &str, why: &str) {
         say(format!("   {} left out: {what}: {why}", self.paint("33", "–")));

@@ -1,12 +1,15 @@
 //! The worlds of the demo: an endpoint, ids that exist there, and a look from outside through the real SDK.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
-use anyhow::{Context, Result, anyhow};
+use anyhow::{Context, Result, anyhow, bail};
 use starburst_core::ports::{AutoScaling, CloudFormation, Group, Stack};
 use starburst_provider::aws::{Aws as Clients, AwsConfig, StaticKeys};
 
 use super::Aws;
+use super::on_aws::account::Account;
 use fake_aws as fake;
 use real_clients::pulumi::SECRETS_PROVIDER;
 use real_clients::{MiniStack, PulumiProject};
@@ -21,14 +24,29 @@ pub struct StandIn {
     pub ids: Vec<(String, String)>,
     /// What it cannot do, by name, with the reason.
     pub cannot: Vec<(&'static str, &'static str)>,
+    /// Between two looks at it.
+    pub pause: Duration,
     _alive: Alive,
 }
 
 /// Keeps the stand-in running.
 enum Alive {
-    Model { world: Arc<fake::World>, _server: fake::Server },
-    MiniStack { _process: MiniStack },
+    Model {
+        world: Arc<fake::World>,
+        _server: fake::Server,
+    },
+    MiniStack {
+        _process: MiniStack,
+    },
+    /// The caller's account, with the word in the names of this run.
+    Account {
+        run: String,
+        stop: Arc<AtomicBool>,
+    },
 }
+
+/// Between two looks at a stand-in.
+const PAUSE: Duration = Duration::from_millis(200);
 
 /// Region of the demo.
 pub const REGION: &str = "us-east-1";
@@ -40,14 +58,44 @@ impl StandIn {
         match aws {
             Aws::Model => Self::model(runtime, speed),
             Aws::Ministack => Self::ministack(runtime),
+            Aws::Real => bail!("nothing starts an account of AWS"),
         }
+    }
+
+    /// Returns the caller's account in the place of a stand-in.
+    pub fn of_account(account: &Account, ids: Vec<(String, String)>) -> Result<Self> {
+        let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
+        let clients =
+            runtime.block_on(starburst_provider::aws::clients(&AwsConfig::default())).map_err(|why| anyhow!(why))?;
+        let _alive = Alive::Account { run: account.run.clone(), stop: Arc::clone(&account.stop) };
+        let pause = account.by_the_clock(Duration::from_secs(10));
+        Ok(Self {
+            endpoint: String::new(),
+            keys: Default::default(),
+            runtime,
+            clients,
+            ids,
+            cannot: Vec::new(),
+            pause,
+            _alive,
+        })
+    }
+
+    /// Returns the word that each stack in the caller's account must have in its name.
+    pub fn run(&self) -> Option<&str> {
+        if let Alive::Account { run, .. } = &self._alive { Some(run) } else { None }
+    }
+
+    /// Returns whether the caller pressed Ctrl-C.
+    pub fn is_stopped(&self) -> bool {
+        matches!(&self._alive, Alive::Account { stop, .. } if stop.load(Ordering::Relaxed))
     }
 
     /// Returns the model of AWS, where that is the stand-in.
     pub fn world(&self) -> Option<&Arc<fake::World>> {
         match &self._alive {
             Alive::Model { world, .. } => Some(world),
-            Alive::MiniStack { .. } => None,
+            Alive::MiniStack { .. } | Alive::Account { .. } => None,
         }
     }
 
@@ -71,6 +119,7 @@ impl StandIn {
             clients,
             ids,
             cannot: Vec::new(),
+            pause: PAUSE,
             _alive: Alive::Model { world, _server: server },
         })
     }
@@ -91,11 +140,14 @@ impl StandIn {
             ("the batches of a roll", "MiniStack replaces a launch template version in one step"),
         ];
         let _alive = Alive::MiniStack { _process: ministack };
-        Ok(Self { endpoint, keys, runtime, clients, ids, cannot, _alive })
+        Ok(Self { endpoint, keys, runtime, clients, ids, cannot, pause: PAUSE, _alive })
     }
 
     /// Returns environment variables that point a client at the stand-in.
     pub fn env(&self) -> Vec<(String, String)> {
+        if self.run().is_some() {
+            return callers_settings();
+        }
         let basic = if self.cannot.is_empty() { "no" } else { "yes" };
         let mut env = [
             (starburst_provider::system_environment::BASIC_RESOURCES, basic),
@@ -172,6 +224,21 @@ impl StandIn {
 /// Two waves of splits of two to six virtual minutes: long enough to see a worker drain.
 const QUERIES: fake::cluster::Load =
     fake::cluster::Load { every: 30_000, splits: 8, waves: 2, split: (120_000, 360_000) };
+
+/// Returns the caller's own settings of AWS, of which the clients of tests are kept free.
+fn callers_settings() -> Vec<(String, String)> {
+    let home = std::env::home_dir().unwrap_or_default();
+    let file = |name: &str| home.join(".aws").join(name).display().to_string();
+    let usual = [
+        ("AWS_CONFIG_FILE", file("config")),
+        ("AWS_SHARED_CREDENTIALS_FILE", file("credentials")),
+        ("AWS_EC2_METADATA_DISABLED", "false".to_owned()),
+        // The tokens of single sign-on are there.
+        ("HOME", home.display().to_string()),
+    ];
+    let own = std::env::vars().filter(|(name, _)| name.starts_with("AWS_"));
+    usual.into_iter().map(|(name, value)| (name.to_owned(), value)).chain(own).collect()
+}
 
 fn clients(runtime: &tokio::runtime::Runtime, endpoint: &str, keys: &(String, String)) -> Result<Clients> {
     let static_keys = StaticKeys { access_key: keys.0.clone(), secret_key: keys.1.clone(), token: None };

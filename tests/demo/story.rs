@@ -1,106 +1,124 @@
 //! The steps of the demo, and what is checked after each.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 
 use serde_json::json;
 
 use super::driver::{Act, Driver};
 use super::excerpt::Excerpt;
 use super::screen::Screen;
-use super::stand_in::{REGION, StandIn};
-use super::{Arguments, Aws};
+use super::stand_in::StandIn;
+use super::{Arguments, Aws, Language};
 use real_clients::{Run, plugin};
 
-/// How long the last old workers may take to finish their queries: a quarter of an hour of the model's time.
-const DRAINED_WITHIN: Duration = Duration::from_secs(300);
+/// Looks for which the last old workers may still finish their queries.
+const DRAINED_WITHIN: u32 = 360;
+
+/// The numbers and types of the story.
+pub struct Nodes {
+    /// At first, after scaling, and after somebody's change in the console.
+    pub workers: [u32; 3],
+    /// At first, and after the rolling update.
+    pub types: [&'static str; 2],
+}
+
+/// Where nodes cost nothing.
+const USUAL: Nodes = Nodes { workers: [3, 5, 7], types: ["r5.large", "r5.4xlarge"] };
+/// Where they cost money: Trino and Alluxio need 8 GiB.
+pub const SMALLEST: Nodes = Nodes { workers: [1, 2, 3], types: ["t3.large", "m5.large"] };
 
 /// Everything that a step needs.
-struct Story {
-    screen: Screen,
+struct Story<'a> {
+    screen: &'a mut Screen,
     stand_in: StandIn,
     driver: Driver,
+    nodes: Nodes,
     stack_name: String,
     /// `None` shows every line of the client.
     excerpt: Option<Excerpt>,
 }
 
-/// Tells the whole story.
+/// Tells the whole story on a stand-in.
 pub fn tell(arguments: &Arguments) -> Result<()> {
     let mut screen = Screen::new();
+    tell_in(StandIn::start(arguments.aws, arguments.speed.unwrap_or(60.0))?, arguments, &mut screen)?;
+    screen.summary("What was done");
+    Ok(())
+}
+
+/// Tells all steps.
+pub fn tell_in(stand_in: StandIn, arguments: &Arguments, screen: &mut Screen) -> Result<()> {
     let (client, rest) =
         if arguments.terraform { ("tofu", "") } else { ("the pulumi CLI", ", its language host, the SDK") };
-    screen.step(&format!("Get what it takes: the plugin, {client}{rest}; start {}", world(arguments.aws)), "");
+    screen.step(&format!("Get what it takes: the plugin, {client}{rest}"), "");
     let begun = Instant::now();
     plugin::folder()?;
-    let stand_in = StandIn::start(arguments.aws, arguments.speed)?;
-    let driver =
-        if arguments.terraform { Driver::tofu(&stand_in)? } else { Driver::pulumi(&stand_in, arguments.language)? };
-    let there = format!("plugin and client are there, {} answers in {REGION}", world(arguments.aws));
-    screen.found("tools and stand-in", &there, begun.elapsed());
+    let language = arguments.language.unwrap_or(Language::Typescript);
+    let driver = if arguments.terraform { Driver::tofu(&stand_in)? } else { Driver::pulumi(&stand_in, language)? };
+    let nodes = if stand_in.run().is_some() { SMALLEST } else { USUAL };
+    driver.use_type(nodes.types[0])?;
+    screen.found("tools", &format!("plugin and client are there, and use {}", world(arguments.aws)), begun.elapsed());
     for (what, why) in stand_in.cannot.clone() {
         screen.left_out(what, why);
     }
 
     let excerpt = (!arguments.verbose).then(Excerpt::default);
-    let mut story = Story { screen, stand_in, driver, stack_name: String::new(), excerpt };
+    let mut story = Story { screen, stand_in, driver, nodes, stack_name: String::new(), excerpt };
     story.create()?;
     story.scale()?;
     story.roll()?;
     story.drift()?;
     story.nothing_left_to_do()?;
-    if arguments.keep {
-        story.keep()?;
-    } else {
-        story.destroy()?;
-    }
-    story.screen.summary("What was done");
-    Ok(())
+    if arguments.keep { story.keep() } else { story.destroy() }
 }
 
 fn world(aws: Aws) -> &'static str {
     match aws {
         Aws::Model => "the project's model of AWS",
         Aws::Ministack => "MiniStack",
+        Aws::Real => "your account",
     }
 }
 
-impl Story {
+fn workers(count: u32) -> String {
+    if count == 1 { "1 worker".to_owned() } else { format!("{count} workers") }
+}
+
+impl Story<'_> {
     fn create(&mut self) -> Result<()> {
-        self.driver.set("workerCount", &json!(3))?;
-        self.step("Preview, then create: one coordinator, three workers", "", Act::Up);
+        let first = self.nodes.workers[0];
+        self.driver.set("workerCount", &json!(first))?;
+        self.step(&format!("Preview, then create: one coordinator, {}", workers(first)), "", Act::Up);
         self.act(Act::Preview)?;
         let begun = Instant::now();
         self.act(Act::Up)?;
         self.stack_name = self.driver.output("stackName")?;
-        let workers = self.desired()?;
-        ensure!(workers == 3, "the worker group has {workers} nodes instead of 3");
+        self.expect(first)?;
         let url = self.driver.output("coordinatorUrl").unwrap_or_else(|_| "none".to_owned());
-        self.screen.found(
-            "create",
-            &format!("stack {}, 3 workers, coordinator at {url}", self.stack_name),
-            begun.elapsed(),
-        );
+        let fact = format!("stack {}, {}, coordinator at {url}", self.stack_name, workers(first));
+        self.screen.found("create", &fact, begun.elapsed());
         Ok(())
     }
 
     fn scale(&mut self) -> Result<()> {
-        let typed = self.driver.set("workerCount", &json!(5))?;
-        self.step("Scale: three workers become five, no node is replaced", &typed, Act::Up);
+        let [first, more, _] = self.nodes.workers;
+        let typed = self.driver.set("workerCount", &json!(more))?;
+        self.step(&format!("Scale from {} to {more}: no node is replaced", workers(first)), &typed, Act::Up);
         let preview = self.act(Act::Preview)?;
         ensure!(!preview.text().contains("replace"), "scaling must not replace anything");
         let begun = Instant::now();
         self.act(Act::Up)?;
-        let workers = self.desired()?;
-        ensure!(workers == 5, "the worker group has {workers} nodes instead of 5");
-        self.screen.found("scale 3 → 5", "5 workers", begun.elapsed());
+        self.expect(more)?;
+        self.screen.found(&format!("scale {first} → {more}"), &workers(more), begun.elapsed());
         Ok(())
     }
 
     fn roll(&mut self) -> Result<()> {
-        let typed = self.driver.set("workerInstanceType", &json!("r5.4xlarge"))?;
-        self.step("Another instance type: the preview says how workers are rolled", &typed, Act::Up);
+        let step = format!("change to {}", self.nodes.types[1]);
+        let typed = self.driver.set("workerInstanceType", &json!(self.nodes.types[1]))?;
+        self.step("Another instance type: the preview says how workers are replaced", &typed, Act::Up);
         let preview = self.act(Act::Preview)?;
         ensure!(preview.text().contains("batch"), "the preview says nothing of batches");
         let before = self.instances()?;
@@ -110,7 +128,12 @@ impl Story {
         let after = self.until_gone(&before)?;
         let queries = self.stand_in.end_queries(&self.stack_name);
         let Some(queries) = queries else {
-            self.screen.found("roll to r5.4xlarge", "launch template and group updated", begun.elapsed());
+            let replaced = format!("{} replaced", workers(u32::try_from(after.len())?));
+            self.screen.found(
+                &step,
+                if after.is_empty() { "launch template and group updated" } else { &replaced },
+                begun.elapsed(),
+            );
             return Ok(());
         };
         let lost = queries.failed.len() + queries.cut_off.len() + queries.refused;
@@ -122,31 +145,31 @@ impl Story {
             queries.in_flight,
             queries.workers
         );
-        self.screen.found("roll to r5.4xlarge", &fact, begun.elapsed());
+        self.screen.found(&step, &fact, begun.elapsed());
         Ok(())
     }
 
     /// Waits until old workers have finished their queries, which an update does not wait for; answers the new ones.
     fn until_gone(&self, old: &[String]) -> Result<Vec<String>> {
-        let until = Instant::now() + DRAINED_WITHIN;
-        loop {
+        for _ in 0..DRAINED_WITHIN {
+            ensure!(!self.stand_in.is_stopped(), "interrupted");
             let now = self.instances()?;
-            let kept = now.iter().filter(|id| old.contains(id)).count();
-            if kept == 0 {
+            if !now.iter().any(|id| old.contains(id)) {
                 return Ok(now);
             }
-            ensure!(Instant::now() < until, "{kept} of the old workers are still there");
-            std::thread::sleep(Duration::from_millis(200));
+            std::thread::sleep(self.stand_in.pause);
         }
+        bail!("old workers are still there")
     }
 
     fn drift(&mut self) -> Result<()> {
+        let [_, wanted, changed] = self.nodes.workers;
         let tagged = self.stand_in.world().is_some();
         let also = if tagged { ", and writes prod into its tag" } else { "" };
-        let title = format!("Somebody sets the worker group to 7 in the console{also}; refresh shows it");
+        let title = format!("Somebody sets the worker group to {changed} in the console{also}; refresh shows it");
         self.step(&title, "", Act::Refresh);
         let group = self.group()?;
-        self.stand_in.set_desired(&group, 7)?;
+        self.stand_in.set_desired(&group, changed)?;
         if tagged {
             self.stand_in.set_tag(&group, "environment", "prod")?;
         }
@@ -156,15 +179,14 @@ impl Story {
         ensure!(refresh.text().contains(&field), "the refresh does not show {field}");
         ensure!(!tagged || refresh.text().contains("prod"), "the refresh does not show the tag");
         let and = if tagged { ", stack.tags.environment: dev → prod" } else { "" };
-        self.screen.found("drift", &format!("refresh shows ec2.{field}: 5 → 7{and}"), begun.elapsed());
+        self.screen.found("drift", &format!("refresh shows ec2.{field}: {wanted} → {changed}{and}"), begun.elapsed());
 
-        self.step("The program still says 5: the next run reverts it", "", Act::Up);
+        self.step(&format!("The program still says {wanted}: the next run reverts it"), "", Act::Up);
         self.act(Act::Preview)?;
         let begun = Instant::now();
         self.act(Act::Up)?;
-        let workers = self.desired()?;
-        ensure!(workers == 5, "the worker group has {workers} nodes instead of 5");
-        self.screen.found("revert", "5 workers again", begun.elapsed());
+        self.expect(wanted)?;
+        self.screen.found("revert", &format!("{} again", workers(wanted)), begun.elapsed());
         Ok(())
     }
 
@@ -205,11 +227,14 @@ impl Story {
 
     /// Runs the client and shows what it prints.
     fn act(&mut self, act: Act) -> Result<Run> {
-        let Self { screen, driver, excerpt, .. } = self;
-        driver.act(act, &mut |line| match excerpt {
+        let Self { screen, driver, excerpt, stand_in, .. } = self;
+        ensure!(!stand_in.is_stopped(), "interrupted");
+        let run = driver.act(act, &|| stand_in.is_stopped(), &mut |line| match excerpt {
             Some(excerpt) => excerpt.of(&line.text).iter().for_each(|text| screen.line(text)),
             None => screen.line(&line.text),
-        })
+        });
+        ensure!(!stand_in.is_stopped(), "interrupted");
+        run
     }
 
     fn group(&self) -> Result<starburst_core::ports::Group> {
@@ -217,8 +242,10 @@ impl Story {
         self.stand_in.workers(&stack)
     }
 
-    fn desired(&self) -> Result<u32> {
-        Ok(self.group()?.desired)
+    fn expect(&self, wanted: u32) -> Result<()> {
+        let desired = self.group()?.desired;
+        ensure!(desired == wanted, "the worker group has {desired} nodes instead of {wanted}");
+        Ok(())
     }
 
     fn instances(&self) -> Result<Vec<String>> {

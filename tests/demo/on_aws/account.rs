@@ -1,0 +1,184 @@
+//! The caller's account: clients, the name of this run, and waiting that Ctrl-C ends.
+
+use std::hash::{BuildHasher as _, RandomState};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, anyhow, bail, ensure};
+use aws_config::SdkConfig;
+use aws_credential_types::provider::ProvideCredentials as _;
+use aws_sdk_cloudformation::types::Parameter;
+use aws_sdk_ec2::types::Filter;
+use serde_json::Value;
+use starburst_provider::aws::{Aws, AwsConfig, StaticKeys};
+use tokio::signal::unix::{SignalKind, signal};
+
+use crate::output::say;
+
+/// Between two looks at AWS.
+const PAUSE: Duration = Duration::from_secs(5);
+/// For what takes a few minutes when all is well.
+pub const PATIENCE: Duration = Duration::from_secs(15 * 60);
+
+/// Clients for one account and region.
+pub struct Account {
+    /// Its twelve digits.
+    pub id: String,
+    /// The region.
+    pub region: String,
+    /// A random word in the name of each stack of this run, and of no other.
+    pub run: String,
+    /// CloudFormation.
+    pub stacks: aws_sdk_cloudformation::Client,
+    /// EC2 Auto Scaling.
+    pub groups: aws_sdk_autoscaling::Client,
+    /// EC2.
+    pub ec2: aws_sdk_ec2::Client,
+    /// S3.
+    pub s3: aws_sdk_s3::Client,
+    /// The provider's own clients, for prices and images.
+    pub provider: Aws,
+    /// Whether the caller wants to stop.
+    pub stop: Arc<AtomicBool>,
+    /// How much faster than the clock time passes there: 1 on AWS.
+    speed: f64,
+}
+
+/// Where the instances run.
+pub struct Network {
+    /// Id of the VPC.
+    pub vpc: String,
+    /// Id of the subnet.
+    pub subnet: String,
+}
+
+impl Account {
+    /// Finds out whose credentials these are.
+    pub async fn of(config: &SdkConfig, speed: f64) -> Result<Self> {
+        let region = config.region().context("no region is given: set AWS_REGION")?.to_string();
+        let caller = aws_sdk_sts::Client::new(config).get_caller_identity().send().await;
+        let id = caller.context("AWS accepts no credentials: set AWS_PROFILE, or run `aws sso login`")?.account;
+        let keys = config.credentials_provider().context("no credentials")?.provide_credentials().await?;
+        let static_keys = Some(StaticKeys {
+            access_key: keys.access_key_id().to_owned(),
+            secret_key: keys.secret_access_key().to_owned(),
+            token: keys.session_token().map(str::to_owned),
+        });
+        let endpoint_url = config.endpoint_url().map(str::to_owned);
+        let s3 = aws_sdk_s3::config::Builder::from(config).force_path_style(endpoint_url.is_some());
+        let own = AwsConfig { region: Some(region.clone()), endpoint_url, static_keys, ..AwsConfig::default() };
+        Ok(Self {
+            id: id.unwrap_or_default(),
+            region,
+            run: format!("trial{:08x}", RandomState::new().hash_one(0) >> 32),
+            stacks: aws_sdk_cloudformation::Client::new(config),
+            groups: aws_sdk_autoscaling::Client::new(config),
+            ec2: aws_sdk_ec2::Client::new(config),
+            s3: aws_sdk_s3::Client::from_conf(s3.build()),
+            provider: starburst_provider::aws::clients(&own).await.map_err(|why| anyhow!(why))?,
+            stop: Arc::default(),
+            speed,
+        })
+    }
+
+    /// Returns the subnet with this id, else the first default subnet of the region.
+    pub async fn network(&self, subnet: Option<&str>) -> Result<Network> {
+        let (name, value) = subnet.map_or(("default-for-az", "true"), |id| ("subnet-id", id));
+        let found =
+            self.ec2.describe_subnets().filters(Filter::builder().name(name).values(value).build()).send().await?;
+        let first = found.subnets().iter().min_by_key(|subnet| subnet.availability_zone());
+        let ids = first.and_then(|subnet| subnet.vpc_id.clone().zip(subnet.subnet_id.clone()));
+        let (vpc, subnet) = ids.with_context(|| {
+            format!("{} has no such subnet: name one with internet access by --subnet", self.region)
+        })?;
+        Ok(Network { vpc, subnet })
+    }
+
+    /// From now on Ctrl-C, a termination and a closed terminal end the waiting, and not the program.
+    pub async fn stop_at_signals(&self) -> Result<()> {
+        for kind in [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()] {
+            let (mut signals, stop) = (signal(kind)?, Arc::clone(&self.stop));
+            tokio::spawn(async move {
+                while signals.recv().await.is_some() {
+                    stop.store(true, Ordering::Relaxed);
+                    say("stopping: all that was made is removed first, which takes some minutes".to_owned());
+                }
+            });
+        }
+        Ok(())
+    }
+
+    /// Fails once the caller wants to stop.
+    pub fn go_on(&self) -> Result<()> {
+        ensure!(!self.stop.load(Ordering::Relaxed), "interrupted");
+        Ok(())
+    }
+
+    /// Returns how long a time of AWS takes by the clock.
+    #[must_use]
+    pub fn by_the_clock(&self, time: Duration) -> Duration {
+        time.div_f64(self.speed)
+    }
+
+    /// Waits for the next look.
+    pub async fn pause(&self) {
+        tokio::time::sleep(self.by_the_clock(PAUSE)).await;
+    }
+
+    /// Looks until there is an answer; `None` if there is none within `limit`.
+    pub async fn within<T>(&self, limit: Duration, look: impl AsyncFn() -> Result<Option<T>>) -> Result<Option<T>> {
+        let deadline = Instant::now() + self.by_the_clock(limit);
+        loop {
+            self.go_on()?;
+            let is_last = Instant::now() >= deadline;
+            match look().await? {
+                None if !is_last => self.pause().await,
+                found => return Ok(found),
+            }
+        }
+    }
+
+    /// Looks until there is an answer, and fails without one.
+    pub async fn until<T>(&self, what: &str, look: impl AsyncFn() -> Result<Option<T>>) -> Result<T> {
+        self.within(PATIENCE, look).await?.with_context(|| format!("waited in vain for {what}"))
+    }
+
+    /// Makes a stack of this run, waits for it, and returns its ARN.
+    pub async fn create(&self, name: &str, template: &Value, parameters: &[(String, String)]) -> Result<String> {
+        self.go_on()?;
+        let parameter =
+            |(key, value): &(String, String)| Parameter::builder().parameter_key(key).parameter_value(value).build();
+        let call = self.stacks.create_stack().stack_name(format!("starburst-{}-{name}", self.run));
+        let call =
+            call.template_body(template.to_string()).set_parameters(Some(parameters.iter().map(parameter).collect()));
+        let stack = call.send().await?.stack_id.context("the ARN of a new stack")?;
+        let ended = async || Ok(Some(self.status(&stack).await?).filter(|status| status != "CREATE_IN_PROGRESS"));
+        if self.until("a new stack", ended).await? != "CREATE_COMPLETE" {
+            bail!("a stack could not be made: {}", self.first_failure(&stack).await?);
+        }
+        Ok(stack)
+    }
+
+    /// Returns the status of a stack.
+    pub async fn status(&self, stack: &str) -> Result<String> {
+        let found = self.stacks.describe_stacks().stack_name(stack).send().await?;
+        Ok(found.stacks().first().and_then(|stack| stack.stack_status()).context("a stack's status")?.to_string())
+    }
+
+    /// Returns the reason of the oldest failure among the newest events of a stack.
+    pub async fn first_failure(&self, stack: &str) -> Result<String> {
+        let page = self.stacks.describe_stack_events().stack_name(stack).send().await?;
+        let mut failures = page.stack_events().iter().rev();
+        let first =
+            failures.find(|event| event.resource_status().is_some_and(|status| status.as_str().ends_with("_FAILED")));
+        Ok(first.and_then(|event| event.resource_status_reason()).unwrap_or("no reason is given").to_owned())
+    }
+
+    /// Returns the physical id of a stack's resource.
+    pub async fn resource(&self, stack: &str, logical_id: &str) -> Result<String> {
+        let found =
+            self.stacks.describe_stack_resource().stack_name(stack).logical_resource_id(logical_id).send().await?;
+        found.stack_resource_detail.and_then(|detail| detail.physical_resource_id).context("a resource's id")
+    }
+}
