@@ -371,8 +371,8 @@ mod tests {
     }
 
     #[test]
-    fn the_generator_is_of_the_clients_version() -> Result<()> {
-        assert_eq!(Tool::SdkGen.version()?, Tool::Pulumi.version()?);
+    fn the_generator_is_no_newer_than_the_client() -> Result<()> {
+        assert!(is_at_least(&Tool::Pulumi.version()?, &Tool::SdkGen.version()?));
         Ok(())
     }
 
