@@ -168,7 +168,7 @@ async fn following_waits_for_each_operation_until_it_is_interrupted() -> Result<
     aws.create()?;
     running.until("ended well, it is in CREATE_COMPLETE; waiting for the next operation", LIMIT)?;
     aws.call("DeleteStack", json!({ "StackName": STACK }))?;
-    running.until("Group (AWS::EC2::SecurityGroup): deleting", LIMIT)?;
+    running.until("Group: deleting", LIMIT)?;
     running.interrupt()?;
     let run = tokio::task::spawn_blocking(move || running.wait(&mut |_| ())).await??;
     ended(&run, 130)?;

@@ -20,7 +20,10 @@ fn told(text: &str) -> Result<String> {
     let shown = text[begins.context("nothing is told")?..].split("\nResources:").next().unwrap_or_default();
     let duration = Regex::new(r"\d+(\.\d+)?m?s\b")?;
     let of_the_cluster = shown.starts_with(' ');
-    let lines = shown.lines().map(str::trim_end).take_while(|line| !(of_the_cluster && line.is_empty()));
+    // After the first error, Pulumi shows where the program has the resource.
+    let source = Regex::new(r"^$|[│┌└]|^ +\S+:\d+")?;
+    let lines = shown.lines().map(str::trim_end).take_while(|line| !line.starts_with("  pulumi:"));
+    let lines = lines.filter(|line| !(of_the_cluster && source.is_match(line)));
     Ok(duration.replace_all(lines.collect::<Vec<_>>().join("\n").trim(), "[time]").into_owned())
 }
 
@@ -67,10 +70,9 @@ fn of_the_store() -> Result<()> {
 
 #[test]
 fn of_the_catalogs() -> Result<()> {
-    // The port has an input of its own.
     let config = [
         ("subnetId", seed::PUBLIC_SUBNET),
-        ("databaseHost", "db.example.com:5432"),
+        ("databaseHost", "postgresql://db.example.com:5432"),
         ("passwordSecretArn", DATABASE_SECRET),
     ];
     or_skip(pulumi("catalogs/pulumi", &config, &[]))
