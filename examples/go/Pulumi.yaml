@@ -6,4 +6,4 @@ config:
   subnetId: { type: string, description: "The subnet of all nodes, in that VPC." }
   securityGroupIds: { type: array, items: { type: string }, description: Groups on every node. }
   s3RootMount: { type: string, description: "What Alluxio caches, as s3://bucket/dir." }
-  workerCount: { type: integer, default: 3, description: "How many workers the cluster has, 1 to 1000." }
+  workerCount: { type: integer, default: 3, description: "How many workers the cluster has, 0 to 1000." }

@@ -18,7 +18,7 @@ config:
   workerCount:
     type: integer
     default: 3
-    description: How many workers the cluster has, 1 to 1000.
+    description: How many workers the cluster has, 0 to 1000.
   workerInstanceType:
     type: string
     default: r5.large

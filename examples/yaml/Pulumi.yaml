@@ -15,7 +15,7 @@ config:
   # What Alluxio caches, as s3://bucket/dir.
   s3RootMount:
     type: string
-  # How many workers the cluster has, 1 to 1000.
+  # How many workers the cluster has, 0 to 1000.
   workerCount:
     type: integer
     default: 3

@@ -625,8 +625,8 @@ Parameters:
     Type: "String"
   AlluxioS3RootMount:
     Description: >-
-      Existing S3 address that is mounted at the root of Alluxio, as `s3://bucket/directory`; a whole bucket ends in a
-      slash. The nodes read and write there.
+      Existing S3 address that is mounted at the root of Alluxio, as `s3://bucket/directory` or `s3://bucket`. The
+      nodes read and write there.
     AllowedPattern: "s3://[^/\\s]+/.*"
     Type: "String"
   AlluxioProperties:

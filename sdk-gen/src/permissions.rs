@@ -98,7 +98,7 @@ fn page() -> String {
          | `resources` | describing all of EC2, including user data; creating instances, interfaces and endpoints in any \
          subnet and security group, from any image or snapshot; changing any cluster; tagging, and so reading, secrets of \
          other stacks whose logical IDs are those of the template, such as `SharedSecret` |\n\
-         | `boundary` | the named buckets and secrets; the nodes and secrets of any cluster; all of AWS Glue; Session Manager |\n\n\
+         | `boundary` | the named buckets and secrets; the named roles of catalogs, with all that they may do; the nodes and secrets of any cluster; all of AWS Glue; Session Manager |\n\n\
          Clusters are not separated from each other. Use an account for each team that needs this.\n\n\
          ## Limit roles, stacks and buckets\n\n\
          CloudFormation creates roles for the nodes. A user who can create any role can give it every permission, and \

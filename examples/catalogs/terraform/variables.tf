@@ -26,7 +26,7 @@ variable "stack_name" {
 
 variable "worker_count" {
   type        = number
-  description = "How many workers the cluster has, 1 to 1000."
+  description = "How many workers the cluster has, 0 to 1000."
   default     = 3
 }
 

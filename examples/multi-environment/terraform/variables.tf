@@ -35,7 +35,7 @@ variable "s3_root_mount" {
 
 variable "worker_count" {
   type        = number
-  description = "How many workers the cluster has, 1 to 1000."
+  description = "How many workers the cluster has, 0 to 1000."
 }
 
 variable "worker_instance_type" {

@@ -25,8 +25,8 @@ pub static S3_ROOT_MOUNT: Field = Field::new("alluxio.s3RootMount", Kind::Text)
     .effect(Effect::Restart)
     .parameter(Parameter::text("AlluxioS3RootMount"))
     .doc(
-        "Existing S3 address that is mounted at the root of Alluxio, as `s3://bucket/directory`; a whole \
-         bucket ends in a slash. The nodes read and write there.",
+        "Existing S3 address that is mounted at the root of Alluxio, as `s3://bucket/directory` or \
+         `s3://bucket`. The nodes read and write there.",
     )
     .example("\"s3://my-bucket/alluxio\"");
 

@@ -128,7 +128,7 @@ pub static CATALOGS: Field = Field::new("catalogs", Kind::Named(CONNECTORS))
     .parameter(Parameter::text("Catalogs").encoding(ParameterEncoding::Json))
     .doc(
         "Catalogs of Trino by name, beside the cluster's own catalog `hive`. Each has exactly one connector. A name has \
-         lower-case letters, digits and underscores. Absent: none.",
+         lower-case letters, digits, hyphens and underscores. Absent: none.",
     )
     .example("{\"lake\": {\"iceberg\": {\"metastore\": \"glue\"}}, \"bench\": {\"tpch\": {}}}");
 

@@ -207,7 +207,7 @@ pub static VERSION: Field = Field::new("presto.version", Kind::Integer)
     .computed()
     .doc(
         "Release of Trino to install. For other distributions and builds, use `presto.packageUri` instead. Absent: a new \
-         cluster gets 483, or 476 if the mirror in `packages.mirrorUri` lacks 483. After that, the cluster keeps its release.",
+         cluster gets 483, or a release that the mirror in `packages.mirrorUri` holds. After that, the cluster keeps its release.",
     )
     .example("483");
 

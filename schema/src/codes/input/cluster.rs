@@ -112,9 +112,9 @@ pub static VOLUME_SIZE: Code = Code::new(
 /// A permissions boundary without a role to put it on.
 pub static BOUNDARY_WITH_PROFILE: Code = Code::new(
     1036,
-    "the permissions boundary has no role to apply to",
-    "The boundary is for the roles that the stack creates. With your own instance profile it creates none.",
-    "Remove the boundary or the instance profile.",
+    "the permissions boundary or the path has no role to apply to",
+    "The boundary and the path are for the roles that the stack creates. With your own instance profile it creates none.",
+    "Remove them, or the instance profile.",
 );
 
 /// More workers must stay in service than there are.
