@@ -18,9 +18,10 @@ Parameters:
   Firewalls: {Type: CommaDelimitedList}
   Folder: {Type: String}
   Size: {Type: Number}
+  Word: {Type: String, NoEcho: true, Default: none}
   Flavour: {Type: String, Default: plain}
 Resources:
-  Topic: {Type: AWS::SNS::Topic, Properties: {DisplayName: !Sub '${Flavour} ${Size}'}}
+  Topic: {Type: AWS::SNS::Topic, Properties: {DisplayName: !Sub '${Flavour} ${Size} ${Word}'}}
 ";
 const POLICY: &str =
     r#"{ "Statement": [{ "Effect": "Allow", "Action": "Update:*", "Principal": "*", "Resource": "*" }] }"#;
@@ -55,6 +56,17 @@ async fn a_program_that_differs_from_the_import_is_an_update() -> Result<()> {
     both.import(STACK).await?;
     assert_eq!(both.apply(&with(own(), "/ec2/workerCount", json!(5))).await?, Outcome::Done(Action::Update));
     assert_eq!([both.parameter("Size"), both.parameter("Flavour")], ["5", "spicy"]);
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_value_for_a_hidden_parameter_is_sent_after_an_import() -> Result<()> {
+    let mut both = Both::instant().await?;
+    both.apply(&own()).await?;
+    both.import(STACK).await?;
+    let program = with(own(), "/stack/template/parameters/Word", json!("another"));
+    assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Update), "{}", both.previewed(&program).await?);
+    assert_eq!(both.parameter("Word"), "another");
     Ok(())
 }
 

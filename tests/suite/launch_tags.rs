@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use fake_aws as fake;
 use serde_json::{Value as Json, json};
+use starburst_core::cluster::STATE_KEY;
 use starburst_tests::support::model_world::nodes;
-use starburst_tests::support::pulumi::STACK;
+use starburst_tests::support::pulumi::{Bench, STACK, created, updated};
 use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
 
@@ -83,6 +84,35 @@ async fn a_change_of_tags_replaces_no_node_and_catches_up_at_the_next_rolling_up
     assert_eq!(nodes(&model).intersection(&before).count(), 1, "the coordinator stays");
     both.apply(&with(workers, "/ec2/imageRefresh", json!("now"))).await?;
     assert_eq!(on_volumes(&model), ["new".to_owned()].into());
+    Ok(())
+}
+
+#[tokio::test]
+async fn the_workers_of_a_parked_cluster_come_with_the_new_tags() -> Result<()> {
+    let parked = with(named_cluster(), "/ec2/workerCount", json!(0));
+    let scaling = with(parked.clone(), "/ec2/autoScaling", json!({ "minWorkers": 0, "maxWorkers": 4 }));
+    for (program, pointer, value) in
+        [(parked, "/ec2/workerCount", json!(2)), (scaling, "/ec2/imageRefresh", json!("now"))]
+    {
+        let mut both = Both::instant().await?;
+        both.apply(&tagged(program.clone(), "old")).await?;
+        both.apply(&tagged(program.clone(), "new")).await?;
+        both.apply(&with(tagged(program, "new"), pointer, value)).await?;
+        assert_eq!(both.parameter("WorkerLaunchTags"), json!({ KEY: "new" }).to_string(), "{pointer}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_marked_tag_stays_encrypted_while_a_launch_template_has_it() -> Result<()> {
+    let bench = Bench::instant().await?;
+    let marked = json!({ "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270", "value": "canary" });
+    let stored = created(&bench, &with(named_cluster(), "/stack/tags", json!({ KEY: marked }))).await?;
+    let stored = updated(&bench, &stored, &tagged(named_cluster(), "open")).await?;
+    let record = &bench.refresh(&stored).await?.context("the cluster")?.outputs[STATE_KEY];
+    for record in [&stored.outputs[STATE_KEY], record] {
+        ensure!(record["value"].as_str().is_some_and(|encrypted| encrypted.contains("canary")), "{record}");
+    }
     Ok(())
 }
 

@@ -83,6 +83,14 @@ async fn a_property_of_alluxio_is_a_list() -> Result<()> {
 }
 
 #[tokio::test]
+async fn a_property_with_a_password_is_a_list() -> Result<()> {
+    let mut both = Both::instant().await?;
+    both.apply(&with(named_cluster(), "/alluxio/properties", json!({ "x.url": "db://ada:word@a:1,b:1/db" }))).await?;
+    assert_eq!(both.parameter("AlluxioPasswords"), "x.url=db://ada:word@a:1\\u002cb:1/db");
+    Ok(())
+}
+
+#[tokio::test]
 async fn a_catalog_has_any_name_that_trino_takes() -> Result<()> {
     let of = |names: &[&str]| {
         with(named_cluster(), "/catalogs", names.iter().map(|name| (*name, json!({ "tpch": {} }))).collect())

@@ -47,6 +47,16 @@ async fn with_a_minimum_of_zero_the_workers_leave_and_a_query_starts_one() -> Re
 }
 
 #[tokio::test]
+async fn workers_that_came_after_a_start_without_any_are_replaced_with_notice() -> Result<()> {
+    let ec2 = json!({ "workerCount": 0, "autoScaling": { "minWorkers": 0, "maxWorkers": 8 } });
+    let mut both = Both::instant().await?;
+    both.apply(&with(named_cluster(), "/ec2", ec2)).await?;
+    ensure!(both.terraform.model.set_group_size(REGION, "Workers", 0, 3, 8), "there is a group");
+    let fixed = with(named_cluster(), "/ec2/workerInstanceType", json!("r5.4xlarge"));
+    says(&both.previewed(&fixed).await?, &["workers are replaced"])
+}
+
+#[tokio::test]
 async fn a_schedule_has_no_workers_at_night_and_no_update_brings_them_back() -> Result<()> {
     let schedule =
         json!([{ "recurrence": "0 7 * * *", "minWorkers": 2 }, { "recurrence": "0 20 * * *", "minWorkers": 0 }]);

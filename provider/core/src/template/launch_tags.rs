@@ -42,6 +42,12 @@ pub fn encode(tags: &BTreeMap<String, String>) -> String {
     if members.is_empty() { String::new() } else { format!("{{{}}}", members.join(",")) }
 }
 
+/// Returns the tags in the text of a parameter.
+#[must_use]
+pub fn decode(text: &str) -> BTreeMap<String, String> {
+    serde_json::from_str(text).unwrap_or_default()
+}
+
 /// CloudFormation returns `?` for other characters.
 fn ascii_json(json: &str) -> String {
     let escaped = |unit: u16| match u8::try_from(unit) {
@@ -88,7 +94,7 @@ pub fn write_into_text(text: &mut String, parameters: &BTreeMap<String, Paramete
 fn specifications(parameters: &BTreeMap<String, ParameterValue>) -> impl Iterator<Item = (&'static str, Value)> {
     ROLES.into_iter().filter_map(|(_, parameter, id)| {
         let ParameterValue::Text(text) = parameters.get(parameter)? else { return None };
-        let mut tags: BTreeMap<String, String> = serde_json::from_str(text).ok()?;
+        let mut tags = decode(text);
         // Somebody may have edited the parameter, and CloudFormation would resolve a dynamic reference.
         tags.retain(|key, value| !key.contains("{{") && !value.contains("{{"));
         let tags: Vec<Value> = tags.iter().map(|(key, value)| json!({ "Key": key, "Value": value })).collect();

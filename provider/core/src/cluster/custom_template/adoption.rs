@@ -80,7 +80,7 @@ pub fn refreshed(stack: &Stack, summary: &TemplateSummary, state: &ClusterState,
 }
 
 /// Returns whether the program gives an imported stack the template and the parameters that it has, in whatever words.
-/// Secrets cannot be compared, and do not count.
+/// A value for a hidden parameter cannot be compared, so it counts as another one.
 #[must_use]
 pub fn repeats_import(state: &ClusterState, prior: &Inputs, inputs: &Inputs) -> bool {
     let body = inputs.text(&fields::TEMPLATE_BODY).filter(|_| is_as_imported(state, prior, inputs));
@@ -88,11 +88,14 @@ pub fn repeats_import(state: &ClusterState, prior: &Inputs, inputs: &Inputs) -> 
     let summary = summary_of(&tree);
     let (before, after) = (Sources::of(&summary, prior), Sources::of(&summary, inputs));
     let is_equal = |parameter: &TemplateParameter| {
-        let was = described(parameter, before.get(parameter), state, prior).unwrap_or_default();
         let is = described(parameter, after.get(parameter), state, inputs);
+        if parameter.no_echo {
+            return is == parameter.default;
+        }
+        let was = described(parameter, before.get(parameter), state, prior).unwrap_or_default();
         is_same(parameter, &is.unwrap_or_default(), &was)
     };
-    !inputs.has_unknown() && summary.parameters.iter().filter(|parameter| !parameter.no_echo).all(is_equal)
+    !inputs.has_unknown() && summary.parameters.iter().all(is_equal)
 }
 
 /// Returns whether a text leads to what AWS shows: of a list it takes the blanks behind the commas away.

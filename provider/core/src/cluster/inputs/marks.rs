@@ -1,13 +1,15 @@
 //! Values that a program marks as secret in inputs that are no secrets by themselves, and what follows from them.
 
+use starburst_schema::fields::stack::TAGS;
 use starburst_schema::format::{control, s3_parts};
 use starburst_schema::{FIELDS, Field, OUTPUTS};
 
 use super::parameters::scalar;
 use super::passwords;
-use crate::cluster::state::STATE_KEY;
+use crate::cluster::state::{ClusterState, STATE_KEY};
 use crate::failure::Violation;
 use crate::path::{Path, Step};
+use crate::template::launch_tags;
 use crate::value::Value;
 
 /// Shorter values are part of too many texts to say where those come from.
@@ -85,12 +87,24 @@ pub fn mark_outputs(outputs: &mut Value, secret_default_tags: bool) {
     for name in OUTPUTS.iter().map(|output| output.name).chain([STATE_KEY]) {
         let path = Path::root().key(name);
         let value = outputs.at(&path);
-        let mut is_secret = name == STATE_KEY && (secret_default_tags || !secrets.is_empty());
+        let mut is_secret =
+            name == STATE_KEY && (secret_default_tags || !secrets.is_empty() || has_former_tags(outputs));
         walk(value, &path, &mut |_, text| is_secret |= repeats(&text));
         if is_secret && !value.is_null() {
             outputs.put(&path, value.clone().secret());
         }
     }
+}
+
+/// Returns whether the record holds a tag at launch that the program no longer has. It may have been marked.
+fn has_former_tags(outputs: &Value) -> bool {
+    let record = ClusterState::read(outputs).unwrap_or_default();
+    let is_present = |(key, value): (String, String)| {
+        let own = outputs.at(&Path::from(&TAGS).key(&key)).as_text();
+        own.or_else(|| Some(record.default_tags.as_ref()?.get(&key)?)) == Some(&value)
+    };
+    let at_launch = record.derived.iter().filter(|(name, _)| launch_tags::role_of(name).is_some());
+    !at_launch.flat_map(|(_, text)| launch_tags::decode(text)).all(is_present)
 }
 
 /// Returns the texts that no message may repeat.

@@ -10,6 +10,7 @@ use starburst_schema::fields::catalogs::CATALOGS;
 
 use super::connectors::connectors;
 use super::effective::Inputs;
+use super::parameters::COMMA;
 use crate::path::{Casing, Path};
 use crate::ports::ParameterValue;
 use crate::stack::token::sha256;
@@ -149,7 +150,8 @@ pub fn parameters(inputs: &Inputs, prior: Option<&Inputs>) -> impl Iterator<Item
             let variables: BTreeMap<_, _> = passwords.iter().map(|one| (one.variable(), &one.value)).collect();
             ParameterValue::Secret(serde_json::json!(variables).to_string())
         } else {
-            let pairs: Vec<_> = passwords.iter().map(|one| format!("{}={}", one.name, one.value)).collect();
+            let pairs: Vec<_> =
+                passwords.iter().map(|one| format!("{}={}", one.name, one.value.replace(',', COMMA))).collect();
             ParameterValue::Secret(pairs.join(","))
         };
         ((*parameter).to_owned(), value)

@@ -28,7 +28,7 @@ use starburst_schema::outputs::STACK_ID;
 use starburst_schema::{Effect, OUTPUTS, Reach};
 
 use super::api::{Change, Plan, Prior, Settings};
-use super::workers::owner::at_size;
+use super::workers::owner::{self, Owner, at_size};
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Failure, Message, Severity, Violation};
 use crate::path::Path;
@@ -90,6 +90,12 @@ fn creation(inputs: &Inputs) -> Plan {
     plan
 }
 
+/// Returns the inputs with one worker instead of none, where others may have started workers since.
+fn maybe_scaled(inputs: &Inputs) -> Inputs {
+    let is_open = owner::written(inputs) == Some(0) && Owner::of(inputs) != Owner::Program;
+    if is_open { at_size(inputs, 1) } else { inputs.clone() }
+}
+
 fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Option<u32>) -> Plan {
     catalogs::set_effects(prior, inputs, &mut changes);
     access::set_effects(prior, inputs, &mut changes);
@@ -107,7 +113,9 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
     let custom = template.involves_custom();
     let restart = if custom { Vec::new() } else { restart };
     let rolls = if replace.is_empty() && !custom {
-        rolls::of(&template, from, to, &changes, !restart.is_empty())
+        let [had, gets] =
+            [&from.inputs, to].map(|inputs| if sized.is_some() { inputs.clone() } else { maybe_scaled(inputs) });
+        rolls::of(&template, &Prior { inputs: had, ..from.clone() }, &gets, &changes, !restart.is_empty())
     } else {
         Vec::new()
     };

@@ -98,7 +98,7 @@ fn of_replacement(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     let order = match replacement::conflict(prior, inputs, plan) {
         Some(conflict) => format!("; the old one goes first: {conflict}"),
         None => {
-            "; both can exist together, so the new one comes first in Pulumi without `deleteBeforeReplace`, and in \
+            "; both can exist together, so the new one comes first in Pulumi if `deleteBeforeReplace` is false, and in \
                  Terraform with `create_before_destroy`"
                 .to_owned()
         }

@@ -6,20 +6,22 @@ use std::collections::BTreeMap;
 use starburst_schema::fields::{
     access as access_fields, alluxio, catalogs as fields, ec2, hive_metastore, network, packages, presto, superset,
 };
-use starburst_schema::{DERIVED, Derived, FIELDS, Field, Role, in_places};
+use starburst_schema::{DERIVED, Derived, Effect, FIELDS, Field, Role, in_places};
 
-use crate::cluster::api::Plan;
+use crate::cluster::api::{Change, Plan};
 use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::parameters::{Uploaded, canonical_network, plain_json};
 use crate::cluster::inputs::{access, catalog_rights, catalogs, passwords, web_ports};
 use crate::cluster::plan::{release, rolls};
 use crate::cluster::shared_endpoints::is_called;
+use crate::cluster::workers::owner::Owner;
 use crate::cluster::workers::schedule;
 use crate::path::Path;
 use crate::ports::VpcEndpoint;
 use crate::stack::token;
 use crate::template::{self, launch_tags};
+use crate::value::Value;
 
 /// What derived parameters are computed from.
 pub struct DeriveContext<'a> {
@@ -125,16 +127,27 @@ impl DeriveContext<'_> {
         }
     }
 
-    /// Returns whether this update replaces all nodes of a role, or makes its first one.
+    /// Returns whether this update gives a role another launch template anyway, or makes its first nodes.
     fn launches_anew(&self, role: Role) -> bool {
+        let was = |field: &Field, wanted: &dyn Fn(&Value) -> bool| {
+            self.plan.changes.iter().any(|change| change.path == Path::from(field) && wanted(&change.before))
+        };
+        let is_fixed = Owner::of(self.inputs) == Owner::Program
+            && !self.changes(&[&ec2::WORKER_SCALING, &ec2::AUTO_SCALING_MAX_WORKERS]);
         let is_switched = match role {
-            Role::Coordinator | Role::Worker => self.restarts(),
-            Role::Metastore => self.plan.changes.iter().any(|change| {
-                change.path == Path::from(&hive_metastore::TYPE) && !rolls::has_metastore_node(&change.before)
-            }),
+            Role::Coordinator => self.restarts(),
+            Role::Worker => {
+                self.restarts() || is_fixed && was(&ec2::WORKER_COUNT, &|count| count.as_integer() == Some(0))
+            }
+            Role::Metastore => was(&hive_metastore::TYPE, &|kind| !rolls::has_metastore_node(kind)),
             Role::Superset => self.changes(&[&superset::ENABLED]),
         };
-        is_switched || self.plan.template.leaves_custom() || self.plan.rolls.iter().any(|roll| roll.role == role)
+        // A group without nodes has no roll in the plan.
+        let is_changed = |change: &Change| matches!(change.effect, Effect::Roll(roles) if roles.contains(&role));
+        is_switched
+            || self.plan.template.leaves_custom()
+            || self.plan.rolls.iter().any(|roll| roll.role == role)
+            || self.plan.changes.iter().any(is_changed)
     }
 
     fn changes(&self, fields: &[&Field]) -> bool {
