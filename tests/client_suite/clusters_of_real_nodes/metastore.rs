@@ -60,6 +60,8 @@ impl Node {
             ("ImageId", seed::IMAGE_X86),
             ("AlluxioS3RootMount", &mount),
             ("PackageMirror", &mirror),
+            ("CoordinatorReads", "arn:aws:s3:::packages/*"),
+            ("WorkerReads", "arn:aws:s3:::packages/*"),
             ("MetastoreReads", "arn:aws:s3:::packages/*"),
             ("S3Endpoint", &s3),
             ("BootTimeout", "PT5M"),
