@@ -10,7 +10,8 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::plan::rolls;
 use crate::cluster::request::derive;
 use crate::cluster::shared_endpoints;
-use crate::cluster::workers::owner::{self, Range};
+use crate::cluster::workers::owner::Range;
+use crate::cluster::workers::schedule;
 use crate::ports::Product;
 
 /// GiB of the volume that outlives a coordinator.
@@ -88,7 +89,7 @@ impl Usage {
         let has_elastic_address = has_public_addresses && inputs.is_on(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP);
         count.add(Some(Product::Address), Some(u64::from(has_elastic_address)));
         Some(Self {
-            workers: owner::span(inputs)?,
+            workers: schedule::span(inputs)?,
             other_nodes: coordinators + metastores + supersets,
             of_one_worker,
             of_the_rest: count.units,

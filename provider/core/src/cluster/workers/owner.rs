@@ -2,7 +2,6 @@
 
 use starburst_schema::fields::ec2;
 
-use super::schedule;
 use crate::cluster::inputs::effective::Inputs;
 use crate::value::Value;
 
@@ -61,14 +60,6 @@ impl Owner {
 #[must_use]
 pub fn written(inputs: &Inputs) -> Option<u32> {
     inputs.count(&ec2::WORKER_COUNT)
-}
-
-/// Returns the least and the largest number that the program allows, once they are known.
-#[must_use]
-pub fn span(inputs: &Inputs) -> Option<Range> {
-    let workers = written(inputs)?;
-    let Range { least, most } = Owner::of(inputs).range().unwrap_or(Range { least: workers, most: workers });
-    Some(Range { least: schedule::floors(inputs).into_iter().fold(least, u32::min), most })
 }
 
 /// Returns the inputs with the size that the worker group has, where scaling or operators set it.

@@ -9,7 +9,7 @@ use croner::Cron;
 use croner::parser::{CronParser, Seconds, Year};
 use starburst_schema::fields::ec2;
 
-use super::owner;
+use super::owner::{self, Owner, Range};
 use crate::cluster::inputs::effective::Inputs;
 use crate::path::Path;
 use crate::time::{Millis, Timestamp};
@@ -159,6 +159,14 @@ pub fn coming(inputs: &Inputs, now: Timestamp, within: Millis) -> Option<u32> {
 #[must_use]
 pub fn floors(inputs: &Inputs) -> BTreeSet<u32> {
     entries(inputs).iter().flatten().map(|entry| least(inputs, entry)).collect()
+}
+
+/// Returns the least and the largest number that the program allows, once they are known.
+#[must_use]
+pub fn span(inputs: &Inputs) -> Option<Range> {
+    let workers = owner::written(inputs)?;
+    let Range { least, most } = Owner::of(inputs).range().unwrap_or(Range { least: workers, most: workers });
+    Some(Range { least: floors(inputs).into_iter().fold(least, u32::min), most })
 }
 
 /// Returns the parameter of each place, empty for a free one. A time that had a place keeps it, and one that can meet a former time
