@@ -30,6 +30,14 @@ class Trino(unittest.TestCase):
             text = trino.config_properties(WORKER, releases.trino(release), PLACE, "") + catalog(release, "hive")
             self.assertEqual([part for part in present + absent if part in text], present, release)
 
+    def test_the_timeout_of_s3_has_the_name_that_the_release_knows(self) -> None:
+        for release, name in [(476, "s3.socket-read-timeout="), (477, "s3.socket-timeout=")]:
+            text = catalog(release, "hive")
+            self.assertEqual((name in text, text.count("s3.socket-")), (True, 1), release)
+
+    def test_java_keeps_the_traces_of_frequent_errors(self) -> None:
+        self.assertIn("-XX:-OmitStackTraceInFastThrow", trino.jvm_config(releases.trino(483), 1024).split())
+
     def test_the_distribution_is_known_by_its_libraries(self) -> None:
         for jar, expected in [
             ("io.trino_trino-main-483.jar", ("trino", 25, "hkdf")),
