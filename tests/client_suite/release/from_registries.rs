@@ -28,7 +28,9 @@ fn from_the_readme(beginning: &str) -> Result<Vec<String>> {
 /// Previews a program with a client that has no plugin yet, and may download one.
 fn preview_with_pulumi(program: Program, before: impl FnOnce(&PulumiProject) -> Result<()>) -> Result<()> {
     let (hosts, stand_in) = (Hosts::serve(published::github_release(files()?)?)?, StandIn::start(Aws::Model, 1.0)?);
-    let may_download = ("PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION".to_owned(), "false".to_owned());
+    // A YAML program has no SDK that names the plugin, and Pulumi would fetch its own release of the language host.
+    let is_by_hand = matches!(program, Program::Yaml(_) | Program::YamlFolder(_));
+    let may_download = ("PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION".to_owned(), is_by_hand.to_string());
     let env = [stand_in.env(), hosts.env(), vec![may_download]].concat();
     let project = PulumiProject::with(Options { env, ..Options::new(program) })?;
     before(&project)?;
