@@ -159,9 +159,11 @@ fn watched(base: &Path) -> Result<()> {
         ];
         Ok(streams.into_iter().filter(|stream| logged(model, stream).is_empty()).collect())
     })?;
-    let steps = logged(model, "node-worker-i-");
-    ensure!(steps.iter().any(|line| line.contains("status: ready")), "the node's log is another: {steps:#?}");
-    Ok(())
+    // The agent sends a log in parts.
+    until_none(&world, "the node's log does not reach its end", || {
+        let steps = logged(model, "node-worker-i-");
+        Ok(if steps.iter().any(|line| line.contains("status: ready")) { Vec::new() } else { steps })
+    })
 }
 
 /// The last value of each is that of the recording, in its unit.
