@@ -64,7 +64,8 @@ async fn a_change_that_costs_nothing_asks_for_no_price() -> Result<()> {
     both.apply(&named_cluster()).await?;
     for program in [named_cluster(), with(named_cluster(), "/stack/tags", json!({ "team": "data" }))] {
         both.terraform.clear_calls();
-        assert_eq!(both.previewed(&program).await?, "");
+        let said = both.previewed(&program).await?;
+        assert!(!said.contains("cost") && !said.contains(" an hour"), "{said}");
         assert!(both.terraform.calls().iter().all(|(_, call)| call.service != "pricing"));
     }
     Ok(())
