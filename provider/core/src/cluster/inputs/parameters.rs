@@ -13,10 +13,16 @@ use crate::value::{FileSource, Value};
 pub const NO_ECHO: &str = "****";
 
 /// A comma in a value of `KEY=VALUE,KEY=VALUE`. Nodes write the pairs into a property file, which Java reads.
-pub const COMMA: &str = "\\u002c";
+const COMMA: &str = "\\u002c";
 
 /// Where uploaded files and folders lie, by the path of the field that names them.
 pub type Uploaded = BTreeMap<Path, String>;
+
+/// Returns one pair of `KEY=VALUE,KEY=VALUE`.
+#[must_use]
+pub fn pair(key: &str, value: &str) -> String {
+    format!("{key}={}", value.replace(',', COMMA))
+}
 
 /// Returns all parameters that carry fields, by parameter name. With a prior, unchanged secrets and inputs that are
 /// "kept" are sent as the previous value.
@@ -74,11 +80,8 @@ pub fn encode(field: &Field, value: &Value) -> Option<String> {
             Some(in_places(&networks, places))
         }
         ParameterEncoding::KeyValues => {
-            let pairs: Option<Vec<String>> = value
-                .as_map()?
-                .iter()
-                .map(|(key, value)| Some(format!("{key}={}", scalar(value)?.replace(',', COMMA))))
-                .collect();
+            let pairs: Option<Vec<String>> =
+                value.as_map()?.iter().map(|(key, value)| Some(pair(key, &scalar(value)?))).collect();
             Some(pairs?.join(","))
         }
         ParameterEncoding::Places(places, free) => {

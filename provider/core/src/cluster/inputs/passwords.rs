@@ -10,7 +10,7 @@ use starburst_schema::fields::catalogs::CATALOGS;
 
 use super::connectors::connectors;
 use super::effective::Inputs;
-use super::parameters::COMMA;
+use super::parameters::pair;
 use crate::path::{Casing, Path};
 use crate::ports::ParameterValue;
 use crate::stack::token::sha256;
@@ -150,8 +150,7 @@ pub fn parameters(inputs: &Inputs, prior: Option<&Inputs>) -> impl Iterator<Item
             let variables: BTreeMap<_, _> = passwords.iter().map(|one| (one.variable(), &one.value)).collect();
             ParameterValue::Secret(serde_json::json!(variables).to_string())
         } else {
-            let pairs: Vec<_> =
-                passwords.iter().map(|one| format!("{}={}", one.name, one.value.replace(',', COMMA))).collect();
+            let pairs: Vec<_> = passwords.iter().map(|one| pair(&one.name, &one.value)).collect();
             ParameterValue::Secret(pairs.join(","))
         };
         ((*parameter).to_owned(), value)

@@ -8,7 +8,7 @@ use starburst_schema::fields::alluxio;
 
 use super::parameter_size::max_bytes;
 use super::{Rule, View, Violations};
-use crate::cluster::inputs::parameters::COMMA;
+use crate::cluster::inputs::parameters::pair;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 
@@ -67,8 +67,8 @@ fn carried(view: &View<'_>, found: &mut Violations) {
 fn too_long(view: &View<'_>, found: &mut Violations) {
     for field in [&alluxio::PROPERTIES, &alluxio::SECRET_PROPERTIES] {
         let pairs = view.pairs(field).unwrap_or_default();
-        let length = |value: &String| value.replace(',', COMMA).len();
-        let bytes: usize = pairs.iter().map(|(key, value)| key.len() + value.as_ref().map_or(0, length) + 2).sum();
+        let bytes: usize =
+            pairs.iter().map(|(key, value)| pair(key, value.as_deref().unwrap_or_default()).len() + 1).sum();
         let bytes = bytes.saturating_sub(1);
         let room = max_bytes(view, field);
         if bytes > room {
