@@ -62,10 +62,13 @@ async fn every_node_volume_and_endpoint_of_the_stack_counts() -> Result<()> {
 async fn a_change_that_costs_nothing_asks_for_no_price() -> Result<()> {
     let mut both = Both::instant().await?;
     both.apply(&named_cluster()).await?;
-    for program in [named_cluster(), with(named_cluster(), "/stack/tags", json!({ "team": "data" }))] {
+    let of_tags = "Tags of the nodes\n\
+                   - the nodes' root volumes and interfaces get the new tags at their next rolling update, not before";
+    for (program, said) in
+        [(named_cluster(), ""), (with(named_cluster(), "/stack/tags", json!({ "team": "data" })), of_tags)]
+    {
         both.terraform.clear_calls();
-        let said = both.previewed(&program).await?;
-        assert!(!said.contains("cost") && !said.contains(" an hour"), "{said}");
+        assert_eq!(both.previewed(&program).await?, said);
         assert!(both.terraform.calls().iter().all(|(_, call)| call.service != "pricing"));
     }
     Ok(())
