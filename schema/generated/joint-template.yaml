@@ -1,4 +1,4 @@
-# Joint template of starburst:PrestoAlluxioCluster, version 4. The plugin fills the parameters; by hand, those
+# Joint template of starburst:PrestoAlluxioCluster, version 5. The plugin fills the parameters; by hand, those
 # without a default are enough for a cluster that nobody but its nodes reaches: see AccessCidrs.
 AWSTemplateFormatVersion: "2010-09-09"
 Description: >-
@@ -7,7 +7,7 @@ Description: >-
   AvailabilityZone no data of the cluster itself outlives its node.
 Metadata:
   # By this the plugin knows its stacks.
-  Starburst: {"TemplateVersion":4}
+  Starburst: {"TemplateVersion":5}
   AWS::CloudFormation::Interface:
     ParameterGroups:
       - Label: {"default":"Where the cluster stands and how its nodes reach AWS."}
@@ -1255,8 +1255,8 @@ Mappings:
           echo '81b984da5ca703ad331c1cee75f21e2cee07715d0c0c4e075e84adf7e16ccbb5  node.sh' | sha256sum -c --status && exec bash node.sh boot
         }
         for _ in {1..60}; do
-          start PackedNodeScript4{A..C}
-          start NodeScript4{A..L}
+          start PackedNodeScript5{A..C}
+          start NodeScript5{A..L}
           sleep $((RANDOM % 20))
         done
         instance=$(metadata ": $token" meta-data/instance-id)
@@ -2831,7 +2831,7 @@ Resources:
   # The program that every node runs. User data reads these pieces by DescribeStackResource, joins them and compares their
   # digest. A handle that nobody waits for makes nothing. Each version of the template has handles of its own, so nodes of
   # the version before still find theirs during an upgrade.
-  NodeScript4A:
+  NodeScript5A:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -3287,7 +3287,7 @@ Resources:
             except NodeError as error:
                 raise NodeError(f"{settings.root_mount} cannot be mounted in Alluxio a second time: {error}") from None
         END_OF_FILE
-  NodeScript4B:
+  NodeScript5B:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -3789,7 +3789,7 @@ Resources:
                 shutil.chown(mounts[0], "presto")
             return folders
         END_OF_FILE
-  NodeScript4C:
+  NodeScript5C:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -4386,7 +4386,7 @@ Resources:
             """
             return seen.oldest_query is not None and seen.unused_for - seen.oldest_query >= NOTICE
         END_OF_FILE
-  NodeScript4D:
+  NodeScript5D:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -4970,7 +4970,7 @@ Resources:
         TRUSTED = HOME / "trusted.pem"
         COMMAND = Path("/usr/local/bin/starburst-node")
         END_OF_FILE
-  NodeScript4E:
+  NodeScript5E:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -5488,7 +5488,7 @@ Resources:
             """Returns the lines of NAME=VALUE,NAME=VALUE."""
             return properties.lines(pair for pair in pairs.split(",") if pair)
         END_OF_FILE
-  NodeScript4F:
+  NodeScript5F:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -5996,7 +5996,7 @@ Resources:
                 )
             return Shares(trino, alluxio, proxy, cache)
         END_OF_FILE
-  NodeScript4G:
+  NodeScript5G:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -6541,7 +6541,7 @@ Resources:
                 ]
             )
         END_OF_FILE
-  NodeScript4H:
+  NodeScript5H:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -7183,7 +7183,7 @@ Resources:
             if not process.succeeds("mountpoint", "-q", folder):
                 process.run("mount", *source, folder)
         END_OF_FILE
-  NodeScript4I:
+  NodeScript5I:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -7881,7 +7881,7 @@ Resources:
                 properties.strip(),
             )
         END_OF_FILE
-  NodeScript4J:
+  NodeScript5J:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -8392,7 +8392,7 @@ Resources:
             """A counter begins again at zero with its service or catalog."""
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         END_OF_FILE
-  NodeScript4K:
+  NodeScript5K:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -8950,7 +8950,7 @@ Resources:
                         self._warm_up = waiting.beside(lambda: self._trino.execute("handover", WARM_UP, successor.address))
                 return Look(successor, "prepare the standby that takes over", 5)
         END_OF_FILE
-  NodeScript4L:
+  NodeScript5L:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |

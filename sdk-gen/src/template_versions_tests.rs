@@ -14,6 +14,7 @@ const RELEASED: &[(u32, &str)] = &[
     (1, "e9d931f4ec928a09341adf98f3c4969fb9275b94f5a3a5533e9b23a378b04d85"),
     (2, "921a3822a54101036d6aa130972f83aa63c476ee66edb18c17cb81fbaacf204c"),
     (3, "e7017dbf331755f3ac64c45fdcd6864832c87f504583dce2087658e147bbafb0"),
+    (4, "d23f9e0803d2a54b4fa6e30de529fc22ed9e2ed54aaf49045c1547d958e2f11a"),
 ];
 
 /// Resource types that hold state or an address, and the properties whose change replaces them. Source: AWS
@@ -144,4 +145,6 @@ fn what_would_be_lost_is_found() -> Result<()> {
 fn the_tree_of_a_released_version_stays_as_it_is() {
     let digest = hex(&Sha256::digest(include_str!("../../schema/template-versions/3.json")));
     assert_eq!(digest, "d80a153efb653e01093700988bfbb38c499475af78879a68845cc73d17fede0a");
+    let digest = hex(&Sha256::digest(include_str!("../../schema/template-versions/4.json")));
+    assert_eq!(digest, "e0f1c243f265007a609bc64ed41bd2b7a5517a474b7394a791c2ad2530578e0e");
 }

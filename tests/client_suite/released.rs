@@ -74,7 +74,10 @@ fn by_pulumi(origin: Origin) -> Result<()> {
 
     install(&plugin::pulumi()?, folder.path())?;
     let said = project.preview(&["--expect-no-changes"])?.success()?.text();
-    ensure!(said.contains("SB1173"), "the faults of its template version are not told:\n{said}");
+    ensure!(
+        said.contains("SB1173") && said.contains("Alluxio's jars"),
+        "the bugs of its template are not listed:\n{said}"
+    );
     project.refresh()?.success()?;
     project.preview(&["--expect-no-changes"])?.success()?;
 

@@ -39,7 +39,7 @@ pub fn tree() -> &'static Value {
 
 /// Its version. A change of the template after a release raises it; the text as released stands under
 /// `schema/template-versions/` then, and never changes.
-pub const VERSION: u32 = 4;
+pub const VERSION: u32 = 5;
 /// The first version whose nodes install the release of Trino that a parameter names.
 pub const CHOOSES_RELEASE: u32 = 3;
 /// The first version whose nodes take passwords from a secret of the stack, and keys of JSON secrets.
@@ -55,7 +55,7 @@ pub const TAGS_AT_LAUNCH: u32 = 4;
 
 /// Beginning of the logical ids of the resources that have the node script in their metadata. A text for a request has it
 /// packed, behind the prefix [`PACKED`], because CloudFormation updates no resource of this type.
-pub const NODE_SCRIPT: &str = "NodeScript4";
+pub const NODE_SCRIPT: &str = "NodeScript5";
 /// See [`NODE_SCRIPT`].
 pub const PACKED: &str = "Packed";
 /// Bytes of the node script in one resource. AWS names no limit for metadata, and public templates have up to 42 KB.

@@ -15,6 +15,7 @@ const OLDER: &[Version] = &[
     Version { number: 1, body: include_str!("../../../../schema/template-versions/1.yaml") },
     Version { number: 2, body: include_str!("../../../../schema/template-versions/2.yaml") },
     Version { number: 3, body: include_str!("../../../../schema/template-versions/3.yaml") },
+    Version { number: 4, body: include_str!("../../../../schema/template-versions/4.yaml") },
 ];
 
 /// The version that new clusters get.
@@ -43,9 +44,13 @@ impl Version {
         static THIRD: LazyLock<Value> = LazyLock::new(|| {
             serde_json::from_str(include_str!("../../../../schema/template-versions/3.json")).unwrap_or_default()
         });
+        static FOURTH: LazyLock<Value> = LazyLock::new(|| {
+            serde_json::from_str(include_str!("../../../../schema/template-versions/4.json")).unwrap_or_default()
+        });
         match self.number {
             VERSION => Some(super::tree()),
             3 => Some(&THIRD),
+            4 => Some(&FOURTH),
             _ => None,
         }
     }

@@ -239,8 +239,8 @@ pub static TEMPLATE_CHANGED: Code = Code::new(
 /// The stack has a template version with known faults.
 pub static TEMPLATE_FAULTS: Code = Code::new(
     1173,
-    "this version of the bundled template has known faults",
-    "A stack keeps its template version until you ask for another one. Version 4 mends faults that can expose secrets \
-     and lose data.",
-    "Set `stack.templateVersion` to `4`. The preview shows which nodes the upgrade replaces.",
+    "this version of the bundled template has known bugs",
+    "A stack keeps its template version until you ask for another one. Version 5 fixes bugs that can stop a boot, \
+     expose secrets and tables, or lose data.",
+    "Set `stack.templateVersion` to `5`. The preview shows which nodes the upgrade replaces.",
 );

@@ -1,6 +1,8 @@
 //! Which version of the bundled template a cluster has after the next operation, and what another version changes for
 //! it. A stack keeps its version until the program asks for another. Words and compares; calls nothing.
 
+use std::ops::RangeInclusive;
+
 use serde_json::Value as Json;
 use starburst_schema::codes::input::{INPUT_NEEDS_VERSION, TEMPLATE_FAULTS};
 use starburst_schema::fields::catalogs::CATALOGS;
@@ -148,19 +150,33 @@ pub fn notes(template: &TemplateChange, prior: &Prior, inputs: &Inputs) -> Vec<M
     notes
 }
 
-/// Returns the warning for a stack that stays below the newest version: which of its faults an upgrade mends.
+/// Bugs of released versions, each with the versions that have it.
+const BUGS: [(RangeInclusive<u32>, &str); 9] = [
+    (1..=3, "nodes run files from buckets unchecked"),
+    (1..=3, "passwords in properties are readable"),
+    (1..=3, "access rules can break draining"),
+    (3..=3, "SQL users can read secrets while catalogs change"),
+    (3..=3, "Delta tables can lose commits"),
+    (
+        1..=4,
+        "a boot can fail on the order of Alluxio's jars, on a bucket in another region, or with CloudWatch metrics",
+    ),
+    (1..=4, "every node, Superset's too, reaches all ports of the others"),
+    (4..=4, "tokens of other applications log in, and a user mapping in a folder is dropped"),
+    (4..=4, "refused or removed access rules can leave all tables open"),
+];
+
+/// Returns the warning for a stack that stays below the newest version: which bugs an upgrade fixes.
 pub fn known_faults(template: &TemplateChange) -> Option<Violation> {
     let version = template.next_version();
-    let faults = match version {
-        1 | 2 => "access rules can keep coordinators from draining",
-        3 => {
-            "SQL users can read secrets while catalogs change; Delta tables can lose commits; access rules can break draining and scaling"
-        }
-        _ => return None,
-    };
+    let bugs: Vec<&str> =
+        BUGS.iter().filter(|(versions, _)| versions.contains(&version)).map(|(_, bug)| *bug).collect();
+    if bugs.is_empty() {
+        return None;
+    }
     let message = Message::new(format!(
-        "version {version} of the bundled template has faults that version {VERSION} mends: nodes run files from buckets \
-         unchecked; passwords in properties are readable; {faults}"
+        "version {version} of the bundled template has bugs that version {VERSION} fixes: {}",
+        bugs.join("; ")
     ));
     let instead = Message::new(format!("write `{VERSION}` to upgrade, which replaces the nodes"));
     Some(Violation::warning(&TEMPLATE_FAULTS, Path::from(&fields::TEMPLATE_VERSION), message, instead))

@@ -1,0 +1,9189 @@
+# Joint template of starburst:PrestoAlluxioCluster, version 4. The plugin fills the parameters; by hand, those
+# without a default are enough for a cluster that nobody but its nodes reaches: see AccessCidrs.
+AWSTemplateFormatVersion: "2010-09-09"
+Description: >-
+  Presto or Trino, with Alluxio as its cache, a Hive metastore and Apache Superset, in one subnet. Clients reach
+  Presto at the output PrestoCoordinatorURL from the networks that AccessCidrs and ExternalAccessCidrs name. Without
+  AvailabilityZone no data of the cluster itself outlives its node.
+Metadata:
+  # By this the plugin knows its stacks.
+  Starburst: {"TemplateVersion":4}
+  AWS::CloudFormation::Interface:
+    ParameterGroups:
+      - Label: {"default":"Where the cluster stands and how its nodes reach AWS."}
+        Parameters:
+          - VPC
+          - Subnet
+          - SecurityGroups
+          - SelectedSubnetAutoAssignsPublicIp
+          - TrustedCertificates
+      - Label: {"default":"The nodes: how many, of which type, and how they are replaced."}
+        Parameters:
+          - WorkersCount
+          - WorkerInstanceType
+          - CoordinatorInstanceType
+          - HACoordinatorsCount
+          - KeyName
+          - SessionManager
+          - IamInstanceProfile
+          - PermissionsBoundary
+          - RolePath
+          - ImageId
+          - WorkerImageId
+          - VolumeKmsKey
+      - Label: {"default":"As many workers as the queries need."}
+        Parameters:
+          - AutoScalingMinimum
+          - AutoScalingMaximum
+          - AutoScalingSchedule
+          - AutoScalingIdleStop
+      - Label: {"default":"Workers on spare capacity of EC2, which costs less."}
+        Parameters:
+          - OnDemandPercentage
+          - SpotInstanceTypes
+      - Label: {"default":"The encrypted root volume of every node."}
+        Parameters:
+          - RootVolumeSize
+          - RootVolumeType
+      - Label: {"default":"An extra volume of each worker, mounted at /data."}
+        Parameters:
+          - WorkerVolumeSize
+          - WorkerVolumeType
+          - WorkerVolumeIOPS
+      - Label: {"default":"The query engine: ports, access, configuration, distribution."}
+        Parameters:
+          - PrestoHttpPort
+          - InternalTls
+          - AllowExternalAccessOnHttp
+          - ExternalAccessCidrs
+          - AdditionalCoordinatorConfigurationURI
+          - CoordinatorConfigurationSha256
+          - AdditionalWorkersConfigurationURI
+          - WorkerConfigurationSha256
+          - BootstrapScriptURI
+          - BootstrapScriptSha256
+          - LicenseURI
+          - LicenseSha256
+          - ExchangeURI
+          - PrestoVersion
+          - PrestoPackageURI
+          - PrestoPackageSha256
+      - Label: {"default":"HTTPS on the coordinators."}
+        Parameters:
+          - PrestoHttpsPort
+          - PrestoHttpsCertificateSecretArn
+          - CertificateArn
+      - Label: {"default":"The name of the cluster."}
+        Parameters:
+          - DnsName
+          - HostedZoneId
+      - Label: {"default":"The login: OpenID Connect for people, passwords for programs."}
+        Parameters:
+          - PasswordUsers
+      - Label: {"default":"The login by OpenID Connect."}
+        Parameters:
+          - OidcIssuer
+          - OidcClientId
+          - OidcSecretArn
+          - OidcPrincipal
+          - OidcScopes
+          - OidcUserinfo
+      - Label: {"default":"Who may do what."}
+        Parameters:
+          - UserGroups
+          - Grants
+          - AccessRulesURI
+          - AccessRulesSha256
+      - Label: {"default":"The cache: mode, root mount, properties, storage, distribution."}
+        Parameters:
+          - AlluxioMode
+          - AlluxioS3RootMount
+          - AlluxioProperties
+          - AlluxioSecretProperties
+          - AlluxioSecretPropertiesSecretArn
+          - AlluxioCidrs
+          - AlluxioPackageURI
+          - AlluxioPackageSha256
+      - Label: {"default":"Where workers keep cached blocks, and how much."}
+        Parameters:
+          - AlluxioStorageMedium
+          - AlluxioStoragePercent
+      - Label: {"default":"The Hive metastore."}
+        Parameters:
+          - MetastoreType
+          - ExternalMetastoreHost
+          - ExternalMetastorePort
+          - ExternalRdbmsMetastoreUserName
+          - ExternalRdbmsMetastorePassword
+          - ExternalRdbmsMetastorePasswordSecretArn
+          - ExternalRdbmsMetastoreDatabaseName
+          - MetastoreTls
+          - MySqlDownloadUrl
+          - MySqlDriverSha256
+          - GlueDatabases
+      - Label: {"default":"Access to S3 or to S3-compatible storage for the Hive catalog and the root mount."}
+        Parameters:
+          - S3Endpoint
+          - S3AccessKey
+          - S3AccessKeySecretArn
+          - S3SecretKey
+          - S3SecretKeySecretArn
+          - DataBuckets
+      - Label: {"default":"Metrics, logs and alarms."}
+        Parameters:
+          - EnableCloudWatchMetrics
+          - LogRetentionDays
+          - AlarmTopic
+      - Label: {"default":"A record of each query, in a log group that outlives the stack."}
+        Parameters:
+          - QueryLogDays
+      - Label: {"default":"Apache Superset."}
+        Parameters:
+          - LaunchSuperset
+          - SupersetInstanceType
+          - SupersetCidrs
+          - SupersetPackageSha256
+      - Label: {"default":"Where nodes get their software."}
+        Parameters:
+          - PackageMirror
+      - Label: {"default":"Catalogs of Trino by name, beside the cluster's own catalog `hive`."}
+        Parameters:
+          - Catalogs
+      - Label: {"default":"Computed by the plugin; by hand, they follow from what is chosen above."}
+        Parameters:
+          - AvailabilityZone
+          - AccessCidrs
+          - SubnetCidrs
+          - CoordinatorReads
+          - WorkerReads
+          - MetastoreReads
+          - SupersetReads
+          - LastingKey
+          - CatalogFiles
+          - CatalogsUseGlue
+          - WorkerMountVolume
+      - Label: {"default":"Computed by the plugin; the defaults suit a launch by hand."}
+        Parameters:
+          - VpcCidr
+          - MoreVpcCidrs
+          - VpcEndpoints
+          - ClientAddress
+          - RouteTables
+          - RootDeviceName
+          - MetastoreInstanceType
+          - SupersetImageId
+          - CatalogSecrets
+          - CatalogPasswords
+          - AlluxioPasswords
+          - PasswordsRevision
+          - AlluxioWebPorts
+          - CatalogManagement
+          - GlueRegions
+          - CoordinatorLaunchTags
+          - WorkerLaunchTags
+          - MetastoreLaunchTags
+          - SupersetLaunchTags
+          - WorkerThreads
+          - ScheduledWorkers1
+          - ScheduledWorkers2
+          - ScheduledWorkers3
+          - ScheduledWorkers4
+          - ScheduledWorkers5
+          - ScheduledWorkers6
+          - WorkersMaximum
+          - WorkersMinInService
+          - WorkersBatchSize
+          - CoordinatorsMinInService
+          - CoordinatorsBatchSize
+          - CoordinatorsPause
+          - BootTimeout
+          - DrainTimeout
+          - OnDrainTimeout
+          - SecretsRevision
+          - MetastoreSecretsRevision
+          - AccessRevision
+          - OptionsRevision
+          - ResourceTypes
+
+Parameters:
+  VPC:
+    Description: >-
+      Id of the existing VPC in which the cluster stands.
+    Type: "AWS::EC2::VPC::Id"
+  Subnet:
+    Description: >-
+      Id of the one existing subnet in which all nodes stand; it belongs to `VPC`.
+    Type: "AWS::EC2::Subnet::Id"
+  SecurityGroups:
+    Description: >-
+      Ids of one to four existing security groups of that VPC, which every node gets beside the group of the cluster.
+    Type: "List<AWS::EC2::SecurityGroup::Id>"
+  SelectedSubnetAutoAssignsPublicIp:
+    Description: >-
+      `yes` where the subnet gives its nodes public addresses.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  TrustedCertificates:
+    Description: >-
+      ARN of a Secrets Manager secret with certificate authorities as PEM, such as that of Amazon RDS in your region.
+      Trino, the metastore and Superset trust them beside the public ones. By default: only the public ones.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  WorkersCount:
+    Description: >-
+      Number of workers, 0 to 1000, beside the coordinators; each runs Presto and Alluxio. With fewer workers, those
+      that leave are drained first. Without workers, no query runs.
+    MaxValue: 1000
+    MinValue: 0
+    Type: "Number"
+  AutoScalingMinimum:
+    Description: >-
+      Least number of workers, 0 to 1000. With this and `AutoScalingMaximum`, the number of workers follows the
+      queries. `WorkersCount` is the number at the start. By default: the number stays at `WorkersCount`.
+    AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
+    Default: ""
+    Type: "String"
+  AutoScalingMaximum:
+    Description: >-
+      Largest number of workers, 1 to 1000, also during a rolling update. By default: the number does not follow the
+      queries.
+    AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
+    Default: ""
+    Type: "String"
+  AutoScalingSchedule:
+    Description: >-
+      Only a record of the plugin: what it made `ScheduledWorkers1` to 6 from, as JSON.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  AutoScalingIdleStop:
+    Description: >-
+      Seconds without a query, 300 or more, after which all workers leave. The next query waits for a new worker. By
+      default `AutoScalingMinimum` stay.
+    AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
+    Default: ""
+    Type: "String"
+  OnDemandPercentage:
+    Description: >-
+      Share of the workers that are On-Demand Instances, in percent, 0 to 100. The others are Spot Instances, which
+      EC2 can take back with two minutes' notice. By default there are no Spot Instances.
+    AllowedPattern: "100|[0-9]{0,2}"
+    ConstraintDescription: "a number from 0 to 100, or nothing"
+    Default: ""
+    Type: "String"
+  SpotInstanceTypes:
+    Description: >-
+      Exactly five entries: instance types that workers may have beside `WorkerInstanceType`, and `none` in each free
+      place. Choose types of the same size. Without `OnDemandPercentage` they have no effect.
+    Default: "none,none,none,none,none"
+    Type: "CommaDelimitedList"
+  WorkerInstanceType:
+    Description: >-
+      EC2 instance type of the workers; its memory is shared by Presto and the Alluxio worker.
+    AllowedPattern: ".*"
+    Default: "r4.4xlarge"
+    Type: "String"
+  CoordinatorInstanceType:
+    Description: >-
+      EC2 instance type of the coordinators; its memory is shared by Presto and the Alluxio master.
+    AllowedPattern: ".*"
+    Default: "r4.4xlarge"
+    Type: "String"
+  HACoordinatorsCount:
+    Description: >-
+      Number of coordinators, which are the Alluxio masters too, 1 to 5: one is active, the others stand by. Choose 1,
+      3 or 5: the quorum of an even number survives no more losses than that of one less.
+    Default: 1
+    MaxValue: 5
+    MinValue: 1
+    Type: "Number"
+  KeyName:
+    Description: >-
+      Name of an existing EC2 key pair for SSH. By default: no key is installed; `SessionManager` gives access without
+      one.
+    AllowedPattern: ".*"
+    Default: ""
+    MaxLength: 255
+    Type: "String"
+  SessionManager:
+    Description: >-
+      Whether the nodes can be reached by Session Manager, without keys and open ports; the policy and the endpoints
+      that it needs are made.
+    AllowedValues: ["yes","no"]
+    Default: "no"
+    Type: "String"
+  IamInstanceProfile:
+    Description: >-
+      Name of an existing instance profile for the nodes. By default the stack makes roles and profiles with the
+      permissions that the nodes need.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  PermissionsBoundary:
+    Description: >-
+      ARN of the IAM policy that bounds the role which the stack makes. By default: no boundary.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  RolePath:
+    Description: >-
+      IAM path of the roles and instance profiles that the stack makes, with a slash at both ends.
+    AllowedPattern: "/([\\w+=,.@/-]*/)?"
+    Default: "/"
+    Type: "String"
+  ImageId:
+    Description: >-
+      AMI of the nodes, of the architecture of the coordinators. By default each new node runs the Amazon Linux 2023
+      for x86_64 that is the newest then.
+    AllowedPattern: ".*"
+    Default: "resolve:ssm:/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64"
+    Type: "String"
+  WorkerImageId:
+    Description: >-
+      AMI of the workers, of their architecture. The default is that of `ImageId`.
+    AllowedPattern: ".*"
+    Default: "resolve:ssm:/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64"
+    Type: "String"
+  RootVolumeSize:
+    Description: >-
+      Size of the root volume of every node in GiB, 8 to 16384; the volume is encrypted.
+    Default: 50
+    MaxValue: 16384
+    MinValue: 8
+    Type: "Number"
+  RootVolumeType:
+    Description: >-
+      EBS type of the root volume of every node: `gp3` or `gp2`.
+    AllowedValues: ["gp3","gp2"]
+    Default: "gp3"
+    Type: "String"
+  VolumeKmsKey:
+    Description: >-
+      KMS key that encrypts all volumes: its id, its ARN, or an alias such as `alias/analytics`. By default:
+      `alias/aws/ebs`, the key that AWS keeps for EBS. Volumes that outlive their nodes keep the key of their
+      creation.
+    AllowedPattern: ".*"
+    Default: "alias/aws/ebs"
+    Type: "String"
+  WorkerVolumeSize:
+    Description: >-
+      Size of an extra encrypted volume of each worker, mounted at `/data`, in GiB, 4 to 16384; `io1` starts at 10,
+      `st1` at 125. By default: workers have no such volume.
+    AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
+    Default: ""
+    Type: "String"
+  WorkerVolumeType:
+    Description: >-
+      EBS type of the extra volume: `gp3`, `gp2`, `io1`, `io2` or `st1`.
+    AllowedValues: ["gp3","gp2","io1","io2","st1"]
+    Default: "gp3"
+    Type: "String"
+  WorkerVolumeIOPS:
+    Description: >-
+      Provisioned operations per second of the extra volume, 100 to 64000, for `gp3` (from 3000), `io1` and `io2`,
+      which need it. By default: what EBS gives `gp3` by itself.
+    AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
+    Default: ""
+    Type: "String"
+  PrestoHttpPort:
+    Description: >-
+      HTTP port of coordinators and workers, 1 to 65535: web interface, JDBC and REST.
+    Default: 8080
+    MaxValue: 65535
+    MinValue: 1
+    Type: "Number"
+  PrestoHttpsPort:
+    Description: >-
+      HTTPS port of the coordinators, 1 to 65535; without effect until there is a certificate. With `InternalTls`
+      workers use it too, and a change restarts the cluster.
+    Default: 8443
+    MaxValue: 65535
+    MinValue: 1
+    Type: "Number"
+  PrestoHttpsCertificateSecretArn:
+    Description: >-
+      ARN of the Secrets Manager secret that holds certificate chain and private key as PEM. Switching HTTPS on or off
+      replaces the coordinators. By default: no HTTPS, unless `CertificateArn` is given.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  CertificateArn:
+    Description: >-
+      ARN of a certificate of AWS Certificate Manager that can be exported, in place of a secret. Coordinators take
+      each renewal. Switching HTTPS on or off replaces them. By default: none.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  DnsName:
+    Description: >-
+      The name by which clients reach the cluster. `coordinatorUrl` shows it, and the certificate must be valid for
+      it. With a login, another name replaces the Superset node. By default: clients use the IP address.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  HostedZoneId:
+    Description: >-
+      The hosted zone of Route 53 in which the stack points the name at `coordinatorAddress`. By default: you create
+      the record.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  OidcIssuer:
+    Description: >-
+      Issuer of the OpenID Connect server at which people log in, exactly as that server writes it. By default: no
+      login by OpenID Connect.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  OidcClientId:
+    Description: >-
+      Id of the cluster's client at the login server. Its redirect URI is `coordinatorUrl` followed by
+      `/oauth2/callback`. It is required for a login by OpenID Connect.
+    AllowedPattern: ".*"
+    Default: ""
+    MaxLength: 255
+    Type: "String"
+  OidcSecretArn:
+    Description: >-
+      ARN of a Secrets Manager secret with the client's secret: its text, the key `client_secret` of a JSON secret, or
+      the key in `ARN:key::`. It is required for a login by OpenID Connect.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  OidcPrincipal:
+    Description: >-
+      The claim that is a person's user name in Trino, such as `email`. Choose one that people cannot change
+      themselves.
+    AllowedPattern: ".*"
+    Default: "sub"
+    MaxLength: 128
+    Type: "String"
+  OidcScopes:
+    Description: >-
+      Scopes that Trino asks for, separated by commas. With `offline_access` it renews tokens. By default `openid`,
+      with `email` or `profile` if `OidcPrincipal` is `email` or `preferred_username`.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  OidcUserinfo:
+    Description: >-
+      Whether Trino asks the login server about each access token. Otherwise the token must be a JWT, which Trino
+      checks itself.
+    AllowedValues: ["yes","no"]
+    Default: "yes"
+    Type: "String"
+  PasswordUsers:
+    Description: >-
+      Users who log in by password, as JSON: {"etl":{"passwordSecretArn":"arn:..."}}. Add each secret to
+      `CoordinatorReads`. Switching the login on or off replaces the coordinators. By default none.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  UserGroups:
+    Description: >-
+      The members of each group, as JSON: {"analysts":["ada","ben"]}. By default no groups.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  Grants:
+    Description: >-
+      Who may read or write which tables, as JSON: [{"group":"analysts","allow":"read","tables":"lake.sales.*"}]. All
+      else is denied. By default everybody who logs in may do everything, unless there are rules.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  AccessRulesURI:
+    Description: >-
+      `s3://` URI of a JSON file with Trino's system access control rules, in place of `Grants`. By default none.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  AccessRulesSha256:
+    Description: >-
+      SHA-256 of the file at the `s3://` URI in `AccessRulesURI`, in hexadecimal. Nodes refuse a file with another
+      one. By default: nodes do not check it.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
+    Default: ""
+    Type: "String"
+  InternalTls:
+    Description: >-
+      Whether Trino encrypts the traffic between its nodes. It needs a certificate and `DnsName`.
+    AllowedValues: ["yes","no"]
+    Default: "no"
+    Type: "String"
+  AllowExternalAccessOnHttp:
+    Description: >-
+      Whether `ExternalAccessCidrs` reach Presto's port, that of HTTPS where there is a certificate; otherwise only
+      the subnet does.
+    AllowedValues: ["yes","no"]
+    Default: "no"
+    Type: "String"
+  ExternalAccessCidrs:
+    Description: >-
+      A network in CIDR notation that reaches Presto from outside the subnet; required with
+      `AllowExternalAccessOnHttp`. Others belong to `AccessCidrs`.
+    Default: ""
+    Type: "CommaDelimitedList"
+  AdditionalCoordinatorConfigurationURI:
+    Description: >-
+      Configuration of the coordinators: the `s3://` URI of a zip archive with `etc/` at its top. By default the
+      preconfigured files alone.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  CoordinatorConfigurationSha256:
+    Description: >-
+      SHA-256 of the archive at the `s3://` URI in `AdditionalCoordinatorConfigurationURI`, in hexadecimal. Nodes
+      refuse a file with another one. By default: nodes do not check it.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
+    Default: ""
+    Type: "String"
+  AdditionalWorkersConfigurationURI:
+    Description: >-
+      Configuration of the workers: the `s3://` URI of a zip archive with `etc/` at its top. By default the
+      preconfigured files alone.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  WorkerConfigurationSha256:
+    Description: >-
+      SHA-256 of the archive at the `s3://` URI in `AdditionalWorkersConfigurationURI`, in hexadecimal. Nodes refuse a
+      file with another one. By default: nodes do not check it.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
+    Default: ""
+    Type: "String"
+  BootstrapScriptURI:
+    Description: >-
+      `s3://` URI of a Bash script that every node runs before Presto starts, with `coordinator` or `worker` as its
+      argument. By default none.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  BootstrapScriptSha256:
+    Description: >-
+      SHA-256 of the script at the `s3://` URI in `BootstrapScriptURI`, in hexadecimal. Nodes refuse a file with
+      another one. By default: nodes do not check it.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
+    Default: ""
+    Type: "String"
+  LicenseURI:
+    Description: >-
+      `s3://` URI of a Starburst licence file, for distributions that need one. By default: none.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  LicenseSha256:
+    Description: >-
+      SHA-256 of the file in `LicenseURI`, in hexadecimal. Nodes refuse a file with another one. By default: nodes do
+      not check it.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
+    Default: ""
+    Type: "String"
+  ExchangeURI:
+    Description: >-
+      Folder in S3 for the data that workers hand each other. It turns on fault-tolerant execution: if a worker is
+      lost, Trino repeats its tasks and the queries go on. By default: they fail.
+    AllowedPattern: "s3://[^/\\s]+/.*|"
+    Default: ""
+    Type: "String"
+  PrestoVersion:
+    Description: >-
+      Release of Trino to install, such as 483. For other distributions and builds, use `PrestoPackageURI` instead. By
+      default 476.
+    AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
+    Default: ""
+    Type: "String"
+  PrestoPackageURI:
+    Description: >-
+      URI of the distribution to install, a `.tar.gz` archive with `bin/launcher` (Trino, Starburst, PrestoSQL,
+      PrestoDB). By default: the distribution that the template pins.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  PrestoPackageSha256:
+    Description: >-
+      SHA-256 of the package in `PrestoPackageURI` or of `PrestoVersion`, in hexadecimal. Nodes check it before they
+      install the package. By default: nodes check only the releases 476, 483 and 484 of Trino.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
+    Default: ""
+    Type: "String"
+  AlluxioMode:
+    Description: >-
+      Where the cache runs. `cluster`: Alluxio's servers on all nodes cache the root mount. `embedded`: Trino's own
+      file system cache holds tables of all buckets, writes go to S3 directly, and no Alluxio server runs; it needs
+      Trino 464 or later.
+    AllowedValues: ["cluster","embedded"]
+    Default: "cluster"
+    Type: "String"
+  AlluxioS3RootMount:
+    Description: >-
+      Existing S3 address that is mounted at the root of Alluxio, as `s3://bucket/directory` or `s3://bucket`. The
+      nodes read and write there.
+    AllowedPattern: "s3://[^/\\s]+/.*"
+    Type: "String"
+  AlluxioProperties:
+    Description: >-
+      Site properties of Alluxio as KEY=VALUE,KEY=VALUE; a comma in a value is written \u002c. They win over what is
+      preconfigured. Secret values belong in `AlluxioSecretProperties`. By default none.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  AlluxioSecretProperties:
+    Description: >-
+      Site properties of Alluxio whose values are secret, as KEY=VALUE,KEY=VALUE. Give this or
+      `AlluxioSecretPropertiesSecretArn`.
+    AllowedPattern: ".*"
+    Default: ""
+    NoEcho: true
+    Type: "String"
+  AlluxioSecretPropertiesSecretArn:
+    Description: >-
+      ARN of an existing Secrets Manager secret that holds secret site properties as a JSON object. Give this or
+      `AlluxioSecretProperties`.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  AlluxioCidrs:
+    Description: >-
+      Two networks in CIDR notation that reach Alluxio's web ports 19999 and 30000 from outside the subnet; a free
+      place holds a loopback network. The ports ask for no login, and show names of files, settings and logs.
+    Default: "127.0.0.1/32,127.0.0.2/32"
+    Type: "CommaDelimitedList"
+  AlluxioPackageURI:
+    Description: >-
+      URI of the Alluxio 2.x distribution to install, a `.tar.gz` archive. By default: the distribution that the
+      template pins.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  AlluxioPackageSha256:
+    Description: >-
+      SHA-256 of `AlluxioPackageURI` in hexadecimal, which nodes check before they install it. By default: no check,
+      but for the distribution that the template pins.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
+    Default: ""
+    Type: "String"
+  AlluxioStorageMedium:
+    Description: >-
+      Where workers keep cached blocks: `memory`, `instanceStore` (the local disks of the instance type), or `volume`
+      (`WorkerVolumeSize`).
+    AllowedValues: ["memory","instanceStore","volume"]
+    Default: "memory"
+    Type: "String"
+  AlluxioStoragePercent:
+    Description: >-
+      Share of that medium that the cache takes in percent, 1 to 95. By default: 33 of memory, 90 of disks.
+    AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
+    Default: ""
+    Type: "String"
+  MetastoreType:
+    Description: >-
+      Metastore of the Hive catalog: `none` (no Hive catalog), `standalone` (a node with a database of its own),
+      `glue` (AWS Glue), `mysql` or `postgresql` (a node on your database), `external` (your metastore service).
+    AllowedValues: ["none","standalone","glue","mysql","postgresql","external"]
+    Default: "none"
+    Type: "String"
+  ExternalMetastoreHost:
+    Description: >-
+      Host of the database for `mysql` and `postgresql`, of the metastore for `external`, without a port.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  ExternalMetastorePort:
+    Description: >-
+      Port of that host, 0 to 65535; 0 means 3306 for `mysql`, 5432 for `postgresql`, 9083 for `external`.
+    Default: 0
+    MaxValue: 65535
+    MinValue: 0
+    Type: "Number"
+  ExternalRdbmsMetastoreUserName:
+    Description: >-
+      User of the database; required for `mysql` and `postgresql`.
+    AllowedPattern: ".*"
+    Default: ""
+    MaxLength: 63
+    Type: "String"
+  ExternalRdbmsMetastorePassword:
+    Description: >-
+      Password of the user of the database. Give this or `ExternalRdbmsMetastorePasswordSecretArn`.
+    AllowedPattern: ".*"
+    Default: ""
+    MaxLength: 1024
+    NoEcho: true
+    Type: "String"
+  ExternalRdbmsMetastorePasswordSecretArn:
+    Description: >-
+      ARN of an existing Secrets Manager secret whose text is the password. Give this or
+      `ExternalRdbmsMetastorePassword`.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  ExternalRdbmsMetastoreDatabaseName:
+    Description: >-
+      Name of the existing database; required for `mysql` and `postgresql`. Its tables are made when they are missing.
+    AllowedPattern: ".*"
+    Default: ""
+    MaxLength: 64
+    Type: "String"
+  MetastoreTls:
+    Description: >-
+      TLS to the database. `verify` demands it and checks the certificate and the host name; see
+      `TrustedCertificates`. `require` demands it and checks nothing. `off` uses none. By default: TLS without checks,
+      if the server offers it.
+    AllowedValues: ["","verify","require","off"]
+    Default: ""
+    Type: "String"
+  MySqlDownloadUrl:
+    Description: >-
+      URI of the MySQL JDBC driver, for `mysql` only. By default: a public one.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  MySqlDriverSha256:
+    Description: >-
+      SHA-256 of the driver in `MySqlDownloadUrl`, in hexadecimal. Nodes refuse a file with another one. By default:
+      nodes check only the default driver.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
+    Default: ""
+    Type: "String"
+  GlueDatabases:
+    Description: >-
+      Names of up to 10 databases of AWS Glue that the nodes may read and change, for `glue` only; `*` stands for any
+      characters, as in `sales_*`. By default: every database of account and region.
+    Default: "*"
+    Type: "CommaDelimitedList"
+  S3Endpoint:
+    Description: >-
+      URL of an S3-compatible endpoint for the Hive catalog and the root mount. By default: Amazon S3 in the region of
+      the cluster.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  S3AccessKey:
+    Description: >-
+      Access key for the Hive catalog and the root mount; comes with a secret key. By default: the nodes use their
+      role.
+    AllowedPattern: ".*"
+    Default: ""
+    MaxLength: 128
+    NoEcho: true
+    Type: "String"
+  S3AccessKeySecretArn:
+    Description: >-
+      ARN of an existing Secrets Manager secret whose text is the access key. Give this or `S3AccessKey`.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  S3SecretKey:
+    Description: >-
+      Secret key for the Hive catalog and the root mount; comes with an access key. By default: the nodes use their
+      role.
+    AllowedPattern: ".*"
+    Default: ""
+    MaxLength: 256
+    NoEcho: true
+    Type: "String"
+  S3SecretKeySecretArn:
+    Description: >-
+      ARN of an existing Secrets Manager secret whose text is the secret key. Give this or `S3SecretKey`.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  DataBuckets:
+    Description: >-
+      Names of up to 10 other buckets whose tables queries may read and write, separated by commas; `none` for none.
+      The roles of the nodes get rights on all that is in them.
+    Default: "none"
+    Type: "CommaDelimitedList"
+  Catalogs:
+    Description: >-
+      Only a record of the plugin: what it made `CatalogFiles` from, as JSON.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  EnableCloudWatchMetrics:
+    Description: >-
+      Whether every node publishes metrics to CloudWatch and the stack makes a dashboard; CloudWatch charges for both.
+    AllowedValues: ["yes","no"]
+    Default: "no"
+    Type: "String"
+  LogRetentionDays:
+    Description: >-
+      How many days CloudWatch keeps the logs of the nodes; one of 1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365,
+      400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653.
+    AllowedValues: [1,3,5,7,14,30,60,90,120,150,180,365,400,545,731,1096,1827,2192,2557,2922,3288,3653]
+    Default: 30
+    Type: "Number"
+  AlarmTopic:
+    Description: >-
+      ARN of the SNS topic that gets the alarms of the cluster. By default: no alarm is sent.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  QueryLogDays:
+    Description: >-
+      How many days CloudWatch keeps the record of a query; one of the values of `LogRetentionDays`. Switching the log
+      on or off replaces the coordinators. By default: no query log.
+    AllowedPattern: "[0-9]*"
+    AllowedValues: ["","1","3","5","7","14","30","60","90","120","150","180","365","400","545","731","1096","1827","2192","2557","2922","3288","3653"]
+    ConstraintDescription: "a whole number without a unit, or nothing"
+    Default: ""
+    Type: "String"
+  LaunchSuperset:
+    Description: >-
+      Whether the stack has a node with Apache Superset.
+    AllowedValues: ["yes","no"]
+    Default: "no"
+    Type: "String"
+  SupersetInstanceType:
+    Description: >-
+      EC2 instance type of the Superset node; without effect until `LaunchSuperset`.
+    AllowedPattern: ".*"
+    Default: "m5.large"
+    Type: "String"
+  SupersetCidrs:
+    Description: >-
+      Two networks in CIDR notation that reach Superset's port 8088 from outside the subnet: its login page, over HTTP
+      without encryption. A free place holds a loopback network.
+    Default: "127.0.0.1/32,127.0.0.2/32"
+    Type: "CommaDelimitedList"
+  SupersetPackageSha256:
+    Description: >-
+      SHA-256 of the archive of Superset's Python packages in `PackageMirror`, in hexadecimal. Nodes refuse a file
+      with another one. By default: the mirror's own checksum counts.
+    AllowedPattern: "([0-9a-fA-F]{64})?"
+    Default: ""
+    Type: "String"
+  PackageMirror:
+    Description: >-
+      `s3://` prefix of a mirror of all software, with a manifest and the SHA-256 of every artefact; needed where the
+      nodes cannot reach the internet. By default: the public sources.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
+  VpcCidr:
+    Description: >-
+      IPv4 network of the VPC, which reaches the stack's VPC endpoints; by hand a loopback network, so the nodes alone
+      do.
+    Default: "127.0.0.1/32"
+    Type: "String"
+  MoreVpcCidrs:
+    Description: >-
+      Up to four further networks of the VPC, which reach the endpoints too; free places hold loopback networks.
+    Default: "127.0.0.2/32,127.0.0.3/32,127.0.0.4/32,127.0.0.5/32"
+    Type: "CommaDelimitedList"
+  AvailabilityZone:
+    Description: >-
+      Zone of the subnet; without it no volume outlives its node.
+    Default: ""
+    Type: "String"
+  AccessCidrs:
+    Description: >-
+      Ten networks that reach Presto: the subnet's, then every external one but the first (which the template takes
+      from ExternalAccessCidrs); free places hold the loopback networks of the default.
+    Default: "127.0.0.2/32,127.0.0.3/32,127.0.0.4/32,127.0.0.5/32,127.0.0.6/32,127.0.0.7/32,127.0.0.8/32,127.0.0.9/32,127.0.0.10/32,127.0.0.11/32"
+    Type: "CommaDelimitedList"
+  SubnetCidrs:
+    Description: >-
+      The subnet's network twice: it reaches the web ports of Alluxio, and that of Superset; a loopback network where
+      the input for that port names it already.
+    Default: "127.0.0.8/32,127.0.0.9/32"
+    Type: "CommaDelimitedList"
+  VpcEndpoints:
+    Description: >-
+      `yes` or `no` for the VPC endpoints of s3, cloudformation, ec2, autoscaling, secretsmanager, logs, monitoring,
+      glue, ssm, ssmmessages, in this order. By hand none is made: each changes the way to its service for the whole
+      VPC.
+    Default: "no,no,no,no,no,no,no,no,no,no"
+    Type: "CommaDelimitedList"
+  ClientAddress:
+    Description: >-
+      Address at which clients reach the coordinators, once the stack is there: one of them may have moved it to
+      another slot.
+    Default: ""
+    Type: "String"
+  RouteTables:
+    Description: >-
+      Route tables that get the S3 gateway endpoint: the given ones, else the subnet's; `none` makes no such endpoint.
+    Default: "none"
+    Type: "CommaDelimitedList"
+  CoordinatorReads:
+    Description: >-
+      ARNs of the S3 objects and secrets that coordinators read, and of the roles that catalogs assume:
+      `arn:PARTITION:s3:::bucket/key` for each s3:// URI (for the mirror with `/*`); `none` for none.
+    Default: "none"
+    Type: "CommaDelimitedList"
+  WorkerReads:
+    Description: >-
+      The same for workers.
+    Default: "none"
+    Type: "CommaDelimitedList"
+  MetastoreReads:
+    Description: >-
+      The same for the metastore's node.
+    Default: "none"
+    Type: "CommaDelimitedList"
+  SupersetReads:
+    Description: >-
+      The same for Superset's node.
+    Default: "none"
+    Type: "CommaDelimitedList"
+  LastingKey:
+    Description: >-
+      KMS key of the volumes that outlive their nodes: that of the cluster's creation, because EBS gives no volume
+      another one.
+    Default: "alias/aws/ebs"
+    Type: "String"
+  RootDeviceName:
+    Description: >-
+      Device name of the image's root volume.
+    Default: "/dev/xvda"
+    Type: "String"
+  MetastoreInstanceType:
+    Description: >-
+      Instance type of the metastore node, which runs ImageId: m5.large for x86_64, m6g.large for arm64.
+    Default: "m5.large"
+    Type: "String"
+  SupersetImageId:
+    Description: >-
+      Image of the Superset node: ImageId when it suits the instance type, else the newest Amazon Linux 2023 of that
+      architecture, resolved once.
+    Default: "resolve:ssm:/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64"
+    Type: "String"
+  CatalogFiles:
+    Description: >-
+      Property files of Trino's further catalogs: `[NAME]` begins a file, and a vertical bar ends each line. Nodes
+      fill in `!s3`, `!glue` and `!metastore`; for `!login ARN USER` they write a file with that user and the password
+      in that secret.
+    Default: ""
+    Type: "String"
+  CatalogSecrets:
+    Description: >-
+      ARNs, separated by commas, of the secrets that CatalogFiles refers to. The name of each variable ends with the
+      first eight digits of the ARN's SHA-256.
+    Default: ""
+    Type: "String"
+  CatalogPasswords:
+    Description: >-
+      Values of properties of catalogs that contain a password: a JSON object by the name of the variable in
+      CatalogFiles.
+    Default: ""
+    NoEcho: true
+    Type: "String"
+  AlluxioPasswords:
+    Description: >-
+      Properties of Alluxio that contain a password, as KEY=VALUE,KEY=VALUE.
+    Default: ""
+    NoEcho: true
+    Type: "String"
+  PasswordsRevision:
+    Description: >-
+      A counter that changes with CatalogPasswords and AlluxioPasswords; while it is empty, nodes get neither.
+    Default: ""
+    Type: "String"
+  AlluxioWebPorts:
+    Description: >-
+      `open`, or `closed` to all but the nodes: the ports have no login, and show every property that Alluxio does not
+      know as a credential.
+    Default: "open"
+    Type: "String"
+  CatalogManagement:
+    Description: >-
+      `dynamic` when Trino takes changes of CatalogFiles while it runs; with `static` they replace coordinators and
+      workers.
+    Default: "static"
+    Type: "String"
+  CatalogsUseGlue:
+    Description: >-
+      `yes` when a catalog has its tables in AWS Glue, which the nodes may use then.
+    Default: "no"
+    Type: "String"
+  GlueRegions:
+    Description: >-
+      Other regions, separated by commas, in which the nodes may use AWS Glue; `none` for none.
+    Default: "none"
+    Type: "String"
+  CoordinatorLaunchTags:
+    Description: >-
+      Only a record of the plugin: the tags that it wrote into the coordinators' launch template, as JSON. They change
+      when the nodes are replaced.
+    Default: ""
+    Type: "String"
+  WorkerLaunchTags:
+    Description: >-
+      The same record for workers.
+    Default: ""
+    Type: "String"
+  MetastoreLaunchTags:
+    Description: >-
+      The same record for the metastore's node.
+    Default: ""
+    Type: "String"
+  SupersetLaunchTags:
+    Description: >-
+      The same record for Superset's node.
+    Default: ""
+    Type: "String"
+  WorkerMountVolume:
+    Description: >-
+      `yes` when workers have the extra volume of WorkerVolumeSize.
+    Default: "no"
+    Type: "String"
+  WorkerThreads:
+    Description: >-
+      Threads that Presto has on a worker, two for each virtual CPU: with them a coordinator tells busy workers from
+      idle ones.
+    Default: 32
+    Type: "Number"
+  ScheduledWorkers1:
+    Description: >-
+      A time of the schedule: recurrence, time zone and least size of the worker group, such as `30 7 * *
+      MON-FRI|Europe/Berlin|4`. Each keeps its place, because EC2 Auto Scaling takes no two with the same next time.
+    Default: ""
+    Type: "String"
+  ScheduledWorkers2:
+    Description: >-
+      Another time of the schedule.
+    Default: ""
+    Type: "String"
+  ScheduledWorkers3:
+    Description: >-
+      Another time of the schedule.
+    Default: ""
+    Type: "String"
+  ScheduledWorkers4:
+    Description: >-
+      Another time of the schedule.
+    Default: ""
+    Type: "String"
+  ScheduledWorkers5:
+    Description: >-
+      Another time of the schedule.
+    Default: ""
+    Type: "String"
+  ScheduledWorkers6:
+    Description: >-
+      Another time of the schedule.
+    Default: ""
+    Type: "String"
+  WorkersMaximum:
+    Description: >-
+      Largest size of the worker group where it does not scale by itself: worker count plus batch size, and not below
+      the live size.
+    Default: 1100
+    Type: "Number"
+  WorkersMinInService:
+    Description: >-
+      Workers that stay in service during a rolling update: minInService, else the worker count; 0 in an update that
+      restarts the cluster.
+    Default: 0
+    Type: "Number"
+  WorkersBatchSize:
+    Description: >-
+      Workers replaced at once: maxBatchSize, a share rounded down and at least 1; the worker count in an update that
+      restarts the cluster.
+    Default: 1
+    Type: "Number"
+  CoordinatorsMinInService:
+    Description: >-
+      Coordinators that stay in service during a rolling update: one less than there are; 0 in an update that restarts
+      the cluster.
+    Default: 0
+    Type: "Number"
+  CoordinatorsBatchSize:
+    Description: >-
+      Coordinators replaced at once: 1; all in an update that restarts the cluster.
+    Default: 1
+    Type: "Number"
+  CoordinatorsPause:
+    Description: >-
+      How long a rolling update waits for a new coordinator: boot and drain time, at most PT1H; its slot may be taken
+      until the drain ends.
+    Default: "PT45M"
+    Type: "String"
+  BootTimeout:
+    Description: >-
+      How long a node may take to boot, as ISO 8601 duration.
+    Default: "PT15M"
+    Type: "String"
+  DrainTimeout:
+    Description: >-
+      How long a leaving node may take to drain, in seconds.
+    Default: 1800
+    Type: "Number"
+  OnDrainTimeout:
+    Description: >-
+      What happens then: `terminate` or `fail`.
+    Default: "terminate"
+    Type: "String"
+  SecretsRevision:
+    Description: >-
+      Changes whenever S3 keys or secret Alluxio properties do: a counter that the plugin raises, or the version ids
+      of the named secrets; never made from a secret.
+    Default: ""
+    Type: "String"
+  MetastoreSecretsRevision:
+    Description: >-
+      The same for the password of the metastore's database.
+    Default: ""
+    Type: "String"
+  AccessRevision:
+    Description: >-
+      A counter that changes with certificate, users, groups and rules; coordinators say in a tag which one they have
+      taken.
+    Default: ""
+    Type: "String"
+  OptionsRevision:
+    Description: >-
+      Digest that changes with inputs which may reach no resource; stands in the log group's metadata alone, so that
+      CloudFormation carries the change out.
+    Default: "none"
+    Type: "String"
+  ResourceTypes:
+    Description: >-
+      `full`; `basic` for stand-ins of AWS that lack network interfaces, volumes, single ingress rules and prefix
+      lists.
+    Default: "full"
+    Type: "String"
+
+Rules:
+  # Mistakes that CloudFormation tells before a launch by hand. The plugin checks these itself, and many more.
+  # Rules can use neither conditions nor Fn::If. An empty list has one empty member.
+  ExternalAccess:
+    RuleCondition: {Fn::Equals: [{Ref: AllowExternalAccessOnHttp}, "yes"]}
+    Assertions:
+      - Assert: {Fn::Not: [{Fn::Contains: [{Ref: ExternalAccessCidrs}, ""]}]}
+        AssertDescription: AllowExternalAccessOnHttp needs a network in ExternalAccessCidrs.
+  ScalingBounds:
+    RuleCondition: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: AutoScalingMinimum}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: AutoScalingMaximum}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: AutoScalingIdleStop}, ""]}]}]}
+    Assertions:
+      - Assert: {Fn::And: [{Fn::Not: [{Fn::Equals: [{Ref: AutoScalingMinimum}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: AutoScalingMaximum}, ""]}]}]}
+        AssertDescription: Scaling needs both AutoScalingMinimum and AutoScalingMaximum.
+  Schedule:
+    RuleCondition: {Fn::Not: [{Fn::Contains: [["", "[]"], {Ref: AutoScalingSchedule}]}]}
+    Assertions:
+      - Assert: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers1}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers2}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers3}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers4}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers5}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers6}, ""]}]}]}
+        AssertDescription: AutoScalingSchedule is only a record of the plugin. Write the times into ScheduledWorkers1 to 6.
+  CatalogsAsFiles:
+    RuleCondition: {Fn::Not: [{Fn::Contains: [["", "{}"], {Ref: Catalogs}]}]}
+    Assertions:
+      - Assert: {Fn::Not: [{Fn::Equals: [{Ref: CatalogFiles}, ""]}]}
+        AssertDescription: Catalogs is only a record of the plugin. Write the catalogs into CatalogFiles.
+  WorkerVolume:
+    RuleCondition: {Fn::Or: [{Fn::Equals: [{Ref: WorkerMountVolume}, "yes"]}, {Fn::Not: [{Fn::Equals: [{Ref: WorkerVolumeSize}, ""]}]}, {Fn::Equals: [{Ref: AlluxioStorageMedium}, volume]}]}
+    Assertions:
+      - Assert: {Fn::And: [{Fn::Equals: [{Ref: WorkerMountVolume}, "yes"]}, {Fn::Not: [{Fn::Equals: [{Ref: WorkerVolumeSize}, ""]}]}]}
+        AssertDescription: An extra volume of the workers needs both WorkerVolumeSize and WorkerMountVolume = yes.
+  ProvisionedVolume:
+    RuleCondition: {Fn::And: [{Fn::Equals: [{Ref: WorkerMountVolume}, "yes"]}, {Fn::Contains: [[io1, io2], {Ref: WorkerVolumeType}]}]}
+    Assertions:
+      - Assert: {Fn::Not: [{Fn::Equals: [{Ref: WorkerVolumeIOPS}, ""]}]}
+        AssertDescription: Volumes of the types io1 and io2 need WorkerVolumeIOPS.
+  MetastoreHost:
+    RuleCondition: {Fn::Contains: [[mysql, postgresql, external], {Ref: MetastoreType}]}
+    Assertions:
+      - Assert: {Fn::Not: [{Fn::Equals: [{Ref: ExternalMetastoreHost}, ""]}]}
+        AssertDescription: This MetastoreType needs ExternalMetastoreHost.
+  MetastoreDatabase:
+    RuleCondition: {Fn::Contains: [[mysql, postgresql], {Ref: MetastoreType}]}
+    Assertions:
+      - Assert: {Fn::And: [{Fn::Not: [{Fn::Equals: [{Ref: ExternalRdbmsMetastoreUserName}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: ExternalRdbmsMetastoreDatabaseName}, ""]}]}]}
+        AssertDescription: This MetastoreType needs ExternalRdbmsMetastoreUserName and ExternalRdbmsMetastoreDatabaseName.
+  Login:
+    RuleCondition: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: OidcIssuer}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: PasswordUsers}, ""]}]}, {Fn::Equals: [{Ref: InternalTls}, "yes"]}]}
+    Assertions:
+      - Assert: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: CertificateArn}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}]}
+        AssertDescription: A login and InternalTls need CertificateArn or PrestoHttpsCertificateSecretArn.
+  OpenIdConnect:
+    RuleCondition: {Fn::Not: [{Fn::Equals: [{Ref: OidcIssuer}, ""]}]}
+    Assertions:
+      - Assert: {Fn::And: [{Fn::Not: [{Fn::Equals: [{Ref: OidcClientId}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: OidcSecretArn}, ""]}]}]}
+        AssertDescription: OidcIssuer needs OidcClientId and OidcSecretArn.
+  Name:
+    RuleCondition: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: HostedZoneId}, ""]}]}, {Fn::Equals: [{Ref: InternalTls}, "yes"]}]}
+    Assertions:
+      - Assert: {Fn::Not: [{Fn::Equals: [{Ref: DnsName}, ""]}]}
+        AssertDescription: HostedZoneId and InternalTls need DnsName.
+  CoordinatorFiles:
+    RuleCondition: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: AdditionalCoordinatorConfigurationURI}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: BootstrapScriptURI}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: LicenseURI}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: PackageMirror}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: OidcSecretArn}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: AccessRulesURI}, ""]}]}]}
+    Assertions:
+      - Assert: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: IamInstanceProfile}, ""]}]}, {Fn::Not: [{Fn::Contains: [{Ref: CoordinatorReads}, none]}]}]}
+        AssertDescription: Coordinators may read only the S3 objects and secrets whose ARNs are in CoordinatorReads.
+  WorkerFiles:
+    RuleCondition: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: AdditionalWorkersConfigurationURI}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: BootstrapScriptURI}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: LicenseURI}, ""]}]}, {Fn::Not: [{Fn::Equals: [{Ref: PackageMirror}, ""]}]}]}
+    Assertions:
+      - Assert: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: IamInstanceProfile}, ""]}]}, {Fn::Not: [{Fn::Contains: [{Ref: WorkerReads}, none]}]}]}
+        AssertDescription: Workers may read only the S3 objects and secrets whose ARNs are in WorkerReads.
+
+Mappings:
+  # What every node runs first. User data may have 16,384 bytes, so the node script is in the metadata of other resources,
+  # in pieces. A template that went with the request has it packed. Its SHA-256 is here, so that another script is another
+  # version of the launch template.
+  # The settings of its role come behind it.
+  Node:
+    User:
+      Data: |
+        #!/bin/bash
+        mkdir -p /opt/starburst
+        cd /opt/starburst || exit
+        set -a
+        sed '1,/^#CONF$/d' "$0" >node.conf
+        setting() { sed -n "/^$1=/{s///p;q}" node.conf; }
+        stack=$(setting stack)
+        metadata() { curl -sfm 5 -H "X-aws-ec2-metadata-token$1" "http://169.254.169.254/latest/$2" "${@:3}"; }
+        token=$(metadata '-ttl-seconds: 900' api/token -X PUT)
+        AWS_DEFAULT_REGION=$(metadata ": $token" meta-data/placement/region)
+        set +a
+        start() {
+          for piece; do
+            grep -qs '}$' "$piece" || aws cloudformation describe-stack-resource --stack-name "$stack" --logical-resource-id "$piece" \
+              --query StackResourceDetail.Metadata --output text >"$piece" &
+          done
+          wait
+          python3 -c 'import base64, json, lzma, sys
+        text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
+        print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
+          echo '81b984da5ca703ad331c1cee75f21e2cee07715d0c0c4e075e84adf7e16ccbb5  node.sh' | sha256sum -c --status && exec bash node.sh boot
+        }
+        for _ in {1..60}; do
+          start PackedNodeScript4{A..C}
+          start NodeScript4{A..L}
+          sleep $((RANDOM % 20))
+        done
+        instance=$(metadata ": $token" meta-data/instance-id)
+        aws ec2 create-tags --resources "$instance" --tags 'Key=starburst:status,Value=boot failed: no node script'
+        aws cloudformation signal-resource --stack-name "$stack" --logical-resource-id "$(setting resource)" --unique-id "$instance" --status FAILURE
+        exit 1
+        #CONF
+
+Conditions:
+  # Conditions of the joint template. Only Ref, Equals, Select and the logical functions stand here: AWS, the model of AWS
+  # and MiniStack all evaluate these.
+
+  # `basic` leaves out the resource types that stand-ins of AWS may lack: AWS::EC2::NetworkInterface, AWS::EC2::Volume,
+  # AWS::EC2::SecurityGroupIngress, AWS::EC2::PrefixList. A real cluster is always `full`.
+  Full: {Fn::Equals: [{Ref: ResourceTypes}, full]}
+
+  # Nodes
+  HasKeyName: {Fn::Not: [{Fn::Equals: [{Ref: KeyName}, ""]}]}
+  HasKmsKey: {Fn::Not: [{Fn::And: [{Fn::Equals: [{Ref: VolumeKmsKey}, alias/aws/ebs]}, {Fn::Equals: [{Ref: LastingKey}, alias/aws/ebs]}]}]}
+  HasWorkerVolume: {Fn::Equals: [{Ref: WorkerMountVolume}, "yes"]}
+  # The number of workers follows the queries
+  Scales:
+    Fn::And:
+      - {Fn::Not: [{Fn::Equals: [{Ref: AutoScalingMinimum}, ""]}]}
+      - {Fn::Not: [{Fn::Equals: [{Ref: AutoScalingMaximum}, ""]}]}
+  # All workers leave when nobody asks
+  StopsIdle: {Fn::And: [{Condition: Scales}, {Fn::Not: [{Fn::Equals: [{Ref: AutoScalingIdleStop}, ""]}]}]}
+  HasSchedule1: {Fn::And: [{Condition: Scales}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers1}, ""]}]}]}
+  HasSchedule2: {Fn::And: [{Condition: Scales}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers2}, ""]}]}]}
+  HasSchedule3: {Fn::And: [{Condition: Scales}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers3}, ""]}]}]}
+  HasSchedule4: {Fn::And: [{Condition: Scales}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers4}, ""]}]}]}
+  HasSchedule5: {Fn::And: [{Condition: Scales}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers5}, ""]}]}]}
+  HasSchedule6: {Fn::And: [{Condition: Scales}, {Fn::Not: [{Fn::Equals: [{Ref: ScheduledWorkers6}, ""]}]}]}
+  HasSpot: {Fn::Not: [{Fn::Equals: [{Ref: OnDemandPercentage}, ""]}]}
+  # A group takes no type twice
+  HasSpotType1:
+    Fn::Not:
+      - Fn::Or:
+          - {Fn::Equals: [{Fn::Select: [0, {Ref: SpotInstanceTypes}]}, none]}
+          - {Fn::Equals: [{Fn::Select: [0, {Ref: SpotInstanceTypes}]}, {Ref: WorkerInstanceType}]}
+  HasSpotType2:
+    Fn::Not:
+      - Fn::Or:
+          - {Fn::Equals: [{Fn::Select: [1, {Ref: SpotInstanceTypes}]}, none]}
+          - {Fn::Equals: [{Fn::Select: [1, {Ref: SpotInstanceTypes}]}, {Ref: WorkerInstanceType}]}
+  HasSpotType3:
+    Fn::Not:
+      - Fn::Or:
+          - {Fn::Equals: [{Fn::Select: [2, {Ref: SpotInstanceTypes}]}, none]}
+          - {Fn::Equals: [{Fn::Select: [2, {Ref: SpotInstanceTypes}]}, {Ref: WorkerInstanceType}]}
+  HasSpotType4:
+    Fn::Not:
+      - Fn::Or:
+          - {Fn::Equals: [{Fn::Select: [3, {Ref: SpotInstanceTypes}]}, none]}
+          - {Fn::Equals: [{Fn::Select: [3, {Ref: SpotInstanceTypes}]}, {Ref: WorkerInstanceType}]}
+  HasSpotType5:
+    Fn::Not:
+      - Fn::Or:
+          - {Fn::Equals: [{Fn::Select: [4, {Ref: SpotInstanceTypes}]}, none]}
+          - {Fn::Equals: [{Fn::Select: [4, {Ref: SpotInstanceTypes}]}, {Ref: WorkerInstanceType}]}
+  HasExchange: {Fn::Not: [{Fn::Equals: [{Ref: ExchangeURI}, ""]}]}
+  HasIops: {Fn::Not: [{Fn::Equals: [{Ref: WorkerVolumeIOPS}, ""]}]}
+  OffersSessions: {Fn::Equals: [{Ref: SessionManager}, "yes"]}
+  OwnProfile: {Fn::Equals: [{Ref: IamInstanceProfile}, ""]}
+  HasBoundary: {Fn::Not: [{Fn::Equals: [{Ref: PermissionsBoundary}, ""]}]}
+  # CloudFormation takes a path that is written for the first time for a new one, also `/`
+  HasRolePath: {Fn::Not: [{Fn::Equals: [{Ref: RolePath}, /]}]}
+  CoordinatorsRead: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: CoordinatorReads}]}, none]}]}
+  WorkersRead: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: WorkerReads}]}, none]}]}
+  MetastoreReadsAny: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: MetastoreReads}]}, none]}]}
+  SupersetReadsAny: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: SupersetReads}]}, none]}]}
+  HasDataBuckets: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: DataBuckets}]}, none]}]}
+
+  # Slots: an interface for each coordinator, and a volume where the zone is known
+  HasZone: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: AvailabilityZone}, ""]}]}]}
+  Slot5: {Fn::And: [{Condition: Full}, {Fn::Equals: [{Ref: HACoordinatorsCount}, 5]}]}
+  Slot4: {Fn::Or: [{Condition: Slot5}, {Fn::And: [{Condition: Full}, {Fn::Equals: [{Ref: HACoordinatorsCount}, 4]}]}]}
+  Slot3: {Fn::Or: [{Condition: Slot4}, {Fn::And: [{Condition: Full}, {Fn::Equals: [{Ref: HACoordinatorsCount}, 3]}]}]}
+  Slot2: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: HACoordinatorsCount}, 1]}]}]}
+  Volume2: {Fn::And: [{Condition: HasZone}, {Condition: Slot2}]}
+  Volume3: {Fn::And: [{Condition: HasZone}, {Condition: Slot3}]}
+  Volume4: {Fn::And: [{Condition: HasZone}, {Condition: Slot4}]}
+  Volume5: {Fn::And: [{Condition: HasZone}, {Condition: Slot5}]}
+
+  # Catalogs. Coordinators with a configuration of the user's may not let them be changed: those are replaced.
+  IsDynamic: {Fn::Equals: [{Ref: CatalogManagement}, dynamic]}
+  IsLive: {Fn::And: [{Condition: IsDynamic}, {Fn::Equals: [{Ref: AdditionalCoordinatorConfigurationURI}, ""]}]}
+
+  # Metastore and Superset
+  IsGlue: {Fn::Or: [{Fn::Equals: [{Ref: MetastoreType}, glue]}, {Fn::Equals: [{Ref: CatalogsUseGlue}, "yes"]}]}
+  IsExternal: {Fn::Equals: [{Ref: MetastoreType}, external]}
+  IsStandalone: {Fn::Equals: [{Ref: MetastoreType}, standalone]}
+  RunsMetastore:
+    Fn::Or:
+      - {Condition: IsStandalone}
+      - {Fn::Equals: [{Ref: MetastoreType}, mysql]}
+      - {Fn::Equals: [{Ref: MetastoreType}, postgresql]}
+  OwnMetastoreProfile: {Fn::And: [{Condition: OwnProfile}, {Condition: RunsMetastore}]}
+  HasMetastoreSlot: {Fn::And: [{Condition: Full}, {Condition: RunsMetastore}]}
+  HasMetastoreVolume: {Fn::And: [{Condition: HasZone}, {Condition: IsStandalone}]}
+  HasMetastoreURI: {Fn::Or: [{Condition: IsExternal}, {Condition: HasMetastoreSlot}]}
+  # Port 0 stands for the usual one of the metastore's type.
+  HasUsualPort: {Fn::Equals: [{Ref: ExternalMetastorePort}, 0]}
+  HasSuperset: {Fn::Equals: [{Ref: LaunchSuperset}, "yes"]}
+  OwnSupersetProfile: {Fn::And: [{Condition: OwnProfile}, {Condition: HasSuperset}]}
+  HasSupersetSlot: {Fn::And: [{Condition: Full}, {Condition: HasSuperset}]}
+  HasSupersetVolume: {Fn::And: [{Condition: HasZone}, {Condition: HasSuperset}]}
+
+  # Secrets that the stack keeps
+  KeepsPassword: {Fn::Not: [{Fn::Equals: [{Ref: ExternalRdbmsMetastorePassword}, ""]}]}
+  HasPasswords: {Fn::Not: [{Fn::Equals: [{Ref: PasswordsRevision}, ""]}]}
+  KeepsNodeSecrets:
+    Fn::Not:
+      - Fn::And:
+          - {Fn::Equals: [{Ref: S3AccessKey}, ""]}
+          - {Fn::Equals: [{Ref: AlluxioSecretProperties}, ""]}
+
+  # Access. The clients' address is read from the first slot while the stack is made, and is a parameter from then on.
+  KnowsAddress: {Fn::Not: [{Fn::Equals: [{Ref: ClientAddress}, ""]}]}
+  HasAlluxioAddress: {Fn::And: [{Condition: Full}, {Fn::Equals: [{Ref: AlluxioMode}, cluster]}]}
+  ShowsAlluxio: {Fn::Equals: [{Ref: AlluxioWebPorts}, open]}
+  HasAcmCertificate: {Fn::Not: [{Fn::Equals: [{Ref: CertificateArn}, ""]}]}
+  HasHttps: {Fn::Or: [{Condition: HasAcmCertificate}, {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}]}
+  HasInternalTls: {Fn::Equals: [{Ref: InternalTls}, "yes"]}
+  HasName: {Fn::Not: [{Fn::Equals: [{Ref: DnsName}, ""]}]}
+  HasDnsRecord: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: HostedZoneId}, ""]}]}]}
+  HasLogin: {Fn::Not: [{Fn::And: [{Fn::Equals: [{Ref: OidcIssuer}, ""]}, {Fn::Equals: [{Ref: PasswordUsers}, ""]}]}]}
+  HasRules:
+    Fn::Or:
+      - {Condition: HasLogin}
+      - Fn::Not:
+          - Fn::And: [{Fn::Equals: [{Ref: UserGroups}, ""]}, {Fn::Equals: [{Ref: Grants}, ""]}, {Fn::Equals: [{Ref: AccessRulesURI}, ""]}]
+  SupersetLogsIn: {Fn::And: [{Condition: HasSuperset}, {Condition: HasLogin}]}
+  IsOpen: {Fn::Equals: [{Ref: AllowExternalAccessOnHttp}, "yes"]}
+  HasPublicAddress: {Fn::And: [{Condition: Full}, {Condition: IsOpen}, {Fn::Equals: [{Ref: SelectedSubnetAutoAssignsPublicIp}, "yes"]}]}
+
+  # VPC endpoints: each position of the list says `yes` or `no`.
+  S3Gateway:
+    Fn::And:
+      - {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: RouteTables}]}, none]}]}
+      - {Fn::Equals: [{Fn::Select: [0, {Ref: VpcEndpoints}]}, "yes"]}
+  CloudFormation: {Fn::Equals: [{Fn::Select: [1, {Ref: VpcEndpoints}]}, "yes"]}
+  EC2: {Fn::Equals: [{Fn::Select: [2, {Ref: VpcEndpoints}]}, "yes"]}
+  AutoScaling: {Fn::Equals: [{Fn::Select: [3, {Ref: VpcEndpoints}]}, "yes"]}
+  SecretsManager: {Fn::Equals: [{Fn::Select: [4, {Ref: VpcEndpoints}]}, "yes"]}
+  Logs: {Fn::Equals: [{Fn::Select: [5, {Ref: VpcEndpoints}]}, "yes"]}
+  Monitoring: {Fn::Equals: [{Fn::Select: [6, {Ref: VpcEndpoints}]}, "yes"]}
+  Glue: {Fn::Equals: [{Fn::Select: [7, {Ref: VpcEndpoints}]}, "yes"]}
+  SSM: {Fn::Equals: [{Fn::Select: [8, {Ref: VpcEndpoints}]}, "yes"]}
+  SSMMessages: {Fn::Equals: [{Fn::Select: [9, {Ref: VpcEndpoints}]}, "yes"]}
+
+  # Monitoring
+  HasMetrics: {Fn::Equals: [{Ref: EnableCloudWatchMetrics}, "yes"]}
+  HasAlarms: {Fn::Not: [{Fn::Equals: [{Ref: AlarmTopic}, ""]}]}
+  HasQueryLog: {Fn::Not: [{Fn::Equals: [{Ref: QueryLogDays}, ""]}]}
+  HasCertificateAlarm: {Fn::And: [{Condition: HasHttps}, {Condition: HasAlarms}]}
+  WatchesCertificate: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: HasMetrics}]}
+  CoordinatorsPublish: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: Scales}]}
+
+Resources:
+  # VPC endpoints, so that nodes without public addresses reach AWS. Private DNS leads everyone in the VPC to them, so their
+  # security group lets in the VPC, not the nodes alone.
+  # It is there without endpoints too: users may have attached it, so no upgrade removes it.
+  EndpointGroup:
+    Type: AWS::EC2::SecurityGroup
+    Properties:
+      GroupDescription: VPC endpoints
+      VpcId: {Ref: VPC}
+      SecurityGroupIngress:
+        - {IpProtocol: tcp, FromPort: 443, ToPort: 443, SourceSecurityGroupId: {Ref: SecurityGroup}, Description: Nodes}
+        - {IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: {Ref: VpcCidr}, Description: VPC}
+        - {IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: {Fn::Select: [0, {Ref: MoreVpcCidrs}]}, Description: VPC}
+        - {IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: {Fn::Select: [1, {Ref: MoreVpcCidrs}]}, Description: VPC}
+        - {IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: {Fn::Select: [2, {Ref: MoreVpcCidrs}]}, Description: VPC}
+        - {IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: {Fn::Select: [3, {Ref: MoreVpcCidrs}]}, Description: VPC}
+  S3GatewayEndpoint:
+    Type: AWS::EC2::VPCEndpoint
+    Condition: S3Gateway
+    Properties:
+      ServiceName: {Fn::Sub: "com.amazonaws.${AWS::Region}.s3"}
+      VpcId: {Ref: VPC}
+      RouteTableIds: {Ref: RouteTables}
+  CloudFormationEndpoint:
+    Type: AWS::EC2::VPCEndpoint
+    Condition: CloudFormation
+    Properties:
+      VpcEndpointType: Interface
+      ServiceName: {Fn::Sub: "com.amazonaws.${AWS::Region}.cloudformation"}
+      VpcId: {Ref: VPC}
+      SubnetIds: [{Ref: Subnet}]
+      SecurityGroupIds: [{Ref: EndpointGroup}]
+      PrivateDnsEnabled: true
+  EC2Endpoint:
+    Type: AWS::EC2::VPCEndpoint
+    Condition: EC2
+    Properties:
+      VpcEndpointType: Interface
+      ServiceName: {Fn::Sub: "com.amazonaws.${AWS::Region}.ec2"}
+      VpcId: {Ref: VPC}
+      SubnetIds: [{Ref: Subnet}]
+      SecurityGroupIds: [{Ref: EndpointGroup}]
+      PrivateDnsEnabled: true
+  AutoScalingEndpoint:
+    Type: AWS::EC2::VPCEndpoint
+    Condition: AutoScaling
+    Properties:
+      VpcEndpointType: Interface
+      ServiceName: {Fn::Sub: "com.amazonaws.${AWS::Region}.autoscaling"}
+      VpcId: {Ref: VPC}
+      SubnetIds: [{Ref: Subnet}]
+      SecurityGroupIds: [{Ref: EndpointGroup}]
+      PrivateDnsEnabled: true
+  SecretsManagerEndpoint:
+    Type: AWS::EC2::VPCEndpoint
+    Condition: SecretsManager
+    Properties:
+      VpcEndpointType: Interface
+      ServiceName: {Fn::Sub: "com.amazonaws.${AWS::Region}.secretsmanager"}
+      VpcId: {Ref: VPC}
+      SubnetIds: [{Ref: Subnet}]
+      SecurityGroupIds: [{Ref: EndpointGroup}]
+      PrivateDnsEnabled: true
+  LogsEndpoint:
+    Type: AWS::EC2::VPCEndpoint
+    Condition: Logs
+    Properties:
+      VpcEndpointType: Interface
+      ServiceName: {Fn::Sub: "com.amazonaws.${AWS::Region}.logs"}
+      VpcId: {Ref: VPC}
+      SubnetIds: [{Ref: Subnet}]
+      SecurityGroupIds: [{Ref: EndpointGroup}]
+      PrivateDnsEnabled: true
+  MonitoringEndpoint:
+    Type: AWS::EC2::VPCEndpoint
+    Condition: Monitoring
+    Properties:
+      VpcEndpointType: Interface
+      ServiceName: {Fn::Sub: "com.amazonaws.${AWS::Region}.monitoring"}
+      VpcId: {Ref: VPC}
+      SubnetIds: [{Ref: Subnet}]
+      SecurityGroupIds: [{Ref: EndpointGroup}]
+      PrivateDnsEnabled: true
+  GlueEndpoint:
+    Type: AWS::EC2::VPCEndpoint
+    Condition: Glue
+    Properties:
+      VpcEndpointType: Interface
+      ServiceName: {Fn::Sub: "com.amazonaws.${AWS::Region}.glue"}
+      VpcId: {Ref: VPC}
+      SubnetIds: [{Ref: Subnet}]
+      SecurityGroupIds: [{Ref: EndpointGroup}]
+      PrivateDnsEnabled: true
+  SSMEndpoint:
+    Type: AWS::EC2::VPCEndpoint
+    Condition: SSM
+    Properties:
+      VpcEndpointType: Interface
+      ServiceName: {Fn::Sub: "com.amazonaws.${AWS::Region}.ssm"}
+      VpcId: {Ref: VPC}
+      SubnetIds: [{Ref: Subnet}]
+      SecurityGroupIds: [{Ref: EndpointGroup}]
+      PrivateDnsEnabled: true
+  SSMMessagesEndpoint:
+    Type: AWS::EC2::VPCEndpoint
+    Condition: SSMMessages
+    Properties:
+      VpcEndpointType: Interface
+      ServiceName: {Fn::Sub: "com.amazonaws.${AWS::Region}.ssmmessages"}
+      VpcId: {Ref: VPC}
+      SubnetIds: [{Ref: Subnet}]
+      SecurityGroupIds: [{Ref: EndpointGroup}]
+      PrivateDnsEnabled: true
+
+  # The cluster's own security group. Nodes reach each other on every TCP port. Presto's port, Alluxio's web ports and that of
+  # Superset are open to the subnet, and each to the external networks of its own input. With TLS clients reach Presto over
+  # that alone. Superset's port is open whether something listens there or not. Alluxio's are closed if they would show a secret.
+  SecurityGroup:
+    Type: AWS::EC2::SecurityGroup
+    Properties:
+      GroupDescription: Presto and Alluxio nodes
+      VpcId: {Ref: VPC}
+      SecurityGroupIngress:
+        Fn::If:
+          - Full
+          - - IpProtocol: tcp
+              FromPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+              ToPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+              SourcePrefixListId: {Ref: Access}
+              Description: Presto
+            - Fn::If:
+                - ShowsAlluxio
+                - {IpProtocol: tcp, FromPort: 19999, ToPort: 19999, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio master}
+                - {Ref: AWS::NoValue}
+            - Fn::If:
+                - ShowsAlluxio
+                - {IpProtocol: tcp, FromPort: 30000, ToPort: 30000, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio worker}
+                - {Ref: AWS::NoValue}
+            - {IpProtocol: tcp, FromPort: 8088, ToPort: 8088, SourcePrefixListId: {Ref: SupersetAccess}, Description: Superset}
+          - {Ref: AWS::NoValue}
+  # A rule of its own, because a group cannot name itself among its inline rules.
+  NodeToNode:
+    Type: AWS::EC2::SecurityGroupIngress
+    Condition: Full
+    Properties:
+      GroupId: {Ref: SecurityGroup}
+      IpProtocol: tcp
+      FromPort: 0
+      ToPort: 65535
+      SourceSecurityGroupId: {Ref: SecurityGroup}
+      Description: Nodes
+  # Who reaches Presto. Loopback networks hold the free places: no packet comes from them. By hand, the first external network
+  # is taken from the user's own list. MaxEntries counts against the 60 rules of a group, once for each rule that refers to
+  # it.
+  Access:
+    Type: AWS::EC2::PrefixList
+    Condition: Full
+    Properties:
+      PrefixListName: {Ref: AWS::StackName}
+      AddressFamily: IPv4
+      MaxEntries: 11
+      Entries:
+        - {Cidr: {Fn::Select: [0, {Ref: AccessCidrs}]}}
+        - {Cidr: {Fn::If: [IsOpen, {Fn::Select: [0, {Ref: ExternalAccessCidrs}]}, 127.0.0.1/32]}}
+        - {Cidr: {Fn::Select: [1, {Ref: AccessCidrs}]}}
+        - {Cidr: {Fn::Select: [2, {Ref: AccessCidrs}]}}
+        - {Cidr: {Fn::Select: [3, {Ref: AccessCidrs}]}}
+        - {Cidr: {Fn::Select: [4, {Ref: AccessCidrs}]}}
+        - {Cidr: {Fn::Select: [5, {Ref: AccessCidrs}]}}
+        - {Cidr: {Fn::Select: [6, {Ref: AccessCidrs}]}}
+        - {Cidr: {Fn::Select: [7, {Ref: AccessCidrs}]}}
+        - {Cidr: {Fn::Select: [8, {Ref: AccessCidrs}]}}
+        - {Cidr: {Fn::Select: [9, {Ref: AccessCidrs}]}}
+  # Who reaches Alluxio's web ports, and who Superset's.
+  AlluxioAccess:
+    Type: AWS::EC2::PrefixList
+    Condition: Full
+    Properties:
+      PrefixListName: {Ref: AWS::StackName}
+      AddressFamily: IPv4
+      MaxEntries: 3
+      Entries:
+        - {Cidr: {Fn::Select: [0, {Ref: SubnetCidrs}]}}
+        - {Cidr: {Fn::Select: [0, {Ref: AlluxioCidrs}]}}
+        - {Cidr: {Fn::Select: [1, {Ref: AlluxioCidrs}]}}
+  SupersetAccess:
+    Type: AWS::EC2::PrefixList
+    Condition: Full
+    Properties:
+      PrefixListName: {Ref: AWS::StackName}
+      AddressFamily: IPv4
+      MaxEntries: 3
+      Entries:
+        - {Cidr: {Fn::Select: [1, {Ref: SubnetCidrs}]}}
+        - {Cidr: {Fn::Select: [0, {Ref: SupersetCidrs}]}}
+        - {Cidr: {Fn::Select: [1, {Ref: SupersetCidrs}]}}
+
+  # A role and an instance profile for each kind of node, unless the user brings a profile: who breaks into a node gets what
+  # its own work needs. No names, so CAPABILITY_IAM is enough. What can be bounded to this stack is: by ARN, or by the tags
+  # that CloudFormation puts on the stack's resources.
+
+  # Coordinators. Before version 3 this was the role of all nodes; those that are still there keep what they need until they
+  # are gone.
+  Role:
+    Type: AWS::IAM::Role
+    Condition: OwnProfile
+    Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
+      PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
+      AssumeRolePolicyDocument:
+        Version: "2012-10-17"
+        Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
+      Policies:
+        - PolicyName: coordinator
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement:
+              # Move the clients' address to the own slot
+              - Effect: Allow
+                Action: ec2:AssignPrivateIpAddresses
+                Resource: "*"
+                Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}}}
+              - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
+              - Fn::If:
+                  - HasPasswords
+                  - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: PropertyPasswords}}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
+                  - HasHttps
+                  - Effect: Allow
+                    Action: secretsmanager:GetSecretValue
+                    Resource: [{Ref: AccessList}, {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, {Ref: AWS::NoValue}]}]
+                  - {Ref: AWS::NoValue}
+              # This call returns only the secrets that the role may read one by one
+              - Fn::If:
+                  - HasLogin
+                  - {Effect: Allow, Action: secretsmanager:BatchGetSecretValue, Resource: "*"}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
+                  - HasAcmCertificate
+                  - {Effect: Allow, Action: [acm:DescribeCertificate, acm:ExportCertificate], Resource: {Ref: CertificateArn}}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
+                  - HasQueryLog
+                  - {Effect: Allow, Action: [logs:CreateLogStream, logs:PutLogEvents], Resource: {Fn::GetAtt: [QueryLog, Arn]}}
+                  - {Ref: AWS::NoValue}
+              # Say how many workers the queries need, and how long the certificate lasts
+              - Fn::If:
+                  - CoordinatorsPublish
+                  - Effect: Allow
+                    Action: cloudwatch:PutMetricData
+                    Resource: "*"
+                    Condition: {StringEquals: {cloudwatch:namespace: Starburst}}
+                  - {Ref: AWS::NoValue}
+              # What the inputs name for coordinators: secrets, roles of catalogs, configuration, scripts and packages in S3
+              - Fn::If:
+                  - CoordinatorsRead
+                  - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue, sts:AssumeRole], Resource: {Ref: CoordinatorReads}}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
+                  - IsGlue
+                  - Effect: Allow
+                    Action:
+                      - glue:BatchCreatePartition
+                      - glue:BatchDeletePartition
+                      - glue:BatchUpdatePartition
+                      - glue:CreateDatabase
+                      - glue:CreatePartition
+                      - glue:CreateTable
+                      - glue:CreateUserDefinedFunction
+                      - glue:DeleteColumnStatisticsForPartition
+                      - glue:DeleteColumnStatisticsForTable
+                      - glue:DeleteDatabase
+                      - glue:DeletePartition
+                      - glue:DeleteTable
+                      - glue:DeleteUserDefinedFunction
+                      - glue:UpdateColumnStatisticsForPartition
+                      - glue:UpdateColumnStatisticsForTable
+                      - glue:UpdateDatabase
+                      - glue:UpdatePartition
+                      - glue:UpdateTable
+                      - glue:UpdateUserDefinedFunction
+                    Resource:
+                      Fn::Split:
+                        - ","
+                        - Fn::Join:
+                          - ""
+                          - - "arn:*:glue:*:*:catalog,arn:*:glue:*:*:database/"
+                            - {Fn::Join: [",arn:*:glue:*:*:database/", {Ref: GlueDatabases}]}
+                            - ",arn:*:glue:*:*:table/"
+                            - {Fn::Join: ["/*,arn:*:glue:*:*:table/", {Ref: GlueDatabases}]}
+                            - "/*,arn:*:glue:*:*:userDefinedFunction/"
+                            - {Fn::Join: ["/*,arn:*:glue:*:*:userDefinedFunction/", {Ref: GlueDatabases}]}
+                            - "/*"
+                    Condition: {StringEquals: {aws:RequestedRegion: {Fn::Split: [",", {Fn::Sub: "${AWS::Region},${GlueRegions}"}]}}}
+                  - {Ref: AWS::NoValue}
+  InstanceProfile:
+    Type: AWS::IAM::InstanceProfile
+    Condition: OwnProfile
+    DependsOn: [EveryNode, SlotHolders, TableUsers]
+    Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
+      Roles: [{Ref: Role}]
+  WorkerRole:
+    Type: AWS::IAM::Role
+    Condition: OwnProfile
+    Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
+      PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
+      AssumeRolePolicyDocument:
+        Version: "2012-10-17"
+        Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
+      Policies:
+        - PolicyName: worker
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement:
+              - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
+              - Fn::If:
+                  - HasPasswords
+                  - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: PropertyPasswords}}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
+                  - WorkersRead
+                  - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue, sts:AssumeRole], Resource: {Ref: WorkerReads}}
+                  - {Ref: AWS::NoValue}
+  WorkerProfile:
+    Type: AWS::IAM::InstanceProfile
+    Condition: OwnProfile
+    DependsOn: [EveryNode, TableUsers]
+    Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
+      Roles: [{Ref: WorkerRole}]
+  MetastoreRole:
+    Type: AWS::IAM::Role
+    Condition: OwnMetastoreProfile
+    Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
+      PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
+      AssumeRolePolicyDocument:
+        Version: "2012-10-17"
+        Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
+      Policies:
+        - Fn::If:
+            - KeepsPassword
+            - PolicyName: password
+              PolicyDocument:
+                Version: "2012-10-17"
+                Statement: [{Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: MetastorePassword}}]
+            - {Ref: AWS::NoValue}
+        - Fn::If:
+            - MetastoreReadsAny
+            - PolicyName: reads
+              PolicyDocument:
+                Version: "2012-10-17"
+                Statement: [{Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: MetastoreReads}}]
+            - {Ref: AWS::NoValue}
+  MetastoreProfile:
+    Type: AWS::IAM::InstanceProfile
+    Condition: OwnMetastoreProfile
+    DependsOn: [EveryNode, SlotHolders, TableUsers]
+    Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
+      Roles: [{Ref: MetastoreRole}]
+  SupersetRole:
+    Type: AWS::IAM::Role
+    Condition: OwnSupersetProfile
+    Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
+      PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
+      AssumeRolePolicyDocument:
+        Version: "2012-10-17"
+        Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
+      Policies:
+        - PolicyName: superset
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement:
+              - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SupersetPassword}}
+              - Fn::If:
+                  - SupersetLogsIn
+                  - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SupersetLogin}}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
+                  - SupersetReadsAny
+                  - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: SupersetReads}}
+                  - {Ref: AWS::NoValue}
+  SupersetProfile:
+    Type: AWS::IAM::InstanceProfile
+    Condition: OwnSupersetProfile
+    DependsOn: [EveryNode, SlotHolders]
+    Properties:
+      Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
+      Roles: [{Ref: SupersetRole}]
+  # What several kinds of nodes may. A profile comes after its policies and goes before them: nodes that drain keep their rights.
+  EveryNode:
+    Type: AWS::IAM::Policy
+    Condition: OwnProfile
+    Properties:
+      PolicyName: every-node
+      Roles:
+        - {Ref: Role}
+        - {Ref: WorkerRole}
+        - {Fn::If: [RunsMetastore, {Ref: MetastoreRole}, {Ref: AWS::NoValue}]}
+        - {Fn::If: [HasSuperset, {Ref: SupersetRole}, {Ref: AWS::NoValue}]}
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+          # Read the node script, report the boot, find the other nodes, read one's own group and hook
+          - Effect: Allow
+            Action: [cloudformation:DescribeStackResource, cloudformation:SignalResource]
+            Resource: {Ref: AWS::StackId}
+          - Effect: Allow
+            Action:
+              - autoscaling:DescribeAutoScalingGroups
+              - autoscaling:DescribeLifecycleHooks
+              - ec2:DescribeInstances
+              - ec2:DescribeNetworkInterfaces
+            Resource: "*"
+          # Drain, have a broken node replaced, and say in tags how the boot or the drain goes; calls without tags have no keys
+          - Effect: Allow
+            Action:
+              - autoscaling:CompleteLifecycleAction
+              - autoscaling:RecordLifecycleActionHeartbeat
+              - autoscaling:SetInstanceHealth
+              - ec2:CreateTags
+            Resource: "*"
+            Condition:
+              StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}
+              ForAllValues:StringEquals: {aws:TagKeys: ["starburst:status", "starburst:catalogs", "starburst:access"]}
+          - Effect: Allow
+            Action: [logs:CreateLogStream, logs:PutLogEvents]
+            Resource: {Fn::GetAtt: [LogGroup, Arn]}
+          - Fn::If:
+              - HasMetrics
+              - Effect: Allow
+                Action: cloudwatch:PutMetricData
+                Resource: "*"
+                Condition: {StringEquals: {cloudwatch:namespace: Starburst}}
+              - {Ref: AWS::NoValue}
+          - Fn::If:
+              - OffersSessions
+              - Effect: Allow
+                Action: [ssm:UpdateInstanceInformation, "ssmmessages:*"]
+                Resource: "*"
+              - {Ref: AWS::NoValue}
+          # Where a bucket or a secret is encrypted with a customer's key, its service uses that key in the name of the node
+          - Effect: Allow
+            Action: [kms:Decrypt, kms:GenerateDataKey]
+            Resource: "*"
+            Condition: {StringLike: {kms:ViaService: ["s3.*", "secretsmanager.*"]}}
+  # Coordinators, metastore and Superset take an interface and a volume of this stack.
+  SlotHolders:
+    Type: AWS::IAM::Policy
+    Condition: OwnProfile
+    Properties:
+      PolicyName: slot-holders
+      Roles:
+        - {Ref: Role}
+        - {Fn::If: [RunsMetastore, {Ref: MetastoreRole}, {Ref: AWS::NoValue}]}
+        - {Fn::If: [HasSuperset, {Ref: SupersetRole}, {Ref: AWS::NoValue}]}
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+          - Effect: Allow
+            Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
+            Resource: "*"
+            Condition: {StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}}
+          # Not every version of the schemas of interfaces and volumes has CloudFormation put its own tags on them
+          - Effect: Allow
+            Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
+            Resource: "*"
+            Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}}}
+          # Attaching an encrypted volume of a customer's key asks EC2 to use that key
+          - Fn::If:
+              - HasKmsKey
+              - Effect: Allow
+                Action: [kms:CreateGrant, kms:Decrypt, kms:DescribeKey]
+                Resource: "*"
+                Condition: {StringLike: {kms:ViaService: "ec2.*"}}
+              - {Ref: AWS::NoValue}
+  # Coordinators, workers and metastore read and write tables.
+  TableUsers:
+    Type: AWS::IAM::Policy
+    Condition: OwnProfile
+    Properties:
+      PolicyName: table-users
+      Roles:
+        - {Ref: Role}
+        - {Ref: WorkerRole}
+        - {Fn::If: [RunsMetastore, {Ref: MetastoreRole}, {Ref: AWS::NoValue}]}
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+          # The root mount of Alluxio, with a slash at its end or without, all below it, and nothing beside it. Alluxio asks for
+          # the mount itself as an object too, and takes a refusal for a failure
+          - Effect: Allow
+            Action: ["s3:*MultipartUpload*", s3:DeleteObject, s3:GetBucketLocation, s3:GetObject, s3:ListBucket, s3:PutObject]
+            Resource:
+              - {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [2, {Fn::Split: [/, {Ref: AlluxioS3RootMount}]}]}]]}
+              - {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [1, {Fn::Split: ["s3://", {Ref: AlluxioS3RootMount}]}]}]]}
+              - Fn::Join:
+                - /
+                - Fn::Split: [//, {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [1, {Fn::Split: ["s3://", {Ref: AlluxioS3RootMount}]}]}, "/*"]]}]
+              # The same for what fault-tolerant execution keeps
+              - Fn::If:
+                  - HasExchange
+                  - {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [2, {Fn::Split: [/, {Ref: ExchangeURI}]}]}]]}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
+                  - HasExchange
+                  - Fn::Join:
+                    - /
+                    - Fn::Split: [//, {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [1, {Fn::Split: ["s3://", {Ref: ExchangeURI}]}]}, "/*"]]}]
+                  - {Ref: AWS::NoValue}
+          # The other buckets, and all that is in them
+          - Fn::If:
+              - HasDataBuckets
+              - Effect: Allow
+                Action: ["s3:*MultipartUpload*", s3:DeleteObject, s3:GetBucketLocation, s3:GetObject, s3:ListBucket, s3:PutObject]
+                Resource:
+                  Fn::Split:
+                    - ","
+                    - Fn::Join:
+                      - ""
+                      - - "arn:*:s3:::"
+                        - {Fn::Join: [",arn:*:s3:::", {Ref: DataBuckets}]}
+                        - ",arn:*:s3:::"
+                        - {Fn::Join: ["/*,arn:*:s3:::", {Ref: DataBuckets}]}
+                        - "/*"
+              - {Ref: AWS::NoValue}
+          - Fn::If:
+              - KeepsNodeSecrets
+              - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: NodeSecrets}}
+              - {Ref: AWS::NoValue}
+          - Fn::If:
+              - IsDynamic
+              - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: CatalogList}}
+              - {Ref: AWS::NoValue}
+          # Workers look partitions up, too, into which they write
+          - Fn::If:
+              - IsGlue
+              - Effect: Allow
+                Action:
+                  - glue:BatchGetPartition
+                  - glue:GetColumnStatisticsForPartition
+                  - glue:GetColumnStatisticsForTable
+                  - glue:GetDatabase
+                  - glue:GetDatabases
+                  - glue:GetPartition
+                  - glue:GetPartitions
+                  - glue:GetTable
+                  - glue:GetTables
+                  - glue:GetUserDefinedFunction
+                  - glue:GetUserDefinedFunctions
+                Resource:
+                  Fn::Split:
+                    - ","
+                    - Fn::Join:
+                      - ""
+                      - - "arn:*:glue:*:*:catalog,arn:*:glue:*:*:database/"
+                        - {Fn::Join: [",arn:*:glue:*:*:database/", {Ref: GlueDatabases}]}
+                        - ",arn:*:glue:*:*:table/"
+                        - {Fn::Join: ["/*,arn:*:glue:*:*:table/", {Ref: GlueDatabases}]}
+                        - "/*,arn:*:glue:*:*:userDefinedFunction/"
+                        - {Fn::Join: ["/*,arn:*:glue:*:*:userDefinedFunction/", {Ref: GlueDatabases}]}
+                        - "/*"
+                Condition: {StringEquals: {aws:RequestedRegion: {Fn::Split: [",", {Fn::Sub: "${AWS::Region},${GlueRegions}"}]}}}
+              - {Ref: AWS::NoValue}
+
+  # Secrets. Nodes read them from Secrets Manager; none stands in user data. The stack keeps what a parameter carries and
+  # makes what nobody has to know. A changed parameter rolls nodes by a revision in their user data, never by a hash.
+  SharedSecret:
+    Type: AWS::SecretsManager::Secret
+    Properties:
+      GenerateSecretString: {PasswordLength: 64, ExcludePunctuation: true}
+  SupersetPassword:
+    Type: AWS::SecretsManager::Secret
+    Condition: HasSuperset
+    Properties:
+      GenerateSecretString: {PasswordLength: 32, ExcludePunctuation: true}
+  MetastorePassword:
+    Type: AWS::SecretsManager::Secret
+    Condition: KeepsPassword
+    Properties:
+      SecretString: {Ref: ExternalRdbmsMetastorePassword}
+  # Coordinators read it every 10 seconds. A secret is never empty.
+  CatalogList:
+    Type: AWS::SecretsManager::Secret
+    Condition: IsDynamic
+    Properties:
+      SecretString: {Fn::Sub: "${CatalogFiles}|"}
+  # Three lines: access key, secret key, secret properties of Alluxio as KEY=VALUE,KEY=VALUE.
+  NodeSecrets:
+    Type: AWS::SecretsManager::Secret
+    Condition: KeepsNodeSecrets
+    Properties:
+      SecretString: {Fn::Sub: "${S3AccessKey}\n${S3SecretKey}\n${AlluxioSecretProperties}"}
+  # Two lines: the properties of catalogs that contain a password, and those of Alluxio.
+  PropertyPasswords:
+    Type: AWS::SecretsManager::Secret
+    Condition: HasPasswords
+    Properties:
+      SecretString: {Fn::Sub: "${CatalogPasswords}\n${AlluxioPasswords}"}
+
+  # Coordinators. A slot is an interface with a fixed address and a volume for the Alluxio journal: what outlives a node.
+  # The second address of the first slot is the clients': coordinators move it from slot to slot, and never elsewhere.
+  # A node finds the slots in a tag of its group, which also makes the group come after them and go before them.
+  Slot1:
+    Type: AWS::EC2::NetworkInterface
+    Condition: Full
+    Properties:
+      SubnetId: {Ref: Subnet}
+      SecondaryPrivateIpAddressCount: 1
+      GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
+  # It follows the private address wherever a coordinator moves that.
+  PublicAddress:
+    Type: AWS::EC2::EIP
+    Condition: HasPublicAddress
+    Properties: {Domain: vpc}
+  PublicAddressAssociation:
+    Type: AWS::EC2::EIPAssociation
+    Condition: HasPublicAddress
+    Properties:
+      AllocationId: {Fn::GetAtt: [PublicAddress, AllocationId]}
+      NetworkInterfaceId: {Ref: Slot1}
+      PrivateIpAddress: {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}
+  Journal1:
+    Type: AWS::EC2::Volume
+    Condition: HasZone
+    DeletionPolicy: Snapshot
+    UpdateReplacePolicy: Snapshot
+    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 10, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Slot2:
+    Type: AWS::EC2::NetworkInterface
+    Condition: Slot2
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Journal2:
+    Type: AWS::EC2::Volume
+    Condition: Volume2
+    DeletionPolicy: Snapshot
+    UpdateReplacePolicy: Snapshot
+    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 10, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Slot3:
+    Type: AWS::EC2::NetworkInterface
+    Condition: Slot3
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Journal3:
+    Type: AWS::EC2::Volume
+    Condition: Volume3
+    DeletionPolicy: Snapshot
+    UpdateReplacePolicy: Snapshot
+    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 10, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Slot4:
+    Type: AWS::EC2::NetworkInterface
+    Condition: Slot4
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Journal4:
+    Type: AWS::EC2::Volume
+    Condition: Volume4
+    DeletionPolicy: Snapshot
+    UpdateReplacePolicy: Snapshot
+    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 10, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Slot5:
+    Type: AWS::EC2::NetworkInterface
+    Condition: Slot5
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Journal5:
+    Type: AWS::EC2::Volume
+    Condition: Volume5
+    DeletionPolicy: Snapshot
+    UpdateReplacePolicy: Snapshot
+    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 10, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  CoordinatorNode:
+    Type: AWS::EC2::LaunchTemplate
+    # The plugin writes these tags into LaunchTemplateData: no function of CloudFormation makes a list of tags
+    Metadata: {Tags: {Ref: CoordinatorLaunchTags}}
+    Properties:
+      # CloudFormation gives a launch template no tags of the stack. The policies of `permissions` need this one
+      TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
+      LaunchTemplateData:
+        ImageId: {Ref: ImageId}
+        InstanceType: {Ref: CoordinatorInstanceType}
+        KeyName: {Fn::If: [HasKeyName, {Ref: KeyName}, {Ref: AWS::NoValue}]}
+        IamInstanceProfile: {Name: {Fn::If: [OwnProfile, {Ref: InstanceProfile}, {Ref: IamInstanceProfile}]}}
+        SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+        MetadataOptions: {HttpTokens: required, HttpPutResponseHopLimit: 1}
+        BlockDeviceMappings:
+          - DeviceName: {Ref: RootDeviceName}
+            Ebs:
+              VolumeSize: {Ref: RootVolumeSize}
+              VolumeType: {Ref: RootVolumeType}
+              Encrypted: true
+              KmsKeyId: {Ref: VolumeKmsKey}
+              DeleteOnTermination: true
+        UserData:
+          Fn::Base64:
+            Fn::Join:
+              - ""
+              - - {Fn::FindInMap: [Node, User, Data]}
+                - Fn::Sub:
+                  - |
+                    role=coordinator
+                    resource=Coordinators
+                    stack=${AWS::StackName}
+                    logs=${LogGroup}
+                    metrics=${EnableCloudWatchMetrics}
+                    session_manager=${SessionManager}
+                    mirror=${PackageMirror}
+                    trusted=${TrustedCertificates}
+                    count=${HACoordinatorsCount}
+                    port=${PrestoHttpPort}
+                    version=${PrestoVersion}
+                    presto=${PrestoPackageURI}
+                    presto_sha256=${PrestoPackageSha256}
+                    mode=${AlluxioMode}
+                    alluxio=${AlluxioPackageURI}
+                    alluxio_sha256=${AlluxioPackageSha256}
+                    root_mount=${AlluxioS3RootMount}
+                    properties=${AlluxioProperties}
+                    properties_secret=${AlluxioSecretPropertiesSecretArn}
+                    s3_endpoint=${S3Endpoint}
+                    s3_access_key_secret=${S3AccessKeySecretArn}
+                    s3_secret_key_secret=${S3SecretKeySecretArn}
+                    node_secrets=${NodeSecretsArn}
+                    revision=${SecretsRevision}
+                    shared_secret=${SharedSecret}
+                    metastore=${MetastoreType}
+                    metastore_host=${ExternalMetastoreHost}
+                    metastore_port=${ExternalMetastorePort}
+                    license=${LicenseURI}
+                    license_sha256=${LicenseSha256}
+                    exchange=${ExchangeURI}
+                    script=${BootstrapScriptURI}
+                    script_sha256=${BootstrapScriptSha256}
+                    configuration=${AdditionalCoordinatorConfigurationURI}
+                    configuration_sha256=${CoordinatorConfigurationSha256}
+                    catalog_management=${CatalogManagement}
+                    catalog_secrets=${CatalogSecrets}
+                    catalogs=${List}
+                    passwords=${Passwords}
+                    passwords_revision=${PasswordsRevision}
+                    https_port=${PrestoHttpsPort}
+                    internal_tls=${InternalTls}
+                    access_list=${Secured}
+                    login=${Login}
+                    rules=${Rules}
+                    oidc_issuer=${OidcIssuer}
+                    oidc_client=${OidcClientId}
+                    oidc_principal=${OidcPrincipal}
+                    oidc_scopes=${OidcScopes}
+                    oidc_userinfo=${OidcUserinfo}
+                    query_log=${Queries}
+                  - NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
+                    Passwords: {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, ""]}
+                    List: {Fn::If: [IsLive, {Ref: CatalogList}, {Ref: CatalogFiles}]}
+                    Secured: {Fn::If: [HasHttps, {Ref: AccessList}, ""]}
+                    Login: {Fn::If: [HasLogin, "yes", ""]}
+                    Rules: {Fn::If: [HasRules, "yes", ""]}
+                    Queries: {Fn::If: [HasQueryLog, {Ref: QueryLog}, ""]}
+  # One tag lists interface and volume of each slot. Another one names what nodes need for as long as they drain, each other and
+  # their ways to AWS: what a resource refers to comes before it and goes after it.
+  # A new coordinator needs a free slot, so an old one goes before its successor comes, which is waited for as long as the
+  # old one may drain: CloudFormation may take it for gone before. The hook stands inline, so that it
+  # outlives the nodes when the stack goes; a node reads from its metadata how long a drain may take, which rolls nothing.
+  Coordinators:
+    Type: AWS::AutoScaling::AutoScalingGroup
+    CreationPolicy:
+      ResourceSignal: {Count: {Ref: HACoordinatorsCount}, Timeout: {Ref: BootTimeout}}
+    UpdatePolicy:
+      AutoScalingRollingUpdate:
+        MaxBatchSize: {Ref: CoordinatorsBatchSize}
+        MinInstancesInService: {Ref: CoordinatorsMinInService}
+        PauseTime: {Ref: CoordinatorsPause}
+        WaitOnResourceSignals: true
+    Properties:
+      MinSize: {Ref: HACoordinatorsCount}
+      MaxSize: {Ref: HACoordinatorsCount}
+      DesiredCapacity: {Ref: HACoordinatorsCount}
+      VPCZoneIdentifier: [{Ref: Subnet}]
+      LaunchTemplate: {LaunchTemplateId: {Ref: CoordinatorNode}, Version: {Fn::GetAtt: [CoordinatorNode, LatestVersionNumber]}}
+      MetricsCollection: [{Granularity: 1Minute}]
+      LifecycleHookSpecificationList:
+        - LifecycleHookName: drain
+          LifecycleTransition: autoscaling:EC2_INSTANCE_TERMINATING
+          HeartbeatTimeout: 600
+          NotificationMetadata: {Fn::Sub: "${DrainTimeout} ${OnDrainTimeout}"}
+      Tags:
+        - {Key: Name, Value: {Fn::Sub: "${AWS::StackName}-coordinator"}, PropagateAtLaunch: true}
+        - Key: starburst:needs
+          PropagateAtLaunch: false
+          Value:
+            Fn::Join:
+              - ","
+              - - {Fn::If: [Full, {Ref: NodeToNode}, "-"]}
+                - {Fn::If: [S3Gateway, {Ref: S3GatewayEndpoint}, "-"]}
+                - {Fn::If: [CloudFormation, {Ref: CloudFormationEndpoint}, "-"]}
+                - {Fn::If: [EC2, {Ref: EC2Endpoint}, "-"]}
+                - {Fn::If: [AutoScaling, {Ref: AutoScalingEndpoint}, "-"]}
+                - {Fn::If: [SecretsManager, {Ref: SecretsManagerEndpoint}, "-"]}
+                - {Fn::If: [Logs, {Ref: LogsEndpoint}, "-"]}
+        - Key: starburst:slots
+          PropagateAtLaunch: false
+          Value:
+            Fn::Join:
+              - ","
+              - - {Fn::If: [Full, {Ref: Slot1}, "-"]}
+                - {Fn::If: [HasZone, {Ref: Journal1}, "-"]}
+                - {Fn::If: [Slot2, {Ref: Slot2}, "-"]}
+                - {Fn::If: [Volume2, {Ref: Journal2}, "-"]}
+                - {Fn::If: [Slot3, {Ref: Slot3}, "-"]}
+                - {Fn::If: [Volume3, {Ref: Journal3}, "-"]}
+                - {Fn::If: [Slot4, {Ref: Slot4}, "-"]}
+                - {Fn::If: [Volume4, {Ref: Journal4}, "-"]}
+                - {Fn::If: [Slot5, {Ref: Slot5}, "-"]}
+                - {Fn::If: [Volume5, {Ref: Journal5}, "-"]}
+
+  # Workers.
+  WorkerNode:
+    Type: AWS::EC2::LaunchTemplate
+    Metadata: {Tags: {Ref: WorkerLaunchTags}}
+    Properties:
+      TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
+      LaunchTemplateData:
+        ImageId: {Ref: WorkerImageId}
+        InstanceType: {Ref: WorkerInstanceType}
+        KeyName: {Fn::If: [HasKeyName, {Ref: KeyName}, {Ref: AWS::NoValue}]}
+        IamInstanceProfile: {Name: {Fn::If: [OwnProfile, {Ref: WorkerProfile}, {Ref: IamInstanceProfile}]}}
+        SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+        MetadataOptions: {HttpTokens: required, HttpPutResponseHopLimit: 1}
+        BlockDeviceMappings:
+          - DeviceName: {Ref: RootDeviceName}
+            Ebs:
+              VolumeSize: {Ref: RootVolumeSize}
+              VolumeType: {Ref: RootVolumeType}
+              Encrypted: true
+              KmsKeyId: {Ref: VolumeKmsKey}
+              DeleteOnTermination: true
+          - Fn::If:
+              - HasWorkerVolume
+              - DeviceName: /dev/sdf
+                Ebs:
+                  VolumeSize: {Ref: WorkerVolumeSize}
+                  VolumeType: {Ref: WorkerVolumeType}
+                  Iops: {Fn::If: [HasIops, {Ref: WorkerVolumeIOPS}, {Ref: AWS::NoValue}]}
+                  Encrypted: true
+                  KmsKeyId: {Ref: VolumeKmsKey}
+                  DeleteOnTermination: true
+              - {Ref: AWS::NoValue}
+        UserData:
+          Fn::Base64:
+            Fn::Join:
+              - ""
+              - - {Fn::FindInMap: [Node, User, Data]}
+                - Fn::Sub:
+                  - |
+                    role=worker
+                    resource=Workers
+                    stack=${AWS::StackName}
+                    logs=${LogGroup}
+                    metrics=${EnableCloudWatchMetrics}
+                    session_manager=${SessionManager}
+                    mirror=${PackageMirror}
+                    trusted=${TrustedCertificates}
+                    count=${HACoordinatorsCount}
+                    port=${PrestoHttpPort}
+                    version=${PrestoVersion}
+                    presto=${PrestoPackageURI}
+                    presto_sha256=${PrestoPackageSha256}
+                    mode=${AlluxioMode}
+                    alluxio=${AlluxioPackageURI}
+                    alluxio_sha256=${AlluxioPackageSha256}
+                    root_mount=${AlluxioS3RootMount}
+                    properties=${AlluxioProperties}
+                    properties_secret=${AlluxioSecretPropertiesSecretArn}
+                    s3_endpoint=${S3Endpoint}
+                    s3_access_key_secret=${S3AccessKeySecretArn}
+                    s3_secret_key_secret=${S3SecretKeySecretArn}
+                    node_secrets=${NodeSecretsArn}
+                    revision=${SecretsRevision}
+                    shared_secret=${SharedSecret}
+                    metastore=${MetastoreType}
+                    metastore_host=${ExternalMetastoreHost}
+                    metastore_port=${ExternalMetastorePort}
+                    license=${LicenseURI}
+                    license_sha256=${LicenseSha256}
+                    exchange=${ExchangeURI}
+                    script=${BootstrapScriptURI}
+                    script_sha256=${BootstrapScriptSha256}
+                    configuration=${AdditionalWorkersConfigurationURI}
+                    configuration_sha256=${WorkerConfigurationSha256}
+                    catalog_management=${CatalogManagement}
+                    catalog_secrets=${CatalogSecrets}
+                    catalogs=${List}
+                    passwords=${Passwords}
+                    passwords_revision=${PasswordsRevision}
+                    https_port=${TlsPort}
+                    internal_tls=${InternalTls}
+                    storage=${AlluxioStorageMedium}
+                    storage_percent=${AlluxioStoragePercent}
+                    volume=${WorkerMountVolume}
+                    market=${Market}
+                  - # No node reads it: CloudFormation replaces the workers only for another launch template
+                    Market: {Fn::If: [HasSpot, {Fn::Join: [",", [{Ref: OnDemandPercentage}, {Fn::Join: [",", {Ref: SpotInstanceTypes}]}]]}, ""]}
+                    NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
+                    Passwords: {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, ""]}
+                    List: {Fn::If: [IsDynamic, {Ref: CatalogList}, {Ref: CatalogFiles}]}
+                    TlsPort: {Fn::If: [HasInternalTls, {Ref: PrestoHttpsPort}, ""]}
+  # After the coordinators: a worker's boot ends when coordinator and master know it, and its drain needs both.
+  Workers:
+    Type: AWS::AutoScaling::AutoScalingGroup
+    DependsOn: Coordinators
+    CreationPolicy:
+      ResourceSignal: {Count: {Ref: WorkersCount}, Timeout: {Ref: BootTimeout}}
+    UpdatePolicy:
+      AutoScalingRollingUpdate:
+        MaxBatchSize: {Ref: WorkersBatchSize}
+        MinInstancesInService: {Ref: WorkersMinInService}
+        PauseTime: {Ref: BootTimeout}
+        WaitOnResourceSignals: true
+        SuspendProcesses: [AlarmNotification, AZRebalance, HealthCheck, ReplaceUnhealthy, ScheduledActions]
+      AutoScalingScheduledAction: {IgnoreUnmodifiedGroupSizeProperties: true}
+    Properties:
+      MinSize: {Fn::If: [StopsIdle, 0, {Fn::If: [Scales, {Ref: AutoScalingMinimum}, {Ref: WorkersCount}]}]}
+      MaxSize: {Fn::If: [Scales, {Ref: AutoScalingMaximum}, {Ref: WorkersMaximum}]}
+      DesiredCapacity: {Ref: WorkersCount}
+      VPCZoneIdentifier: [{Ref: Subnet}]
+      LaunchTemplate:
+        Fn::If:
+          - HasSpot
+          - {Ref: AWS::NoValue}
+          - {LaunchTemplateId: {Ref: WorkerNode}, Version: {Fn::GetAtt: [WorkerNode, LatestVersionNumber]}}
+      # With EC2's notice that it takes an instance back, its drain begins, and another one boots
+      CapacityRebalance: {Fn::If: [HasSpot, true, {Ref: AWS::NoValue}]}
+      MixedInstancesPolicy:
+        Fn::If:
+          - HasSpot
+          - InstancesDistribution:
+              OnDemandPercentageAboveBaseCapacity: {Ref: OnDemandPercentage}
+              SpotAllocationStrategy: price-capacity-optimized
+            LaunchTemplate:
+              LaunchTemplateSpecification:
+                LaunchTemplateId: {Ref: WorkerNode}
+                Version: {Fn::GetAtt: [WorkerNode, LatestVersionNumber]}
+              Overrides:
+                - {InstanceType: {Ref: WorkerInstanceType}}
+                - Fn::If: [HasSpotType1, {InstanceType: {Fn::Select: [0, {Ref: SpotInstanceTypes}]}}, {Ref: AWS::NoValue}]
+                - Fn::If: [HasSpotType2, {InstanceType: {Fn::Select: [1, {Ref: SpotInstanceTypes}]}}, {Ref: AWS::NoValue}]
+                - Fn::If: [HasSpotType3, {InstanceType: {Fn::Select: [2, {Ref: SpotInstanceTypes}]}}, {Ref: AWS::NoValue}]
+                - Fn::If: [HasSpotType4, {InstanceType: {Fn::Select: [3, {Ref: SpotInstanceTypes}]}}, {Ref: AWS::NoValue}]
+                - Fn::If: [HasSpotType5, {InstanceType: {Fn::Select: [4, {Ref: SpotInstanceTypes}]}}, {Ref: AWS::NoValue}]
+          - {Ref: AWS::NoValue}
+      MetricsCollection: [{Granularity: 1Minute}]
+      LifecycleHookSpecificationList:
+        - LifecycleHookName: drain
+          LifecycleTransition: autoscaling:EC2_INSTANCE_TERMINATING
+          HeartbeatTimeout: 600
+          NotificationMetadata: {Fn::Sub: "${DrainTimeout} ${OnDrainTimeout}"}
+      Tags:
+        - {Key: Name, Value: {Fn::Sub: "${AWS::StackName}-worker"}, PropagateAtLaunch: true}
+        # By this tag the active coordinator knows that it has to measure, and how much a worker can do; where all workers leave
+        # when nobody asks, also how many there are at least otherwise, and after how many seconds they leave
+        - Fn::If:
+            - Scales
+            - Key: "starburst:threads"
+              Value:
+                Fn::If:
+                  - StopsIdle
+                  - {Fn::Sub: "${WorkerThreads} ${AutoScalingMinimum} ${AutoScalingIdleStop}"}
+                  - {Ref: WorkerThreads}
+              PropagateAtLaunch: false
+            - {Ref: AWS::NoValue}
+  # The active coordinator publishes every ten seconds how many workers the queries lack or, with a minus, do not need
+  # (decide/scaling.py). Without its values both alarms end, and the group keeps its size. Each step begins between two whole
+  # numbers. Workers that drain still count, so the next removal waits for them: each takes at least half of the idle ones.
+  # A policy has at most 20 steps.
+  Scaling:
+    Type: AWS::AutoScaling::ScalingPolicy
+    Condition: Scales
+    Properties:
+      AutoScalingGroupName: {Ref: Workers}
+      PolicyType: StepScaling
+      AdjustmentType: ChangeInCapacity
+      # What boots is in the published number already: it does not have to be waited for here
+      EstimatedInstanceWarmup: 1
+      MetricAggregationType: Maximum
+      StepAdjustments:
+        - {MetricIntervalUpperBound: -383.5, ScalingAdjustment: -384}
+        - {MetricIntervalLowerBound: -383.5, MetricIntervalUpperBound: -191.5, ScalingAdjustment: -192}
+        - {MetricIntervalLowerBound: -191.5, MetricIntervalUpperBound: -95.5, ScalingAdjustment: -96}
+        - {MetricIntervalLowerBound: -95.5, MetricIntervalUpperBound: -63.5, ScalingAdjustment: -64}
+        - {MetricIntervalLowerBound: -63.5, MetricIntervalUpperBound: -47.5, ScalingAdjustment: -48}
+        - {MetricIntervalLowerBound: -47.5, MetricIntervalUpperBound: -31.5, ScalingAdjustment: -32}
+        - {MetricIntervalLowerBound: -31.5, MetricIntervalUpperBound: -23.5, ScalingAdjustment: -24}
+        - {MetricIntervalLowerBound: -23.5, MetricIntervalUpperBound: -15.5, ScalingAdjustment: -16}
+        - {MetricIntervalLowerBound: -15.5, MetricIntervalUpperBound: -11.5, ScalingAdjustment: -12}
+        - {MetricIntervalLowerBound: -11.5, MetricIntervalUpperBound: -7.5, ScalingAdjustment: -8}
+        - {MetricIntervalLowerBound: -7.5, MetricIntervalUpperBound: -5.5, ScalingAdjustment: -6}
+        - {MetricIntervalLowerBound: -5.5, MetricIntervalUpperBound: -3.5, ScalingAdjustment: -4}
+        - {MetricIntervalLowerBound: -3.5, MetricIntervalUpperBound: -2.5, ScalingAdjustment: -3}
+        - {MetricIntervalLowerBound: -2.5, MetricIntervalUpperBound: -1.5, ScalingAdjustment: -2}
+        - {MetricIntervalLowerBound: -1.5, MetricIntervalUpperBound: 0, ScalingAdjustment: -1}
+        - {MetricIntervalLowerBound: 0, MetricIntervalUpperBound: 1.5, ScalingAdjustment: 1}
+        - {MetricIntervalLowerBound: 1.5, MetricIntervalUpperBound: 2.5, ScalingAdjustment: 2}
+        - {MetricIntervalLowerBound: 2.5, MetricIntervalUpperBound: 5.5, ScalingAdjustment: 3}
+        - {MetricIntervalLowerBound: 5.5, MetricIntervalUpperBound: 11.5, ScalingAdjustment: 6}
+        - {MetricIntervalLowerBound: 11.5, ScalingAdjustment: 12}
+  # Two looks of three: a value that comes late does no harm.
+  QueriesWait:
+    Type: AWS::CloudWatch::Alarm
+    Condition: Scales
+    Properties:
+      AlarmActions: [{Ref: Scaling}]
+      Namespace: Starburst
+      MetricName: MissingWorkers
+      Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Workers}}]
+      Statistic: Minimum
+      Period: 10
+      EvaluationPeriods: 3
+      DatapointsToAlarm: 2
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: notBreaching
+  # As long as a worker takes to leave and another one to come: a shorter pause between queries costs no cache.
+  WorkersIdle:
+    Type: AWS::CloudWatch::Alarm
+    Condition: Scales
+    Properties:
+      AlarmActions: [{Ref: Scaling}]
+      Namespace: Starburst
+      MetricName: MissingWorkers
+      Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Workers}}]
+      Statistic: Maximum
+      Period: 60
+      EvaluationPeriods: 5
+      ComparisonOperator: LessThanThreshold
+      Threshold: 0
+      TreatMissingData: notBreaching
+  # Least sizes by the clock. One is made after the other: EC2 Auto Scaling refuses those that are written at the same time
+  # (TerraConstructs/base#127). The list of those before is there to make CloudFormation wait for them.
+  Schedule1:
+    Type: AWS::AutoScaling::ScheduledAction
+    Condition: HasSchedule1
+    Properties:
+      AutoScalingGroupName: {Ref: Workers}
+      Recurrence: {Fn::Select: [0, {Fn::Split: ["|", {Ref: ScheduledWorkers1}]}]}
+      TimeZone: {Fn::Select: [1, {Fn::Split: ["|", {Ref: ScheduledWorkers1}]}]}
+      MinSize: {Fn::Select: [2, {Fn::Split: ["|", {Ref: ScheduledWorkers1}]}]}
+  Schedule2:
+    Type: AWS::AutoScaling::ScheduledAction
+    Condition: HasSchedule2
+    Metadata:
+      After:
+        - {Fn::If: [HasSchedule1, {Ref: Schedule1}, ""]}
+    Properties:
+      AutoScalingGroupName: {Ref: Workers}
+      Recurrence: {Fn::Select: [0, {Fn::Split: ["|", {Ref: ScheduledWorkers2}]}]}
+      TimeZone: {Fn::Select: [1, {Fn::Split: ["|", {Ref: ScheduledWorkers2}]}]}
+      MinSize: {Fn::Select: [2, {Fn::Split: ["|", {Ref: ScheduledWorkers2}]}]}
+  Schedule3:
+    Type: AWS::AutoScaling::ScheduledAction
+    Condition: HasSchedule3
+    Metadata:
+      After:
+        - {Fn::If: [HasSchedule1, {Ref: Schedule1}, ""]}
+        - {Fn::If: [HasSchedule2, {Ref: Schedule2}, ""]}
+    Properties:
+      AutoScalingGroupName: {Ref: Workers}
+      Recurrence: {Fn::Select: [0, {Fn::Split: ["|", {Ref: ScheduledWorkers3}]}]}
+      TimeZone: {Fn::Select: [1, {Fn::Split: ["|", {Ref: ScheduledWorkers3}]}]}
+      MinSize: {Fn::Select: [2, {Fn::Split: ["|", {Ref: ScheduledWorkers3}]}]}
+  Schedule4:
+    Type: AWS::AutoScaling::ScheduledAction
+    Condition: HasSchedule4
+    Metadata:
+      After:
+        - {Fn::If: [HasSchedule1, {Ref: Schedule1}, ""]}
+        - {Fn::If: [HasSchedule2, {Ref: Schedule2}, ""]}
+        - {Fn::If: [HasSchedule3, {Ref: Schedule3}, ""]}
+    Properties:
+      AutoScalingGroupName: {Ref: Workers}
+      Recurrence: {Fn::Select: [0, {Fn::Split: ["|", {Ref: ScheduledWorkers4}]}]}
+      TimeZone: {Fn::Select: [1, {Fn::Split: ["|", {Ref: ScheduledWorkers4}]}]}
+      MinSize: {Fn::Select: [2, {Fn::Split: ["|", {Ref: ScheduledWorkers4}]}]}
+  Schedule5:
+    Type: AWS::AutoScaling::ScheduledAction
+    Condition: HasSchedule5
+    Metadata:
+      After:
+        - {Fn::If: [HasSchedule1, {Ref: Schedule1}, ""]}
+        - {Fn::If: [HasSchedule2, {Ref: Schedule2}, ""]}
+        - {Fn::If: [HasSchedule3, {Ref: Schedule3}, ""]}
+        - {Fn::If: [HasSchedule4, {Ref: Schedule4}, ""]}
+    Properties:
+      AutoScalingGroupName: {Ref: Workers}
+      Recurrence: {Fn::Select: [0, {Fn::Split: ["|", {Ref: ScheduledWorkers5}]}]}
+      TimeZone: {Fn::Select: [1, {Fn::Split: ["|", {Ref: ScheduledWorkers5}]}]}
+      MinSize: {Fn::Select: [2, {Fn::Split: ["|", {Ref: ScheduledWorkers5}]}]}
+  Schedule6:
+    Type: AWS::AutoScaling::ScheduledAction
+    Condition: HasSchedule6
+    Metadata:
+      After:
+        - {Fn::If: [HasSchedule1, {Ref: Schedule1}, ""]}
+        - {Fn::If: [HasSchedule2, {Ref: Schedule2}, ""]}
+        - {Fn::If: [HasSchedule3, {Ref: Schedule3}, ""]}
+        - {Fn::If: [HasSchedule4, {Ref: Schedule4}, ""]}
+        - {Fn::If: [HasSchedule5, {Ref: Schedule5}, ""]}
+    Properties:
+      AutoScalingGroupName: {Ref: Workers}
+      Recurrence: {Fn::Select: [0, {Fn::Split: ["|", {Ref: ScheduledWorkers6}]}]}
+      TimeZone: {Fn::Select: [1, {Fn::Split: ["|", {Ref: ScheduledWorkers6}]}]}
+      MinSize: {Fn::Select: [2, {Fn::Split: ["|", {Ref: ScheduledWorkers6}]}]}
+
+  # Hive metastore: a group of one whose address, and with a database of its own its data, outlive the node.
+  MetastoreSlot:
+    Type: AWS::EC2::NetworkInterface
+    Condition: HasMetastoreSlot
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  MetastoreVolume:
+    Type: AWS::EC2::Volume
+    Condition: HasMetastoreVolume
+    DeletionPolicy: Snapshot
+    UpdateReplacePolicy: Snapshot
+    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  MetastoreNode:
+    Type: AWS::EC2::LaunchTemplate
+    Condition: RunsMetastore
+    Metadata: {Tags: {Ref: MetastoreLaunchTags}}
+    Properties:
+      TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
+      LaunchTemplateData:
+        ImageId: {Ref: ImageId}
+        InstanceType: {Ref: MetastoreInstanceType}
+        KeyName: {Fn::If: [HasKeyName, {Ref: KeyName}, {Ref: AWS::NoValue}]}
+        IamInstanceProfile: {Name: {Fn::If: [OwnProfile, {Ref: MetastoreProfile}, {Ref: IamInstanceProfile}]}}
+        SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+        MetadataOptions: {HttpTokens: required, HttpPutResponseHopLimit: 1}
+        BlockDeviceMappings:
+          - DeviceName: {Ref: RootDeviceName}
+            Ebs:
+              VolumeSize: {Ref: RootVolumeSize}
+              VolumeType: {Ref: RootVolumeType}
+              Encrypted: true
+              KmsKeyId: {Ref: VolumeKmsKey}
+              DeleteOnTermination: true
+        UserData:
+          Fn::Base64:
+            Fn::Join:
+              - ""
+              - - {Fn::FindInMap: [Node, User, Data]}
+                - Fn::Sub:
+                  - |
+                    role=metastore
+                    resource=Metastore
+                    stack=${AWS::StackName}
+                    logs=${LogGroup}
+                    metrics=${EnableCloudWatchMetrics}
+                    session_manager=${SessionManager}
+                    mirror=${PackageMirror}
+                    trusted=${TrustedCertificates}
+                    metastore=${MetastoreType}
+                    host=${ExternalMetastoreHost}
+                    port=${ExternalMetastorePort}
+                    user=${ExternalRdbmsMetastoreUserName}
+                    database=${ExternalRdbmsMetastoreDatabaseName}
+                    tls=${MetastoreTls}
+                    password_secret=${PasswordArn}
+                    password_revision=${MetastoreSecretsRevision}
+                    driver=${MySqlDownloadUrl}
+                    driver_sha256=${MySqlDriverSha256}
+                    root_mount=${AlluxioS3RootMount}
+                    s3_endpoint=${S3Endpoint}
+                    s3_access_key_secret=${S3AccessKeySecretArn}
+                    s3_secret_key_secret=${S3SecretKeySecretArn}
+                    node_secrets=${NodeSecretsArn}
+                    revision=${SecretsRevision}
+                  - NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
+                    PasswordArn: {Fn::If: [KeepsPassword, {Ref: MetastorePassword}, {Ref: ExternalRdbmsMetastorePasswordSecretArn}]}
+  Metastore:
+    Type: AWS::AutoScaling::AutoScalingGroup
+    Condition: RunsMetastore
+    CreationPolicy:
+      ResourceSignal: {Timeout: {Ref: BootTimeout}}
+    UpdatePolicy:
+      AutoScalingRollingUpdate:
+        PauseTime: {Ref: BootTimeout}
+        WaitOnResourceSignals: true
+    Properties:
+      MinSize: 1
+      MaxSize: 1
+      VPCZoneIdentifier: [{Ref: Subnet}]
+      LaunchTemplate: {LaunchTemplateId: {Ref: MetastoreNode}, Version: {Fn::GetAtt: [MetastoreNode, LatestVersionNumber]}}
+      Tags:
+        - {Key: Name, Value: {Fn::Sub: "${AWS::StackName}-metastore"}, PropagateAtLaunch: true}
+        - Key: starburst:slots
+          PropagateAtLaunch: false
+          Value:
+            Fn::Join:
+              - ","
+              - - {Fn::If: [Full, {Ref: MetastoreSlot}, "-"]}
+                - {Fn::If: [HasMetastoreVolume, {Ref: MetastoreVolume}, "-"]}
+
+  # Apache Superset: a group of one whose address and data outlive the node.
+  SupersetSlot:
+    Type: AWS::EC2::NetworkInterface
+    Condition: HasSupersetSlot
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  SupersetVolume:
+    Type: AWS::EC2::Volume
+    Condition: HasSupersetVolume
+    DeletionPolicy: Snapshot
+    UpdateReplacePolicy: Snapshot
+    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  SupersetNode:
+    Type: AWS::EC2::LaunchTemplate
+    Condition: HasSuperset
+    Metadata: {Tags: {Ref: SupersetLaunchTags}}
+    Properties:
+      TagSpecifications: [{ResourceType: launch-template, Tags: [{Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]}]
+      LaunchTemplateData:
+        ImageId: {Ref: SupersetImageId}
+        InstanceType: {Ref: SupersetInstanceType}
+        KeyName: {Fn::If: [HasKeyName, {Ref: KeyName}, {Ref: AWS::NoValue}]}
+        IamInstanceProfile: {Name: {Fn::If: [OwnProfile, {Ref: SupersetProfile}, {Ref: IamInstanceProfile}]}}
+        SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+        MetadataOptions: {HttpTokens: required, HttpPutResponseHopLimit: 1}
+        BlockDeviceMappings:
+          - DeviceName: {Ref: RootDeviceName}
+            Ebs:
+              VolumeSize: {Ref: RootVolumeSize}
+              VolumeType: {Ref: RootVolumeType}
+              Encrypted: true
+              KmsKeyId: {Ref: VolumeKmsKey}
+              DeleteOnTermination: true
+        UserData:
+          Fn::Base64:
+            Fn::Join:
+              - ""
+              - - {Fn::FindInMap: [Node, User, Data]}
+                - Fn::Sub:
+                  - |
+                    role=superset
+                    resource=Superset
+                    stack=${AWS::StackName}
+                    logs=${LogGroup}
+                    metrics=${EnableCloudWatchMetrics}
+                    session_manager=${SessionManager}
+                    mirror=${PackageMirror}
+                    trusted=${TrustedCertificates}
+                    superset_sha256=${SupersetPackageSha256}
+                    port=${PrestoHttpPort}
+                    metastore=${MetastoreType}
+                    password_secret=${SupersetPassword}
+                    login_secret=${Login}
+                    https=${Https}
+                  - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
+                    Https: {Fn::If: [SupersetLogsIn, {Fn::Sub: "${DnsName}:${PrestoHttpsPort}"}, ""]}
+  Superset:
+    Type: AWS::AutoScaling::AutoScalingGroup
+    Condition: HasSuperset
+    DependsOn: Coordinators
+    CreationPolicy:
+      ResourceSignal: {Timeout: {Ref: BootTimeout}}
+    UpdatePolicy:
+      AutoScalingRollingUpdate:
+        PauseTime: {Ref: BootTimeout}
+        WaitOnResourceSignals: true
+    Properties:
+      MinSize: 1
+      MaxSize: 1
+      VPCZoneIdentifier: [{Ref: Subnet}]
+      LaunchTemplate: {LaunchTemplateId: {Ref: SupersetNode}, Version: {Fn::GetAtt: [SupersetNode, LatestVersionNumber]}}
+      Tags:
+        - {Key: Name, Value: {Fn::Sub: "${AWS::StackName}-superset"}, PropagateAtLaunch: true}
+        - Key: starburst:slots
+          PropagateAtLaunch: false
+          Value:
+            Fn::Join:
+              - ","
+              - - {Fn::If: [Full, {Ref: SupersetSlot}, "-"]}
+                - {Fn::If: [HasSupersetVolume, {Ref: SupersetVolume}, "-"]}
+
+  # The name, the login and the query log.
+  DnsRecord:
+    Type: AWS::Route53::RecordSet
+    Condition: HasDnsRecord
+    Properties:
+      HostedZoneId: {Ref: HostedZoneId}
+      Name: {Ref: DnsName}
+      Type: A
+      TTL: "60"
+      ResourceRecords: [{Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}]
+  # Coordinators read it while Trino runs (access_list.py of the node program), so a change of it replaces no node.
+  AccessList:
+    Type: AWS::SecretsManager::Secret
+    Condition: HasHttps
+    Properties:
+      SecretString:
+        Fn::Sub:
+          - |
+            revision=${AccessRevision}
+            name=${DnsName}
+            certificate_secret=${PrestoHttpsCertificateSecretArn}
+            certificate=${CertificateArn}
+            passwords=${PasswordUsers}
+            client_secret=${OidcSecretArn}
+            superset_secret=${Login}
+            groups=${UserGroups}
+            grants=${Grants}
+            rules=${AccessRulesURI}
+            rules_sha256=${AccessRulesSha256}
+            publishes=${Publishes}
+          - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
+            Publishes: {Fn::If: [WatchesCertificate, "yes", "no"]}
+  # The password with which Superset logs in to Trino.
+  SupersetLogin:
+    Type: AWS::SecretsManager::Secret
+    Condition: SupersetLogsIn
+    Properties:
+      GenerateSecretString: {PasswordLength: 32, ExcludePunctuation: true}
+  # It stays when the stack is deleted or the log is switched off. Its records expire by themselves.
+  QueryLog:
+    Type: AWS::Logs::LogGroup
+    Condition: HasQueryLog
+    DeletionPolicy: RetainExceptOnCreate
+    UpdateReplacePolicy: Retain
+    Properties:
+      RetentionInDays: {Ref: QueryLogDays}
+  # Each coordinator publishes the days of the certificate that it serves, every five minutes.
+  CertificateExpires:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasCertificateAlarm
+    Properties:
+      AlarmActions: [{Ref: AlarmTopic}]
+      OKActions: [{Ref: AlarmTopic}]
+      Namespace: Starburst
+      MetricName: CertificateDaysLeft
+      Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Coordinators}}]
+      Statistic: Minimum
+      Period: 900
+      EvaluationPeriods: 1
+      ComparisonOperator: LessThanThreshold
+      Threshold: 14
+
+  # Logs, dashboard and alarms. The groups' own counts are free; all else only where metrics are enabled.
+  LogGroup:
+    Type: AWS::Logs::LogGroup
+    Metadata:
+      # Stands here to be changed: an update that reaches no resource otherwise is one through this.
+      Options: {Ref: OptionsRevision}
+      # What the plugin made CatalogFiles from, for people who read the stack and for imports.
+      Catalogs: {Ref: Catalogs}
+      # The same for ScheduledWorkers1 and those after it.
+      Schedule: {Ref: AutoScalingSchedule}
+    Properties:
+      RetentionInDays: {Ref: LogRetentionDays}
+  # Counts and CPU come from AWS itself, the cache's bytes from the workers (watch/cache.py of the node program), all else
+  # from the agent on the nodes (render/agent.py). A minute without reads has no hit rate: CloudWatch drops a division by zero.
+  Dashboard:
+    Type: AWS::CloudWatch::Dashboard
+    Condition: HasMetrics
+    Properties:
+      DashboardBody:
+        Fn::Sub:
+          - >-
+            {"widgets":[${W}"metrics":[["AWS/AutoScaling","GroupInServiceInstances",${C}],["...","${Workers}"]]}},${W}"metrics":[["AWS/EC2","CPUUtilization",${C}],["...","${Workers}"],["Starburst","mem_used_percent",${C}],["...","${Workers}"],[".","disk_used_percent",${C}],["...","${Workers}"]]}},${W}"metrics":[["Starburst","${Q}RunningQueries",${C}],[".","${Q}QueuedQueries",${C}],[".","${Q}FailedQueries",${C},{"stat":"Sum"}],[".","Cluster_LostWorkers",${C}]]}},${W}"metrics":[["Starburst","trino_memory_type_MemoryPool_name_general_ReservedBytes",${C}],["...","${Workers}"]]}},${S}"title":"Cache","metrics":[["Starburst","CacheHitBytes",${K},{"id":"hit"}],[".","CacheFetchedBytes",${K},{"id":"fetched"}],[{"expression":"100*hit/(hit+fetched)","label":"Hit rate (%)","yAxis":"right"}]]}},${S}"title":"Size of the cache","metrics":[["Starburst","CacheUsedBytes",${K}]]}}]}
+          - W: {Fn::Sub: '{"type":"metric","properties":{"region":"${AWS::Region}","stat":"Maximum",'}
+            S: {Fn::Sub: '{"type":"metric","properties":{"region":"${AWS::Region}","stat":"Sum","period":60,'}
+            K: {Fn::Sub: '"AutoScalingGroupName","${Workers}"'}
+            C: {Fn::Sub: '"AutoScalingGroupName","${Coordinators}"'}
+            Q: trino_execution_name_QueryManager_
+  # Counts against the size that the group should have now, which autoscaling or an operator may have set.
+  WorkersMissing:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasAlarms
+    Properties:
+      AlarmActions: [{Ref: AlarmTopic}]
+      OKActions: [{Ref: AlarmTopic}]
+      Metrics:
+        - {Id: missing, Expression: wanted - running}
+        - Id: running
+          ReturnData: false
+          MetricStat:
+            Metric: {Namespace: AWS/AutoScaling, MetricName: GroupInServiceInstances, Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Workers}}]}
+            Period: 60
+            Stat: Minimum
+        - Id: wanted
+          ReturnData: false
+          MetricStat:
+            Metric: {Namespace: AWS/AutoScaling, MetricName: GroupDesiredCapacity, Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Workers}}]}
+            Period: 60
+            Stat: Minimum
+      EvaluationPeriods: 15
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+  CoordinatorsMissing:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasAlarms
+    Properties:
+      AlarmActions: [{Ref: AlarmTopic}]
+      OKActions: [{Ref: AlarmTopic}]
+      Namespace: AWS/AutoScaling
+      MetricName: GroupInServiceInstances
+      Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Coordinators}}]
+      Statistic: Minimum
+      Period: 60
+      EvaluationPeriods: 5
+      ComparisonOperator: LessThanThreshold
+      Threshold: {Ref: HACoordinatorsCount}
+
+  # The program that every node runs. User data reads these pieces by DescribeStackResource, joins them and compares their
+  # digest. A handle that nobody waits for makes nothing. Each version of the template has handles of its own, so nodes of
+  # the version before still find theirs during an upgrade.
+  NodeScript4A:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        #!/bin/bash
+        set -e
+        umask 022
+        rm -rf starburst_node
+        mkdir starburst_node
+        cat >starburst_node/__init__.py <<'END_OF_FILE'
+        """The program that every node of the cluster runs. Begin with `__main__`.
+
+        `decide` and `render` are pure functions. `system` has all effects. `boot` and `watch` join them.
+        It needs Python 3.9, its standard library and the `aws` command.
+        """
+        END_OF_FILE
+        cat >starburst_node/__main__.py <<'END_OF_FILE'
+        """The command `starburst-node`."""
+
+        import argparse
+        import os
+        import sys
+
+        from starburst_node import paths, relay, settings
+        from starburst_node.boot import run as boot
+        from starburst_node.node import Node
+        from starburst_node.system import files, log, waiting
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.metadata import Metadata
+        from starburst_node.watch import run as watch
+        from starburst_node.watch import status
+
+
+        def main() -> int:
+            parser = argparse.ArgumentParser(prog="starburst-node", description="Boots a node of the cluster and watches it.")
+            commands = parser.add_subparsers(dest="command", required=True)
+            commands.add_parser("status", help="show what the node sees and what it last decided")
+            commands.add_parser("boot", help="install and start the services; user data runs this once")
+            commands.add_parser("watch", help="look after the node and drain it; the service starburst-watch runs this")
+            commands.add_parser("relay", help="write the query log and fetch tokens for Trino; the service relay runs this")
+            command = parser.parse_args().command
+            if command == "status":
+                sys.stdout.write(status.describe(paths.RUN))
+                return 0
+            if command == "relay":
+                return relay.run()
+            os.umask(0o022)
+            log.start(paths.HOME / "node.log")
+            text = files.read(paths.HOME / "node.conf")
+            node = waiting.retry(lambda: _this_node(settings.membership(text)), 60)
+            return boot.run(node, text) if command == "boot" else watch.run(node, text)
+
+
+        def _this_node(member: settings.Membership) -> Node:
+            metadata = Metadata("169.254.169.254")
+            return Node(Aws(metadata.get("placement/region"), metadata.get("instance-id"), member), metadata)
+
+
+        if __name__ == "__main__":
+            sys.exit(main())
+        END_OF_FILE
+        cat >starburst_node/access_files.py <<'END_OF_FILE'
+        """Certificate, passwords, groups and rules on a coordinator's disk, for the boot and for the watch.
+
+        Each part is taken by itself. Where one is wrong, its last good value stays, and the others go on.
+        """
+
+        from __future__ import annotations
+
+        import json
+        import threading
+        from collections.abc import Callable, Mapping
+        from dataclasses import asdict, dataclass, field
+
+        from starburst_node import paths, relay
+        from starburst_node.access_list import AccessList
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Download, Engine
+        from starburst_node.node import Node, tolerated
+        from starburst_node.render import access, grants, login
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import certificates, files, login_server, network, rules_check, sealed, secrets
+        from starburst_node.system.downloads import Downloads
+
+        KEYSTORE = paths.TRINO_ETC / "tls.pem"
+        # On the slot's volume, so that the next coordinator boots although an input is wrong or the login server is down.
+        SAVED = paths.DATA / "access"
+        OIDC = "presto.authentication.oidc"
+
+
+        @dataclass
+        class Good:
+            """The last good value of each part. A source says what a value was made from."""
+
+            certificate: str = field(default="", repr=False)
+            certificate_source: str = ""
+            # The secret's ARN and the hash, by user.
+            passwords: dict[str, list[str]] = field(default_factory=dict, repr=False)
+            client_secret: str = field(default="", repr=False)
+            metadata: dict[str, str] = field(default_factory=dict)
+            rules: str = ""
+            rules_source: str = ""
+
+
+        class AccessFiles:
+            def __init__(self, node: Node, settings: CoordinatorSettings, engine: Engine, shared_secret: str) -> None:
+                self._node = node
+                self._settings = settings
+                self._engine = engine
+                self._shared_secret = shared_secret
+                self._saved = sealed.read(SAVED, shared_secret)
+                known = json.loads(self._saved or "{}")
+                self.good = Good(**{name: known[name] for name in vars(Good()) if name in known})
+                self._refused_rules = ("", "")
+                self._writing_keystore = threading.Lock()
+
+            def read_list(self) -> AccessList:
+                return AccessList.parse(secrets.read(self._node.aws, self._settings.access_list))
+
+            def take(self, listed: AccessList) -> list[str]:
+                """Writes what has changed. Returns a line for each problem, which begins with its input."""
+                problems: list[str] = []
+
+                def part(name: str, take: Callable[[], None]) -> None:
+                    try:
+                        take()
+                    except NodeError as error:
+                        problems.append(str(error) if str(error).startswith(name) else f"{name}: {error}")
+                    except (ValueError, LookupError, TypeError, AttributeError):
+                        problems.append(f"{name}: the value has another form than this input")
+
+                users: dict[str, str] = {}
+                part("presto.authentication.passwords", lambda: users.update(_password_secrets(listed)))
+                values = secrets.Batch(self._node.aws, [listed.certificate_secret, listed.client_secret, *users.values()])
+                if self._settings.login:
+                    problems += self._take_passwords(users, values)
+                part(listed.certificate_input, lambda: self._take_certificate(listed, values))
+                self.write_keystore()
+                if self._settings.oidc_issuer:
+                    part(f"{OIDC}.clientSecretArn", lambda: self._take_client_secret(listed, values))
+                    relay.set_login_server(self._settings.oidc_client, self.good.client_secret, self.metadata)
+                if self._settings.rules:
+                    part("presto.accessControl.groups", lambda: _take_groups(listed))
+                    part("presto.accessControl." + ("rules" if listed.rules else "grants"), lambda: self._take_rules(listed))
+                    files.update(login.RULES, self.good.rules or _text(grants.rules([])), reader="presto")
+                self._save()
+                return problems
+
+            @property
+            def metadata(self) -> Mapping[str, str]:
+                """What the login server last said of itself. Empty if it never answered."""
+                is_current = self._settings.oidc_issuer and self.good.metadata.get("issuer") == self._settings.oidc_issuer
+                return self.good.metadata if is_current else {}
+
+            def discover(self) -> None:
+                self.good.metadata = login_server.metadata(self._settings.oidc_issuer)
+                relay.set_login_server(self._settings.oidc_client, self.good.client_secret, self.metadata)
+
+            def write_keystore(self) -> None:
+                """When this file changes, Trino makes its certificate for other nodes again, for the current addresses."""
+                with self._writing_keystore:
+                    addresses = f"{' '.join(sorted(network.devices()))}\n" if self._settings.internal_tls else ""
+                    if self.good.certificate:
+                        files.update(KEYSTORE, self.good.certificate + addresses, reader="presto")
+
+            def _take_passwords(self, users: Mapping[str, str], values: secrets.Batch) -> list[str]:
+                problems, taken = [], {}
+                for user, reference in users.items():
+                    try:
+                        if not (password := values.read(reference, "password")):
+                            raise secrets.GoneError("its secret is empty")
+                        taken[user] = [reference, login.password_hash(self._shared_secret, user, password)]
+                    except NodeError as error:
+                        problems.append(f"presto.authentication.passwords.{user}: {error}")
+                        # Whoever deletes a secret means to end its password.
+                        if user in self.good.passwords and not isinstance(error, secrets.GoneError):
+                            taken[user] = self.good.passwords[user]
+                self.good.passwords = taken
+                own = login.password_hash(self._shared_secret, login.NODE_USER, login.key(self._shared_secret, login.NODE_USER))
+                hashes = {user: hashed for user, (_, hashed) in taken.items()} | {login.NODE_USER: own}
+                files.update(login.PASSWORDS, login.password_file(hashes), reader="presto")
+                return problems
+
+            def _take_certificate(self, listed: AccessList, values: secrets.Batch) -> None:
+                aws, good = self._node.aws, self.good
+                source = certificates.version_in_acm(aws, listed.certificate) if listed.certificate else ""
+                if source and source == good.certificate_source:
+                    pem = good.certificate
+                elif source:
+                    pem = certificates.export(aws, listed.certificate)
+                else:
+                    pem = certificates.keystore(values.read(listed.certificate_secret))
+                flaw = certificates.flaw(pem, listed.name)
+                # A first certificate is better than none: clients can choose to accept it.
+                if not flaw or not good.certificate:
+                    good.certificate, good.certificate_source = pem, source
+                if flaw:
+                    raise NodeError(flaw)
+
+            def _take_client_secret(self, listed: AccessList, values: secrets.Batch) -> None:
+                if not (secret := values.read(listed.client_secret, "client_secret")):
+                    raise NodeError("its secret is empty")
+                self.good.client_secret = secret
+
+            def _take_rules(self, listed: AccessList) -> None:
+                if (listed.rules or listed.grants) and self._has_rules_of_folder():
+                    raise NodeError("presto.coordinatorConfiguration has an access control too")
+                source = f"{listed.rules} {listed.rules_sha256}" if listed.rules else ""
+                if not source:
+                    self.good.rules = _text(grants.rules(json.loads(listed.grants)) if listed.grants else grants.OPEN)
+                elif source == self._refused_rules[0]:
+                    raise NodeError(self._refused_rules[1])
+                elif source != self.good.rules_source:
+                    wanted = Download("presto.accessControl.rules", listed.rules, listed.rules_sha256)
+                    text = Downloads(self._node.aws, "").text(wanted, self._node.home)
+                    if refusal := rules_check.refusal(self._engine, text, self._node.home):
+                        self._refused_rules = (source, f"Trino refuses the rules: {refusal}")
+                        raise NodeError(self._refused_rules[1])
+                    self.good.rules = _text(json.loads(text))
+                self.good.rules_source = source
+
+            @staticmethod
+            def _has_rules_of_folder() -> bool:
+                return not (paths.TRINO_ETC / access.OF_INPUTS).exists()
+
+            def _save(self) -> None:
+                text = json.dumps(asdict(self.good))
+                if text != self._saved:
+                    with tolerated("the last good access settings were not saved"):
+                        sealed.write(SAVED, text, self._shared_secret)
+                        self._saved = text
+
+
+        def _password_secrets(listed: AccessList) -> dict[str, str]:
+            users = {user: one["passwordSecretArn"] for user, one in json.loads(listed.passwords or "{}").items()}
+            return users | ({login.SUPERSET_USER: listed.superset_secret} if listed.superset_secret else {})
+
+
+        def _take_groups(listed: AccessList) -> None:
+            try:
+                text = grants.group_file(json.loads(listed.groups or "{}"))
+            except (ValueError, TypeError, AttributeError):
+                # Trino does not start without the file.
+                files.update(login.GROUPS, files.read(login.GROUPS), reader="presto")
+                raise
+            files.update(login.GROUPS, text, reader="presto")
+            if text and str(login.GROUPS) not in files.read(paths.TRINO_ETC / access.GROUP_PROVIDER):
+                raise NodeError("presto.coordinatorConfiguration has a group provider too")
+
+
+        def _text(rules: grants.Rules) -> str:
+            return json.dumps(grants.with_node_user(rules)) + "\n"
+        END_OF_FILE
+        cat >starburst_node/access_list.py <<'END_OF_FILE'
+        """The stack's secret `AccessList`: the inputs that a coordinator takes while Trino runs. It only names secrets."""
+
+        from __future__ import annotations
+
+        import dataclasses
+        from dataclasses import dataclass
+
+
+        @dataclass(frozen=True)
+        class AccessList:
+            """One NAME=VALUE a line. Passwords, groups and grants are JSON, as the inputs have them."""
+
+            revision: str = ""
+            name: str = ""
+            certificate_secret: str = ""
+            certificate: str = ""
+            passwords: str = ""
+            client_secret: str = ""
+            superset_secret: str = ""
+            groups: str = ""
+            grants: str = ""
+            rules: str = ""
+            rules_sha256: str = ""
+            publishes: str = "no"
+
+            @staticmethod
+            def parse(text: str) -> AccessList:
+                """Passes over lines of a later template, whose list reaches the old coordinators before they are replaced."""
+                names = {field.name for field in dataclasses.fields(AccessList)}
+                lines = (line.partition("=") for line in text.split("\n"))
+                return AccessList(**{name: value for name, _, value in lines if name in names})
+
+            @property
+            def certificate_input(self) -> str:
+                return "presto.https.certificateArn" if self.certificate else "presto.https.certificateSecretArn"
+        END_OF_FILE
+        mkdir starburst_node/boot
+        cat >starburst_node/boot/__init__.py <<'END_OF_FILE'
+        """The first boot of each role. Begin with `run`."""
+        END_OF_FILE
+        cat >starburst_node/boot/access.py <<'END_OF_FILE'
+        """HTTPS, login, rules and the query log of a coordinator that boots."""
+
+        from __future__ import annotations
+
+        from collections.abc import Mapping
+
+        from starburst_node import relay
+        from starburst_node.access_files import OIDC, AccessFiles
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Node, tolerated
+        from starburst_node.render import access, login, properties, query_log
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import waiting
+
+        # A role that got a permission just now may still be refused.
+        PERMISSION_SECONDS = 60
+
+
+        def etc_files(
+            settings: CoordinatorSettings, etc: Mapping[str, str], taken: AccessFiles | None, shared_secret: str
+        ) -> dict[str, str]:
+            """Returns all of `etc`, once the user's folder is in it. No line of the folder switches the login off."""
+            files = dict(etc)
+            url = relay.prepare() if settings.has_relay else ""
+            if taken and settings.oidc_issuer:
+                with tolerated(f"{OIDC}.issuer"):
+                    taken.discover()
+            if taken and settings.login:
+                config = login.config(settings, shared_secret, taken.metadata, url)
+                files["config.properties"] = properties.replaced(files["config.properties"], config)
+                files[login.AUTHENTICATOR] = login.authenticator()
+            files |= access.of_coordinator(settings, files)
+            return files | (query_log.files(files, url) if settings.query_log else {})
+
+
+        def take_list(node: Node, taken: AccessFiles) -> None:
+            """Only a missing certificate fails the boot. The watch reports all other problems."""
+
+            def take() -> None:
+                listed = taken.read_list()
+                problems = taken.take(listed)
+                if not taken.good.certificate:
+                    raise NodeError(next(problem for problem in problems if problem.startswith(listed.certificate_input)))
+                for problem in problems:
+                    node.report(problem)
+
+            waiting.retry(take, PERMISSION_SECONDS)
+        END_OF_FILE
+        cat >starburst_node/boot/alluxio.py <<'END_OF_FILE'
+        """Alluxio on a coordinator or worker: a master or a worker, and the S3 interface through which Trino reads."""
+
+        from __future__ import annotations
+
+        import contextlib
+        import json
+        from pathlib import Path
+
+        from starburst_node import paths
+        from starburst_node.boot import storage
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Place, S3Secrets
+        from starburst_node.node import Node
+        from starburst_node.render import alluxio as render
+        from starburst_node.render import properties
+        from starburst_node.render.memory import Shares
+        from starburst_node.settings import TrinoSettings, WorkerSettings
+        from starburst_node.system import alluxio, disks, files, machine, process, secrets, waiting
+        from starburst_node.system.aws import Aws
+
+        CONF = paths.ALLUXIO / "conf"
+        SHELL = "alluxio.cli.fs.FileSystemShell"
+
+
+        def configure(node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, cache: int, passwords: str) -> None:
+            text = render.site(settings, place, keys)
+            if isinstance(settings, WorkerSettings):
+                free = {folder: files.free_mib(folder) for folder in storage.cache_folders(node.aws, settings)}
+                text += render.storage(settings, place.address, cache, free)
+            # The user's properties come last, so they win.
+            text += render.from_pairs(keys.properties)
+            text += properties.write(json.loads(secrets.read(node.aws, settings.properties_secret) or "{}"))
+            text += render.from_pairs(settings.properties) + render.from_pairs(passwords)
+            files.write(CONF / "alluxio-site.properties", text, reader="presto")
+            # The S3 interface logs each request, thousands in a second.
+            quiet = "log4j.logger.alluxio.web.ProxyWebServer=WARN\n"
+            files.write(CONF / "log4j.properties", files.read(CONF / "log4j.properties") + quiet)
+            # Trino's client of Alluxio looks there.
+            files.link(Path("/etc/alluxio"), CONF)
+
+
+        def prepare_root_mount(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> None:
+            """Tries to write: Alluxio would start without that permission, and fail at the first table."""
+            environment = aws.environment
+            if keys.access_key:
+                environment |= {"AWS_ACCESS_KEY_ID": keys.access_key, "AWS_SECRET_ACCESS_KEY": keys.secret_key}
+            endpoint = ["--endpoint-url", settings.s3_endpoint] if settings.s3_endpoint else []
+            probe = f"{settings.root}/.starburst-{aws.instance}"
+            commands = [["s3", "cp", "-", probe], ["s3", "ls", probe], ["s3", "rm", probe]]
+            if settings.folder:
+                # Alluxio mounts no empty folder a second time. So the folder gets an object, as from S3's console.
+                commands.append(["s3api", "put-object", f"--bucket={settings.bucket}", f"--key={settings.folder}/"])
+            try:
+                for command in commands:
+                    process.run("aws", *command, *endpoint, timeout=300, environment=environment)
+            except NodeError as error:
+                cause = str(error).rpartition(": ")[2]
+                raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None
+
+
+        def start(settings: TrinoSettings, place: Place, shares: Shares) -> None:
+            files.give("presto", render.JOURNAL, *(paths.HOME / name for name in ("logs", "tmp", "work")))
+            java = machine.java_home(alluxio.JAVA)
+            proxy = render.command(java, shares.proxy, "alluxio.proxy.AlluxioProxy")
+            if settings.role == "coordinator":
+                _format_journal(settings.root_mount)
+                machine.start("alluxio", "presto", render.command(java, shares.alluxio, "alluxio.master.AlluxioMaster"))
+                waiting.until(
+                    lambda: alluxio.master_answers(place.address) and alluxio.leader_info(place.coordinators),
+                    300,
+                    "the Alluxio masters have no leader, or this one is not among them",
+                )
+                machine.start("alluxio-proxy", "presto", proxy)
+                waiting.retry(lambda: _mount_by_name(settings, place), 50)
+            else:
+                # Alluxio counts bytes, and the file system counts pages. Only pages that are used take memory.
+                disks.mount_memory(shares.cache + shares.cache // 16, paths.RAMDISK)
+                files.give("presto", paths.RAMDISK)
+                machine.start("alluxio", "presto", render.command(java, shares.alluxio, "alluxio.worker.AlluxioWorker"))
+                machine.start("alluxio-proxy", "presto", proxy)
+                waiting.until(lambda: alluxio.worker_answers(place.address), 600, "the Alluxio worker does not answer")
+            waiting.until(alluxio.proxy_answers, 300, "the S3 interface of Alluxio does not answer")
+
+
+        def _format_journal(root_mount: str) -> None:
+            """Keeps a journal that exists, unless another root mount makes all its entries wrong."""
+            mark = paths.DATA / "root_mount"
+            if files.read(mark).removesuffix("\n") != root_mount:
+                files.remove(render.JOURNAL)
+                files.give("presto", render.JOURNAL)
+            if not any(render.JOURNAL.iterdir()):
+                alluxio.tool("alluxio.cli.Format", "MASTER")
+            files.write(mark, f"{root_mount}\n")
+
+
+        def _mount_by_name(settings: TrinoSettings, place: Place) -> None:
+            """Mounts the root again at /BUCKET/FOLDER, where the S3 interface looks for s3://BUCKET/FOLDER.
+
+            Alluxio refuses one URI inside another, but takes s3a: for something else than s3:.
+            """
+            path = settings.root.removeprefix("s3:/")
+            try:
+                if path in alluxio.mount_points(place.coordinators):
+                    return
+                if settings.folder:
+                    # The folder above is Alluxio's alone, and is not written to S3. Another coordinator may have made it.
+                    with contextlib.suppress(NodeError):
+                        alluxio.tool("-Dalluxio.user.file.writetype.default=MUST_CACHE", SHELL, "mkdir", str(Path(path).parent))
+                alluxio.tool(SHELL, "mount", "--shared", path, f"s3a:/{path}/")
+            except NodeError as error:
+                raise NodeError(f"{settings.root_mount} cannot be mounted in Alluxio a second time: {error}") from None
+        END_OF_FILE
+  NodeScript4B:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/boot/configuration.py <<'END_OF_FILE'
+        """Trino's `etc` folder, with the user's folder and bootstrap script."""
+
+        from __future__ import annotations
+
+        import json
+        import tempfile
+        import zipfile
+        from pathlib import Path, PurePosixPath
+        from secrets import token_hex
+
+        from starburst_node import catalog_files
+        from starburst_node.access_files import AccessFiles
+        from starburst_node.boot import access as access_settings
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Download, S3Secrets
+        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.paths import TRINO_ETC
+        from starburst_node.render import access, catalogs, folder, properties, trino, trino_cache
+        from starburst_node.render.memory import Shares
+        from starburst_node.render.text import tidy
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
+        from starburst_node.system import files, process, secrets, trust, waiting
+        from starburst_node.system.downloads import TIMEOUT, Downloads, shown
+        from starburst_node.system.log import log
+
+        SERVICE_USER = "presto"
+
+
+        def write(
+            node: Node, settings: TrinoSettings, cluster: Cluster, keys: S3Secrets, shares: Shares, passwords: str
+        ) -> catalog_files.Loaded:
+            """Writes all of `etc`. Files that the package or the image has there stay, unless the node has its own."""
+            (TRINO_ETC / "catalog").mkdir(parents=True, exist_ok=True)
+            present = {str(file.relative_to(TRINO_ETC)): files.read(file) for file in TRINO_ETC.rglob("*.properties")}
+            context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
+            listed = _list_of_catalogs(node, settings)
+            texts, problems = catalog_files.prepare(node.aws, context, listed)
+            for problem in problems:
+                node.report(problem)
+            own = {name: catalogs.file(context, name, lines) for name, lines in catalogs.own(context).items()}
+            variables = _variables(node, settings, keys) | json.loads(passwords.strip() or "{}")
+            if settings.has_alluxio:
+                of_cache = {"s3.json": catalogs.s3_mapping(context)}
+            else:
+                of_cache = trino_cache.managers(cluster.engine, shares.cache)
+                variables |= trino_cache.variables(cluster.engine, shares.cache)
+            etc = {
+                **present,
+                **_of_server(node, settings, cluster, shares.trino),
+                **{f"catalog/{name}.properties": text for name, text in (own | texts).items()},
+                **of_cache,
+                "secrets.sh": catalogs.environment(variables),
+            }
+            if settings.catalog_secrets or settings.passwords:
+                # Trino would log the values of these variables with the other properties of their catalogs.
+                etc["log.properties"] = etc.get("log.properties", "") + "Bootstrap=WARN\nio.trino.bootstrap=WARN\n"
+            of_user, executables = read_folder(node, settings)
+            etc = folder.merge(settings, etc, of_user)
+            taken = None
+            if isinstance(settings, CoordinatorSettings):
+                shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
+                taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
+                etc = access_settings.etc_files(settings, etc, taken, shared_secret)
+            for name, text in etc.items():
+                files.write(TRINO_ETC / name, text, reader=SERVICE_USER, executable=name in executables)
+            if taken:
+                access_settings.take_list(node, taken)
+            files.restrict(SERVICE_USER, TRINO_ETC)
+            # Trino stores the catalogs that it creates while it runs.
+            files.give(SERVICE_USER, TRINO_ETC / "catalog", trino.DATA)
+            loaded = catalog_files.Loaded(listed, texts)
+            loaded.save(node.home)
+            return loaded
+
+
+        def _list_of_catalogs(node: Node, settings: TrinoSettings) -> str:
+            if not settings.has_live_catalogs:
+                return settings.catalogs
+            with tolerated("the catalogs are left to the watch"):
+                # A role that got the permission just now may still be refused.
+                return waiting.retry(lambda: secrets.read(node.aws, settings.catalogs), 30)
+            return ""
+
+
+        def _of_server(node: Node, settings: TrinoSettings, cluster: Cluster, heap: int) -> dict[str, str]:
+            place, engine = cluster.place, cluster.engine
+            shared_secret = secrets.read(node.aws, settings.shared_secret)
+            of_trust = properties.lines(trust.java_options(node.aws, settings, engine.java))
+            etc = {
+                "node.properties": trino.node_properties(settings, place),
+                "jvm.config": trino.jvm_config(engine, heap) + of_trust,
+                "config.properties": trino.config_properties(settings, engine, place, shared_secret),
+            }
+            # PrestoDB asks for no permission to shut down.
+            if settings.role == "worker" and engine.distribution != "prestodb":
+                user = f"drain-{token_hex(16)}"
+                files.write(node.home / "drain-user", user, reader="root")
+                etc |= access.of_worker(user)
+            if settings.exchange:
+                etc["exchange-manager.properties"] = trino.exchange_manager(settings, place.region, has_keys=cluster.has_keys)
+            if settings.license:
+                wanted = Download("presto.licenseUri", settings.license, settings.license_sha256)
+                etc["starburstdata.license"] = Downloads(node.aws, settings.mirror).text(wanted, node.home)
+            return etc
+
+
+        def _variables(node: Node, settings: TrinoSettings, keys: S3Secrets) -> dict[str, str]:
+            variables = {"S3_ACCESS": keys.access_key, "S3_SECRET": keys.secret_key}
+            for reference in filter(None, settings.catalog_secrets.split(",")):
+                name = f"CATALOG_{catalogs.digest(reference)}"
+                key = "username" if reference.endswith("#username") else "password"
+                try:
+                    variables[name] = secrets.read(node.aws, reference.removesuffix("#username"), key)
+                except NodeError:
+                    variables[name] = ""
+                    node.report(f"catalogs: {reference} cannot be read")
+            return variables
+
+
+        def read_folder(node: Node, settings: TrinoSettings) -> tuple[dict[str, str], set[str]]:
+            """Returns the files below `etc` of the user's archive, and the names of the executable ones."""
+            if not settings.configuration:
+                return {}, set()
+            wanted = Download(f"presto.{settings.role}Configuration", settings.configuration, settings.configuration_sha256)
+            with tempfile.TemporaryDirectory(dir=node.home) as private:
+                file = Path(private, "folder.zip")
+                Downloads(node.aws, settings.mirror).fetch(wanted, file)
+                if not zipfile.is_zipfile(file):
+                    raise NodeError(f"{wanted.input}: {shown(wanted.uri)} is no zip archive")
+                with zipfile.ZipFile(file) as archive:
+                    entries = _below_etc(archive, wanted)
+                    texts = {name: tidy(archive.read(entry)) for name, entry in entries.items()}
+            # The upper half of the attributes is the file's mode.
+            return texts, {name for name, entry in entries.items() if entry.external_attr >> 16 & 0o100}
+
+
+        def _below_etc(archive: zipfile.ZipFile, wanted: Download) -> dict[str, zipfile.ZipInfo]:
+            # Some programs on Windows write backslashes.
+            names = {entry.filename.replace("\\", "/"): entry for entry in archive.infolist()}
+            parts = {name: PurePosixPath(name).parts for name in names}
+            inside = [name for name in names if parts[name][:1] == ("etc",) and ".." not in parts[name]]
+            if not inside:
+                raise NodeError(f"{wanted.input}: {shown(wanted.uri)} has no etc/ at its top")
+            return {"/".join(parts[name][1:]): names[name] for name in inside if not name.endswith("/")}
+
+
+        def run_script(node: Node, settings: TrinoSettings) -> None:
+            """Runs the bootstrap script. It may hold passwords, so nobody else can read it, and it does not stay."""
+            if not settings.script:
+                return
+            wanted = Download("presto.bootstrapScript", settings.script, settings.script_sha256)
+            script = node.home / "user-script.sh"
+            files.write(script, Downloads(node.aws, settings.mirror).text(wanted, node.home), reader="root")
+            try:
+                with process.pipe_to(node.home / "node.log") as output:
+                    process.run("bash", script, settings.role, timeout=TIMEOUT, environment=node.aws.environment, output=output)
+            except process.ProcessError as error:
+                raise NodeError(f"{wanted.input} ended with status {error.status}") from None
+            finally:
+                script.unlink(missing_ok=True)
+
+
+        def leave_out_missing_agents() -> None:
+            """Java does not start without the file of an agent. The bootstrap script may have installed it."""
+            kept = []
+            for option in files.read(TRINO_ETC / "jvm.config").splitlines():
+                agent = folder.agent(option)
+                if agent and not Path(agent).exists():
+                    log.info("jvm.config: the agent %s does not exist and is left out", agent)
+                else:
+                    kept.append(option)
+            files.write(TRINO_ETC / "jvm.config", properties.lines(kept), reader=SERVICE_USER)
+        END_OF_FILE
+        cat >starburst_node/boot/metastore.py <<'END_OF_FILE'
+        """The boot of Hive's standalone metastore, over Derby on the slot's volume or over the user's database."""
+
+        from __future__ import annotations
+
+        import contextlib
+        import tempfile
+
+        from starburst_node import paths, releases
+        from starburst_node.boot import storage
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Download
+        from starburst_node.node import Node
+        from starburst_node.paths import METASTORE
+        from starburst_node.render import metastore, properties
+        from starburst_node.render.catalogs import METASTORE_PORT
+        from starburst_node.settings import MetastoreSettings
+        from starburst_node.system import files, machine, probes, process, secrets, trust, waiting, web
+        from starburst_node.system.downloads import Downloads
+        from starburst_node.system.log import log
+
+        USER = "metastore"
+        JAVA = 17
+        OPTIONS = METASTORE / "conf/java-options"
+
+
+        def boot(node: Node, settings: MetastoreSettings) -> None:
+            node.begin("installing packages")
+            installed = waiting.beside(lambda: _install(Downloads(node.aws, settings.mirror), settings))
+            machine.install(machine.java_package(JAVA))
+            machine.add_user(USER, METASTORE)
+            installed.result()
+            storage.take_only_slot(node)
+            node.begin("preparing the database")
+            password = secrets.read(node.aws, settings.password_secret, "password")
+            site = metastore.site(settings, node.aws.region, password, secrets.of_s3(node.aws, settings))
+            files.write(METASTORE / "conf/metastore-site.xml", site, reader=USER)
+            files.write(METASTORE / "conf/sql", metastore.sqlline_login(settings, password), reader=USER)
+            files.write(OPTIONS, properties.lines(trust.java_options(node.aws, settings, JAVA)))
+            _prepare_database(settings)
+            node.begin("starting the metastore")
+            server = ("org.apache.hadoop.hive.metastore.HiveMetaStore", "-p", str(METASTORE_PORT))
+            machine.start("metastore", USER, _java(f"-Xmx{machine.memory_mib() // 2}m", *server))
+            waiting.until(probes.metastore_answers, 180, "the metastore does not answer")
+
+
+        def _install(downloads: Downloads, settings: MetastoreSettings) -> None:
+            if not METASTORE.is_dir():
+                new = METASTORE.with_suffix(".new")
+                archive, *jars = releases.pinned("metastore", "packages.mirrorUri")
+                downloads.unpack(archive, new)
+                for old in (*new.glob("lib/guava-19*"), *new.glob("lib/derby-10.10*")):
+                    old.unlink()
+                for jar in jars:
+                    downloads.fetch(jar, new / "lib" / jar.name)
+                new.rename(METASTORE)
+            if settings.metastore == "mysql" and settings.driver:
+                for old in METASTORE.glob("lib/mysql*"):
+                    old.unlink()
+                driver = Download("hiveMetastore.mysqlDriverUri", settings.driver, settings.driver_sha256)
+                downloads.fetch(driver, METASTORE / "lib/mysql.jar")
+
+
+        def _java(*arguments: str) -> list[str]:
+            return [
+                f"{machine.java_home(JAVA)}/bin/java",
+                f"@{OPTIONS}",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-Dlog4j2.level=WARN",
+                "-Dderby.stream.error.field=java.lang.System.err",
+                "-cp",
+                f"{METASTORE}/conf:{METASTORE}/lib/*",
+                *(f"--add-opens=java.base/java.{package}=ALL-UNNAMED" for package in ("lang", "net", "util")),
+                *arguments,
+            ]
+
+
+        def _prepare_database(settings: MetastoreSettings) -> None:
+            """Makes the schema in an empty database. One that exists is used as it is, or not at all."""
+            if settings.metastore == "standalone":
+                files.give(USER, paths.DATA)
+            else:
+                host, port = settings.host, metastore.port(settings)
+                waiting.until(lambda: web.listens(host, port), 60, f"hiveMetastore.host {host}:{port} cannot be reached")
+            dialect = metastore.DIALECTS[settings.metastore]
+            answer = _sql(metastore.schema_queries(dialect))
+            if "'tables','0'" in answer:
+                log.info("making the schema")
+                errors = [line for line in _sql(metastore.schema_creation(dialect)).splitlines() if line.startswith("Error")]
+                answer = properties.lines(errors) + _sql(metastore.schema_queries(dialect))
+            if problem := metastore.schema_problem(settings, answer):
+                raise NodeError(problem)
+
+
+        def _sql(statements: list[str]) -> str:
+            """Returns the answers and errors of the database, through the metastore's own driver."""
+            script = METASTORE / "statements"
+            files.write(script, properties.lines(["!set outputformat csv", f"!properties {METASTORE}/conf/sql", *statements]))
+            command = _java("sqlline.SqlLine", "--silent=true", f"--run={script}")
+            with tempfile.TemporaryFile("w+", errors="replace") as output:
+                with contextlib.suppress(process.ProcessError):
+                    process.run(*command, user=USER, timeout=900, output=output)
+                output.seek(0)
+                return output.read()
+        END_OF_FILE
+        cat >starburst_node/boot/preparation.py <<'END_OF_FILE'
+        """What a coordinator or worker fetches, all at once and beside the system's packages."""
+
+        from __future__ import annotations
+
+        from functools import partial
+        from pathlib import Path
+
+        from starburst_node import paths, releases
+        from starburst_node.facts import Download, Engine, Slot
+        from starburst_node.render import trino_cache
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import files, machine, network
+        from starburst_node.system.alluxio import JAVA
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.downloads import Downloads
+        from starburst_node.system.log import log
+        from starburst_node.system.waiting import beside
+
+
+        class Preparation:
+            def __init__(self, aws: Aws, settings: TrinoSettings) -> None:
+                unpack = partial(_unpack, Downloads(aws, settings.mirror))
+                trino, alluxio = releases.trino_package(settings), releases.alluxio_package(settings)
+                self._settings = settings
+                self._packages = [
+                    beside(lambda: unpack(trino, paths.TRINO, is_chosen=bool(settings.version or settings.presto)))
+                ]
+                if settings.has_alluxio:
+                    self._packages.append(beside(lambda: unpack(alluxio, paths.ALLUXIO, is_chosen=bool(settings.alluxio))))
+                self.slots = beside(lambda: _slots(aws))
+
+            def install(self) -> Engine:
+                """Installs the system's packages, and waits for Trino's and Alluxio's."""
+                javas = {JAVA} if self._settings.has_alluxio else set()
+                if self._settings.version:
+                    javas.add(releases.trino(self._settings.version).java)
+                # Bootstrap scripts may use unzip. With iptables a coordinator that leaves refuses new queries.
+                machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl")
+                machine.add_user("presto", paths.HOME)
+                network.allow_low_ports()
+                for package in self._packages:
+                    package.result()
+                engine = releases.engine(file.name for file in paths.TRINO.glob("lib/*"))
+                log.info("the package holds %s", engine.distribution)
+                if not self._settings.has_alluxio:
+                    trino_cache.check(engine)
+                if engine.java not in javas:
+                    machine.install(machine.java_package(engine.java))
+                return engine
+
+
+        def _slots(aws: Aws) -> tuple[list[Slot], list[Slot]]:
+            """Returns those of the coordinators, and that of the metastore."""
+            groups = aws.groups()
+            return aws.slots(groups, "Coordinators"), aws.slots(groups, "Metastore")
+
+
+        def _unpack(downloads: Downloads, package: Download, target: Path, *, is_chosen: bool) -> None:
+            """Keeps what the image holds, unless an input asks for another package."""
+            mark = target / ".package"
+            if not target.is_dir() or (is_chosen and files.read(mark).strip() != package.uri):
+                downloads.unpack(package, target)
+                files.write(mark, f"{package.uri}\n", reader="root")
+        END_OF_FILE
+        cat >starburst_node/boot/run.py <<'END_OF_FILE'
+        """A boot from its first status to its signal."""
+
+        import sys
+        import time
+
+        from starburst_node import paths, settings
+        from starburst_node.boot import metastore, superset, trino
+        from starburst_node.boot.preparation import Preparation
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Node
+        from starburst_node.render import agent
+        from starburst_node.system import files, machine, process, waiting
+        from starburst_node.system.log import log
+
+        AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
+        WATCH = "starburst-watch"
+        # Without it, a group would launch one failing node after another.
+        PAUSE_BEFORE_REPLACEMENT = 120
+
+
+        def run(node: Node, text: str) -> int:
+            try:
+                _boot(node, text)
+            except Exception as error:
+                if not isinstance(error, NodeError):
+                    log.exception("the boot met an unexpected error")
+                node.report(f"boot failed: {node.step}: {error}")
+                if not node.signal("FAILURE"):
+                    time.sleep(PAUSE_BEFORE_REPLACEMENT)
+                    node.ask_for_replacement()
+                return 1
+            node.report("ready")
+            node.signal("SUCCESS")
+            return 0
+
+
+        def _boot(node: Node, text: str) -> None:
+            node.report("booting")
+            for folder in (paths.RUN, paths.LOGS):
+                folder.mkdir(parents=True, exist_ok=True)
+            # First of all: the watch answers the lifecycle hook, also of a node whose boot fails.
+            _start_watch()
+            node.begin("reading the configuration")
+            own = settings.parse(text)
+            if isinstance(own, settings.TrinoSettings):
+                preparation = Preparation(node.aws, own)
+                _start_agent(node, own)
+                trino.boot(node, own, preparation)
+            elif isinstance(own, settings.MetastoreSettings):
+                _start_agent(node, own)
+                metastore.boot(node, own)
+            elif isinstance(own, settings.SupersetSettings):
+                _start_agent(node, own)
+                superset.boot(node, own)
+            files.write(node.home / "booted", "")
+
+
+        def _start_watch() -> None:
+            script = f'#!/bin/sh\ncd {paths.HOME} && exec {sys.executable} -m starburst_node "$@"\n'
+            files.write(paths.COMMAND, script, executable=True)
+            machine.start(WATCH, "root", [str(paths.COMMAND), "watch"])
+            machine.enable(WATCH)
+
+
+        def _start_agent(node: Node, own: settings.Settings) -> None:
+            node.begin("starting the log agent")
+            machine.install("amazon-cloudwatch-agent")
+            files.link(paths.LOGS / "node.log", node.home / "node.log")
+            group = waiting.retry(node.aws.own_group, 60).name if own.metrics else ""
+            for name, text in agent.files(own, node.aws.instance, group).items():
+                files.write(node.home / name, text)
+            process.run(AGENT, "-a", "fetch-config", "-m", "ec2", "-s", "-c", f"file:{node.home}/agent.json")
+        END_OF_FILE
+        cat >starburst_node/boot/storage.py <<'END_OF_FILE'
+        """The slot of a node, and the disks of a worker."""
+
+        from __future__ import annotations
+
+        import contextlib
+        import shutil
+        from pathlib import Path
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Slot
+        from starburst_node.node import Node
+        from starburst_node.settings import WorkerSettings
+        from starburst_node.system import disks, files, network, waiting
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.log import log
+
+        SLOT_DEVICE = "/dev/sdj"
+        WORKER_DEVICE = "/dev/sdf"
+
+
+        def take_slot(aws: Aws, slots: list[Slot], seconds: float) -> Slot:
+            """Takes the first slot that is free. EC2 refuses one that another node holds."""
+
+            def attach() -> Slot | None:
+                for slot in slots:
+                    with contextlib.suppress(NodeError):
+                        # The answer to an earlier call may have been lost.
+                        if slot.address not in network.devices():
+                            aws.attach_interface(slot)
+                        return slot
+                return None
+
+            slot = waiting.until(attach, seconds, "no slot is free", pause=5)
+            if slot.volume and not paths.DATA.is_mount():
+                mount_slot_volume(aws, slot.volume)
+            log.info("took slot %s with address %s", slot.interface, slot.address)
+            return slot
+
+
+        def take_only_slot(node: Node) -> None:
+            """Takes the slot of the metastore or of Superset, if the stack has slots."""
+            node.begin("taking the slot")
+            if slots := node.aws.slots(node.aws.groups(), node.aws.member.resource):
+                take_slot(node.aws, slots, 600)
+
+
+        def mount_slot_volume(aws: Aws, volume: str) -> None:
+            try:
+                waiting.retry(lambda: aws.attach_volume(volume, SLOT_DEVICE), 120)
+            except NodeError as error:
+                raise NodeError(f"volume {volume} cannot be attached: {error}") from None
+            disks.mount_volume(volume, SLOT_DEVICE, paths.DATA)
+
+
+        def cache_folders(aws: Aws, settings: WorkerSettings) -> list[Path]:
+            """Mounts the worker's volume at /data, or the instance's own disks at /data, /data1 and so on."""
+            mounts = []
+            if settings.volume:
+                mounts.append(Path("/data"))
+                disks.mount_volume(aws.volume_at(WORKER_DEVICE), WORKER_DEVICE, mounts[0])
+            elif settings.storage == "instanceStore":
+                devices = disks.instance_store()
+                if len(devices) > 1 and not settings.has_alluxio:
+                    # A catalog names its folders for all workers, and their types may differ in the number of disks.
+                    devices = [disks.stripe(devices)]
+                for number, device in enumerate(devices):
+                    mounts.append(Path(f"/data{number or ''}"))
+                    disks.mount(device, mounts[-1])
+                if not mounts:
+                    raise NodeError(
+                        "the instance type has no disks of its own: alluxio.workerStorage.medium cannot be instanceStore"
+                    )
+            folders = [mount / "alluxio" for mount in mounts]
+            if folders:
+                files.give("presto", *folders)
+                shutil.chown(mounts[0], "presto")
+            return folders
+        END_OF_FILE
+  NodeScript4C:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/boot/superset.py <<'END_OF_FILE'
+        """The boot of Apache Superset, with its own database on the slot's volume."""
+
+        from __future__ import annotations
+
+        import contextlib
+        import hashlib
+        import json
+        from functools import partial
+        from pathlib import Path
+        from secrets import token_urlsafe
+
+        from starburst_node.boot import storage
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Download
+        from starburst_node.node import Node
+        from starburst_node.paths import DATA, HOME, SUPERSET
+        from starburst_node.render import properties, superset
+        from starburst_node.settings import SupersetSettings
+        from starburst_node.system import files, machine, probes, process, secrets, trust, waiting
+        from starburst_node.system.downloads import Downloads
+        from starburst_node.system.log import log
+
+        USER = "superset"
+        MIRRORED = "superset-6.1.0-wheels.tar"
+        WANTED = ("apache-superset==6.1.0", "trino[sqlalchemy]==0.337.0", "rich", "cachetools")
+        # PyPI has no list of versions that work together. So nodes take what it had one day after the release.
+        DAY = "2026-05-14"
+        # Of the list that follows from that day, with the hash of every file. This list was tested.
+        LIST_SHA256 = "504f9234f28ec5a72bad6daf8e4207b8a8dcd74157c6755638ef45a04b07398b"
+        # With the hashes of its wheels for both architectures.
+        RESOLVER = (
+            "uv==0.13.9"
+            " --hash=sha256:d7f459fe4fd247d830351c75686d3996ace3c6f3f728eb0e85a30b7ada0cef19"
+            " --hash=sha256:5435c5ce14a56431208ca0996416d310f1598e8c2c8ba707688985a16bb82dbe"
+        )
+        ENVIRONMENT = {"SUPERSET_CONFIG_PATH": f"{SUPERSET}/config.py"}
+
+        _pip_install = partial(process.run, SUPERSET / "bin/pip", "install", "-q", timeout=1800)
+        _uv = partial(process.run, SUPERSET / "bin/uv", "-q", "pip", timeout=1800)
+
+
+        def boot(node: Node, settings: SupersetSettings) -> None:
+            node.begin("installing packages")
+            machine.install("python3.11")
+            machine.add_user(USER, DATA)
+            try:
+                _install(Downloads(node.aws, settings.mirror), settings)
+            except process.ProcessError as error:
+                raise _failed("the packages of Superset cannot be installed", error) from None
+            storage.take_only_slot(node)
+            node.begin("preparing Superset")
+            try:
+                _prepare(node, settings)
+            except process.ProcessError as error:
+                raise _failed("the database of Superset cannot be prepared", error) from None
+            node.begin("starting Superset")
+            options = ("-k", "gthread", "-w", "2", "--threads", "16", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
+            command = [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"]
+            machine.start("superset", USER, command, ENVIRONMENT | _trust(node, settings))
+            waiting.until(probes.superset_answers, 180, "Superset does not answer")
+
+
+        def _trust(node: Node, settings: SupersetSettings) -> dict[str, str]:
+            """Returns the variable by which Trino's client trusts the user's authorities beside the public ones."""
+            if not (own := trust.fetch(node.aws, settings)):
+                return {}
+            public = process.run(SUPERSET / "bin/python", "-m", "certifi", "--contents")
+            files.write(SUPERSET / "trusted.pem", public + properties.lines(own))
+            return {"REQUESTS_CA_BUNDLE": f"{SUPERSET}/trusted.pem"}
+
+
+        def _failed(reason: str, error: process.ProcessError) -> NodeError:
+            log.info("%s", properties.lines(error.output.splitlines()[-20:]))
+            return NodeError(reason)
+
+
+        def _install(downloads: Downloads, settings: SupersetSettings) -> None:
+            if (SUPERSET / ".package").exists():
+                return
+            process.run("python3.11", "-m", "venv", "--clear", SUPERSET, timeout=600)
+            if settings.mirror:
+                archive = Download("packages.mirrorUri", MIRRORED, settings.superset_sha256)
+                downloads.unpack(archive, HOME / "wheels", top_folders=0)
+                _pip_install("--no-index", "--find-links", HOME / "wheels", *WANTED)
+                files.remove(HOME / "wheels")
+            else:
+                waiting.retry(_install_from_pypi, 30)
+            files.write(SUPERSET / ".package", "")
+
+
+        def _install_from_pypi() -> None:
+            file = SUPERSET / "list"
+            files.write(file, RESOLVER)
+            _pip_install("--require-hashes", "-r", file)
+            options = ("--exclude-newer", DAY, "--python-version", "3.11", "--generate-hashes", "--no-header", "--no-annotate")
+            listed = _uv("compile", *options, "-", stdin=properties.lines(WANTED))
+            if hashlib.sha256(listed.encode()).hexdigest() != LIST_SHA256:
+                raise NodeError("the packages of Superset cannot be installed: PyPI offers others than those that were tested")
+            files.write(file, listed)
+            _uv("install", "--require-hashes", "-r", file, environment={"VIRTUAL_ENV": str(SUPERSET)})
+
+
+        def _prepare(node: Node, settings: SupersetSettings) -> None:
+            slots = node.aws.slots(node.aws.groups(), "Coordinators")
+            address = next((slot.second_address for slot in slots if slot.second_address), "")
+            uri = superset.connection(settings, address)
+            if name := settings.https.partition(":")[0]:
+                # The user's DNS record may be missing yet, or may name the public address.
+                with Path("/etc/hosts").open("a") as hosts:
+                    hosts.write(f"{address} {name}\n")
+            files.give(USER, DATA)
+            if not _read(DATA / "key"):
+                files.write_as(USER, DATA / "key", token_urlsafe(42))
+            files.write(SUPERSET / "config.py", superset.config())
+            run = partial(process.run, "env", f"HOME={DATA}", user=USER, environment=ENVIRONMENT, timeout=1800)
+            run(SUPERSET / "bin/superset", "db", "upgrade")
+            run(SUPERSET / "bin/superset", "init")
+            passwords = json.dumps([secrets.read(node.aws, one) for one in (settings.password_secret, settings.login_secret)])
+            # With -P, this file is not taken for the package `superset`.
+            script = ("-P", Path(__file__).with_name("superset_admin.py"))
+            run(SUPERSET / "bin/python", *script, uri, _read(DATA / "connection"), stdin=passwords)
+            files.write_as(USER, DATA / "connection", f"{uri}\n")
+
+
+        def _read(file: Path) -> str:
+            """Reads as Superset's user, who could have put a link there."""
+            with contextlib.suppress(process.ProcessError):
+                return process.run("cat", file, user=USER).strip()
+            return ""
+        END_OF_FILE
+        cat >starburst_node/boot/superset_admin.py <<'END_OF_FILE'
+        """Sets the password of Superset's admin, and its connection to the cluster. Runs in Superset's own Python.
+
+        The arguments are the connection and the one that the last boot wrote. The standard input is a JSON list:
+        the admin's password, and the one for Trino.
+        """
+
+        import json
+        import sys
+
+        from superset.app import create_app
+
+        connection, former_connection = sys.argv[1:]
+        password, trino_password = json.load(sys.stdin)
+
+        with create_app().app_context():
+            # These need the application.
+            from superset import db, security_manager
+            from superset.models.core import Database
+
+            if admin := security_manager.find_user("admin"):
+                security_manager.reset_password(admin.id, password)
+            else:
+                role = security_manager.find_role("Admin")
+                security_manager.add_user("admin", "Admin", "Admin", "admin@localhost", role, password)
+            database = db.session.query(Database).filter_by(database_name="Presto").first()
+            # A connection that a user changed stays as it is.
+            if not database or database.sqlalchemy_uri == former_connection:
+                database = database or Database(database_name="Presto")
+                database.set_sqlalchemy_uri(connection)
+                database.password = trino_password or None
+                extra = json.loads(database.extra or "{}")
+                arguments = extra.setdefault("engine_params", {}).setdefault("connect_args", {})
+                arguments["http_scheme"] = "https" if trino_password else "http"
+                database.extra = json.dumps(extra)
+                db.session.add(database)
+            db.session.commit()
+        END_OF_FILE
+        cat >starburst_node/boot/trino.py <<'END_OF_FILE'
+        """The boot of a coordinator or worker."""
+
+        from __future__ import annotations
+
+        import sys
+        from concurrent.futures import Future
+        from dataclasses import replace
+
+        from starburst_node import catalog_files, paths, relay
+        from starburst_node.boot import alluxio, configuration, storage, trino_cache
+        from starburst_node.boot.preparation import Preparation
+        from starburst_node.decide.catalogs import refused
+        from starburst_node.facts import Engine, Place, S3Secrets, Slot
+        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.render import catalogs, memory, trino
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
+        from starburst_node.system import files, machine, network, secrets, waiting, web
+        from starburst_node.system.alluxio import leader_info
+
+        # The coordinator before may drain for long. CloudFormation waits an hour at most.
+        SLOT_SECONDS = 3600
+        START_SECONDS = 600
+
+
+        def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
+            # Before the slot: the node that holds it may still drain.
+            node.begin("installing packages")
+            engine = preparation.install()
+            place, slots = _find_place(node, settings, preparation)
+            node.begin("configuring")
+            shares = memory.share(settings, machine.memory_mib())
+            keys = secrets.of_s3(node.aws, settings)
+            cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key))
+            # The first line is for the catalogs, the rest for Alluxio.
+            of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
+            if settings.has_alluxio:
+                alluxio.configure(node, settings, place, keys, shares.cache, of_alluxio)
+            else:
+                shares = replace(shares, cache=trino_cache.prepare(node.aws, settings, shares.cache))
+            loaded = configuration.write(node, settings, cluster, keys, shares, of_catalogs)
+            # Before Trino serves, so that workers have the logins of its catalogs.
+            if settings.role == "coordinator" and settings.catalog_management == "dynamic":
+                _offer_list(node, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
+            node.begin("running the bootstrap script")
+            configuration.run_script(node, settings)
+            configuration.leave_out_missing_agents()
+            if isinstance(settings, CoordinatorSettings) and settings.has_relay:
+                relay.start(cluster.trino(settings))
+            storage_answers = waiting.beside(lambda: _start_storage(node, settings, place, keys, shares))
+            _start(engine)
+            hold_until(storage_answers, settings.port)
+            node.begin("starting Presto")
+            _wait_for_trino(node, settings, cluster, set(loaded.texts))
+            cluster.save(node.home)
+            if settings.role == "worker":
+                node.begin("registering")
+                _wait_for_registration(settings, cluster)
+            else:
+                with tolerated("the clients' address is left to the watch"):
+                    _answer_clients(node, cluster)
+
+
+        def _find_place(node: Node, settings: TrinoSettings, preparation: Preparation) -> tuple[Place, list[Slot]]:
+            node.begin("finding the coordinators")
+            slots, of_metastore = preparation.slots.result()
+            metastore = next((slot.address for slot in of_metastore), "")
+            address = waiting.retry(lambda: node.metadata.get("local-ipv4"), 60)
+            if settings.role == "coordinator" and slots:
+                node.begin("taking a slot")
+                address = storage.take_slot(node.aws, slots, SLOT_SECONDS).address
+            coordinators = tuple(slot.address for slot in slots) or (address,)
+            clients = next((slot.second_address for slot in slots if slot.second_address), coordinators[0])
+            return Place(node.aws.instance, node.aws.region, address, coordinators, clients, metastore), slots
+
+
+        def _offer_list(node: Node, listed: str) -> None:
+            catalog_files.offer(node.home, listed)
+            serve = f"exec {sys.executable} -m http.server {catalog_files.LIST_PORT} --directory {node.home}/public 2>/dev/null"
+            machine.start("catalogs", "presto", ["/bin/bash", "-c", serve])
+
+
+        def _start_storage(node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, shares: memory.Shares) -> None:
+            if settings.role == "coordinator":
+                node.begin("asking the under-store and the metastore")
+                alluxio.prepare_root_mount(node.aws, settings, keys)
+                _wait_for_metastore(settings, place)
+            if settings.has_alluxio:
+                node.begin("starting Alluxio")
+                alluxio.start(settings, place, shares)
+
+
+        def hold_until(storage_answers: Future[None], port: int) -> None:
+            """Lets Trino start beside Alluxio, but not take work before it.
+
+            Trino opens its port, then loads plugins and catalogs, and only then announces itself and accepts queries.
+            """
+            waiting.until(
+                lambda: storage_answers.done() or web.listens("127.0.0.1", port), SLOT_SECONDS, "Presto does not start", 0.1
+            )
+            if storage_answers.done() and not storage_answers.exception():
+                return
+            with tolerated("Presto was not paused"):
+                machine.kill("presto", "STOP")
+            storage_answers.result()
+            with tolerated("Presto was not continued"):
+                machine.kill("presto", "CONT")
+
+
+        def _wait_for_metastore(settings: TrinoSettings, place: Place) -> None:
+            if settings.metastore in ("none", "glue"):
+                return
+            host, port = catalogs.metastore(settings, place)
+            # The stack's own metastore boots at the same time.
+            seconds = 60 if settings.metastore == "external" else START_SECONDS
+            waiting.until(lambda: web.listens(host, port), seconds, f"hiveMetastore: nothing answers at {host}:{port}")
+
+
+        def _start(engine: Engine) -> None:
+            java = machine.java_home(engine.java)
+            steps = (
+                # After a crash, the number in this file may belong to another process.
+                f"rm -f {trino.DATA}/var/run/launcher.pid",
+                f". {paths.TRINO_ETC}/secrets.sh",
+                f"exec {paths.TRINO}/bin/launcher run",
+            )
+            environment = {"JAVA_HOME": str(java), "PATH": f"{java}/bin:/usr/bin:/bin", "LANG": "C.UTF-8"}
+            machine.start("presto", "presto", ["/bin/bash", "-c", "; ".join(steps)], environment)
+
+
+        def _wait_for_trino(node: Node, settings: TrinoSettings, cluster: Cluster, removable: set[str]) -> None:
+            server = cluster.trino(settings)
+
+            def answers() -> bool:
+                if server.answers():
+                    return True
+                # Some releases end if a connector refuses its catalog. systemd starts them again.
+                for name in removable & refused(files.read(paths.LOGS / "presto.log")):
+                    removable.remove(name)
+                    files.remove_as("presto", catalog_files.path(name))
+                    node.report(f"catalogs.{name} is left out: Presto refuses it")
+                return False
+
+            waiting.until(answers, START_SECONDS, "Presto does not answer")
+
+
+        def _wait_for_registration(settings: TrinoSettings, cluster: Cluster) -> None:
+            place, server = cluster.place, cluster.trino(settings)
+
+            def is_known() -> bool:
+                workers = waiting.retry(lambda: server.workers(place.client_address), START_SECONDS)
+                if place.address not in workers:
+                    return False
+                return not settings.has_alluxio or f'"{place.address}"' in leader_info(place.coordinators)
+
+            who = "coordinator and Alluxio master do" if settings.has_alluxio else "the coordinator does"
+            waiting.until(is_known, START_SECONDS, f"{who} not know this worker")
+
+
+        def _answer_clients(node: Node, cluster: Cluster) -> None:
+            """Answers before the signal, if this slot holds the clients' address. The watch does it from then on."""
+            place = cluster.place
+            device = network.devices().get(place.address)
+            if device and place.client_address != place.address and place.client_address in node.metadata.addresses(device.mac):
+                network.add_address(place.client_address, device)
+        END_OF_FILE
+        cat >starburst_node/boot/trino_cache.py <<'END_OF_FILE'
+        """The folder of the cache inside Trino."""
+
+        from __future__ import annotations
+
+        from starburst_node import paths
+        from starburst_node.boot import storage
+        from starburst_node.render import alluxio, trino_cache
+        from starburst_node.settings import TrinoSettings, WorkerSettings
+        from starburst_node.system import disks, files
+        from starburst_node.system.aws import Aws
+
+
+        def prepare(aws: Aws, settings: TrinoSettings, memory: int) -> int:
+            """Makes `paths.CACHE`, and returns its size. Sizes are MiB."""
+            size = _of_worker(aws, settings, memory) if isinstance(settings, WorkerSettings) else _of_coordinator()
+            # Trino lets everybody read the files that it caches.
+            paths.CACHE.chmod(0o700)
+            return size
+
+
+        def _of_coordinator() -> int:
+            # Masters that come back would find the members and the files of long ago.
+            files.remove(alluxio.JOURNAL)
+            files.give("presto", paths.CACHE)
+            return trino_cache.OF_COORDINATOR
+
+
+        def _of_worker(aws: Aws, settings: WorkerSettings, memory: int) -> int:
+            folders = storage.cache_folders(aws, settings)
+            if settings.storage == "memory":
+                disks.mount_memory(memory, paths.RAMDISK)
+                files.give("presto", paths.RAMDISK)
+                files.link(paths.CACHE, paths.RAMDISK)
+                return memory
+            files.link(paths.CACHE, folders[0])
+            return settings.share_of_disk(files.free_mib(folders[0]))
+        END_OF_FILE
+        cat >starburst_node/catalog_files.py <<'END_OF_FILE'
+        """The catalogs of the input `catalogs` on this node's disk, for the boot and for the watch."""
+
+        from __future__ import annotations
+
+        import json
+        from collections.abc import Iterable
+        from dataclasses import asdict, dataclass
+        from pathlib import Path
+
+        from starburst_node.errors import NodeError
+        from starburst_node.paths import CACHE, TRINO_ETC
+        from starburst_node.render import catalogs, trino_cache
+        from starburst_node.system import files, secrets, waiting
+        from starburst_node.system.aws import Aws
+
+        # Coordinators serve the digest of their list here. Workers ask them, because each call of Secrets Manager costs money.
+        LIST_PORT = 39998
+
+
+        @dataclass
+        class Loaded:
+            """The files that Trino has, by catalog, and the list that they came from."""
+
+            listed: str
+            texts: dict[str, str]
+            has_reported: bool = False
+            # The text for the tag that the plugin waits for, until EC2 has taken it.
+            unsent_report: str = ""
+
+            def save(self, home: Path) -> None:
+                files.write(home / "catalogs.json", json.dumps(asdict(self)), reader="root")
+
+            @staticmethod
+            def load(home: Path) -> Loaded:
+                return Loaded(**json.loads(files.read(home / "catalogs.json")))
+
+
+        def path(name: str) -> Path:
+            return TRINO_ETC / "catalog" / f"{name}.properties"
+
+
+        def offer(home: Path, listed: str) -> None:
+            text = catalogs.digest(listed) + "\n"
+            if files.read(home / "public/list") != text:
+                files.write(home / "public/list", text)
+
+
+        def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str, str], list[str]]:
+            """Writes the logins. Returns the text of each catalog, and a line for each one that is left out."""
+            texts, problems = {}, []
+            wanted = (catalogs.own(context) if context.divides_cache else {}) | catalogs.parse(listed)
+            shares = trino_cache.shares(wanted.values())
+            for name, lines in wanted.items():
+                try:
+                    if login := catalogs.login(name, lines):
+                        _write_login(aws, login)
+                except NodeError:
+                    problems.append(f"catalogs.{name} is left out: its secret cannot be read")
+                else:
+                    texts[name] = catalogs.file(context, name, lines, shares)
+            return texts, problems
+
+
+        def remove_caches_of_others(catalogs_in_use: Iterable[str]) -> None:
+            """Frees the shares of dropped catalogs. Trino leaves their files."""
+            for name in {folder.name for folder in CACHE.iterdir()}.difference(catalogs_in_use):
+                files.remove_as("presto", CACHE / name)
+
+
+        def _write_login(aws: Aws, login: catalogs.Login) -> None:
+            if not (TRINO_ETC / login.file).exists():
+                # A role that got the permission just now may still be refused.
+                password = waiting.retry(lambda: secrets.read(aws, login.secret, "password"), 30)
+                files.write(TRINO_ETC / login.file, login.text(password), reader="presto")
+        END_OF_FILE
+        mkdir starburst_node/decide
+        cat >starburst_node/decide/__init__.py <<'END_OF_FILE'
+        """Decisions: pure functions from what a node sees to what it does, and why. Times are seconds."""
+        END_OF_FILE
+        cat >starburst_node/decide/catalogs.py <<'END_OF_FILE'
+        """What a node does with the list of catalogs while Trino runs."""
+
+        from __future__ import annotations
+
+        import re
+        from collections.abc import Mapping
+        from dataclasses import dataclass
+        from enum import Enum, auto
+
+
+        class Action(Enum):
+            NOTHING = auto()
+            # Workers need only the logins. Trino sends them all else.
+            WRITE_LOGINS = auto()
+            RUN_STATEMENTS = auto()
+            RESTART = auto()
+            REPORT = auto()
+
+
+        @dataclass(frozen=True)
+        class Seen:
+            list_changed: bool
+            # A coordinator says once after its boot which catalogs do not answer.
+            has_reported: bool
+            is_active: bool
+            has_workers: bool
+
+
+        @dataclass(frozen=True)
+        class Decision:
+            action: Action
+            reason: str
+
+
+        def decide(role: str, seen: Seen) -> Decision:
+            if not seen.list_changed and (role == "worker" or seen.has_reported):
+                return Decision(Action.NOTHING, "the catalogs are up to date")
+            if role == "worker":
+                return Decision(Action.WRITE_LOGINS, "the list changed")
+            if seen.is_active and seen.has_workers:
+                return Decision(Action.RUN_STATEMENTS, "Trino gets the list by statements")
+            if seen.is_active:
+                return Decision(Action.NOTHING, "Trino begins no statement without a worker")
+            if seen.list_changed:
+                return Decision(Action.RESTART, "a standby has no workers and no queries, so it starts with the new files")
+            return Decision(Action.REPORT, "a standby cannot try its catalogs")
+
+
+        def changed(loaded: Mapping[str, str], wanted: Mapping[str, str]) -> list[str]:
+            """Returns the names of the catalogs that come, go or differ."""
+            return sorted(name for name in {*loaded, *wanted} if loaded.get(name) != wanted.get(name))
+
+
+        def refused(log: str) -> set[str]:
+            """Returns the catalogs that kept Trino from starting. It tries all, and logs those that it adds."""
+            failed: set[str] = set()
+            loading: set[str] = set()
+            for line in log.splitlines():
+                if found := re.search(r"-- Loading catalog (\S+)", line):
+                    loading.add(found[1])
+                elif found := re.search(r"-- Added catalog (\S+)", line):
+                    loading.discard(found[1])
+                elif "ERROR\tmain" in line:
+                    failed |= loading
+                    loading = set()
+            return failed
+        END_OF_FILE
+        cat >starburst_node/decide/drain.py <<'END_OF_FILE'
+        """When a node that its group lets go may end."""
+
+        from __future__ import annotations
+
+        import re
+        from dataclasses import dataclass
+        from enum import Enum, auto
+
+        # A coordinator asks its workers for their state every five seconds, and a query keeps its list of them for five more.
+        NOTICE = 20
+        # Trino counts a query only when its client asks for the first result.
+        FIRST_REQUEST = 0.5
+
+
+        @dataclass(frozen=True)
+        class Terms:
+            """The notification metadata of the lifecycle hook."""
+
+            limit: int = 1800
+            fails_update: bool = True
+
+            @staticmethod
+            def parse(metadata: str) -> Terms:
+                limit, _, policy = metadata.strip().partition(" ")
+                return Terms(int(limit) if re.fullmatch("[0-9]{1,9}", limit) else Terms.limit, policy != "terminate")
+
+
+        class Action(Enum):
+            WAIT = auto()
+            LEAVE = auto()
+            FAIL_AND_LEAVE = auto()
+
+
+        @dataclass(frozen=True)
+        class Seen:
+            trino_runs: bool
+            # None where Trino does not say.
+            queries: int | None
+            # The time since the node began to refuse work, or since a worker got a task of a new query after that.
+            unused_for: float = 0
+            # The age of the cluster's oldest running query. None unless the coordinator shows all of them.
+            oldest_query: float | None = None
+
+
+        @dataclass(frozen=True)
+        class Decision:
+            action: Action
+            # The node's status tag. The plugin shows it during a rolling update.
+            reason: str
+
+
+        def decide(role: str, terms: Terms | None, seen: Seen, elapsed: float) -> Decision:
+            no_more_work = seen.unused_for >= FIRST_REQUEST if role == "coordinator" else _is_forgotten(seen)
+            # A worker's Trino ends by itself, once the coordinator has fetched all its results.
+            if not seen.trino_runs or (seen.queries == 0 and no_more_work):
+                return Decision(Action.LEAVE, "drained")
+            if terms and elapsed >= terms.limit:
+                action = Action.FAIL_AND_LEAVE if terms.fails_update else Action.LEAVE
+                return Decision(action, f"not drained within {terms.limit} seconds")
+            if not seen.queries:
+                return Decision(Action.WAIT, "draining")
+            return Decision(Action.WAIT, f"draining, {seen.queries} {'query' if seen.queries == 1 else 'queries'} left")
+
+
+        def _is_forgotten(seen: Seen) -> bool:
+            """Returns whether all running queries began after the coordinator had stopped choosing this worker.
+
+            That ends a drain before Trino's two grace periods. Shorter periods would fail queries that send a task late.
+            """
+            return seen.oldest_query is not None and seen.unused_for - seen.oldest_query >= NOTICE
+        END_OF_FILE
+  NodeScript4D:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/decide/failover.py <<'END_OF_FILE'
+        """Which coordinator answers at the clients' address.
+
+        EC2 delivers the address to one slot only. Instance metadata tells for free whether that is this one, but it lags.
+        EC2's own answer costs a call, and can lag too.
+        """
+
+        from __future__ import annotations
+
+        from dataclasses import dataclass, replace
+        from enum import Enum, auto
+
+        from starburst_node.facts import Slot
+
+        # A large heap that is collected is silent for many seconds.
+        SILENCE = 30
+        # Higher slots wait longer, so that one standby comes first.
+        SILENCE_PER_SLOT = 5
+        # A silence may be a handover. For so long a standby keeps asking EC2, whose first answer may be old.
+        HANDOVER = 10
+        # How long after a move EC2 may still name the former holder.
+        SETTLING = 120
+
+
+        class Action(Enum):
+            NOTHING = auto()
+            # Decide again, with the holder that EC2 names.
+            ASK_EC2 = auto()
+            # Put the address on the slot's interface.
+            ANSWER = auto()
+            # Move the address in EC2, then answer.
+            TAKE = auto()
+            # Remove the address from the interface, and restart Trino.
+            LEAVE = auto()
+
+
+        @dataclass(frozen=True)
+        class State:
+            silent_since: float | None = None
+            # The holder when the silence began. Empty if it is not known.
+            former_holder: str = ""
+            settled_at: float = 0
+
+
+        @dataclass(frozen=True)
+        class Seen:
+            # None where instance metadata gives no usable answer.
+            in_metadata: bool | None
+            on_interface: bool
+            active_answers: bool
+            own_answers: bool
+            # The interface that holds the address; None until EC2 was asked.
+            holder: str | None = None
+
+
+        @dataclass(frozen=True)
+        class Decision:
+            state: State
+            action: Action
+            reason: str
+
+
+        def decide(state: State, seen: Seen, slot: Slot, now: float) -> Decision:
+            calm = replace(state, silent_since=None)
+            if seen.in_metadata:
+                return Decision(calm, Action.NOTHING if seen.on_interface else Action.ANSWER, "this coordinator is active")
+            if seen.in_metadata is None:
+                return Decision(calm, Action.NOTHING, "instance metadata does not say who holds the address")
+            if seen.on_interface:
+                return _doubt(calm, seen.holder, slot, now)
+            if seen.active_answers or not seen.own_answers:
+                return Decision(calm, Action.NOTHING, "this coordinator is a standby")
+            return _silence(state, seen.holder, slot, now)
+
+
+        def _doubt(state: State, holder: str | None, slot: Slot, now: float) -> Decision:
+            """Decides for an active coordinator whose instance metadata lacks the address."""
+            if holder is None:
+                return Decision(state, Action.ASK_EC2, "instance metadata lacks the address")
+            may_be_old = now < state.settled_at and (not state.former_holder or holder in ("", state.former_holder))
+            if holder == slot.interface or may_be_old:
+                return Decision(state, Action.NOTHING, "this coordinator is active")
+            return Decision(state, Action.LEAVE, "this coordinator is a standby")
+
+
+        def _silence(state: State, holder: str | None, slot: Slot, now: float) -> Decision:
+            """Decides for a healthy standby that gets no answer at the clients' address."""
+            reason = "the active coordinator is silent"
+            silence = 0 if state.silent_since is None else now - state.silent_since
+            is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number
+            if silence >= HANDOVER and not is_due:
+                return Decision(state, Action.NOTHING, reason)
+            if holder is None:
+                return Decision(state, Action.ASK_EC2, reason)
+            taken = State(None, "" if state.silent_since is None else state.former_holder, now + SETTLING)
+            if holder == slot.interface:
+                return Decision(taken, Action.ANSWER, "the address was handed over to this coordinator")
+            # Another holder means that another standby was faster. It gets the whole wait too.
+            if state.silent_since is None or holder != state.former_holder:
+                return Decision(State(now, holder, state.settled_at), Action.NOTHING, reason)
+            if not is_due:
+                return Decision(state, Action.NOTHING, reason)
+            return Decision(taken, Action.TAKE, f"{reason}: taking its address")
+        END_OF_FILE
+        cat >starburst_node/decide/health.py <<'END_OF_FILE'
+        """What a node does about services that do not answer."""
+
+        from __future__ import annotations
+
+        from dataclasses import dataclass
+
+        # A large heap that is collected is silent for many seconds, and a start takes minutes on a small node.
+        KILL_AFTER = 180
+        # Alluxio's S3 interface has a small heap and no state, and every read of its node waits for it.
+        KILL_PROXY_AFTER = 60
+        REPLACE_AFTER = 300
+
+
+        @dataclass(frozen=True)
+        class State:
+            """When each wait began: at the last healthy look, or when its action was last taken."""
+
+            kill_wait: float
+            replace_wait: float
+
+
+        @dataclass(frozen=True)
+        class Decision:
+            state: State
+            reason: str
+            # systemd starts a service again that was killed.
+            kill: tuple[str, ...] = ()
+            replace_node: bool = False
+
+
+        def decide(state: State, role: str, silent: list[str], now: float) -> Decision:
+            if not silent:
+                return Decision(State(now, now), "all services answer")
+            kill = now - state.kill_wait > (KILL_PROXY_AFTER if silent == ["alluxio-proxy"] else KILL_AFTER)
+            replace = now - state.replace_wait > REPLACE_AFTER
+            return Decision(
+                State(now if kill else state.kill_wait, now if replace else state.replace_wait),
+                f"no answer from {', '.join(silent)}",
+                tuple(service for service in silent if kill and _may_kill(role, service)),
+                replace,
+            )
+
+
+        def _may_kill(role: str, service: str) -> bool:
+            # Superset restarts its own workers, and an Alluxio master may be reading its journal.
+            return (role, service) not in {("superset", "superset"), ("coordinator", "alluxio")}
+        END_OF_FILE
+        cat >starburst_node/decide/scaling.py <<'END_OF_FILE'
+        """How many workers the queries lack. Alarms of the stack change the group by that number."""
+
+        from __future__ import annotations
+
+        import math
+        import re
+        from collections.abc import Mapping, Sequence
+        from dataclasses import dataclass
+
+        # Share of a worker's threads that should be busy.
+        TARGET = 0.8
+        # From this share on nobody knows how much more work there is.
+        SATURATED = 0.9
+        # The alarm that removes workers looks back so long, which is part of the idle time.
+        ALARM_WINDOW = 300
+        # Looks over which busy threads are averaged, about a minute. Workers report a task's times only every few seconds.
+        LOOKS = 8
+
+
+        @dataclass(frozen=True)
+        class Rule:
+            """The tag `starburst:threads` of the worker group."""
+
+            threads_per_worker: int
+            # Both are 0 unless all workers leave when nobody asks.
+            usual_minimum: int = 0
+            idle_stop: int = 0
+
+            @staticmethod
+            def parse(tag: str) -> Rule | None:
+                """Returns None where the workers do not follow the queries. Others may write the tag."""
+                if not re.fullmatch(r"[1-9][0-9]{0,8}( [0-9]{1,9}){0,2}", tag.strip()):
+                    return None
+                return Rule(*map(int, tag.split()))
+
+
+        @dataclass(frozen=True)
+        class Work:
+            """A running query or task: for how many seconds threads have worked for it, and for how many it has run."""
+
+            worked: float
+            age: float
+            waits_for_memory: bool = False
+
+
+        @dataclass(frozen=True)
+        class Load:
+            # The desired capacity, so workers that boot count as there.
+            workers: int
+            queries: int
+            busy_threads: float
+            idle_for: float
+            # The group's minimum size, which the schedule changes.
+            minimum: int = 0
+            waits_for_memory: bool = False
+
+
+        @dataclass(frozen=True)
+        class Decision:
+            # Negative for workers that are not needed.
+            missing_workers: int
+            reason: str
+
+
+        def busy_threads(looks: Sequence[Mapping[str, Work]]) -> float:
+            """Returns the threads that have lately worked for what runs at the last look. The oldest look comes first."""
+
+            def threads(name: str, now: Work) -> float:
+                before = next((look[name] for look in looks[-LOOKS : -LOOKS // 2] if name in look), Work(0, 0))
+                return max(0, now.worked - before.worked) / max(1, now.age - before.age)
+
+            return sum(threads(name, now) for name, now in looks[-1].items())
+
+
+        def decide(rule: Rule, load: Load) -> Decision:
+            busy_workers = load.busy_threads / rule.threads_per_worker
+            needs = [(math.ceil(busy_workers / TARGET), "the running work")]
+            if load.queries:
+                one_each = min(load.queries, max(1, 2 * load.workers))
+                needs.append((rule.usual_minimum, "the minimum"))
+                if busy_workers >= SATURATED * load.workers:
+                    needs.append((one_each, "queries that wait"))
+                if load.waits_for_memory:
+                    needs.append((max(one_each, load.workers), "queries that wait for memory"))
+            elif load.idle_for < rule.idle_stop - ALARM_WINDOW:
+                # No worker comes without a query: a new coordinator knows nothing of earlier ones.
+                needs.append((min(rule.usual_minimum, load.workers), "the time until the idle stop"))
+            # Otherwise the alarm of an idle cluster would never end.
+            needs.append((min(load.minimum, load.workers), "the minimum"))
+            needed, cause = max(needs, key=lambda need: need[0])
+            return Decision(needed - load.workers, f"{needed} workers are needed for {cause}, and {load.workers} are there")
+        END_OF_FILE
+        cat >starburst_node/errors.py <<'END_OF_FILE'
+        """The one failure that the program expects."""
+
+
+        class NodeError(Exception):
+            """A step failed. The text is for users: it goes into logs and tags, and holds no secret."""
+        END_OF_FILE
+        cat >starburst_node/facts.py <<'END_OF_FILE'
+        """What a node finds out during its boot. Plain data."""
+
+        from __future__ import annotations
+
+        from collections.abc import Mapping
+        from dataclasses import dataclass, field
+
+
+        @dataclass(frozen=True)
+        class Slot:
+            """A network interface of the stack, with a volume where the stack has one. Both outlive a node."""
+
+            number: int
+            interface: str
+            volume: str
+            address: str
+            # The clients' address, while this slot holds it.
+            second_address: str = ""
+
+
+        @dataclass(frozen=True)
+        class Engine:
+            """The distribution that the package holds, and what its release needs."""
+
+            # `trino`, `prestodb`, or `prestosql`, which includes Starburst before its release 354.
+            distribution: str
+            java: int = 17
+            workers_resource: str = "node"
+            token_key: str = "sha256"
+            # Who has a file system cache: `none`, each `catalog`, or the `node`.
+            cache: str = "none"
+            file_systems: tuple[str, ...] = ()
+            # Zero if the distribution is not Trino.
+            release: int = 0
+
+            @property
+            def header(self) -> str:
+                """The beginning of the engine's own HTTP headers."""
+                return "X-Trino" if self.distribution == "trino" else "X-Presto"
+
+
+        @dataclass(frozen=True)
+        class Place:
+            """Where a coordinator or worker is in its cluster."""
+
+            instance: str
+            region: str
+            address: str
+            coordinators: tuple[str, ...]
+            client_address: str
+            metastore_address: str = ""
+
+
+        @dataclass(frozen=True)
+        class CacheCounts:
+            """Bytes of one worker's cache. Those that it served, and those that it fetched from S3, are by counter."""
+
+            hit: Mapping[str, int]
+            fetched: Mapping[str, int]
+            used: int
+
+
+        @dataclass(frozen=True)
+        class S3Secrets:
+            """Keys for S3, empty for the instance's own credentials, and Alluxio's secret properties."""
+
+            access_key: str = field(default="", repr=False)
+            secret_key: str = field(default="", repr=False)
+            properties: str = field(default="", repr=False)
+
+
+        @dataclass(frozen=True)
+        class Download:
+            """A file to fetch, and the input that users correct if that fails."""
+
+            input: str
+            uri: str
+            sha256: str = ""
+
+            @property
+            def name(self) -> str:
+                """The file's name. A query may hold a token, so it is left out."""
+                return self.uri.partition("?")[0].rpartition("/")[2]
+        END_OF_FILE
+        cat >starburst_node/node.py <<'END_OF_FILE'
+        """This node: how it reports, and what its boot leaves for its watch."""
+
+        from __future__ import annotations
+
+        import contextlib
+        import json
+        from collections.abc import Iterator
+        from dataclasses import asdict, dataclass
+        from pathlib import Path
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Engine, Place, Slot
+        from starburst_node.render import properties
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
+        from starburst_node.system import files
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.log import log
+        from starburst_node.system.metadata import Metadata
+        from starburst_node.system.trino import Trino
+
+
+        @contextlib.contextmanager
+        def tolerated(consequence: str) -> Iterator[None]:
+            """Logs the failure of a step that the node can do without."""
+            try:
+                yield
+            except (NodeError, OSError) as error:
+                log.info("%s: %s", consequence, error)
+
+
+        @dataclass
+        class Node:
+            aws: Aws
+            metadata: Metadata
+            home: Path = paths.HOME
+            console: Path = Path("/dev/console")
+            # The step of the boot, which a failure names.
+            step: str = "start"
+
+            @property
+            def is_booted(self) -> bool:
+                return (self.home / "booted").exists()
+
+            def begin(self, step: str) -> None:
+                self.step = step
+                log.info("step: %s", step)
+
+            def report(self, status: str) -> None:
+                """Shows a status in the log, on the console and in a tag. A signal to CloudFormation carries no reason."""
+                log.info("status: %s", status)
+                with contextlib.suppress(OSError), self.console.open("a") as console:
+                    console.write(f"starburst: {status}\n")
+                # A stack that is deleted loses EC2's endpoint while its nodes drain.
+                with tolerated("the status tag was not set"):
+                    self.aws.tag("starburst:status", status)
+
+            def signal(self, status: str) -> bool:
+                """Returns whether CloudFormation took the signal. A stack at rest refuses it."""
+                with tolerated(f"CloudFormation did not take the signal {status}"):
+                    self.aws.signal(status)
+                    return True
+                return False
+
+            def ask_for_replacement(self) -> None:
+                with tolerated("the group did not take that this node is unhealthy"):
+                    self.aws.set_unhealthy()
+
+
+        @dataclass(frozen=True)
+        class Cluster:
+            """What the boot of a coordinator or worker found out."""
+
+            place: Place
+            engine: Engine
+            # Of the coordinators. Empty for a stack without slots.
+            slots: list[Slot]
+            has_keys: bool
+
+            @property
+            def own_slot(self) -> Slot | None:
+                return next((slot for slot in self.slots if slot.address == self.place.address), None)
+
+            def save(self, home: Path) -> None:
+                files.write(home / "cluster.json", json.dumps(asdict(self), indent=2))
+
+            @staticmethod
+            def load(home: Path) -> Cluster:
+                saved = json.loads(files.read(home / "cluster.json"))
+                slots = [Slot(**slot) for slot in saved["slots"]]
+                place, engine = Place(**saved["place"]), Engine(**saved["engine"])
+                return Cluster(place, engine, slots, saved["has_keys"])
+
+            def trino(self, settings: TrinoSettings) -> Trino:
+                """Takes the shared secret from Trino's file, where the user's folder or script may have changed it."""
+                config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+                secret = config.get("internal-communication.shared-secret", "").strip()
+                has_login = isinstance(settings, CoordinatorSettings) and settings.login
+                https = (settings.https_port, settings.internal_tls, has_login)
+                return Trino(self.engine, self.place.instance, self.place.address, settings.port, secret, *https)
+        END_OF_FILE
+        cat >starburst_node/node_rules.py <<'END_OF_FILE'
+        """The node's own access rules while Trino runs. A change of catalogs and a drain can write them at the same time."""
+
+        import threading
+
+        from starburst_node import paths
+        from starburst_node.render import access
+        from starburst_node.system import files
+
+        FILE = paths.TRINO_ETC / access.NODE_RULES
+        # It outlives a restart of the watch.
+        REFUSING = paths.RUN / "refuses-queries"
+        # Trino reads these rules every second.
+        DELAY = 2
+        _writing = threading.Lock()
+
+
+        def let_manage_catalogs(user: str) -> None:
+            with _writing:
+                files.write(FILE, access.catalog_rules(user, takes_queries=not REFUSING.exists()), reader="presto")
+
+
+        def refuse_queries() -> None:
+            """Trino checks this right only when a query begins, so running ones go on."""
+            files.write(REFUSING, "")
+            let_manage_catalogs(access.NOBODY)
+        END_OF_FILE
+        mkdir starburst_node/packages
+        cat >starburst_node/packages/alluxio.txt <<'END_OF_FILE'
+        # The Alluxio of the nodes: URI and SHA-256. Its publisher gives no checksum; this is the one of Homebrew's formula.
+        https://downloads.alluxio.io/downloads/files/2.9.4/alluxio-2.9.4-bin.tar.gz 21ec1fbe838a998d3bfd1072b07fbcac0919052c810df49d006f89b52d471b4b
+        END_OF_FILE
+        cat >starburst_node/packages/engine.txt <<'END_OF_FILE'
+        # The engine of nodes without `presto.version` and `presto.packageUri`: URI and SHA-256.
+        https://repo1.maven.org/maven2/io/trino/trino-server/476/trino-server-476.tar.gz cfd5accde17e8ebd251eeeb78aed1f490e77bb3a164d95a0f454bf8a7c1cbd3f
+        END_OF_FILE
+        cat >starburst_node/packages/metastore.txt <<'END_OF_FILE'
+        # The Hive metastore of a node, as single files of Maven Central: URI and SHA-256, one package a line.
+        # The archive brings Guava 19 and Derby 10.10; both are deleted from its lib/ before the jars are added.
+        https://repo1.maven.org/maven2/org/apache/hive/hive-standalone-metastore/3.1.3/hive-standalone-metastore-3.1.3-bin.tar.gz 83ddf76717eeb789091d845c069a631c25cad561c3d31ec0843a1ddf21f29409
+        https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-client-api/3.3.6/hadoop-client-api-3.3.6.jar f3d2347a6e1c6885d5bcfd4f60c3ac3810ec11068fc161e04329baabf412d963
+        https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-client-runtime/3.3.6/hadoop-client-runtime-3.3.6.jar 15f01bc804294df06d2effc87de363a83cf589f50558bdbf48f72541ad8de854
+        https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-aws/3.3.6/hadoop-aws-3.3.6.jar fba9eb73e6f0f5458355627fe095f5124705d4048551f4d6aa4084777b824c13
+        https://repo1.maven.org/maven2/com/google/guava/guava/31.0.1-jre/guava-31.0.1-jre.jar d5be94d65e87bd219fb3193ad1517baa55a3b88fc91d21cf735826ab5af087b9
+        https://repo1.maven.org/maven2/com/google/guava/failureaccess/1.0.1/failureaccess-1.0.1.jar a171ee4c734dd2da837e4b16be9df4661afab72a41adaf31eb84dfdaf936ca26
+        https://repo1.maven.org/maven2/org/postgresql/postgresql/42.7.4/postgresql-42.7.4.jar 188976721ead8e8627eb6d8389d500dccc0c9bebd885268a3047180274a6031e
+        https://repo1.maven.org/maven2/com/mysql/mysql-connector-j/8.4.0/mysql-connector-j-8.4.0.jar d77962877d010777cff997015da90ee689f0f4bb76848340e1488f2b83332af5
+        https://repo1.maven.org/maven2/org/apache/derby/derby/10.14.2.0/derby-10.14.2.0.jar 2c40eb581e5221ab33c7c796979b49ce404e7e393357c58f7bcdb30a09efca72
+        https://repo1.maven.org/maven2/commons-logging/commons-logging/1.2/commons-logging-1.2.jar daddea1ea0be0f56978ab3006b8ac92834afeefbd9b7e4e6316fca57df0fa636
+        https://repo1.maven.org/maven2/com/amazonaws/aws-java-sdk-bundle/1.12.367/aws-java-sdk-bundle-1.12.367.jar 5e51f896c86c922c254c0184d91a1957929d12c3f1d6fe17aae65909230bc125
+        https://repo1.maven.org/maven2/org/slf4j/slf4j-api/1.7.36/slf4j-api-1.7.36.jar d3ef575e3e4979678dc01bf1dcce51021493b4d11fb7f1be8ad982877c16a1c0
+        https://repo1.maven.org/maven2/commons-cli/commons-cli/1.2/commons-cli-1.2.jar e7cd8951956d349b568b7ccfd4f5b2529a8c113e67c32b028f52ffda371259d9
+        https://repo1.maven.org/maven2/commons-codec/commons-codec/1.15/commons-codec-1.15.jar b3e9f6d63a790109bf0d056611fbed1cf69055826defeb9894a71369d246ed63
+        https://repo1.maven.org/maven2/com/lmax/disruptor/3.3.7/disruptor-3.3.7.jar d5135e76ee238c2f3a5da905115de15ca4c1f1338a3c8869d6947cf108acdb9c
+        https://repo1.maven.org/maven2/commons-collections/commons-collections/3.2.2/commons-collections-3.2.2.jar eeeae917917144a68a741d4c0dff66aa5c5c5fd85593ff217bced3fc8ca783b8
+        END_OF_FILE
+        cat >starburst_node/packages/releases.txt <<'END_OF_FILE'
+        # What changed with which release of Trino, as far as nodes and checks depend on it. Nodes take the last line that is not above
+        # their release. The SHA-256 is that of the server archive of exactly this release; `-` where none is known.
+        # Sources: Trino's release notes and source; the checksums are those of Homebrew's formula.
+        #
+        # Columns: release, Java, resource that lists the announced workers, key of the tokens between nodes, SHA-256, who has a cache
+        # for S3, file systems of the catalog `hive`. Workers that are listed by `node`
+        # announce themselves by `discovery.http-client`.
+        426 21 node sha256 - none
+        447 25 node sha256 - none
+        458 25 node sha256 - none hadoop
+        464 25 node sha256 - catalog alluxio native-s3
+        477 25 announce sha256 - catalog alluxio native-s3
+        480 25 announce hkdf - catalog alluxio native-s3
+        482 25 announce hkdf - catalog native-s3
+        483 25 announce hkdf 4f3978428f26f36398c94b85a3e03b5301394919c8a4271b497b0fcd1698d0cb catalog native-s3
+        484 25 announce hkdf 4b2d05f2e52fcc156b2f137cabc886353e5dde782d12bf71e290ffc13463b81a node native-s3
+
+        # Properties that a release no longer knows. With one of them a server does not start, or a catalog does not load.
+        # NAME=VALUE stands for one value. Those listed for 476 went with that release or an earlier one.
+        gone 473 hive.metastore=glue-v1
+        gone 476 connector.name=hive-hadoop2 connector.name=delta-lake hive.security=legacy hive.cache.* hive.s3select-pushdown.*
+        gone 476 hive.allow-drop-table hive.allow-rename-table hive.allow-add-column hive.allow-drop-column hive.allow-rename-column
+        gone 476 hive.allow-comment-table hive.allow-comment-column hive.time-zone query.max-total-memory-per-node
+        gone 476 parquet.optimized-reader.enabled parquet.optimized-writer.enabled
+        gone 477 discovery.http-client.* iceberg.rest-catalog.sigv4-enabled
+        gone 480 enable-large-dynamic-filters dynamic-filtering.small* dynamic-filtering.large-broadcast* hive.write-validation-threads
+        gone 480 parquet.optimized-writer.validation-percentage hive.parquet.writer.block-size hive.parquet.writer.page-size
+        gone 480 gcs.use-access-token metadata.live-files.cache-size metadata.live-files.cache-ttl checkpoint-filtering.enabled
+        gone 481 hive.s3.* hive.azure.* hive.gcs.*
+        gone 481 fs.cache.preferred-hosts-count
+        gone 482 fs.alluxio.enabled hive.max-initial-splits hive.max-initial-split-size
+        gone 483 s3.use-web-identity-token-credentials-provider allow-drop-table query.max-memory-per-task query.max-age
+        gone 483 query.initial-hash-partitions query.low-memory-killer.delay optimizer.optimize-hash-generation
+        gone 483 experimental.spill-enabled experimental.spiller-* experimental.reserved-pool-*
+        gone 484 fs.cache.directories fs.cache.max-sizes fs.cache.max-disk-usage-percentages fs.cache.ttl fs.cache.page-size
+        gone 484 fs.memory-cache.* iceberg.equality-deletes-blocks-hash-enabled
+
+        # Their successors.
+        now fs.cache.preferred-hosts-count node-scheduler.cache-preferred-hosts-count
+        now hive.metastore=glue-v1 hive.metastore=glue
+        now connector.name=hive-hadoop2 connector.name=hive
+        now connector.name=delta-lake connector.name=delta_lake
+        now hive.s3.upload-acl-type s3.canned-acl
+        now hive.s3.connect-timeout s3.socket-connect-timeout
+        now hive.s3.requester-pays.enabled s3.requester-pays
+        now hive.s3.proxy.* s3.http-proxy
+        now hive.s3.aws-access-key s3.aws-access-key
+        now hive.s3.aws-secret-key s3.aws-secret-key
+        now hive.s3.iam-role s3.iam-role
+        now hive.s3.external-id s3.external-id
+        now hive.s3.endpoint s3.endpoint
+        now hive.s3.region s3.region
+        now hive.s3.path-style-access s3.path-style-access
+        now hive.s3.sse.type s3.sse.type
+        now hive.s3.sse.kms-key-id s3.sse.kms-key-id
+        now hive.s3.streaming.part-size s3.streaming.part-size
+        now hive.s3.max-connections s3.max-connections
+        now hive.s3.max-error-retries s3.max-error-retries
+        now hive.s3.storage-class s3.storage-class
+        now hive.s3.signer-type s3.signer-type
+        END_OF_FILE
+        cat >starburst_node/paths.py <<'END_OF_FILE'
+        """Where things are on a node. Bootstrap scripts and custom images rely on these paths."""
+
+        from pathlib import Path
+
+        HOME = Path("/opt/starburst")
+        TRINO = HOME / "presto"
+        TRINO_ETC = TRINO / "etc"
+        ALLUXIO = HOME / "alluxio"
+        METASTORE = HOME / "metastore"
+        SUPERSET = HOME / "superset"
+        # The volume of the node's slot, which outlives the node.
+        DATA = Path("/var/lib/starburst")
+        LOGS = Path("/var/log/starburst")
+        # Empty after a restart of the machine.
+        RUN = Path("/run/starburst")
+        RAMDISK = Path("/mnt/ramdisk")
+        # The cache inside Trino. On a worker it is a link to the memory or disk that holds it.
+        CACHE = HOME / "cache"
+        # Certificate authorities of the user's, as PEM.
+        TRUSTED = HOME / "trusted.pem"
+        COMMAND = Path("/usr/local/bin/starburst-node")
+        END_OF_FILE
+  NodeScript4E:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/relay.py <<'END_OF_FILE'
+        """A service on the coordinator's loopback address, with a user of its own.
+
+        It writes the query log, adds the current client secret to Trino's requests for tokens, and fetches Trino's metrics for
+        the CloudWatch agent. Trino's two addresses have a random part, so that no other process can use them.
+        """
+
+        from __future__ import annotations
+
+        import base64
+        import json
+        import logging
+        import threading
+        from collections.abc import Mapping
+        from dataclasses import asdict
+        from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+        from logging.handlers import RotatingFileHandler
+        from pathlib import Path
+        from secrets import token_hex
+        from typing import Any
+        from urllib.parse import quote_plus
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Engine
+        from starburst_node.render import query_log
+        from starburst_node.render.agent import RELAY_PORT
+        from starburst_node.system import files, login_server, machine
+        from starburst_node.system.trino import Trino
+
+        USER = "relay"
+        FOLDER = paths.HOME / "relay"
+        LARGEST_FILE = 64 * 2**20
+        # Trino repeats an event whose answer it has missed.
+        REMEMBERED_QUERIES = 10_000
+        METRICS_TYPE = "application/openmetrics-text; version=1.0.0; charset=utf-8"
+
+
+        def prepare() -> str:
+            """Returns the URL for Trino."""
+            machine.add_user(USER, FOLDER)
+            path = files.read(FOLDER / "path") or f"/{token_hex(16)}"
+            files.update(FOLDER / "path", path, reader=USER)
+            return f"http://127.0.0.1:{RELAY_PORT}{path}"
+
+
+        def set_login_server(client: str, client_secret: str, metadata: Mapping[str, str]) -> None:
+            login = {"client": client, "secret": client_secret, "url": metadata.get("token_endpoint", "")}
+            files.update(FOLDER / "login.json", json.dumps(login), reader=USER)
+
+
+        def start(trino: Trino) -> None:
+            files.write(FOLDER / "trino.json", json.dumps(asdict(trino)), reader=USER)
+            files.give(USER, query_log.FILE.parent)
+            query_log.FILE.parent.chmod(0o700)
+            machine.start("relay", USER, [str(paths.COMMAND), "relay"])
+
+
+        def run() -> int:
+            Relay(RELAY_PORT, FOLDER, query_log.FILE).serve_forever()
+            return 0
+
+
+        class Relay(ThreadingHTTPServer):
+            # Many queries can end at once.
+            request_queue_size = 1024
+
+            def __init__(self, port: int, folder: Path, log: Path) -> None:
+                super().__init__(("127.0.0.1", port), _Request)
+                self.secret_path = files.read(folder / "path")
+                self._folder = folder
+                self._log = RotatingFileHandler(log, "a", LARGEST_FILE, 3, "utf-8", errors="replace")
+                self._logging = threading.Lock()
+                self._logged: dict[str, None] = {}
+
+            def log_query(self, event: Any) -> None:
+                query, line = event["metadata"]["queryId"], query_log.record(event)
+                with self._logging:
+                    if query in self._logged:
+                        return
+                    self._log.emit(logging.makeLogRecord({"msg": line}))
+                    self._logged[query] = None
+                    if len(self._logged) > REMEMBERED_QUERIES:
+                        del self._logged[next(iter(self._logged))]
+
+            def tokens(self, form: bytes) -> tuple[int, bytes]:
+                """Source of the header: RFC 6749, section 2.3.1."""
+                login = json.loads(files.read(self._folder / "login.json"))
+                pair = base64.b64encode(f"{quote_plus(login['client'])}:{quote_plus(login['secret'])}".encode()).decode()
+                headers = {"Authorization": f"Basic {pair}", "Content-Type": "application/x-www-form-urlencoded"}
+                return login_server.ask(login["url"], form, headers)
+
+            def metrics(self) -> bytes:
+                saved = json.loads(files.read(self._folder / "trino.json"))
+                return Trino(**{**saved, "engine": Engine(**saved["engine"])}).metrics().encode()
+
+            def server_close(self) -> None:
+                super().server_close()
+                self._log.close()
+
+
+        class _Request(BaseHTTPRequestHandler):
+            server: Relay
+            protocol_version = "HTTP/1.1"
+            timeout = 300
+
+            def do_GET(self) -> None:
+                if self.path != "/metrics":
+                    return self._answer(404)
+                try:
+                    return self._answer(200, self.server.metrics(), METRICS_TYPE)
+                except NodeError:
+                    return self._answer(502)
+
+            def do_POST(self) -> None:
+                if self.path == f"{self.server.secret_path}/queries":
+                    self.server.log_query(json.loads(self._body()))
+                    return self._answer(200)
+                if self.path != f"{self.server.secret_path}/token":
+                    self.close_connection = True
+                    return self._answer(404)
+                try:
+                    return self._answer(*self.server.tokens(self._body()))
+                except NodeError as error:
+                    self.log_error("%s", error)
+                    return self._answer(502)
+
+            def log_request(self, code: object = "", size: object = "") -> None:
+                """The path is a secret."""
+
+            def _body(self) -> bytes:
+                if self.headers.get("Transfer-Encoding") != "chunked":
+                    return self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                chunks = []
+                while size := int(self.rfile.readline().partition(b";")[0], 16):
+                    chunks.append(self.rfile.read(size))
+                    self.rfile.readline()
+                self.rfile.readline()
+                return b"".join(chunks)
+
+            def _answer(self, status: int, body: bytes = b"", kind: str = "application/json") -> None:
+                self.send_response(status)
+                self.send_header("Content-Type", kind)
+                self.send_header("Content-Length", str(len(body)))
+                self.end_headers()
+                self.wfile.write(body)
+        END_OF_FILE
+        cat >starburst_node/releases.py <<'END_OF_FILE'
+        """The packages that nodes install, and what each release of Trino needs. The lists are in `packages`."""
+
+        from __future__ import annotations
+
+        import re
+        from collections.abc import Iterable
+        from pathlib import Path
+
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Download, Engine
+        from starburst_node.settings import TrinoSettings
+
+        GITHUB = "https://github.com/trinodb/trino/releases/download"
+
+
+        def _rows(name: str) -> list[list[str]]:
+            lines = (Path(__file__).parent / "packages" / f"{name}.txt").read_text().splitlines()
+            return [line.split() for line in lines if line and not line.startswith("#")]
+
+
+        def pinned(name: str, of_input: str) -> list[Download]:
+            """Returns the packages of a list."""
+            return [Download(of_input, uri, sha256) for uri, sha256 in _rows(name)]
+
+
+        def _release_row(release: int) -> list[str] | None:
+            rows = [row for row in _rows("releases") if row[0].isdigit() and int(row[0]) <= release]
+            return rows[-1] if rows else None
+
+
+        def _chosen(usual: Download, uri: str, sha256: str) -> Download:
+            if not uri:
+                return usual
+            return Download(usual.input, uri, sha256 or (usual.sha256 if uri == usual.uri else ""))
+
+
+        def trino_package(settings: TrinoSettings) -> Download:
+            version = settings.version
+            [usual] = pinned("engine", "presto.version" if version else "presto.packageUri")
+            if not version:
+                return _chosen(usual, settings.presto, settings.presto_sha256)
+            if not usual.uri.endswith(f"-{version}.tar.gz"):
+                row = _release_row(version)
+                sha256 = row[4].strip("-") if row and int(row[0]) == version else ""
+                usual = Download(usual.input, f"{GITHUB}/{version}/trino-server-{version}.tar.gz", sha256)
+            return _chosen(usual, usual.uri, settings.presto_sha256)
+
+
+        def alluxio_package(settings: TrinoSettings) -> Download:
+            [usual] = pinned("alluxio", "alluxio.packageUri")
+            return _chosen(usual, settings.alluxio, settings.alluxio_sha256)
+
+
+        def trino(release: int) -> Engine:
+            row = _release_row(release)
+            if row is None:
+                return Engine("trino", release=release)
+            _, java, workers_resource, token_key, _, cache, *file_systems = row
+            return Engine("trino", int(java), workers_resource, token_key, cache, tuple(file_systems), release)
+
+
+        def engine(libraries: Iterable[str]) -> Engine:
+            """Recognises the distribution by the names of the files in its `lib`."""
+            names = "\n".join(sorted(libraries))
+            if found := re.search(r"trino-main-(\d+).*\.jar$", names, re.MULTILINE):
+                return trino(int(found[1]))
+            if found := re.search(r"^presto-main-(\d+).*\.jar$", names, re.MULTILINE):
+                return Engine("prestodb", java=11) if found[1] == "0" else Engine("prestosql")
+            raise NodeError("presto.packageUri is no package of Trino, Starburst, PrestoSQL or PrestoDB")
+        END_OF_FILE
+        mkdir starburst_node/render
+        cat >starburst_node/render/__init__.py <<'END_OF_FILE'
+        """The text of every file that a node writes, as pure functions of its settings."""
+        END_OF_FILE
+        cat >starburst_node/render/access.py <<'END_OF_FILE'
+        """Trino's access controls: those that the node needs for itself, and the one for the inputs."""
+
+        from __future__ import annotations
+
+        import json
+        from collections.abc import Mapping
+
+        from starburst_node.paths import TRINO_ETC
+        from starburst_node.render import login, properties
+        from starburst_node.settings import CoordinatorSettings
+
+        ACCESS_CONTROL = "access-control.properties"
+        CONFIG_FILES = "access-control.config-files"
+        GROUP_PROVIDER = "group-provider.properties"
+        OF_INPUTS = "access/rules.properties"
+        OF_NODE = "catalog-rules.properties"
+        NODE_RULES = "rules.json"
+        # A regular expression that no name matches.
+        NOBODY = "(?!)"
+
+
+        def of_worker(drain_user: str) -> dict[str, str]:
+            """Lets one user shut the worker down. Only this node knows the name. All may read, as by default."""
+            rules = {"system_information": [{"user": drain_user, "allow": ["read", "write"]}, {"allow": ["read"]}]}
+            return {"drain.json": json.dumps(rules) + "\n", ACCESS_CONTROL: _file_rules(str(TRINO_ETC / "drain.json"))}
+
+
+        def of_coordinator(settings: CoordinatorSettings, etc: Mapping[str, str]) -> dict[str, str]:
+            """Returns the files to add or replace, once the user's folder is in `etc`. The folder's rules and groups stay."""
+            text = etc["config.properties"]
+            config = properties.read(text)
+            # A Trino that asks for passwords refuses requests for metrics unless they have a user. The user's own rules might
+            # deny that one, and with it the workers, which ask whether they are registered.
+            has_own_login = settings.has_https and "http-server.authentication.type" in config
+            has_own_rules = ACCESS_CONTROL in etc or CONFIG_FILES in config
+            asks_for_user = settings.metrics and has_own_login and not settings.relays_metrics
+            if asks_for_user and not has_own_rules and "management.user" not in config:
+                text += "management.user=metrics\n"
+            if settings.catalog_management != "dynamic" and not settings.rules:
+                return {"config.properties": text}
+            files = {OF_NODE: _file_rules(str(TRINO_ETC / NODE_RULES), 1), NODE_RULES: catalog_rules(NOBODY)}
+            others = config.get(CONFIG_FILES, TRINO_ETC / ACCESS_CONTROL)
+            if settings.rules and not has_own_rules:
+                others = TRINO_ETC / OF_INPUTS
+                files[OF_INPUTS] = _file_rules(str(login.RULES), login.REFRESH_SECONDS)
+            elif not has_own_rules:
+                files[ACCESS_CONTROL] = "access-control.name=default\n"
+            if settings.rules and GROUP_PROVIDER not in etc:
+                files[GROUP_PROVIDER] = login.group_provider()
+            return files | {"config.properties": properties.replaced(text, {CONFIG_FILES: f"{others},{TRINO_ETC / OF_NODE}"})}
+
+
+        def catalog_rules(owner: str, *, takes_queries: bool = True) -> str:
+            """Lets only the owner create catalogs, because a catalog can send the secrets of others to any server.
+
+            A request must pass all access controls, so what is allowed here is left to the user's.
+            """
+            hidden = {"queryOwner": f"catalogs-[0-9a-f]{{32}}|{login.NODE_USER}", "allow": []}
+            rules = {
+                "catalogs": [{"user": owner, "allow": "owner"}, {"allow": "all"}],
+                # /v1/resourceGroupState names the users of running queries, and the owner's name is a secret.
+                "system_information": [{"allow": ["read", "write"] if owner == NOBODY else []}],
+                "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
+                "procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
+                "queries": [hidden, {"allow": ["execute", "view", "kill"] if takes_queries else ["view", "kill"]}],
+                "impersonation": [{"new_user": ".*"}],
+                "authorization": [{"new_user": ".*", "allow": True}, {"new_role": ".*", "allow": True}],
+            }
+            return json.dumps(rules) + "\n"
+
+
+        def _file_rules(path: str, refresh_seconds: int = 0) -> str:
+            refresh = {"security.refresh-period": f"{refresh_seconds}s"} if refresh_seconds else {}
+            return properties.write({"access-control.name": "file", "security.config-file": path, **refresh})
+        END_OF_FILE
+        cat >starburst_node/render/agent.py <<'END_OF_FILE'
+        """The configuration of the CloudWatch agent.
+
+        The group is the only dimension of all metrics: CloudWatch charges by metric, so their number must not grow with nodes.
+        """
+
+        from __future__ import annotations
+
+        import json
+
+        from starburst_node import paths
+        from starburst_node.render import query_log
+        from starburst_node.settings import CoordinatorSettings, Settings, TrinoSettings
+
+        LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay")
+        RELAY_PORT = 39997
+        DIMENSION = "AutoScalingGroupName"
+        # Of some four thousand values. Others would be paid for as logs.
+        KEPT = (
+            "trino_execution_name_QueryManager_(Running|Queued|Failed)Queries",
+            "trino_memory_type_MemoryPool_name_general_ReservedBytes",
+            "Cluster_(BytesReadCache|BytesReadUfsAll|CapacityUsed|LostWorkers)",
+        )
+
+
+        def files(settings: Settings, instance: str, group: str) -> dict[str, str]:
+            streams = [
+                {
+                    "file_path": f"{paths.LOGS}/{name}.log",
+                    "log_group_name": settings.logs,
+                    "log_stream_name": f"{name}-{settings.role}-{instance}",
+                }
+                for name in LOGS
+            ]
+            logs: dict[str, object] = {"logs_collected": {"files": {"collect_list": streams}}}
+            if isinstance(settings, CoordinatorSettings) and settings.query_log:
+                file = str(query_log.FILE)
+                streams.append({"file_path": file, "log_group_name": settings.query_log, "log_stream_name": instance})
+                # A machine that is lost takes the records with it that were not sent yet.
+                logs["force_flush_interval"] = 1
+            agent: dict[str, object] = {"agent": {"omit_hostname": True}, "logs": logs}
+            documents = {"agent.json": agent}
+            if settings.metrics:
+                agent["metrics"] = _of_machine(group)
+            if settings.metrics and isinstance(settings, TrinoSettings):
+                logs["metrics_collected"] = {"prometheus": _of_services(settings)}
+                # JSON is YAML too.
+                documents["scrape.yaml"] = {"scrape_configs": [_scrape(settings, instance, group)]}
+            return {name: json.dumps(document, indent=2) for name, document in documents.items()}
+
+
+        def _of_machine(group: str) -> dict[str, object]:
+            used = {"append_dimensions": {DIMENSION: group}, "measurement": ["used_percent"]}
+            # Only the aggregate of the disks is kept. Its maximum is the fullest one.
+            disks = {"resources": ["/", "/data", str(paths.DATA)], "drop_original_metrics": ["disk_used_percent"]}
+            return {
+                "namespace": "Starburst",
+                "aggregation_dimensions": [[DIMENSION]],
+                "metrics_collected": {"mem": used, "disk": {**used, **disks}},
+            }
+
+
+        def _of_services(settings: Settings) -> dict[str, object]:
+            declaration = {
+                "source_labels": ["job"],
+                "label_matcher": ".",
+                "metric_selectors": ["^(trino|Cluster)_"],
+                "dimensions": [[DIMENSION]],
+            }
+            return {
+                "prometheus_config_path": f"{paths.HOME}/scrape.yaml",
+                "log_group_name": settings.logs,
+                "emf_processor": {"metric_namespace": "Starburst", "metric_declaration": [declaration]},
+            }
+
+
+        def _scrape(settings: TrinoSettings, instance: str, group: str) -> dict[str, object]:
+            port = RELAY_PORT if isinstance(settings, CoordinatorSettings) and settings.relays_metrics else settings.port
+            targets = [{"targets": [f"127.0.0.1:{port}"], "labels": {DIMENSION: group}}]
+            if settings.role == "coordinator" and settings.has_alluxio:
+                labels = {DIMENSION: group, "__metrics_path__": "/metrics/prometheus/"}
+                targets.append({"targets": ["127.0.0.1:19999"], "labels": labels})
+            return {
+                "job_name": f"metrics-{settings.role}-{instance}",
+                "scrape_interval": "1m",
+                # Trino wants a name without a password.
+                "basic_auth": {"username": "metrics"},
+                "metric_relabel_configs": [{"source_labels": ["__name__"], "action": "keep", "regex": "|".join(KEPT)}],
+                "static_configs": targets,
+            }
+        END_OF_FILE
+        cat >starburst_node/render/alluxio.py <<'END_OF_FILE'
+        """Alluxio's site properties and command lines."""
+
+        from __future__ import annotations
+
+        from collections.abc import Mapping
+        from pathlib import Path
+
+        from starburst_node import paths
+        from starburst_node.facts import Place, S3Secrets
+        from starburst_node.render import properties
+        from starburst_node.render.trino import OPENS
+        from starburst_node.settings import TrinoSettings, WorkerSettings
+
+        JOURNAL = paths.DATA / "journal"
+        JOURNAL_PORT = 19200
+        RPC_PORT = 19998
+        # Alluxio fetches and keeps whole blocks. With its own 64 MB, a query of two columns fetches its entire table.
+        BLOCK = "4MB"
+        READS = {
+            "alluxio.user.block.size.bytes.default": BLOCK,
+            # A worker reads a block in one step. If a client hangs up in the middle of a block that is being cached, Alluxio
+            # 2.9.4 never frees the connection to S3. When all are gone, no read ends (github.com/Alluxio/alluxio/issues/18723).
+            "alluxio.user.streaming.reader.chunk.size.bytes": BLOCK,
+            "alluxio.worker.network.reader.max.chunk.size.bytes": BLOCK,
+            # The number of these connections. Files that Alluxio got to know with larger blocks still lose some.
+            "alluxio.underfs.s3.threads.max": 256,
+            # A short range is read as it is, and not up to the end of its block.
+            "alluxio.proxy.s3.use.position.read.range.size": BLOCK,
+            # One worker fetches a block and keeps it. The others read it there, and keep no copy.
+            "alluxio.user.ufs.block.read.location.policy": "alluxio.client.block.policy.DeterministicHashPolicy",
+            "alluxio.user.file.passive.cache.enabled": "false",
+        }
+
+
+        def command(java_home: Path, heap: int, *arguments: str) -> list[str]:
+            """Returns how a class of Alluxio is started. Its own scripts are not in every package."""
+            return [
+                f"{java_home}/bin/java",
+                f"-Xmx{heap}m",
+                f"-Dalluxio.home={paths.ALLUXIO}",
+                f"-Dalluxio.conf.dir={paths.ALLUXIO}/conf",
+                # Its programs are root's, so it writes beside them.
+                f"-Dalluxio.logs.dir={paths.HOME}/logs",
+                f"-Dalluxio.work.dir={paths.HOME}/work",
+                "-Dalluxio.logger.type=Console",
+                *OPENS,
+                "-cp",
+                f"{paths.ALLUXIO}/conf:{paths.ALLUXIO}/assembly/*",
+                *arguments,
+            ]
+
+
+        def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
+            """Returns the properties of masters and workers, before those of the user."""
+            config: dict[str, object] = {
+                "alluxio.master.hostname": place.address if settings.role == "coordinator" else place.coordinators[0],
+                "alluxio.master.mount.table.root.ufs": settings.root_mount,
+                "alluxio.underfs.s3.inherit.acl": "false",
+                # A file goes to S3 in one request. Alluxio 2.9.4 can end the threads that send parts, and then writes nothing
+                # more (github.com/Alluxio/alluxio/issues/18643).
+                "alluxio.underfs.s3.streaming.upload.enabled": "true",
+                "alluxio.underfs.s3.streaming.upload.partition.size": "5GB",
+                "alluxio.user.file.writetype.default": "CACHE_THROUGH",
+                "alluxio.security.authorization.permission.enabled": "false",
+                # A worker that leaves waits so long for clients to hear of it. The default is two minutes.
+                "alluxio.user.worker.list.refresh.interval": "20s",
+                # Every table has blocks on a lost worker. Reads wait until the master gives it up, by default for five minutes.
+                "alluxio.master.worker.timeout": "30s",
+                # The check tells a server of Alluxio's makers about the cluster.
+                "alluxio.master.update.check.enabled": "false",
+                # The web ports ask for no login, and would show the content of every file.
+                "alluxio.web.file.info.enabled": "false",
+                "alluxio.master.journal.folder": JOURNAL,
+                "alluxio.master.embedded.journal.addresses": ",".join(f"{host}:{JOURNAL_PORT}" for host in place.coordinators),
+                "alluxio.master.rpc.addresses": ",".join(f"{host}:{RPC_PORT}" for host in place.coordinators),
+                "alluxio.master.daily.backup.enabled": "true",
+                # A path in the bucket. Nodes may write only below the root mount.
+                "alluxio.master.backup.directory": Path("/", settings.folder, "alluxio_backups"),
+                # A file on its way to S3 waits there in full, and /tmp is memory.
+                "alluxio.tmp.dirs": paths.HOME / "tmp",
+                # Files that other programs write are seen after this time.
+                "alluxio.user.file.metadata.sync.interval": "1min",
+                "alluxio.proxy.web.hostname": "127.0.0.1",
+                "alluxio.proxy.web.bind.host": "127.0.0.1",
+                **READS,
+                **_under_store(settings.s3_endpoint, place.region),
+            }
+            if secrets.access_key:
+                config |= {"s3a.accessKeyId": secrets.access_key, "s3a.secretKey": secrets.secret_key}
+            return properties.write(config)
+
+
+        def _under_store(endpoint: str, region: str) -> dict[str, str]:
+            # By default Alluxio reads S3 over plain HTTP.
+            config = {} if endpoint.startswith("http://") else {"alluxio.underfs.s3.secure.http.enabled": "true"}
+            if not endpoint:
+                # By default it asks another region first, which a private subnet does not reach.
+                return config | {"alluxio.underfs.s3.region": region}
+            if ".amazonaws.com" not in endpoint:
+                config["alluxio.underfs.s3.disable.dns.buckets"] = "true"
+            return config | {"alluxio.underfs.s3.endpoint": endpoint}
+
+
+        def storage(settings: WorkerSettings, address: str, memory: int, free_by_disk: Mapping[Path, int]) -> str:
+            """Returns where a worker keeps its cache. Sizes are MiB."""
+            quotas = {paths.RAMDISK: memory}
+            if settings.storage != "memory":
+                quotas = {folder: settings.share_of_disk(free) for folder, free in free_by_disk.items()}
+            return properties.write(
+                {
+                    "alluxio.worker.tieredstore.level0.alias": "MEM" if settings.storage == "memory" else "SSD",
+                    "alluxio.worker.tieredstore.level0.dirs.path": ",".join(map(str, quotas)),
+                    "alluxio.worker.tieredstore.level0.dirs.quota": ",".join(f"{quota}MB" for quota in quotas.values()),
+                    "alluxio.worker.hostname": address,
+                    # The S3 interface would go by the host's name, and so not know that this worker is on its own node.
+                    "alluxio.locality.node": address,
+                }
+            )
+
+
+        def from_pairs(pairs: str) -> str:
+            """Returns the lines of NAME=VALUE,NAME=VALUE."""
+            return properties.lines(pair for pair in pairs.split(",") if pair)
+        END_OF_FILE
+  NodeScript4F:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/render/catalogs.py <<'END_OF_FILE'
+        """Catalogs: from the plugin's list to Trino's files and statements.
+
+        In the list `[NAME]` begins a catalog, `|` ends a line, and `!` begins a line that only a node can fill in.
+        """
+
+        from __future__ import annotations
+
+        import hashlib
+        import json
+        import re
+        import shlex
+        from collections.abc import Mapping
+        from dataclasses import dataclass
+
+        from starburst_node.facts import Engine, Place
+        from starburst_node.paths import TRINO_ETC
+        from starburst_node.render import properties, trino_cache
+        from starburst_node.settings import TrinoSettings
+
+        # Alluxio's S3 interface on this node. Through it tables keep their locations at s3://.
+        CACHE_PORT = 39999
+        CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
+        METASTORE_PORT = 9083
+        # Twice Trino's own. Each core has a writer, and a writer holds two parts. More would not fit types with 2 GiB a core.
+        SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
+        RENAMES_TIMEOUT = 477
+        PART_SIZE = "64MB"
+
+
+        @dataclass(frozen=True)
+        class Login:
+            """The login of a database. It is in a file, because Trino hides nothing in the text of a statement."""
+
+            file: str
+            secret: str
+            user: str
+
+            def text(self, password: str) -> str:
+                return properties.write({"connection-user": self.user, "connection-password": properties.escape(password)})
+
+
+        @dataclass(frozen=True)
+        class Context:
+            settings: TrinoSettings
+            engine: Engine
+            place: Place
+            has_keys: bool
+
+            @property
+            def divides_cache(self) -> bool:
+                """Whether each catalog has a share of the cache, which changes when another one comes or goes."""
+                return not self.settings.has_alluxio and self.engine.cache == "catalog"
+
+
+        def digest(text: str) -> str:
+            """Returns the short digest by which the plugin, too, names a list or a secret."""
+            return hashlib.sha256(text.encode()).hexdigest()[:8]
+
+
+        def parse(listed: str) -> dict[str, list[str]]:
+            """Returns the lines of each catalog."""
+            catalogs: dict[str, list[str]] = {}
+            lines: list[str] = []
+            for line in listed.split("|"):
+                if found := re.fullmatch(r"\[([\w-]+)\]", line):
+                    lines = catalogs.setdefault(found[1], [])
+                elif line:
+                    lines.append(line)
+            return catalogs
+
+
+        def own(context: Context) -> dict[str, list[str]]:
+            """Returns the catalog `hive` of a cluster that has a metastore."""
+            if context.settings.metastore == "none":
+                return {}
+            connector = "hive" if context.engine.distribution == "trino" else "hive-hadoop2"
+            metastore = ["hive.metastore=glue", "!glue"] if context.settings.metastore == "glue" else ["!metastore"]
+            return {"hive": [f"connector.name={connector}", "!s3", *metastore]}
+
+
+        def login(name: str, lines: list[str]) -> Login | None:
+            for line in lines:
+                if line.startswith("!login "):
+                    secret, _, user = line.removeprefix("!login ").partition(" ")
+                    # Another user or secret gives another name, because Trino reads a file once. Nodes of all template
+                    # versions must agree on the name.
+                    version = digest(line + "\n")
+                    return Login(f"{name}.{version}.login", secret, user)
+            return None
+
+
+        def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
+            """Returns the text of a catalog. `shares` is the number of catalogs that use the cache inside Trino."""
+            is_delta = "connector.name=delta_lake" in lines
+            file_systems = _file_systems(context, is_delta=is_delta)
+            # Trino refuses a property under both of its names.
+            if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
+                file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
+            if not context.settings.has_alluxio and trino_cache.is_cached(lines):
+                file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
+            filled = {
+                "!s3": file_systems,
+                "!glue": {
+                    "hive.metastore.glue.region": context.place.region,
+                    "hive.metastore.glue.default-warehouse-dir": f"{context.settings.root}/warehouse",
+                },
+                "!metastore": {"hive.metastore.uri": "thrift://{}:{}".format(*metastore(context.settings, context.place))},
+            }
+            if found := login(name, lines):
+                path = str(TRINO_ETC / found.file)
+                filled["!login"] = {"credential-provider.type": "FILE", "connection-credential-file": path}
+            return "".join(properties.write(filled[line.split()[0]]) if line[0] == "!" else f"{line}\n" for line in lines)
+
+
+        def metastore(settings: TrinoSettings, place: Place) -> tuple[str, int]:
+            if settings.metastore == "external":
+                return settings.metastore_host, settings.metastore_port or METASTORE_PORT
+            return place.metastore_address, METASTORE_PORT
+
+
+        def _file_systems(context: Context, *, is_delta: bool) -> dict[str, str]:
+            has_alluxio = context.settings.has_alluxio
+            config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
+            is_native = "native-s3" in context.engine.file_systems
+            if not is_native and not is_delta:
+                # Hadoop's file system has one endpoint, so the whole catalog goes through the cache.
+                return config | {
+                    "hive.s3.endpoint": CACHE,
+                    "hive.s3.path-style-access": "true",
+                    "hive.s3.ssl.enabled": "false",
+                    "hive.s3.aws-access-key": "presto",
+                    "hive.s3.aws-secret-key": "presto",
+                }
+            prefix = "s3" if is_native else "hive.s3"
+            config[f"{prefix}.path-style-access"] = "true"
+            if is_native:
+                config["s3.region"] = context.place.region
+            if context.settings.s3_endpoint:
+                config[f"{prefix}.endpoint"] = context.settings.s3_endpoint
+            if context.has_keys:
+                config |= key_variables(prefix)
+            # Delta Lake goes past Alluxio, which ignores the condition that lets only one of two writers commit.
+            if has_alluxio and not is_delta:
+                # Alluxio answers the end of an upload when it has written the whole file. A retry would write it again.
+                config[SOCKET_TIMEOUTS[context.engine.release >= RENAMES_TIMEOUT]] = "10m"
+                # A file that fits one part is written once. Parts are written, read and written again, and then copied.
+                config["s3.streaming.part-size"] = PART_SIZE
+                config["s3.security-mapping.enabled"] = "true"
+                config["s3.security-mapping.config-file"] = str(TRINO_ETC / "s3.json")
+            return config
+
+
+        def key_variables(prefix: str) -> dict[str, str]:
+            return {f"{prefix}.aws-access-key": "${ENV:S3_ACCESS}", f"{prefix}.aws-secret-key": "${ENV:S3_SECRET}"}
+
+
+        def s3_mapping(context: Context) -> str:
+            """Sends the root mount through the cache, and all else to S3. The cache wants a name, and no secret."""
+            cached = {
+                "prefix": f"{context.settings.root}/",
+                "endpoint": CACHE,
+                "region": context.place.region,
+                "accessKey": "presto",
+                "secretKey": "presto",
+            }
+            return json.dumps({"mappings": [cached, {"useClusterDefault": True}]}) + "\n"
+
+
+        def environment(variables: Mapping[str, str]) -> str:
+            """Returns the file that the shell reads before it starts Trino."""
+            return properties.lines("export " + shlex.quote(f"{name}={value}") for name, value in variables.items())
+
+
+        def quoted(text: str, quote: str = '"') -> str:
+            return quote + text.replace(quote, quote * 2) + quote
+
+
+        def create_statement(name: str, text: str) -> str:
+            config = dict(line.split("=", 1) for line in text.splitlines())
+            statement = f"CREATE CATALOG {quoted(name)} USING {config.pop('connector.name')}"
+            pairs = ", ".join(quoted(key) + " = " + quoted(properties.unescape(value), "'") for key, value in config.items())
+            return f"{statement} WITH ({pairs})" if pairs else statement
+
+
+        def problem(name: str, error: str) -> str:
+            """Returns Trino's error as a part of a tag: its first cause, short, and without passwords."""
+            error = re.sub(r"(?i)(?<=://)[^/\s]*@|(?<=password=)\S*", "", error).replace(";", ",")
+            numbered = re.search(r"1\) (?:Error: )?(.*)", error)
+            cause = numbered[1] if numbered else re.sub("^Error listing schemas for [^:]*: ", "", error).partition("\n")[0]
+            return f"catalogs.{name}: {cause[:90]}"
+        END_OF_FILE
+        cat >starburst_node/render/folder.py <<'END_OF_FILE'
+        """The user's configuration folder on top of the node's own files."""
+
+        from __future__ import annotations
+
+        import re
+        from collections.abc import Mapping
+
+        from starburst_node.errors import NodeError
+        from starburst_node.render import properties
+        from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
+        from starburst_node.settings import TrinoSettings
+
+        # The folder of a single Trino sets these, and they differ from node to node. The preview names them too.
+        COMPUTED = (
+            "coordinator",
+            "discovery.uri",
+            "discovery-server.enabled",
+            "node.id",
+            "node.data-dir",
+            "node.internal-address",
+        )
+
+
+        def merge(settings: TrinoSettings, own: Mapping[str, str], folder: Mapping[str, str]) -> dict[str, str]:
+            """The user's properties win name by name, lines of jvm.config are added, and other files replace the node's."""
+            merged = {**own, **{name: _merge_file(name, own.get(name, ""), text) for name, text in folder.items()}}
+            config = properties.read(merged["config.properties"])
+            name = f"presto.{settings.role}Configuration"
+            if config.get("http-server.http.enabled", "").strip() == "false":
+                raise NodeError(f"{name} sets http-server.http.enabled=false, and over HTTP the node is watched")
+            if config["http-server.http.port"].strip() != str(settings.port):
+                raise NodeError(f"{name} sets http-server.http.port: set presto.httpPort instead")
+            if ACCESS_CONTROL in own and (merged[ACCESS_CONTROL] != own[ACCESS_CONTROL] or CONFIG_FILES in config):
+                raise NodeError(
+                    f"{name} sets access control, which permits draining: it belongs to presto.coordinatorConfiguration"
+                )
+            return merged
+
+
+        def _merge_file(name: str, own: str, text: str) -> str:
+            if name == "jvm.config":
+                return own + text
+            if not name.endswith(".properties"):
+                return text
+            if name in ("config.properties", "node.properties"):
+                # A discovery URI with HTTPS stays: it is part of TLS between nodes.
+                written = properties.read(text)
+                text = properties.without(text, (key for key in COMPUTED if "https:" not in written.get(key, "")))
+            return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
+
+
+        def agent(option: str) -> str | None:
+            """Returns the file of the agent that a line of jvm.config loads."""
+            found = re.match(r" *-(?:agentpath|javaagent):(/[^=\s]*)", option)
+            return found[1] if found else None
+        END_OF_FILE
+        cat >starburst_node/render/grants.py <<'END_OF_FILE'
+        """From groups and grants to Trino's files.
+
+        The first rule that matches decides. Source: Trino, "File-based access control".
+        """
+
+        from __future__ import annotations
+
+        import re
+        from collections.abc import Iterable, Mapping
+        from typing import Any
+
+        from starburst_node.errors import NodeError
+        from starburst_node.render import properties
+        from starburst_node.render.login import NODE_USER
+
+        Rules = dict[str, Any]
+
+        WRITE = ["SELECT", "INSERT", "UPDATE", "DELETE", "OWNERSHIP", "GRANT_SELECT"]
+        PART = r'("(?:[^"]|"")+"|[^."]+)'
+        ANY = ".*"
+        # What Trino allows without rules.
+        OPEN: Rules = {
+            "system_information": [{"allow": ["read"]}],
+            "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
+            "procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
+        }
+        # Clients list what they may see through these. Trino shows each user only their own part.
+        FOR_EVERYBODY: Rules = {
+            "tables": [
+                {"catalog": "system", "schema": "jdbc|metadata", "privileges": ["SELECT"]},
+                {"catalog": "system", "schema": "runtime", "table": "queries", "privileges": ["SELECT"]},
+            ],
+            "procedures": [
+                {"catalog": "system", "schema": "builtin", "privileges": ["EXECUTE", "GRANT_EXECUTE"]},
+                {"catalog": "system", "schema": "runtime", "procedure": "kill_query", "privileges": ["EXECUTE"]},
+            ],
+        }
+
+
+        def literal(text: str) -> str:
+            """Returns the pattern that matches only this text, in Java as in Python."""
+            return re.sub(r"[!-/:-@\[-^`{-~ ]", r"\\\g<0>", text)
+
+
+        def patterns(tables: str) -> list[str]:
+            """Returns the patterns for catalog, schema and table. Trino has all these names in lower case."""
+            found = re.fullmatch(rf"{PART}\.{PART}\.{PART}", tables.lower())
+            if not found:
+                raise NodeError(f"{tables} is not CATALOG.SCHEMA.TABLE")
+            return [
+                literal(part[1:-1].replace('""', '"')) if part[0] == '"' else ANY.join(map(literal, re.split(r"\*+", part)))
+                for part in found.groups()
+            ]
+
+
+        def rules(grants: Iterable[Mapping[str, str]]) -> Rules:
+            """Denies all that the grants do not allow."""
+            made: Rules = {"catalogs": [], "schemas": [], "tables": [], "procedures": [], "queries": [{"allow": ["execute"]}]}
+            # Writers come first, so that a grant to read hides no grant to write.
+            for grant in sorted(grants, key=lambda grant: grant["allow"] != "write"):
+                _add(made, grant)
+            for section, more in FOR_EVERYBODY.items():
+                made[section] += more
+            # Trino allows this catalog last. A grant to read it would otherwise come first.
+            made["catalogs"].insert(0, {"catalog": "system", "allow": "all"})
+            return made
+
+
+        def _add(made: Rules, grant: Mapping[str, str]) -> None:
+            catalog, schema, table = patterns(grant["tables"])
+            kind = "group" if "group" in grant else "user"
+            who = {kind: literal(grant[kind]), "catalog": catalog}
+            # A name such as orders$snapshots belongs to its table.
+            tables = {**who, "schema": schema, "table": rf"{table}(\$.*)?"}
+            if grant["allow"] != "write":
+                made["catalogs"].append({**who, "allow": "read-only"})
+                # These rules let every reader run ALTER TABLE EXECUTE, which can roll a table back. A row filter forbids it.
+                made["tables"].append({**tables, "privileges": ["SELECT"], "filter": "true"})
+                return
+            made["catalogs"].append({**who, "allow": "all"})
+            made["tables"].append({**tables, "privileges": WRITE})
+            if table == ANY:
+                made["schemas"].append({**who, "schema": schema, "owner": True})
+            if table == schema == ANY:
+                made["procedures"].append({**who, "privileges": ["EXECUTE"]})
+
+
+        def with_node_user(of_users: Rules) -> Rules:
+            """Lets the node manage catalogs and warm a standby up, and lets nobody act as it. A missing section allows all."""
+            node = {"user": literal(NODE_USER)}
+            first: Rules = {
+                "queries": {**node, "allow": ["execute"]},
+                "tables": {**node, "catalog": "system", "schema": "runtime", "privileges": ["SELECT"]},
+                "impersonation": {"new_user": NODE_USER, "allow": False},
+            }
+            present = {name: [rule, *of_users[name]] for name, rule in first.items() if of_users.get(name) is not None}
+            catalogs = [{"allow": "all"}] if of_users.get("catalogs") is None else of_users["catalogs"]
+            return {**of_users, **present, "catalogs": [{**node, "allow": "owner"}, *catalogs]}
+
+
+        def group_file(groups: Mapping[str, list[str]]) -> str:
+            return properties.lines(f"{name}:{','.join(members)}" for name, members in groups.items() if members)
+        END_OF_FILE
+        cat >starburst_node/render/login.py <<'END_OF_FILE'
+        """Trino's settings for passwords and for OpenID Connect."""
+
+        from __future__ import annotations
+
+        import base64
+        import hashlib
+        import hmac
+        from collections.abc import Mapping
+
+        from starburst_node.paths import TRINO_ETC
+        from starburst_node.render import properties
+        from starburst_node.settings import CoordinatorSettings
+
+        # The user as whom a coordinator changes catalogs, and the one of the stack's Superset.
+        NODE_USER = "starburst-node"
+        SUPERSET_USER = "superset"
+        PASSWORDS = TRINO_ETC / "access/passwords"
+        GROUPS = TRINO_ETC / "access/groups"
+        RULES = TRINO_ETC / "access/rules.json"
+        AUTHENTICATOR = "access/passwords.properties"
+        # How often Trino looks at these files and at the certificate.
+        REFRESH_SECONDS = 2
+        # Trino keeps the result of each check until it reads the file again.
+        ITERATIONS = 20_000
+        OAUTH = "http-server.authentication.oauth2"
+        # Trino's property for each address in a login server's metadata. Tokens come through the relay.
+        ADDRESSES = {
+            "authorization_endpoint": "auth-url",
+            "jwks_uri": "jwks-url",
+            "userinfo_endpoint": "userinfo-url",
+            "end_session_endpoint": "end-session-url",
+            "access_token_issuer": "access-token-issuer",
+        }
+        SCOPE_OF_CLAIM = {"email": "email", "preferred_username": "profile"}
+
+
+        def key(shared_secret: str, purpose: str) -> str:
+            """Returns a secret that is the same on all coordinators, so that a session outlives a failover."""
+            return base64.b64encode(hmac.digest(shared_secret.encode(), purpose.encode(), "sha256")).decode()
+
+
+        def password_hash(shared_secret: str, user: str, password: str) -> str:
+            """Returns PBKDF2 as Trino reads it. The salt is secret, and is the same each time, so the file does not change."""
+            salt = hmac.digest(shared_secret.encode(), f"salt of {user}".encode(), "sha256")[:16]
+            return f"{ITERATIONS}:{salt.hex()}:{hashlib.pbkdf2_hmac('sha1', password.encode(), salt, ITERATIONS).hex()}"
+
+
+        def password_file(hashes: Mapping[str, str]) -> str:
+            return properties.lines(f"{user}:{hashed}" for user, hashed in hashes.items())
+
+
+        def authenticator() -> str:
+            return _of_file("password-authenticator.name", "file.password-file", str(PASSWORDS))
+
+
+        def group_provider() -> str:
+            return _of_file("group-provider.name", "file.group-file", str(GROUPS))
+
+
+        def _of_file(kind: str, name: str, path: str) -> str:
+            return properties.write({kind: "file", name: path, "file.refresh-period": f"{REFRESH_SECONDS}s"})
+
+
+        def config(
+            settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], relay: str
+        ) -> dict[str, str]:
+            """Returns lines of config.properties. Without the login server's metadata, only passwords work."""
+            common = {
+                "http-server.authentication.allow-insecure-over-http": "false",
+                "password-authenticator.config-files": str(TRINO_ETC / AUTHENTICATOR),
+            }
+            if not metadata:
+                return common | {
+                    "http-server.authentication.type": "PASSWORD",
+                    "web-ui.shared-secret": key(shared_secret, "web interface"),
+                }
+            oauth = {f"{OAUTH}.{name}": value for name, value in _oauth(settings, shared_secret, metadata, relay).items()}
+            # A password is tried first, so that it never waits for the login server.
+            return (
+                common | oauth | {"http-server.authentication.type": "PASSWORD,oauth2", "web-ui.authentication.type": "oauth2"}
+            )
+
+
+        def _oauth(
+            settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], relay: str
+        ) -> dict[str, str]:
+            scopes = settings.oidc_scopes or ",".join(filter(None, ["openid", SCOPE_OF_CLAIM.get(settings.oidc_principal)]))
+            texts = {name: metadata[field] for field, name in ADDRESSES.items() if field in metadata}
+            if not settings.oidc_userinfo:
+                texts.pop("userinfo-url", None)
+            texts |= {
+                "issuer": settings.oidc_issuer,
+                "client-id": settings.oidc_client,
+                "principal-field": settings.oidc_principal,
+                "scopes": scopes,
+            }
+            oauth = {name: properties.escape(text) for name, text in texts.items()} | {
+                # Trino would not start while the login server is down.
+                "oidc.discovery": "false",
+                # Trino reads the client secret only once. The relay puts the current one in its place.
+                "token-url": f"{relay}/token",
+                "client-secret": "unused",
+                "state-key": key(shared_secret, "state"),
+                "user-mapping.pattern": f"((?!(?:{NODE_USER}|{SUPERSET_USER})$).+)",
+            }
+            if "offline_access" in scopes.split(","):
+                oauth |= {"refresh-tokens": "true", "refresh-tokens.secret-key": key(shared_secret, "refresh tokens")}
+            return oauth
+
+
+        def without_login(text: str) -> str:
+            """Returns config.properties without what `config` writes for passwords alone."""
+            return properties.without(text, ["http-server.authentication.type", "web-ui.shared-secret"])
+        END_OF_FILE
+        cat >starburst_node/render/memory.py <<'END_OF_FILE'
+        """How the memory of a coordinator or worker is shared out. All sizes are MiB."""
+
+        from dataclasses import dataclass
+
+        from starburst_node.errors import NodeError
+        from starburst_node.settings import TrinoSettings, WorkerSettings
+
+        SMALLEST_HEAP = 1024
+        # Trino's deployment page recommends 70 to 85.
+        LARGEST_HEAP_PERCENT = 85
+        USUAL_CACHE_PERCENT = 33
+
+
+        @dataclass(frozen=True)
+        class Shares:
+            trino: int
+            alluxio: int
+            proxy: int
+            cache: int
+
+
+        def share(settings: TrinoSettings, total: int) -> Shares:
+            """Leaves an eighth and 1 GiB free, and gives Trino what Alluxio and the cache do not take."""
+            cache = 0
+            if isinstance(settings, WorkerSettings) and settings.storage == "memory":
+                cache = total * (settings.storage_percent or USUAL_CACHE_PERCENT) // 100
+            alluxio, proxy = (total // 16 + 512, total // 32 + 128) if settings.has_alluxio else (0, 0)
+            trino = min(total - total // 8 - 1024 - cache - alluxio - proxy, total * LARGEST_HEAP_PERCENT // 100)
+            if trino < SMALLEST_HEAP:
+                raise NodeError(
+                    f"{total} MiB of memory leave {trino} MiB for Presto, which needs {SMALLEST_HEAP}: "
+                    "choose a larger instance type or a smaller alluxio.workerStorage.percent"
+                )
+            return Shares(trino, alluxio, proxy, cache)
+        END_OF_FILE
+  NodeScript4G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/render/metastore.py <<'END_OF_FILE'
+        """The files of Hive's standalone metastore, and what its database's answers mean."""
+
+        from __future__ import annotations
+
+        import re
+        from dataclasses import dataclass
+        from xml.sax.saxutils import escape
+
+        from starburst_node import paths
+        from starburst_node.facts import S3Secrets
+        from starburst_node.render import properties
+        from starburst_node.settings import MetastoreSettings
+
+        SCHEMA = "3.1.0"
+
+
+        @dataclass(frozen=True)
+        class Dialect:
+            # As in the names of Hive's scripts.
+            name: str
+            driver: str
+            usual_port: int
+            user_tables: str
+            quote: str = ""
+
+
+        DIALECTS = {
+            "standalone": Dialect("derby", "org.apache.derby.jdbc.EmbeddedDriver", 0, "sys.systables where tabletype='T'"),
+            "postgresql": Dialect(
+                "postgres",
+                "org.postgresql.Driver",
+                5432,
+                "pg_tables where schemaname not in ('pg_catalog','information_schema')",
+                quote='"',
+            ),
+            "mysql": Dialect(
+                "mysql", "com.mysql.cj.jdbc.Driver", 3306, "information_schema.tables where table_schema=database()"
+            ),
+        }
+
+        # Parameters of the URL for each value of `hiveMetastore.tls`. With `verify`, both drivers use Java's trust store.
+        TLS = {
+            "postgresql": {
+                "verify": "sslmode=verify-full&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory",
+                "require": "sslmode=require",
+                "off": "sslmode=disable",
+            },
+            "mysql": {"verify": "sslMode=VERIFY_IDENTITY", "require": "sslMode=REQUIRED", "off": "sslMode=DISABLED"},
+        }
+
+
+        def port(settings: MetastoreSettings) -> int:
+            return settings.port or DIALECTS[settings.metastore].usual_port
+
+
+        def _connection(settings: MetastoreSettings) -> dict[str, str]:
+            driver = DIALECTS[settings.metastore].driver
+            if settings.metastore == "standalone":
+                return {"url": f"jdbc:derby:{paths.DATA}/metastore;create=true", "driver": driver, "user": "APP"}
+            url = f"jdbc:{settings.metastore}://{settings.host}:{port(settings)}/{settings.database}"
+            if settings.tls:
+                url += f"?{TLS[settings.metastore][settings.tls]}"
+            return {"url": url, "driver": driver, "user": settings.user}
+
+
+        def site(settings: MetastoreSettings, region: str, password: str, secrets: S3Secrets) -> str:
+            connection = _connection(settings)
+            config = {
+                "javax.jdo.option.ConnectionURL": connection["url"],
+                "javax.jdo.option.ConnectionDriverName": connection["driver"],
+                "javax.jdo.option.ConnectionUserName": connection["user"],
+                "javax.jdo.option.ConnectionPassword": password,
+                "metastore.warehouse.dir": f"{settings.root}/warehouse",
+                # The defaults are classes of Hive itself, which is not installed.
+                "metastore.expression.proxy": "org.apache.hadoop.hive.metastore.DefaultPartitionExpressionProxy",
+                "metastore.task.threads.always": "org.apache.hadoop.hive.metastore.events.EventCleanerTask",
+                "fs.s3.impl": "org.apache.hadoop.fs.s3a.S3AFileSystem",
+                "fs.s3a.endpoint.region": region,
+            }
+            if settings.s3_endpoint:
+                config["fs.s3a.endpoint"] = settings.s3_endpoint
+                if "amazonaws.com" not in settings.s3_endpoint:
+                    config["fs.s3a.path.style.access"] = "true"
+            if secrets.access_key:
+                config |= {"fs.s3a.access.key": secrets.access_key, "fs.s3a.secret.key": secrets.secret_key}
+            entries = (
+                f"<property><name>{name}</name><value>{escape(text)}</value></property>" for name, text in config.items()
+            )
+            return properties.lines(["<configuration>", *entries, "</configuration>"])
+
+
+        def sqlline_login(settings: MetastoreSettings, password: str) -> str:
+            return properties.write(_connection(settings) | {"password": properties.escape(password)})
+
+
+        def schema_queries(dialect: Dialect) -> list[str]:
+            quote = dialect.quote
+            return [
+                f"select 'tables' a, count(*) b from {dialect.user_tables};",
+                f"select 'version' a, {quote}SCHEMA_VERSION{quote} b from {quote}VERSION{quote};",
+            ]
+
+
+        def schema_creation(dialect: Dialect) -> list[str]:
+            """Returns one transaction: where the database can undo such statements, no half of a schema stays."""
+            script = paths.METASTORE / f"scripts/metastore/upgrade/{dialect.name}/hive-schema-{SCHEMA}.{dialect.name}.sql"
+            return ["!autocommit off", f"!run {script}", "!commit"]
+
+
+        def schema_problem(settings: MetastoreSettings, answer: str) -> str | None:
+            """Returns why the database cannot be used, from the answer to `schema_queries`."""
+            host = f"hiveMetastore.host {settings.host}:{port(settings)}"
+            database = f"hiveMetastore.databaseName {settings.database}"
+            if settings.metastore == "standalone":
+                host = database = "the metastore's volume"
+            if version := re.search("'version','(.*)'", answer):
+                return None if version[1] == SCHEMA else f"{database} has a schema of version {version[1]}, not {SCHEMA}"
+            if re.search("'tables','[1-9]", answer):
+                return f"{database} has tables, but no schema of a metastore: name an empty database"
+            if re.search('to database|Unknown database|database ".*does not exist', answer):
+                return f"{database} does not exist, or hiveMetastore.userName may not use it"
+            if re.search("authentication failed|Access denied", answer):
+                return f"{host} refuses hiveMetastore.userName {settings.user} or its password"
+            if settings.tls and re.search("SSL|PKIX|certificate|Communications link failure", answer):
+                return f"{host} does not meet hiveMetastore.tls {settings.tls}: see network.trustedCertificatesSecretArn"
+            error = next((line for line in answer.splitlines() if "Error" in line), "no answer")
+            return f"{host}: {error[:120]}"
+        END_OF_FILE
+        cat >starburst_node/render/properties.py <<'END_OF_FILE'
+        """Java's property files."""
+
+        from __future__ import annotations
+
+        import re
+        from collections.abc import Iterable, Mapping
+
+
+        def lines(items: Iterable[str]) -> str:
+            return "".join(f"{item}\n" for item in items)
+
+
+        def write(properties: Mapping[str, object]) -> str:
+            return lines(f"{name}={value}" for name, value in properties.items())
+
+
+        def read(text: str) -> dict[str, str]:
+            """Returns the properties with their escapes. The last value of a name counts."""
+            joined = re.sub(r"(?<!\\)\\\r?\n[ \t]*", "", text)
+            return dict(re.findall(r"^[ \t]*([^#!=:\s][^=:\s]*)[ \t]*[=:]?[ \t]*(.*?)\r?$", joined, re.MULTILINE))
+
+
+        def without(text: str, names: Iterable[str]) -> str:
+            """Returns the text without the lines that set these names."""
+            unwanted = set(names)
+            return lines(line for line in text.removesuffix("\n").split("\n") if unwanted.isdisjoint(read(line)))
+
+
+        def replaced(text: str, properties: Mapping[str, object]) -> str:
+            return without(text, properties) + write(properties)
+
+
+        def escape(text: str) -> str:
+            """Returns a value in which no character has a meaning: each is written by its number."""
+            return re.sub("....", r"\\u\g<0>", text.encode("utf-16-be").hex())
+
+
+        def unescape(value: str) -> str:
+            units = re.sub(r"\\(?:u(....)|(.))", lambda found: found[2] or chr(int(found[1], 16)), value)
+            return units.encode("utf-16", "surrogatepass").decode("utf-16")
+        END_OF_FILE
+        cat >starburst_node/render/query_log.py <<'END_OF_FILE'
+        """The query log: Trino's event listener, and the short record that is kept of each event."""
+
+        from __future__ import annotations
+
+        import json
+        from collections.abc import Mapping
+        from typing import Any
+
+        from starburst_node import paths
+        from starburst_node.render import properties
+
+        FILE = paths.LOGS / "queries/queries.jsonl"
+        LISTENER = "query-log.properties"
+        LISTENERS = "event-listener.config-files"
+        USUAL_LISTENER = "event-listener.properties"
+        # Characters and tables of a record. With these it stays below the 256 KB that the CloudWatch agent sends of a line.
+        LONGEST_TEXT = 16_000
+        LONGEST_ERROR = 1_000
+        MOST_TABLES = 100
+        # How long a coordinator that leaves waits for the agent.
+        FLUSH_SECONDS = 15
+
+
+        def files(etc: Mapping[str, str], relay: str) -> dict[str, str]:
+            """Returns the files to add or replace. Listeners of the user's folder stay."""
+            text = etc["config.properties"]
+            others = properties.read(text).get(
+                LISTENERS, str(paths.TRINO_ETC / USUAL_LISTENER) if USUAL_LISTENER in etc else ""
+            )
+            listeners = ",".join(filter(None, [others, str(paths.TRINO_ETC / LISTENER)]))
+            listener = {
+                "event-listener.name": "http",
+                "http-event-listener.log-completed": "true",
+                "http-event-listener.connect-ingest-uri": f"{relay}/queries",
+                # By default Trino drops an event that it cannot deliver. These retries outlast a restart of the relay.
+                "http-event-listener.connect-retry-count": 10,
+            }
+            return {
+                "config.properties": properties.replaced(text, {LISTENERS: listeners}),
+                LISTENER: properties.write(listener),
+            }
+
+
+        def record(event: Any) -> str:
+            """Returns one line of JSON. Source of the names: Trino's `QueryCompletedEvent`."""
+            about, context, statistics = event["metadata"], event["context"], event["statistics"]
+            failure, output = event.get("failureInfo") or {}, event["ioMetadata"].get("output")
+            read = {f"{one['catalog']}.{one['schema']}.{one['table']}" for one in about.get("tables", [])}
+            error = failure.get("errorCode", {}).get("name")
+            fields = {
+                "queryId": about["queryId"],
+                "user": context["user"],
+                "principal": context.get("principal"),
+                "address": context.get("remoteClientAddress"),
+                "source": context.get("source", "")[:LONGEST_ERROR] or None,
+                "text": about["query"][:LONGEST_TEXT],
+                "preparedText": about.get("preparedQuery", "")[:LONGEST_TEXT] or None,
+                "isCut": max(len(about["query"]), len(about.get("preparedQuery", ""))) > LONGEST_TEXT
+                or len(read) > MOST_TABLES
+                or None,
+                "tables": sorted(read)[:MOST_TABLES],
+                "writtenTable": output and f"{output['catalogName']}.{output['schema']}.{output['table']}",
+                "result": "refused" if error == "PERMISSION_DENIED" else about["queryState"].lower(),
+                "error": error,
+                "message": failure.get("failureMessage", "")[:LONGEST_ERROR] or None,
+                "created": event["createTime"],
+                "ended": event["endTime"],
+                "queuedSeconds": statistics["queuedTime"],
+                "cpuSeconds": statistics["cpuTime"],
+                "readBytes": statistics["physicalInputBytes"],
+                "returnedBytes": statistics["outputBytes"],
+                "writtenBytes": statistics["writtenBytes"],
+            }
+            kept = {name: value for name, value in fields.items() if value is not None}
+            return json.dumps(kept, ensure_ascii=False, separators=(",", ":"))
+        END_OF_FILE
+        cat >starburst_node/render/superset.py <<'END_OF_FILE'
+        """Superset's configuration, and its connection to the cluster."""
+
+        from starburst_node.paths import DATA
+        from starburst_node.render.login import SUPERSET_USER
+        from starburst_node.settings import SupersetSettings
+
+        PASSWORD_MASK = "X" * 10
+
+
+        def config() -> str:
+            """Returns a configuration whose key and database are on the slot's volume."""
+            return (
+                f"SECRET_KEY = open('{DATA}/key').read().strip()\n"
+                f"SQLALCHEMY_DATABASE_URI = 'sqlite:///{DATA}/superset.db?check_same_thread=false'\n"
+            )
+
+
+        def connection(settings: SupersetSettings, client_address: str) -> str:
+            """Returns the URI as Superset stores it: the password is in a column of its own."""
+            catalog = "" if settings.metastore == "none" else "/hive"
+            if not settings.login_secret:
+                return f"trino://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
+            name, _, port = settings.https.partition(":")
+            return f"trino://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
+        END_OF_FILE
+        cat >starburst_node/render/text.py <<'END_OF_FILE'
+        """Users' files as editors save them. The plugin does the same to the files that it uploads."""
+
+        from __future__ import annotations
+
+        import codecs
+        import contextlib
+
+
+        def tidy(content: bytes) -> str:
+            """Returns a text without a byte order mark and with Unix line ends. Other bytes survive `files.write`."""
+            if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+                with contextlib.suppress(UnicodeError):
+                    content = content.decode("utf-16").encode()
+            if b"\0" not in content:
+                content = content.removeprefix(codecs.BOM_UTF8).replace(b"\r\n" if b"\n" in content else b"\r", b"\n")
+            return content.decode(errors="surrogateescape")
+        END_OF_FILE
+        cat >starburst_node/render/trino.py <<'END_OF_FILE'
+        """Trino's own files, before the user's configuration folder."""
+
+        from __future__ import annotations
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Engine, Place
+        from starburst_node.render import login, properties, trino_cache
+        from starburst_node.render.catalogs import key_variables
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
+
+        # Not on the slot's volume: that outlives the node, and with it Trino's record of a running process.
+        DATA = paths.HOME / "data"
+        # Java 17 opens these packages only when told.
+        OPENS = [f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in ("java.lang", "java.nio", "java.util", "sun.nio.ch")]
+
+
+        def node_properties(settings: TrinoSettings, place: Place) -> str:
+            # By this name in a TLS handshake, a coordinator knows that another node asks, and not a client.
+            address = f"{place.address.replace('.', '-')}.ip" if settings.internal_tls else place.address
+            return properties.write(
+                {
+                    "node.environment": "cluster",
+                    "node.id": place.instance,
+                    "node.internal-address": address,
+                    "node.data-dir": DATA,
+                }
+            )
+
+
+        def jvm_config(engine: Engine, heap: int) -> str:
+            """Returns the options that Trino's deployment page recommends, but for the heap dump: it outgrows the disk."""
+            options = [
+                "-server",
+                f"-Xmx{heap}M",
+                "-XX:+UseG1GC",
+                "-XX:G1HeapRegionSize=32M",
+                "-XX:+ExplicitGCInvokesConcurrent",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:-OmitStackTraceInFastThrow",
+                "-XX:ReservedCodeCacheSize=512M",
+                "-XX:PerMethodRecompilationCutoff=10000",
+                "-XX:PerBytecodeRecompilationCutoff=10000",
+                "-Djdk.attach.allowAttachSelf=true",
+                "-Djdk.nio.maxCachedBufferSize=2000000",
+            ]
+            if engine.java >= 25:
+                options.append("--add-modules=jdk.incubator.vector")
+            if engine.distribution == "prestosql":
+                options += OPENS
+            return properties.lines(options)
+
+
+        def config_properties(settings: TrinoSettings, engine: Engine, place: Place, shared_secret: str) -> str:
+            is_coordinator = settings.role == "coordinator"
+            # A coordinator is its own discovery server. Workers announce themselves to the active one.
+            discovery = place.address if is_coordinator else place.client_address
+            config: dict[str, object] = {
+                "coordinator": "true" if is_coordinator else "false",
+                "http-server.http.port": settings.port,
+                "discovery.uri": f"http://{discovery}:{settings.port}",
+                "internal-communication.shared-secret": shared_secret,
+            }
+            if settings.catalog_management == "dynamic":
+                config["catalog.management"] = "dynamic"
+            config |= _of_coordinator(settings, engine) if isinstance(settings, CoordinatorSettings) else _of_worker(engine)
+            if settings.internal_tls:
+                config |= _internal_tls(settings, engine, discovery)
+            if not settings.has_alluxio:
+                config |= trino_cache.of_server(engine, settings.role)
+            if settings.exchange:
+                if engine.distribution != "trino":
+                    raise NodeError("presto.exchangeUri needs Trino or Starburst")
+                config["retry-policy"] = "TASK"
+            return properties.write(config)
+
+
+        def _of_coordinator(settings: CoordinatorSettings, engine: Engine) -> dict[str, object]:
+            config: dict[str, object] = {
+                "node-scheduler.include-coordinator": "false",
+                # The default is 20 GB for any number of workers. The limit for each node still holds, and grows with them.
+                "query.max-memory": "100TB",
+                # The default is five minutes, which the boot of a first worker can take.
+                "query-manager.required-workers-max-wait": "15m",
+            }
+            if engine.distribution != "trino":
+                config["discovery-server.enabled"] = "true"
+            if (settings.rules or settings.query_log) and engine.distribution != "trino":
+                raise NodeError("presto.authentication, presto.accessControl and monitoring.queryLog need Trino or Starburst")
+            if settings.has_https:
+                if engine.distribution == "prestodb":
+                    raise NodeError("presto.https needs Trino, Starburst or PrestoSQL: PrestoDB reads no PEM")
+                # HTTP stays for the nodes. The security group keeps clients away from it.
+                config["http-server.https.enabled"] = "true"
+                config["http-server.https.port"] = settings.https_port
+                config["http-server.https.keystore.path"] = paths.TRINO_ETC / "tls.pem"
+                config["http-server.https.ssl-context.refresh-time"] = f"{login.REFRESH_SECONDS}s"
+            return config
+
+
+        def _internal_tls(settings: TrinoSettings, engine: Engine, discovery: str) -> dict[str, object]:
+            """Each node makes its own certificate from the shared secret."""
+            if engine.distribution != "trino":
+                raise NodeError("presto.internalTls needs Trino or Starburst")
+            return {
+                "http-server.https.enabled": "true",
+                "http-server.https.port": settings.https_port,
+                "internal-communication.https.required": "true",
+                "discovery.uri": f"https://{discovery}:{settings.https_port}",
+            }
+
+
+        def _of_worker(engine: Engine) -> dict[str, object]:
+            if (engine.distribution, engine.workers_resource) != ("trino", "node"):
+                return {}
+            # An announcement to a lost coordinator must not hang for a minute. Newer releases wait three seconds.
+            return {
+                "discovery.http-client.connect-timeout": "2s",
+                "discovery.http-client.idle-timeout": "4s",
+                "discovery.http-client.request-timeout": "4s",
+            }
+
+
+        def exchange_manager(settings: TrinoSettings, region: str, *, has_keys: bool) -> str:
+            """Returns where tasks leave their results, so that Trino can repeat those of a lost worker."""
+            config = {
+                "exchange-manager.name": "filesystem",
+                "exchange.base-directories": settings.exchange.removesuffix("/"),
+                "exchange.s3.region": region,
+                "exchange.s3.path-style-access": "true",
+            }
+            if settings.s3_endpoint:
+                config["exchange.s3.endpoint"] = settings.s3_endpoint
+            if has_keys:
+                config |= key_variables("exchange.s3")
+            return properties.write(config)
+        END_OF_FILE
+        cat >starburst_node/render/trino_cache.py <<'END_OF_FILE'
+        """The cache inside Trino, for `alluxio.mode: embedded`. Source: Trino's page "File system cache", and its release 484.
+
+        Workers get their catalogs from the coordinator. So each node has the same path, and its own sizes in variables.
+        """
+
+        from __future__ import annotations
+
+        from collections.abc import Iterable
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Engine
+        from starburst_node.render import properties
+
+        # MiB of a coordinator's root volume. It caches the metadata of Iceberg tables.
+        OF_COORDINATOR = 1024
+        # More catalogs than the plugin's list has room for.
+        MOST_SHARES = 128
+        # With Trino's own two workers for each file, the cache holds half as much. A busy worker is passed over anyway.
+        PREFERRED_HOSTS = "1"
+        # From this release on the coordinator sets that number, and no longer the catalog.
+        SCHEDULER_PREFERS_HOSTS = 481
+        MANAGERS = ("cache-manager-alluxio.properties", "cache-manager-memory.properties")
+
+
+        def check(engine: Engine) -> None:
+            if engine.cache == "none":
+                raise NodeError("alluxio.mode embedded needs Trino or Starburst from release 464 on")
+
+
+        def is_cached(lines: list[str]) -> bool:
+            """Returns whether a catalog has tables in S3, and leaves its cache to the node."""
+            return "!s3" in lines and not any(line.startswith("fs.cache.enabled=") for line in lines)
+
+
+        def shares(catalogs: Iterable[list[str]]) -> int:
+            return sum(map(is_cached, catalogs))
+
+
+        def of_catalog(engine: Engine, name: str, number_of_shares: int, *, is_delta: bool) -> dict[str, str]:
+            config = {"fs.cache.enabled": "true"}
+            if engine.cache == "catalog":
+                config["fs.cache.directories"] = str(paths.CACHE / name)
+                config["fs.cache.max-sizes"] = f"${{ENV:CACHE_SHARE_{number_of_shares}}}"
+            if engine.release < SCHEDULER_PREFERS_HOSTS:
+                config["fs.cache.preferred-hosts-count"] = PREFERRED_HOSTS
+            if is_delta:
+                # The cache knows these files by their path alone. A table that is dropped and made again has the same paths.
+                config["delta.fs.cache.disable-transaction-log-caching"] = "true"
+            return config
+
+
+        def variables(engine: Engine, size: int) -> dict[str, str]:
+            """Returns the size of one catalog's cache for each number of catalogs. A running Trino takes no new variable."""
+            numbers = range(1, MOST_SHARES + 1) if engine.cache == "catalog" else ()
+            return {f"CACHE_SHARE_{number}": f"{size * 1024 // number}kB" for number in numbers}
+
+
+        def of_server(engine: Engine, role: str) -> dict[str, str]:
+            """Returns lines of config.properties."""
+            config = {"openmetrics.jmx-object-names": "io.trino.*:type=AlluxioCacheStats,*"}
+            if role == "coordinator" and engine.release >= SCHEDULER_PREFERS_HOSTS:
+                config["node-scheduler.cache-preferred-hosts-count"] = PREFERRED_HOSTS
+            if engine.cache == "node":
+                config["cache-manager.config-files"] = ",".join(str(paths.TRINO_ETC / name) for name in MANAGERS)
+            return config
+
+
+        def managers(engine: Engine, size: int) -> dict[str, str]:
+            """Returns the files of a cache that all catalogs share. The second one is for catalogs that do not use it."""
+            if engine.cache != "node":
+                return {}
+            shared = {
+                "cache-manager.name": "alluxio",
+                "fs.cache.directories": paths.CACHE / "_all",
+                "fs.cache.max-sizes": f"{size}MB",
+            }
+            return dict(zip(MANAGERS, (properties.write(shared), "cache-manager.name=memory\n")))
+        END_OF_FILE
+        cat >starburst_node/render/unit.py <<'END_OF_FILE'
+        """Service units of systemd."""
+
+        from __future__ import annotations
+
+        import shlex
+        from collections.abc import Mapping, Sequence
+
+        from starburst_node.paths import LOGS
+        from starburst_node.render.properties import lines
+
+
+        def service(name: str, user: str, command: Sequence[str], environment: Mapping[str, str]) -> str:
+            return lines(
+                [
+                    "[Unit]",
+                    "After=network-online.target",
+                    "[Service]",
+                    f"User={user}",
+                    f"ExecStart={shlex.join(command)}",
+                    # The log agent reads no journal.
+                    f"StandardOutput=append:{LOGS}/{name}.log",
+                    *(f"Environment={variable}={value}" for variable, value in environment.items()),
+                    "Restart=on-failure",
+                    "RestartSec=10",
+                    "LimitNOFILE=131072",
+                    "[Install]",
+                    "WantedBy=multi-user.target",
+                ]
+            )
+        END_OF_FILE
+  NodeScript4H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/settings.py <<'END_OF_FILE'
+        """The settings that the launch template gives a node, one NAME=VALUE a line. Secrets are named by ARN."""
+
+        from __future__ import annotations
+
+        import dataclasses
+        import re
+        from dataclasses import dataclass
+        from typing import Any
+
+        from starburst_node.errors import NodeError
+
+        USUAL_DISK_PERCENT = 90
+
+
+        @dataclass(frozen=True)
+        class Membership:
+            """The first three lines. The template writes them itself, so no input can change them."""
+
+            role: str
+            resource: str
+            stack: str
+
+
+        @dataclass(frozen=True)
+        class Settings(Membership):
+            """Settings of every role."""
+
+            logs: str = ""
+            metrics: bool = False
+            mirror: str = ""
+            port: int = 0
+            metastore: str = "none"
+            trusted: str = ""
+
+
+        @dataclass(frozen=True)
+        class StorageSettings(Settings):
+            """Settings of the roles that read S3."""
+
+            root_mount: str = ""
+            s3_endpoint: str = ""
+            s3_access_key_secret: str = ""
+            s3_secret_key_secret: str = ""
+            node_secrets: str = ""
+
+            @property
+            def root(self) -> str:
+                """The root mount without a slash at its end."""
+                return self.root_mount.removesuffix("/")
+
+            @property
+            def bucket(self) -> str:
+                return self.root.removeprefix("s3://").partition("/")[0]
+
+            @property
+            def folder(self) -> str:
+                """The root mount's folder in its bucket. Empty for a whole bucket."""
+                return self.root.removeprefix("s3://").partition("/")[2]
+
+
+        @dataclass(frozen=True)
+        class TrinoSettings(StorageSettings):
+            """Settings of coordinators and workers."""
+
+            mode: str = "cluster"
+            version: int = 0
+            presto: str = ""
+            presto_sha256: str = ""
+            alluxio: str = ""
+            alluxio_sha256: str = ""
+            properties: str = ""
+            properties_secret: str = ""
+            shared_secret: str = ""
+            metastore_host: str = ""
+            metastore_port: int = 0
+            license: str = ""
+            license_sha256: str = ""
+            exchange: str = ""
+            script: str = ""
+            script_sha256: str = ""
+            configuration: str = ""
+            configuration_sha256: str = ""
+            catalog_management: str = "static"
+            catalog_secrets: str = ""
+            catalogs: str = ""
+            passwords: str = ""
+            internal_tls: bool = False
+            # Zero on a worker without TLS.
+            https_port: int = 0
+
+            @property
+            def has_alluxio(self) -> bool:
+                """Whether Alluxio's servers run. Otherwise the cache is inside Trino."""
+                return self.mode != "embedded"
+
+            @property
+            def has_live_catalogs(self) -> bool:
+                """Whether `catalogs` names a secret with the list, which can change while Trino runs."""
+                return self.catalogs.startswith("arn:")
+
+
+        @dataclass(frozen=True)
+        class CoordinatorSettings(TrinoSettings):
+            # The secret with the certificate's source, users, groups and grants. Empty without HTTPS.
+            access_list: str = ""
+            login: bool = False
+            # Whether groups and access rules come from that list.
+            rules: bool = False
+            oidc_issuer: str = ""
+            oidc_client: str = ""
+            oidc_principal: str = "sub"
+            oidc_scopes: str = ""
+            oidc_userinfo: bool = True
+            # The log group.
+            query_log: str = ""
+
+            @property
+            def has_https(self) -> bool:
+                return bool(self.access_list)
+
+            @property
+            def relays_metrics(self) -> bool:
+                """Whether Trino could refuse the CloudWatch agent, which cannot log in."""
+                return self.metrics and self.rules
+
+            @property
+            def has_relay(self) -> bool:
+                return bool(self.relays_metrics or self.oidc_issuer or self.query_log)
+
+
+        @dataclass(frozen=True)
+        class WorkerSettings(TrinoSettings):
+            storage: str = "memory"
+            storage_percent: int = 0
+            volume: bool = False
+
+            def share_of_disk(self, free: int) -> int:
+                """Returns how much of a disk's free space the cache takes."""
+                return free * (self.storage_percent or USUAL_DISK_PERCENT) // 100
+
+
+        @dataclass(frozen=True)
+        class MetastoreSettings(StorageSettings):
+            host: str = ""
+            user: str = ""
+            database: str = ""
+            password_secret: str = ""
+            driver: str = ""
+            driver_sha256: str = ""
+            tls: str = ""
+
+
+        @dataclass(frozen=True)
+        class SupersetSettings(Settings):
+            superset_sha256: str = ""
+            password_secret: str = ""
+            # For a Trino that asks for a login: the secret with Superset's password, and HOST:PORT. HOST can be empty.
+            login_secret: str = ""
+            https: str = ""
+
+
+        ROLES: dict[str, type[Settings]] = {
+            "coordinator": CoordinatorSettings,
+            "worker": WorkerSettings,
+            "metastore": MetastoreSettings,
+            "superset": SupersetSettings,
+        }
+        # These lines exist only so that a change of their value replaces the node.
+        UNREAD = re.compile(r"session_manager|count|market|(\w+_)?revision")
+
+
+        def membership(text: str) -> Membership:
+            """Reads what a node needs to report that its other settings are wrong."""
+            return Membership(*(line.partition("=")[2] for line in text.split("\n")[:3]))
+
+
+        def parse(text: str) -> Settings:
+            """Reads all settings.
+
+            A line break in a value would begin another setting. The template writes each name, so that one would come twice.
+            """
+            kind = ROLES[membership(text).role]
+            types = {field.name: field.type for field in dataclasses.fields(kind)}
+            lines = [line.partition("=") for line in text.removesuffix("\n").split("\n")]
+            names = [name for name, _, _ in lines if not UNREAD.fullmatch(name)]
+            if sorted(names) != sorted(types) or re.search(r"[\x00-\x09\x0b-\x1f\x7f]", text):
+                raise NodeError("an input holds a line break or another control character")
+            return kind(**{name: _typed(name, types[name], value) for name, _, value in lines if name in types})
+
+
+        def _typed(name: str, kind: object, value: str) -> Any:
+            if kind == "bool":
+                return value == "yes"
+            if kind != "int":
+                return value
+            if not re.fullmatch("[0-9]*", value):
+                raise NodeError(f"the setting {name} is no number")
+            return int(value or 0)
+        END_OF_FILE
+        mkdir starburst_node/system
+        cat >starburst_node/system/CheckRules.java <<'END_OF_FILE'
+        import io.trino.plugin.base.security.FileBasedSystemAccessControlRules;
+        import io.trino.plugin.base.util.JsonUtils;
+        import java.nio.file.Path;
+
+        /** Prints why Trino refuses a file of access rules, or nothing. */
+        public class CheckRules {
+            public static void main(String[] arguments) {
+                try {
+                    JsonUtils.parseJson(Path.of(arguments[0]), FileBasedSystemAccessControlRules.class).getCatalogRules();
+                } catch (RuntimeException error) {
+                    Throwable cause = error;
+                    while (cause.getCause() != null) {
+                        cause = cause.getCause();
+                    }
+                    String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("no reason");
+                    System.out.println(reason.replaceAll(" \\(class io\\.trino.*", ""));
+                }
+            }
+        }
+        END_OF_FILE
+        cat >starburst_node/system/__init__.py <<'END_OF_FILE'
+        """All effects: processes, files, the network and AWS. Each has a timeout, and fails with `NodeError` or `OSError`."""
+        END_OF_FILE
+        cat >starburst_node/system/alluxio.py <<'END_OF_FILE'
+        """Alluxio's commands and HTTP interfaces."""
+
+        from __future__ import annotations
+
+        import json
+        import time
+        from collections.abc import Iterable
+        from pathlib import Path
+        from urllib.parse import quote
+        from xml.etree import ElementTree
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import CacheCounts
+        from starburst_node.render import alluxio
+        from starburst_node.render.catalogs import CACHE, CACHE_PORT
+        from starburst_node.system import files, machine, process, web
+        from starburst_node.system.log import log
+
+        JAVA = 17
+        # Lines of a worker of Alluxio 2.9.4.
+        NO_CONNECTION = "Timeout waiting for connection from pool\n"
+        WORKER_STARTED = "Alluxio worker started"
+
+
+        def tool(*arguments: str, timeout: float = 300) -> str:
+            # These programs end before Java's slower compiler pays off.
+            command = alluxio.command(machine.java_home(JAVA), 256, "-XX:TieredStopAtLevel=1", *arguments)
+            return process.run(*command, user="presto", timeout=timeout)
+
+
+        def leader_info(masters: Iterable[str]) -> str:
+            """Returns what the leading master says, its workers included. The other masters do not answer over HTTP."""
+            return next(filter(None, (web.answer(f"http://{master}:19999/api/v1/master/info") for master in masters)), "")
+
+
+        def mount_points(masters: Iterable[str]) -> list[str]:
+            return list(json.loads(leader_info(masters) or "{}").get("mountPoints", []))
+
+
+        def proxy_answers(port: int = CACHE_PORT) -> bool:
+            """Asks for a page that does not exist: that needs a thread of the interface, but no master, and is not logged."""
+            return web.exchange("127.0.0.1", port, b"GET /alive HTTP/1.0\r\n\r\n", 5) == b"HTTP/"
+
+
+        def master_answers(address: str) -> bool:
+            return web.listens(address, alluxio.JOURNAL_PORT)
+
+
+        def worker_answers(address: str) -> bool:
+            return bool(web.answer(f"http://{address}:30000/api/v1/worker/info"))
+
+
+        def worker_reaches_s3(log_file: Path = paths.LOGS / "alluxio.log") -> bool:
+            """Returns False if the worker has run out of connections since its start. Only its log says that."""
+            end = files.tail(log_file, 2**20)
+            return end.rfind(NO_CONNECTION) <= end.rfind(WORKER_STARTED)
+
+
+        def cache_counts() -> CacheCounts:
+            """The worker counts the hits of other nodes. The S3 interface of this node opens the cached files itself."""
+            worker, proxy = (_counters(port) for port in (30000, CACHE_PORT))
+            # The metric of the used size can be ten minutes old.
+            info = json.loads(web.request("http://127.0.0.1:30000/api/v1/worker/info", timeout=30))
+            return CacheCounts(
+                _named(worker, "Worker.BytesReadCache") | _named(proxy, "Proxy.Client.BytesReadLocal"),
+                _named(worker, "Worker.BytesReadPerUfs"),
+                info["capacity"]["used"],
+            )
+
+
+        def _counters(port: int) -> dict[str, int]:
+            answer = json.loads(web.request(f"http://127.0.0.1:{port}/metrics/json/", timeout=30))
+            return {name: counter["count"] for name, counter in answer["counters"].items()}
+
+
+        def _named(counters: dict[str, int], name: str) -> dict[str, int]:
+            """A counter's name ends with its node or its under-store."""
+            return {whole: value for whole, value in counters.items() if whole.startswith(f"{name}.")}
+
+
+        def decommission(address: str) -> None:
+            tool("alluxio.cli.fsadmin.FileSystemAdminShell", "decommissionWorker", "-a", address, "-w", "5min", timeout=420)
+
+
+        def abort_uploads(bucket: str, older_than: float, interface: str = CACHE) -> None:
+            """Removes the parts of abandoned uploads. Alluxio's own cleaner forgets an upload with the node that began it."""
+            user = {"Authorization": "AWS4-HMAC-SHA256 Credential=presto/"}
+            listed = web.request(f"{interface}/{bucket}?uploads", headers=user, timeout=60)
+            for upload in ElementTree.fromstring(listed).iter("Upload"):
+                key, number = quote(upload.findtext("Key", "")), quote(upload.findtext("UploadId", ""))
+                # Alluxio writes local time, although with a Z.
+                began = time.mktime(time.strptime(upload.findtext("Initiated", "")[:19], "%Y-%m-%dT%H:%M:%S"))
+                if time.time() - began < older_than:
+                    continue
+                try:
+                    web.request(f"{interface}/{bucket}/{key}?uploadId={number}", "DELETE", headers=user, timeout=60)
+                    log.info("aborted the abandoned upload of %s", key)
+                except NodeError as error:
+                    log.info("the abandoned upload of %s stays: %s", key, error)
+        END_OF_FILE
+        cat >starburst_node/system/aws.py <<'END_OF_FILE'
+        """AWS, through the `aws` command. Images have no boto3. The command joins all pages of an answer."""
+
+        from __future__ import annotations
+
+        import json
+        from collections.abc import Mapping
+        from dataclasses import dataclass
+        from typing import Any
+
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Slot
+        from starburst_node.settings import Membership
+        from starburst_node.system import process
+
+        HOOK = "drain"
+        LONGEST_TAG = 256
+
+
+        @dataclass(frozen=True)
+        class Group:
+            name: str
+            resource: str
+            minimum: int
+            desired: int
+            tags: Mapping[str, str]
+            # The lifecycle state by instance.
+            instances: Mapping[str, str]
+
+
+        @dataclass(frozen=True)
+        class Aws:
+            region: str
+            instance: str
+            member: Membership
+
+            @property
+            def environment(self) -> dict[str, str]:
+                return {
+                    "AWS_DEFAULT_REGION": self.region,
+                    "AWS_RETRY_MODE": "standard",
+                    "AWS_MAX_ATTEMPTS": "10",
+                    # The defaults, one second and one attempt, are too little for a busy machine.
+                    "AWS_METADATA_SERVICE_TIMEOUT": "5",
+                    "AWS_METADATA_SERVICE_NUM_ATTEMPTS": "5",
+                }
+
+            def call(self, service: str, action: str, timeout: float = 300, *options: str, **request: object) -> Any:
+                """Passes the request as JSON, so that no value is read as an option or as the name of a file."""
+                command = ("aws", service, action, "--output", "json", *options, "--cli-input-json", json.dumps(request))
+                return json.loads(process.run(*command, timeout=timeout, environment=self.environment) or "{}")
+
+            def groups(self, timeout: float = 300) -> list[Group]:
+                """Returns the groups of the stack. Auto Scaling's endpoint stays until they are gone, unlike EC2's."""
+                filters = [{"Name": "tag:aws:cloudformation:stack-name", "Values": [self.member.stack]}]
+                answer = self.call("autoscaling", "describe-auto-scaling-groups", timeout, Filters=filters)
+                return [_group(group) for group in answer["AutoScalingGroups"]]
+
+            def own_group(self) -> Group:
+                for group in self.groups():
+                    if self.instance in group.instances:
+                        return group
+                raise NodeError("no group of the stack lists this node")
+
+            def slots(self, groups: list[Group], resource: str) -> list[Slot]:
+                """Returns the slots of a group. Its tag lists interface and volume of each."""
+                tag = next((group.tags.get("starburst:slots", "") for group in groups if group.resource == resource), "")
+                ids = tag.split(",")
+                pairs = [(interface, volume) for interface, volume in zip(ids[::2], ids[1::2]) if interface.startswith("eni-")]
+                if not pairs:
+                    return []
+                answer = self.call("ec2", "describe-network-interfaces", NetworkInterfaceIds=[pair[0] for pair in pairs])
+                found = {interface["NetworkInterfaceId"]: interface for interface in answer["NetworkInterfaces"]}
+                return [_slot(number, found[interface], volume) for number, (interface, volume) in enumerate(pairs)]
+
+            def holder(self, address: str, slots: list[Slot]) -> str:
+                """Returns the slot's interface that holds an address. Other VPCs may have the same address."""
+                filters = [{"Name": "addresses.private-ip-address", "Values": [address]}]
+                answer = self.call("ec2", "describe-network-interfaces", 30, Filters=filters)
+                found = {interface["NetworkInterfaceId"] for interface in answer["NetworkInterfaces"]}
+                return next((slot.interface for slot in slots if slot.interface in found), "")
+
+            def move_address(self, address: str, slot: Slot) -> None:
+                request = {"NetworkInterfaceId": slot.interface, "PrivateIpAddresses": [address], "AllowReassignment": True}
+                self.call("ec2", "assign-private-ip-addresses", 60, **request)
+
+            def attach_interface(self, slot: Slot) -> None:
+                self.call(
+                    "ec2",
+                    "attach-network-interface",
+                    InstanceId=self.instance,
+                    DeviceIndex=1,
+                    NetworkInterfaceId=slot.interface,
+                )
+
+            def attach_volume(self, volume: str, device: str) -> None:
+                self.call("ec2", "attach-volume", InstanceId=self.instance, VolumeId=volume, Device=device)
+
+            def volume_at(self, device: str) -> str:
+                answer = self.call("ec2", "describe-instances", InstanceIds=[self.instance])
+                for mapping in answer["Reservations"][0]["Instances"][0].get("BlockDeviceMappings", []):
+                    if mapping["DeviceName"] == device:
+                        return str(mapping["Ebs"]["VolumeId"])
+                raise NodeError(f"the instance has no volume at {device}")
+
+            def tag(self, key: str, text: str) -> None:
+                self.call("ec2", "create-tags", 30, Resources=[self.instance], Tags=[{"Key": key, "Value": text[:LONGEST_TAG]}])
+
+            def signal(self, status: str) -> None:
+                self.call(
+                    "cloudformation",
+                    "signal-resource",
+                    StackName=self.member.stack,
+                    LogicalResourceId=self.member.resource,
+                    UniqueId=self.instance,
+                    Status=status,
+                )
+
+            def set_unhealthy(self) -> None:
+                self.call("autoscaling", "set-instance-health", InstanceId=self.instance, HealthStatus="Unhealthy")
+
+            def publish_missing_workers(self, group: str, number: int) -> None:
+                self._publish(group, {"MissingWorkers": number}, 9, StorageResolution=1)
+
+            def publish_certificate_days(self, group: str, days: int) -> None:
+                self._publish(group, {"CertificateDaysLeft": days}, 30)
+
+            def publish_bytes(self, group: str, values: Mapping[str, int], timestamp: int) -> None:
+                self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
+
+            def _publish(self, group: str, values: Mapping[str, int], timeout: float, **common: object) -> None:
+                common["Dimensions"] = [{"Name": "AutoScalingGroupName", "Value": group}]
+                data = [{"MetricName": name, "Value": value, **common} for name, value in values.items()]
+                self.call("cloudwatch", "put-metric-data", timeout, Namespace="Starburst", MetricData=data)
+
+            def hook_metadata(self, group: str) -> str:
+                answer = self.call(
+                    "autoscaling", "describe-lifecycle-hooks", AutoScalingGroupName=group, LifecycleHookNames=[HOOK]
+                )
+                return "".join(hook.get("NotificationMetadata", "") for hook in answer["LifecycleHooks"])
+
+            def keep_hook_open(self, group: str) -> None:
+                self._answer_hook("record-lifecycle-action-heartbeat", group)
+
+            def complete_hook(self, group: str) -> None:
+                self._answer_hook("complete-lifecycle-action", group, LifecycleActionResult="CONTINUE")
+
+            def _answer_hook(self, action: str, group: str, **more: str) -> None:
+                hook = {"AutoScalingGroupName": group, "LifecycleHookName": HOOK, "InstanceId": self.instance}
+                self.call("autoscaling", action, 60, **hook, **more)
+
+
+        def _group(group: Any) -> Group:
+            tags = {tag["Key"]: tag.get("Value", "") for tag in group.get("Tags", [])}
+            instances = {instance["InstanceId"]: instance["LifecycleState"] for instance in group.get("Instances", [])}
+            resource = tags.get("aws:cloudformation:logical-id", "")
+            return Group(group["AutoScalingGroupName"], resource, group["MinSize"], group["DesiredCapacity"], tags, instances)
+
+
+        def _slot(number: int, interface: Any, volume: str) -> Slot:
+            others = (one["PrivateIpAddress"] for one in interface.get("PrivateIpAddresses", []) if not one["Primary"])
+            volume = volume if volume.startswith("vol-") else ""
+            return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
+        END_OF_FILE
+        cat >starburst_node/system/certificates.py <<'END_OF_FILE'
+        """The coordinators' certificate, through the `openssl` command. No key is an argument of a process."""
+
+        from __future__ import annotations
+
+        import re
+        import ssl
+        import tempfile
+        import time
+        from pathlib import Path
+        from secrets import token_hex
+
+        from starburst_node.errors import NodeError
+        from starburst_node.system import process
+        from starburst_node.system.aws import Aws
+
+        CERTIFICATE = re.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
+        KEY = re.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
+        DAY = 24 * 3600
+
+
+        def keystore(pem: str, passphrase: str = "") -> str:
+            """Returns the chain and its key in the form that Trino reads."""
+            chain, key = CERTIFICATE.findall(pem), KEY.search(pem)
+            if not chain:
+                raise NodeError("it holds no certificate as PEM")
+            if not key:
+                raise NodeError("it holds no private key as PEM")
+            try:
+                plain = _openssl(key[0], "pkey", "-passin", "env:PASSPHRASE", passphrase=passphrase)
+            except process.ProcessError:
+                raise NodeError("its private key is damaged or has a passphrase") from None
+            try:
+                public_keys = [_openssl(certificate, "x509", "-noout", "-pubkey") for certificate in chain]
+            except process.ProcessError:
+                raise NodeError("one of its certificates is damaged") from None
+            own = _openssl(plain, "pkey", "-pubout")
+            if own not in public_keys:
+                raise NodeError("its private key belongs to another certificate")
+            chain.insert(0, chain.pop(public_keys.index(own)))
+            return "\n".join([*chain, plain])
+
+
+        def flaw(pem: str, name: str) -> str:
+            """Returns why clients would refuse a certificate, or nothing."""
+            begins, ends = _validity(pem)
+            if ends < time.time():
+                return f"the certificate expired on {time.strftime('%Y-%m-%d', time.gmtime(ends))}"
+            if begins > time.time():
+                return "the certificate is not valid yet"
+            if name and not any(_matches(listed, name.lower().removesuffix(".")) for listed in _names(pem)):
+                return f"the certificate is not for {name}"
+            return ""
+
+
+        def days_left(pem: str) -> int:
+            return int(_validity(pem)[1] - time.time()) // DAY
+
+
+        def version_in_acm(aws: Aws, arn: str) -> str:
+            """Returns a text that changes with each renewal."""
+            about = aws.call("acm", "describe-certificate", 60, CertificateArn=arn)["Certificate"]
+            if about["Status"] != "ISSUED":
+                raise NodeError(f"the certificate has the status {about['Status']}")
+            return f"{arn} {about['Serial']}"
+
+
+        def export(aws: Aws, arn: str) -> str:
+            passphrase = token_hex(32)
+            with tempfile.TemporaryDirectory() as private:
+                # Versions 1 and 2 of the command read bytes alike only from a file.
+                Path(private, "passphrase").write_text(passphrase)
+                options = ("--passphrase", f"fileb://{private}/passphrase")
+                answer = aws.call("acm", "export-certificate", 60, *options, CertificateArn=arn)
+            return keystore(
+                "\n".join(answer.get(part, "") for part in ("Certificate", "CertificateChain", "PrivateKey")), passphrase
+            )
+
+
+        def _validity(pem: str) -> tuple[float, float]:
+            dates = dict(line.split("=") for line in _openssl(pem, "x509", "-noout", "-dates").splitlines())
+            return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
+
+
+        def _names(pem: str) -> list[str]:
+            """Clients no longer look at the common name."""
+            return re.findall(r"DNS:([^,\s]+)", _openssl(pem, "x509", "-noout", "-ext", "subjectAltName"))
+
+
+        def _matches(listed: str, name: str) -> bool:
+            return listed.lower() in (name, f"*.{name.partition('.')[2]}")
+
+
+        def _openssl(stdin: str, *arguments: str, passphrase: str = "") -> str:
+            return process.run("openssl", *arguments, stdin=stdin, environment={"PASSPHRASE": passphrase})
+        END_OF_FILE
+        cat >starburst_node/system/disks.py <<'END_OF_FILE'
+        """Volumes and the instance's own disks."""
+
+        from __future__ import annotations
+
+        from pathlib import Path
+
+        from starburst_node.errors import NodeError
+        from starburst_node.system import machine, process, waiting
+
+        BY_ID = Path("/dev/disk/by-id")
+        STRIPED = Path("/dev/md0")
+
+
+        def mount_volume(volume: str, attached_as: str, folder: Path) -> None:
+            """Nitro shows a volume by its id. Xen shows it by the letter that it was attached with."""
+            names = [BY_ID / f"nvme-Amazon_Elastic_Block_Store_{volume.replace('-', '')}", Path(f"/dev/xvd{attached_as[-1]}")]
+            device = waiting.until(lambda: next(filter(Path.exists, names), None), 60, f"the disk {names[0]} does not appear")
+            mount(device, folder)
+
+
+        def instance_store() -> list[Path]:
+            return sorted({link.resolve() for link in BY_ID.glob("nvme-Amazon_EC2_NVMe_Instance_Storage_AWS*")})
+
+
+        def stripe(devices: list[Path]) -> Path:
+            """Returns one device that spreads its blocks over all of these."""
+            machine.install("mdadm")
+            process.run("mdadm", "--create", STRIPED, "--run", "--level=0", f"--raid-devices={len(devices)}", *devices)
+            return STRIPED
+
+
+        def mount(device: Path, folder: Path) -> None:
+            """Makes a file system only on a disk that has none."""
+            try:
+                if not process.succeeds("blkid", device):
+                    process.run("mkfs", "-t", "xfs", "-q", device, timeout=1800)
+                _mount(folder, str(device))
+            except NodeError as error:
+                raise NodeError(f"the disk {device} cannot be mounted: {error}") from None
+
+
+        def mount_memory(size_mib: int, folder: Path) -> None:
+            _mount(folder, "-t", "tmpfs", "-o", f"size={size_mib}M", "tmpfs")
+
+
+        def _mount(folder: Path, *source: str) -> None:
+            folder.mkdir(parents=True, exist_ok=True)
+            if not process.succeeds("mountpoint", "-q", folder):
+                process.run("mount", *source, folder)
+        END_OF_FILE
+  NodeScript4I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/system/downloads.py <<'END_OF_FILE'
+        """The one way to download. A file is compared before anything uses it."""
+
+        from __future__ import annotations
+
+        import hashlib
+        import re
+        import shlex
+        import sys
+        import tempfile
+        from dataclasses import dataclass, replace
+        from pathlib import Path
+
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Download
+        from starburst_node.render.text import tidy
+        from starburst_node.system import files, process, waiting
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.log import log
+
+        # CloudFormation waits no longer for a boot.
+        TIMEOUT = 3600
+        # The plugin names an upload by the first half of the SHA-256 of its length, in eight bytes, and its content.
+        UPLOAD = re.compile(r"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{32})\.(?:zip|sh|json)")
+        GZIP = b"\x1f\x8b"
+        GUNZIP = shlex.join([sys.executable, "-I", str(Path(__file__).with_name("gunzip.py"))])
+        # Six retries take a minute. A download that stands still for as long begins anew.
+        CURL = ("curl", "-sSfL", "--connect-timeout", "20", "--speed-time", "60", "--retry", "6", "--retry-all-errors")
+
+
+        def shown(uri: str) -> str:
+            """Returns a URI without user, password and query."""
+            return re.sub("://[^/]*@", "://", uri).partition("?")[0]
+
+
+        def sha256(file: Path, before: bytes = b"") -> str:
+            digest = hashlib.sha256(before)
+            with file.open("rb") as stream:
+                while block := stream.read(2**20):
+                    digest.update(block)
+            return digest.hexdigest()
+
+
+        @dataclass(frozen=True)
+        class Downloads:
+            aws: Aws
+            mirror: str
+
+            def fetch(self, wanted: Download, target: Path) -> None:
+                """Puts a file at `target` once it has passed all checks. A mirror has public files under their names."""
+                # Beside the target, because /tmp is memory.
+                with tempfile.TemporaryDirectory(dir=target.parent) as folder:
+                    file = Path(folder, "download")
+                    if self.mirror and not wanted.uri.startswith("s3://"):
+                        wanted = self._in_mirror(wanted, Path(folder, "sums"))
+                    self._copy(wanted, file)
+                    _compare(wanted, file)
+                    file.replace(target)
+
+            def text(self, wanted: Download, beside: Path) -> str:
+                """Returns a small file that only root may see."""
+                with tempfile.TemporaryDirectory(dir=beside) as folder:
+                    self.fetch(wanted, Path(folder, "file"))
+                    return tidy(Path(folder, "file").read_bytes())
+
+            def unpack(self, wanted: Download, target: Path, top_folders: int = 1) -> None:
+                """Unpacks an archive as root's own, so that no service can change its programs."""
+                archive = target.with_name(f"{target.name}.download")
+                self.fetch(wanted, archive)
+                files.remove(target)
+                target.mkdir()
+                options = [f"--strip-components={top_folders}", "--no-same-owner"]
+                with archive.open("rb") as stream:
+                    if stream.read(len(GZIP)) == GZIP:
+                        options.append(f"--use-compress-program={GUNZIP}")
+                try:
+                    process.run("tar", "-xf", archive, "-C", target, *options, timeout=TIMEOUT)
+                except NodeError as error:
+                    raise _unreadable(wanted, target) from error
+                archive.unlink()
+
+            def _in_mirror(self, wanted: Download, sums: Path) -> Download:
+                """The mirror's checksum counts only where the node has none."""
+                mirror = self.mirror.removesuffix("/")
+                mirrored = replace(wanted, uri=f"{mirror}/{wanted.name}")
+                if wanted.sha256:
+                    return mirrored
+                self._copy(Download("packages.mirrorUri", f"{mirror}/SHA256SUMS"), sums)
+                for words in map(str.split, files.read(sums).splitlines()):
+                    if words[1:] == [wanted.name]:
+                        return replace(mirrored, sha256=words[0])
+                raise NodeError(f"the mirror has no checksum of {wanted.name}")
+
+            def _copy(self, wanted: Download, file: Path) -> None:
+                log.info("fetching %s", shown(wanted.uri))
+                try:
+                    if wanted.uri.startswith("s3://"):
+                        # A role that was made just now may still be refused.
+                        command = ("aws", "s3", "cp", "--only-show-errors", wanted.uri, file)
+                        waiting.retry(lambda: process.run(*command, timeout=TIMEOUT, environment=self.aws.environment), 150)
+                    else:
+                        process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=TIMEOUT)
+                except NodeError as error:
+                    log.info("%s", shown(str(error)))
+                    raise _unreadable(wanted, file.parent) from None
+
+
+        def _compare(wanted: Download, file: Path) -> None:
+            if wanted.sha256 and sha256(file) != wanted.sha256.lower():
+                raise NodeError(f"{wanted.input}: {wanted.name} has another checksum than {wanted.sha256[:12]}...")
+            upload = UPLOAD.fullmatch(wanted.uri)
+            if upload and not sha256(file, file.stat().st_size.to_bytes(8, "big")).startswith(upload[1]):
+                raise NodeError(f"{wanted.input}: {wanted.name} was changed in the bucket after its upload")
+
+
+        def _unreadable(wanted: Download, folder: Path) -> NodeError:
+            if files.free_mib(folder) < 64:
+                return NodeError(f"the disk is full: {wanted.name} does not fit; raise ec2.rootVolume.sizeGiB")
+            return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read")
+        END_OF_FILE
+        cat >starburst_node/system/files.py <<'END_OF_FILE'
+        """The one way to write a file."""
+
+        from __future__ import annotations
+
+        import os
+        import pwd
+        import shutil
+        import tempfile
+        from pathlib import Path
+
+        from starburst_node.system import process
+
+
+        def read(path: Path) -> str:
+            """Returns the text, or nothing for a missing file. Bytes that are no UTF-8 survive a `write`."""
+            try:
+                return path.read_bytes().decode(errors="surrogateescape")
+            except FileNotFoundError:
+                return ""
+
+
+        def tail(path: Path, length: int) -> str:
+            """Returns the last bytes as text, or nothing for a missing file."""
+            try:
+                with path.open("rb") as file:
+                    file.seek(max(0, file.seek(0, os.SEEK_END) - length))
+                    return file.read(length).decode(errors="replace")
+            except FileNotFoundError:
+                return ""
+
+
+        def write(path: Path, text: str, *, reader: str = "", executable: bool = False) -> None:
+            """Replaces a file in one step, so a full disk leaves the old one. A link in its place is not followed.
+
+            With a `reader`, only root and that user's group may read it.
+            """
+            path.parent.mkdir(parents=True, exist_ok=True)
+            descriptor, name = tempfile.mkstemp(dir=path.parent, prefix=".")
+            try:
+                with os.fdopen(descriptor, "wb") as file:
+                    file.write(text.encode(errors="surrogateescape"))
+                    if reader:
+                        os.fchown(descriptor, -1, pwd.getpwnam(reader).pw_gid)
+                    os.fchmod(descriptor, (0o755 if executable else 0o644) & (0o770 if reader else 0o777))
+                Path(name).replace(path)
+            finally:
+                Path(name).unlink(missing_ok=True)
+
+
+        def update(path: Path, text: str, *, reader: str) -> None:
+            """Writes a file unless it has this text."""
+            if not path.exists() or read(path) != text:
+                write(path, text, reader=reader)
+
+
+        def write_as(user: str, path: Path, text: str) -> None:
+            """Writes into a folder of a service's user. Root writes nothing where that user could have put a link."""
+            process.run("install", "-T", "-m", "600", "/dev/null", path, user=user)
+            process.run("tee", path, stdin=text, user=user)
+
+
+        def remove_as(user: str, path: Path) -> None:
+            process.run("rm", "-rf", path, user=user)
+
+
+        def remove(folder: Path) -> None:
+            if folder.is_symlink():
+                folder.unlink()
+            elif folder.exists():
+                shutil.rmtree(folder)
+
+
+        def link(path: Path, target: Path) -> None:
+            process.run("ln", "-sfn", target, path)
+
+
+        def give(user: str, *folders: Path) -> None:
+            """Makes folders that a service's user owns."""
+            for folder in folders:
+                folder.mkdir(parents=True, exist_ok=True)
+            process.run("chown", "-R", user, *folders)
+
+
+        def restrict(reader: str, folder: Path) -> None:
+            """Lets only root and one user read a folder, which stays root's."""
+            process.run("chown", "-R", f"root:{pwd.getpwnam(reader).pw_gid}", folder)
+            process.run("chmod", "-R", "g=rX,o=", folder)
+
+
+        def free_mib(folder: Path) -> int:
+            return shutil.disk_usage(folder).free // 2**20
+
+
+        def used_bytes(folder: Path) -> int:
+            return shutil.disk_usage(folder).used
+        END_OF_FILE
+        cat >starburst_node/system/gunzip.py <<'END_OF_FILE'
+        """A filter for `tar`. Python's zlib needs about 40 % less processor time than the command `gzip`."""
+
+        import gzip
+        import shutil
+        import sys
+
+        with gzip.open(sys.stdin.buffer) as archive:
+            shutil.copyfileobj(archive, sys.stdout.buffer, 2**20)
+        END_OF_FILE
+        cat >starburst_node/system/log.py <<'END_OF_FILE'
+        """The node's log. The CloudWatch agent sends it to the stream `node`."""
+
+        import contextlib
+        import logging
+        import sys
+        import time
+        from pathlib import Path
+
+        log = logging.getLogger("starburst")
+
+
+        def start(file: Path) -> None:
+            # A full disk must not end the program.
+            logging.raiseExceptions = False
+            log.addHandler(logging.StreamHandler(sys.stdout))
+            with contextlib.suppress(OSError):
+                log.addHandler(logging.FileHandler(file, errors="replace"))
+            form = logging.Formatter("%(asctime)s %(message)s", "%Y-%m-%dT%H:%M:%SZ")
+            form.converter = time.gmtime
+            for handler in log.handlers:
+                handler.setFormatter(form)
+            log.setLevel(logging.INFO)
+        END_OF_FILE
+        cat >starburst_node/system/login_server.py <<'END_OF_FILE'
+        """Requests to the login server. They verify its certificate, and follow no redirect."""
+
+        from __future__ import annotations
+
+        import http.client
+        import json
+        import ssl
+        from collections.abc import Mapping
+        from contextlib import closing
+        from urllib.parse import urlsplit
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+
+        TIMEOUT = 10
+        LARGEST_ANSWER = 2**20
+        REQUIRED = ("authorization_endpoint", "token_endpoint", "jwks_uri")
+
+
+        def metadata(issuer: str) -> dict[str, str]:
+            """Returns what the server says of itself. Source: OpenID Connect Discovery 1.0, section 4."""
+            status, body = ask(f"{issuer.removesuffix('/')}/.well-known/openid-configuration")
+            try:
+                said = {name: value for name, value in json.loads(body).items() if isinstance(value, str)}
+            except (ValueError, AttributeError):
+                said = {}
+            if status != 200 or not all(said.get(name, "").startswith("https://") for name in REQUIRED):
+                raise NodeError(f"the login server has no metadata of OpenID Connect there (status {status})")
+            if said.get("issuer") != issuer:
+                raise NodeError(f"the login server calls itself {said.get('issuer')}")
+            return said
+
+
+        def ask(url: str, form: bytes | None = None, headers: Mapping[str, str] | None = None) -> tuple[int, bytes]:
+            parts = urlsplit(url)
+            context = ssl.create_default_context()
+            if paths.TRUSTED.exists():
+                context.load_verify_locations(paths.TRUSTED)
+            try:
+                with closing(http.client.HTTPSConnection(parts.netloc, timeout=TIMEOUT, context=context)) as connection:
+                    target = f"{parts.path}?{parts.query}".removesuffix("?")
+                    all_headers = {"Accept": "application/json", **(headers or {})}
+                    connection.request("GET" if form is None else "POST", target, form, all_headers)
+                    answer = connection.getresponse()
+                    return answer.status, answer.read(LARGEST_ANSWER)
+            except ssl.SSLCertVerificationError as error:
+                hint = "see network.trustedCertificatesSecretArn"
+                raise NodeError(f"the certificate of {parts.netloc} is refused ({error.verify_message}): {hint}") from None
+            except (OSError, http.client.HTTPException) as error:
+                raise NodeError(f"{parts.netloc} does not answer: {error}") from None
+        END_OF_FILE
+        cat >starburst_node/system/machine.py <<'END_OF_FILE'
+        """The operating system: packages, users, services and memory."""
+
+        from __future__ import annotations
+
+        from collections.abc import Mapping, Sequence
+        from pathlib import Path
+
+        from starburst_node.errors import NodeError
+        from starburst_node.render import unit
+        from starburst_node.system import files, process, waiting
+        from starburst_node.system.log import log
+
+
+        def install(*packages: str) -> None:
+            try:
+                waiting.retry(lambda: process.run("dnf", "-y", "-q", "install", *packages, timeout=1800), 150)
+            except NodeError as error:
+                log.info("%s", error)
+                raise NodeError(f"the system packages {' '.join(packages)} cannot be installed") from None
+
+
+        def java_package(release: int) -> str:
+            return f"java-{release}-amazon-corretto-headless"
+
+
+        def java_home(release: int) -> Path:
+            for java in sorted(Path("/usr/lib/jvm").glob(f"java-{release}-amazon-corretto*/bin/java")):
+                return java.parent.parent
+            raise NodeError(f"Java {release} is not below /usr/lib/jvm")
+
+
+        def add_user(name: str, home: Path) -> None:
+            if not process.succeeds("id", name):
+                process.run("useradd", "--system", "--home-dir", home, name)
+
+
+        def memory_mib() -> int:
+            return int(Path("/proc/meminfo").read_text().partition("MemTotal:")[2].split()[0]) // 1024
+
+
+        def start(service: str, user: str, command: Sequence[str], environment: Mapping[str, str] | None = None) -> None:
+            """Starts a service without enabling it: a machine that restarts lacks its volumes, and is replaced."""
+            text = unit.service(service, user, command, environment or {})
+            files.write(Path(f"/etc/systemd/system/{service}.service"), text)
+            process.run("systemctl", "daemon-reload")
+            restart(service)
+
+
+        def enable(service: str) -> None:
+            process.run("systemctl", "enable", service)
+
+
+        def restart(service: str) -> None:
+            process.run("systemctl", "restart", service, timeout=300)
+
+
+        def kill(service: str, signal: str = "KILL") -> None:
+            process.run("systemctl", "kill", "-s", signal, service)
+
+
+        def runs(service: str) -> bool:
+            return process.succeeds("systemctl", "is-active", "-q", service)
+        END_OF_FILE
+        cat >starburst_node/system/metadata.py <<'END_OF_FILE'
+        """The instance metadata service, version 2."""
+
+        from __future__ import annotations
+
+        import time
+
+        from starburst_node.system import web
+
+        TOKEN_SECONDS = 900
+
+
+        class Metadata:
+            def __init__(self, address: str) -> None:
+                self._base = f"http://{address}/latest"
+                self._token = ""
+                self._renew_at = 0.0
+
+            def get(self, path: str) -> str:
+                if time.monotonic() >= self._renew_at:
+                    life = {"X-aws-ec2-metadata-token-ttl-seconds": str(TOKEN_SECONDS)}
+                    self._token = web.request(f"{self._base}/api/token", "PUT", headers=life)
+                    self._renew_at = time.monotonic() + TOKEN_SECONDS / 2
+                return web.request(f"{self._base}/meta-data/{path}", headers={"X-aws-ec2-metadata-token": self._token}).strip()
+
+            def is_terminating(self) -> bool:
+                return self.get("autoscaling/target-lifecycle-state") == "Terminated"
+
+            def addresses(self, mac: str) -> list[str]:
+                return self.get(f"network/interfaces/macs/{mac}/local-ipv4s").split()
+        END_OF_FILE
+        cat >starburst_node/system/network.py <<'END_OF_FILE'
+        """Addresses, routes and the packet filter of this node."""
+
+        from __future__ import annotations
+
+        import json
+        from dataclasses import dataclass
+        from typing import Any
+
+        from starburst_node.system import process
+
+        # Any number that the system does not use.
+        ROUTE_TABLE = "77"
+
+
+        @dataclass(frozen=True)
+        class Device:
+            name: str
+            mac: str
+
+
+        def _show(*arguments: str) -> Any:
+            return json.loads(process.run("ip", "-json", *arguments))
+
+
+        def devices() -> dict[str, Device]:
+            """Returns the device of each address of this node."""
+            return {
+                address["local"]: Device(link["ifname"], link.get("address", ""))
+                for link in _show("address")
+                for address in link.get("addr_info", [])
+            }
+
+
+        def add_address(address: str, device: Device) -> None:
+            """Answers at an address. Replies leave through its device, because EC2 drops them on any other."""
+            through = ("dev", device.name, "table", ROUTE_TABLE)
+            for route in _show("-4", "route", "show", "dev", device.name, "scope", "link")[:1]:
+                process.run("ip", "route", "replace", route["dst"], *through)
+            for route in _show("-4", "route", "show", "default")[:1]:
+                process.run("ip", "route", "replace", "default", "via", route["gateway"], *through)
+            if all(rule.get("table") != ROUTE_TABLE for rule in _show("rule", "show")):
+                process.run("ip", "rule", "add", "from", address, "lookup", ROUTE_TABLE)
+            process.run("ip", "address", "replace", f"{address}/32", "dev", device.name)
+
+
+        def remove_address(address: str, device: Device) -> None:
+            process.run("ip", "address", "del", f"{address}/32", "dev", device.name)
+
+
+        def allow_low_ports() -> None:
+            """Lets Trino, which does not run as root, listen below port 1024."""
+            process.run("sysctl", "-qw", "net.ipv4.ip_unprivileged_port_start=0")
+
+
+        def refuse_queries(port: int) -> None:
+            """Resets the requests that begin a query. Over HTTPS they cannot be told from others."""
+            refuse(port, "-m", "string", "--algo", "bm", "--string", "POST /v1/statement ")
+
+
+        def refuse(port: int, *match: str) -> None:
+            """Resets connections. Trino's clients try again."""
+            reset = ("-j", "REJECT", "--reject-with", "tcp-reset")
+            process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *match, *reset)
+        END_OF_FILE
+        cat >starburst_node/system/probes.py <<'END_OF_FILE'
+        """Whether the metastore and Superset of this node answer."""
+
+        from starburst_node.render.catalogs import METASTORE_PORT
+        from starburst_node.system import web
+
+        # A call in Thrift's binary protocol. The first 32 bytes of a good answer end with the head of a list.
+        GET_ALL_DATABASES = b"\x80\x01\0\x01\0\0\0\x11get_all_databases\0\0\0\x01\0"
+        LIST_FIELD = b"\x0f\0\0"
+        SUPERSET_PORT = 8088
+
+
+        def metastore_answers() -> bool:
+            return (web.exchange("127.0.0.1", METASTORE_PORT, GET_ALL_DATABASES, 32) or b"").endswith(LIST_FIELD)
+
+
+        def superset_answers() -> bool:
+            return "OK" in web.answer(f"http://127.0.0.1:{SUPERSET_PORT}/health")
+        END_OF_FILE
+        cat >starburst_node/system/process.py <<'END_OF_FILE'
+        """Other programs."""
+
+        from __future__ import annotations
+
+        import contextlib
+        import os
+        import signal
+        import subprocess
+        from collections.abc import Iterator, Mapping
+        from pathlib import Path
+        from typing import IO
+
+        from starburst_node.errors import NodeError
+
+
+        class ProcessError(NodeError):
+            """A program failed. The text is its last line; its arguments may be secret and are left out."""
+
+            def __init__(self, program: str, status: int, output: str) -> None:
+                super().__init__(output.strip().rpartition("\n")[2] or f"{program} ended with status {status}")
+                self.status = status
+                self.output = output
+
+
+        def run(
+            *command: str | Path,
+            timeout: float = 120,
+            stdin: str = "",
+            user: str = "",
+            environment: Mapping[str, str] | None = None,
+            output: IO[str] | None = None,
+        ) -> str:
+            """Returns what a program prints, unless that goes to `output`. A timeout also ends the program's children."""
+            program = Path(command[0]).name
+            with subprocess.Popen(
+                ["runuser", "-u", user, "--", *command] if user else command,
+                stdin=subprocess.PIPE,
+                stdout=output or subprocess.PIPE,
+                stderr=output or subprocess.PIPE,
+                env={**os.environ, **(environment or {})},
+                encoding="utf-8",
+                errors="replace",
+                start_new_session=True,
+            ) as child:
+                try:
+                    printed, errors = child.communicate(stdin, timeout)
+                except subprocess.TimeoutExpired:
+                    os.killpg(child.pid, signal.SIGKILL)
+                    raise NodeError(f"{program} did not end within {timeout:g} seconds") from None
+            if child.returncode:
+                raise ProcessError(program, child.returncode, errors or "")
+            return printed or ""
+
+
+        @contextlib.contextmanager
+        def pipe_to(file: Path) -> Iterator[IO[str] | None]:
+            """Returns an output that appends to a file. A script that opens `/dev/stderr` would empty the file itself."""
+            tee = subprocess.Popen(["tee", "-a", file], stdin=subprocess.PIPE, text=True)
+            try:
+                yield tee.stdin
+            finally:
+                # It stays for programs that the script has left running.
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    tee.communicate(timeout=2)
+
+
+        def succeeds(*command: str | Path) -> bool:
+            try:
+                run(*command)
+            except ProcessError:
+                return False
+            return True
+        END_OF_FILE
+        cat >starburst_node/system/rules_check.py <<'END_OF_FILE'
+        """Asks Trino's own parser about a file of rules. A running Trino would fail every query for a file that it refuses."""
+
+        import tempfile
+        from pathlib import Path
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Engine
+        from starburst_node.system import files, machine, process
+
+        PROGRAM = Path(__file__).with_name("CheckRules.java")
+
+
+        def refusal(engine: Engine, rules: str, beside: Path) -> str:
+            """Returns Trino's reason, or nothing."""
+            java = (machine.java_home(engine.java) / "bin/java", "-Xmx256m")
+            with tempfile.TemporaryDirectory(dir=beside) as folder:
+                Path(folder).chmod(0o711)
+                file = Path(folder, "rules.json")
+                files.write(file, rules, reader="presto")
+                try:
+                    return process.run(*java, "-cp", f"{paths.TRINO}/lib/*", PROGRAM, file, user="presto").strip()
+                except process.ProcessError as error:
+                    raise NodeError(f"the rules cannot be checked: {error}") from None
+        END_OF_FILE
+        cat >starburst_node/system/sealed.py <<'END_OF_FILE'
+        """An encrypted file on a slot's volume. A snapshot of the volume outlives the stack, and the key does not."""
+
+        from pathlib import Path
+
+        from starburst_node.system import files, process
+
+        CIPHER = ("openssl", "enc", "-aes-256-cbc", "-pbkdf2", "-base64", "-pass", "env:KEY")
+
+
+        def write(path: Path, text: str, key: str) -> None:
+            files.write(path, process.run(*CIPHER, stdin=text, environment={"KEY": key}), reader="root")
+
+
+        def read(path: Path, key: str) -> str:
+            """Returns nothing for a file that is missing or has another key."""
+            try:
+                text = process.run(*CIPHER, "-d", stdin=files.read(path), environment={"KEY": key})
+            except process.ProcessError:
+                return ""
+            return text if text.isascii() else ""
+        END_OF_FILE
+        cat >starburst_node/system/secrets.py <<'END_OF_FILE'
+        """Secrets Manager. No value is logged, or is an argument of a process."""
+
+        from __future__ import annotations
+
+        import contextlib
+        import json
+        import re
+        from collections.abc import Iterable
+
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import S3Secrets
+        from starburst_node.settings import StorageSettings
+        from starburst_node.system.aws import Aws
+
+        # Parts of a secret's ARN, between colons.
+        ARN_PARTS = 7
+        # Source: Secrets Manager, BatchGetSecretValue.
+        LARGEST_BATCH = 20
+
+
+        class GoneError(NodeError):
+            """A secret does not exist, is being deleted, or is empty."""
+
+
+        def read(aws: Aws, reference: str, usual_key: str = "") -> str:
+            """Returns a secret, or nothing for an empty reference.
+
+            A reference is an ARN, or ARN:KEY:STAGE:VERSION as in Amazon ECS. Without a key, `usual_key` is taken from a secret
+            that is a JSON object and has it, as those of Amazon RDS do.
+            """
+            if not reference:
+                return ""
+            parts = reference.split(":")
+            key, stage, version, *_ = [*parts[ARN_PARTS:], "", "", ""]
+            request = {"SecretId": ":".join(parts[:ARN_PARTS]), "VersionStage": stage, "VersionId": version}
+            answer = aws.call(
+                "secretsmanager", "get-secret-value", 300, **{name: text for name, text in request.items() if text}
+            )
+            return _value(answer.get("SecretString", ""), key, usual_key)
+
+
+        class Batch:
+            """Secrets that are read again and again. One call reads many, because each call starts a Python."""
+
+            def __init__(self, aws: Aws, references: Iterable[str]) -> None:
+                self._aws = aws
+                self._texts: dict[str, str] = {}
+                arns = sorted({":".join(reference.split(":")[:ARN_PARTS]) for reference in references if reference})
+                for at in range(0, len(arns) if len(arns) > 1 else 0, LARGEST_BATCH):
+                    with contextlib.suppress(NodeError):
+                        wanted = arns[at : at + LARGEST_BATCH]
+                        answer = aws.call("secretsmanager", "batch-get-secret-value", 60, SecretIdList=wanted)
+                        self._texts |= {one["ARN"]: one.get("SecretString", "") for one in answer.get("SecretValues", [])}
+
+            def read(self, reference: str, usual_key: str = "") -> str:
+                """Reads by itself what the batch lacks, and versions other than the current one."""
+                parts = reference.split(":")
+                arn, (key, *version) = ":".join(parts[:ARN_PARTS]), parts[ARN_PARTS:] or [""]
+                if arn in self._texts and not any(version):
+                    return _value(self._texts[arn], key, usual_key)
+                try:
+                    return read(self._aws, reference, usual_key)
+                except NodeError as error:
+                    if re.search("ResourceNotFoundException|marked for deletion", str(error)):
+                        raise GoneError("its secret does not exist") from None
+                    code = re.search(r"\((\w+)\) when calling", str(error))
+                    raise NodeError(f"its secret cannot be read: {code[1] if code else error}") from None
+
+
+        def _value(text: str, key: str, usual_key: str) -> str:
+            text = text.rstrip("\n")
+            try:
+                value = json.loads(text)[key or usual_key]
+            except (ValueError, KeyError, TypeError):
+                if key:
+                    raise NodeError(f"the secret has no key {key}") from None
+                return text
+            return value if isinstance(value, str) else json.dumps(value)
+
+
+        def of_s3(aws: Aws, settings: StorageSettings) -> S3Secrets:
+            """The stack's own secret has three lines. Secrets that the user names replace its keys."""
+            access_key, secret_key, properties, *_ = [*read(aws, settings.node_secrets).split("\n"), "", ""]
+            return S3Secrets(
+                read(aws, settings.s3_access_key_secret) or access_key.strip(),
+                read(aws, settings.s3_secret_key_secret) or secret_key.strip(),
+                properties.strip(),
+            )
+        END_OF_FILE
+  NodeScript4J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/system/trino.py <<'END_OF_FILE'
+        """Trino's HTTP interface.
+
+        The user's access rules can hide queries from Trino's list, but not from its counters or the workers' lists of tasks.
+        """
+
+        from __future__ import annotations
+
+        import base64
+        import contextlib
+        import hashlib
+        import hmac
+        import json
+        import re
+        import time
+        from dataclasses import dataclass, field
+        from functools import partial
+        from typing import Any
+
+        from starburst_node.decide.scaling import Work
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Engine
+        from starburst_node.render import login
+        from starburst_node.system import waiting, web
+
+        LOCAL = "127.0.0.1"
+        ENDED = ("FINISHED", "FAILED", "CANCELED", "ABORTED")
+        COUNTER = "trino_execution_name_QueryManager_{}Queries"
+        SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86400}
+        SAMPLED_WORKERS = 5
+        STATEMENT_SECONDS = 60
+
+
+        @dataclass(frozen=True)
+        class Counts:
+            submitted: int
+            running: int
+
+
+        @dataclass(frozen=True)
+        class Trino:
+            engine: Engine
+            instance: str
+            address: str
+            port: int
+            shared_secret: str = field(repr=False)
+            https_port: int = 0
+            internal_tls: bool = False
+            has_login: bool = False
+
+            def answers(self, host: str = LOCAL, timeout: float = 5) -> bool:
+                return '"starting":false' in web.answer(f"http://{host}:{self.port}/v1/info", timeout)
+
+            def workers(self, coordinator: str) -> list[str]:
+                """Returns the addresses that announced themselves to a coordinator."""
+                listed = self._internal(coordinator, f"/v1/{self.engine.workers_resource}")
+                return sorted(set(_addresses(listed)) - {coordinator})
+
+            def counts(self) -> Counts:
+                with contextlib.suppress(NodeError, KeyError):
+                    return self._counters(self.address)
+                # Engines without the counters have only the list. An id is DATE_TIME_NUMBER_COORDINATOR.
+                queries = self._list(self.address, "query")
+                submitted = int(max(query["queryId"] for query in queries).split("_")[2]) + 1 if queries else 0
+                return Counts(submitted, len(_running(queries)))
+
+            def oldest_query(self, coordinator: str) -> float | None:
+                """Returns the age of the oldest running query: 0 without one, and None if the list may hide one."""
+                before = self._counters(coordinator)
+                queries = _running(self._list(coordinator, "query"))
+                at_most = before.running + self._counters(coordinator).submitted - before.submitted
+                ages = [_seconds(query["queryStats"]["elapsedTime"]) for query in queries]
+                return max(ages, default=0) if len(ages) >= at_most else None
+
+            def queries_of_tasks(self) -> tuple[set[str], set[str]]:
+                """Returns the queries with a running task on this worker, and all that had one in the last minutes."""
+                tasks = self._list(self.address, "task?summarize")
+                return _queries_of(_running(tasks)), _queries_of(tasks)
+
+            def introduce_workers(self, standby: str) -> None:
+                """Announces this coordinator's workers to another one, as they would themselves."""
+                for worker in self._list(self.address, "announce"):
+                    if _addresses(worker) != [self.address]:
+                        headers = {**self._member(), "Content-Type": "text/plain"}
+                        web.request(f"{self._url(standby)}/v1/announce", "POST", worker, headers)
+
+            def work(self, running: int) -> tuple[dict[str, Work], float]:
+                """Returns what runs, and the factor to all work: if the list hides queries, a few workers stand for all."""
+                queries = _running(self._list(self.address, "query"))
+                if len(queries) >= running:
+                    return {query["queryId"]: _work(query["queryStats"]) for query in queries}, 1
+                workers = self.workers(self.address)
+                asked = [waiting.beside(partial(self._list, worker, "task?summarize")) for worker in workers[:SAMPLED_WORKERS]]
+                lists = [tasks.result() for tasks in asked if not tasks.exception()]
+                work = {task["taskStatus"]["taskId"]: _work(task["stats"]) for tasks in lists for task in _running(tasks)}
+                return work, len(workers) / max(1, len(lists))
+
+            def metrics(self) -> str:
+                return self._internal(self.address, "/metrics")
+
+            def cache_bytes(self, source: str) -> dict[str, int]:
+                """Returns for each catalog how much its file system cache has read from `Cache` or `External`."""
+                pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
+                found = re.findall(pattern, self.metrics(), re.MULTILINE)
+                return {name: int(float(value)) for name, value in found}
+
+            def shut_down(self, user: str) -> None:
+                headers = {"Content-Type": "application/json", f"{self.engine.header}-User": user}
+                web.request(f"http://{LOCAL}:{self.port}/v1/info/state", "PUT", '"SHUTTING_DOWN"', headers, 10)
+
+            def execute(self, user: str, statement: str, host: str = LOCAL) -> str:
+                """Returns Trino's error, or nothing if the statement succeeded. With a login, the user is the node's own."""
+                url, headers = self._url(host), {f"{self.engine.header}-User": user}
+                if self.has_login:
+                    pair = f"{login.NODE_USER}:{login.key(self.shared_secret, login.NODE_USER)}"
+                    url = f"https://{host}:{self.https_port}"
+                    headers = {"Authorization": f"Basic {base64.b64encode(pair.encode()).decode()}"}
+                ask = partial(web.request, headers=headers, timeout=99)
+                began = time.monotonic()
+                answer = json.loads(ask(f"{url}/v1/statement", "POST", statement))
+                while "nextUri" in answer and "error" not in answer:
+                    spent = time.monotonic() - began
+                    if spent > STATEMENT_SECONDS:
+                        ask(answer["nextUri"], "DELETE")
+                        return "no answer within a minute"
+                    time.sleep(spent / 20)
+                    answer = json.loads(ask(answer["nextUri"]))
+                return str(answer["error"].get("message", "failed")) if "error" in answer else ""
+
+            def _counters(self, host: str) -> Counts:
+                names = [COUNTER.format(kind) for kind in ("Submitted", "Completed")]
+                text = self._internal(host, "/metrics?" + "&".join(f"name%5B%5D={name}" for name in names))
+                values = dict(re.findall(r"^trino\w*_(Submitted|Completed)Queries.* (\S+)$", text, re.MULTILINE))
+                submitted, completed = int(float(values["Submitted"])), int(float(values["Completed"]))
+                return Counts(submitted, max(0, submitted - completed))
+
+            def _list(self, host: str, resource: str) -> Any:
+                return json.loads(self._internal(host, f"/v1/{resource}"))
+
+            def _internal(self, host: str, path: str) -> str:
+                return web.request(f"{self._url(host)}{path}", headers=self._member(), timeout=10)
+
+            def _url(self, host: str) -> str:
+                is_encrypted = self.internal_tls and host not in (LOCAL, self.address)
+                return f"https://{host}:{self.https_port}" if is_encrypted else f"http://{host}:{self.port}"
+
+            def _member(self) -> dict[str, str]:
+                """Returns the header of the cluster's members. A user's name beside it would be refused as impersonation."""
+                return {f"{self.engine.header}-Internal-Bearer": self._token()}
+
+            def _token(self) -> str:
+                secret = self.shared_secret.encode()
+                key = hashlib.sha256(secret).digest()
+                if self.engine.token_key == "hkdf":
+                    key = hmac.digest(hmac.digest(b"", secret, "sha256"), b"internal-communication\1", "sha256")
+                claims = {"sub": self.instance, "exp": int(time.time()) + 60}
+                signed = ".".join(_base64(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
+                return f"{signed}.{_base64(hmac.digest(key, signed.encode(), 'sha256'))}"
+
+
+        def _addresses(uris: str) -> list[str]:
+            """With TLS between nodes, the host of 10.0.0.5 is 10-0-0-5.ip."""
+            return [host.replace("-", ".") for host in re.findall(r"//(\d+(?:[.-]\d+){3})", uris)]
+
+
+        def _base64(data: bytes) -> str:
+            return base64.urlsafe_b64encode(data).decode().rstrip("=")
+
+
+        def _running(queries_or_tasks: Any) -> list[Any]:
+            return [one for one in queries_or_tasks if one.get("taskStatus", one)["state"] not in ENDED]
+
+
+        def _queries_of(tasks: list[Any]) -> set[str]:
+            return {task["taskStatus"]["taskId"].partition(".")[0] for task in tasks}
+
+
+        def _work(statistics: Any) -> Work:
+            age = statistics.get("executionTime") or statistics["elapsedTime"]
+            waits = "WAITING_FOR_MEMORY" in statistics.get("blockedReasons", ())
+            return Work(_seconds(statistics["totalScheduledTime"]), _seconds(age), waits)
+
+
+        def _seconds(duration: str) -> float:
+            unit = duration.lstrip(".0123456789")
+            return float(duration.removesuffix(unit)) * SECONDS[unit]
+        END_OF_FILE
+        cat >starburst_node/system/trust.py <<'END_OF_FILE'
+        """Certificate authorities that a node trusts beside the public ones."""
+
+        from __future__ import annotations
+
+        import shutil
+
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.render import properties
+        from starburst_node.settings import Settings
+        from starburst_node.system import certificates, files, machine, process, secrets, waiting
+        from starburst_node.system.aws import Aws
+
+        INPUT = "network.trustedCertificatesSecretArn"
+        STORE = paths.HOME / "trusted.jks"
+        # Java's own. The store holds nothing secret.
+        STORE_PASSWORD = "changeit"
+
+
+        def fetch(aws: Aws, settings: Settings) -> list[str]:
+            """Returns the certificates, and writes them to `paths.TRUSTED`."""
+            if not settings.trusted:
+                return []
+            found = certificates.CERTIFICATE.findall(waiting.retry(lambda: secrets.read(aws, settings.trusted), 30))
+            if not found:
+                raise NodeError(f"{INPUT}: it holds no certificate as PEM")
+            files.write(paths.TRUSTED, properties.lines(found))
+            return found
+
+
+        def java_options(aws: Aws, settings: Settings, java: int) -> list[str]:
+            """Returns the options with which Java trusts them too."""
+            if not (found := fetch(aws, settings)):
+                return []
+            home = machine.java_home(java)
+            shutil.copyfile(home / "lib/security/cacerts", STORE)
+            for number, certificate in enumerate(found, 1):
+                store = ("-keystore", str(STORE), "-storepass", STORE_PASSWORD, "-alias", f"of-input-{number}")
+                try:
+                    process.run(home / "bin/keytool", "-importcert", "-noprompt", *store, stdin=certificate)
+                except process.ProcessError:
+                    raise NodeError(f"{INPUT}: certificate {number} is damaged") from None
+            return [f"-Djavax.net.ssl.trustStore={STORE}", f"-Djavax.net.ssl.trustStorePassword={STORE_PASSWORD}"]
+        END_OF_FILE
+        cat >starburst_node/system/waiting.py <<'END_OF_FILE'
+        """Waits, retries, and work beside other work."""
+
+        from __future__ import annotations
+
+        import contextlib
+        import random
+        import threading
+        import time
+        from collections.abc import Callable
+        from concurrent.futures import Future
+        from typing import TypeVar
+
+        from starburst_node.errors import NodeError
+
+        Result = TypeVar("Result")
+        LONGEST_PAUSE = 15
+
+
+        def until(look: Callable[[], Result | None], seconds: float, otherwise: str, pause: float = 0.5) -> Result:
+            """Returns the first true answer."""
+            deadline = time.monotonic() + seconds
+            while not (answer := look()):
+                if time.monotonic() >= deadline:
+                    raise NodeError(otherwise)
+                time.sleep(pause)
+            return answer
+
+
+        def retry(step: Callable[[], Result], seconds: float) -> Result:
+            """Repeats a step that fails, until the pauses add up to `seconds`. They are random, since nodes boot together."""
+            pause = 1.0
+            while seconds > 0:
+                with contextlib.suppress(NodeError):
+                    return step()
+                time.sleep(pause * random.uniform(0.5, 1.5))
+                seconds -= pause
+                pause = min(2 * pause, LONGEST_PAUSE)
+            return step()
+
+
+        def beside(step: Callable[[], Result]) -> Future[Result]:
+            """Runs a step in a thread. Unlike a pool's, that thread does not delay the end of a boot that failed."""
+            future: Future[Result] = Future()
+
+            def run() -> None:
+                try:
+                    future.set_result(step())
+                except Exception as error:
+                    future.set_exception(error)
+
+            threading.Thread(target=run, daemon=True).start()
+            return future
+        END_OF_FILE
+        cat >starburst_node/system/web.py <<'END_OF_FILE'
+        """Requests to this node and to the others of its cluster."""
+
+        from __future__ import annotations
+
+        import http.client
+        import socket
+        import ssl
+        from collections.abc import Mapping
+        from contextlib import closing
+        from urllib.parse import urlsplit
+
+        from starburst_node.errors import NodeError
+
+
+        def request(
+            url: str, method: str = "GET", body: str | None = None, headers: Mapping[str, str] | None = None, timeout: float = 5
+        ) -> str:
+            """Returns the answer. It uses no proxy and follows no redirect, because headers can hold tokens."""
+            parts = urlsplit(url)
+            try:
+                with closing(_connection(parts.scheme, parts.netloc, timeout)) as connection:
+                    target = f"{parts.path}?{parts.query}".removesuffix("?")
+                    connection.request(method, target, None if body is None else body.encode(), dict(headers or {}))
+                    answer = connection.getresponse()
+                    if not 200 <= answer.status < 300:
+                        raise NodeError(f"{parts.netloc} answers with status {answer.status}")
+                    return answer.read().decode(errors="replace")
+            except (OSError, http.client.HTTPException) as error:
+                raise NodeError(f"{parts.netloc} does not answer: {error}") from None
+
+
+        def _connection(scheme: str, place: str, timeout: float) -> http.client.HTTPConnection:
+            if scheme == "http":
+                return http.client.HTTPConnection(place, timeout=timeout)
+            # No certificate names the address of a node. A VPC delivers packets only to the holder of an address.
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+            return http.client.HTTPSConnection(place, timeout=timeout, context=context)
+
+
+        def answer(url: str, timeout: float = 5) -> str:
+            """Returns the answer, or nothing if there is none."""
+            try:
+                return request(url, timeout=timeout)
+            except NodeError:
+                return ""
+
+
+        def exchange(host: str, port: int, question: bytes = b"", length: int = 0) -> bytes | None:
+            """Returns the beginning of an answer over TCP; None if the port does not answer."""
+            try:
+                with socket.create_connection((host, port), timeout=5) as connection, connection.makefile("rb") as stream:
+                    connection.sendall(question)
+                    return stream.read(length)
+            except OSError:
+                return None
+
+
+        def listens(host: str, port: int) -> bool:
+            return exchange(host, port) is not None
+        END_OF_FILE
+        mkdir starburst_node/watch
+        cat >starburst_node/watch/__init__.py <<'END_OF_FILE'
+        """What looks after a node for as long as it lives. Begin with `run`."""
+        END_OF_FILE
+        cat >starburst_node/watch/access.py <<'END_OF_FILE'
+        """The duties of a coordinator with HTTPS: take changed and rotated access settings while Trino runs."""
+
+        from __future__ import annotations
+
+        import time
+        from collections.abc import Callable
+
+        from starburst_node import relay
+        from starburst_node.access_files import OIDC, AccessFiles
+        from starburst_node.access_list import AccessList
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Node
+        from starburst_node.paths import TRINO_ETC
+        from starburst_node.render import login, properties
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import certificates, files, machine
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import Look
+
+        TAG = "starburst:access"
+        READ_SECONDS = 15
+        # The stack gives the role its permissions together with the list, and IAM takes some seconds.
+        PERMISSION_SECONDS = 30
+        PUBLISH_SECONDS = 300
+        CONFIG = TRINO_ETC / "config.properties"
+
+
+        class Access:
+            def __init__(self, node: Node, settings: CoordinatorSettings, trino: Trino) -> None:
+                self._node = node
+                self._settings = settings
+                self._trino = trino
+                self._files = AccessFiles(node, settings, trino.engine, trino.shared_secret)
+                self._listed: AccessList | None = None
+                self._changed_at = 0.0
+                self._reported = ""
+                self._group = ""
+                # Why people cannot log in yet. None until the login server was asked.
+                self._without_oidc: str | None = None if self._awaits_oidc() else ""
+
+            def duties(self) -> dict[str, Callable[[], Look]]:
+                duties = {"access": self.take_list, "certificate": self.publish_days_left}
+                if self._settings.internal_tls:
+                    duties["addresses"] = self.follow_addresses
+                if self._awaits_oidc():
+                    duties["login"] = self.switch_oidc_on
+                return duties
+
+            def take_list(self) -> Look:
+                listed = self._files.read_list()
+                if listed != self._listed:
+                    self._listed, self._changed_at = listed, time.monotonic()
+                problems = self._files.take(listed) + ([self._without_oidc] if self._without_oidc else [])
+                is_new = time.monotonic() - self._changed_at < PERMISSION_SECONDS
+                if is_new and (problems or self._without_oidc is None):
+                    return Look(problems, "try again before a problem is reported", 5)
+                said = ";".join(problem.replace(";", ",") for problem in problems)
+                report = f"{listed.revision}: {said}".removesuffix(": ")
+                if report != self._reported:
+                    # The plugin takes the tag to mean that Trino has read the files.
+                    time.sleep(login.REFRESH_SECONDS + 1)
+                    self._node.aws.tag(TAG, report)
+                    self._reported = report
+                return Look(f"revision {listed.revision}", said or "Trino has all access settings", READ_SECONDS)
+
+            def follow_addresses(self) -> Look:
+                self._files.write_keystore()
+                return Look("the addresses of this node", "keep the certificate for other nodes valid for all of them", 1)
+
+            def publish_days_left(self) -> Look:
+                if not self._listed or self._listed.publishes != "yes":
+                    return Look("no metrics and no alarms", "publish nothing", READ_SECONDS)
+                self._group = self._group or self._node.aws.own_group().name
+                days = certificates.days_left(self._files.good.certificate)
+                self._node.aws.publish_certificate_days(self._group, days)
+                return Look(f"{days} days left", "publish them", PUBLISH_SECONDS)
+
+            def switch_oidc_on(self) -> Look:
+                """Trino takes the login server's addresses only when it starts."""
+                if not self._awaits_oidc():
+                    return Look("the login server's metadata", "people can log in", 3600)
+                try:
+                    self._files.discover()
+                except NodeError as error:
+                    self._without_oidc = f"{OIDC}.issuer: {error}"
+                    return Look(self._without_oidc, "only passwords work", READ_SECONDS)
+                if self._trino.counts().running:
+                    self._without_oidc = f"{OIDC}.issuer: people can log in after the next moment without a query"
+                    return Look("running queries", "wait with the restart", 1)
+                config = login.config(self._settings, self._trino.shared_secret, self._files.metadata, relay.prepare())
+                files.write(CONFIG, properties.replaced(login.without_login(files.read(CONFIG)), config), reader="presto")
+                machine.restart("presto")
+                self._without_oidc = ""
+                return Look("the login server answers", "restart Trino with its addresses", 1)
+
+            def _awaits_oidc(self) -> bool:
+                return bool(self._settings.oidc_issuer) and f"{login.OAUTH}.issuer" not in properties.read(files.read(CONFIG))
+        END_OF_FILE
+        cat >starburst_node/watch/cache.py <<'END_OF_FILE'
+        """The duty of a worker that publishes how much its cache helps, under the same names in both modes."""
+
+        from __future__ import annotations
+
+        import time
+        from collections.abc import Callable, Mapping
+
+        from starburst_node import paths
+        from starburst_node.facts import CacheCounts
+        from starburst_node.system import files
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import Look
+
+        # The dashboard adds up the workers' values of each minute, so each worker sends one.
+        PERIOD = 60
+
+
+        class CacheMetrics:
+            def __init__(self, aws: Aws, count: Callable[[], CacheCounts]) -> None:
+                self._aws = aws
+                self._count = count
+                self._group = ""
+                self._published = CacheCounts({}, {}, 0)
+                self._minute = 0
+
+            def look(self) -> Look:
+                minute = int(time.time()) // PERIOD
+                if minute == self._minute:
+                    return Look(self._published, "publish once a minute", _until_next_minute())
+                self._group = self._group or self._aws.own_group().name
+                counts = self._count()
+                values = {
+                    "CacheHitBytes": _growth(self._published.hit, counts.hit),
+                    "CacheFetchedBytes": _growth(self._published.fetched, counts.fetched),
+                    "CacheUsedBytes": counts.used,
+                }
+                self._aws.publish_bytes(self._group, values, minute * PERIOD)
+                self._published, self._minute = counts, minute
+                return Look(counts, "publish once a minute", _until_next_minute())
+
+
+        def of_trino(trino: Trino) -> CacheCounts:
+            """The cache has its memory or disk for itself."""
+            return CacheCounts(trino.cache_bytes("Cache"), trino.cache_bytes("External"), files.used_bytes(paths.CACHE))
+
+
+        def _until_next_minute() -> float:
+            return PERIOD - time.time() % PERIOD
+
+
+        def _growth(before: Mapping[str, int], now: Mapping[str, int]) -> int:
+            """A counter begins again at zero with its service or catalog."""
+            return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
+        END_OF_FILE
+  NodeScript4K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/watch/catalogs.py <<'END_OF_FILE'
+        """The duty that takes a changed list of catalogs while Trino runs."""
+
+        from __future__ import annotations
+
+        import time
+        from collections.abc import Callable
+        from concurrent.futures import ThreadPoolExecutor
+        from secrets import token_hex
+
+        from starburst_node import catalog_files, node_rules
+        from starburst_node.decide.catalogs import Action, Seen, changed, decide
+        from starburst_node.node import Cluster, Node
+        from starburst_node.render import access, catalogs, login
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import files, machine, secrets, web
+        from starburst_node.system.log import log
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import Look
+
+        # Workers must have the logins before a coordinator sends them a catalog.
+        WORKERS_HEAD_START = 10
+        # How often a coordinator reads the list. It looks for its first worker more often, because the plugin waits for that.
+        READ_SECONDS = 10
+
+
+        class Catalogs:
+            def __init__(
+                self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino, is_active: Callable[[], bool]
+            ) -> None:
+                self._node = node
+                self._settings = settings
+                self._context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
+                self._trino = trino
+                self._is_active = is_active
+                self._loaded = catalog_files.Loaded.load(node.home)
+                self._listed = self._loaded.listed
+                self._read_at = 0.0
+
+            def look(self) -> Look:
+                is_worker = self._settings.role == "worker"
+                if self._is_other_list_offered() if is_worker else time.monotonic() >= self._read_at:
+                    self._listed = secrets.read(self._node.aws, self._settings.catalogs)
+                    self._read_at = time.monotonic() + READ_SECONDS
+                listed = self._listed
+                if not is_worker:
+                    catalog_files.offer(self._node.home, listed)
+                is_active = not is_worker and self._is_active()
+                has_workers = is_active and bool(self._trino.workers(self._trino.address))
+                seen = Seen(listed != self._loaded.listed, self._loaded.has_reported, is_active, has_workers)
+                decision = decide(self._settings.role, seen)
+                if decision.action is not Action.NOTHING:
+                    self._take(listed, decision.action)
+                if self._loaded.unsent_report:
+                    self._node.aws.tag("starburst:catalogs", self._loaded.unsent_report)
+                    self._loaded.unsent_report = ""
+                    self._loaded.save(self._node.home)
+                return Look(seen, decision.reason, 3 if is_worker else 1)
+
+            def _is_other_list_offered(self) -> bool:
+                hosts = self._context.place.coordinators
+                offered = (web.answer(f"http://{host}:{catalog_files.LIST_PORT}/list", 3).strip() for host in hosts)
+                return any(digest not in ("", catalogs.digest(self._loaded.listed)) for digest in offered)
+
+            def _take(self, listed: str, action: Action) -> None:
+                wanted, problems = catalog_files.prepare(self._node.aws, self._context, listed)
+                if action is Action.RUN_STATEMENTS:
+                    if listed != self._loaded.listed and "!login " in listed:
+                        time.sleep(WORKERS_HEAD_START)
+                    problems += self._change(wanted) + self._try_all()
+                elif action is Action.RESTART:
+                    self._restart_with(wanted)
+                if self._context.divides_cache:
+                    catalog_files.remove_caches_of_others(wanted)
+                if action is not Action.WRITE_LOGINS:
+                    log.info("catalogs: %s", ";".join(problems) or "all answer")
+                    self._loaded.unsent_report = f"{catalogs.digest(listed)}: {';'.join(problems)}".removesuffix(": ")
+                self._loaded.listed, self._loaded.has_reported = listed, True
+                self._loaded.save(self._node.home)
+
+            def _change(self, wanted: dict[str, str]) -> list[str]:
+                """Drops and creates what differs, as a user whom the rules allow it meanwhile."""
+                names = changed(self._loaded.texts, wanted)
+                if not names:
+                    return []
+                # A change that fails halfway is done again at the next look, even if the old list comes back.
+                self._loaded.listed = ""
+                self._loaded.texts |= dict.fromkeys(names, "")
+                self._loaded.save(self._node.home)
+                user = self._hidden_user()
+                try:
+                    node_rules.let_manage_catalogs(user)
+                    time.sleep(node_rules.DELAY)
+                    errors = {name: self._replace(user, name, wanted.get(name)) for name in names}
+                finally:
+                    node_rules.let_manage_catalogs(access.NOBODY)
+                return [catalogs.problem(name, error) for name, error in errors.items() if error]
+
+            def _replace(self, user: str, name: str, text: str | None) -> str:
+                error = self._trino.execute(user, f"DROP CATALOG IF EXISTS {catalogs.quoted(name)}")
+                if text and not error:
+                    error = self._trino.execute(user, catalogs.create_statement(name, text))
+                if text and not error:
+                    self._loaded.texts[name] = text
+                else:
+                    del self._loaded.texts[name]
+                return error
+
+            def _try_all(self) -> list[str]:
+                user, names = self._hidden_user(), sorted(self._loaded.texts)
+                with ThreadPoolExecutor(64) as pool:
+                    errors = pool.map(
+                        lambda name: self._trino.execute(user, f"SHOW SCHEMAS FROM {catalogs.quoted(name)}"), names
+                    )
+                return [catalogs.problem(name, error) for name, error in zip(names, errors) if error]
+
+            def _restart_with(self, wanted: dict[str, str]) -> None:
+                names = changed(self._loaded.texts, wanted)
+                for name in names:
+                    if name in wanted:
+                        files.write_as("presto", catalog_files.path(name), wanted[name])
+                    else:
+                        files.remove_as("presto", catalog_files.path(name))
+                if names:
+                    machine.restart("presto")
+                self._loaded.texts = wanted
+
+            def _hidden_user(self) -> str:
+                """Returns a name whose queries the rules hide. Without a login anybody could use it, so it is random."""
+                return login.NODE_USER if self._trino.has_login else f"catalogs-{token_hex(16)}"
+        END_OF_FILE
+        cat >starburst_node/watch/drain.py <<'END_OF_FILE'
+        """The drain: refuse new work, let running queries end, leave the cluster, and answer the lifecycle hook."""
+
+        from __future__ import annotations
+
+        import contextlib
+        import threading
+        import time
+        from pathlib import Path
+
+        from starburst_node.decide import drain
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
+        from starburst_node.system import files, waiting
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch import status
+        from starburst_node.watch.duty import Duty, Look
+        from starburst_node.watch.leaving import Coordinator, Worker
+
+        HEARTBEAT_SECONDS = 60
+        # The tag is for people, and each change of it is a call of EC2.
+        REPORT_SECONDS = 5
+
+
+        def leave_group(node: Node, group: str = "") -> None:
+            with tolerated("the lifecycle hook was not answered"):
+                waiting.retry(lambda: node.aws.complete_hook(group or node.aws.own_group().name), 600)
+
+
+        class Drain:
+            def __init__(self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino, folder: Path) -> None:
+                self._node = node
+                self._role = node.aws.member.role
+                self._steps: Coordinator | Worker = (
+                    Coordinator(node, settings, cluster, trino, folder)
+                    if isinstance(settings, CoordinatorSettings)
+                    else Worker(node, settings, cluster, trino)
+                )
+                self._folder = folder
+                # Both come from AWS, beside the drain. Until then no deadline ends a query.
+                self._group = ""
+                self._terms: drain.Terms | None = None
+                self._progress = "draining"
+                self._reported = ""
+                self._reporting = threading.Lock()
+
+            def run(self) -> None:
+                began = self._beginning()
+                done = threading.Event()
+                Duty("hook", self.keep_hook_open, self._folder).start(done)
+                Duty("report", self._report, self._folder).start(done)
+                self._steps.refuse_work()
+                decision = self._wait(began)
+                if decision.action is drain.Action.FAIL_AND_LEAVE:
+                    self._report()
+                    self._node.signal("FAILURE")
+                self._steps.leave()
+                self._report()
+                done.set()
+                leave_group(self._node, self._group)
+
+            def _beginning(self) -> float:
+                """Returns when the drain began, also for a watch that was restarted. The clock counts from the boot."""
+                file = self._folder / "drain-began"
+                began = float(files.read(file) or time.monotonic())
+                with tolerated("the deadline was not saved"):
+                    files.write(file, str(began))
+                return began
+
+            def _wait(self, began: float) -> drain.Decision:
+                while True:
+                    seen = self._steps.see()
+                    decision = drain.decide(self._role, self._terms, seen, time.monotonic() - began)
+                    self._progress = decision.reason
+                    status.note(self._folder, "drain", seen, decision.reason)
+                    if decision.action is not drain.Action.WAIT:
+                        return decision
+                    time.sleep(self._steps.pause)
+
+            def keep_hook_open(self) -> Look:
+                aws = self._node.aws
+                self._group = self._group or aws.own_group().name
+                with contextlib.suppress(NodeError):
+                    self._terms = self._terms or drain.Terms.parse(aws.hook_metadata(self._group))
+                aws.keep_hook_open(self._group)
+                if not self._terms:
+                    return Look("no answer about the hook", "keep it open, without a deadline", HEARTBEAT_SECONDS)
+                return Look(self._terms, "keep the lifecycle hook open", HEARTBEAT_SECONDS)
+
+            def _report(self) -> Look:
+                with self._reporting:
+                    if self._progress != self._reported:
+                        self._reported = self._progress
+                        self._node.report(self._reported)
+                return Look(self._reported, "show the progress in the status tag", REPORT_SECONDS)
+        END_OF_FILE
+        cat >starburst_node/watch/duty.py <<'END_OF_FILE'
+        """A duty runs in a thread of its own, so one that hangs or raises stops no other."""
+
+        from __future__ import annotations
+
+        import re
+        import threading
+        from collections.abc import Callable
+        from dataclasses import dataclass
+        from pathlib import Path
+
+        from starburst_node.errors import NodeError
+        from starburst_node.system.log import log
+        from starburst_node.watch import status
+
+        PAUSE_AFTER_FAILURE = 5
+
+
+        @dataclass(frozen=True)
+        class Look:
+            """One turn of a duty. Anybody on the node can read it, so it holds no secret."""
+
+            seen: object
+            decided: str
+            # Seconds until the next turn.
+            pause: float
+
+
+        class Duty:
+            def __init__(self, name: str, look: Callable[[], Look], status_folder: Path) -> None:
+                self._name = name
+                self._look = look
+                self._status_folder = status_folder
+                self._logged = ""
+
+            def turn(self) -> float:
+                """Takes one look, and returns the pause. A decision or failure is logged once, until another one comes."""
+                try:
+                    look = self._look()
+                    kind = look.decided
+                except Exception as error:
+                    cause = str(error) if isinstance(error, NodeError) else f"{type(error).__name__}: {error}"
+                    look = Look("nothing", f"nothing, because the look failed: {cause}", PAUSE_AFTER_FAILURE)
+                    # Request ids and names of temporary files differ each time.
+                    kind = re.sub(r"\S*[0-9/]\S*", "", look.decided)
+                if kind != self._logged:
+                    self._logged = kind
+                    log.info("%s: %s", self._name, look.decided)
+                status.note(self._status_folder, self._name, look.seen, look.decided)
+                return look.pause
+
+            def start(self, stop: threading.Event) -> None:
+                def repeat() -> None:
+                    while not stop.wait(self.turn()):
+                        pass
+
+                threading.Thread(target=repeat, name=self._name, daemon=True).start()
+        END_OF_FILE
+        cat >starburst_node/watch/failover.py <<'END_OF_FILE'
+        """The duty that keeps one coordinator at the clients' address."""
+
+        from __future__ import annotations
+
+        import time
+        from dataclasses import replace
+
+        from starburst_node.decide import failover
+        from starburst_node.decide.failover import Action
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Slot
+        from starburst_node.node import Cluster, Node
+        from starburst_node.system import machine, network
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import Look
+
+
+        class Failover:
+            def __init__(self, node: Node, cluster: Cluster, slot: Slot, trino: Trino) -> None:
+                self._node = node
+                self._slots = cluster.slots
+                self._address = cluster.place.client_address
+                self._slot = slot
+                self._trino = trino
+                self._state = failover.State()
+
+            def look(self) -> Look:
+                devices = network.devices()
+                device = devices.get(self._slot.address)
+                if device is None:
+                    raise NodeError(f"the address {self._slot.address} of the slot does not appear")
+                seen = self._see(device, on_interface=self._address in devices)
+                decision = failover.decide(self._state, seen, self._slot, time.monotonic())
+                if decision.action is Action.ASK_EC2:
+                    seen = replace(seen, holder=self._node.aws.holder(self._address, self._slots))
+                    decision = failover.decide(self._state, seen, self._slot, time.monotonic())
+                # Before the call: after a lost answer the wait begins anew, and EC2 says who holds the address.
+                self._state = decision.state
+                if decision.action is Action.TAKE:
+                    self._node.aws.move_address(self._address, self._slot)
+                if decision.action in (Action.TAKE, Action.ANSWER):
+                    network.add_address(self._address, device)
+                elif decision.action is Action.LEAVE:
+                    network.remove_address(self._address, device)
+                    # Its queries were cut off from their clients.
+                    machine.restart("presto")
+                return Look(seen, decision.reason, 2 if seen.on_interface else 0.5)
+
+            def _see(self, device: network.Device, *, on_interface: bool) -> failover.Seen:
+                listed = self._node.metadata.addresses(device.mac)
+                in_metadata = self._address in listed if self._slot.address in listed else None
+                # The first miss only makes a standby ask EC2. A busy coordinator gets more time for the next answer.
+                timeout = 0.5 if self._state.silent_since is None else 2
+                active_answers = bool(in_metadata) or on_interface or self._trino.answers(self._address, timeout)
+                return failover.Seen(in_metadata, on_interface, active_answers, self._trino.answers())
+        END_OF_FILE
+        cat >starburst_node/watch/health.py <<'END_OF_FILE'
+        """The duty that kills hanging services, and gives up a node that stays unhealthy."""
+
+        from __future__ import annotations
+
+        import time
+        from collections.abc import Callable, Mapping
+
+        from starburst_node.decide import health
+        from starburst_node.node import Node, tolerated
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import alluxio, machine, probes
+        from starburst_node.system.log import log
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import Look
+
+
+        def of_trino(settings: TrinoSettings, trino: Trino) -> dict[str, Callable[[], bool]]:
+            if not settings.has_alluxio:
+                return {"presto": trino.answers}
+
+            def alluxio_answers() -> bool:
+                if settings.role == "coordinator":
+                    return alluxio.master_answers(trino.address)
+                return alluxio.worker_answers(trino.address) and alluxio.worker_reaches_s3()
+
+            return {"presto": trino.answers, "alluxio": alluxio_answers, "alluxio-proxy": alluxio.proxy_answers}
+
+
+        def of_service(role: str) -> dict[str, Callable[[], bool]]:
+            return {role: probes.metastore_answers if role == "metastore" else probes.superset_answers}
+
+
+        class Health:
+            def __init__(self, node: Node, answers: Mapping[str, Callable[[], bool]]) -> None:
+                self._node = node
+                self._answers = answers
+                self._state = health.State(time.monotonic(), time.monotonic())
+
+            def look(self) -> Look:
+                silent = [service for service, answers in self._answers.items() if not answers()]
+                decision = health.decide(self._state, self._node.aws.member.role, silent, time.monotonic())
+                self._state = decision.state
+                for service in decision.kill:
+                    log.info("%s hangs: ending it", service)
+                    with tolerated(f"{service} was not ended"):
+                        machine.kill(service)
+                if decision.replace_node:
+                    self._node.report("unhealthy for five minutes")
+                    self._node.ask_for_replacement()
+                return Look(f"the services {', '.join(self._answers)}", decision.reason, 2)
+        END_OF_FILE
+        cat >starburst_node/watch/leaving.py <<'END_OF_FILE'
+        """The steps of a drain that differ between coordinators and workers."""
+
+        from __future__ import annotations
+
+        import contextlib
+        import threading
+        import time
+        from concurrent.futures import Future
+        from pathlib import Path
+
+        from starburst_node import node_rules
+        from starburst_node.decide.drain import NOTICE, Seen
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Slot
+        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.render import query_log
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
+        from starburst_node.system import alluxio, files, machine, network, waiting
+        from starburst_node.system.log import log
+        from starburst_node.system.trino import Counts, Trino
+        from starburst_node.watch.duty import Duty, Look
+
+        # Trino gave no answer, or one of an unknown form.
+        NO_ANSWER = (NodeError, ValueError, LookupError, TypeError, AttributeError)
+        # A coordinator asks announced workers for their state every five seconds, and uses the answers in the next round.
+        # The rest is for a first query. Clients are still served meanwhile.
+        INTRODUCTION_SECONDS = 20
+        # Over HTTPS only Trino itself can refuse a query, and clients do not repeat such a one. So a coordinator first waits
+        # this long for a moment without queries.
+        PATIENCE = 30
+        WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
+
+
+        class Worker:
+            pause = 2.0
+
+            def __init__(self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino) -> None:
+                self._home = node.home
+                self._coordinator = cluster.place.client_address
+                self._trino = trino
+                self._masters = cluster.place.coordinators if settings.has_alluxio else ()
+                self._shuts_down = False
+                self._known_queries: set[str] = set()
+                self._used_at = time.monotonic()
+
+            def refuse_work(self) -> None:
+                with tolerated("Presto does not take the order to shut down"):
+                    self._order_shutdown()
+
+            def see(self) -> Seen:
+                runs, queries = machine.runs("presto"), None
+                try:
+                    running, recent = self._trino.queries_of_tasks()
+                    queries = len(running)
+                    if not self._shuts_down:
+                        self._order_shutdown()
+                    if recent - self._known_queries:
+                        self._known_queries, self._used_at = recent, time.monotonic()
+                    unused_for = int(time.monotonic() - self._used_at)
+                    may_leave = not running and unused_for >= NOTICE
+                    return Seen(runs, queries, unused_for, self._trino.oldest_query(self._coordinator) if may_leave else None)
+                except NO_ANSWER:
+                    # A coordinator that does not answer may not have heard of the shutdown either.
+                    self._used_at = time.monotonic()
+                    return Seen(runs, queries)
+
+            def leave(self) -> None:
+                # After a change of `alluxio.mode`, the new coordinators have no masters.
+                if alluxio.leader_info(self._masters):
+                    with tolerated("Alluxio was not left in order"):
+                        alluxio.decommission(self._trino.address)
+
+            def _order_shutdown(self) -> None:
+                self._trino.shut_down(files.read(self._home / "drain-user") or "drain")
+                self._shuts_down, self._used_at = True, time.monotonic()
+
+
+        class Coordinator:
+            # Clients wait meanwhile.
+            pause = 0.25
+
+            def __init__(
+                self, node: Node, settings: CoordinatorSettings, cluster: Cluster, trino: Trino, status_folder: Path
+            ) -> None:
+                self._settings = settings
+                self._aws = node.aws
+                self._cluster = cluster
+                self._address = cluster.place.client_address
+                self._trino = trino
+                self._status_folder = status_folder
+                self._left = threading.Event()
+                self._others = [slot for slot in cluster.slots if slot != cluster.own_slot]
+                self._can_introduce = cluster.engine.workers_resource == "announce"
+                self._is_replaced = False
+                self._warm_up: Future[str] | None = None
+                self._refused_at = self._used_at = time.monotonic()
+                self._refuses_https = False
+                self._counts: Counts | None = None
+
+            def refuse_work(self) -> None:
+                """Prepares the successor first. Trino cannot be told to shut a coordinator down, so a packet filter refuses."""
+                if self._successor():
+                    Duty("successor", self.prepare_successor, self._status_folder).start(self._left)
+                    time.sleep(INTRODUCTION_SECONDS)
+                with tolerated("new queries cannot be refused"):
+                    network.refuse_queries(self._trino.port)
+                self._refused_at = self._used_at = time.monotonic()
+
+            def see(self) -> Seen:
+                with contextlib.suppress(*NO_ANSWER):
+                    counts = self._trino.counts()
+                    if self._settings.has_https and not self._refuses_https:
+                        self._wait_for_quiet(counts)
+                    unused_for = round(max(0, time.monotonic() - self._used_at), 1)
+                    return Seen(trino_runs=True, queries=counts.running, unused_for=unused_for)
+                return Seen(machine.runs("presto"), None)
+
+            def _wait_for_quiet(self, counts: Counts) -> None:
+                now = time.monotonic()
+                if counts != self._counts:
+                    self._counts, self._used_at = counts, now
+                if now - self._refused_at >= PATIENCE:
+                    self._refuses_https, self._used_at = True, now + node_rules.DELAY
+                    with tolerated("new queries over HTTPS cannot be refused"):
+                        node_rules.refuse_queries()
+
+            def leave(self) -> None:
+                """Gives the clients' address to a healthy standby, which would otherwise wait for half a minute."""
+                if self._settings.has_https:
+                    with tolerated("clients were not sent away"):
+                        network.refuse(self._settings.https_port)
+                with tolerated("the clients' address was not handed over"):
+                    if successor := self._successor():
+                        self._aws.move_address(self._address, successor)
+                        log.info("handed the clients' address over to slot %s", successor.interface)
+                        if device := network.devices().get(self._address):
+                            network.remove_address(self._address, device)
+                self._left.set()
+                if self._settings.query_log:
+                    time.sleep(query_log.FLUSH_SECONDS)
+
+            def _successor(self) -> Slot | None:
+                if self._is_replaced or self._address not in network.devices():
+                    return None
+                return next((slot for slot in self._others if self._trino.answers(slot.address, 2)), None)
+
+            def prepare_successor(self) -> Look:
+                """Spares the first queries after the handover the wait for workers, and for Trino's code to load."""
+                # A standby may have taken the address meanwhile.
+                holder = self._aws.holder(self._address, self._cluster.slots)
+                self._is_replaced = any(slot.interface == holder for slot in self._others)
+                successor = self._successor()
+                if successor and self._can_introduce:
+                    self._trino.introduce_workers(successor.address)
+                    if self._warm_up is None:
+                        self._warm_up = waiting.beside(lambda: self._trino.execute("handover", WARM_UP, successor.address))
+                return Look(successor, "prepare the standby that takes over", 5)
+        END_OF_FILE
+  NodeScript4L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/watch/run.py <<'END_OF_FILE'
+        """The watch: duties until the group lets the node go, then the drain. systemd restarts it if it dies."""
+
+        from __future__ import annotations
+
+        import os
+        import threading
+        from collections.abc import Callable
+
+        from starburst_node import paths, settings
+        from starburst_node.node import Cluster, Node
+        from starburst_node.system import alluxio, network
+        from starburst_node.watch import cache, health
+        from starburst_node.watch.access import Access
+        from starburst_node.watch.catalogs import Catalogs
+        from starburst_node.watch.drain import Drain, leave_group
+        from starburst_node.watch.duty import Duty, Look
+        from starburst_node.watch.failover import Failover
+        from starburst_node.watch.scaling import Scaling
+
+        LARGEST_LOG = 256 * 2**20
+        ABANDONED_AFTER = 24 * 3600
+
+
+        def run(node: Node, text: str) -> int:
+            # User data runs once, so nobody else would end a boot that a restart has cut off.
+            if not node.is_booted and not paths.RUN.exists():
+                paths.RUN.mkdir()
+                node.report("boot failed: the machine restarted")
+                if not node.signal("FAILURE"):
+                    node.ask_for_replacement()
+            leaving = threading.Event()
+            lifecycle = Duty("lifecycle", lambda: _look_at_lifecycle(node, leaving), paths.RUN)
+            # A watch that is restarted during a drain must begin no other duty.
+            lifecycle.turn()
+            lifecycle.start(leaving)
+            Duty("logs", _shorten_logs, paths.RUN).start(leaving)
+            while not node.is_booted:
+                if leaving.wait(0.5):
+                    leave_group(node)
+                    return 0
+            own = settings.parse(text)
+            if not leaving.is_set():
+                for name, look in _duties(node, own).items():
+                    Duty(name, look, paths.RUN).start(leaving)
+            leaving.wait()
+            if isinstance(own, settings.TrinoSettings):
+                cluster = Cluster.load(node.home)
+                Drain(node, own, cluster, cluster.trino(own), paths.RUN).run()
+            else:
+                leave_group(node)
+            return 0
+
+
+        def _duties(node: Node, own: settings.Settings) -> dict[str, Callable[[], Look]]:
+            if not isinstance(own, settings.TrinoSettings):
+                return {"health": health.Health(node, health.of_service(own.role)).look}
+            cluster = Cluster.load(node.home)
+            trino = cluster.trino(own)
+
+            def is_active() -> bool:
+                return cluster.place.client_address in network.devices()
+
+            duties: dict[str, Callable[[], Look]] = {"health": health.Health(node, health.of_trino(own, trino)).look}
+            if own.has_live_catalogs:
+                duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).look
+            if isinstance(own, settings.CoordinatorSettings):
+                if own.has_https:
+                    duties |= Access(node, own, trino).duties()
+                duties["scaling"] = Scaling(node.aws, trino, is_active).look
+                if own.has_alluxio:
+                    duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
+                if cluster.own_slot and cluster.place.client_address != cluster.place.address:
+                    duties["failover"] = Failover(node, cluster, cluster.own_slot, trino).look
+            elif own.metrics:
+                count = alluxio.cache_counts if own.has_alluxio else lambda: cache.of_trino(trino)
+                duties["cache"] = cache.CacheMetrics(node.aws, count).look
+            return duties
+
+
+        def _look_at_lifecycle(node: Node, leaving: threading.Event) -> Look:
+            if not node.metadata.is_terminating():
+                return Look("the group keeps this node", "stay", 1)
+            leaving.set()
+            return Look("the group lets this node go", "drain", 0)
+
+
+        def _shorten_logs() -> Look:
+            """The services append, and the agent begins anew with a file that became shorter."""
+            large = [file for file in paths.LOGS.glob("*.log") if file.stat().st_size > LARGEST_LOG]
+            for file in large:
+                os.truncate(file, 0)
+            return Look(f"{len(large)} large logs", "emptied the large logs" if large else "keep the logs", 2)
+
+
+        def _abort_uploads(bucket: str, *, is_active: bool) -> Look:
+            if not is_active:
+                return Look("a standby", "the active coordinator aborts abandoned uploads", 60)
+            alluxio.abort_uploads(bucket, ABANDONED_AFTER)
+            return Look("the open uploads", "abort those that are older than a day", 3600)
+        END_OF_FILE
+        cat >starburst_node/watch/scaling.py <<'END_OF_FILE'
+        """The duty of the active coordinator that publishes how many workers are missing."""
+
+        from __future__ import annotations
+
+        import time
+        from collections import deque
+        from collections.abc import Callable
+
+        from starburst_node.decide import scaling
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.trino import Counts, Trino
+        from starburst_node.watch.duty import Look
+
+        # The alarms read periods of ten seconds, and each needs a value.
+        PERIOD = 8
+
+
+        class Scaling:
+            def __init__(self, aws: Aws, trino: Trino, is_active: Callable[[], bool]) -> None:
+                self._aws = aws
+                self._trino = trino
+                self._is_active = is_active
+                self._submitted = 0
+                self._looks: deque[dict[str, scaling.Work]] = deque(maxlen=scaling.LOOKS)
+                self._busy_at = time.monotonic()
+
+            def look(self) -> Look:
+                now = time.monotonic()
+                if not self._is_active():
+                    self._busy_at = now
+                    return Look("a standby", "the active coordinator measures", 2)
+                group = next((group for group in self._aws.groups(timeout=9) if group.resource == "Workers"), None)
+                rule = scaling.Rule.parse(group.tags.get("starburst:threads", "")) if group else None
+                if group is None or rule is None:
+                    return Look("no rule on the worker group", "the workers do not follow the queries", 60)
+                counts = self._trino.counts()
+                if counts != Counts(self._submitted, running=0):
+                    self._submitted, self._busy_at = counts.submitted, now
+                work, factor = self._trino.work(counts.running)
+                self._looks.append(work)
+                load = scaling.Load(
+                    workers=group.desired,
+                    queries=counts.running,
+                    busy_threads=factor * scaling.busy_threads(list(self._looks)),
+                    idle_for=round(now - self._busy_at),
+                    minimum=group.minimum,
+                    waits_for_memory=any(one.waits_for_memory for one in work.values()),
+                )
+                decision = scaling.decide(rule, load)
+                self._aws.publish_missing_workers(group.name, decision.missing_workers)
+                return Look(load, decision.reason, max(1, now + PERIOD - time.monotonic()))
+        END_OF_FILE
+        cat >starburst_node/watch/status.py <<'END_OF_FILE'
+        """What `starburst-node status` shows. The files are in memory, so a full disk does not stop them."""
+
+        import contextlib
+        import dataclasses
+        import time
+        from pathlib import Path
+
+        from starburst_node.system import files
+
+
+        def note(folder: Path, duty: str, seen: object, decided: str) -> None:
+            if dataclasses.is_dataclass(seen):
+                seen = ", ".join(f"{name.replace('_', ' ')}: {value}" for name, value in vars(seen).items())
+            with contextlib.suppress(OSError):
+                files.write(folder / f"{duty}.status", f"  sees     {seen}\n  decided  {decided}\n")
+
+
+        def describe(folder: Path) -> str:
+            duties = (
+                f"{file.stem}, {time.time() - file.stat().st_mtime:.0f} s ago\n{files.read(file)}"
+                for file in sorted(folder.glob("*.status"))
+            )
+            return "".join(duties) or "The watch has not looked yet. See `systemctl status starburst-watch`.\n"
+        END_OF_FILE
+        exec python3 -m starburst_node "$@"
+
+Outputs:
+  # Outputs. Their keys are the ones that starburst_schema::OUTPUTS looks up. None shows what a NoEcho parameter holds.
+  PrestoCoordinatorURL:
+    Condition: Full
+    Value:
+      Fn::Join:
+        - ""
+        - - {Fn::If: [HasHttps, "https://", "http://"]}
+          - {Fn::If: [HasName, {Ref: DnsName}, {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}]}
+          - ":"
+          - {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+  PrestoAddress:
+    Condition: Full
+    Value: {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}
+  PrestoPublicAddress:
+    Condition: HasPublicAddress
+    Value: {Ref: PublicAddress}
+  PrestoSSH:
+    Condition: Full
+    Value: {Fn::Join: ["", ["ssh ec2-user@", {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}]]}
+  AlluxioUIURL:
+    Condition: HasAlluxioAddress
+    Value: {Fn::Sub: "http://${Slot1.PrimaryPrivateIpAddress}:19999"}
+  HiveMetastoreURI:
+    Condition: HasMetastoreURI
+    Value:
+      Fn::If:
+        - IsExternal
+        - Fn::Sub: ["thrift://${ExternalMetastoreHost}:${Port}", {Port: {Fn::If: [HasUsualPort, 9083, {Ref: ExternalMetastorePort}]}}]
+        - {Fn::Sub: "thrift://${MetastoreSlot.PrimaryPrivateIpAddress}:9083"}
+  SupersetURL:
+    Condition: HasSupersetSlot
+    Value: {Fn::Sub: "http://${SupersetSlot.PrimaryPrivateIpAddress}:8088"}
+  SupersetAdminPasswordSecretArn:
+    Condition: HasSuperset
+    Value: {Ref: SupersetPassword}
+  DashboardURL:
+    Condition: HasMetrics
+    Value: {Fn::Sub: "https://${AWS::Region}.console.aws.amazon.com/cloudwatch/home#dashboards:name=${Dashboard}"}
+  LogGroupName:
+    Value: {Ref: LogGroup}
+  QueryLogGroupName:
+    Condition: HasQueryLog
+    Value: {Ref: QueryLog}
+  CoordinatorAutoScalingGroupName:
+    Value: {Ref: Coordinators}
+  WorkerAutoScalingGroupName:
+    Value: {Ref: Workers}
+  SecurityGroupId:
+    Value: {Ref: SecurityGroup}
+  InstanceProfileArn:
+    Value: {Fn::If: [OwnProfile, {Fn::GetAtt: [InstanceProfile, Arn]}, {Ref: IamInstanceProfile}]}
