@@ -2,6 +2,7 @@
 //! with the packages under the last segments of their URIs, and `SHA256SUMS`.
 //! It must not know how a node uses them.
 
+mod alluxio;
 mod download;
 mod pins;
 mod release;
@@ -25,8 +26,6 @@ pub use superset::superset;
 
 /// Packing 180 MB of jars takes half a minute on two idle cores.
 const PACK_LIMIT: Duration = Duration::from_secs(10 * 60);
-/// The top folder of the archive that is made.
-const ALLUXIO: &str = "alluxio-2.9.4";
 /// The name of the archive that is made, as its publisher calls it.
 pub const ALLUXIO_ARCHIVE: &str = "alluxio-2.9.4-bin.tar.gz";
 
@@ -38,18 +37,7 @@ const PLUGINS: [&str; 7] =
     ["blackhole", "exchange-filesystem", "hive", "jmx", "memory", "password-authenticators", "tpch"];
 const ENGINE: &str = "trino-server-476";
 
-/// What Alluxio logs, and where: the published archive has such a file too.
-const LOG: &str = "\
-log4j.rootLogger=INFO, Console
-log4j.appender.Console=org.apache.log4j.ConsoleAppender
-log4j.appender.Console.layout=org.apache.log4j.PatternLayout
-log4j.appender.Console.layout.ConversionPattern=%d{ISO8601} %-5p %c{1} %m%n
-";
-
 /// Returns the folder of the mirror, filled now if this is the first time; about 1.4 GB are downloaded then.
-///
-/// Maven Central has no archive of Alluxio's servers: it is made from their jars, in the layout of the published one
-/// (`assembly/*.jar`, `conf/`), without start scripts and web pages.
 ///
 /// # Errors
 /// [`Missing`] when `curl` or `tar` is not there or the repository cannot be reached; any other error for a package
@@ -59,7 +47,7 @@ pub fn mirror() -> Result<PathBuf> {
     if let Some(found) = FOUND.get() {
         return Ok(found.clone());
     }
-    let digest = format!("{} {} {}", place::digest_of(&pins::files())?, PLUGINS.join(" "), LOG.trim());
+    let digest = format!("{} {} {:?}", place::digest_of(&pins::files())?, PLUGINS.join(" "), alluxio::FILES);
     let folder = place::tool_folder(&format!("node-packages-{}", &digest[..12]));
     place::fill_once(&folder, &digest, fill)?;
     Ok(FOUND.get_or_init(|| folder).clone())
@@ -88,7 +76,7 @@ pub fn published() -> Result<Vec<Package>> {
 }
 
 fn fill(folder: &Path) -> Result<()> {
-    let (published, jars) = (pins::published()?, pins::alluxio()?);
+    let (published, jars) = (pins::published()?, alluxio::parts()?);
     let kept = place::tool_folder("downloads");
     {
         let all: Vec<_> = published.iter().chain(&jars).cloned().collect();
@@ -98,7 +86,7 @@ fn fill(folder: &Path) -> Result<()> {
         link(&kept.join(&package.sha256), &folder.join(package.file()))?;
     }
     let _progress = Progress::start("packing Alluxio and a small Trino (once, about 2 minutes)".to_owned());
-    pack(&jars, &kept, folder)?;
+    alluxio::pack(&kept, folder)?;
     let mut sums = String::new();
     for package in &published {
         sums.push_str(&format!("{}  {}\n", package.sha256, package.file()));
@@ -108,27 +96,6 @@ fn fill(folder: &Path) -> Result<()> {
         sums.push_str(&format!("{}  {made}\n", place::sha256(&folder.join(made))?));
     }
     fs::write(folder.join("SHA256SUMS"), sums).context("writing SHA256SUMS")
-}
-
-/// Does the same jars give the same archive: names are sorted, times and owners are fixed.
-fn pack(jars: &[Package], kept: &Path, folder: &Path) -> Result<()> {
-    let tar = place::on_path("tar").ok_or_else(|| Missing::new("tar", "it packs Alluxio for the nodes"))?;
-    let staging = tempfile::tempdir_in(folder).context("making a folder for the jars of Alluxio")?;
-    let top = staging.path().join(ALLUXIO);
-    for inner in ["assembly", "conf"] {
-        fs::create_dir_all(top.join(inner)).with_context(|| format!("making {inner}/"))?;
-    }
-    for jar in jars {
-        link(&kept.join(&jar.sha256), &top.join("assembly").join(jar.file()))?;
-    }
-    fs::write(top.join("conf/log4j.properties"), LOG).context("writing what Alluxio logs")?;
-    let mut command = Command::new(tar);
-    command.arg("-C").arg(staging.path());
-    command.args(["--sort=name", "--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"]);
-    // Two jars may be one file here; in the archive each is a file of its own.
-    command.args(["--mode=u=rwX,go=rX", "--hard-dereference", "-czf"]).arg(folder.join(ALLUXIO_ARCHIVE)).arg(ALLUXIO);
-    run(&mut command, PACK_LIMIT)?.success().context("packing Alluxio")?;
-    Ok(())
 }
 
 /// Plugins share jars as hard links, so that the whole archive is unpacked before any is left out.

@@ -23,6 +23,14 @@ pub enum Effect {
     ExpiredToken,
 }
 
+impl Effect {
+    /// Returns the error of a caller without the permission.
+    #[must_use]
+    pub fn denied() -> Self {
+        Self::Error(ApiError::new(403, "AccessDenied", "User is not authorized to perform this action"))
+    }
+}
+
 /// One primed fault of calls.
 #[derive(Clone, Debug)]
 pub struct Fault {

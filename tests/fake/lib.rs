@@ -12,6 +12,7 @@ pub mod faults;
 pub mod groups;
 pub mod handlers;
 pub mod ids;
+pub mod ingress;
 pub mod intrinsics;
 pub mod lag;
 pub mod machines;

@@ -71,15 +71,25 @@ impl World {
         format!("https://{bucket}.s3.{region}.amazonaws.com/{key}")
     }
 
-    /// Puts a text into a bucket of the seeded world, as somebody else would. False when there is no such bucket.
-    pub fn put_object(&self, region: &str, bucket: &str, key: &str, text: &str) -> bool {
+    /// Puts an object into a bucket of the seeded world, as somebody else would. False when there is no such bucket.
+    pub fn put_object(&self, region: &str, bucket: &str, key: &str, content: impl AsRef<[u8]>) -> bool {
         let place = place(region);
         self.with(|w| {
             let now = w.now;
             let Some(bucket) = w.region(&place).buckets.get_mut(bucket) else { return false };
-            bucket.objects.insert(key.to_owned(), (text.as_bytes().to_vec(), now, String::new()));
+            bucket.objects.insert(key.to_owned(), (content.as_ref().to_vec(), now, String::new()));
             true
         })
+    }
+
+    /// Lets the coordinators of a stack read their lists again and report, as they do every few seconds.
+    pub fn let_coordinators_report(&self, region: &str, name: &str) {
+        let place = place(region);
+        self.with(|w| {
+            if let Some(stack) = checks::find(w.region(&place), name) {
+                crate::cluster::catalogs::report_all(w, &place, &stack);
+            }
+        });
     }
 
     /// Removes every trace of a stack, as if another account's cleaner had taken it. False when there is none.

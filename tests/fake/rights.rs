@@ -7,16 +7,16 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use crate::groups::Group;
 use crate::handlers::covers;
 use crate::intrinsics::text;
-use crate::state::{Place, Region};
+use crate::state::{Place, Region, State};
 
-/// What is asked for.
+/// What IAM is asked about one resource of a call.
 pub struct Asked {
     /// IAM's action.
     action: String,
-    /// Everything that the call names; each has to be allowed by itself.
-    resources: Vec<Resource>,
+    resource: Resource,
     /// Values of condition keys.
     keys: BTreeMap<String, Vec<String>>,
 }
@@ -25,45 +25,56 @@ pub struct Asked {
 struct Resource {
     /// `*` for calls that know none.
     arn: String,
-    tags: Option<BTreeMap<String, String>>,
+    tags: BTreeMap<String, String>,
+}
+
+impl Resource {
+    /// `tags` is a list in the form of EC2, or of the other services.
+    fn new(arn: String, tags: &Value) -> Self {
+        let pair = |tag: &Value| match tag.get("key") {
+            Some(key) => (text(key), text(&tag["value"])),
+            None => (text(&tag["Key"]), text(&tag["Value"])),
+        };
+        Self { arn, tags: tags.as_array().into_iter().flatten().map(pair).collect() }
+    }
+
+    fn untagged(arn: impl Into<String>) -> Self {
+        Self::new(arn.into(), &Value::Null)
+    }
 }
 
 impl Asked {
-    /// Returns a request to S3 for a bucket or an object.
+    /// Returns a request to S3 for a bucket or an object. `action` is one of IAM, or the name of a call.
     #[must_use]
     pub fn of_s3(action: &str, place: &Place, bucket: &str, key: &str) -> Self {
+        let action = match action.trim_start_matches("s3:") {
+            "HeadBucket" | "ListObjectsV2" => "ListBucket",
+            "HeadObject" => "GetObject",
+            same => same,
+        };
         let object = if key.is_empty() { String::new() } else { format!("/{key}") };
-        let resource = format!("arn:{}:s3:::{bucket}{object}", place.partition());
-        let resources = vec![Resource { arn: resource, tags: None }];
-        Self { action: action.to_owned(), resources, keys: region(place) }
+        let resource = Resource::untagged(format!("arn:{}:s3:::{bucket}{object}", place.partition()));
+        Self { action: format!("s3:{action}"), resource, keys: region(place) }
     }
 
-    /// Returns a call of another service.
-    fn of(found: &Region, place: &Place, service: &str, action: &str, params: &Value) -> Self {
+    /// Returns all that a call of another service needs.
+    #[must_use]
+    pub fn of(found: &Region, place: &Place, service: &str, action: &str, params: &Value) -> Vec<Self> {
         let prefix = if service == "monitoring" { "cloudwatch" } else { service };
-        let named = |key: &str| params.get(key).map(text).unwrap_or_default();
-        let resource = match service {
-            "cloudformation" => {
-                let stack =
-                    found.stacks.values().find(|stack| [&stack.arn, &stack.name].contains(&&named("StackName")));
-                stack.map(|stack| stack.arn.clone()).unwrap_or_default()
-            }
-            "secretsmanager" if action == "BatchGetSecretValue" => "*".to_owned(),
-            "secretsmanager" => named("SecretId"),
-            "acm" => named("CertificateArn"),
-            "logs" => place.arn("logs", &format!("log-group:{}:log-stream:", named("logGroupName"))),
-            _ => "*".to_owned(),
-        };
         let mut keys = region(place);
-        keys.insert("cloudwatch:namespace".to_owned(), vec![named("Namespace")]);
-        let tags = params.get("Tag").or_else(|| params.get("Tags")).and_then(Value::as_array);
-        keys.insert("aws:TagKeys".to_owned(), tags.into_iter().flatten().map(|tag| text(&tag["Key"])).collect());
-        let mut resources = Vec::new();
-        objects(found, place, params, &mut resources);
-        if resources.is_empty() || resource != "*" {
-            resources = vec![Resource { arn: resource, tags: None }];
+        if let Some(namespace) = params.get("Namespace") {
+            keys.insert("cloudwatch:namespace".to_owned(), vec![text(namespace)]);
         }
-        Self { action: format!("{prefix}:{action}"), resources, keys }
+        if let Some(tags) = params.get("Tag").or_else(|| params.get("Tags")).and_then(Value::as_array) {
+            keys.insert("aws:TagKeys".to_owned(), tags.iter().map(|tag| text(&tag["Key"])).collect());
+        }
+        let ask = |resource| Self { action: format!("{prefix}:{action}"), resource, keys: keys.clone() };
+        let mut all: Vec<Self> = resources(found, place, service, action, params).into_iter().map(ask).collect();
+        // AWS answers with the allowed secrets of a batch. The simulator refuses all of it, so that a test notices.
+        for id in params["SecretIdList"].as_array().into_iter().flatten() {
+            all.extend(Self::of(found, place, service, "GetSecretValue", &json!({ "SecretId": id })));
+        }
+        all
     }
 }
 
@@ -71,52 +82,96 @@ fn region(place: &Place) -> BTreeMap<String, Vec<String>> {
     BTreeMap::from([("aws:RequestedRegion".to_owned(), vec![place.region.clone()])])
 }
 
-/// The EC2 objects and groups whose ids and names stand among parameters.
-fn objects(found: &Region, place: &Place, params: &Value, all: &mut Vec<Resource>) {
-    match params {
-        Value::String(name) => {
-            let object = found.ec2.iter().find_map(|(kind, objects)| Some((kind, objects.get(name)?)));
-            let object =
-                object.map(|(kind, object)| (place.arn("ec2", &format!("{kind}/{name}")), object["tagSet"].clone()));
-            let group = found.groups.get(name);
-            let group = group.map(|group| (place.arn("autoscaling", &format!("group/{name}")), json!(group.tags)));
-            all.extend(object.or(group).map(|(arn, tags)| {
-                let list = tags.as_array().into_iter().flatten();
-                let tags = list.map(|tag| match tag.get("key") {
-                    Some(key) => (text(key), text(&tag["value"])),
-                    None => (text(&tag["Key"]), text(&tag["Value"])),
-                });
-                Resource { arn, tags: Some(tags.collect()) }
-            }));
+/// Returns the resources of a call. Source: Service Authorization Reference.
+fn resources(found: &Region, place: &Place, service: &str, action: &str, params: &Value) -> Vec<Resource> {
+    let named = |key: &str| params.get(key).map(text).unwrap_or_default();
+    let mut names = Vec::new();
+    texts(params, &mut names);
+    let all = match service {
+        "ec2" | "autoscaling" if action.starts_with("Describe") => Vec::new(),
+        "ec2" => {
+            let objects = found.ec2.iter().flat_map(|(kind, all)| names.iter().map(move |id| (kind, id, all.get(*id))));
+            let resource = |(kind, id, object): (&&str, &&str, Option<&Value>)| {
+                Some(Resource::new(place.arn("ec2", &format!("{kind}/{id}")), &object?["tagSet"]))
+            };
+            objects.filter_map(resource).collect()
         }
-        Value::Array(items) => items.iter().for_each(|item| objects(found, place, item, all)),
-        Value::Object(members) => members.values().for_each(|member| objects(found, place, member, all)),
+        "autoscaling" => {
+            let is_named = |group: &&Group| {
+                names.contains(&group.name.as_str()) || group.instances.iter().any(|one| one.id == named("InstanceId"))
+            };
+            let arn = |name: &str| place.arn("autoscaling", &format!("autoScalingGroup:0:autoScalingGroupName/{name}"));
+            found
+                .groups
+                .values()
+                .filter(is_named)
+                .map(|group| Resource::new(arn(&group.name), &json!(group.tags)))
+                .collect()
+        }
+        "cloudformation" if !named("StackName").is_empty() && action != "GetTemplateSummary" => {
+            let stack = found.stacks.values().find(|stack| [&stack.arn, &stack.name].contains(&&named("StackName")));
+            let new = || place.arn("cloudformation", &format!("stack/{}/0", named("StackName")));
+            vec![Resource::untagged(stack.map_or_else(new, |stack| stack.arn.clone()))]
+        }
+        "cloudformation" if action.ends_with("ChangeSet") => {
+            vec![Resource::untagged(place.arn("cloudformation", "stack/of-change-set/0"))]
+        }
+        "secretsmanager" if action != "BatchGetSecretValue" => {
+            let tags = found.secrets.get(&named("SecretId")).map_or(&Value::Null, |secret| &secret.tags);
+            vec![Resource::new(named("SecretId"), tags)]
+        }
+        "acm" => vec![Resource::untagged(named("CertificateArn"))],
+        "logs" => {
+            let stream = format!("log-group:{}:log-stream:{}", named("logGroupName"), named("logStreamName"));
+            vec![Resource::untagged(place.arn("logs", &stream))]
+        }
+        _ => Vec::new(),
+    };
+    if all.is_empty() { vec![Resource::untagged("*")] } else { all }
+}
+
+/// Collects the texts among parameters.
+fn texts<'a>(params: &'a Value, all: &mut Vec<&'a str>) {
+    match params {
+        Value::String(text) => all.push(text),
+        Value::Array(items) => items.iter().for_each(|item| texts(item, all)),
+        Value::Object(members) => members.values().for_each(|member| texts(member, all)),
         _ => {}
     }
 }
 
-/// Returns whether a call of an instance is let in. An instance without a profile of a stack may do everything: the
-/// profile is the user's own.
-#[must_use]
-pub fn allows(found: &Region, place: &Place, instance: &str, service: &str, action: &str, params: &Value) -> bool {
-    // AWS answers with the allowed secrets of a batch. The model refuses all of it, so that a test notices.
-    let mut of_batch = params["SecretIdList"].as_array().into_iter().flatten();
-    permits(found, instance, &Asked::of(found, place, service, action, params))
-        && of_batch.all(|id| allows(found, place, instance, service, "GetSecretValue", &json!({ "SecretId": id })))
+/// Returns whether a call is let in, and records it if [`State::iam_requests`] asks for that. A caller that is no
+/// instance may do everything. So may an instance without a profile of a stack: the profile is the user's own.
+pub fn check(w: &mut State, place: &Place, instance: Option<&str>, call: &[Asked]) -> bool {
+    let found = w.region(place);
+    let role = instance.and_then(|instance| role(found, instance));
+    if instance.is_some() && role.is_none() {
+        return true;
+    }
+    let statements = role.as_ref().map(|role| statements(found, role));
+    let mut verdicts = call.iter().map(|asked| {
+        let is_allowed = statements.as_ref().is_none_or(|statements| permits(statements, asked));
+        if let Some(recorded) = &mut w.iam_requests {
+            // One object stands for its folder.
+            let folder: Vec<&str> = asked.resource.arn.splitn(3, '/').take(2).collect();
+            let kind = format!("{role:?} {} {folder:?} {:?} {is_allowed}", asked.action, asked.keys);
+            recorded.entry(kind).or_insert_with(|| {
+                let Asked { action, resource, keys } = asked;
+                json!({ "role": role, "statements": statements, "action": action, "resource": resource.arn,
+                    "tags": resource.tags, "keys": keys, "isAllowed": is_allowed })
+            });
+        }
+        is_allowed
+    });
+    verdicts.all(|is_allowed| is_allowed)
 }
 
-/// Returns the same for a request that is described already.
-#[must_use]
-pub fn permits(found: &Region, instance: &str, asked: &Asked) -> bool {
-    let Some(role) = role(found, instance) else { return true };
-    let statements = statements(found, &role);
-    asked.resources.iter().all(|resource| {
-        statements.iter().any(|statement| {
-            statement["Effect"] == "Allow"
-                && list(&statement["Action"]).iter().any(|pattern| covers(pattern, &asked.action))
-                && list(&statement["Resource"]).iter().any(|pattern| covers(pattern, &resource.arn))
-                && holds(&statement["Condition"], asked, resource)
-        })
+fn permits(statements: &[Value], asked: &Asked) -> bool {
+    statements.iter().any(|statement| {
+        statement["Effect"] == "Allow"
+            && list(&statement["Action"]).iter().any(|pattern| covers(pattern, &asked.action))
+            && list(&statement["Resource"]).iter().any(|pattern| covers(pattern, &asked.resource.arn))
+            && holds(&statement["Condition"], asked)
     })
 }
 
@@ -148,7 +203,7 @@ fn list(value: &Value) -> Vec<String> {
     }
 }
 
-fn holds(condition: &Value, asked: &Asked, resource: &Resource) -> bool {
+fn holds(condition: &Value, asked: &Asked) -> bool {
     let tests = condition.as_object().into_iter().flatten();
     tests
         .flat_map(|(operator, keys)| {
@@ -157,15 +212,17 @@ fn holds(condition: &Value, asked: &Asked, resource: &Resource) -> bool {
         .all(|(operator, key, wanted)| {
             let wanted = list(wanted);
             match (operator.as_str(), key.strip_prefix("aws:ResourceTag/")) {
-                ("StringEquals", Some(tag)) => {
-                    let value = resource.tags.as_ref().and_then(|tags| tags.get(tag));
-                    value.is_some_and(|value| wanted.contains(value))
-                }
+                ("StringEquals", Some(tag)) => asked.resource.tags.get(tag).is_some_and(|value| wanted.contains(value)),
+                ("Null", Some(tag)) => wanted.contains(&(!asked.resource.tags.contains_key(tag)).to_string()),
                 ("StringEquals", None) => {
                     asked.keys.get(key).is_some_and(|values| values.iter().any(|value| wanted.contains(value)))
                 }
                 ("ForAllValues:StringEquals", None) => {
                     asked.keys.get(key).is_none_or(|values| values.iter().all(|value| wanted.contains(value)))
+                }
+                ("ForAllValues:StringLike", None) => {
+                    let is_like = |value: &String| wanted.iter().any(|pattern| covers(pattern, value));
+                    asked.keys.get(key).is_none_or(|values| values.iter().all(is_like))
                 }
                 _ => false,
             }
@@ -176,12 +233,20 @@ fn holds(condition: &Value, asked: &Asked, resource: &Resource) -> bool {
 mod tests {
     use serde_json::{Value, json};
 
-    use super::{Asked, allows, permits};
+    use super::{Asked, permits, role, statements};
     use crate::seed;
     use crate::state::{Object, Place, Region};
     use crate::time::Timestamp;
 
     const INSTANCE: &str = "i-1";
+
+    fn may(region: &Region, asked: &Asked) -> bool {
+        permits(&statements(region, &role(region, INSTANCE).unwrap()), asked)
+    }
+
+    fn allows(region: &Region, place: &Place, action: &str, params: &Value) -> bool {
+        Asked::of(region, place, "ec2", action, params).iter().all(|asked| may(region, asked))
+    }
 
     fn region(place: &Place, statements: &Value) -> Region {
         let mut region = seed::region(place, Timestamp(0));
@@ -216,7 +281,7 @@ mod tests {
         );
         let attach = |volume: &str| {
             let params = json!({ "InstanceId": INSTANCE, "VolumeId": volume });
-            allows(&region, &place, INSTANCE, "ec2", "AttachVolume", &params)
+            allows(&region, &place, "AttachVolume", &params)
         };
         assert_eq!((attach("vol-1"), attach("vol-2")), (true, false));
         // Each resource may be allowed by a statement of its own.
@@ -227,16 +292,16 @@ mod tests {
         ]);
         let shared = self::region(&place, &apart);
         let params = json!({ "InstanceId": INSTANCE, "VolumeId": "vol-2" });
-        assert!(allows(&shared, &place, INSTANCE, "ec2", "AttachVolume", &params));
-        assert!(!allows(&region, &place, INSTANCE, "ec2", "DetachVolume", &json!({ "VolumeId": "vol-1" })));
+        assert!(allows(&shared, &place, "AttachVolume", &params));
+        assert!(!allows(&region, &place, "DetachVolume", &json!({ "VolumeId": "vol-1" })));
         for (action, key, allowed) in [
             ("s3:GetObject", "alluxio/a", true),
             ("s3:GetObject", "alluxio-finance/a", false),
             ("s3:PutObject", "alluxio/a", false),
         ] {
             let asked = Asked::of_s3(action, &place, "b", key);
-            assert_eq!(permits(&region, INSTANCE, &asked), allowed, "{action} {key}");
+            assert_eq!(may(&region, &asked), allowed, "{action} {key}");
         }
-        assert!(allows(&region, &place, "i-without-a-profile", "ec2", "DetachVolume", &json!({})));
+        assert_eq!(role(&region, "i-without-a-profile"), None);
     }
 }

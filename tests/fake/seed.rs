@@ -21,6 +21,8 @@ pub const OTHER_SUBNET: &str = "subnet-0f0f0f0f0f0f0f0f0";
 pub const SECURITY_GROUP: &str = "sg-0a0a0a0a0a0a0a0a0";
 /// Another security group of the VPC.
 pub const SECOND_SECURITY_GROUP: &str = "sg-0b0b0b0b0b0b0b0b0";
+/// Two more, for a program with four.
+pub const MORE_SECURITY_GROUPS: [&str; 2] = ["sg-0c0c0c0c0c0c0c0c0", "sg-0d0d0d0d0d0d0d0d0"];
 /// A security group of the second VPC.
 pub const OTHER_SECURITY_GROUP: &str = "sg-0f0f0f0f0f0f0f0f0";
 /// The hosted zone of `corp.example`.
@@ -100,6 +102,8 @@ fn network(r: &mut Region, place: &Place) {
     for (id, vpc, name) in [
         (SECURITY_GROUP, VPC, "analytics"),
         (SECOND_SECURITY_GROUP, VPC, "administration"),
+        (MORE_SECURITY_GROUPS[0], VPC, "databases"),
+        (MORE_SECURITY_GROUPS[1], VPC, "monitoring"),
         (OTHER_SECURITY_GROUP, OTHER_VPC, "default"),
     ] {
         put(
@@ -145,18 +149,23 @@ fn network(r: &mut Region, place: &Place) {
 }
 
 fn images(r: &mut Region, place: &Place) {
+    // A release has an image for each kernel. They are published together, in any order.
     for (id, architecture, date, version) in [
-        (IMAGE_X86, "x86_64", "2026-10-19T22:01:33.000Z", "20261019.0"),
-        (IMAGE_ARM, "arm64", "2026-10-19T22:02:41.000Z", "20261019.0"),
-        (OLD_X86, "x86_64", "2026-07-13T20:11:02.000Z", "20260713.0"),
-        (OLD_ARM, "arm64", "2026-07-13T20:12:54.000Z", "20260713.0"),
+        (IMAGE_X86, "x86_64", "2026-10-19T22:01:33.000Z", "20261019.0-kernel-6.18"),
+        ("ami-0c0c0c0c0c0c0c061", "x86_64", "2026-10-19T22:01:35.000Z", "20261019.0-kernel-6.1"),
+        ("ami-0c0c0c0c0c0c0c612", "x86_64", "2026-10-19T22:01:33.000Z", "20261019.0-kernel-6.12"),
+        (IMAGE_ARM, "arm64", "2026-10-19T22:02:41.000Z", "20261019.0-kernel-6.18"),
+        ("ami-0d0d0d0d0d0d0d061", "arm64", "2026-10-19T22:02:41.000Z", "20261019.0-kernel-6.1"),
+        ("ami-0d0d0d0d0d0d0d612", "arm64", "2026-10-19T22:02:44.000Z", "20261019.0-kernel-6.12"),
+        (OLD_X86, "x86_64", "2026-07-13T20:11:02.000Z", "20260713.0-kernel-6.18"),
+        (OLD_ARM, "arm64", "2026-07-13T20:12:54.000Z", "20260713.0-kernel-6.18"),
     ] {
         put(
             r,
             "image",
             id,
             json!({
-                "imageId": id, "name": format!("al2023-ami-2023.9.{version}-kernel-6.1-{architecture}"),
+                "imageId": id, "name": format!("al2023-ami-2023.9.{version}-{architecture}"),
                 "imageLocation": "amazon/al2023", "imageState": "available", "imageOwnerId": "137112412989",
                 "imageOwnerAlias": "amazon", "isPublic": true, "architecture": architecture, "imageType": "machine",
                 "creationDate": date, "rootDeviceType": "ebs", "rootDeviceName": "/dev/xvda", "virtualizationType": "hvm",
@@ -166,7 +175,7 @@ fn images(r: &mut Region, place: &Place) {
         );
     }
     for (architecture, id) in [("x86_64", IMAGE_X86), ("arm64", IMAGE_ARM)] {
-        for kernel in ["kernel-default", "kernel-6.1"] {
+        for kernel in ["kernel-default", "kernel-6.18"] {
             let name = format!("/aws/service/ami-amazon-linux-latest/al2023-ami-{kernel}-{architecture}");
             r.ssm.insert(name, id.to_owned());
         }

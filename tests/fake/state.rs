@@ -188,6 +188,8 @@ pub struct State {
     pub machines: super::machines::Slot,
     /// Instances by the access key ids that they got: their calls have the rights of their role.
     pub sessions: BTreeMap<String, String>,
+    /// One of each kind of request that IAM was asked about. `None` records nothing.
+    pub iam_requests: Option<BTreeMap<String, Value>>,
     /// Whether somebody looks at alarms by itself: only where there are scaling policies.
     pub scales: bool,
     /// The last minute for which scheduled actions were carried out.
@@ -211,6 +213,7 @@ impl State {
             past: super::lag::Past::default(),
             machines: super::machines::Slot::default(),
             sessions: BTreeMap::new(),
+            iam_requests: None,
             scales: false,
             scheduled: 0,
         }
@@ -232,6 +235,7 @@ impl State {
             past: super::lag::Past::default(),
             machines: super::machines::Slot::default(),
             sessions: BTreeMap::new(),
+            iam_requests: None,
             scales: false,
             scheduled: 0,
         })

@@ -5,7 +5,7 @@ use super::error::{Answer, ApiError};
 use super::faults::Effect;
 use super::lag;
 use super::reach;
-use super::rights;
+use super::rights::{self, Asked};
 use super::services::{autoscaling, cloudformation, ec2, json, outside, s3, sts};
 use super::settings::WorldConfig;
 use super::state::{Place, State};
@@ -219,10 +219,10 @@ impl World {
             let mut w = self.state();
             w.advance_to(now);
             let instance = w.sessions.get(&caller.key).cloned();
-            let may = instance.is_none_or(|instance| {
-                let found = w.region(&caller.place);
-                service == "sts" || rights::allows(found, &caller.place, &instance, service, action, params)
-            });
+            let may = service == "sts" || instance.is_none() && w.iam_requests.is_none() || {
+                let call = Asked::of(w.region(&caller.place), &caller.place, service, action, params);
+                rights::check(&mut w, &caller.place, instance.as_deref(), &call)
+            };
             // API reference, DescribeStacks: without a name it needs the right to list as well.
             let lists = action == "DescribeStacks" && params.get("StackName").is_none();
             if lists && w.settings.refuses(service, "ListStacks") {
@@ -249,6 +249,7 @@ impl World {
             if w.settings.refuses("s3", action) {
                 return Err(ApiError::new(403, "AccessDenied", "Access Denied"));
             }
+            rights::check(w, &caller.place, None, &[Asked::of_s3(action, &caller.place, request.bucket, request.key)]);
             s3::call(w, &caller.place, request)
         });
         if reply.is_ok() {

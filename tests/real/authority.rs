@@ -32,8 +32,13 @@ impl Authority {
 
     /// Returns a certificate for a name or an address that ends when this year begins.
     pub fn issue(&self, name: &str, year: i32) -> Result<Issued> {
-        let mut params = CertificateParams::new([name.to_owned()])?;
-        params.distinguished_name.push(DnType::CommonName, name);
+        self.issue_for(&[name.to_owned()], year)
+    }
+
+    /// Returns the same for several names.
+    pub fn issue_for(&self, names: &[String], year: i32) -> Result<Issued> {
+        let mut params = CertificateParams::new(names)?;
+        params.distinguished_name.push(DnType::CommonName, names.first().map_or("", String::as_str));
         params.use_authority_key_identifier_extension = true;
         params.not_after = date_time_ymd(year, 1, 1);
         let key = KeyPair::generate()?;

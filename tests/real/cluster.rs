@@ -183,7 +183,7 @@ resources:
         packageSha256: '{alluxio_sum}'
         s3RootMount: 's3://{bucket}/alluxio'
         workerStorage: {{ percent: '${{percent}}' }}
-        properties: {{ alluxio.test.revision: '${{refresh}}', alluxio.web.ui.enabled: 'false' }}
+        properties: {{ alluxio.test.revision: '${{refresh}}' }}
       hiveMetastore: {{ type: {metastore} }}
       s3: {{ endpoint: '{s3}' }}
       packages: {{ mirrorUri: '{mirror}' }}

@@ -6,6 +6,7 @@ use std::process::Command;
 
 use anyhow::Result;
 
+use super::firewall::Nft;
 use real_clients::python::Environment;
 use real_clients::{Missing, conda, debian, place};
 
@@ -28,6 +29,10 @@ pub struct Image {
     pub agent_python: PathBuf,
     /// The root of the unpacked `iptables`, where this machine has none of its own.
     pub iptables: PathBuf,
+    /// The unpacked packages of the real systemd, if nodes run it.
+    pub systemd: Option<PathBuf>,
+    /// What enforces security groups. Nodes do not see it.
+    pub nft: Nft,
     /// Folders of this machine that nodes must see under the same path.
     pub binds: Vec<PathBuf>,
 }
@@ -63,6 +68,8 @@ pub fn find() -> Result<Image> {
         python,
         agent_python,
         iptables: place::tool_folder(IPTABLES),
+        systemd: None,
+        nft: Nft::find()?,
         binds,
     })
 }

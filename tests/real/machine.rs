@@ -1,16 +1,26 @@
 //! One node: a network namespace with an address, a root file system of its own, and the processes that its user data
 //! starts. Dropping it ends all of them. Knows nothing of AWS.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use anyhow::{Context, Result};
 
+use super::firewall::{self, Nft};
 use super::image::Image;
-use super::{network, s3};
+use super::{network, s3, systemd};
+use fake_aws::ingress::Opening;
 use fake_aws::machines::Launch;
+
+/// A network interface of a node.
+#[derive(Debug)]
+struct Interface {
+    id: String,
+    device: String,
+    address: String,
+}
 
 /// A running node.
 #[derive(Debug)]
@@ -18,11 +28,16 @@ pub struct Machine {
     id: String,
     folder: PathBuf,
     process: Child,
-    interfaces: Vec<String>,
+    /// Its network interfaces, the primary one first.
+    interfaces: Vec<Interface>,
+    /// The rules that its firewall has.
+    rules: String,
     /// Whether it is on Xen, which shows volumes by their device names alone.
     xen: bool,
     /// What stands for each volume below `/dev`.
     devices: BTreeMap<String, Vec<PathBuf>>,
+    /// With the real systemd, the loop device of each volume.
+    loop_devices: Option<BTreeMap<String, File>>,
     ended: bool,
 }
 
@@ -42,9 +57,12 @@ impl Machine {
             ("python", image.python.display().to_string()),
             ("agent_python", image.agent_python.display().to_string()),
             ("iptables", image.iptables.display().to_string()),
+            ("systemd", image.systemd.as_ref().map(|folder| folder.display().to_string()).unwrap_or_default()),
+            ("cgroup", systemd::cgroup(&folder)),
             ("volumes", base.join("volumes").display().to_string()),
             ("endpoint", endpoint.to_owned()),
             ("s3", s3::endpoint()),
+            ("s3_host", base.join(s3::hosts::FOLDER).display().to_string()),
         ];
         fs::write(folder.join("facts"), facts.map(|(name, value)| format!("{name}={value}\n")).concat())?;
         let binds: String = image.binds.iter().map(|bind| format!("{}\n", bind.display())).collect();
@@ -53,6 +71,8 @@ impl Machine {
         fs::create_dir_all(folder.join("dev/disk/by-id"))?;
         fs::write(folder.join("meminfo"), meminfo(launch.memory * 1024))?;
         network::join(&launch.id, &launch.address)?;
+        let rules = firewall::rules(&[]);
+        image.nft.load(&launch.id, &rules)?;
         let log = File::create(folder.join("init.log"))?;
         let process = Command::new("nsenter")
             .arg(format!("--net={}", network::path(&launch.id)))
@@ -65,8 +85,11 @@ impl Machine {
             .stderr(log)
             .spawn()
             .with_context(|| format!("starting {}", launch.id))?;
-        let (id, interfaces, devices) = (launch.id.clone(), Vec::new(), BTreeMap::new());
-        let mut machine = Self { id, folder, process, interfaces, xen: launch.xen, devices, ended: false };
+        let (id, devices) = (launch.id.clone(), BTreeMap::new());
+        let interfaces = vec![Interface { id: id.clone(), device: "eth0".to_owned(), address: launch.address.clone() }];
+        let loop_devices = image.systemd.as_ref().map(|_| BTreeMap::new());
+        let mut machine =
+            Self { id, folder, process, interfaces, rules, xen: launch.xen, devices, loop_devices, ended: false };
         for (device, volume) in &launch.volumes {
             machine.attach_volume(base, volume, device)?;
         }
@@ -78,17 +101,28 @@ impl Machine {
         matches!(self.process.try_wait(), Ok(None))
     }
 
+    /// Gives its firewall the current rules. `openings` returns them for the interface with an address.
+    pub fn follow_security_groups(&mut self, nft: &Nft, openings: impl Fn(&str) -> BTreeSet<Opening>) -> Result<()> {
+        let devices: Vec<_> = self.interfaces.iter().map(|one| (one.device.clone(), openings(&one.address))).collect();
+        let rules = firewall::rules(&devices);
+        if rules != self.rules {
+            nft.load(&self.id, &rules)?;
+            self.rules = rules;
+        }
+        Ok(())
+    }
+
     /// One more interface.
     pub fn attach_interface(&mut self, interface: &str, address: &str) -> Result<()> {
-        let name = format!("eth{}", self.interfaces.len() + 1);
-        network::plug(&self.id, &name, interface, address)?;
-        self.interfaces.push(interface.to_owned());
+        let device = format!("eth{}", self.interfaces.len());
+        network::plug(&self.id, &device, interface, address)?;
+        self.interfaces.push(Interface { id: interface.to_owned(), device, address: address.to_owned() });
         Ok(())
     }
 
     /// Takes it away.
     pub fn detach_interface(&mut self, interface: &str) -> Result<()> {
-        self.interfaces.retain(|one| one != interface);
+        self.interfaces.retain(|one| one.id != interface);
         network::unplug(interface)
     }
 
@@ -101,6 +135,12 @@ impl Machine {
         } else {
             format!("disk/by-id/nvme-Amazon_Elastic_Block_Store_{}", volume.replacen('-', "", 1))
         };
+        if let Some(loop_devices) = &mut self.loop_devices {
+            let (file, device) = (base.join("volumes").join(volume), self.folder.join("dev").join(own));
+            loop_devices.insert(volume.to_owned(), systemd::loop_device(&file, &device)?);
+            self.devices.insert(volume.to_owned(), vec![device]);
+            return Ok(());
+        }
         fs::create_dir_all(base.join("volumes").join(volume))?;
         let files: Vec<PathBuf> = [own.as_str(), name].map(|name| self.folder.join("dev").join(name)).into();
         for file in &files {
@@ -113,6 +153,7 @@ impl Machine {
     /// Takes it away.
     pub fn detach_volume(&mut self, volume: &str) -> Result<()> {
         let files = self.devices.remove(volume).unwrap_or_default();
+        self.loop_devices.as_mut().map(|loop_devices| loop_devices.remove(volume));
         files.iter().try_for_each(fs::remove_file).context("hiding a volume")
     }
 
@@ -124,8 +165,11 @@ impl Machine {
         // Its first process ends with this one, and with that all others; each step may have nothing left to do.
         let _ = self.process.kill();
         let _ = self.process.wait();
+        if self.loop_devices.take().is_some() {
+            let _ = systemd::remove_cgroup(&self.folder);
+        }
         for interface in &self.interfaces {
-            let _ = network::unplug(interface);
+            let _ = network::unplug(&interface.id);
         }
         let _ = network::leave(&self.id);
         let kept = self.folder.join("node.log");
@@ -145,6 +189,8 @@ impl Drop for Machine {
 /// A command that runs on a node as root, with the path that services have.
 pub fn command(base: &Path, id: &str, program: &str) -> Result<Command> {
     let pid = fs::read_to_string(folder(base, id).join("pid")).with_context(|| format!("{id} does not run"))?;
+    let is_nspawn = fs::read_to_string(format!("/proc/{}/comm", pid.trim()))?.starts_with("systemd");
+    let pid = if is_nspawn { systemd::first_process(pid.trim())? } else { pid };
     let mut command = Command::new("nsenter");
     command
         .args(["--target", pid.trim(), "--mount", "--pid", "--net", "--uts", "--ipc", "--root", "--"])

@@ -11,9 +11,9 @@ use std::time::Duration;
 use super::image::Image;
 use super::machine::Machine;
 use super::network;
-use fake_aws::World;
 use fake_aws::machines::{self, Launch, Machines};
 use fake_aws::state::Place;
+use fake_aws::{World, ingress};
 
 /// How often the nodes are looked at, and the model is brought up to the present.
 const LOOK: Duration = Duration::from_millis(200);
@@ -59,6 +59,7 @@ impl Nodes {
                     Ok(order) => keeper.carry_out(order),
                     Err(RecvTimeoutError::Timeout) => keeper.look(),
                 }
+                keeper.follow_security_groups();
             }
         });
         Arc::new(Self { orders: Mutex::new(orders), thread: Mutex::new(Some(thread)) })
@@ -108,6 +109,16 @@ impl Keeper {
         };
         if let Err(error) = done {
             eprintln!("real nodes: {error:#}");
+        }
+    }
+
+    fn follow_security_groups(&mut self) {
+        let Some(model) = self.model.upgrade() else { return };
+        let openings = |address: &str| model.with(|w| ingress::openings(w.region(&self.place), address));
+        for machine in self.running.values_mut() {
+            if let Err(error) = machine.follow_security_groups(&self.image.nft, openings) {
+                eprintln!("real nodes: {error:#}");
+            }
         }
     }
 

@@ -40,7 +40,7 @@ struct Service {
 /// Starts the service on its address.
 pub async fn start(model: Arc<World>, place: Place, vault: Arc<Vault>) -> Result<Web> {
     let service = Arc::new(Service { model, place, vault, tokens: Mutex::default(), shown: Mutex::default() });
-    serve(SocketAddr::from((METADATA, 80)), move |peer, request| {
+    serve(SocketAddr::from((METADATA, 80)), None, move |peer, request| {
         let service = Arc::clone(&service);
         async move { service.answer(peer, &request) }
     })

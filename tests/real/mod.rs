@@ -4,6 +4,7 @@
 //! - [`inside`]: a test goes on in private namespaces, so that nothing of it survives it, however it ends.
 //! - [`network`]: the bridge that is the VPC, and the interfaces on it. [`machine`], [`machines`]: one node with its own
 //!   root file system and processes; all of them behind the port of the model.
+//! - [`firewall`]: the security groups of a node. [`iam`]: a second opinion on the nodes' calls of AWS.
 //! - [`image`]: what the image of the nodes holds. [`metadata`]: IMDSv2. [`credentials`]: the keys that it hands out.
 //! - [`s3`]: the S3 of the nodes, which lets in only those keys. [`web`]: the small HTTP server of both.
 //! - [`query`]: a question to Trino. [`thrift`]: questions to the metastore. [`databases`]: PostgreSQL and MariaDB.
@@ -16,6 +17,8 @@ pub mod authority;
 pub mod cluster;
 pub mod credentials;
 pub mod databases;
+pub mod firewall;
+pub mod iam;
 pub mod image;
 pub mod inside;
 pub mod machine;
@@ -24,6 +27,7 @@ pub mod metadata;
 pub mod network;
 pub mod query;
 pub mod s3;
+pub mod systemd;
 pub mod table;
 pub mod thrift;
 mod wait;

@@ -9,6 +9,8 @@ use sha2::{Digest as _, Sha256};
 
 /// Address of this side: the router's place in the first subnet of the seeded VPC.
 pub const HERE: Ipv4Addr = Ipv4Addr::new(10, 0, 0, 1);
+/// Addresses of this side in the other subnets.
+const IN_OTHER_SUBNETS: [&str; 2] = ["10.0.4.1/22", "10.0.8.1/22"];
 /// Bits of the VPC's network.
 const BITS: u8 = 16;
 /// Address of the instance metadata service.
@@ -36,6 +38,10 @@ pub fn prepare() -> Result<()> {
     ip("link set lo up")?;
     ip(&format!("link add {BRIDGE} address {ROUTER} type bridge"))?;
     ip(&format!("addr add {HERE}/{BITS} dev {BRIDGE}"))?;
+    // So that the test is a client in the cluster's subnet, whichever that is.
+    for address in IN_OTHER_SUBNETS {
+        ip(&format!("addr add {address} dev {BRIDGE}"))?;
+    }
     ip(&format!("link set {BRIDGE} up"))?;
     ip(&format!("addr add {METADATA}/32 dev lo"))
 }

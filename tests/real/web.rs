@@ -14,6 +14,7 @@ use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
+use tokio_rustls::TlsAcceptor;
 
 /// An answer, in memory or as a stream.
 pub type Answer = Response<UnsyncBoxBody<Bytes, std::io::Error>>;
@@ -39,8 +40,8 @@ pub fn answer(status: u16, kind: &str, body: impl Into<Bytes>) -> Answer {
     answer
 }
 
-/// Serves on this address.
-pub async fn serve<F, R>(address: SocketAddr, handle: F) -> Result<Web>
+/// Serves on this address, with or without TLS.
+pub async fn serve<F, R>(address: SocketAddr, tls: Option<TlsAcceptor>, handle: F) -> Result<Web>
 where
     F: Fn(IpAddr, Request<Incoming>) -> R + Clone + Send + Sync + 'static,
     R: Future<Output = Answer> + Send + 'static,
@@ -55,15 +56,21 @@ where
             };
             let Ok((stream, peer)) = accepted else { continue };
             let _ = stream.set_nodelay(true);
-            let handle = handle.clone();
+            let (handle, tls) = (handle.clone(), tls.clone());
             connections.spawn(async move {
                 let service = service_fn(move |request| {
                     let answered = handle(peer.ip(), request);
                     async move { Ok::<_, Infallible>(answered.await) }
                 });
                 // An error here is a client that went away.
-                let _ =
-                    hyper::server::conn::http1::Builder::new().serve_connection(TokioIo::new(stream), service).await;
+                let server = hyper::server::conn::http1::Builder::new();
+                let _ = match tls {
+                    None => server.serve_connection(TokioIo::new(stream), service).await,
+                    Some(tls) => {
+                        let Ok(stream) = tls.accept(stream).await else { return };
+                        server.serve_connection(TokioIo::new(stream), service).await
+                    }
+                };
             });
         }
     })))

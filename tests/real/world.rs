@@ -1,6 +1,7 @@
 //! All of it together: the model of AWS at real speed, its server, the metadata service, S3 and the nodes. Runs in the
 //! namespaces of [`super::inside`].
 
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -12,9 +13,9 @@ use serde_json::Value;
 use super::credentials::Vault;
 use super::machines::Nodes;
 use super::network::{self, HERE};
-use super::s3::S3;
+use super::s3::{S3, hosts};
 use super::web::Web;
-use super::{image, machine, metadata};
+use super::{iam, image, machine, metadata};
 use fake_aws::resources::network::addresses;
 use fake_aws::state::Place;
 use fake_aws::{self as fake, ACCOUNT, World, WorldConfig};
@@ -24,6 +25,10 @@ use real_clients::node_packages;
 const PORT: u16 = 8000;
 /// Region of the world.
 pub const REGION: &str = "us-east-1";
+/// Another region, which has only buckets.
+pub const FAR_REGION: &str = "eu-west-1";
+/// Its buckets.
+pub const FAR_BUCKETS: [&str; 2] = ["far-warehouse", "far-data"];
 /// Bucket of the packages.
 pub const PACKAGES: &str = "packages";
 /// Where the package mirror lies in it.
@@ -38,11 +43,13 @@ pub struct Options {
     pub packages: bool,
     /// Whether Java runs as on a user's node, for what is measured.
     pub usual_java: bool,
+    /// Whether nodes have the real systemd and cloud-init, and block devices.
+    pub systemd: bool,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Self { keys: Duration::from_secs(6 * 3600), packages: true, usual_java: false }
+        Self { keys: Duration::from_secs(6 * 3600), packages: true, usual_java: false, systemd: false }
     }
 }
 
@@ -54,7 +61,7 @@ pub struct RealWorld {
     pub s3: Arc<S3>,
     nodes: Arc<Nodes>,
     base: PathBuf,
-    _servers: (fake::Server, Web, Web),
+    _servers: (fake::Server, [Web; 3]),
     runtime: tokio::runtime::Runtime,
 }
 
@@ -65,6 +72,7 @@ impl RealWorld {
         if options.usual_java {
             image.java_options = "";
         }
+        image.systemd = options.systemd.then(super::systemd::packages).transpose()?;
         let packages = options.packages.then(node_packages::mirror).transpose()?;
         network::prepare()?;
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
@@ -75,18 +83,22 @@ impl RealWorld {
         model.with(|w| {
             let created = w.now;
             let bucket = fake::state::Bucket { created, ..fake::state::Bucket::default() };
-            w.region(&place).buckets.insert(PACKAGES.to_owned(), bucket);
+            w.region(&place).buckets.insert(PACKAGES.to_owned(), bucket.clone());
+            let far = Place { region: FAR_REGION.to_owned(), ..place.clone() };
+            w.region(&far).buckets = FAR_BUCKETS.map(|name| (name.to_owned(), bucket.clone())).into();
+            w.iam_requests = Some(BTreeMap::new());
         });
         let vault = Arc::new(Vault::new(options.keys));
         let s3 = S3::new(base.join("objects"), Arc::clone(&vault), Arc::clone(&model), place.clone());
         if let Some(packages) = packages {
             s3.store().of_folder(PACKAGES, MIRROR, &packages)?;
         }
-        s3.store().make(fake::seed::BUCKET);
+        FAR_BUCKETS.into_iter().chain([fake::seed::BUCKET]).for_each(|bucket| s3.store().make(bucket));
+        let tls = hosts::prepare(base, &image.java_17)?;
         let servers = runtime.block_on(async {
             let server = fake::serve_at(Arc::clone(&model), SocketAddr::from((HERE, PORT))).await?;
             let metadata = metadata::start(Arc::clone(&model), place.clone(), vault).await?;
-            anyhow::Ok((server, metadata, s3.start().await?))
+            anyhow::Ok((server, [metadata, s3.start(None).await?, s3.start(Some(tls)).await?]))
         })?;
         let endpoint = servers.0.endpoint.clone();
         let nodes = Nodes::start(base.to_path_buf(), image, endpoint, &model, place);
@@ -240,6 +252,9 @@ impl RealWorld {
 impl Drop for RealWorld {
     fn drop(&mut self) {
         self.nodes.end();
+        if let Err(error) = iam::save(&self.base, &self.model) {
+            eprintln!("real nodes: {error:#}");
+        }
     }
 }
 

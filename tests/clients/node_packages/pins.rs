@@ -24,10 +24,6 @@ impl Package {
     }
 }
 
-fn alluxio_file() -> PathBuf {
-    place::pins().join("java/alluxio-2.9.4.txt")
-}
-
 fn published_files() -> [PathBuf; 2] {
     let folder = place::workspace().join("provider/node/starburst_node/packages");
     [folder.join("engine.txt"), folder.join("metastore.txt")]
@@ -36,7 +32,7 @@ fn published_files() -> [PathBuf; 2] {
 /// Returns everything that the mirror's content depends on.
 pub(super) fn files() -> Vec<PathBuf> {
     let mut files = published_files().to_vec();
-    files.push(alluxio_file());
+    files.extend(super::alluxio::lists());
     files
 }
 
@@ -49,12 +45,7 @@ pub(super) fn published() -> Result<Vec<Package>> {
     Ok(all)
 }
 
-/// Returns the jars of Alluxio's servers.
-pub(super) fn alluxio() -> Result<Vec<Package>> {
-    read(&alluxio_file())
-}
-
-fn read(file: &Path) -> Result<Vec<Package>> {
+pub(super) fn read(file: &Path) -> Result<Vec<Package>> {
     let text = fs::read_to_string(file).with_context(|| format!("reading {}", file.display()))?;
     parse(&text).with_context(|| format!("reading {}", file.display()))
 }
@@ -86,11 +77,6 @@ mod tests {
         for part in ["trino-server-", "hive-standalone-metastore-", "hadoop-aws-", "postgresql-", "mysql-connector-j-"]
         {
             assert!(published.iter().any(|package| package.file().starts_with(part)), "{part}");
-        }
-        let alluxio = alluxio()?;
-        for part in ["core-server-master", "core-server-worker", "core-server-proxy", "shell", "underfs-s3a"] {
-            let file = format!("alluxio-{part}-2.9.4.jar");
-            assert!(alluxio.iter().any(|package| package.file() == file), "{file}");
         }
         Ok(())
     }

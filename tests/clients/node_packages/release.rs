@@ -1,5 +1,5 @@
 //! A later release of Trino for the nodes. Maven Central has no server archive after 476, but the modules of most releases:
-//! the archive is put together from them, in the layout of the published one, with the launcher of 476.
+//! the archive is put together from them, in the layout of the published one, with the launcher of Trino 483.
 //! It must not know how a node uses it.
 
 use std::collections::BTreeSet;
@@ -18,6 +18,11 @@ use crate::progress::Progress;
 
 /// What the archive of 476 gives: how the server is started. For each plugin it also gives the jar that names its class.
 const LAUNCHER: [&str; 2] = ["bin", "lib/io.trino_trino-server-main-476.jar"];
+/// The programs behind `bin/launcher` in Trino 483, with their SHA-256. They add options of Java.
+const LAUNCHER_PROGRAMS: (&str, &str) = (
+    "https://repo1.maven.org/maven2/io/airlift/launcher/318/launcher-318-bin.tar.gz",
+    "c132209deb9d0c63635c32dd31cf3d418a81b2326db27eb619cc8bec94e3d98c",
+);
 /// Plugins that Maven Central has for no later release. They are taken from the archive of 476 as they are.
 const OLD_PLUGINS: [&str; 2] = ["plugin/http-event-listener", "plugin/password-authenticators"];
 /// A class that the old event listener names, and that later releases lack. Nothing uses it there.
@@ -32,11 +37,13 @@ pub fn release(number: u32) -> Result<String> {
     let file = format!("trino-server-{number}.tar.gz");
     let list = place::pins().join(format!("java/trino-{number}.txt"));
     let folder = place::tool_folder(&format!("trino-server-{number}"));
-    let digest = format!("{} {} {OLD_CLASS}", place::digest_of(std::slice::from_ref(&list))?, OLD_PLUGINS.join(" "));
+    let launcher = Package { uri: LAUNCHER_PROGRAMS.0.to_owned(), sha256: LAUNCHER_PROGRAMS.1.to_owned() };
+    let of_list = place::digest_of(std::slice::from_ref(&list))?;
+    let digest = format!("{of_list} {} {OLD_CLASS} {}", OLD_PLUGINS.join(" "), launcher.sha256);
     place::fill_once(&folder, &digest, |folder| {
         let jars = read(&list)?;
         let kept = place::tool_folder("downloads");
-        download::all(&jars.iter().map(|(package, _)| package.clone()).collect::<Vec<_>>(), &kept)?;
+        download::all(&jars.iter().map(|(package, _)| package.clone()).chain([launcher]).collect::<Vec<_>>(), &kept)?;
         let _progress = Progress::start(format!("packing Trino {number} (once, about a minute)"));
         pack(&jars, &kept, &mirror, folder, &file, number)
     })?;
@@ -91,6 +98,9 @@ fn pack(
     unpack.arg("-C").arg(&top).args(["--strip-components=1", "-xzf"]).arg(mirror.join(format!("{ENGINE}.tar.gz")));
     let parts = LAUNCHER.map(str::to_owned).into_iter().chain(named).map(|part| format!("{ENGINE}/{part}"));
     run(unpack.args(parts), PACK_LIMIT)?.success().context("unpacking the launcher of Trino")?;
+    let mut unpack = Command::new(&tar);
+    unpack.arg("-C").arg(&top).arg("-xzf").arg(kept.join(LAUNCHER_PROGRAMS.1));
+    run(&mut unpack, PACK_LIMIT)?.success().context("unpacking the programs of the launcher")?;
     add_old_plugins(&tar, mirror, &top, staging.path())?;
     ensure!(top.join("bin/launcher").is_file(), "the archive of Trino has no launcher");
     let mut pack = Command::new(tar);

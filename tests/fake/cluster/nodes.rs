@@ -71,6 +71,11 @@ fn broken(w: &mut State, place: &Place, name: &str, id: &str, why: &str) {
         node.stage = Stage::Broken;
     }
     status(w, place, id, &format!("boot failed: {why}"));
+    if w.stack(&stack).is_some_and(|stack| stack.config.parameters.contains_key("NodeIsolation")) {
+        for (at, line) in ["step: starting Presto", why].into_iter().enumerate() {
+            crate::resources::compute::set_tag(w, place, id, &format!("starburst:log{at}"), line);
+        }
+    }
     signal(w, place, name, id, false);
     drain::told(w, place, name, id);
 }

@@ -104,14 +104,6 @@ fn shape(w: &mut State, r: &Request, physical: &str) -> Result<Value, String> {
                 all.push(json!({ "privateIpAddress": next, "primary": false }));
             }
             let subnet = w.region(&r.place).ec2("subnet", &subnet_id).cloned();
-            let groups: Vec<Value> = r
-                .properties
-                .get("GroupSet")
-                .and_then(Value::as_array)
-                .into_iter()
-                .flatten()
-                .map(|g| json!({ "groupId": text(g) }))
-                .collect();
             Ok(object([
                 ("networkInterfaceId", json!(physical)),
                 ("subnetId", json!(subnet_id)),
@@ -122,7 +114,7 @@ fn shape(w: &mut State, r: &Request, physical: &str) -> Result<Value, String> {
                 ("privateIpAddressesSet", json!(all)),
                 ("privateDnsName", json!(format!("ip-{}.ec2.internal", address.replace('.', "-")))),
                 ("status", json!("available")),
-                ("groupSet", json!(groups)),
+                ("groupSet", group_set(&r.properties)),
                 ("tagSet", r.tag_set()),
             ]))
         }
@@ -337,6 +329,11 @@ pub fn permission(rule: &Value) -> Value {
     ])
 }
 
+/// Returns the security groups of a network interface.
+fn group_set(properties: &Value) -> Value {
+    properties["GroupSet"].as_array().into_iter().flatten().map(|id| json!({ "groupId": text(id) })).collect()
+}
+
 /// Returns the entries of a prefix list.
 fn entries(properties: &Value) -> Value {
     let all = properties.get("Entries").and_then(Value::as_array).into_iter().flatten();
@@ -400,6 +397,9 @@ pub fn update(w: &mut State, r: &Request, old: &Resource) -> Result<Made, String
                 map.insert(field.into(), Value::Array(rules));
             }
         }
+    }
+    if store == "network-interface" {
+        stored["groupSet"] = group_set(&r.properties);
     }
     if store == "prefix-list" {
         stored["entries"] = entries(&r.properties);

@@ -17,7 +17,7 @@ fn outer() -> Value {
 
 /// Puts a template where the nested stack has its own from.
 fn store(w: &World, inner: &Value) {
-    assert!(w.put_object("us-east-1", crate::seed::BUCKET, "inner.json", &inner.to_string()));
+    assert!(w.put_object("us-east-1", crate::seed::BUCKET, "inner.json", inner.to_string()));
 }
 
 fn stored() -> Arc<World> {

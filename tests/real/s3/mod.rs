@@ -1,8 +1,9 @@
-//! The S3 of the nodes, path style: it lets in only keys that the metadata service of this world handed out, and counts
+//! The S3 of the nodes: it lets in only keys that the metadata service of this world handed out, and counts
 //! what each bucket gave away. Objects lie in files. What the model of AWS holds in memory, such as uploaded
 //! configuration, can be read here too. Source of behaviour: Amazon S3 API reference.
 
 mod body;
+pub mod hosts;
 mod link;
 mod signature;
 mod store;
@@ -20,10 +21,12 @@ use bytes::Bytes;
 use http::{Method, Request};
 use http_body_util::{BodyExt, StreamBody};
 use hyper::body::{Frame, Incoming};
+use tokio_rustls::TlsAcceptor;
 
 use super::credentials::Vault;
 use super::network::HERE;
 use super::web::{Answer, Web, answer, serve};
+use super::world::{FAR_BUCKETS, FAR_REGION};
 use fake_aws::World;
 use fake_aws::rights::{self, Asked};
 use fake_aws::state::Place;
@@ -101,10 +104,10 @@ impl S3 {
         &self.store
     }
 
-    /// Serves it.
-    pub async fn start(self: &Arc<Self>) -> Result<Web> {
+    /// Serves it at [`endpoint`], or with TLS under its own host names.
+    pub async fn start(self: &Arc<Self>, tls: Option<TlsAcceptor>) -> Result<Web> {
         let s3 = Arc::clone(self);
-        serve(SocketAddr::from((HERE, PORT)), move |peer, request| {
+        serve(SocketAddr::from((HERE, if tls.is_some() { 443 } else { PORT })), tls, move |peer, request| {
             let s3 = Arc::clone(&s3);
             async move {
                 if !s3.model.reached_from(peer, &s3.place.region, "s3") {
@@ -126,9 +129,16 @@ impl S3 {
         let (parts, body) = request.into_parts();
         let header = |name: &str| parts.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
         let path = text::decode(parts.uri.path().trim_start_matches('/'));
-        let (bucket, key) = path.split_once('/').unwrap_or((&path, ""));
+        let host = hosts::parse(header("host"));
+        let (bucket, key) = match host.and_then(|host| host.bucket) {
+            Some(bucket) => (bucket, path.as_str()),
+            None => path.split_once('/').unwrap_or((&path, "")),
+        };
         let query = form_urlencoded::parse(parts.uri.query().unwrap_or_default().as_bytes()).into_owned().collect();
         let call = Call { bucket: bucket.to_owned(), key: key.to_owned(), query };
+        if let Some(answer) = self.wrong_region(&call, host, header("authorization")) {
+            return Ok(answer);
+        }
         let refused = |_: &Refusal| self.store.count(&call.bucket, |count| count.refused += 1);
         let instance = self.authorised(&call, &parts).inspect_err(refused)?;
         self.store.count(&call.bucket, |count| count.requests += 1);
@@ -160,6 +170,29 @@ impl S3 {
         } else {
             self.change(&call, parts.method.as_str())
         }
+    }
+
+    /// Returns the region that has a bucket.
+    fn region_of(&self, bucket: &str) -> &str {
+        if FAR_BUCKETS.contains(&bucket) { FAR_REGION } else { &self.place.region }
+    }
+
+    /// Returns the answer to a request that went to another region than the bucket's, or is signed for another one.
+    fn wrong_region(&self, call: &Call, host: Option<hosts::Host<'_>>, authorization: &str) -> Option<Answer> {
+        let home = self.region_of(&call.bucket);
+        let signed = authorization.split_once("Credential=")?.1.split('/').nth(2)?;
+        // The plain endpoint stands for the one of whichever region a client has chosen.
+        let reached = host.map_or(signed, |host| host.region.unwrap_or(home));
+        let is_open_to_all = call.has("location") || host.is_none() && home == self.place.region;
+        let (status, code) = match (reached == home, signed == home) {
+            (true, true) => return None,
+            _ if is_open_to_all => return None,
+            (true, false) => (400, "AuthorizationHeaderMalformed"),
+            (false, _) => (301, "PermanentRedirect"),
+        };
+        let mut answer = answer(status, "application/xml", text::error(code));
+        set(&mut answer, "x-amz-bucket-region", home);
+        Some(answer)
     }
 
     /// The caller must show keys that were handed out, with their token, and a signature made with them; and its role must
@@ -195,7 +228,7 @@ impl S3 {
     /// Whether the role of an instance has a right.
     fn may(&self, instance: &str, action: &str, bucket: &str, key: &str) -> Result<(), Refusal> {
         let asked = Asked::of_s3(action, &self.place, bucket, key);
-        if self.model.with(|w| rights::permits(w.region(&self.place), instance, &asked)) {
+        if self.model.with(|w| rights::check(w, &self.place, Some(instance), &[asked])) {
             return Ok(());
         }
         eprintln!("S3: the role of {instance} may not {action} {bucket}/{key}");
@@ -271,13 +304,17 @@ impl S3 {
         }
         let xml = |body: String| Ok(answer(200, "application/xml", body));
         match method.as_str() {
-            "HEAD" => Ok(answer(200, "application/xml", "")),
+            "HEAD" => {
+                let mut answer = answer(200, "application/xml", "");
+                set(&mut answer, "x-amz-bucket-region", self.region_of(&call.bucket));
+                Ok(answer)
+            }
             "POST" if call.has("delete") => {
                 let keys = text::keys(body);
                 keys.iter().for_each(|key| self.store.delete(&call.bucket, key));
                 xml(text::deleted(&keys))
             }
-            "GET" if call.has("location") => xml(text::location(&self.place.region)),
+            "GET" if call.has("location") => xml(text::location(self.region_of(&call.bucket))),
             "GET" if call.has("versioning") => xml(text::versioning()),
             "GET" if call.has("acl") => xml(text::acl()),
             "GET" if call.has("uploads") => xml(text::no_uploads(&call.bucket)),
