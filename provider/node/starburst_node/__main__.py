@@ -4,9 +4,10 @@ import argparse
 import os
 import sys
 
-from starburst_node import paths, relay, settings
+from starburst_node import paths, settings
 from starburst_node.boot import run as boot
 from starburst_node.node import Node
+from starburst_node.relay import server as relay
 from starburst_node.system import files, log, waiting
 from starburst_node.system.aws import Aws
 from starburst_node.system.metadata import Metadata
@@ -20,7 +21,7 @@ def main() -> int:
     commands.add_parser("status", help="show what the node sees and what it last decided")
     commands.add_parser("boot", help="install and start the services; user data runs this once")
     commands.add_parser("watch", help="look after the node and drain it; the service starburst-watch runs this")
-    commands.add_parser("relay", help="write the query log and fetch tokens for Trino; the service relay runs this")
+    commands.add_parser("relay", help="write the query log and check tokens for Trino; the service relay runs this")
     command = parser.parse_args().command
     if command == "status":
         sys.stdout.write(status.describe(paths.RUN))

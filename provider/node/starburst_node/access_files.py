@@ -1,29 +1,34 @@
 """Certificate, passwords, groups and rules on a coordinator's disk, for the boot and for the watch.
 
-Each part is taken by itself. Where one is wrong, its last good value stays, and the others go on.
+Each part is taken by itself. Where one is wrong, its last good value stays, and the others go on. "Allow all" is never
+such a value, and new users wait until the rules hold.
 """
 
 from __future__ import annotations
 
+import hashlib
 import json
 import threading
+import time
 from collections.abc import Callable, Mapping
 from dataclasses import asdict, dataclass, field
 
-from starburst_node import paths, relay
+from starburst_node import paths
 from starburst_node.access_list import AccessList
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download, Engine
 from starburst_node.node import Node, tolerated
+from starburst_node.relay import service as relay
 from starburst_node.render import access, grants, login
 from starburst_node.settings import CoordinatorSettings
 from starburst_node.system import certificates, files, login_server, network, rules_check, sealed, secrets
-from starburst_node.system.downloads import Downloads
+from starburst_node.system.downloads import UPLOAD, Downloads
 
 KEYSTORE = paths.TRINO_ETC / "tls.pem"
 # On the slot's volume, so that the next coordinator boots although an input is wrong or the login server is down.
 SAVED = paths.DATA / "access"
 OIDC = "presto.authentication.oidc"
+CONTROL = "presto.accessControl"
 
 
 @dataclass
@@ -35,9 +40,11 @@ class Good:
     # The secret's ARN and the hash, by user.
     passwords: dict[str, list[str]] = field(default_factory=dict, repr=False)
     client_secret: str = field(default="", repr=False)
+    client_secret_source: str = ""
     metadata: dict[str, str] = field(default_factory=dict)
     rules: str = ""
     rules_source: str = ""
+    rules_sha256: str = ""
 
 
 class AccessFiles:
@@ -49,40 +56,68 @@ class AccessFiles:
         self._saved = sealed.read(SAVED, shared_secret)
         known = json.loads(self._saved or "{}")
         self.good = Good(**{name: known[name] for name in vars(Good()) if name in known})
+        # Version 4 of the template saved it.
+        if self.good.rules == _text(grants.OPEN):
+            self.good.rules = self.good.rules_source = ""
         self._refused_rules = ("", "")
         self._writing_keystore = threading.Lock()
 
     def read_list(self) -> AccessList:
-        return AccessList.parse(secrets.read(self._node.aws, self._settings.access_list))
+        try:
+            text = secrets.read_list(self._node.aws, self._settings.access_list)
+        except NodeError as error:
+            raise NodeError(f"{CONTROL}: the access list: {secrets.reason(error)}") from None
+        try:
+            return AccessList.parse(text)
+        except NodeError as error:
+            raise NodeError(f"{CONTROL}: the stack's secret AccessList was edited: {error}") from None
 
     def take(self, listed: AccessList) -> list[str]:
         """Writes what has changed. Returns a line for each problem, which begins with its input."""
         problems: list[str] = []
 
-        def part(name: str, take: Callable[[], None]) -> None:
+        def part(name: str, take: Callable[[], None]) -> bool:
             try:
                 take()
+                return True
             except NodeError as error:
                 problems.append(str(error) if str(error).startswith(name) else f"{name}: {error}")
             except (ValueError, LookupError, TypeError, AttributeError):
                 problems.append(f"{name}: the value has another form than this input")
+            return False
 
         users: dict[str, str] = {}
         part("presto.authentication.passwords", lambda: users.update(_password_secrets(listed)))
-        values = secrets.Batch(self._node.aws, [listed.certificate_secret, listed.client_secret, *users.values()])
-        if self._settings.login:
-            problems += self._take_passwords(users, values)
+        has_client = bool(self._settings.oidc_issuer) and listed.has_client_of(self._settings)
+        client_secret = listed.client_secret if has_client else ""
+        values = secrets.Batch(self._node.aws, [listed.certificate_secret, client_secret, *users.values()])
+        passwords = self._read_passwords(users, values, problems) if self._settings.login else {}
+        # Revocations come before the rules, whose download and check take a while.
+        self._write_passwords({user: hashed for user, hashed in passwords.items() if user in self.good.passwords})
         part(listed.certificate_input, lambda: self._take_certificate(listed, values))
         self.write_keystore()
-        if self._settings.oidc_issuer:
+        if has_client:
             part(f"{OIDC}.clientSecretArn", lambda: self._take_client_secret(listed, values))
-            relay.set_login_server(self._settings.oidc_client, self.good.client_secret, self.metadata)
+        self.tell_relay()
+        rules_before, rules_hold = files.read(login.RULES), True
         if self._settings.rules:
-            part("presto.accessControl.groups", lambda: _take_groups(listed))
-            part("presto.accessControl." + ("rules" if listed.rules else "grants"), lambda: self._take_rules(listed))
-            files.update(login.RULES, self.good.rules or _text(grants.rules([])), reader="presto")
+            part(f"{CONTROL}.groups", lambda: _take_groups(listed))
+            rules_hold = part(f"{CONTROL}.{'rules' if listed.rules else 'grants'}", lambda: self._take_rules(listed))
+        if rules_hold and passwords != self.good.passwords:
+            if rules_before not in ("", files.read(login.RULES)):
+                time.sleep(login.REFRESH_SECONDS + 1)
+            self._write_passwords(passwords)
         self._save()
         return problems
+
+    def write_last_good(self) -> None:
+        """For a boot without a usable list. No table is open unless grants or rules were saved."""
+        self._write_passwords(self.good.passwords)
+        self.write_keystore()
+        self.tell_relay()
+        if self._settings.rules:
+            files.update(login.GROUPS, "", reader="presto")
+            self._write_rules(self.good.rules)
 
     @property
     def metadata(self) -> Mapping[str, str]:
@@ -92,7 +127,13 @@ class AccessFiles:
 
     def discover(self) -> None:
         self.good.metadata = login_server.metadata(self._settings.oidc_issuer)
-        relay.set_login_server(self._settings.oidc_client, self.good.client_secret, self.metadata)
+
+    def tell_relay(self) -> None:
+        if self._settings.oidc_issuer:
+            # Another identity provider must not get the secret of the former one.
+            secret = self.good.client_secret if self.good.client_secret_source == self._client() else ""
+            of_folder = files.read(paths.TRINO_ETC / login.OF_FOLDER)
+            relay.set_provider(login.provider(self._settings, self.metadata, of_folder, secret))
 
     def write_keystore(self) -> None:
         """When this file changes, Trino makes its certificate for other nodes again, for the current addresses."""
@@ -101,23 +142,28 @@ class AccessFiles:
             if self.good.certificate:
                 files.update(KEYSTORE, self.good.certificate + addresses, reader="presto")
 
-    def _take_passwords(self, users: Mapping[str, str], values: secrets.Batch) -> list[str]:
-        problems, taken = [], {}
+    def _read_passwords(
+        self, users: Mapping[str, str], values: secrets.Batch, problems: list[str]
+    ) -> dict[str, list[str]]:
+        read = {}
         for user, reference in users.items():
             try:
-                if not (password := values.read(reference, "password")):
-                    raise secrets.GoneError("its secret is empty")
-                taken[user] = [reference, login.password_hash(self._shared_secret, user, password)]
+                password = values.read(reference, "password")
+                read[user] = [reference, login.password_hash(self._shared_secret, user, password)]
             except NodeError as error:
                 problems.append(f"presto.authentication.passwords.{user}: {error}")
-                # Whoever deletes a secret means to end its password.
+                # Whoever deletes a secret or its key means to end the password.
                 if user in self.good.passwords and not isinstance(error, secrets.GoneError):
-                    taken[user] = self.good.passwords[user]
-        self.good.passwords = taken
-        own = login.password_hash(self._shared_secret, login.NODE_USER, login.key(self._shared_secret, login.NODE_USER))
-        hashes = {user: hashed for user, (_, hashed) in taken.items()} | {login.NODE_USER: own}
-        files.update(login.PASSWORDS, login.password_file(hashes), reader="presto")
-        return problems
+                    read[user] = self.good.passwords[user]
+        return read
+
+    def _write_passwords(self, passwords: dict[str, list[str]]) -> None:
+        self.good.passwords = passwords
+        if self._settings.login:
+            own = login.key(self._shared_secret, login.NODE_USER)
+            hashes = {user: hashed for user, (_, hashed) in passwords.items()}
+            hashes[login.NODE_USER] = login.password_hash(self._shared_secret, login.NODE_USER, own)
+            files.update(login.PASSWORDS, login.password_file(hashes), reader="presto")
 
     def _take_certificate(self, listed: AccessList, values: secrets.Batch) -> None:
         aws, good = self._node.aws, self.good
@@ -135,27 +181,61 @@ class AccessFiles:
         if flaw:
             raise NodeError(flaw)
 
+    def _client(self) -> str:
+        return f"{self._settings.oidc_issuer} {self._settings.oidc_client}"
+
     def _take_client_secret(self, listed: AccessList, values: secrets.Batch) -> None:
-        if not (secret := values.read(listed.client_secret, "client_secret")):
-            raise NodeError("its secret is empty")
-        self.good.client_secret = secret
+        try:
+            self.good.client_secret = values.read(listed.client_secret, "client_secret")
+        except secrets.GoneError:
+            self.good.client_secret = ""
+            raise
+        self.good.client_secret_source = self._client()
 
     def _take_rules(self, listed: AccessList) -> None:
-        if (listed.rules or listed.grants) and self._has_rules_of_folder():
-            raise NodeError("presto.coordinatorConfiguration has an access control too")
-        source = f"{listed.rules} {listed.rules_sha256}" if listed.rules else ""
-        if not source:
-            self.good.rules = _text(grants.rules(json.loads(listed.grants)) if listed.grants else grants.OPEN)
-        elif source == self._refused_rules[0]:
-            raise NodeError(self._refused_rules[1])
-        elif source != self.good.rules_source:
-            wanted = Download("presto.accessControl.rules", listed.rules, listed.rules_sha256)
-            text = Downloads(self._node.aws, "").text(wanted, self._node.home)
+        good = self.good
+        if listed.unrestricted == "yes" and not (listed.rules or listed.grants):
+            return self._open(listed)
+        try:
+            if (listed.rules or listed.grants) and self._has_rules_of_folder():
+                raise NodeError("presto.coordinatorConfiguration has an access control too")
+            if listed.rules:
+                self._take_file_of_rules(Download(f"{CONTROL}.rules", listed.rules, listed.rules_sha256))
+            else:
+                good.rules = _text(grants.rules(json.loads(listed.grants or "[]")))
+                good.rules_source = good.rules_sha256 = ""
+        finally:
+            self._write_rules(good.rules)
+        return None
+
+    def _open(self, listed: AccessList) -> None:
+        if not listed.is_for(self._settings):
+            # The successors may have rules in their folder, or another login.
+            if not login.RULES.exists():
+                self._write_rules(self.good.rules)
+            raise NodeError("this coordinator keeps its rules and users until it is replaced")
+        self.good.rules = self.good.rules_source = self.good.rules_sha256 = ""
+        self._write_rules(_text(grants.OPEN))
+
+    def _take_file_of_rules(self, wanted: Download) -> None:
+        """Reads an object again at each look, unless a checksum pins its content."""
+        source = f"{wanted.uri} {wanted.sha256}" if wanted.sha256 or UPLOAD.fullmatch(wanted.uri) else ""
+        if source and source == self.good.rules_source:
+            return
+        text = Downloads(self._node.aws, "", is_repeated=True).text(wanted, self._node.home)
+        digest = hashlib.sha256(text.encode(errors="replace")).hexdigest()
+        if digest not in (self.good.rules_sha256, self._refused_rules[0]):
             if refusal := rules_check.refusal(self._engine, text, self._node.home):
-                self._refused_rules = (source, f"Trino refuses the rules: {refusal}")
-                raise NodeError(self._refused_rules[1])
-            self.good.rules = _text(json.loads(text))
+                self._refused_rules = (digest, refusal)
+            else:
+                self.good.rules, self.good.rules_sha256 = _text(json.loads(text)), digest
+        if digest != self.good.rules_sha256:
+            raise NodeError(f"Trino refuses the rules: {self._refused_rules[1]}")
         self.good.rules_source = source
+
+    @staticmethod
+    def _write_rules(text: str) -> None:
+        files.update(login.RULES, text or _text(grants.rules([])), reader="presto")
 
     @staticmethod
     def _has_rules_of_folder() -> bool:

@@ -5,6 +5,9 @@ from __future__ import annotations
 import dataclasses
 from dataclasses import dataclass
 
+from starburst_node.errors import NodeError
+from starburst_node.settings import CoordinatorSettings
+
 
 @dataclass(frozen=True)
 class AccessList:
@@ -22,14 +25,29 @@ class AccessList:
     rules: str = ""
     rules_sha256: str = ""
     publishes: str = "no"
+    # `yes` if the program has neither grants nor rules. Nothing else opens all tables.
+    unrestricted: str = "no"
+    # The coordinators that the list is for: their folder and script, and their issuer and client. An update changes the
+    # list before it replaces them.
+    configuration: str = ""
+    client: str = ""
 
     @staticmethod
     def parse(text: str) -> AccessList:
-        """Passes over lines of a later template, whose list reaches the old coordinators before they are replaced."""
-        names = {field.name for field in dataclasses.fields(AccessList)}
-        lines = (line.partition("=") for line in text.split("\n"))
-        return AccessList(**{name: value for name, _, value in lines if name in names})
+        """Passes over lines of a later template, and refuses a list that lacks one of its own."""
+        values = {name: value for name, _, value in (line.partition("=") for line in text.split("\n"))}
+        names = [field.name for field in dataclasses.fields(AccessList)]
+        if missing := [name for name in names if name not in values]:
+            raise NodeError(f"it lacks the line {missing[0]}")
+        return AccessList(**{name: values[name] for name in names})
 
     @property
     def certificate_input(self) -> str:
         return "presto.https.certificateArn" if self.certificate else "presto.https.certificateSecretArn"
+
+    def has_client_of(self, settings: CoordinatorSettings) -> bool:
+        return self.client.split() == f"{settings.oidc_issuer} {settings.oidc_client}".split()
+
+    def is_for(self, settings: CoordinatorSettings) -> bool:
+        own = f"{settings.configuration} {settings.configuration_sha256} {settings.script} {settings.script_sha256}"
+        return self.configuration.split() == own.split() and self.has_client_of(settings)

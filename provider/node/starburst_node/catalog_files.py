@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from starburst_node.errors import NodeError
@@ -15,6 +15,7 @@ from starburst_node.system.aws import Aws
 
 # Coordinators serve the digest of their list here. Workers ask them, because each call of Secrets Manager costs money.
 LIST_PORT = 39998
+TAG = "starburst:catalogs"
 
 
 @dataclass
@@ -26,6 +27,13 @@ class Loaded:
     has_reported: bool = False
     # The text for the tag that the plugin waits for, until EC2 has taken it.
     unsent_report: str = ""
+    # Why catalogs are left out, by name: Trino refuses the text, or the secret cannot be read.
+    refused: dict[str, str] = field(default_factory=dict)
+    unreadable: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def left_out(self) -> dict[str, str]:
+        return self.refused | self.unreadable
 
     def save(self, home: Path) -> None:
         files.write(home / "catalogs.json", json.dumps(asdict(self)), reader="root")
@@ -45,20 +53,20 @@ def offer(home: Path, listed: str) -> None:
         files.write(home / "public/list", text)
 
 
-def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str, str], list[str]]:
-    """Writes the logins. Returns the text of each catalog, and a line for each one that is left out."""
-    texts, problems = {}, []
+def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str, str], dict[str, str]]:
+    """Writes the logins. Returns the text of each catalog, and the reason for each one that is left out."""
+    texts, unreadable = {}, {}
     wanted = (catalogs.own(context) if context.divides_cache else {}) | catalogs.parse(listed)
     shares = trino_cache.shares(wanted.values())
     for name, lines in wanted.items():
         try:
             if login := catalogs.login(name, lines):
                 _write_login(aws, login)
-        except NodeError:
-            problems.append(f"catalogs.{name} is left out: its secret cannot be read")
+        except NodeError as error:
+            unreadable[name] = catalogs.short_cause(secrets.reason(error))
         else:
             texts[name] = catalogs.file(context, name, lines, shares)
-    return texts, problems
+    return texts, unreadable
 
 
 def remove_caches_of_others(catalogs_in_use: Iterable[str]) -> None:

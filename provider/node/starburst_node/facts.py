@@ -49,6 +49,8 @@ class Place:
     coordinators: tuple[str, ...]
     client_address: str
     metastore_address: str = ""
+    # The region of the root mount's bucket, if it is known.
+    root_region: str = ""
 
 
 @dataclass(frozen=True)
@@ -67,6 +69,24 @@ class S3Secrets:
     access_key: str = field(default="", repr=False)
     secret_key: str = field(default="", repr=False)
     properties: str = field(default="", repr=False)
+
+
+@dataclass(frozen=True)
+class Provider:
+    """The identity provider, and this cluster's client there. A URL is empty if it is not known or not used."""
+
+    client: str
+    secret: str = field(repr=False)
+    # The client, and the other applications whose tokens log in.
+    audiences: list[str]
+    issuer: str = ""
+    token_url: str = ""
+    userinfo_url: str = ""
+    jwks_url: str = ""
+    introspection_url: str = ""
+    token_info_url: str = ""
+    jwt_type: str = ""
+    clock_skew: float = 60
 
 
 @dataclass(frozen=True)

@@ -11,13 +11,16 @@ from pathlib import Path
 from starburst_node import paths
 from starburst_node.errors import NodeError
 from starburst_node.facts import Engine, Place, Slot
-from starburst_node.render import properties
+from starburst_node.render import log_excerpt, properties
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import files
 from starburst_node.system.aws import Aws
-from starburst_node.system.log import log
+from starburst_node.system.log import log, redact
 from starburst_node.system.metadata import Metadata
 from starburst_node.system.trino import Trino
+
+CONSOLE_LINES = 50
+TAGGED_LINES = 10
 
 
 @contextlib.contextmanager
@@ -48,12 +51,26 @@ class Node:
 
     def report(self, status: str) -> None:
         """Shows a status in the log, on the console and in a tag. A signal to CloudFormation carries no reason."""
+        status = redact(status)
         log.info("status: %s", status)
-        with contextlib.suppress(OSError), self.console.open("a") as console:
-            console.write(f"starburst: {status}\n")
+        self._write_to_console([status])
         # A stack that is deleted loses EC2's endpoint while its nodes drain.
         with tolerated("the status tag was not set"):
             self.aws.tag("starburst:status", status)
+
+    def keep_end_of_log(self, text: str) -> None:
+        """Puts the last lines of a log where they outlive the stack's log group. The plugin shows the tags."""
+        lines = log_excerpt.last_lines(redact(text), CONSOLE_LINES)
+        self._write_to_console(lines)
+        # An instance takes 50 tags, and the user's may leave room for only one.
+        for count in (TAGGED_LINES, 1):
+            with tolerated("the end of the log was not put into tags"):
+                self.aws.tags({f"starburst:log{at}": line for at, line in enumerate(lines[-count:])})
+                return
+
+    def _write_to_console(self, lines: list[str]) -> None:
+        with contextlib.suppress(OSError), self.console.open("a") as console:
+            console.writelines(f"starburst: {line}\n" for line in lines)
 
     def signal(self, status: str) -> bool:
         """Returns whether CloudFormation took the signal. A stack at rest refuses it."""

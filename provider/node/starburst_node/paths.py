@@ -5,6 +5,8 @@ from pathlib import Path
 HOME = Path("/opt/starburst")
 TRINO = HOME / "presto"
 TRINO_ETC = TRINO / "etc"
+# The folder in `etc` with the files of login, rules and query log. No configuration folder can write to it.
+OWN_ETC = "starburst-node"
 ALLUXIO = HOME / "alluxio"
 METASTORE = HOME / "metastore"
 SUPERSET = HOME / "superset"

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from pathlib import Path
 
+from starburst_node import tables
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download, Engine
 from starburst_node.settings import TrinoSettings
@@ -13,18 +13,13 @@ from starburst_node.settings import TrinoSettings
 GITHUB = "https://github.com/trinodb/trino/releases/download"
 
 
-def _rows(name: str) -> list[list[str]]:
-    lines = (Path(__file__).parent / "packages" / f"{name}.txt").read_text().splitlines()
-    return [line.split() for line in lines if line and not line.startswith("#")]
-
-
 def pinned(name: str, of_input: str) -> list[Download]:
     """Returns the packages of a list."""
-    return [Download(of_input, uri, sha256) for uri, sha256 in _rows(name)]
+    return [Download(of_input, uri, sha256) for uri, sha256 in tables.rows(name)]
 
 
 def _release_row(release: int) -> list[str] | None:
-    rows = [row for row in _rows("releases") if row[0].isdigit() and int(row[0]) <= release]
+    rows = [row for row in tables.rows("releases") if row[0].isdigit() and int(row[0]) <= release]
     return rows[-1] if rows else None
 
 

@@ -111,6 +111,7 @@ class CoordinatorSettings(TrinoSettings):
     oidc_principal: str = "sub"
     oidc_scopes: str = ""
     oidc_userinfo: bool = True
+    oidc_audiences: str = ""
     # The log group.
     query_log: str = ""
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-from dataclasses import replace
+from dataclasses import asdict, replace
 from unittest import mock
 
 from starburst_node import releases
@@ -23,11 +23,14 @@ NAME = "trino.corp.example"
 SECURED = replace(COORDINATOR, access_list="list", login=True, rules=True)
 USERS = json.dumps({user: {"passwordSecretArn": user} for user in ("ada", "ben")})
 LISTED = AccessList(name=NAME, certificate_secret="tls", passwords=USERS)
+UNRESTRICTED = replace(LISTED, unrestricted="yes")
+SALES = json.dumps([{"user": "ada", "tables": "sales.*.*", "allow": "read"}])
+EC = ("ec", "-pkeyopt", "ec_paramgen_curve:P-256")
 
 
-def certificate(name: str = NAME) -> str:
+def certificate(name: str = NAME, kind: tuple[str, ...] = EC) -> str:
     """Returns a key and its certificate, which is valid for 30 days."""
-    key = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "-")
+    key = ("-newkey", *kind, "-nodes", "-keyout", "-")
     about = ("-days", "30", "-subj", "/CN=test", "-addext", f"subjectAltName=DNS:{name}")
     return subprocess.run(["openssl", "req", "-x509", *key, *about], capture_output=True, text=True, check=True).stdout
 
@@ -42,6 +45,12 @@ class Certificates(OnNode):
         for pem, reason in [(key, "no certificate"), (alone, "no private key"), (alone + key, "another certificate")]:
             self.assertRaisesRegex(NodeError, reason, certificates.keystore, pem)
 
+    def test_only_keys_that_trino_loads_are_taken(self) -> None:
+        for kind in [("rsa:2048",), ("ec", "-pkeyopt", "ec_paramgen_curve:P-384")]:
+            self.assertIn("PRIVATE KEY", certificates.keystore(certificate(kind=kind)))
+        for kind in [("ed25519",), ("rsa-pss",), ("ec", "-pkeyopt", "ec_paramgen_curve:secp256k1")]:
+            self.assertRaisesRegex(NodeError, "Trino cannot use its key", certificates.keystore, certificate(kind=kind))
+
     def test_a_wildcard_stands_for_one_label(self) -> None:
         pem = certificates.keystore(certificate("*.corp.example"))
         names = ["Trino.corp.example.", "a.trino.corp.example", "corp.example"]
@@ -54,11 +63,11 @@ class Certificates(OnNode):
         self.assertIn("expired on", certificates.flaw(pem, NAME))
 
 
-class LastGoodValues(OnNode):
+class OnCoordinator(OnNode):
     def setUp(self) -> None:
         super().setUp()
         self.secrets: dict[str, str | NodeError] = {"tls": certificate(), "ada": "one", "ben": "two"}
-        self.patch("starburst_node.system.secrets.read", side_effect=self.read)
+        self.patch("starburst_node.system.secrets.read_list", side_effect=self.read)
         self.patch("pwd.getpwnam").return_value.pw_gid = os.getgid()
         self.patch("starburst_node.access_files.AccessFiles._has_rules_of_folder", return_value=False)
         places = ["access_files.KEYSTORE", "access_files.SAVED"]
@@ -67,8 +76,8 @@ class LastGoodValues(OnNode):
         self.files = self.start()
         self.assertEqual(self.files.take(LISTED), [])
 
-    def read(self, _aws: object, reference: str, _key: str) -> str:
-        value = self.secrets[reference]
+    def read(self, _aws: object, reference: str) -> str:
+        value = self.secrets[reference.partition(":")[0]]
         if isinstance(value, NodeError):
             raise value
         return value
@@ -79,6 +88,13 @@ class LastGoodValues(OnNode):
     def users(self) -> list[str]:
         return [line.partition(":")[0] for line in login.PASSWORDS.read_text().splitlines()]
 
+    def open_catalogs(self) -> set[str]:
+        """Returns the catalogs in which somebody may read tables. `*` stands for all."""
+        rules = json.loads(login.RULES.read_text())
+        return {rule.get("catalog", "*") for rule in rules.get("tables", [{}])} - {"system"}
+
+
+class LastGoodValues(OnCoordinator):
     def test_a_wrong_certificate_stops_no_other_change_and_no_later_boot(self) -> None:
         served = (self.home / "KEYSTORE").read_text()
         (self.home / "KEYSTORE").unlink()
@@ -114,6 +130,82 @@ class LastGoodValues(OnNode):
         self.assertIn("PRIVATE KEY", sealed.read(self.home / "SAVED", "shared"))
         self.assertEqual(sealed.read(self.home / "SAVED", "another"), "")
         self.assertNotIn("PRIVATE KEY", (self.home / "SAVED").read_text())
+
+
+class Revocations(OnCoordinator):
+    def test_a_key_that_leaves_a_json_secret_ends_its_password(self) -> None:
+        users = {user: {"passwordSecretArn": f"all:::::::{user}::"} for user in ("ada", "ben")}
+        listed = replace(LISTED, passwords=json.dumps(users))
+        for without_ben in ({"ada": "one"}, {"ada": "one", "ben": None}, {"ada": "one", "ben": ""}):
+            self.secrets["all"] = json.dumps({"ada": "one", "ben": "two"})
+            self.assertEqual(self.files.take(listed), [])
+            self.secrets["all"] = json.dumps(without_ben)
+            self.assertRegex("".join(self.files.take(listed)), "^presto.authentication.passwords.ben: ")
+            self.assertEqual(self.users(), ["ada", login.NODE_USER])
+
+    def test_the_rest_of_a_json_secret_does_not_become_the_password(self) -> None:
+        self.secrets["ben"] = json.dumps({"username": "ben"})
+        self.assertEqual(len(self.files.take(LISTED)), 1)
+        self.assertEqual(self.users(), ["ada", login.NODE_USER])
+
+    def test_a_changed_object_of_rules_arrives_at_this_coordinator_and_the_next(self) -> None:
+        download = self.patch("starburst_node.access_files.Downloads").return_value.text
+        self.patch("starburst_node.system.rules_check.refusal", return_value="")
+        listed = replace(LISTED, rules="s3://bucket/rules.json")
+        for coordinator, catalog in [(lambda: self.files, "a"), (lambda: self.files, "b"), (self.start, "c")]:
+            download.return_value = json.dumps({"tables": [{"catalog": catalog}]})
+            self.assertEqual((coordinator().take(listed), self.open_catalogs()), ([], {catalog}))
+        download.side_effect = NodeError("no answer")
+        self.assertEqual((len(self.start().take(listed)), self.open_catalogs()), (1, {"c"}))
+
+
+class AllowAll(OnCoordinator):
+    def test_only_the_line_unrestricted_opens_all_tables(self) -> None:
+        self.assertEqual(self.open_catalogs(), set())
+        self.assertEqual((self.files.take(UNRESTRICTED), self.open_catalogs()), ([], {"*"}))
+
+    def test_a_list_that_lacks_a_line_is_refused(self) -> None:
+        lines = [f"{name}={value}" for name, value in asdict(UNRESTRICTED).items()]
+        self.assertEqual(AccessList.parse("\n".join([*lines, "later=1"])), UNRESTRICTED)
+        for text in ['{"password": "rotated"}', "\n".join(line for line in lines if line != "grants=")]:
+            self.assertRaisesRegex(NodeError, "it lacks the line", AccessList.parse, text)
+
+    def test_refused_first_rules_close_the_tables_and_keep_new_users_out(self) -> None:
+        self.files.take(UNRESTRICTED)
+        self.patch("starburst_node.access_files.Downloads").return_value.text.return_value = "{}"
+        self.patch("starburst_node.system.rules_check.refusal", return_value="no")
+        self.secrets["partner"] = "three"
+        users = json.dumps({user: {"passwordSecretArn": user} for user in ("ada", "partner")})
+        for coordinator in (lambda: self.files, self.start):
+            self.assertEqual(len(coordinator().take(replace(LISTED, passwords=users, rules="s3://bucket/r"))), 1)
+            self.assertEqual((self.open_catalogs(), self.users()), (set(), ["ada", login.NODE_USER]))
+
+    def test_a_boot_without_a_usable_list_opens_nothing(self) -> None:
+        self.files.take(UNRESTRICTED)
+        self.start().write_last_good()
+        self.assertEqual(self.open_catalogs(), set())
+
+    def test_a_coordinator_does_not_open_for_the_list_of_its_successor(self) -> None:
+        self.files.take(replace(LISTED, grants=SALES))
+        for successors in ({"configuration": "s3://bucket/etc.zip"}, {"client": "https://login.example trino"}):
+            self.assertEqual(len(self.files.take(replace(UNRESTRICTED, **successors))), 1)
+            self.assertEqual(self.open_catalogs(), {"sales"})
+
+
+class ClientSecret(OnCoordinator):
+    def test_one_identity_provider_never_gets_the_secret_of_another(self) -> None:
+        told = self.patch("starburst_node.relay.service.set_provider")
+        self.secrets |= {"old": "for the old one", "new": "for the new one"}
+
+        def secret_after(issuer_of_node: str, issuer_of_list: str) -> str:
+            settings = replace(SECURED, oidc_issuer=issuer_of_node, oidc_client="trino")
+            listed = replace(LISTED, client=f"{issuer_of_list} trino", client_secret=issuer_of_list)
+            AccessFiles(self.node, settings, releases.trino(483), "shared").take(listed)
+            return told.call_args.args[0].secret
+
+        self.assertEqual([secret_after("old", "old"), secret_after("old", "new")], ["for the old one"] * 2)
+        self.secrets["new"] = NodeError("no answer")
+        self.assertEqual(secret_after("new", "new"), "")
 
 
 class DrainOverHttps(OnNode):

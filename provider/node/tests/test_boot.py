@@ -1,11 +1,41 @@
-"""The order in which services begin to serve."""
+"""The order in which services begin to serve, and what a failed boot says."""
 
+from __future__ import annotations
+
+import json
 from concurrent.futures import Future
 from unittest import mock
 
+from starburst_node.boot import root_mount, storage
+from starburst_node.boot.services import Services
 from starburst_node.boot.trino import hold_until
 from starburst_node.errors import NodeError
-from tests.world import OnNode
+from starburst_node.facts import S3Secrets, Slot
+from starburst_node.render import log_excerpt
+from starburst_node.system import log, process
+from tests.world import WORKER, OnNode
+
+OF_ALLUXIO = """2026-12-01 10:00:00,001 INFO  AlluxioMasterProcess - Starting
+2026-12-01 10:00:01,002 ERROR ProcessUtils - Fatal error: Failed to create master process
+java.lang.RuntimeException: Failed to mount
+\tat alluxio.master.AlluxioMaster.main(AlluxioMaster.java:45)
+Caused by: com.amazonaws.services.s3.model.AmazonS3Exception: Moved Permanently
+\t... 12 more
+2026-12-01 10:00:01,003 INFO  ProcessUtils - Shutting down
+"""
+OF_TRINO = """2026-12-01T10:00:00.001Z\tERROR\tmain\tio.trino.server.Server\tConfiguration is invalid
+==========
+
+Errors:
+
+1) Configuration property 'query.max-memry' was not used
+
+==========
+"""
+OF_JAVA = """Unrecognized VM option 'Fast'
+Error: Could not create the Java Virtual Machine.
+Error: A fatal exception has occurred. Program will exit.
+"""
 
 
 class BesideAlluxio(OnNode):
@@ -16,10 +46,52 @@ class BesideAlluxio(OnNode):
 
     def test_a_faster_trino_is_paused_until_alluxio_answers(self) -> None:
         self.kill.side_effect = lambda _, signal: signal == "STOP" and self.alluxio.set_result(None)
-        hold_until(self.alluxio, self.serve({}))
+        hold_until(Services(), self.alluxio, self.serve({}))
         self.assertEqual(self.kill.mock_calls, [mock.call("presto", "STOP"), mock.call("presto", "CONT")])
 
     def test_trino_takes_no_work_if_alluxio_fails(self) -> None:
         self.alluxio.set_exception(NodeError("no master"))
-        self.assertRaisesRegex(NodeError, "no master", hold_until, self.alluxio, self.serve({}))
+        self.assertRaisesRegex(NodeError, "no master", hold_until, Services(), self.alluxio, self.serve({}))
         self.assertEqual(self.kill.mock_calls, [mock.call("presto", "STOP")])
+
+
+class Causes(OnNode):
+    def test_the_cause_is_the_root_of_the_last_error(self) -> None:
+        for text, cause in [
+            (OF_ALLUXIO, "AmazonS3Exception: Moved Permanently"),
+            (OF_TRINO, "Configuration property 'query.max-memry' was not used"),
+            (OF_JAVA, "Unrecognized VM option 'Fast'"),
+            ('Traceback (most recent call last):\n  File "a.py", line 1\n    b()\nKeyError: 1\n', "KeyError: 1"),
+            ("", ""),
+        ]:
+            self.assertEqual(log_excerpt.cause(text), cause)
+
+    def test_a_wait_for_one_service_ends_when_another_exits(self) -> None:
+        self.patch("starburst_node.system.machine.started", new=["presto", "alluxio"])
+        self.patch("starburst_node.system.machine.ending", side_effect=["", "exited with status 255"])
+        self.patch("starburst_node.boot.services.log_of", side_effect={"alluxio": OF_ALLUXIO}.get)
+        with self.assertRaisesRegex(NodeError, "^alluxio exited with status 255: .*Moved Permanently$"):
+            Services().wait_for("presto", lambda: False, 600, "no answer")
+
+    def test_the_end_of_a_log_goes_into_tags_without_secrets(self) -> None:
+        log.keep_secret("a-known-secret")
+        self.node.keep_end_of_log(f"{OF_ALLUXIO}url jdbc:mysql://ada:pw@db?password=pw a-known-secret\n")
+        tags = [tag["Value"] for tag in self.aws.requests("create-tags")[0]["Tags"]]
+        self.assertEqual((len(tags), tags[-1]), (6, "url jdbc:mysql://***@db?password=*** ***"))
+
+    def test_only_a_slot_in_use_is_waited_for(self) -> None:
+        self.patch("starburst_node.system.network.devices", return_value={})
+        self.patch("time.monotonic", side_effect=range(0, 10**6, 5))
+        for code, reason in [("InvalidNetworkInterface.InUse", "no slot is free"), ("UnauthorizedOperation", "Unauth")]:
+            self.aws.answers["attach-network-interface"] = NodeError(f"An error occurred ({code}) when calling")
+            self.assertRaisesRegex(NodeError, reason, storage.take_slot, self.aws, [Slot(0, "eni-1", "", "a")], 600)
+
+    def test_the_region_of_the_root_mount_is_asked_in_two_ways(self) -> None:
+        refused = process.ProcessError("aws", 254, "AccessDenied")
+        for answers, region in [
+            ([json.dumps({"BucketRegion": "eu-west-3"})], "eu-west-3"),
+            (["", json.dumps({"LocationConstraint": None})], "us-east-1"),
+            ([refused, refused], ""),
+        ]:
+            self.patch("starburst_node.system.process.run", side_effect=answers)
+            self.assertEqual(root_mount.region(self.aws, WORKER, S3Secrets("", "", "")), region)

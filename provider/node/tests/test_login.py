@@ -1,34 +1,23 @@
-"""Trino's files for logins and grants, and the relay."""
+"""Trino's files for logins and grants."""
 
 from __future__ import annotations
 
-import base64
 import json
 import re
-import threading
-from contextlib import closing
 from dataclasses import replace
-from http.client import HTTPConnection
-from typing import Any
+from unittest import mock
 
-from starburst_node.relay import Relay
-from starburst_node.render import grants, login, query_log
-from tests.world import COORDINATOR, OnNode
+from starburst_node import releases
+from starburst_node.boot import access
+from starburst_node.errors import NodeError
+from starburst_node.render import folder, grants, login, properties, trino
+from tests.world import COORDINATOR, PLACE, OnNode
 
-OIDC = replace(COORDINATOR, login=True, oidc_issuer="https://login.example", oidc_client="trino")
-
-
-def event(query: str, text: str = "SELECT 1", **more: object) -> dict[str, Any]:
-    numbers = ("queuedTime", "cpuTime", "physicalInputBytes", "outputBytes", "writtenBytes")
-    return {
-        "metadata": {"queryId": query, "query": text, "queryState": "FINISHED"},
-        "context": {"user": "ada"},
-        "statistics": dict.fromkeys(numbers, 0),
-        "ioMetadata": {},
-        "createTime": "",
-        "endTime": "",
-        **more,
-    }
+OIDC = replace(
+    COORDINATOR, access_list="list", login=True, rules=True, oidc_issuer="https://login.example", oidc_client="trino"
+)
+METADATA = {f"{name}_endpoint": f"https://login.example/{name}" for name in ("authorization", "token", "userinfo")}
+PATTERN = f"{login.OAUTH}.user-mapping.pattern"
 
 
 class Grants(OnNode):
@@ -50,54 +39,59 @@ class Grants(OnNode):
         rules = grants.with_node_user({"tables": []})
         self.assertEqual((sorted(rules), rules["catalogs"][-1]), (["catalogs", "tables"], {"allow": "all"}))
 
+    def test_a_grant_covers_the_metadata_tables_of_its_table_and_no_other(self) -> None:
+        pattern = grants.rules([{"user": "ada", "tables": "pg.public.orders", "allow": "read"}])["tables"][0]["table"]
+        names = ["orders", "orders$snapshots", "orders$archive"]
+        self.assertEqual([bool(re.fullmatch(pattern, name)) for name in names], [True, True, False])
+
 
 class Logins(OnNode):
-    def test_without_the_login_server_passwords_work(self) -> None:
-        self.assertEqual(login.config(OIDC, "shared", {}, "")["http-server.authentication.type"], "PASSWORD")
+    def etc(self, of_folder: dict[str, str], metadata: dict[str, str] = METADATA) -> dict[str, str]:
+        """Returns the files of a coordinator with this folder."""
+        self.patch("starburst_node.relay.service.prepare", return_value="key")
+        own = {"config.properties": trino.config_properties(OIDC, releases.trino(483), PLACE, "shared")}
+        return access.etc_files(OIDC, folder.merge(OIDC, own, of_folder), mock.Mock(metadata=metadata), "shared")
 
-    def test_the_login_server_cannot_name_the_clusters_own_users(self) -> None:
-        pattern = login.config(OIDC, "shared", {"jwks_uri": ""}, "")[f"{login.OAUTH}.user-mapping.pattern"]
-        names = [login.NODE_USER, login.SUPERSET_USER, "superset@corp.example"]
-        self.assertEqual([bool(re.fullmatch(pattern, name)) for name in names], [False, False, True])
+    def config(self, lines: str = "", metadata: dict[str, str] = METADATA) -> dict[str, str]:
+        return properties.read(self.etc({"config.properties": lines}, metadata)["config.properties"])
 
+    def users(self, lines: str, claims: list[str]) -> list[str | None]:
+        """Maps claims as Trino does. Python's patterns and Java's agree on these."""
+        pattern = properties.unescape(self.config(lines)[PATTERN])
+        return [found and found[1].strip() for found in (re.fullmatch(pattern, claim) for claim in claims)]
 
-class Relaying(OnNode):
-    def setUp(self) -> None:
-        super().setUp()
-        (self.home / "path").write_text("/secret")
-        self.relay = Relay(0, self.home, self.home / "log")
-        threading.Thread(target=self.relay.serve_forever, args=(0.01,), daemon=True).start()
-        self.addCleanup(self.relay.server_close)
-        self.addCleanup(self.relay.shutdown)
+    def test_without_the_identity_provider_passwords_work(self) -> None:
+        config = self.config(f"{PATTERN}=(.*)", metadata={})
+        self.assertEqual((config["http-server.authentication.type"], PATTERN in config), ("PASSWORD", False))
 
-    def post(self, path: str, body: object) -> int:
-        """Sends chunks, as Trino does."""
-        with closing(HTTPConnection("127.0.0.1", self.relay.server_port, timeout=30)) as connection:
-            connection.request("POST", path, iter([json.dumps(body).encode()]))
-            return connection.getresponse().status
+    def test_the_identity_provider_cannot_name_the_clusters_own_users(self) -> None:
+        claims = [login.NODE_USER, "superset", "superset ", "\tstarburst-node", "superset@corp.example", "supersets"]
+        self.assertEqual(self.users("", claims), [None] * 4 + claims[4:])
 
-    def test_each_query_has_one_line_whatever_its_text(self) -> None:
-        text = 'SELECT 1\n{"user":"ben"} %s \U0001f600'
-        refusal = {"errorCode": {"name": "PERMISSION_DENIED"}}
-        for one in [event("a", text), event("a", text), event("b", "\0" * 10**6, failureInfo=refusal)]:
-            self.assertEqual(self.post("/secret/queries", one), 200)
-        lines = (self.home / "log").read_bytes().splitlines()
-        first, second = map(json.loads, lines)
-        self.assertEqual((first["text"], second["result"], second["isCut"]), (text, "refused", True))
-        self.assertEqual(len(second["text"]), query_log.LONGEST_TEXT)
-        self.assertLess(len(lines[1]), 256_000)
+    def test_the_folders_pattern_holds_and_cannot_name_them_either(self) -> None:
+        claims = ["ada@corp.example", "eve@other.example", "superset@corp.example", "superset @corp.example"]
+        self.assertEqual(self.users(f"{PATTERN}=(.*)@corp\\\\.example", claims), ["ada", None, None, None])
 
-    def test_another_process_writes_no_record(self) -> None:
-        with closing(HTTPConnection("127.0.0.1", self.relay.server_port, timeout=30)) as connection:
-            connection.request("POST", "/guess/queries", json.dumps(event("a")).encode())
-            self.assertEqual(connection.getresponse().status, 404)
-        self.assertEqual((self.home / "log").read_text(), "")
+    def test_a_file_of_mappings_stops_the_boot_by_name(self) -> None:
+        self.assertRaisesRegex(NodeError, "user-mapping.file", self.config, f"{login.OAUTH}.user-mapping.file=etc/a")
 
-    def test_a_request_for_tokens_gets_the_current_secret(self) -> None:
-        ask = self.patch("starburst_node.system.login_server.ask", return_value=(200, b"{}"))
-        for secret, sent in [("one", "trino:one"), ("a b+:", "trino:a+b%2B%3A")]:
-            (self.home / "login.json").write_text(json.dumps({"client": "trino", "secret": secret, "url": ""}))
-            self.assertEqual(self.post("/secret/token", "code"), 200)
-            self.assertEqual(
-                ask.call_args.args[2]["Authorization"], f"Basic {base64.b64encode(sent.encode()).decode()}"
-            )
+    def test_each_line_of_a_folder_takes_effect_or_is_reserved(self) -> None:
+        own = self.config()
+        read_by_relay = [f"{login.OAUTH}.{name}" for name in ("token-url", "userinfo-url")]
+        extended = [PATTERN, "access-control.config-files"]
+        # Another port fails the boot.
+        for name in own.keys() - {"http-server.http.port"}:
+            line = f"{name}=mine\n"
+            if folder.ignored(OIDC, {"config.properties": line}):
+                self.assertEqual(self.config(line)[name], own[name], name)
+            elif name in read_by_relay:
+                provider = login.provider(OIDC, METADATA, self.etc({"config.properties": line})[login.OF_FOLDER], "")
+                self.assertIn("mine", (provider.token_url, provider.userinfo_url), name)
+            else:
+                value = self.config(line)[name]
+                self.assertTrue("mine" in value if name in extended else value == "mine", name)
+
+    def test_each_file_of_a_folder_takes_effect_or_is_reserved(self) -> None:
+        for name in {*self.etc({}), "rules.json", "passwords", "groups"} - {"config.properties"}:
+            of_folder = {name: json.dumps("mine")}
+            self.assertNotEqual("mine" in self.etc(of_folder)[name], bool(folder.ignored(OIDC, of_folder)), name)

@@ -55,6 +55,18 @@ class Trino(unittest.TestCase):
             ["node sha256 25", "node sha256 25", "announce sha256 25", "announce hkdf 25"],
         )
 
+    def test_a_catalog_reaches_buckets_of_other_regions(self) -> None:
+        place = replace(PLACE, root_region="eu-west-3")
+        for release, line in [(474, "s3.region=eu-west-3"), (476, "s3.cross-region-access=true")]:
+            context = catalogs.Context(WORKER, releases.trino(release), place, has_keys=False)
+            self.assertIn(line, catalogs.file(context, "a", ["connector.name=hive", "!s3"]).splitlines())
+
+    def test_a_catalog_with_a_role_assumes_it_with_the_nodes_own_credentials(self) -> None:
+        for release, has_type in [(476, False), (483, True)]:
+            context = catalogs.Context(WORKER, releases.trino(release), PLACE, has_keys=False)
+            text = catalogs.file(context, "a", ["connector.name=hive", "!s3", "s3.iam-role=arn"])
+            self.assertEqual(("s3.auth-type=IAM_ROLE" in text, "security-mapping" in text), (has_type, False))
+
     def test_delta_lake_goes_past_the_cache(self) -> None:
         for release in (460, 483):
             self.assertRegex(catalog(release, "iceberg"), "39999|security-mapping")
@@ -112,6 +124,15 @@ class Alluxio(unittest.TestCase):
         for endpoint, is_secure in [("", True), ("https://s3.example.com", True), ("http://10.0.0.1:9000", False)]:
             text = alluxio.site(replace(WORKER, s3_endpoint=endpoint), PLACE, S3Secrets())
             self.assertEqual("secure.http.enabled=true" in text, is_secure, endpoint)
+
+    def test_it_asks_the_region_of_the_root_mount(self) -> None:
+        site = alluxio.site(WORKER, replace(PLACE, root_region="eu-west-3"), S3Secrets("", "", ""))
+        self.assertEqual(("eu-west-3" in site, PLACE.region in site), (True, False))
+
+    def test_the_servers_jar_comes_first_in_any_order_of_the_folder(self) -> None:
+        jars = [Path(f"alluxio-{name}-2.9.4.jar") for name in ("client", "server")]
+        for listed in (jars, jars[::-1]):
+            self.assertEqual(alluxio.class_path(listed).split(":")[1:], [str(jar) for jar in jars[::-1]])
 
     def test_each_disk_of_the_cache_has_a_size(self) -> None:
         free = {Path("/data/alluxio"): 1000, Path("/data1/alluxio"): 2000}

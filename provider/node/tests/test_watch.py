@@ -136,7 +136,7 @@ class LiveCatalogs(OnNode):
 
     def look(self, *secrets: object) -> list[str]:
         """Returns the statements of one look of a watch that has just started."""
-        self.patch("starburst_node.system.secrets.read", side_effect=secrets)
+        self.patch("starburst_node.system.secrets.read_list", side_effect=secrets)
         self.trino.execute.reset_mock()
         duty = Catalogs(self.node, replace(COORDINATOR, catalogs="arn:list"), CLUSTER, self.trino, lambda: True)
         Duty("catalogs", duty.look, self.home).turn()
@@ -163,3 +163,20 @@ class LiveCatalogs(OnNode):
         self.allowed.assert_called_with(NOBODY)
         self.trino.execute.side_effect = None
         self.assertIn('CREATE CATALOG "a" USING tpch', self.look(self.old))
+
+    def reported(self) -> str:
+        return self.aws.requests("create-tags")[-1]["Tags"][0]["Value"].partition(": ")[2]
+
+    def test_a_refused_catalog_stays_in_the_report_until_it_changes(self) -> None:
+        self.trino.execute.side_effect = lambda _, text: "1) Error: unknown x" if '"x"' in text else ""
+        refused = f"{self.old}[b]|connector.name=tpch|x=1|"
+        for listed in (refused, f"{refused}[c]|connector.name=tpch|"):
+            self.look(listed)
+            self.assertEqual(self.reported(), "catalogs.b is left out: unknown x")
+        self.look(f"{self.old}[b]|connector.name=tpch|")
+        self.assertEqual(self.reported(), "")
+
+    def test_a_database_that_is_down_is_no_refusal(self) -> None:
+        self.trino.execute.side_effect = lambda _, text: "Connection refused" if "mysql" in text else ""
+        self.look(f"{self.old}[b]|connector.name=mysql|")
+        self.assertEqual(self.reported(), "catalogs.b: Connection refused")

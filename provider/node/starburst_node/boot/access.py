@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from starburst_node import relay
 from starburst_node.access_files import OIDC, AccessFiles
 from starburst_node.errors import NodeError
 from starburst_node.node import Node, tolerated
-from starburst_node.render import access, login, properties, query_log
+from starburst_node.relay import service as relay
+from starburst_node.render import access, login, query_log
 from starburst_node.settings import CoordinatorSettings
 from starburst_node.system import waiting
 
@@ -21,16 +21,19 @@ def etc_files(
 ) -> dict[str, str]:
     """Returns all of `etc`, once the user's folder is in it. No line of the folder switches the login off."""
     files = dict(etc)
-    url = relay.prepare() if settings.has_relay else ""
+    relay_key = relay.prepare() if settings.has_relay else ""
+    if taken and settings.login:
+        files["config.properties"] = login.with_passwords(files["config.properties"], shared_secret)
+        files[login.AUTHENTICATOR] = login.authenticator()
     if taken and settings.oidc_issuer:
         with tolerated(f"{OIDC}.issuer"):
             taken.discover()
-    if taken and settings.login:
-        config = login.config(settings, shared_secret, taken.metadata, url)
-        files["config.properties"] = properties.replaced(files["config.properties"], config)
-        files[login.AUTHENTICATOR] = login.authenticator()
+        files[login.OF_FOLDER], files["config.properties"] = login.take_oauth(files["config.properties"])
+        if taken.metadata:
+            oauth = login.oauth(settings, shared_secret, taken.metadata, files[login.OF_FOLDER], relay_key)
+            files["config.properties"] = login.with_oidc(files["config.properties"], oauth)
     files |= access.of_coordinator(settings, files)
-    return files | (query_log.files(files, url) if settings.query_log else {})
+    return files | (query_log.files(files, relay_key) if settings.query_log else {})
 
 
 def take_list(node: Node, taken: AccessFiles) -> None:
@@ -44,4 +47,10 @@ def take_list(node: Node, taken: AccessFiles) -> None:
         for problem in problems:
             node.report(problem)
 
-    waiting.retry(take, PERMISSION_SECONDS)
+    try:
+        waiting.retry(take, PERMISSION_SECONDS)
+    except NodeError as error:
+        if not taken.good.certificate:
+            raise
+        node.report(str(error))
+        taken.write_last_good()

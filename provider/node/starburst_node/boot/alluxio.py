@@ -2,21 +2,20 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 from pathlib import Path
 
 from starburst_node import paths
 from starburst_node.boot import storage
+from starburst_node.boot.services import wait_for
 from starburst_node.errors import NodeError
 from starburst_node.facts import Place, S3Secrets
-from starburst_node.node import Node
+from starburst_node.node import Node, tolerated
 from starburst_node.render import alluxio as render
 from starburst_node.render import properties
 from starburst_node.render.memory import Shares
 from starburst_node.settings import TrinoSettings, WorkerSettings
-from starburst_node.system import alluxio, disks, files, machine, process, secrets, waiting
-from starburst_node.system.aws import Aws
+from starburst_node.system import alluxio, disks, files, machine, secrets, waiting
 
 CONF = paths.ALLUXIO / "conf"
 SHELL = "alluxio.cli.fs.FileSystemShell"
@@ -39,33 +38,14 @@ def configure(node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets
     files.link(Path("/etc/alluxio"), CONF)
 
 
-def prepare_root_mount(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> None:
-    """Tries to write: Alluxio would start without that permission, and fail at the first table."""
-    environment = aws.environment
-    if keys.access_key:
-        environment |= {"AWS_ACCESS_KEY_ID": keys.access_key, "AWS_SECRET_ACCESS_KEY": keys.secret_key}
-    endpoint = ["--endpoint-url", settings.s3_endpoint] if settings.s3_endpoint else []
-    probe = f"{settings.root}/.starburst-{aws.instance}"
-    commands = [["s3", "cp", "-", probe], ["s3", "ls", probe], ["s3", "rm", probe]]
-    if settings.folder:
-        # Alluxio mounts no empty folder a second time. So the folder gets an object, as from S3's console.
-        commands.append(["s3api", "put-object", f"--bucket={settings.bucket}", f"--key={settings.folder}/"])
-    try:
-        for command in commands:
-            process.run("aws", *command, *endpoint, timeout=300, environment=environment)
-    except NodeError as error:
-        cause = str(error).rpartition(": ")[2]
-        raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None
-
-
 def start(settings: TrinoSettings, place: Place, shares: Shares) -> None:
     files.give("presto", render.JOURNAL, *(paths.HOME / name for name in ("logs", "tmp", "work")))
-    java = machine.java_home(alluxio.JAVA)
-    proxy = render.command(java, shares.proxy, "alluxio.proxy.AlluxioProxy")
+    proxy = alluxio.command(shares.proxy, "alluxio.proxy.AlluxioProxy")
     if settings.role == "coordinator":
         _format_journal(settings.root_mount)
-        machine.start("alluxio", "presto", render.command(java, shares.alluxio, "alluxio.master.AlluxioMaster"))
-        waiting.until(
+        machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.master.AlluxioMaster"))
+        wait_for(
+            "alluxio",
             lambda: alluxio.master_answers(place.address) and alluxio.leader_info(place.coordinators),
             300,
             "the Alluxio masters have no leader, or this one is not among them",
@@ -76,10 +56,10 @@ def start(settings: TrinoSettings, place: Place, shares: Shares) -> None:
         # Alluxio counts bytes, and the file system counts pages. Only pages that are used take memory.
         disks.mount_memory(shares.cache + shares.cache // 16, paths.RAMDISK)
         files.give("presto", paths.RAMDISK)
-        machine.start("alluxio", "presto", render.command(java, shares.alluxio, "alluxio.worker.AlluxioWorker"))
+        machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.worker.AlluxioWorker"))
         machine.start("alluxio-proxy", "presto", proxy)
-        waiting.until(lambda: alluxio.worker_answers(place.address), 600, "the Alluxio worker does not answer")
-    waiting.until(alluxio.proxy_answers, 300, "the S3 interface of Alluxio does not answer")
+        wait_for("alluxio", lambda: alluxio.worker_answers(place.address), 600, "the Alluxio worker does not answer")
+    wait_for("alluxio-proxy", alluxio.proxy_answers, 300, "the S3 interface of Alluxio does not answer")
 
 
 def _format_journal(root_mount: str) -> None:
@@ -104,7 +84,7 @@ def _mount_by_name(settings: TrinoSettings, place: Place) -> None:
             return
         if settings.folder:
             # The folder above is Alluxio's alone, and is not written to S3. Another coordinator may have made it.
-            with contextlib.suppress(NodeError):
+            with tolerated("the folder above the mount was not made"):
                 alluxio.tool("-Dalluxio.user.file.writetype.default=MUST_CACHE", SHELL, "mkdir", str(Path(path).parent))
         alluxio.tool(SHELL, "mount", "--shared", path, f"s3a:/{path}/")
     except NodeError as error:

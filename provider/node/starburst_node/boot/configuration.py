@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import tempfile
 import zipfile
+from functools import partial
 from pathlib import Path, PurePosixPath
 from secrets import token_hex
 
@@ -34,9 +35,7 @@ def write(
     present = {str(file.relative_to(TRINO_ETC)): files.read(file) for file in TRINO_ETC.rglob("*.properties")}
     context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
     listed = _list_of_catalogs(node, settings)
-    texts, problems = catalog_files.prepare(node.aws, context, listed)
-    for problem in problems:
-        node.report(problem)
+    texts, unreadable = catalog_files.prepare(node.aws, context, listed)
     own = {name: catalogs.file(context, name, lines) for name, lines in catalogs.own(context).items()}
     variables = _variables(node, settings, keys) | json.loads(passwords.strip() or "{}")
     if settings.has_alluxio:
@@ -51,11 +50,14 @@ def write(
         **of_cache,
         "secrets.sh": catalogs.environment(variables),
     }
-    if settings.catalog_secrets or settings.passwords:
-        # Trino would log the values of these variables with the other properties of their catalogs.
+    has_relay = isinstance(settings, CoordinatorSettings) and settings.has_relay
+    if settings.catalog_secrets or settings.passwords or has_relay:
+        # Trino would log all properties: the values of these variables, the relay's key, and the key of OAuth's state.
         etc["log.properties"] = etc.get("log.properties", "") + "Bootstrap=WARN\nio.trino.bootstrap=WARN\n"
     of_user, executables = read_folder(node, settings)
     etc = folder.merge(settings, etc, of_user)
+    if ignored := folder.ignored(settings, of_user):
+        log.info("ignored in presto.%sConfiguration: %s", settings.role, ", ".join(ignored))
     taken = None
     if isinstance(settings, CoordinatorSettings):
         shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
@@ -68,7 +70,7 @@ def write(
     files.restrict(SERVICE_USER, TRINO_ETC)
     # Trino stores the catalogs that it creates while it runs.
     files.give(SERVICE_USER, TRINO_ETC / "catalog", trino.DATA)
-    loaded = catalog_files.Loaded(listed, texts)
+    loaded = catalog_files.Loaded(listed, texts, unreadable=unreadable)
     loaded.save(node.home)
     return loaded
 
@@ -78,7 +80,7 @@ def _list_of_catalogs(node: Node, settings: TrinoSettings) -> str:
         return settings.catalogs
     with tolerated("the catalogs are left to the watch"):
         # A role that got the permission just now may still be refused.
-        return waiting.retry(lambda: secrets.read(node.aws, settings.catalogs), 30)
+        return waiting.retry(lambda: secrets.read_list(node.aws, settings.catalogs), 30)
     return ""
 
 
@@ -110,10 +112,12 @@ def _variables(node: Node, settings: TrinoSettings, keys: S3Secrets) -> dict[str
         name = f"CATALOG_{catalogs.digest(reference)}"
         key = "username" if reference.endswith("#username") else "password"
         try:
-            variables[name] = secrets.read(node.aws, reference.removesuffix("#username"), key)
-        except NodeError:
+            variables[name] = waiting.retry(
+                partial(secrets.read, node.aws, reference.removesuffix("#username"), key), 15
+            )
+        except NodeError as error:
             variables[name] = ""
-            node.report(f"catalogs: {reference} cannot be read")
+            node.report(f"catalogs: {reference}: {secrets.reason(error)}")
     return variables
 
 

@@ -7,6 +7,7 @@ import tempfile
 
 from starburst_node import paths, releases
 from starburst_node.boot import storage
+from starburst_node.boot.services import Services
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download
 from starburst_node.node import Node
@@ -40,7 +41,7 @@ def boot(node: Node, settings: MetastoreSettings) -> None:
     node.begin("starting the metastore")
     server = ("org.apache.hadoop.hive.metastore.HiveMetaStore", "-p", str(METASTORE_PORT))
     machine.start("metastore", USER, _java(f"-Xmx{machine.memory_mib() // 2}m", *server))
-    waiting.until(probes.metastore_answers, 180, "the metastore does not answer")
+    Services().wait_for("metastore", probes.metastore_answers, 180, "the metastore does not answer")
 
 
 def _install(downloads: Downloads, settings: MetastoreSettings) -> None:

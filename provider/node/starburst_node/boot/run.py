@@ -4,16 +4,15 @@ import sys
 import time
 
 from starburst_node import paths, settings
-from starburst_node.boot import metastore, superset, trino
+from starburst_node.boot import metastore, services, superset, trino
 from starburst_node.boot.preparation import Preparation
-from starburst_node.errors import NodeError
+from starburst_node.errors import NodeError, ServiceError
 from starburst_node.node import Node
 from starburst_node.render import agent
 from starburst_node.system import files, machine, process, waiting
 from starburst_node.system.log import log
 
 AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
-WATCH = "starburst-watch"
 # Without it, a group would launch one failing node after another.
 PAUSE_BEFORE_REPLACEMENT = 120
 
@@ -24,7 +23,9 @@ def run(node: Node, text: str) -> int:
     except Exception as error:
         if not isinstance(error, NodeError):
             log.exception("the boot met an unexpected error")
+        of_node = files.tail(node.home / "node.log", services.LOG_BYTES)
         node.report(f"boot failed: {node.step}: {error}")
+        node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)
         if not node.signal("FAILURE"):
             time.sleep(PAUSE_BEFORE_REPLACEMENT)
             node.ask_for_replacement()
@@ -58,8 +59,8 @@ def _boot(node: Node, text: str) -> None:
 def _start_watch() -> None:
     script = f'#!/bin/sh\ncd {paths.HOME} && exec {sys.executable} -m starburst_node "$@"\n'
     files.write(paths.COMMAND, script, executable=True)
-    machine.start(WATCH, "root", [str(paths.COMMAND), "watch"])
-    machine.enable(WATCH)
+    machine.start(services.WATCH, "root", [str(paths.COMMAND), "watch"])
+    machine.enable(services.WATCH)
 
 
 def _start_agent(node: Node, own: settings.Settings) -> None:

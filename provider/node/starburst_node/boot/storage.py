@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import contextlib
+import re
 import shutil
 from pathlib import Path
 
@@ -17,21 +17,29 @@ from starburst_node.system.log import log
 
 SLOT_DEVICE = "/dev/sdj"
 WORKER_DEVICE = "/dev/sdf"
+# A role that got a permission just now may still be refused.
+ERROR_SECONDS = 30
 
 
 def take_slot(aws: Aws, slots: list[Slot], seconds: float) -> Slot:
     """Takes the first slot that is free. EC2 refuses one that another node holds."""
 
     def attach() -> Slot | None:
+        errors = []
         for slot in slots:
-            with contextlib.suppress(NodeError):
+            try:
                 # The answer to an earlier call may have been lost.
                 if slot.address not in network.devices():
                     aws.attach_interface(slot)
                 return slot
+            except NodeError as error:
+                if not re.search("InvalidNetworkInterface.InUse|in use", str(error)):
+                    errors.append(NodeError(f"the interface {slot.interface} cannot be attached: {error}"))
+        if errors:
+            raise errors[0]
         return None
 
-    slot = waiting.until(attach, seconds, "no slot is free", pause=5)
+    slot = waiting.until(lambda: waiting.retry(attach, ERROR_SECONDS), seconds, "no slot is free", pause=5)
     if slot.volume and not paths.DATA.is_mount():
         mount_slot_volume(aws, slot.volume)
     log.info("took slot %s with address %s", slot.interface, slot.address)

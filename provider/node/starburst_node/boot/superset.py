@@ -10,15 +10,16 @@ from pathlib import Path
 from secrets import token_urlsafe
 
 from starburst_node.boot import storage
+from starburst_node.boot.services import Services
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download
 from starburst_node.node import Node
 from starburst_node.paths import DATA, HOME, SUPERSET
-from starburst_node.render import properties, superset
+from starburst_node.render import log_excerpt, properties, superset
 from starburst_node.settings import SupersetSettings
 from starburst_node.system import files, machine, probes, process, secrets, trust, waiting
 from starburst_node.system.downloads import Downloads
-from starburst_node.system.log import log
+from starburst_node.system.log import log, redact
 
 USER = "superset"
 MIRRORED = "superset-6.1.0-wheels.tar"
@@ -57,7 +58,7 @@ def boot(node: Node, settings: SupersetSettings) -> None:
     options = ("-k", "gthread", "-w", "2", "--threads", "16", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
     command = [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"]
     machine.start("superset", USER, command, ENVIRONMENT | _trust(node, settings))
-    waiting.until(probes.superset_answers, 180, "Superset does not answer")
+    Services().wait_for("superset", probes.superset_answers, 180, "Superset does not answer")
 
 
 def _trust(node: Node, settings: SupersetSettings) -> dict[str, str]:
@@ -70,8 +71,9 @@ def _trust(node: Node, settings: SupersetSettings) -> dict[str, str]:
 
 
 def _failed(reason: str, error: process.ProcessError) -> NodeError:
-    log.info("%s", properties.lines(error.output.splitlines()[-20:]))
-    return NodeError(reason)
+    output = redact(error.output)
+    log.info("%s", properties.lines(output.splitlines()[-20:]))
+    return NodeError(f"{reason}: {log_excerpt.cause(output)}")
 
 
 def _install(downloads: Downloads, settings: SupersetSettings) -> None:

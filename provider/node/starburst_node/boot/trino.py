@@ -2,20 +2,25 @@
 
 from __future__ import annotations
 
+import contextlib
 import sys
 from concurrent.futures import Future
 from dataclasses import replace
+from functools import partial
 
-from starburst_node import catalog_files, paths, relay
-from starburst_node.boot import alluxio, configuration, storage, trino_cache
+from starburst_node import catalog_files, paths
+from starburst_node.boot import alluxio, configuration, root_mount, services, storage, trino_cache
 from starburst_node.boot.preparation import Preparation
-from starburst_node.decide.catalogs import refused
+from starburst_node.decide.catalogs import disabled, refused
+from starburst_node.errors import NodeError
 from starburst_node.facts import Engine, Place, S3Secrets, Slot
 from starburst_node.node import Cluster, Node, tolerated
-from starburst_node.render import catalogs, memory, trino
+from starburst_node.relay import service as relay
+from starburst_node.render import catalogs, log_excerpt, memory, trino
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import files, machine, network, secrets, waiting, web
 from starburst_node.system.alluxio import leader_info
+from starburst_node.system.log import redact
 
 # The coordinator before may drain for long. CloudFormation waits an hour at most.
 SLOT_SECONDS = 3600
@@ -25,11 +30,13 @@ START_SECONDS = 600
 def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     # Before the slot: the node that holds it may still drain.
     node.begin("installing packages")
+    keys = waiting.retry(lambda: secrets.of_s3(node.aws, settings), 30)
+    root_region = waiting.beside(lambda: root_mount.region(node.aws, settings, keys))
     engine = preparation.install()
     place, slots = _find_place(node, settings, preparation)
+    place = replace(place, root_region=root_region.result())
     node.begin("configuring")
     shares = memory.share(settings, machine.memory_mib())
-    keys = secrets.of_s3(node.aws, settings)
     cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key))
     # The first line is for the catalogs, the rest for Alluxio.
     of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
@@ -48,13 +55,15 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
         relay.start(cluster.trino(settings))
     storage_answers = waiting.beside(lambda: _start_storage(node, settings, place, keys, shares))
     _start(engine)
-    hold_until(storage_answers, settings.port)
+    started = services.Services(lambda service: service == "presto" and _leave_out_refused(loaded))
+    hold_until(started, storage_answers, settings.port)
     node.begin("starting Presto")
-    _wait_for_trino(node, settings, cluster, set(loaded.texts))
+    started.wait_for("presto", cluster.trino(settings).answers, START_SECONDS, "Presto does not answer")
+    _report_catalogs(node, settings, loaded)
     cluster.save(node.home)
     if settings.role == "worker":
         node.begin("registering")
-        _wait_for_registration(settings, cluster)
+        _wait_for_registration(started, settings, cluster)
     else:
         with tolerated("the clients' address is left to the watch"):
             _answer_clients(node, cluster)
@@ -82,25 +91,29 @@ def _offer_list(node: Node, listed: str) -> None:
 def _start_storage(node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, shares: memory.Shares) -> None:
     if settings.role == "coordinator":
         node.begin("asking the under-store and the metastore")
-        alluxio.prepare_root_mount(node.aws, settings, keys)
+        root_mount.prepare(node.aws, settings, keys)
         _wait_for_metastore(settings, place)
     if settings.has_alluxio:
         node.begin("starting Alluxio")
         alluxio.start(settings, place, shares)
 
 
-def hold_until(storage_answers: Future[None], port: int) -> None:
+def hold_until(started: services.Services, storage_answers: Future[None], port: int) -> None:
     """Lets Trino start beside Alluxio, but not take work before it.
 
     Trino opens its port, then loads plugins and catalogs, and only then announces itself and accepts queries.
     """
-    waiting.until(
-        lambda: storage_answers.done() or web.listens("127.0.0.1", port), SLOT_SECONDS, "Presto does not start", 0.1
+    started.wait_for(
+        "presto",
+        lambda: storage_answers.done() or web.listens("127.0.0.1", port),
+        SLOT_SECONDS,
+        "Presto does not start",
     )
     if storage_answers.done() and not storage_answers.exception():
         return
     with tolerated("Presto was not paused"):
         machine.kill("presto", "STOP")
+    started.wait_for("alluxio", storage_answers.done, SLOT_SECONDS, "Alluxio does not start")
     storage_answers.result()
     with tolerated("Presto was not continued"):
         machine.kill("presto", "CONT")
@@ -127,33 +140,48 @@ def _start(engine: Engine) -> None:
     machine.start("presto", "presto", ["/bin/bash", "-c", "; ".join(steps)], environment)
 
 
-def _wait_for_trino(node: Node, settings: TrinoSettings, cluster: Cluster, removable: set[str]) -> None:
-    server = cluster.trino(settings)
-
-    def answers() -> bool:
-        if server.answers():
-            return True
-        # Some releases end if a connector refuses its catalog. systemd starts them again.
-        for name in removable & refused(files.read(paths.LOGS / "presto.log")):
-            removable.remove(name)
-            files.remove_as("presto", catalog_files.path(name))
-            node.report(f"catalogs.{name} is left out: Presto refuses it")
-        return False
-
-    waiting.until(answers, START_SECONDS, "Presto does not answer")
+def _leave_out_refused(loaded: catalog_files.Loaded) -> bool:
+    """With static catalogs, Trino exits if a connector refuses one. Returns whether one of `catalogs` was the cause."""
+    log = services.log_of("presto")
+    names = refused(log) & (loaded.texts.keys() - loaded.refused.keys())
+    for name in names:
+        files.remove_as("presto", catalog_files.path(name))
+        loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(log) if len(names) == 1 else "Presto refuses it")
+    return bool(names)
 
 
-def _wait_for_registration(settings: TrinoSettings, cluster: Cluster) -> None:
+def _report_catalogs(node: Node, settings: TrinoSettings, loaded: catalog_files.Loaded) -> None:
+    """The watch reports a list that can change. For any other, this is the only report."""
+    for name, entry in disabled(files.read(paths.LOGS / "presto.log")).items():
+        if name in loaded.texts:
+            loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(f"ERROR{entry}"))
+    loaded.save(node.home)
+    for name, cause in loaded.left_out.items():
+        node.report(f"catalogs.{name} is left out: {cause}")
+    if settings.role == "coordinator" and loaded.listed and not settings.has_live_catalogs:
+        report = redact(catalogs.report(f"{loaded.listed}|", loaded.left_out, {}))
+        with tolerated("the catalogs were not reported"):
+            waiting.retry(lambda: node.aws.tag(catalog_files.TAG, report), 30)
+
+
+def _wait_for_registration(started: services.Services, settings: TrinoSettings, cluster: Cluster) -> None:
     place, server = cluster.place, cluster.trino(settings)
 
-    def is_known() -> bool:
-        workers = waiting.retry(lambda: server.workers(place.client_address), START_SECONDS)
-        if place.address not in workers:
-            return False
-        return not settings.has_alluxio or f'"{place.address}"' in leader_info(place.coordinators)
+    def lists_this_worker() -> bool:
+        # A coordinator that is being replaced gives no answer for a while.
+        with contextlib.suppress(NodeError):
+            return place.address in server.workers(place.client_address)
+        return False
 
+    def is_known() -> bool:
+        return lists_this_worker() and (
+            not settings.has_alluxio or f'"{place.address}"' in leader_info(place.coordinators)
+        )
+
+    answers = partial(server.answers, place.client_address)
+    started.wait_for("presto", answers, START_SECONDS, f"the coordinator at {place.client_address} does not answer")
     who = "coordinator and Alluxio master do" if settings.has_alluxio else "the coordinator does"
-    waiting.until(is_known, START_SECONDS, f"{who} not know this worker")
+    started.wait_for("presto", is_known, START_SECONDS, f"{who} not know this worker")
 
 
 def _answer_clients(node: Node, cluster: Cluster) -> None:

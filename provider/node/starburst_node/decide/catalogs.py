@@ -64,3 +64,13 @@ def refused(log: str) -> set[str]:
             failed |= loading
             loading = set()
     return failed
+
+
+def disabled(log: str) -> dict[str, str]:
+    """Returns the catalogs that Trino has started without, each with its entry in the log."""
+    return dict(re.findall(r"-- Failed to load catalog (\S+) .*((?:\n(?!\d{4}-).*)*)", log))
+
+
+def is_unreachable(error: str) -> bool:
+    """Returns whether a catalog was not created because its server is down, and not because of its properties."""
+    return bool(re.search(r"(?i)connection refused|connect timed out|unknownhost|no route|no answer within", error))

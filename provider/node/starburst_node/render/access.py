@@ -5,16 +5,16 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 
-from starburst_node.paths import TRINO_ETC
+from starburst_node.paths import OWN_ETC, TRINO_ETC
 from starburst_node.render import login, properties
 from starburst_node.settings import CoordinatorSettings
 
 ACCESS_CONTROL = "access-control.properties"
 CONFIG_FILES = "access-control.config-files"
 GROUP_PROVIDER = "group-provider.properties"
-OF_INPUTS = "access/rules.properties"
-OF_NODE = "catalog-rules.properties"
-NODE_RULES = "rules.json"
+OF_INPUTS = f"{OWN_ETC}/rules.properties"
+OF_NODE = f"{OWN_ETC}/node-rules.properties"
+NODE_RULES = f"{OWN_ETC}/node-rules.json"
 # A regular expression that no name matches.
 NOBODY = "(?!)"
 

@@ -9,10 +9,11 @@ import json
 
 from starburst_node import paths
 from starburst_node.render import query_log
+from starburst_node.render.login import RELAY_PORT
 from starburst_node.settings import CoordinatorSettings, Settings, TrinoSettings
 
 LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay")
-RELAY_PORT = 39997
+SERVICE = "amazon-cloudwatch-agent"
 DIMENSION = "AutoScalingGroupName"
 # Of some four thousand values. Others would be paid for as logs.
 KEPT = (
@@ -69,6 +70,8 @@ def _of_services(settings: Settings) -> dict[str, object]:
     return {
         "prometheus_config_path": f"{paths.HOME}/scrape.yaml",
         "log_group_name": settings.logs,
+        # Without a name the agent asks EC2 for one, and crashes because the role may not.
+        "cluster_name": settings.stack,
         "emf_processor": {"metric_namespace": "Starburst", "metric_declaration": [declaration]},
     }
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 from starburst_node import paths
@@ -32,7 +32,13 @@ READS = {
 }
 
 
-def command(java_home: Path, heap: int, *arguments: str) -> list[str]:
+def class_path(jars: Iterable[Path]) -> str:
+    """Puts the server's jar first. The client's has an older `javax.ws.rs`, with which no web server starts."""
+    ordered = sorted(jars, key=lambda jar: (not jar.name.startswith("alluxio-server-"), jar.name))
+    return ":".join(map(str, [paths.ALLUXIO / "conf", *ordered]))
+
+
+def command(java_home: Path, jars: Iterable[Path], heap: int, *arguments: str) -> list[str]:
     """Returns how a class of Alluxio is started. Its own scripts are not in every package."""
     return [
         f"{java_home}/bin/java",
@@ -45,7 +51,7 @@ def command(java_home: Path, heap: int, *arguments: str) -> list[str]:
         "-Dalluxio.logger.type=Console",
         *OPENS,
         "-cp",
-        f"{paths.ALLUXIO}/conf:{paths.ALLUXIO}/assembly/*",
+        class_path(jars),
         *arguments,
     ]
 
@@ -68,6 +74,8 @@ def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
         "alluxio.master.worker.timeout": "30s",
         # The check tells a server of Alluxio's makers about the cluster.
         "alluxio.master.update.check.enabled": "false",
+        # Nothing uses Alluxio's own catalog of tables.
+        "alluxio.table.enabled": "false",
         # The web ports ask for no login, and would show the content of every file.
         "alluxio.web.file.info.enabled": "false",
         "alluxio.master.journal.folder": JOURNAL,
@@ -83,7 +91,7 @@ def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
         "alluxio.proxy.web.hostname": "127.0.0.1",
         "alluxio.proxy.web.bind.host": "127.0.0.1",
         **READS,
-        **_under_store(settings.s3_endpoint, place.region),
+        **_under_store(settings.s3_endpoint, place.root_region or place.region),
     }
     if secrets.access_key:
         config |= {"s3a.accessKeyId": secrets.access_key, "s3a.secretKey": secrets.secret_key}

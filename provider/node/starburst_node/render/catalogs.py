@@ -21,9 +21,12 @@ from starburst_node.settings import TrinoSettings
 CACHE_PORT = 39999
 CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
 METASTORE_PORT = 9083
-# Twice Trino's own. Each core has a writer, and a writer holds two parts. More would not fit types with 2 GiB a core.
 SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
+# Releases of Trino. 474 lacks the second.
 RENAMES_TIMEOUT = 477
+HAS_CROSS_REGION_ACCESS = 476
+NEEDS_AUTH_TYPE = 483
+# Twice Trino's own. Each core has a writer, and a writer holds two parts. More would not fit types with 2 GiB a core.
 PART_SIZE = "64MB"
 
 
@@ -92,7 +95,12 @@ def login(name: str, lines: list[str]) -> Login | None:
 def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
     """Returns the text of a catalog. `shares` is the number of catalogs that use the cache inside Trino."""
     is_delta = "connector.name=delta_lake" in lines
-    file_systems = _file_systems(context, is_delta=is_delta)
+    has_role = any(line.startswith("s3.iam-role=") for line in lines)
+    # Alluxio ignores the condition that lets only one of two writers commit to Delta Lake. And Trino would assume a
+    # catalog's role with the made-up keys that it has for Alluxio.
+    file_systems = _file_systems(context, is_direct=is_delta or has_role)
+    if has_role and context.engine.release >= NEEDS_AUTH_TYPE:
+        file_systems["s3.auth-type"] = "IAM_ROLE"
     # Trino refuses a property under both of its names.
     if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
         file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
@@ -118,11 +126,11 @@ def metastore(settings: TrinoSettings, place: Place) -> tuple[str, int]:
     return place.metastore_address, METASTORE_PORT
 
 
-def _file_systems(context: Context, *, is_delta: bool) -> dict[str, str]:
+def _file_systems(context: Context, *, is_direct: bool) -> dict[str, str]:
     has_alluxio = context.settings.has_alluxio
     config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
     is_native = "native-s3" in context.engine.file_systems
-    if not is_native and not is_delta:
+    if not is_native and not is_direct:
         # Hadoop's file system has one endpoint, so the whole catalog goes through the cache.
         return config | {
             "hive.s3.endpoint": CACHE,
@@ -133,14 +141,15 @@ def _file_systems(context: Context, *, is_delta: bool) -> dict[str, str]:
         }
     prefix = "s3" if is_native else "hive.s3"
     config[f"{prefix}.path-style-access"] = "true"
-    if is_native:
-        config["s3.region"] = context.place.region
+    if is_native and context.engine.release >= HAS_CROSS_REGION_ACCESS and not context.settings.s3_endpoint:
+        config |= {"s3.region": context.place.region, "s3.cross-region-access": "true"}
+    elif is_native:
+        config["s3.region"] = context.place.root_region or context.place.region
     if context.settings.s3_endpoint:
         config[f"{prefix}.endpoint"] = context.settings.s3_endpoint
     if context.has_keys:
         config |= key_variables(prefix)
-    # Delta Lake goes past Alluxio, which ignores the condition that lets only one of two writers commit.
-    if has_alluxio and not is_delta:
+    if has_alluxio and not is_direct:
         # Alluxio answers the end of an upload when it has written the whole file. A retry would write it again.
         config[SOCKET_TIMEOUTS[context.engine.release >= RENAMES_TIMEOUT]] = "10m"
         # A file that fits one part is written once. Parts are written, read and written again, and then copied.
@@ -182,9 +191,16 @@ def create_statement(name: str, text: str) -> str:
     return f"{statement} WITH ({pairs})" if pairs else statement
 
 
-def problem(name: str, error: str) -> str:
-    """Returns Trino's error as a part of a tag: its first cause, short, and without passwords."""
+def short_cause(error: str) -> str:
+    """Returns Trino's error for a tag: its first cause, short, and without passwords."""
     error = re.sub(r"(?i)(?<=://)[^/\s]*@|(?<=password=)\S*", "", error).replace(";", ",")
     numbered = re.search(r"1\) (?:Error: )?(.*)", error)
     cause = numbered[1] if numbered else re.sub("^Error listing schemas for [^:]*: ", "", error).partition("\n")[0]
-    return f"catalogs.{name}: {cause[:90]}"
+    return cause[:90]
+
+
+def report(listed: str, left_out: Mapping[str, str], silent: Mapping[str, str]) -> str:
+    """Returns the tag for the plugin. A catalog that is left out fails an update, so those come first."""
+    problems = [f"catalogs.{name} is left out: {cause}" for name, cause in sorted(left_out.items())]
+    problems += [f"catalogs.{name}: {cause}" for name, cause in sorted(silent.items())]
+    return f"{digest(listed)}: {';'.join(problems)}".removesuffix(": ")

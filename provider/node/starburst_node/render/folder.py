@@ -4,26 +4,38 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from fnmatch import fnmatchcase
 
+from starburst_node import tables
 from starburst_node.errors import NodeError
 from starburst_node.render import properties
 from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
-from starburst_node.settings import TrinoSettings
+from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
-# The folder of a single Trino sets these, and they differ from node to node. The preview names them too.
-COMPUTED = (
-    "coordinator",
-    "discovery.uri",
-    "discovery-server.enabled",
-    "node.id",
-    "node.data-dir",
-    "node.internal-address",
-)
+# Trino's own files of properties.
+OF_SERVER = ("config.properties", "node.properties")
+
+
+def ignored(settings: TrinoSettings, folder: Mapping[str, str]) -> list[str]:
+    """Returns the files and properties of a folder that `packages/reserved.txt` keeps for the node."""
+    applies = {"always": True}
+    if isinstance(settings, CoordinatorSettings):
+        applies |= {"https": settings.has_https, "login": settings.login, "oidc": bool(settings.oidc_issuer)}
+    reserved = [name for when, _, *names in tables.rows("reserved") if applies.get(when) for name in names]
+    written = {name: value for file in OF_SERVER for name, value in properties.read(folder.get(file, "")).items()}
+    # A discovery URI with HTTPS stays: it is part of TLS between nodes.
+    if "https:" in written.get("discovery.uri", ""):
+        del written["discovery.uri"]
+    names = [*written, *(f"etc/{file}" for file in folder)]
+    return [name for name in names if any(fnmatchcase(name, pattern) for pattern in reserved)]
 
 
 def merge(settings: TrinoSettings, own: Mapping[str, str], folder: Mapping[str, str]) -> dict[str, str]:
     """The user's properties win name by name, lines of jvm.config are added, and other files replace the node's."""
-    merged = {**own, **{name: _merge_file(name, own.get(name, ""), text) for name, text in folder.items()}}
+    left_out = ignored(settings, folder)
+    kept = {name: text for name, text in folder.items() if f"etc/{name}" not in left_out}
+    kept |= {name: properties.without(kept[name], left_out) for name in OF_SERVER if name in kept}
+    merged = {**own, **{name: _merge_file(name, own.get(name, ""), text) for name, text in kept.items()}}
     config = properties.read(merged["config.properties"])
     name = f"presto.{settings.role}Configuration"
     if config.get("http-server.http.enabled", "").strip() == "false":
@@ -42,10 +54,6 @@ def _merge_file(name: str, own: str, text: str) -> str:
         return own + text
     if not name.endswith(".properties"):
         return text
-    if name in ("config.properties", "node.properties"):
-        # A discovery URI with HTTPS stays: it is part of TLS between nodes.
-        written = properties.read(text)
-        text = properties.without(text, (key for key in COMPUTED if "https:" not in written.get(key, "")))
     return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
 
 

@@ -18,6 +18,11 @@ Rules = dict[str, Any]
 WRITE = ["SELECT", "INSERT", "UPDATE", "DELETE", "OWNERSHIP", "GRANT_SELECT"]
 PART = r'("(?:[^"]|"")+"|[^."]+)'
 ANY = ".*"
+# A name such as orders$snapshots belongs to its table. Source: Trino's connectors Hive, Iceberg, Delta Lake and Hudi.
+METADATA_TABLES = (
+    *("all_entries", "all_manifests", "data", "entries", "files", "history", "manifests", "materialized_view_storage"),
+    *("metadata_log_entries", "partitions", "properties", "refs", "snapshots", "timeline", "transactions"),
+)
 # What Trino allows without rules.
 OPEN: Rules = {
     "system_information": [{"allow": ["read"]}],
@@ -70,8 +75,7 @@ def _add(made: Rules, grant: Mapping[str, str]) -> None:
     catalog, schema, table = patterns(grant["tables"])
     kind = "group" if "group" in grant else "user"
     who = {kind: literal(grant[kind]), "catalog": catalog}
-    # A name such as orders$snapshots belongs to its table.
-    tables = {**who, "schema": schema, "table": rf"{table}(\$.*)?"}
+    tables = {**who, "schema": schema, "table": rf"{table}(\$({'|'.join(METADATA_TABLES)}))?"}
     if grant["allow"] != "write":
         made["catalogs"].append({**who, "allow": "read-only"})
         # These rules let every reader run ALTER TABLE EXECUTE, which can roll a table back. A row filter forbids it.

@@ -5,32 +5,43 @@ from __future__ import annotations
 import base64
 import hashlib
 import hmac
+import re
 from collections.abc import Mapping
 
-from starburst_node.paths import TRINO_ETC
-from starburst_node.render import properties
+from starburst_node.errors import NodeError
+from starburst_node.facts import Provider
+from starburst_node.paths import OWN_ETC, TRINO_ETC
+from starburst_node.render import properties, user_mapping
 from starburst_node.settings import CoordinatorSettings
 
 # The user as whom a coordinator changes catalogs, and the one of the stack's Superset.
 NODE_USER = "starburst-node"
 SUPERSET_USER = "superset"
-PASSWORDS = TRINO_ETC / "access/passwords"
-GROUPS = TRINO_ETC / "access/groups"
-RULES = TRINO_ETC / "access/rules.json"
-AUTHENTICATOR = "access/passwords.properties"
+PASSWORDS = TRINO_ETC / OWN_ETC / "passwords"
+GROUPS = TRINO_ETC / OWN_ETC / "groups"
+RULES = TRINO_ETC / OWN_ETC / "rules.json"
+AUTHENTICATOR = f"{OWN_ETC}/passwords.properties"
+# The lines of OAuth from the user's folder. Trino refuses them while it has only passwords.
+OF_FOLDER = f"{OWN_ETC}/oauth2.properties"
+RELAY_PORT = 39997
+RELAY = f"http://127.0.0.1:{RELAY_PORT}"
 # How often Trino looks at these files and at the certificate.
 REFRESH_SECONDS = 2
 # Trino keeps the result of each check until it reads the file again.
 ITERATIONS = 20_000
 OAUTH = "http-server.authentication.oauth2"
-# Trino's property for each address in a login server's metadata. Tokens come through the relay.
+# Trino's property for each address in an identity provider's metadata.
 ADDRESSES = {
     "authorization_endpoint": "auth-url",
+    "token_endpoint": "token-url",
     "jwks_uri": "jwks-url",
     "userinfo_endpoint": "userinfo-url",
     "end_session_endpoint": "end-session-url",
     "access_token_issuer": "access-token-issuer",
 }
+# Google has no introspection of RFC 7662, but this answers the same question. Source: Google Identity, token types.
+TOKEN_INFO = {"https://accounts.google.com": "https://oauth2.googleapis.com/tokeninfo"}
+SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400}
 SCOPE_OF_CLAIM = {"email": "email", "preferred_username": "profile"}
 
 
@@ -61,53 +72,89 @@ def _of_file(kind: str, name: str, path: str) -> str:
     return properties.write({kind: "file", name: path, "file.refresh-period": f"{REFRESH_SECONDS}s"})
 
 
-def config(
-    settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], relay: str
-) -> dict[str, str]:
-    """Returns lines of config.properties. Without the login server's metadata, only passwords work."""
-    common = {
+def take_oauth(text: str) -> tuple[str, str]:
+    """Splits config.properties into the lines of OAuth, for `OF_FOLDER`, and the rest."""
+    oauth = {name: value for name, value in properties.read(text).items() if name.startswith(f"{OAUTH}.")}
+    if f"{OAUTH}.user-mapping.file" in oauth:
+        raise NodeError(f"presto.coordinatorConfiguration sets {OAUTH}.user-mapping.file: use user-mapping.pattern")
+    return properties.write(oauth), properties.without(text, oauth)
+
+
+def with_passwords(text: str, shared_secret: str) -> str:
+    """Returns config.properties with a login by password. That also works while the identity provider is down."""
+    config = {
+        "http-server.authentication.type": "PASSWORD",
         "http-server.authentication.allow-insecure-over-http": "false",
         "password-authenticator.config-files": str(TRINO_ETC / AUTHENTICATOR),
     }
-    if not metadata:
-        return common | {
-            "http-server.authentication.type": "PASSWORD",
-            "web-ui.shared-secret": key(shared_secret, "web interface"),
-        }
-    oauth = {f"{OAUTH}.{name}": value for name, value in _oauth(settings, shared_secret, metadata, relay).items()}
-    # A password is tried first, so that it never waits for the login server.
-    return (
-        common | oauth | {"http-server.authentication.type": "PASSWORD,oauth2", "web-ui.authentication.type": "oauth2"}
-    )
+    if "web-ui.shared-secret" not in properties.read(text):
+        config["web-ui.shared-secret"] = key(shared_secret, "web interface")
+    return properties.replaced(text, config)
 
 
-def _oauth(
-    settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], relay: str
+def with_oidc(text: str, oauth: Mapping[str, str]) -> str:
+    """Adds OpenID Connect to the result of `with_passwords`."""
+    # A password is tried first, so that it never waits for the identity provider.
+    types = {"http-server.authentication.type": "PASSWORD,oauth2", "web-ui.authentication.type": "oauth2"}
+    # Trino refuses the key of the web interface's own login page, which it no longer has.
+    rest = properties.without(text, ["web-ui.shared-secret"])
+    return properties.replaced(rest, types | {f"{OAUTH}.{name}": value for name, value in oauth.items()})
+
+
+def oauth(
+    settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], of_folder: str, relay_key: str
 ) -> dict[str, str]:
+    """Returns Trino's properties of OAuth, by the last part of their names."""
     scopes = settings.oidc_scopes or ",".join(filter(None, ["openid", SCOPE_OF_CLAIM.get(settings.oidc_principal)]))
-    texts = {name: metadata[field] for field, name in ADDRESSES.items() if field in metadata}
-    if not settings.oidc_userinfo:
-        texts.pop("userinfo-url", None)
-    texts |= {
+    defaults = {"state-key": key(shared_secret, "state")}
+    if "offline_access" in scopes.split(","):
+        defaults["refresh-tokens"] = "true"
+    chosen = defaults | _chosen(metadata, of_folder)
+    if chosen.get("refresh-tokens", "").strip().lower() == "true":
+        chosen.setdefault("refresh-tokens.secret-key", key(shared_secret, "refresh tokens"))
+    of_inputs = {
         "issuer": settings.oidc_issuer,
         "client-id": settings.oidc_client,
         "principal-field": settings.oidc_principal,
         "scopes": scopes,
     }
-    oauth = {name: properties.escape(text) for name, text in texts.items()} | {
-        # Trino would not start while the login server is down.
+    mapping = user_mapping.pattern(chosen.get("user-mapping.pattern", ""), [NODE_USER, SUPERSET_USER])
+    return {
+        **chosen,
+        **{name: properties.escape(text) for name, text in of_inputs.items()},
+        # Trino would not start while the identity provider is down.
         "oidc.discovery": "false",
-        # Trino reads the client secret only once. The relay puts the current one in its place.
-        "token-url": f"{relay}/token",
-        "client-secret": "unused",
-        "state-key": key(shared_secret, "state"),
-        "user-mapping.pattern": f"((?!(?:{NODE_USER}|{SUPERSET_USER})$).+)",
+        # Trino reads the client secret only once. The relay puts the current one in the place of its own key.
+        "token-url": f"{RELAY}/token",
+        "client-secret": relay_key,
+        # Trino by itself accepts the tokens of other applications: all with userinfo, else those without an audience.
+        "userinfo-url": f"{RELAY}/userinfo",
+        "user-mapping.pattern": mapping,
     }
-    if "offline_access" in scopes.split(","):
-        oauth |= {"refresh-tokens": "true", "refresh-tokens.secret-key": key(shared_secret, "refresh tokens")}
-    return oauth
 
 
-def without_login(text: str) -> str:
-    """Returns config.properties without what `config` writes for passwords alone."""
-    return properties.without(text, ["http-server.authentication.type", "web-ui.shared-secret"])
+def provider(settings: CoordinatorSettings, metadata: Mapping[str, str], of_folder: str, secret: str) -> Provider:
+    """Returns what the relay needs to know of the identity provider."""
+    chosen = {name: properties.unescape(value).strip() for name, value in _chosen(metadata, of_folder).items()}
+    audiences = f"{settings.oidc_client},{settings.oidc_audiences},{chosen.get('additional-audiences', '')}"
+    has_userinfo = settings.oidc_userinfo or f"{OAUTH}.userinfo-url" in properties.read(of_folder)
+    skew = re.fullmatch(r"([0-9.]+) *(ms|s|m|h|d)", chosen.get("max-clock-skew", "1m"))
+    return Provider(
+        client=settings.oidc_client,
+        secret=secret,
+        audiences=[audience.strip() for audience in audiences.split(",") if audience.strip()],
+        issuer=chosen.get("access-token-issuer", settings.oidc_issuer),
+        token_url=chosen.get("token-url", ""),
+        userinfo_url=chosen.get("userinfo-url", "") if has_userinfo else "",
+        jwks_url=chosen.get("jwks-url", ""),
+        introspection_url=metadata.get("introspection_endpoint", ""),
+        token_info_url=TOKEN_INFO.get(settings.oidc_issuer, ""),
+        jwt_type=chosen.get("jwt-type", ""),
+        clock_skew=float(skew[1]) * SECONDS[skew[2]] if skew else 0,
+    )
+
+
+def _chosen(metadata: Mapping[str, str], of_folder: str) -> dict[str, str]:
+    """Returns the identity provider's addresses under the lines of the user's folder."""
+    addresses = {name: properties.escape(metadata[field]) for field, name in ADDRESSES.items() if field in metadata}
+    return addresses | {name.removeprefix(f"{OAUTH}."): value for name, value in properties.read(of_folder).items()}

@@ -23,7 +23,9 @@ def read(text: str) -> dict[str, str]:
 def without(text: str, names: Iterable[str]) -> str:
     """Returns the text without the lines that set these names."""
     unwanted = set(names)
-    return lines(line for line in text.removesuffix("\n").split("\n") if unwanted.isdisjoint(read(line)))
+    # A backslash at the end of a line continues its value.
+    entries = re.split(r"(?<!\\)\n", text.removesuffix("\n"))
+    return lines(entry for entry in entries if unwanted.isdisjoint(read(entry)))
 
 
 def replaced(text: str, properties: Mapping[str, object]) -> str:

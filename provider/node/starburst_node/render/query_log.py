@@ -8,20 +8,25 @@ from typing import Any
 
 from starburst_node import paths
 from starburst_node.render import properties
+from starburst_node.render.login import RELAY
 
 FILE = paths.LOGS / "queries/queries.jsonl"
-LISTENER = "query-log.properties"
+LISTENER = f"{paths.OWN_ETC}/query-log.properties"
 LISTENERS = "event-listener.config-files"
 USUAL_LISTENER = "event-listener.properties"
 # Characters and tables of a record. With these it stays below the 256 KB that the CloudWatch agent sends of a line.
 LONGEST_TEXT = 16_000
 LONGEST_ERROR = 1_000
 MOST_TABLES = 100
+KEY_HEADER = "X-Relay-Key"
+# Trino doubles its pause from a second up to a minute, so it gives a record up after five minutes.
+RETRIES = 10
+GIVEN_UP_AFTER = 360
 # How long a coordinator that leaves waits for the agent.
 FLUSH_SECONDS = 15
 
 
-def files(etc: Mapping[str, str], relay: str) -> dict[str, str]:
+def files(etc: Mapping[str, str], relay_key: str) -> dict[str, str]:
     """Returns the files to add or replace. Listeners of the user's folder stay."""
     text = etc["config.properties"]
     others = properties.read(text).get(
@@ -31,9 +36,11 @@ def files(etc: Mapping[str, str], relay: str) -> dict[str, str]:
     listener = {
         "event-listener.name": "http",
         "http-event-listener.log-completed": "true",
-        "http-event-listener.connect-ingest-uri": f"{relay}/queries",
+        "http-event-listener.connect-ingest-uri": f"{RELAY}/queries",
+        # Not in the URL, which Trino logs with each failure.
+        "http-event-listener.connect-http-headers": f"{KEY_HEADER}:{relay_key}",
         # By default Trino drops an event that it cannot deliver. These retries outlast a restart of the relay.
-        "http-event-listener.connect-retry-count": 10,
+        "http-event-listener.connect-retry-count": RETRIES,
     }
     return {
         "config.properties": properties.replaced(text, {LISTENERS: listeners}),

@@ -12,7 +12,7 @@ from xml.etree import ElementTree
 from starburst_node import paths
 from starburst_node.errors import NodeError
 from starburst_node.facts import CacheCounts
-from starburst_node.render import alluxio
+from starburst_node.render import alluxio, log_excerpt
 from starburst_node.render.catalogs import CACHE, CACHE_PORT
 from starburst_node.system import files, machine, process, web
 from starburst_node.system.log import log
@@ -23,10 +23,17 @@ NO_CONNECTION = "Timeout waiting for connection from pool\n"
 WORKER_STARTED = "Alluxio worker started"
 
 
+def command(heap: int, *arguments: str) -> list[str]:
+    return alluxio.command(machine.java_home(JAVA), paths.ALLUXIO.glob("assembly/*.jar"), heap, *arguments)
+
+
 def tool(*arguments: str, timeout: float = 300) -> str:
-    # These programs end before Java's slower compiler pays off.
-    command = alluxio.command(machine.java_home(JAVA), 256, "-XX:TieredStopAtLevel=1", *arguments)
-    return process.run(*command, user="presto", timeout=timeout)
+    try:
+        # These programs end before Java's slower compiler pays off.
+        return process.run(*command(256, "-XX:TieredStopAtLevel=1", *arguments), user="presto", timeout=timeout)
+    except process.ProcessError as error:
+        # Alluxio's shells print their reason to the output stream.
+        raise NodeError(log_excerpt.cause(error.output + error.printed) or str(error)) from None
 
 
 def leader_info(masters: Iterable[str]) -> str:

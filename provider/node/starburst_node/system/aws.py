@@ -103,7 +103,11 @@ class Aws:
         raise NodeError(f"the instance has no volume at {device}")
 
     def tag(self, key: str, text: str) -> None:
-        self.call("ec2", "create-tags", 30, Resources=[self.instance], Tags=[{"Key": key, "Value": text[:LONGEST_TAG]}])
+        self.tags({key: text})
+
+    def tags(self, texts: Mapping[str, str]) -> None:
+        tags = [{"Key": key, "Value": text[:LONGEST_TAG]} for key, text in texts.items()]
+        self.call("ec2", "create-tags", 30, Resources=[self.instance], Tags=tags)
 
     def signal(self, status: str) -> None:
         self.call(
@@ -123,6 +127,9 @@ class Aws:
 
     def publish_certificate_days(self, group: str, days: int) -> None:
         self._publish(group, {"CertificateDaysLeft": days}, 30)
+
+    def publish_lost_records(self, group: str, number: int) -> None:
+        self._publish(group, {"LostQueryRecords": number}, 30)
 
     def publish_bytes(self, group: str, values: Mapping[str, int], timestamp: int) -> None:
         self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import socket
 import ssl
 import tempfile
 import time
@@ -15,6 +16,8 @@ from starburst_node.system.aws import Aws
 
 CERTIFICATE = re.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
 KEY = re.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
+# How `openssl` describes a key that both Trino's PemReader and Java's TLS take. RSA-PSS adds a line on restrictions.
+KEY_OF_TRINO = re.compile(r"Exponent: .*\s*\Z|NIST CURVE: P-(256|384|521)")
 DAY = 24 * 3600
 
 
@@ -36,6 +39,8 @@ def keystore(pem: str, passphrase: str = "") -> str:
     own = _openssl(plain, "pkey", "-pubout")
     if own not in public_keys:
         raise NodeError("its private key belongs to another certificate")
+    if not KEY_OF_TRINO.search(_openssl(own, "pkey", "-pubin", "-noout", "-text_pub")):
+        raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
     chain.insert(0, chain.pop(public_keys.index(own)))
     return "\n".join([*chain, plain])
 
@@ -54,6 +59,18 @@ def flaw(pem: str, name: str) -> str:
 
 def days_left(pem: str) -> int:
     return int(_validity(pem)[1] - time.time()) // DAY
+
+
+def served(port: int, name: str) -> str:
+    """Returns the certificate that clients of this name get."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    try:
+        plain = socket.create_connection(("127.0.0.1", port), timeout=10)
+        with plain, context.wrap_socket(plain, server_hostname=name.removesuffix(".") or None) as connection:
+            return ssl.DER_cert_to_PEM_cert(connection.getpeercert(binary_form=True) or b"")
+    except OSError as error:
+        raise NodeError(f"the port {port} serves no certificate: {error}") from None
 
 
 def version_in_acm(aws: Aws, arn: str) -> str:

@@ -8,6 +8,7 @@ import shlex
 import sys
 import tempfile
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 
 from starburst_node.errors import NodeError
@@ -44,6 +45,8 @@ def sha256(file: Path, before: bytes = b"") -> str:
 class Downloads:
     aws: Aws
     mirror: str
+    # For a file that is read again and again. It is not logged, and errors are reported sooner.
+    is_repeated: bool = False
 
     def fetch(self, wanted: Download, target: Path) -> None:
         """Puts a file at `target` once it has passed all checks. A mirror has public files under their names."""
@@ -75,7 +78,7 @@ class Downloads:
         try:
             process.run("tar", "-xf", archive, "-C", target, *options, timeout=TIMEOUT)
         except NodeError as error:
-            raise _unreadable(wanted, target) from error
+            raise _unreadable(wanted, target, error) from None
         archive.unlink()
 
     def _in_mirror(self, wanted: Download, sums: Path) -> Download:
@@ -91,17 +94,18 @@ class Downloads:
         raise NodeError(f"the mirror has no checksum of {wanted.name}")
 
     def _copy(self, wanted: Download, file: Path) -> None:
-        log.info("fetching %s", shown(wanted.uri))
+        if not self.is_repeated:
+            log.info("fetching %s", shown(wanted.uri))
         try:
             if wanted.uri.startswith("s3://"):
                 # A role that was made just now may still be refused.
                 command = ("aws", "s3", "cp", "--only-show-errors", wanted.uri, file)
-                waiting.retry(lambda: process.run(*command, timeout=TIMEOUT, environment=self.aws.environment), 150)
+                copy = partial(process.run, *command, timeout=TIMEOUT, environment=self.aws.environment)
+                waiting.retry(copy, 15 if self.is_repeated else 150)
             else:
                 process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=TIMEOUT)
         except NodeError as error:
-            log.info("%s", shown(str(error)))
-            raise _unreadable(wanted, file.parent) from None
+            raise _unreadable(wanted, file.parent, error) from None
 
 
 def _compare(wanted: Download, file: Path) -> None:
@@ -112,7 +116,7 @@ def _compare(wanted: Download, file: Path) -> None:
         raise NodeError(f"{wanted.input}: {wanted.name} was changed in the bucket after its upload")
 
 
-def _unreadable(wanted: Download, folder: Path) -> NodeError:
+def _unreadable(wanted: Download, folder: Path, cause: NodeError) -> NodeError:
     if files.free_mib(folder) < 64:
         return NodeError(f"the disk is full: {wanted.name} does not fit; raise ec2.rootVolume.sizeGiB")
-    return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read")
+    return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}")

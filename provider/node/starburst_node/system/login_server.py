@@ -7,6 +7,7 @@ import json
 import ssl
 from collections.abc import Mapping
 from contextlib import closing
+from functools import cache
 from urllib.parse import urlsplit
 
 from starburst_node import paths
@@ -33,11 +34,8 @@ def metadata(issuer: str) -> dict[str, str]:
 
 def ask(url: str, form: bytes | None = None, headers: Mapping[str, str] | None = None) -> tuple[int, bytes]:
     parts = urlsplit(url)
-    context = ssl.create_default_context()
-    if paths.TRUSTED.exists():
-        context.load_verify_locations(paths.TRUSTED)
     try:
-        with closing(http.client.HTTPSConnection(parts.netloc, timeout=TIMEOUT, context=context)) as connection:
+        with closing(http.client.HTTPSConnection(parts.netloc, timeout=TIMEOUT, context=_context())) as connection:
             target = f"{parts.path}?{parts.query}".removesuffix("?")
             all_headers = {"Accept": "application/json", **(headers or {})}
             connection.request("GET" if form is None else "POST", target, form, all_headers)
@@ -48,3 +46,12 @@ def ask(url: str, form: bytes | None = None, headers: Mapping[str, str] | None =
         raise NodeError(f"the certificate of {parts.netloc} is refused ({error.verify_message}): {hint}") from None
     except (OSError, http.client.HTTPException) as error:
         raise NodeError(f"{parts.netloc} does not answer: {error}") from None
+
+
+@cache
+def _context() -> ssl.SSLContext:
+    """Reading the authorities takes longer than a request."""
+    context = ssl.create_default_context()
+    if paths.TRUSTED.exists():
+        context.load_verify_locations(paths.TRUSTED)
+    return context

@@ -6,17 +6,18 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from starburst_node.errors import NodeError
-from starburst_node.render import unit
+from starburst_node.render import properties, unit
 from starburst_node.system import files, process, waiting
-from starburst_node.system.log import log
+
+# The services that this process has started.
+started: list[str] = []
 
 
 def install(*packages: str) -> None:
     try:
         waiting.retry(lambda: process.run("dnf", "-y", "-q", "install", *packages, timeout=1800), 150)
     except NodeError as error:
-        log.info("%s", error)
-        raise NodeError(f"the system packages {' '.join(packages)} cannot be installed") from None
+        raise NodeError(f"the system packages {' '.join(packages)} cannot be installed: {error}") from None
 
 
 def java_package(release: int) -> str:
@@ -44,6 +45,7 @@ def start(service: str, user: str, command: Sequence[str], environment: Mapping[
     files.write(Path(f"/etc/systemd/system/{service}.service"), text)
     process.run("systemctl", "daemon-reload")
     restart(service)
+    started.append(service)
 
 
 def enable(service: str) -> None:
@@ -60,3 +62,15 @@ def kill(service: str, signal: str = "KILL") -> None:
 
 def runs(service: str) -> bool:
     return process.succeeds("systemctl", "is-active", "-q", service)
+
+
+def ending(service: str) -> str:
+    """Returns how a service has ended since it was started, or nothing. systemd may have started it again."""
+    names = "--property=ActiveState,NRestarts,ExecMainCode,ExecMainStatus"
+    shown = properties.read(process.run("systemctl", "show", names, service))
+    if shown["ActiveState"] == "active":
+        return "exited" if shown["NRestarts"] != "0" else ""
+    # The code is that of waitid(2).
+    return (
+        f"{'exited with status' if shown['ExecMainCode'] == '1' else 'was ended by signal'} {shown['ExecMainStatus']}"
+    )

@@ -16,10 +16,12 @@ from starburst_node.errors import NodeError
 class ProcessError(NodeError):
     """A program failed. The text is its last line; its arguments may be secret and are left out."""
 
-    def __init__(self, program: str, status: int, output: str) -> None:
+    def __init__(self, program: str, status: int, output: str, printed: str = "") -> None:
         super().__init__(output.strip().rpartition("\n")[2] or f"{program} ended with status {status}")
         self.status = status
+        # The error stream, and the output stream. Only the caller knows whether that can hold a secret.
         self.output = output
+        self.printed = printed
 
 
 def run(
@@ -48,7 +50,7 @@ def run(
             os.killpg(child.pid, signal.SIGKILL)
             raise NodeError(f"{program} did not end within {timeout:g} seconds") from None
     if child.returncode:
-        raise ProcessError(program, child.returncode, errors or "")
+        raise ProcessError(program, child.returncode, errors or "", printed or "")
     return printed or ""
 
 

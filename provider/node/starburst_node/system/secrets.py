@@ -11,6 +11,7 @@ from starburst_node.errors import NodeError
 from starburst_node.facts import S3Secrets
 from starburst_node.settings import StorageSettings
 from starburst_node.system.aws import Aws
+from starburst_node.system.log import keep_secret
 
 # Parts of a secret's ARN, between colons.
 ARN_PARTS = 7
@@ -19,7 +20,7 @@ LARGEST_BATCH = 20
 
 
 class GoneError(NodeError):
-    """A secret does not exist, is being deleted, or is empty."""
+    """A secret does not exist, is being deleted, is empty, or lacks its key."""
 
 
 def read(aws: Aws, reference: str, usual_key: str = "") -> str:
@@ -28,15 +29,30 @@ def read(aws: Aws, reference: str, usual_key: str = "") -> str:
     A reference is an ARN, or ARN:KEY:STAGE:VERSION as in Amazon ECS. Without a key, `usual_key` is taken from a secret
     that is a JSON object and has it, as those of Amazon RDS do.
     """
+    value = _value(read_list(aws, reference), _key(reference), usual_key)
+    # The stack's own secrets hold several values: in lines, as JSON, or as NAME=VALUE,NAME=VALUE.
+    for part in (value, *re.findall(r'(?m)(?<=": ")[^"]+|(?<=":")[^"]+|(?<==)[^,\n]+|^.+', value)):
+        keep_secret(part)
+    return value
+
+
+def read_list(aws: Aws, reference: str) -> str:
+    """Returns the whole text of a secret. Unlike `read`, it leaves that text visible in errors."""
     if not reference:
         return ""
     parts = reference.split(":")
-    key, stage, version, *_ = [*parts[ARN_PARTS:], "", "", ""]
+    _, stage, version, *_ = [*parts[ARN_PARTS:], "", "", ""]
     request = {"SecretId": ":".join(parts[:ARN_PARTS]), "VersionStage": stage, "VersionId": version}
     answer = aws.call(
         "secretsmanager", "get-secret-value", 300, **{name: text for name, text in request.items() if text}
     )
-    return _value(answer.get("SecretString", ""), key, usual_key)
+    return str(answer.get("SecretString", "")).rstrip("\n")
+
+
+def reason(error: NodeError) -> str:
+    """Returns why a secret was not read, in a few words."""
+    code = re.search(r"\((\w+)\) when calling", str(error))
+    return f"its secret cannot be read: {code[1] if code else error}"
 
 
 class Batch:
@@ -47,34 +63,50 @@ class Batch:
         self._texts: dict[str, str] = {}
         arns = sorted({":".join(reference.split(":")[:ARN_PARTS]) for reference in references if reference})
         for at in range(0, len(arns) if len(arns) > 1 else 0, LARGEST_BATCH):
+            # `read` then asks for each secret by itself, and reports the error.
             with contextlib.suppress(NodeError):
                 wanted = arns[at : at + LARGEST_BATCH]
                 answer = aws.call("secretsmanager", "batch-get-secret-value", 60, SecretIdList=wanted)
                 self._texts |= {one["ARN"]: one.get("SecretString", "") for one in answer.get("SecretValues", [])}
 
     def read(self, reference: str, usual_key: str = "") -> str:
-        """Reads by itself what the batch lacks, and versions other than the current one."""
+        """Reads by itself what the batch lacks, and versions other than the current one.
+
+        Whoever removes a key from a JSON secret means to revoke its value. So the rest never stands in for it.
+        """
         parts = reference.split(":")
-        arn, (key, *version) = ":".join(parts[:ARN_PARTS]), parts[ARN_PARTS:] or [""]
-        if arn in self._texts and not any(version):
-            return _value(self._texts[arn], key, usual_key)
+        arn, versions = ":".join(parts[:ARN_PARTS]), parts[ARN_PARTS + 1 :]
         try:
-            return read(self._aws, reference, usual_key)
+            text = self._texts[arn] if arn in self._texts and not any(versions) else read_list(self._aws, reference)
         except NodeError as error:
             if re.search("ResourceNotFoundException|marked for deletion", str(error)):
                 raise GoneError("its secret does not exist") from None
-            code = re.search(r"\((\w+)\) when calling", str(error))
-            raise NodeError(f"its secret cannot be read: {code[1] if code else error}") from None
+            raise NodeError(reason(error)) from None
+        value = _value(text.rstrip("\n"), _key(reference) or (usual_key if _members(text) is not None else ""), "")
+        if not value:
+            raise GoneError("its secret is empty")
+        keep_secret(value)
+        return value
+
+
+def _key(reference: str) -> str:
+    return "".join(reference.split(":")[ARN_PARTS : ARN_PARTS + 1])
+
+
+def _members(text: str) -> dict[str, object] | None:
+    with contextlib.suppress(ValueError):
+        if isinstance(members := json.loads(text), dict):
+            return members
+    return None
 
 
 def _value(text: str, key: str, usual_key: str) -> str:
-    text = text.rstrip("\n")
-    try:
-        value = json.loads(text)[key or usual_key]
-    except (ValueError, KeyError, TypeError):
-        if key:
-            raise NodeError(f"the secret has no key {key}") from None
+    members = _members(text) or {}
+    if not key and usual_key not in members:
         return text
+    value = members.get(key or usual_key)
+    if value is None or value is False:
+        raise GoneError(f"the secret has no key {key or usual_key}")
     return value if isinstance(value, str) else json.dumps(value)
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import random
 import threading
 import time
@@ -11,6 +10,7 @@ from concurrent.futures import Future
 from typing import TypeVar
 
 from starburst_node.errors import NodeError
+from starburst_node.system.log import log, redact
 
 Result = TypeVar("Result")
 LONGEST_PAUSE = 15
@@ -28,10 +28,14 @@ def until(look: Callable[[], Result | None], seconds: float, otherwise: str, pau
 
 def retry(step: Callable[[], Result], seconds: float) -> Result:
     """Repeats a step that fails, until the pauses add up to `seconds`. They are random, since nodes boot together."""
-    pause = 1.0
+    pause, logged = 1.0, ""
     while seconds > 0:
-        with contextlib.suppress(NodeError):
+        try:
             return step()
+        except NodeError as error:
+            if str(error) != logged:
+                logged = str(error)
+                log.info("trying again after: %s", redact(logged))
         time.sleep(pause * random.uniform(0.5, 1.5))
         seconds -= pause
         pause = min(2 * pause, LONGEST_PAUSE)

@@ -5,15 +5,16 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 
-from starburst_node import relay
 from starburst_node.access_files import OIDC, AccessFiles
 from starburst_node.access_list import AccessList
 from starburst_node.errors import NodeError
 from starburst_node.node import Node
 from starburst_node.paths import TRINO_ETC
+from starburst_node.relay import service as relay
 from starburst_node.render import login, properties
 from starburst_node.settings import CoordinatorSettings
 from starburst_node.system import certificates, files, machine
+from starburst_node.system.log import redact
 from starburst_node.system.trino import Trino
 from starburst_node.watch.duty import Look
 
@@ -33,7 +34,8 @@ class Access:
         self._files = AccessFiles(node, settings, trino.engine, trino.shared_secret)
         self._listed: AccessList | None = None
         self._changed_at = 0.0
-        self._reported = ""
+        self._revision = ""
+        self._reported: str | None = None
         self._group = ""
         # Why people cannot log in yet. None until the login server was asked.
         self._without_oidc: str | None = None if self._awaits_oidc() else ""
@@ -47,21 +49,28 @@ class Access:
         return duties
 
     def take_list(self) -> Look:
-        listed = self._files.read_list()
-        if listed != self._listed:
+        listed, problems = None, []
+        try:
+            listed = self._files.read_list()
+        except NodeError as error:
+            problems.append(str(error))
+        if listed != self._listed or not self._changed_at:
             self._listed, self._changed_at = listed, time.monotonic()
-        problems = self._files.take(listed) + ([self._without_oidc] if self._without_oidc else [])
+        if listed:
+            self._revision = listed.revision
+            problems += self._files.take(listed)
+        problems += [self._without_oidc] if self._without_oidc else []
         is_new = time.monotonic() - self._changed_at < PERMISSION_SECONDS
         if is_new and (problems or self._without_oidc is None):
             return Look(problems, "try again before a problem is reported", 5)
         said = ";".join(problem.replace(";", ",") for problem in problems)
-        report = f"{listed.revision}: {said}".removesuffix(": ")
+        report = f"{self._revision}: {redact(said)}".removesuffix(": ")
         if report != self._reported:
             # The plugin takes the tag to mean that Trino has read the files.
             time.sleep(login.REFRESH_SECONDS + 1)
             self._node.aws.tag(TAG, report)
             self._reported = report
-        return Look(f"revision {listed.revision}", said or "Trino has all access settings", READ_SECONDS)
+        return Look(f"revision {self._revision}", redact(said) or "Trino has all access settings", READ_SECONDS)
 
     def follow_addresses(self) -> Look:
         self._files.write_keystore()
@@ -71,7 +80,7 @@ class Access:
         if not self._listed or self._listed.publishes != "yes":
             return Look("no metrics and no alarms", "publish nothing", READ_SECONDS)
         self._group = self._group or self._node.aws.own_group().name
-        days = certificates.days_left(self._files.good.certificate)
+        days = certificates.days_left(certificates.served(self._settings.https_port, self._listed.name))
         self._node.aws.publish_certificate_days(self._group, days)
         return Look(f"{days} days left", "publish them", PUBLISH_SECONDS)
 
@@ -87,8 +96,10 @@ class Access:
         if self._trino.counts().running:
             self._without_oidc = f"{OIDC}.issuer: people can log in after the next moment without a query"
             return Look("running queries", "wait with the restart", 1)
-        config = login.config(self._settings, self._trino.shared_secret, self._files.metadata, relay.prepare())
-        files.write(CONFIG, properties.replaced(login.without_login(files.read(CONFIG)), config), reader="presto")
+        self._files.tell_relay()
+        of_folder = files.read(TRINO_ETC / login.OF_FOLDER)
+        oauth = login.oauth(self._settings, self._trino.shared_secret, self._files.metadata, of_folder, relay.prepare())
+        files.write(CONFIG, login.with_oidc(files.read(CONFIG), oauth), reader="presto")
         machine.restart("presto")
         self._without_oidc = ""
         return Look("the login server answers", "restart Trino with its addresses", 1)

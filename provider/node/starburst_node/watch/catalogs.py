@@ -8,12 +8,12 @@ from concurrent.futures import ThreadPoolExecutor
 from secrets import token_hex
 
 from starburst_node import catalog_files, node_rules
-from starburst_node.decide.catalogs import Action, Seen, changed, decide
+from starburst_node.decide.catalogs import Action, Seen, changed, decide, is_unreachable
 from starburst_node.node import Cluster, Node
 from starburst_node.render import access, catalogs, login
 from starburst_node.settings import TrinoSettings
 from starburst_node.system import files, machine, secrets, web
-from starburst_node.system.log import log
+from starburst_node.system.log import log, redact
 from starburst_node.system.trino import Trino
 from starburst_node.watch.duty import Look
 
@@ -34,14 +34,15 @@ class Catalogs:
         self._is_active = is_active
         self._loaded = catalog_files.Loaded.load(node.home)
         self._listed = self._loaded.listed
-        self._read_at = 0.0
+        self._read_at = self._retry_at = 0.0
 
     def look(self) -> Look:
         is_worker = self._settings.role == "worker"
         if self._is_other_list_offered() if is_worker else time.monotonic() >= self._read_at:
-            self._listed = secrets.read(self._node.aws, self._settings.catalogs)
+            self._listed = secrets.read_list(self._node.aws, self._settings.catalogs)
             self._read_at = time.monotonic() + READ_SECONDS
         listed = self._listed
+        self._retry_secrets(listed)
         if not is_worker:
             catalog_files.offer(self._node.home, listed)
         is_active = not is_worker and self._is_active()
@@ -51,10 +52,18 @@ class Catalogs:
         if decision.action is not Action.NOTHING:
             self._take(listed, decision.action)
         if self._loaded.unsent_report:
-            self._node.aws.tag("starburst:catalogs", self._loaded.unsent_report)
+            self._node.aws.tag(catalog_files.TAG, self._loaded.unsent_report)
             self._loaded.unsent_report = ""
             self._loaded.save(self._node.home)
         return Look(seen, decision.reason, 3 if is_worker else 1)
+
+    def _retry_secrets(self, listed: str) -> None:
+        """Has the same list taken again, once a secret can be read that could not before."""
+        if self._loaded.unreadable and listed == self._loaded.listed and time.monotonic() >= self._retry_at:
+            _, unreadable = catalog_files.prepare(self._node.aws, self._context, listed)
+            self._retry_at = time.monotonic() + READ_SECONDS
+            if unreadable.keys() != self._loaded.unreadable.keys():
+                self._loaded.listed = ""
 
     def _is_other_list_offered(self) -> bool:
         hosts = self._context.place.coordinators
@@ -62,26 +71,29 @@ class Catalogs:
         return any(digest not in ("", catalogs.digest(self._loaded.listed)) for digest in offered)
 
     def _take(self, listed: str, action: Action) -> None:
-        wanted, problems = catalog_files.prepare(self._node.aws, self._context, listed)
+        wanted, self._loaded.unreadable = catalog_files.prepare(self._node.aws, self._context, listed)
+        for name in changed(self._loaded.texts, wanted):
+            self._loaded.refused.pop(name, None)
+        silent = {}
         if action is Action.RUN_STATEMENTS:
             if listed != self._loaded.listed and "!login " in listed:
                 time.sleep(WORKERS_HEAD_START)
-            problems += self._change(wanted) + self._try_all()
+            silent = self._change(wanted) | self._try_all()
         elif action is Action.RESTART:
             self._restart_with(wanted)
         if self._context.divides_cache:
             catalog_files.remove_caches_of_others(wanted)
         if action is not Action.WRITE_LOGINS:
-            log.info("catalogs: %s", ";".join(problems) or "all answer")
-            self._loaded.unsent_report = f"{catalogs.digest(listed)}: {';'.join(problems)}".removesuffix(": ")
+            self._loaded.unsent_report = redact(catalogs.report(listed, self._loaded.left_out, silent))
+            log.info("catalogs: %s", self._loaded.unsent_report.partition(": ")[2] or "all answer")
         self._loaded.listed, self._loaded.has_reported = listed, True
         self._loaded.save(self._node.home)
 
-    def _change(self, wanted: dict[str, str]) -> list[str]:
-        """Drops and creates what differs, as a user whom the rules allow it meanwhile."""
+    def _change(self, wanted: dict[str, str]) -> dict[str, str]:
+        """Drops and creates what differs, as a user whom the rules allow it meanwhile. Returns what is unreachable."""
         names = changed(self._loaded.texts, wanted)
         if not names:
-            return []
+            return {}
         # A change that fails halfway is done again at the next look, even if the old list comes back.
         self._loaded.listed = ""
         self._loaded.texts |= dict.fromkeys(names, "")
@@ -93,25 +105,27 @@ class Catalogs:
             errors = {name: self._replace(user, name, wanted.get(name)) for name in names}
         finally:
             node_rules.let_manage_catalogs(access.NOBODY)
-        return [catalogs.problem(name, error) for name, error in errors.items() if error]
+        return {name: catalogs.short_cause(error) for name, error in errors.items() if is_unreachable(error)}
 
     def _replace(self, user: str, name: str, text: str | None) -> str:
         error = self._trino.execute(user, f"DROP CATALOG IF EXISTS {catalogs.quoted(name)}")
         if text and not error:
             error = self._trino.execute(user, catalogs.create_statement(name, text))
-        if text and not error:
+        if text and not is_unreachable(error):
             self._loaded.texts[name] = text
+            if error:
+                self._loaded.refused[name] = catalogs.short_cause(error)
         else:
             del self._loaded.texts[name]
         return error
 
-    def _try_all(self) -> list[str]:
-        user, names = self._hidden_user(), sorted(self._loaded.texts)
+    def _try_all(self) -> dict[str, str]:
+        user, names = self._hidden_user(), sorted(self._loaded.texts.keys() - self._loaded.refused.keys())
         with ThreadPoolExecutor(64) as pool:
             errors = pool.map(
                 lambda name: self._trino.execute(user, f"SHOW SCHEMAS FROM {catalogs.quoted(name)}"), names
             )
-        return [catalogs.problem(name, error) for name, error in zip(names, errors) if error]
+        return {name: catalogs.short_cause(error) for name, error in zip(names, errors) if error}
 
     def _restart_with(self, wanted: dict[str, str]) -> None:
         names = changed(self._loaded.texts, wanted)

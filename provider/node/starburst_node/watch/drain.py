@@ -16,6 +16,7 @@ from starburst_node.system.trino import Trino
 from starburst_node.watch import status
 from starburst_node.watch.duty import Duty, Look
 from starburst_node.watch.leaving import Coordinator, Worker
+from starburst_node.watch.query_log import QueryLog
 
 HEARTBEAT_SECONDS = 60
 # The tag is for people, and each change of it is a call of EC2.
@@ -44,7 +45,7 @@ class Drain:
         self._reported = ""
         self._reporting = threading.Lock()
 
-    def run(self) -> None:
+    def run(self, query_log: QueryLog | None = None) -> None:
         began = self._beginning()
         done = threading.Event()
         Duty("hook", self.keep_hook_open, self._folder).start(done)
@@ -55,6 +56,9 @@ class Drain:
             self._report()
             self._node.signal("FAILURE")
         self._steps.leave()
+        if query_log:
+            with tolerated("lost records were not counted"):
+                query_log.end()
         self._report()
         done.set()
         leave_group(self._node, self._group)

@@ -7,7 +7,8 @@ from collections.abc import Callable, Mapping
 
 from starburst_node.decide import health
 from starburst_node.node import Node, tolerated
-from starburst_node.settings import TrinoSettings
+from starburst_node.relay import service as relay
+from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import alluxio, machine, probes
 from starburst_node.system.log import log
 from starburst_node.system.trino import Trino
@@ -15,15 +16,18 @@ from starburst_node.watch.duty import Look
 
 
 def of_trino(settings: TrinoSettings, trino: Trino) -> dict[str, Callable[[], bool]]:
+    services: dict[str, Callable[[], bool]] = {"presto": trino.answers}
+    if isinstance(settings, CoordinatorSettings) and settings.has_relay:
+        services["relay"] = relay.answers
     if not settings.has_alluxio:
-        return {"presto": trino.answers}
+        return services
 
     def alluxio_answers() -> bool:
         if settings.role == "coordinator":
             return alluxio.master_answers(trino.address)
         return alluxio.worker_answers(trino.address) and alluxio.worker_reaches_s3()
 
-    return {"presto": trino.answers, "alluxio": alluxio_answers, "alluxio-proxy": alluxio.proxy_answers}
+    return services | {"alluxio": alluxio_answers, "alluxio-proxy": alluxio.proxy_answers}
 
 
 def of_service(role: str) -> dict[str, Callable[[], bool]]:

@@ -15,6 +15,7 @@ from starburst_node.watch.catalogs import Catalogs
 from starburst_node.watch.drain import Drain, leave_group
 from starburst_node.watch.duty import Duty, Look
 from starburst_node.watch.failover import Failover
+from starburst_node.watch.query_log import QueryLog
 from starburst_node.watch.scaling import Scaling
 
 LARGEST_LOG = 256 * 2**20
@@ -39,13 +40,16 @@ def run(node: Node, text: str) -> int:
             leave_group(node)
             return 0
     own = settings.parse(text)
+    query_log = None
+    if isinstance(own, settings.CoordinatorSettings) and own.query_log:
+        query_log = QueryLog(node, Cluster.load(node.home).trino(own))
     if not leaving.is_set():
-        for name, look in _duties(node, own).items():
+        for name, look in (_duties(node, own) | ({"query log": query_log.look} if query_log else {})).items():
             Duty(name, look, paths.RUN).start(leaving)
     leaving.wait()
     if isinstance(own, settings.TrinoSettings):
         cluster = Cluster.load(node.home)
-        Drain(node, own, cluster, cluster.trino(own), paths.RUN).run()
+        Drain(node, own, cluster, cluster.trino(own), paths.RUN).run(query_log)
     else:
         leave_group(node)
     return 0

@@ -1,0 +1,48 @@
+"""The bucket of `alluxio.s3RootMount`: its region, and whether the node may write to it."""
+
+from __future__ import annotations
+
+import json
+
+from starburst_node.errors import NodeError
+from starburst_node.facts import S3Secrets
+from starburst_node.node import tolerated
+from starburst_node.settings import TrinoSettings
+from starburst_node.system import process
+from starburst_node.system.aws import Aws
+
+
+def region(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> str:
+    """Returns nothing if S3 does not say, or for another service. An older `aws` knows only the second way."""
+    if settings.s3_endpoint:
+        return ""
+    for call, name in (("head-bucket", "BucketRegion"), ("get-bucket-location", "LocationConstraint")):
+        with tolerated(f"{call} did not name the region of the root mount"):
+            printed = _run(aws, keys, 60, "s3api", call, f"--bucket={settings.bucket}", "--output=json")
+            if name in (answer := json.loads(printed or "{}")):
+                # Source: Amazon S3, GetBucketLocation.
+                return str({None: "us-east-1", "EU": "eu-west-1"}.get(answer[name], answer[name]))
+    return ""
+
+
+def prepare(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> None:
+    """Tries to write: Alluxio would start without that permission, and fail at the first table."""
+    endpoint = ["--endpoint-url", settings.s3_endpoint] if settings.s3_endpoint else []
+    probe = f"{settings.root}/.starburst-{aws.instance}"
+    commands = [["s3", "cp", "-", probe], ["s3", "ls", probe], ["s3", "rm", probe]]
+    if settings.folder:
+        # Alluxio mounts no empty folder a second time. So the folder gets an object, as from S3's console.
+        commands.append(["s3api", "put-object", f"--bucket={settings.bucket}", f"--key={settings.folder}/"])
+    try:
+        for command in commands:
+            _run(aws, keys, 300, *command, *endpoint)
+    except NodeError as error:
+        cause = str(error).rpartition(": ")[2]
+        raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None
+
+
+def _run(aws: Aws, keys: S3Secrets, timeout: float, *arguments: str) -> str:
+    environment = aws.environment
+    if keys.access_key:
+        environment |= {"AWS_ACCESS_KEY_ID": keys.access_key, "AWS_SECRET_ACCESS_KEY": keys.secret_key}
+    return process.run("aws", *arguments, timeout=timeout, environment=environment)

@@ -1,0 +1,58 @@
+"""Waits of a boot that end as soon as one of its services exits."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+
+from starburst_node import paths
+from starburst_node.errors import ServiceError
+from starburst_node.render import log_excerpt
+from starburst_node.system import files, machine
+
+WATCH = "starburst-watch"
+CHECK_SECONDS = 2
+PAUSE = 0.25
+LOG_BYTES = 2**18
+
+
+def log_of(service: str) -> str:
+    """Returns the end of a service's log."""
+    return files.tail(paths.LOGS / f"{service}.log", LOG_BYTES)
+
+
+def wait_for(service: str, look: Callable[[], object], seconds: float, otherwise: str) -> None:
+    """Waits for a true answer. If none comes, the error has the last problem in the service's log."""
+    deadline = time.monotonic() + seconds
+    while not look():
+        if time.monotonic() >= deadline:
+            raise ServiceError(service, f"{otherwise}; its log: {log_excerpt.cause(log_of(service))}")
+        time.sleep(PAUSE)
+
+
+class Services:
+    """Looks at all services of the boot while the main thread waits."""
+
+    def __init__(self, repair: Callable[[str], bool] = lambda _: False) -> None:
+        """`repair` gets a service that has exited, and returns whether it is worth another start."""
+        self._repair = repair
+        self._check_at = 0.0
+
+    def wait_for(self, service: str, look: Callable[[], object], seconds: float, otherwise: str) -> None:
+        def checked() -> object:
+            answer = look()
+            if answer or time.monotonic() >= self._check_at:
+                self.check()
+            return answer
+
+        wait_for(service, checked, seconds, otherwise)
+
+    def check(self) -> None:
+        self._check_at = time.monotonic() + CHECK_SECONDS
+        # The watch ends by itself if the group lets the node go.
+        for service in [one for one in machine.started if one != WATCH]:
+            if not (ending := machine.ending(service)):
+                continue
+            if not self._repair(service):
+                raise ServiceError(service, f"{service} {ending}: {log_excerpt.cause(log_of(service))}")
+            machine.restart(service)

@@ -1,0 +1,34 @@
+"""How many queries have lost their record."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from starburst_node.render.query_log import GIVEN_UP_AFTER
+
+
+@dataclass(frozen=True)
+class State:
+    # When each recent look was, and how many completed queries had no record then. The oldest comes first.
+    looks: tuple[tuple[float, int], ...] = ()
+    completed: int = 0
+    # Those of the missing records that were counted as lost.
+    counted: int = 0
+
+    @property
+    def waiting(self) -> int:
+        """Missing records that Trino may still send. One look alone can see a record on its way."""
+        return max(0, min((missing for _, missing in self.looks[-2:]), default=0) - self.counted)
+
+
+def decide(state: State, completed: int, written: int, now: float) -> tuple[State, int]:
+    """Returns the number of newly lost records: those that were missing for as long as Trino repeats one."""
+    lost_by_restart = 0
+    if completed < state.completed:
+        state, lost_by_restart = State(), state.waiting
+    # A new Trino has nothing missing before its first look.
+    looks = (*(state.looks or [(now - 1, 0)]), (now, max(0, completed - written)))
+    while looks[1][0] <= now - GIVEN_UP_AFTER:
+        looks = looks[1:]
+    lost = min(missing for _, missing in looks)
+    return State(looks, completed, lost), lost_by_restart + max(0, lost - state.counted)
