@@ -7,7 +7,7 @@ mod tidy;
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{Cursor, Read, Write as _};
+use std::io::{Cursor, Read, Seek, Write as _};
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
@@ -50,8 +50,7 @@ impl ProgramFiles {
 #[async_trait]
 impl LocalFiles for ProgramFiles {
     async fn entries(&self, path: &str) -> Result<Vec<LocalEntry>, String> {
-        let entries = self.untouched(path).await?.into_iter().filter(|entry| !tidy::is_clutter(&entry.name));
-        Ok(entries.map(tidied).collect())
+        Ok(as_nodes_read(self.untouched(path).await?))
     }
 
     async fn untouched(&self, path: &str) -> Result<Vec<LocalEntry>, String> {
@@ -62,6 +61,12 @@ impl LocalFiles for ProgramFiles {
 
     async fn against_script(&self, script: &[u8]) -> Option<String> {
         shell::against(script).await
+    }
+
+    fn unpack(&self, name: &str, archive: &[u8]) -> Result<Vec<LocalEntry>, String> {
+        let mut collected = Collected::new(name);
+        read_archive(Cursor::new(archive), &mut collected)?;
+        Ok(as_nodes_read(collected.sorted()))
     }
 
     fn pack(&self, entries: &[LocalEntry]) -> Result<Vec<u8>, String> {
@@ -77,6 +82,10 @@ pub fn read_text(path: &Path) -> std::io::Result<String> {
     let content = tidy::text(std::fs::read(path)?);
     // What is no UTF-8 is taken for Latin-1.
     Ok(String::from_utf8(content).unwrap_or_else(|error| error.as_bytes().iter().copied().map(char::from).collect()))
+}
+
+fn as_nodes_read(entries: Vec<LocalEntry>) -> Vec<LocalEntry> {
+    entries.into_iter().filter(|entry| !tidy::is_clutter(&entry.name)).map(tidied).collect()
 }
 
 fn tidied(entry: LocalEntry) -> LocalEntry {
@@ -132,7 +141,7 @@ fn read(place: &Path, shown: &str) -> Result<Vec<LocalEntry>, String> {
     } else if !metadata.is_file() {
         return Err(format!("{shown} is neither a file nor a folder"));
     } else if has_ending(place, "zip") {
-        read_archive(place, &mut collected)?;
+        read_archive(open(place, shown)?, &mut collected)?;
     } else {
         let name = place.file_name().and_then(|name| name.to_str());
         let name = name.ok_or_else(|| format!("{shown} has a name that is not UTF-8"))?;
@@ -199,10 +208,10 @@ fn slashed(path: &Path) -> Option<String> {
     parts.map(|parts| parts.join("/"))
 }
 
-fn read_archive(place: &Path, collected: &mut Collected<'_>) -> Result<(), String> {
+fn read_archive(source: impl Read + Seek, collected: &mut Collected<'_>) -> Result<(), String> {
     let shown = collected.shown;
     let broken = |error: zip::result::ZipError| format!("{shown} is not an archive that can be read: {error}");
-    let mut archive = ZipArchive::new(open(place, shown)?).map_err(broken)?;
+    let mut archive = ZipArchive::new(source).map_err(broken)?;
     for index in 0..archive.len() {
         let entry = archive.by_index(index).map_err(broken)?;
         if entry.is_dir() {

@@ -88,6 +88,7 @@ Metadata:
           - OidcPrincipal
           - OidcScopes
           - OidcUserinfo
+          - OidcAudiences
       - Label: {"default":"Who may do what."}
         Parameters:
           - UserGroups
@@ -166,6 +167,7 @@ Metadata:
         Parameters:
           - VpcCidr
           - MoreVpcCidrs
+          - NodeIsolation
           - VpcEndpoints
           - ClientAddress
           - RouteTables
@@ -216,7 +218,8 @@ Parameters:
     Type: "AWS::EC2::Subnet::Id"
   SecurityGroups:
     Description: >-
-      Ids of one to four existing security groups of that VPC, which every node gets beside the group of the cluster.
+      Ids of one to four existing security groups of that VPC, which every node gets beside the groups of the cluster.
+      With four, there is no room for the groups that isolate the nodes from each other.
     Type: "List<AWS::EC2::SecurityGroup::Id>"
   SelectedSubnetAutoAssignsPublicIp:
     Description: >-
@@ -478,6 +481,13 @@ Parameters:
       checks itself.
     AllowedValues: ["yes","no"]
     Default: "yes"
+    Type: "String"
+  OidcAudiences:
+    Description: >-
+      Up to 10 other audiences or client ids whose access tokens log in too, such as those of a BI tool. By default:
+      only tokens that were issued for `OidcClientId` log in.
+    AllowedPattern: ".*"
+    Default: ""
     Type: "String"
   PasswordUsers:
     Description: >-
@@ -898,6 +908,13 @@ Parameters:
       the input for that port names it already.
     Default: "127.0.0.8/32,127.0.0.9/32"
     Type: "CommaDelimitedList"
+  NodeIsolation:
+    Description: >-
+      `yes` gives each role a security group with only its ports. With four groups in SecurityGroups there is no room
+      for it: `no` lets all nodes reach all ports of each other. An update from `no` or from an older template needs
+      `pending`, which does both, until the old nodes are gone.
+    Default: "yes"
+    Type: "String"
   VpcEndpoints:
     Description: >-
       `yes` or `no` for the VPC endpoints of s3, cloudformation, ec2, autoscaling, secretsmanager, logs, monitoring,
@@ -1252,11 +1269,11 @@ Mappings:
           python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-          echo '81b984da5ca703ad331c1cee75f21e2cee07715d0c0c4e075e84adf7e16ccbb5  node.sh' | sha256sum -c --status && exec bash node.sh boot
+          echo 'c722c919c447e368b7881590ea3e950e94b5c3805f864acd5e8dfb8b372f2ff1  node.sh' | sha256sum -c --status && exec bash node.sh boot
         }
         for _ in {1..60}; do
-          start PackedNodeScript5{A..C}
-          start NodeScript5{A..L}
+          start PackedNodeScript5{A..D}
+          start NodeScript5{A..N}
           sleep $((RANDOM % 20))
         done
         instance=$(metadata ": $token" meta-data/instance-id)
@@ -1378,17 +1395,23 @@ Conditions:
   KnowsAddress: {Fn::Not: [{Fn::Equals: [{Ref: ClientAddress}, ""]}]}
   HasAlluxioAddress: {Fn::And: [{Condition: Full}, {Fn::Equals: [{Ref: AlluxioMode}, cluster]}]}
   ShowsAlluxio: {Fn::Equals: [{Ref: AlluxioWebPorts}, open]}
+  # Each node has the security group of its role; all nodes reach all ports of each other. Both hold while it is `pending`.
+  Isolates: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: NodeIsolation}, "no"]}]}]}
+  SharesPorts: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: NodeIsolation}, "yes"]}]}]}
+  SharesAlluxio: {Fn::And: [{Condition: SharesPorts}, {Condition: ShowsAlluxio}]}
   HasAcmCertificate: {Fn::Not: [{Fn::Equals: [{Ref: CertificateArn}, ""]}]}
   HasHttps: {Fn::Or: [{Condition: HasAcmCertificate}, {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}]}
   HasInternalTls: {Fn::Equals: [{Ref: InternalTls}, "yes"]}
+  # A configuration folder can switch TLS on too. EC2 takes no rule twice.
+  NodesUseHttps:
+    Fn::And:
+      - {Fn::Or: [{Condition: HasInternalTls}, {Fn::Not: [{Fn::Equals: [{Ref: AdditionalWorkersConfigurationURI}, ""]}]}]}
+      - {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpPort}, {Ref: PrestoHttpsPort}]}]}
   HasName: {Fn::Not: [{Fn::Equals: [{Ref: DnsName}, ""]}]}
   HasDnsRecord: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: HostedZoneId}, ""]}]}]}
   HasLogin: {Fn::Not: [{Fn::And: [{Fn::Equals: [{Ref: OidcIssuer}, ""]}, {Fn::Equals: [{Ref: PasswordUsers}, ""]}]}]}
-  HasRules:
-    Fn::Or:
-      - {Condition: HasLogin}
-      - Fn::Not:
-          - Fn::And: [{Fn::Equals: [{Ref: UserGroups}, ""]}, {Fn::Equals: [{Ref: Grants}, ""]}, {Fn::Equals: [{Ref: AccessRulesURI}, ""]}]
+  IsUnrestricted: {Fn::And: [{Fn::Equals: [{Ref: Grants}, ""]}, {Fn::Equals: [{Ref: AccessRulesURI}, ""]}]}
+  HasRules: {Fn::Or: [{Condition: HasLogin}, {Fn::Not: [{Fn::And: [{Fn::Equals: [{Ref: UserGroups}, ""]}, {Condition: IsUnrestricted}]}]}]}
   SupersetLogsIn: {Fn::And: [{Condition: HasSuperset}, {Condition: HasLogin}]}
   IsOpen: {Fn::Equals: [{Ref: AllowExternalAccessOnHttp}, "yes"]}
   HasPublicAddress: {Fn::And: [{Condition: Full}, {Condition: IsOpen}, {Fn::Equals: [{Ref: SelectedSubnetAutoAssignsPublicIp}, "yes"]}]}
@@ -1414,7 +1437,8 @@ Conditions:
   HasQueryLog: {Fn::Not: [{Fn::Equals: [{Ref: QueryLogDays}, ""]}]}
   HasCertificateAlarm: {Fn::And: [{Condition: HasHttps}, {Condition: HasAlarms}]}
   WatchesCertificate: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: HasMetrics}]}
-  CoordinatorsPublish: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: Scales}]}
+  HasQueryLogAlarm: {Fn::And: [{Condition: HasQueryLog}, {Condition: HasAlarms}]}
+  CoordinatorsPublish: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: HasQueryLog}, {Condition: Scales}]}
 
 Resources:
   # VPC endpoints, so that nodes without public addresses reach AWS. Private DNS leads everyone in the VPC to them, so their
@@ -1530,9 +1554,9 @@ Resources:
       SecurityGroupIds: [{Ref: EndpointGroup}]
       PrivateDnsEnabled: true
 
-  # The cluster's own security group. Nodes reach each other on every TCP port. Presto's port, Alluxio's web ports and that of
-  # Superset are open to the subnet, and each to the external networks of its own input. With TLS clients reach Presto over
-  # that alone. Superset's port is open whether something listens there or not. Alluxio's are closed if they would show a secret.
+  # The security group of all nodes. Users' databases allow it, so it is never replaced. It also has the rules between nodes
+  # that the other groups cannot have: a group cannot name itself in an inline rule, and two cannot name each other.
+  # Where nodes may lack the group of their role (NodeIsolation), it has the rules for clients too.
   SecurityGroup:
     Type: AWS::EC2::SecurityGroup
     Properties:
@@ -1541,25 +1565,46 @@ Resources:
       SecurityGroupIngress:
         Fn::If:
           - Full
-          - - IpProtocol: tcp
-              FromPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
-              ToPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
-              SourcePrefixListId: {Ref: Access}
-              Description: Presto
+          - - Fn::If:
+                - SharesPorts
+                - IpProtocol: tcp
+                  FromPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+                  ToPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+                  SourcePrefixListId: {Ref: Access}
+                  Description: Presto
+                - {Ref: AWS::NoValue}
             - Fn::If:
-                - ShowsAlluxio
+                - SharesAlluxio
                 - {IpProtocol: tcp, FromPort: 19999, ToPort: 19999, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio master}
                 - {Ref: AWS::NoValue}
             - Fn::If:
-                - ShowsAlluxio
+                - SharesAlluxio
                 - {IpProtocol: tcp, FromPort: 30000, ToPort: 30000, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio worker}
                 - {Ref: AWS::NoValue}
-            - {IpProtocol: tcp, FromPort: 8088, ToPort: 8088, SourcePrefixListId: {Ref: SupersetAccess}, Description: Superset}
+            - Fn::If:
+                - SharesPorts
+                - {IpProtocol: tcp, FromPort: 8088, ToPort: 8088, SourcePrefixListId: {Ref: SupersetAccess}, Description: Superset}
+                - {Ref: AWS::NoValue}
+            # Trino
+            - {IpProtocol: tcp, FromPort: {Ref: PrestoHttpPort}, ToPort: {Ref: PrestoHttpPort}, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
+            - {IpProtocol: tcp, FromPort: {Ref: PrestoHttpPort}, ToPort: {Ref: PrestoHttpPort}, SourceSecurityGroupId: {Ref: WorkerPorts}}
+            - Fn::If:
+                - NodesUseHttps
+                - {IpProtocol: tcp, FromPort: {Ref: PrestoHttpsPort}, ToPort: {Ref: PrestoHttpsPort}, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
+                - {Ref: AWS::NoValue}
+            - Fn::If:
+                - NodesUseHttps
+                - {IpProtocol: tcp, FromPort: {Ref: PrestoHttpsPort}, ToPort: {Ref: PrestoHttpsPort}, SourceSecurityGroupId: {Ref: WorkerPorts}}
+                - {Ref: AWS::NoValue}
+            # Alluxio's journal, its masters and its workers
+            - {IpProtocol: tcp, FromPort: 19200, ToPort: 19200, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
+            - {IpProtocol: tcp, FromPort: 19998, ToPort: 19999, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
+            - {IpProtocol: tcp, FromPort: 29999, ToPort: 29999, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
+            - {IpProtocol: tcp, FromPort: 29999, ToPort: 29999, SourceSecurityGroupId: {Ref: WorkerPorts}}
           - {Ref: AWS::NoValue}
-  # A rule of its own, because a group cannot name itself among its inline rules.
   NodeToNode:
     Type: AWS::EC2::SecurityGroupIngress
-    Condition: Full
+    Condition: SharesPorts
     Properties:
       GroupId: {Ref: SecurityGroup}
       IpProtocol: tcp
@@ -1567,6 +1612,62 @@ Resources:
       ToPort: 65535
       SourceSecurityGroupId: {Ref: SecurityGroup}
       Description: Nodes
+  # A security group for each role. These two exist even while no node has them: EC2 deletes no group of a node that drains.
+  # With a certificate, clients reach only the HTTPS port. Alluxio's web ports are closed if they would show too much.
+  CoordinatorPorts:
+    Type: AWS::EC2::SecurityGroup
+    Condition: Full
+    Properties:
+      GroupDescription: Coordinators
+      VpcId: {Ref: VPC}
+      SecurityGroupIngress:
+        - IpProtocol: tcp
+          FromPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+          ToPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+          SourcePrefixListId: {Ref: Access}
+          Description: Presto
+        - Fn::If:
+            - ShowsAlluxio
+            - {IpProtocol: tcp, FromPort: 19999, ToPort: 19999, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio master}
+            - {Ref: AWS::NoValue}
+        - Fn::If:
+            - HasSupersetSlot
+            - IpProtocol: tcp
+              FromPort: {Fn::If: [HasLogin, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+              ToPort: {Fn::If: [HasLogin, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+              SourceSecurityGroupId: {Ref: SupersetPorts}
+            - {Ref: AWS::NoValue}
+        # Alluxio's masters, and the digest of the list of catalogs
+        - {IpProtocol: tcp, FromPort: 19998, ToPort: 19999, SourceSecurityGroupId: {Ref: WorkerPorts}}
+        - {IpProtocol: tcp, FromPort: 39998, ToPort: 39998, SourceSecurityGroupId: {Ref: WorkerPorts}}
+  WorkerPorts:
+    Type: AWS::EC2::SecurityGroup
+    Condition: Full
+    Properties:
+      GroupDescription: Workers
+      VpcId: {Ref: VPC}
+      SecurityGroupIngress:
+        - Fn::If:
+            - ShowsAlluxio
+            - {IpProtocol: tcp, FromPort: 30000, ToPort: 30000, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio worker}
+            - {Ref: AWS::NoValue}
+  MetastorePorts:
+    Type: AWS::EC2::SecurityGroup
+    Condition: HasMetastoreSlot
+    Properties:
+      GroupDescription: Hive metastore
+      VpcId: {Ref: VPC}
+      SecurityGroupIngress:
+        - {IpProtocol: tcp, FromPort: 9083, ToPort: 9083, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
+        - {IpProtocol: tcp, FromPort: 9083, ToPort: 9083, SourceSecurityGroupId: {Ref: WorkerPorts}}
+  SupersetPorts:
+    Type: AWS::EC2::SecurityGroup
+    Condition: HasSupersetSlot
+    Properties:
+      GroupDescription: Superset
+      VpcId: {Ref: VPC}
+      SecurityGroupIngress:
+        - {IpProtocol: tcp, FromPort: 8088, ToPort: 8088, SourcePrefixListId: {Ref: SupersetAccess}, Description: Superset}
   # Who reaches Presto. Loopback networks hold the free places: no packet comes from them. By hand, the first external network
   # is taken from the user's own list. MaxEntries counts against the 60 rules of a group, once for each rule that refers to
   # it.
@@ -1633,16 +1734,30 @@ Resources:
           PolicyDocument:
             Version: "2012-10-17"
             Statement:
-              # Move the clients' address to the own slot
+              # On its own group and instances: drain, have a broken node replaced, attach a slot, and report in tags. A call
+              # without tags has no keys
               - Effect: Allow
-                Action: ec2:AssignPrivateIpAddresses
+                Action:
+                  - autoscaling:CompleteLifecycleAction
+                  - autoscaling:RecordLifecycleActionHeartbeat
+                  - autoscaling:SetInstanceHealth
+                  - ec2:AttachNetworkInterface
+                  - ec2:AttachVolume
+                  - ec2:CreateTags
                 Resource: "*"
-                Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}}}
-              - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
-              - Fn::If:
-                  - HasPasswords
-                  - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: PropertyPasswords}}
-                  - {Ref: AWS::NoValue}
+                Condition:
+                  StringEquals:
+                    "aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}
+                    "aws:ResourceTag/aws:cloudformation:logical-id": {Fn::If: [SharesPorts, [Coordinators, Workers], Coordinators]}
+                  ForAllValues:StringLike: {aws:TagKeys: ["starburst:status", "starburst:log*", "starburst:catalogs", "starburst:access"]}
+              # Take a slot of the coordinators, and move the clients' address to it. CloudFormation does not always put its own
+              # tags on interfaces and volumes
+              - Effect: Allow
+                Action: [ec2:AssignPrivateIpAddresses, ec2:AttachNetworkInterface, ec2:AttachVolume]
+                Resource: "*"
+                Condition:
+                  StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}}
+                  "Null": {"aws:ResourceTag/starburst:slot": "true"}
               - Fn::If:
                   - HasHttps
                   - Effect: Allow
@@ -1662,7 +1777,7 @@ Resources:
                   - HasQueryLog
                   - {Effect: Allow, Action: [logs:CreateLogStream, logs:PutLogEvents], Resource: {Fn::GetAtt: [QueryLog, Arn]}}
                   - {Ref: AWS::NoValue}
-              # Say how many workers the queries need, and how long the certificate lasts
+              # Publish how many workers the queries need, how long the certificate lasts, and lost records of the query log
               - Fn::If:
                   - CoordinatorsPublish
                   - Effect: Allow
@@ -1715,7 +1830,7 @@ Resources:
   InstanceProfile:
     Type: AWS::IAM::InstanceProfile
     Condition: OwnProfile
-    DependsOn: [EveryNode, SlotHolders, TableUsers]
+    DependsOn: [EveryNode, TableUsers]
     Properties:
       Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
       Roles: [{Ref: Role}]
@@ -1733,11 +1848,18 @@ Resources:
           PolicyDocument:
             Version: "2012-10-17"
             Statement:
-              - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
-              - Fn::If:
-                  - HasPasswords
-                  - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: PropertyPasswords}}
-                  - {Ref: AWS::NoValue}
+              - Effect: Allow
+                Action:
+                  - autoscaling:CompleteLifecycleAction
+                  - autoscaling:RecordLifecycleActionHeartbeat
+                  - autoscaling:SetInstanceHealth
+                  - ec2:CreateTags
+                Resource: "*"
+                Condition:
+                  StringEquals:
+                    "aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}
+                    "aws:ResourceTag/aws:cloudformation:logical-id": Workers
+                  ForAllValues:StringLike: {aws:TagKeys: ["starburst:status", "starburst:log*"]}
               - Fn::If:
                   - WorkersRead
                   - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue, sts:AssumeRole], Resource: {Ref: WorkerReads}}
@@ -1759,24 +1881,38 @@ Resources:
         Version: "2012-10-17"
         Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
       Policies:
-        - Fn::If:
-            - KeepsPassword
-            - PolicyName: password
-              PolicyDocument:
-                Version: "2012-10-17"
-                Statement: [{Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: MetastorePassword}}]
-            - {Ref: AWS::NoValue}
-        - Fn::If:
-            - MetastoreReadsAny
-            - PolicyName: reads
-              PolicyDocument:
-                Version: "2012-10-17"
-                Statement: [{Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: MetastoreReads}}]
-            - {Ref: AWS::NoValue}
+        - PolicyName: metastore
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement:
+              - Effect: Allow
+                Action:
+                  - autoscaling:SetInstanceHealth
+                  - ec2:AttachNetworkInterface
+                  - ec2:AttachVolume
+                  - ec2:CreateTags
+                Resource: "*"
+                Condition:
+                  StringEquals:
+                    "aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}
+                    "aws:ResourceTag/aws:cloudformation:logical-id": Metastore
+                  ForAllValues:StringLike: {aws:TagKeys: ["starburst:status", "starburst:log*"]}
+              - Effect: Allow
+                Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
+                Resource: "*"
+                Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}, "aws:ResourceTag/starburst:slot": metastore}}
+              - Fn::If:
+                  - KeepsPassword
+                  - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: MetastorePassword}}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
+                  - MetastoreReadsAny
+                  - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: MetastoreReads}}
+                  - {Ref: AWS::NoValue}
   MetastoreProfile:
     Type: AWS::IAM::InstanceProfile
     Condition: OwnMetastoreProfile
-    DependsOn: [EveryNode, SlotHolders, TableUsers]
+    DependsOn: [EveryNode, TableUsers]
     Properties:
       Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
       Roles: [{Ref: MetastoreRole}]
@@ -1794,6 +1930,22 @@ Resources:
           PolicyDocument:
             Version: "2012-10-17"
             Statement:
+              - Effect: Allow
+                Action:
+                  - autoscaling:SetInstanceHealth
+                  - ec2:AttachNetworkInterface
+                  - ec2:AttachVolume
+                  - ec2:CreateTags
+                Resource: "*"
+                Condition:
+                  StringEquals:
+                    "aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}
+                    "aws:ResourceTag/aws:cloudformation:logical-id": Superset
+                  ForAllValues:StringLike: {aws:TagKeys: ["starburst:status", "starburst:log*"]}
+              - Effect: Allow
+                Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
+                Resource: "*"
+                Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}, "aws:ResourceTag/starburst:slot": superset}}
               - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SupersetPassword}}
               - Fn::If:
                   - SupersetLogsIn
@@ -1806,7 +1958,7 @@ Resources:
   SupersetProfile:
     Type: AWS::IAM::InstanceProfile
     Condition: OwnSupersetProfile
-    DependsOn: [EveryNode, SlotHolders]
+    DependsOn: EveryNode
     Properties:
       Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
       Roles: [{Ref: SupersetRole}]
@@ -1835,17 +1987,6 @@ Resources:
               - ec2:DescribeInstances
               - ec2:DescribeNetworkInterfaces
             Resource: "*"
-          # Drain, have a broken node replaced, and say in tags how the boot or the drain goes; calls without tags have no keys
-          - Effect: Allow
-            Action:
-              - autoscaling:CompleteLifecycleAction
-              - autoscaling:RecordLifecycleActionHeartbeat
-              - autoscaling:SetInstanceHealth
-              - ec2:CreateTags
-            Resource: "*"
-            Condition:
-              StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}
-              ForAllValues:StringEquals: {aws:TagKeys: ["starburst:status", "starburst:catalogs", "starburst:access"]}
           - Effect: Allow
             Action: [logs:CreateLogStream, logs:PutLogEvents]
             Resource: {Fn::GetAtt: [LogGroup, Arn]}
@@ -1867,28 +2008,6 @@ Resources:
             Action: [kms:Decrypt, kms:GenerateDataKey]
             Resource: "*"
             Condition: {StringLike: {kms:ViaService: ["s3.*", "secretsmanager.*"]}}
-  # Coordinators, metastore and Superset take an interface and a volume of this stack.
-  SlotHolders:
-    Type: AWS::IAM::Policy
-    Condition: OwnProfile
-    Properties:
-      PolicyName: slot-holders
-      Roles:
-        - {Ref: Role}
-        - {Fn::If: [RunsMetastore, {Ref: MetastoreRole}, {Ref: AWS::NoValue}]}
-        - {Fn::If: [HasSuperset, {Ref: SupersetRole}, {Ref: AWS::NoValue}]}
-      PolicyDocument:
-        Version: "2012-10-17"
-        Statement:
-          - Effect: Allow
-            Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
-            Resource: "*"
-            Condition: {StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}}
-          # Not every version of the schemas of interfaces and volumes has CloudFormation put its own tags on them
-          - Effect: Allow
-            Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
-            Resource: "*"
-            Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}}}
           # Attaching an encrypted volume of a customer's key asks EC2 to use that key
           - Fn::If:
               - HasKmsKey
@@ -1897,10 +2016,11 @@ Resources:
                 Resource: "*"
                 Condition: {StringLike: {kms:ViaService: "ec2.*"}}
               - {Ref: AWS::NoValue}
-  # Coordinators, workers and metastore read and write tables.
+  # Coordinators, workers and metastore read and write tables. An upgrade moves permissions from here to TrinoNodes.
   TableUsers:
     Type: AWS::IAM::Policy
     Condition: OwnProfile
+    DependsOn: TrinoNodes
     Properties:
       PolicyName: table-users
       Roles:
@@ -1920,17 +2040,6 @@ Resources:
               - Fn::Join:
                 - /
                 - Fn::Split: [//, {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [1, {Fn::Split: ["s3://", {Ref: AlluxioS3RootMount}]}]}, "/*"]]}]
-              # The same for what fault-tolerant execution keeps
-              - Fn::If:
-                  - HasExchange
-                  - {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [2, {Fn::Split: [/, {Ref: ExchangeURI}]}]}]]}
-                  - {Ref: AWS::NoValue}
-              - Fn::If:
-                  - HasExchange
-                  - Fn::Join:
-                    - /
-                    - Fn::Split: [//, {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [1, {Fn::Split: ["s3://", {Ref: ExchangeURI}]}]}, "/*"]]}]
-                  - {Ref: AWS::NoValue}
           # The other buckets, and all that is in them
           - Fn::If:
               - HasDataBuckets
@@ -1951,9 +2060,32 @@ Resources:
               - KeepsNodeSecrets
               - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: NodeSecrets}}
               - {Ref: AWS::NoValue}
+  # What only the nodes that run Trino need.
+  TrinoNodes:
+    Type: AWS::IAM::Policy
+    Condition: OwnProfile
+    Properties:
+      PolicyName: trino-nodes
+      Roles: [{Ref: Role}, {Ref: WorkerRole}]
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+          - Effect: Allow
+            Action: secretsmanager:GetSecretValue
+            Resource:
+              - {Ref: SharedSecret}
+              - {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, {Ref: AWS::NoValue}]}
+              - {Fn::If: [IsDynamic, {Ref: CatalogList}, {Ref: AWS::NoValue}]}
+          # The files of fault-tolerant execution
           - Fn::If:
-              - IsDynamic
-              - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: CatalogList}}
+              - HasExchange
+              - Effect: Allow
+                Action: ["s3:*MultipartUpload*", s3:DeleteObject, s3:GetBucketLocation, s3:GetObject, s3:ListBucket, s3:PutObject]
+                Resource:
+                  - {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [2, {Fn::Split: [/, {Ref: ExchangeURI}]}]}]]}
+                  - Fn::Join:
+                    - /
+                    - Fn::Split: [//, {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [1, {Fn::Split: ["s3://", {Ref: ExchangeURI}]}]}, "/*"]]}]
               - {Ref: AWS::NoValue}
           # Workers look partitions up, too, into which they write
           - Fn::If:
@@ -2030,7 +2162,7 @@ Resources:
     Properties:
       SubnetId: {Ref: Subnet}
       SecondaryPrivateIpAddressCount: 1
-      GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+      GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
       Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
   # It follows the private address wherever a coordinator moves that.
   PublicAddress:
@@ -2053,7 +2185,7 @@ Resources:
   Slot2:
     Type: AWS::EC2::NetworkInterface
     Condition: Slot2
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
   Journal2:
     Type: AWS::EC2::Volume
     Condition: Volume2
@@ -2063,7 +2195,7 @@ Resources:
   Slot3:
     Type: AWS::EC2::NetworkInterface
     Condition: Slot3
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
   Journal3:
     Type: AWS::EC2::Volume
     Condition: Volume3
@@ -2073,7 +2205,7 @@ Resources:
   Slot4:
     Type: AWS::EC2::NetworkInterface
     Condition: Slot4
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
   Journal4:
     Type: AWS::EC2::Volume
     Condition: Volume4
@@ -2083,7 +2215,7 @@ Resources:
   Slot5:
     Type: AWS::EC2::NetworkInterface
     Condition: Slot5
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
   Journal5:
     Type: AWS::EC2::Volume
     Condition: Volume5
@@ -2102,7 +2234,7 @@ Resources:
         InstanceType: {Ref: CoordinatorInstanceType}
         KeyName: {Fn::If: [HasKeyName, {Ref: KeyName}, {Ref: AWS::NoValue}]}
         IamInstanceProfile: {Name: {Fn::If: [OwnProfile, {Ref: InstanceProfile}, {Ref: IamInstanceProfile}]}}
-        SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+        SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
         MetadataOptions: {HttpTokens: required, HttpPutResponseHopLimit: 1}
         BlockDeviceMappings:
           - DeviceName: {Ref: RootDeviceName}
@@ -2112,6 +2244,7 @@ Resources:
               Encrypted: true
               KmsKeyId: {Ref: VolumeKmsKey}
               DeleteOnTermination: true
+        # Settings that are plain parameters come last: a large request moves them into one parameter (make_room.rs)
         UserData:
           Fn::Base64:
             Fn::Join:
@@ -2123,6 +2256,16 @@ Resources:
                     resource=Coordinators
                     stack=${AWS::StackName}
                     logs=${LogGroup}
+                    node_secrets=${NodeSecretsArn}
+                    revision=${SecretsRevision}
+                    shared_secret=${SharedSecret}
+                    catalogs=${List}
+                    passwords=${Passwords}
+                    passwords_revision=${PasswordsRevision}
+                    access_list=${Secured}
+                    login=${Login}
+                    rules=${Rules}
+                    query_log=${Queries}
                     metrics=${EnableCloudWatchMetrics}
                     session_manager=${SessionManager}
                     mirror=${PackageMirror}
@@ -2141,9 +2284,6 @@ Resources:
                     s3_endpoint=${S3Endpoint}
                     s3_access_key_secret=${S3AccessKeySecretArn}
                     s3_secret_key_secret=${S3SecretKeySecretArn}
-                    node_secrets=${NodeSecretsArn}
-                    revision=${SecretsRevision}
-                    shared_secret=${SharedSecret}
                     metastore=${MetastoreType}
                     metastore_host=${ExternalMetastoreHost}
                     metastore_port=${ExternalMetastorePort}
@@ -2156,20 +2296,14 @@ Resources:
                     configuration_sha256=${CoordinatorConfigurationSha256}
                     catalog_management=${CatalogManagement}
                     catalog_secrets=${CatalogSecrets}
-                    catalogs=${List}
-                    passwords=${Passwords}
-                    passwords_revision=${PasswordsRevision}
                     https_port=${PrestoHttpsPort}
                     internal_tls=${InternalTls}
-                    access_list=${Secured}
-                    login=${Login}
-                    rules=${Rules}
                     oidc_issuer=${OidcIssuer}
                     oidc_client=${OidcClientId}
                     oidc_principal=${OidcPrincipal}
                     oidc_scopes=${OidcScopes}
                     oidc_userinfo=${OidcUserinfo}
-                    query_log=${Queries}
+                    oidc_audiences=${OidcAudiences}
                   - NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
                     Passwords: {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, ""]}
                     List: {Fn::If: [IsLive, {Ref: CatalogList}, {Ref: CatalogFiles}]}
@@ -2211,7 +2345,7 @@ Resources:
           Value:
             Fn::Join:
               - ","
-              - - {Fn::If: [Full, {Ref: NodeToNode}, "-"]}
+              - - {Fn::If: [SharesPorts, {Ref: NodeToNode}, "-"]}
                 - {Fn::If: [S3Gateway, {Ref: S3GatewayEndpoint}, "-"]}
                 - {Fn::If: [CloudFormation, {Ref: CloudFormationEndpoint}, "-"]}
                 - {Fn::If: [EC2, {Ref: EC2Endpoint}, "-"]}
@@ -2245,7 +2379,7 @@ Resources:
         InstanceType: {Ref: WorkerInstanceType}
         KeyName: {Fn::If: [HasKeyName, {Ref: KeyName}, {Ref: AWS::NoValue}]}
         IamInstanceProfile: {Name: {Fn::If: [OwnProfile, {Ref: WorkerProfile}, {Ref: IamInstanceProfile}]}}
-        SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+        SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: WorkerPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
         MetadataOptions: {HttpTokens: required, HttpPutResponseHopLimit: 1}
         BlockDeviceMappings:
           - DeviceName: {Ref: RootDeviceName}
@@ -2277,6 +2411,14 @@ Resources:
                     resource=Workers
                     stack=${AWS::StackName}
                     logs=${LogGroup}
+                    node_secrets=${NodeSecretsArn}
+                    revision=${SecretsRevision}
+                    shared_secret=${SharedSecret}
+                    catalogs=${List}
+                    passwords=${Passwords}
+                    passwords_revision=${PasswordsRevision}
+                    https_port=${TlsPort}
+                    market=${Market}
                     metrics=${EnableCloudWatchMetrics}
                     session_manager=${SessionManager}
                     mirror=${PackageMirror}
@@ -2295,9 +2437,6 @@ Resources:
                     s3_endpoint=${S3Endpoint}
                     s3_access_key_secret=${S3AccessKeySecretArn}
                     s3_secret_key_secret=${S3SecretKeySecretArn}
-                    node_secrets=${NodeSecretsArn}
-                    revision=${SecretsRevision}
-                    shared_secret=${SharedSecret}
                     metastore=${MetastoreType}
                     metastore_host=${ExternalMetastoreHost}
                     metastore_port=${ExternalMetastorePort}
@@ -2310,15 +2449,10 @@ Resources:
                     configuration_sha256=${WorkerConfigurationSha256}
                     catalog_management=${CatalogManagement}
                     catalog_secrets=${CatalogSecrets}
-                    catalogs=${List}
-                    passwords=${Passwords}
-                    passwords_revision=${PasswordsRevision}
-                    https_port=${TlsPort}
                     internal_tls=${InternalTls}
                     storage=${AlluxioStorageMedium}
                     storage_percent=${AlluxioStoragePercent}
                     volume=${WorkerMountVolume}
-                    market=${Market}
                   - # No node reads it: CloudFormation replaces the workers only for another launch template
                     Market: {Fn::If: [HasSpot, {Fn::Join: [",", [{Ref: OnDemandPercentage}, {Fn::Join: [",", {Ref: SpotInstanceTypes}]}]]}, ""]}
                     NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
@@ -2343,6 +2477,8 @@ Resources:
       MinSize: {Fn::If: [StopsIdle, 0, {Fn::If: [Scales, {Ref: AutoScalingMinimum}, {Ref: WorkersCount}]}]}
       MaxSize: {Fn::If: [Scales, {Ref: AutoScalingMaximum}, {Ref: WorkersMaximum}]}
       DesiredCapacity: {Ref: WorkersCount}
+      # A rollback first restores the size. By default it would remove an old, healthy worker and keep the one that failed
+      TerminationPolicies: [NewestInstance]
       VPCZoneIdentifier: [{Ref: Subnet}]
       LaunchTemplate:
         Fn::If:
@@ -2535,13 +2671,13 @@ Resources:
   MetastoreSlot:
     Type: AWS::EC2::NetworkInterface
     Condition: HasMetastoreSlot
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: MetastorePorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: metastore}]}
   MetastoreVolume:
     Type: AWS::EC2::Volume
     Condition: HasMetastoreVolume
     DeletionPolicy: Snapshot
     UpdateReplacePolicy: Snapshot
-    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: metastore}]}
   MetastoreNode:
     Type: AWS::EC2::LaunchTemplate
     Condition: RunsMetastore
@@ -2553,7 +2689,7 @@ Resources:
         InstanceType: {Ref: MetastoreInstanceType}
         KeyName: {Fn::If: [HasKeyName, {Ref: KeyName}, {Ref: AWS::NoValue}]}
         IamInstanceProfile: {Name: {Fn::If: [OwnProfile, {Ref: MetastoreProfile}, {Ref: IamInstanceProfile}]}}
-        SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+        SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: MetastorePorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
         MetadataOptions: {HttpTokens: required, HttpPutResponseHopLimit: 1}
         BlockDeviceMappings:
           - DeviceName: {Ref: RootDeviceName}
@@ -2574,6 +2710,10 @@ Resources:
                     resource=Metastore
                     stack=${AWS::StackName}
                     logs=${LogGroup}
+                    password_secret=${PasswordArn}
+                    password_revision=${MetastoreSecretsRevision}
+                    node_secrets=${NodeSecretsArn}
+                    revision=${SecretsRevision}
                     metrics=${EnableCloudWatchMetrics}
                     session_manager=${SessionManager}
                     mirror=${PackageMirror}
@@ -2584,16 +2724,12 @@ Resources:
                     user=${ExternalRdbmsMetastoreUserName}
                     database=${ExternalRdbmsMetastoreDatabaseName}
                     tls=${MetastoreTls}
-                    password_secret=${PasswordArn}
-                    password_revision=${MetastoreSecretsRevision}
                     driver=${MySqlDownloadUrl}
                     driver_sha256=${MySqlDriverSha256}
                     root_mount=${AlluxioS3RootMount}
                     s3_endpoint=${S3Endpoint}
                     s3_access_key_secret=${S3AccessKeySecretArn}
                     s3_secret_key_secret=${S3SecretKeySecretArn}
-                    node_secrets=${NodeSecretsArn}
-                    revision=${SecretsRevision}
                   - NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
                     PasswordArn: {Fn::If: [KeepsPassword, {Ref: MetastorePassword}, {Ref: ExternalRdbmsMetastorePasswordSecretArn}]}
   Metastore:
@@ -2624,13 +2760,13 @@ Resources:
   SupersetSlot:
     Type: AWS::EC2::NetworkInterface
     Condition: HasSupersetSlot
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: SupersetPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: superset}]}
   SupersetVolume:
     Type: AWS::EC2::Volume
     Condition: HasSupersetVolume
     DeletionPolicy: Snapshot
     UpdateReplacePolicy: Snapshot
-    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: superset}]}
   SupersetNode:
     Type: AWS::EC2::LaunchTemplate
     Condition: HasSuperset
@@ -2642,7 +2778,7 @@ Resources:
         InstanceType: {Ref: SupersetInstanceType}
         KeyName: {Fn::If: [HasKeyName, {Ref: KeyName}, {Ref: AWS::NoValue}]}
         IamInstanceProfile: {Name: {Fn::If: [OwnProfile, {Ref: SupersetProfile}, {Ref: IamInstanceProfile}]}}
-        SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+        SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: SupersetPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
         MetadataOptions: {HttpTokens: required, HttpPutResponseHopLimit: 1}
         BlockDeviceMappings:
           - DeviceName: {Ref: RootDeviceName}
@@ -2663,6 +2799,9 @@ Resources:
                     resource=Superset
                     stack=${AWS::StackName}
                     logs=${LogGroup}
+                    password_secret=${SupersetPassword}
+                    login_secret=${Login}
+                    https=${Https}
                     metrics=${EnableCloudWatchMetrics}
                     session_manager=${SessionManager}
                     mirror=${PackageMirror}
@@ -2670,9 +2809,6 @@ Resources:
                     superset_sha256=${SupersetPackageSha256}
                     port=${PrestoHttpPort}
                     metastore=${MetastoreType}
-                    password_secret=${SupersetPassword}
-                    login_secret=${Login}
-                    https=${Https}
                   - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
                     Https: {Fn::If: [SupersetLogsIn, {Fn::Sub: "${DnsName}:${PrestoHttpsPort}"}, ""]}
   Superset:
@@ -2730,8 +2866,12 @@ Resources:
             rules=${AccessRulesURI}
             rules_sha256=${AccessRulesSha256}
             publishes=${Publishes}
+            unrestricted=${Unrestricted}
+            configuration=${AdditionalCoordinatorConfigurationURI} ${CoordinatorConfigurationSha256} ${BootstrapScriptURI} ${BootstrapScriptSha256}
+            client=${OidcIssuer} ${OidcClientId}
           - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
             Publishes: {Fn::If: [WatchesCertificate, "yes", "no"]}
+            Unrestricted: {Fn::If: [IsUnrestricted, "yes", "no"]}
   # The password with which Superset logs in to Trino.
   SupersetLogin:
     Type: AWS::SecretsManager::Secret
@@ -2746,6 +2886,21 @@ Resources:
     UpdateReplacePolicy: Retain
     Properties:
       RetentionInDays: {Ref: QueryLogDays}
+  # A coordinator publishes the number only when it has lost records.
+  QueryRecordsLost:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasQueryLogAlarm
+    Properties:
+      AlarmActions: [{Ref: AlarmTopic}]
+      Namespace: Starburst
+      MetricName: LostQueryRecords
+      Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Coordinators}}]
+      Statistic: Sum
+      Period: 300
+      EvaluationPeriods: 1
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: notBreaching
   # Each coordinator publishes the days of the certificate that it serves, every five minutes.
   CertificateExpires:
     Type: AWS::CloudWatch::Alarm
@@ -2854,9 +3009,10 @@ Resources:
         import os
         import sys
 
-        from starburst_node import paths, relay, settings
+        from starburst_node import paths, settings
         from starburst_node.boot import run as boot
         from starburst_node.node import Node
+        from starburst_node.relay import server as relay
         from starburst_node.system import files, log, waiting
         from starburst_node.system.aws import Aws
         from starburst_node.system.metadata import Metadata
@@ -2870,7 +3026,7 @@ Resources:
             commands.add_parser("status", help="show what the node sees and what it last decided")
             commands.add_parser("boot", help="install and start the services; user data runs this once")
             commands.add_parser("watch", help="look after the node and drain it; the service starburst-watch runs this")
-            commands.add_parser("relay", help="write the query log and fetch tokens for Trino; the service relay runs this")
+            commands.add_parser("relay", help="write the query log and check tokens for Trino; the service relay runs this")
             command = parser.parse_args().command
             if command == "status":
                 sys.stdout.write(status.describe(paths.RUN))
@@ -2895,30 +3051,35 @@ Resources:
         cat >starburst_node/access_files.py <<'END_OF_FILE'
         """Certificate, passwords, groups and rules on a coordinator's disk, for the boot and for the watch.
 
-        Each part is taken by itself. Where one is wrong, its last good value stays, and the others go on.
+        Each part is taken by itself. Where one is wrong, its last good value stays, and the others go on. "Allow all" is never
+        such a value, and new users wait until the rules hold.
         """
 
         from __future__ import annotations
 
+        import hashlib
         import json
         import threading
+        import time
         from collections.abc import Callable, Mapping
         from dataclasses import asdict, dataclass, field
 
-        from starburst_node import paths, relay
+        from starburst_node import paths
         from starburst_node.access_list import AccessList
         from starburst_node.errors import NodeError
         from starburst_node.facts import Download, Engine
         from starburst_node.node import Node, tolerated
+        from starburst_node.relay import service as relay
         from starburst_node.render import access, grants, login
         from starburst_node.settings import CoordinatorSettings
         from starburst_node.system import certificates, files, login_server, network, rules_check, sealed, secrets
-        from starburst_node.system.downloads import Downloads
+        from starburst_node.system.downloads import UPLOAD, Downloads
 
         KEYSTORE = paths.TRINO_ETC / "tls.pem"
         # On the slot's volume, so that the next coordinator boots although an input is wrong or the login server is down.
         SAVED = paths.DATA / "access"
         OIDC = "presto.authentication.oidc"
+        CONTROL = "presto.accessControl"
 
 
         @dataclass
@@ -2930,9 +3091,11 @@ Resources:
             # The secret's ARN and the hash, by user.
             passwords: dict[str, list[str]] = field(default_factory=dict, repr=False)
             client_secret: str = field(default="", repr=False)
+            client_secret_source: str = ""
             metadata: dict[str, str] = field(default_factory=dict)
             rules: str = ""
             rules_source: str = ""
+            rules_sha256: str = ""
 
 
         class AccessFiles:
@@ -2944,40 +3107,68 @@ Resources:
                 self._saved = sealed.read(SAVED, shared_secret)
                 known = json.loads(self._saved or "{}")
                 self.good = Good(**{name: known[name] for name in vars(Good()) if name in known})
+                # Version 4 of the template saved it.
+                if self.good.rules == _text(grants.OPEN):
+                    self.good.rules = self.good.rules_source = ""
                 self._refused_rules = ("", "")
                 self._writing_keystore = threading.Lock()
 
             def read_list(self) -> AccessList:
-                return AccessList.parse(secrets.read(self._node.aws, self._settings.access_list))
+                try:
+                    text = secrets.read_list(self._node.aws, self._settings.access_list)
+                except NodeError as error:
+                    raise NodeError(f"{CONTROL}: the access list: {secrets.reason(error)}") from None
+                try:
+                    return AccessList.parse(text)
+                except NodeError as error:
+                    raise NodeError(f"{CONTROL}: the stack's secret AccessList was edited: {error}") from None
 
             def take(self, listed: AccessList) -> list[str]:
                 """Writes what has changed. Returns a line for each problem, which begins with its input."""
                 problems: list[str] = []
 
-                def part(name: str, take: Callable[[], None]) -> None:
+                def part(name: str, take: Callable[[], None]) -> bool:
                     try:
                         take()
+                        return True
                     except NodeError as error:
                         problems.append(str(error) if str(error).startswith(name) else f"{name}: {error}")
                     except (ValueError, LookupError, TypeError, AttributeError):
                         problems.append(f"{name}: the value has another form than this input")
+                    return False
 
                 users: dict[str, str] = {}
                 part("presto.authentication.passwords", lambda: users.update(_password_secrets(listed)))
-                values = secrets.Batch(self._node.aws, [listed.certificate_secret, listed.client_secret, *users.values()])
-                if self._settings.login:
-                    problems += self._take_passwords(users, values)
+                has_client = bool(self._settings.oidc_issuer) and listed.has_client_of(self._settings)
+                client_secret = listed.client_secret if has_client else ""
+                values = secrets.Batch(self._node.aws, [listed.certificate_secret, client_secret, *users.values()])
+                passwords = self._read_passwords(users, values, problems) if self._settings.login else {}
+                # Revocations come before the rules, whose download and check take a while.
+                self._write_passwords({user: hashed for user, hashed in passwords.items() if user in self.good.passwords})
                 part(listed.certificate_input, lambda: self._take_certificate(listed, values))
                 self.write_keystore()
-                if self._settings.oidc_issuer:
+                if has_client:
                     part(f"{OIDC}.clientSecretArn", lambda: self._take_client_secret(listed, values))
-                    relay.set_login_server(self._settings.oidc_client, self.good.client_secret, self.metadata)
+                self.tell_relay()
+                rules_before, rules_hold = files.read(login.RULES), True
                 if self._settings.rules:
-                    part("presto.accessControl.groups", lambda: _take_groups(listed))
-                    part("presto.accessControl." + ("rules" if listed.rules else "grants"), lambda: self._take_rules(listed))
-                    files.update(login.RULES, self.good.rules or _text(grants.rules([])), reader="presto")
+                    part(f"{CONTROL}.groups", lambda: _take_groups(listed))
+                    rules_hold = part(f"{CONTROL}.{'rules' if listed.rules else 'grants'}", lambda: self._take_rules(listed))
+                if rules_hold and passwords != self.good.passwords:
+                    if rules_before not in ("", files.read(login.RULES)):
+                        time.sleep(login.REFRESH_SECONDS + 1)
+                    self._write_passwords(passwords)
                 self._save()
                 return problems
+
+            def write_last_good(self) -> None:
+                """For a boot without a usable list. No table is open unless grants or rules were saved."""
+                self._write_passwords(self.good.passwords)
+                self.write_keystore()
+                self.tell_relay()
+                if self._settings.rules:
+                    files.update(login.GROUPS, "", reader="presto")
+                    self._write_rules(self.good.rules)
 
             @property
             def metadata(self) -> Mapping[str, str]:
@@ -2987,7 +3178,13 @@ Resources:
 
             def discover(self) -> None:
                 self.good.metadata = login_server.metadata(self._settings.oidc_issuer)
-                relay.set_login_server(self._settings.oidc_client, self.good.client_secret, self.metadata)
+
+            def tell_relay(self) -> None:
+                if self._settings.oidc_issuer:
+                    # Another identity provider must not get the secret of the former one.
+                    secret = self.good.client_secret if self.good.client_secret_source == self._client() else ""
+                    of_folder = files.read(paths.TRINO_ETC / login.OF_FOLDER)
+                    relay.set_provider(login.provider(self._settings, self.metadata, of_folder, secret))
 
             def write_keystore(self) -> None:
                 """When this file changes, Trino makes its certificate for other nodes again, for the current addresses."""
@@ -2996,23 +3193,28 @@ Resources:
                     if self.good.certificate:
                         files.update(KEYSTORE, self.good.certificate + addresses, reader="presto")
 
-            def _take_passwords(self, users: Mapping[str, str], values: secrets.Batch) -> list[str]:
-                problems, taken = [], {}
+            def _read_passwords(
+                self, users: Mapping[str, str], values: secrets.Batch, problems: list[str]
+            ) -> dict[str, list[str]]:
+                read = {}
                 for user, reference in users.items():
                     try:
-                        if not (password := values.read(reference, "password")):
-                            raise secrets.GoneError("its secret is empty")
-                        taken[user] = [reference, login.password_hash(self._shared_secret, user, password)]
+                        password = values.read(reference, "password")
+                        read[user] = [reference, login.password_hash(self._shared_secret, user, password)]
                     except NodeError as error:
                         problems.append(f"presto.authentication.passwords.{user}: {error}")
-                        # Whoever deletes a secret means to end its password.
+                        # Whoever deletes a secret or its key means to end the password.
                         if user in self.good.passwords and not isinstance(error, secrets.GoneError):
-                            taken[user] = self.good.passwords[user]
-                self.good.passwords = taken
-                own = login.password_hash(self._shared_secret, login.NODE_USER, login.key(self._shared_secret, login.NODE_USER))
-                hashes = {user: hashed for user, (_, hashed) in taken.items()} | {login.NODE_USER: own}
-                files.update(login.PASSWORDS, login.password_file(hashes), reader="presto")
-                return problems
+                            read[user] = self.good.passwords[user]
+                return read
+
+            def _write_passwords(self, passwords: dict[str, list[str]]) -> None:
+                self.good.passwords = passwords
+                if self._settings.login:
+                    own = login.key(self._shared_secret, login.NODE_USER)
+                    hashes = {user: hashed for user, (_, hashed) in passwords.items()}
+                    hashes[login.NODE_USER] = login.password_hash(self._shared_secret, login.NODE_USER, own)
+                    files.update(login.PASSWORDS, login.password_file(hashes), reader="presto")
 
             def _take_certificate(self, listed: AccessList, values: secrets.Batch) -> None:
                 aws, good = self._node.aws, self.good
@@ -3030,27 +3232,61 @@ Resources:
                 if flaw:
                     raise NodeError(flaw)
 
+            def _client(self) -> str:
+                return f"{self._settings.oidc_issuer} {self._settings.oidc_client}"
+
             def _take_client_secret(self, listed: AccessList, values: secrets.Batch) -> None:
-                if not (secret := values.read(listed.client_secret, "client_secret")):
-                    raise NodeError("its secret is empty")
-                self.good.client_secret = secret
+                try:
+                    self.good.client_secret = values.read(listed.client_secret, "client_secret")
+                except secrets.GoneError:
+                    self.good.client_secret = ""
+                    raise
+                self.good.client_secret_source = self._client()
 
             def _take_rules(self, listed: AccessList) -> None:
-                if (listed.rules or listed.grants) and self._has_rules_of_folder():
-                    raise NodeError("presto.coordinatorConfiguration has an access control too")
-                source = f"{listed.rules} {listed.rules_sha256}" if listed.rules else ""
-                if not source:
-                    self.good.rules = _text(grants.rules(json.loads(listed.grants)) if listed.grants else grants.OPEN)
-                elif source == self._refused_rules[0]:
-                    raise NodeError(self._refused_rules[1])
-                elif source != self.good.rules_source:
-                    wanted = Download("presto.accessControl.rules", listed.rules, listed.rules_sha256)
-                    text = Downloads(self._node.aws, "").text(wanted, self._node.home)
+                good = self.good
+                if listed.unrestricted == "yes" and not (listed.rules or listed.grants):
+                    return self._open(listed)
+                try:
+                    if (listed.rules or listed.grants) and self._has_rules_of_folder():
+                        raise NodeError("presto.coordinatorConfiguration has an access control too")
+                    if listed.rules:
+                        self._take_file_of_rules(Download(f"{CONTROL}.rules", listed.rules, listed.rules_sha256))
+                    else:
+                        good.rules = _text(grants.rules(json.loads(listed.grants or "[]")))
+                        good.rules_source = good.rules_sha256 = ""
+                finally:
+                    self._write_rules(good.rules)
+                return None
+
+            def _open(self, listed: AccessList) -> None:
+                if not listed.is_for(self._settings):
+                    # The successors may have rules in their folder, or another login.
+                    if not login.RULES.exists():
+                        self._write_rules(self.good.rules)
+                    raise NodeError("this coordinator keeps its rules and users until it is replaced")
+                self.good.rules = self.good.rules_source = self.good.rules_sha256 = ""
+                self._write_rules(_text(grants.OPEN))
+
+            def _take_file_of_rules(self, wanted: Download) -> None:
+                """Reads an object again at each look, unless a checksum pins its content."""
+                source = f"{wanted.uri} {wanted.sha256}" if wanted.sha256 or UPLOAD.fullmatch(wanted.uri) else ""
+                if source and source == self.good.rules_source:
+                    return
+                text = Downloads(self._node.aws, "", is_repeated=True).text(wanted, self._node.home)
+                digest = hashlib.sha256(text.encode(errors="replace")).hexdigest()
+                if digest not in (self.good.rules_sha256, self._refused_rules[0]):
                     if refusal := rules_check.refusal(self._engine, text, self._node.home):
-                        self._refused_rules = (source, f"Trino refuses the rules: {refusal}")
-                        raise NodeError(self._refused_rules[1])
-                    self.good.rules = _text(json.loads(text))
+                        self._refused_rules = (digest, refusal)
+                    else:
+                        self.good.rules, self.good.rules_sha256 = _text(json.loads(text)), digest
+                if digest != self.good.rules_sha256:
+                    raise NodeError(f"Trino refuses the rules: {self._refused_rules[1]}")
                 self.good.rules_source = source
+
+            @staticmethod
+            def _write_rules(text: str) -> None:
+                files.update(login.RULES, text or _text(grants.rules([])), reader="presto")
 
             @staticmethod
             def _has_rules_of_folder() -> bool:
@@ -3092,6 +3328,9 @@ Resources:
         import dataclasses
         from dataclasses import dataclass
 
+        from starburst_node.errors import NodeError
+        from starburst_node.settings import CoordinatorSettings
+
 
         @dataclass(frozen=True)
         class AccessList:
@@ -3109,17 +3348,32 @@ Resources:
             rules: str = ""
             rules_sha256: str = ""
             publishes: str = "no"
+            # `yes` if the program has neither grants nor rules. Nothing else opens all tables.
+            unrestricted: str = "no"
+            # The coordinators that the list is for: their folder and script, and their issuer and client. An update changes the
+            # list before it replaces them.
+            configuration: str = ""
+            client: str = ""
 
             @staticmethod
             def parse(text: str) -> AccessList:
-                """Passes over lines of a later template, whose list reaches the old coordinators before they are replaced."""
-                names = {field.name for field in dataclasses.fields(AccessList)}
-                lines = (line.partition("=") for line in text.split("\n"))
-                return AccessList(**{name: value for name, _, value in lines if name in names})
+                """Passes over lines of a later template, and refuses a list that lacks one of its own."""
+                values = {name: value for name, _, value in (line.partition("=") for line in text.split("\n"))}
+                names = [field.name for field in dataclasses.fields(AccessList)]
+                if missing := [name for name in names if name not in values]:
+                    raise NodeError(f"it lacks the line {missing[0]}")
+                return AccessList(**{name: values[name] for name in names})
 
             @property
             def certificate_input(self) -> str:
                 return "presto.https.certificateArn" if self.certificate else "presto.https.certificateSecretArn"
+
+            def has_client_of(self, settings: CoordinatorSettings) -> bool:
+                return self.client.split() == f"{settings.oidc_issuer} {settings.oidc_client}".split()
+
+            def is_for(self, settings: CoordinatorSettings) -> bool:
+                own = f"{settings.configuration} {settings.configuration_sha256} {settings.script} {settings.script_sha256}"
+                return self.configuration.split() == own.split() and self.has_client_of(settings)
         END_OF_FILE
         mkdir starburst_node/boot
         cat >starburst_node/boot/__init__.py <<'END_OF_FILE'
@@ -3132,11 +3386,11 @@ Resources:
 
         from collections.abc import Mapping
 
-        from starburst_node import relay
         from starburst_node.access_files import OIDC, AccessFiles
         from starburst_node.errors import NodeError
         from starburst_node.node import Node, tolerated
-        from starburst_node.render import access, login, properties, query_log
+        from starburst_node.relay import service as relay
+        from starburst_node.render import access, login, query_log
         from starburst_node.settings import CoordinatorSettings
         from starburst_node.system import waiting
 
@@ -3149,16 +3403,19 @@ Resources:
         ) -> dict[str, str]:
             """Returns all of `etc`, once the user's folder is in it. No line of the folder switches the login off."""
             files = dict(etc)
-            url = relay.prepare() if settings.has_relay else ""
+            relay_key = relay.prepare() if settings.has_relay else ""
+            if taken and settings.login:
+                files["config.properties"] = login.with_passwords(files["config.properties"], shared_secret)
+                files[login.AUTHENTICATOR] = login.authenticator()
             if taken and settings.oidc_issuer:
                 with tolerated(f"{OIDC}.issuer"):
                     taken.discover()
-            if taken and settings.login:
-                config = login.config(settings, shared_secret, taken.metadata, url)
-                files["config.properties"] = properties.replaced(files["config.properties"], config)
-                files[login.AUTHENTICATOR] = login.authenticator()
+                files[login.OF_FOLDER], files["config.properties"] = login.take_oauth(files["config.properties"])
+                if taken.metadata:
+                    oauth = login.oauth(settings, shared_secret, taken.metadata, files[login.OF_FOLDER], relay_key)
+                    files["config.properties"] = login.with_oidc(files["config.properties"], oauth)
             files |= access.of_coordinator(settings, files)
-            return files | (query_log.files(files, url) if settings.query_log else {})
+            return files | (query_log.files(files, relay_key) if settings.query_log else {})
 
 
         def take_list(node: Node, taken: AccessFiles) -> None:
@@ -3172,28 +3429,33 @@ Resources:
                 for problem in problems:
                     node.report(problem)
 
-            waiting.retry(take, PERMISSION_SECONDS)
+            try:
+                waiting.retry(take, PERMISSION_SECONDS)
+            except NodeError as error:
+                if not taken.good.certificate:
+                    raise
+                node.report(str(error))
+                taken.write_last_good()
         END_OF_FILE
         cat >starburst_node/boot/alluxio.py <<'END_OF_FILE'
         """Alluxio on a coordinator or worker: a master or a worker, and the S3 interface through which Trino reads."""
 
         from __future__ import annotations
 
-        import contextlib
         import json
         from pathlib import Path
 
         from starburst_node import paths
         from starburst_node.boot import storage
+        from starburst_node.boot.services import wait_for
         from starburst_node.errors import NodeError
         from starburst_node.facts import Place, S3Secrets
-        from starburst_node.node import Node
+        from starburst_node.node import Node, tolerated
         from starburst_node.render import alluxio as render
         from starburst_node.render import properties
         from starburst_node.render.memory import Shares
         from starburst_node.settings import TrinoSettings, WorkerSettings
-        from starburst_node.system import alluxio, disks, files, machine, process, secrets, waiting
-        from starburst_node.system.aws import Aws
+        from starburst_node.system import alluxio, disks, files, machine, secrets, waiting
 
         CONF = paths.ALLUXIO / "conf"
         SHELL = "alluxio.cli.fs.FileSystemShell"
@@ -3216,33 +3478,14 @@ Resources:
             files.link(Path("/etc/alluxio"), CONF)
 
 
-        def prepare_root_mount(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> None:
-            """Tries to write: Alluxio would start without that permission, and fail at the first table."""
-            environment = aws.environment
-            if keys.access_key:
-                environment |= {"AWS_ACCESS_KEY_ID": keys.access_key, "AWS_SECRET_ACCESS_KEY": keys.secret_key}
-            endpoint = ["--endpoint-url", settings.s3_endpoint] if settings.s3_endpoint else []
-            probe = f"{settings.root}/.starburst-{aws.instance}"
-            commands = [["s3", "cp", "-", probe], ["s3", "ls", probe], ["s3", "rm", probe]]
-            if settings.folder:
-                # Alluxio mounts no empty folder a second time. So the folder gets an object, as from S3's console.
-                commands.append(["s3api", "put-object", f"--bucket={settings.bucket}", f"--key={settings.folder}/"])
-            try:
-                for command in commands:
-                    process.run("aws", *command, *endpoint, timeout=300, environment=environment)
-            except NodeError as error:
-                cause = str(error).rpartition(": ")[2]
-                raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None
-
-
         def start(settings: TrinoSettings, place: Place, shares: Shares) -> None:
             files.give("presto", render.JOURNAL, *(paths.HOME / name for name in ("logs", "tmp", "work")))
-            java = machine.java_home(alluxio.JAVA)
-            proxy = render.command(java, shares.proxy, "alluxio.proxy.AlluxioProxy")
+            proxy = alluxio.command(shares.proxy, "alluxio.proxy.AlluxioProxy")
             if settings.role == "coordinator":
                 _format_journal(settings.root_mount)
-                machine.start("alluxio", "presto", render.command(java, shares.alluxio, "alluxio.master.AlluxioMaster"))
-                waiting.until(
+                machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.master.AlluxioMaster"))
+                wait_for(
+                    "alluxio",
                     lambda: alluxio.master_answers(place.address) and alluxio.leader_info(place.coordinators),
                     300,
                     "the Alluxio masters have no leader, or this one is not among them",
@@ -3253,10 +3496,10 @@ Resources:
                 # Alluxio counts bytes, and the file system counts pages. Only pages that are used take memory.
                 disks.mount_memory(shares.cache + shares.cache // 16, paths.RAMDISK)
                 files.give("presto", paths.RAMDISK)
-                machine.start("alluxio", "presto", render.command(java, shares.alluxio, "alluxio.worker.AlluxioWorker"))
+                machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.worker.AlluxioWorker"))
                 machine.start("alluxio-proxy", "presto", proxy)
-                waiting.until(lambda: alluxio.worker_answers(place.address), 600, "the Alluxio worker does not answer")
-            waiting.until(alluxio.proxy_answers, 300, "the S3 interface of Alluxio does not answer")
+                wait_for("alluxio", lambda: alluxio.worker_answers(place.address), 600, "the Alluxio worker does not answer")
+            wait_for("alluxio-proxy", alluxio.proxy_answers, 300, "the S3 interface of Alluxio does not answer")
 
 
         def _format_journal(root_mount: str) -> None:
@@ -3281,7 +3524,7 @@ Resources:
                     return
                 if settings.folder:
                     # The folder above is Alluxio's alone, and is not written to S3. Another coordinator may have made it.
-                    with contextlib.suppress(NodeError):
+                    with tolerated("the folder above the mount was not made"):
                         alluxio.tool("-Dalluxio.user.file.writetype.default=MUST_CACHE", SHELL, "mkdir", str(Path(path).parent))
                 alluxio.tool(SHELL, "mount", "--shared", path, f"s3a:/{path}/")
             except NodeError as error:
@@ -3299,6 +3542,7 @@ Resources:
         import json
         import tempfile
         import zipfile
+        from functools import partial
         from pathlib import Path, PurePosixPath
         from secrets import token_hex
 
@@ -3328,9 +3572,7 @@ Resources:
             present = {str(file.relative_to(TRINO_ETC)): files.read(file) for file in TRINO_ETC.rglob("*.properties")}
             context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
             listed = _list_of_catalogs(node, settings)
-            texts, problems = catalog_files.prepare(node.aws, context, listed)
-            for problem in problems:
-                node.report(problem)
+            texts, unreadable = catalog_files.prepare(node.aws, context, listed)
             own = {name: catalogs.file(context, name, lines) for name, lines in catalogs.own(context).items()}
             variables = _variables(node, settings, keys) | json.loads(passwords.strip() or "{}")
             if settings.has_alluxio:
@@ -3345,11 +3587,14 @@ Resources:
                 **of_cache,
                 "secrets.sh": catalogs.environment(variables),
             }
-            if settings.catalog_secrets or settings.passwords:
-                # Trino would log the values of these variables with the other properties of their catalogs.
+            has_relay = isinstance(settings, CoordinatorSettings) and settings.has_relay
+            if settings.catalog_secrets or settings.passwords or has_relay:
+                # Trino would log all properties: the values of these variables, the relay's key, and the key of OAuth's state.
                 etc["log.properties"] = etc.get("log.properties", "") + "Bootstrap=WARN\nio.trino.bootstrap=WARN\n"
             of_user, executables = read_folder(node, settings)
             etc = folder.merge(settings, etc, of_user)
+            if ignored := folder.ignored(settings, of_user):
+                log.info("ignored in presto.%sConfiguration: %s", settings.role, ", ".join(ignored))
             taken = None
             if isinstance(settings, CoordinatorSettings):
                 shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
@@ -3362,7 +3607,7 @@ Resources:
             files.restrict(SERVICE_USER, TRINO_ETC)
             # Trino stores the catalogs that it creates while it runs.
             files.give(SERVICE_USER, TRINO_ETC / "catalog", trino.DATA)
-            loaded = catalog_files.Loaded(listed, texts)
+            loaded = catalog_files.Loaded(listed, texts, unreadable=unreadable)
             loaded.save(node.home)
             return loaded
 
@@ -3372,7 +3617,7 @@ Resources:
                 return settings.catalogs
             with tolerated("the catalogs are left to the watch"):
                 # A role that got the permission just now may still be refused.
-                return waiting.retry(lambda: secrets.read(node.aws, settings.catalogs), 30)
+                return waiting.retry(lambda: secrets.read_list(node.aws, settings.catalogs), 30)
             return ""
 
 
@@ -3404,10 +3649,12 @@ Resources:
                 name = f"CATALOG_{catalogs.digest(reference)}"
                 key = "username" if reference.endswith("#username") else "password"
                 try:
-                    variables[name] = secrets.read(node.aws, reference.removesuffix("#username"), key)
-                except NodeError:
+                    variables[name] = waiting.retry(
+                        partial(secrets.read, node.aws, reference.removesuffix("#username"), key), 15
+                    )
+                except NodeError as error:
                     variables[name] = ""
-                    node.report(f"catalogs: {reference} cannot be read")
+                    node.report(f"catalogs: {reference}: {secrets.reason(error)}")
             return variables
 
 
@@ -3475,6 +3722,7 @@ Resources:
 
         from starburst_node import paths, releases
         from starburst_node.boot import storage
+        from starburst_node.boot.services import Services
         from starburst_node.errors import NodeError
         from starburst_node.facts import Download
         from starburst_node.node import Node
@@ -3508,7 +3756,7 @@ Resources:
             node.begin("starting the metastore")
             server = ("org.apache.hadoop.hive.metastore.HiveMetaStore", "-p", str(METASTORE_PORT))
             machine.start("metastore", USER, _java(f"-Xmx{machine.memory_mib() // 2}m", *server))
-            waiting.until(probes.metastore_answers, 180, "the metastore does not answer")
+            Services().wait_for("metastore", probes.metastore_answers, 180, "the metastore does not answer")
 
 
         def _install(downloads: Downloads, settings: MetastoreSettings) -> None:
@@ -3635,6 +3883,56 @@ Resources:
                 downloads.unpack(package, target)
                 files.write(mark, f"{package.uri}\n", reader="root")
         END_OF_FILE
+        cat >starburst_node/boot/root_mount.py <<'END_OF_FILE'
+        """The bucket of `alluxio.s3RootMount`: its region, and whether the node may write to it."""
+
+        from __future__ import annotations
+
+        import json
+
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import S3Secrets
+        from starburst_node.node import tolerated
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import process
+        from starburst_node.system.aws import Aws
+
+
+        def region(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> str:
+            """Returns nothing if S3 does not say, or for another service. An older `aws` knows only the second way."""
+            if settings.s3_endpoint:
+                return ""
+            for call, name in (("head-bucket", "BucketRegion"), ("get-bucket-location", "LocationConstraint")):
+                with tolerated(f"{call} did not name the region of the root mount"):
+                    printed = _run(aws, keys, 60, "s3api", call, f"--bucket={settings.bucket}", "--output=json")
+                    if name in (answer := json.loads(printed or "{}")):
+                        # Source: Amazon S3, GetBucketLocation.
+                        return str({None: "us-east-1", "EU": "eu-west-1"}.get(answer[name], answer[name]))
+            return ""
+
+
+        def prepare(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> None:
+            """Tries to write: Alluxio would start without that permission, and fail at the first table."""
+            endpoint = ["--endpoint-url", settings.s3_endpoint] if settings.s3_endpoint else []
+            probe = f"{settings.root}/.starburst-{aws.instance}"
+            commands = [["s3", "cp", "-", probe], ["s3", "ls", probe], ["s3", "rm", probe]]
+            if settings.folder:
+                # Alluxio mounts no empty folder a second time. So the folder gets an object, as from S3's console.
+                commands.append(["s3api", "put-object", f"--bucket={settings.bucket}", f"--key={settings.folder}/"])
+            try:
+                for command in commands:
+                    _run(aws, keys, 300, *command, *endpoint)
+            except NodeError as error:
+                cause = str(error).rpartition(": ")[2]
+                raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None
+
+
+        def _run(aws: Aws, keys: S3Secrets, timeout: float, *arguments: str) -> str:
+            environment = aws.environment
+            if keys.access_key:
+                environment |= {"AWS_ACCESS_KEY_ID": keys.access_key, "AWS_SECRET_ACCESS_KEY": keys.secret_key}
+            return process.run("aws", *arguments, timeout=timeout, environment=environment)
+        END_OF_FILE
         cat >starburst_node/boot/run.py <<'END_OF_FILE'
         """A boot from its first status to its signal."""
 
@@ -3642,16 +3940,15 @@ Resources:
         import time
 
         from starburst_node import paths, settings
-        from starburst_node.boot import metastore, superset, trino
+        from starburst_node.boot import metastore, services, superset, trino
         from starburst_node.boot.preparation import Preparation
-        from starburst_node.errors import NodeError
+        from starburst_node.errors import NodeError, ServiceError
         from starburst_node.node import Node
         from starburst_node.render import agent
         from starburst_node.system import files, machine, process, waiting
         from starburst_node.system.log import log
 
         AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
-        WATCH = "starburst-watch"
         # Without it, a group would launch one failing node after another.
         PAUSE_BEFORE_REPLACEMENT = 120
 
@@ -3662,7 +3959,9 @@ Resources:
             except Exception as error:
                 if not isinstance(error, NodeError):
                     log.exception("the boot met an unexpected error")
+                of_node = files.tail(node.home / "node.log", services.LOG_BYTES)
                 node.report(f"boot failed: {node.step}: {error}")
+                node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)
                 if not node.signal("FAILURE"):
                     time.sleep(PAUSE_BEFORE_REPLACEMENT)
                     node.ask_for_replacement()
@@ -3696,8 +3995,8 @@ Resources:
         def _start_watch() -> None:
             script = f'#!/bin/sh\ncd {paths.HOME} && exec {sys.executable} -m starburst_node "$@"\n'
             files.write(paths.COMMAND, script, executable=True)
-            machine.start(WATCH, "root", [str(paths.COMMAND), "watch"])
-            machine.enable(WATCH)
+            machine.start(services.WATCH, "root", [str(paths.COMMAND), "watch"])
+            machine.enable(services.WATCH)
 
 
         def _start_agent(node: Node, own: settings.Settings) -> None:
@@ -3709,12 +4008,76 @@ Resources:
                 files.write(node.home / name, text)
             process.run(AGENT, "-a", "fetch-config", "-m", "ec2", "-s", "-c", f"file:{node.home}/agent.json")
         END_OF_FILE
+        cat >starburst_node/boot/services.py <<'END_OF_FILE'
+        """Waits of a boot that end as soon as one of its services exits."""
+
+        from __future__ import annotations
+
+        import time
+        from collections.abc import Callable
+
+        from starburst_node import paths
+        from starburst_node.errors import ServiceError
+        from starburst_node.render import log_excerpt
+        from starburst_node.system import files, machine
+
+        WATCH = "starburst-watch"
+        CHECK_SECONDS = 2
+        PAUSE = 0.25
+        LOG_BYTES = 2**18
+
+
+        def log_of(service: str) -> str:
+            """Returns the end of a service's log."""
+            return files.tail(paths.LOGS / f"{service}.log", LOG_BYTES)
+
+
+        def wait_for(service: str, look: Callable[[], object], seconds: float, otherwise: str) -> None:
+            """Waits for a true answer. If none comes, the error has the last problem in the service's log."""
+            deadline = time.monotonic() + seconds
+            while not look():
+                if time.monotonic() >= deadline:
+                    raise ServiceError(service, f"{otherwise}; its log: {log_excerpt.cause(log_of(service))}")
+                time.sleep(PAUSE)
+
+
+        class Services:
+            """Looks at all services of the boot while the main thread waits."""
+
+            def __init__(self, repair: Callable[[str], bool] = lambda _: False) -> None:
+                """`repair` gets a service that has exited, and returns whether it is worth another start."""
+                self._repair = repair
+                self._check_at = 0.0
+
+            def wait_for(self, service: str, look: Callable[[], object], seconds: float, otherwise: str) -> None:
+                def checked() -> object:
+                    answer = look()
+                    if answer or time.monotonic() >= self._check_at:
+                        self.check()
+                    return answer
+
+                wait_for(service, checked, seconds, otherwise)
+
+            def check(self) -> None:
+                self._check_at = time.monotonic() + CHECK_SECONDS
+                # The watch ends by itself if the group lets the node go.
+                for service in [one for one in machine.started if one != WATCH]:
+                    if not (ending := machine.ending(service)):
+                        continue
+                    if not self._repair(service):
+                        raise ServiceError(service, f"{service} {ending}: {log_excerpt.cause(log_of(service))}")
+                    machine.restart(service)
+        END_OF_FILE
+  NodeScript5C:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/storage.py <<'END_OF_FILE'
         """The slot of a node, and the disks of a worker."""
 
         from __future__ import annotations
 
-        import contextlib
+        import re
         import shutil
         from pathlib import Path
 
@@ -3729,21 +4092,29 @@ Resources:
 
         SLOT_DEVICE = "/dev/sdj"
         WORKER_DEVICE = "/dev/sdf"
+        # A role that got a permission just now may still be refused.
+        ERROR_SECONDS = 30
 
 
         def take_slot(aws: Aws, slots: list[Slot], seconds: float) -> Slot:
             """Takes the first slot that is free. EC2 refuses one that another node holds."""
 
             def attach() -> Slot | None:
+                errors = []
                 for slot in slots:
-                    with contextlib.suppress(NodeError):
+                    try:
                         # The answer to an earlier call may have been lost.
                         if slot.address not in network.devices():
                             aws.attach_interface(slot)
                         return slot
+                    except NodeError as error:
+                        if not re.search("InvalidNetworkInterface.InUse|in use", str(error)):
+                            errors.append(NodeError(f"the interface {slot.interface} cannot be attached: {error}"))
+                if errors:
+                    raise errors[0]
                 return None
 
-            slot = waiting.until(attach, seconds, "no slot is free", pause=5)
+            slot = waiting.until(lambda: waiting.retry(attach, ERROR_SECONDS), seconds, "no slot is free", pause=5)
             if slot.volume and not paths.DATA.is_mount():
                 mount_slot_volume(aws, slot.volume)
             log.info("took slot %s with address %s", slot.interface, slot.address)
@@ -3789,10 +4160,6 @@ Resources:
                 shutil.chown(mounts[0], "presto")
             return folders
         END_OF_FILE
-  NodeScript5C:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/superset.py <<'END_OF_FILE'
         """The boot of Apache Superset, with its own database on the slot's volume."""
 
@@ -3806,15 +4173,16 @@ Resources:
         from secrets import token_urlsafe
 
         from starburst_node.boot import storage
+        from starburst_node.boot.services import Services
         from starburst_node.errors import NodeError
         from starburst_node.facts import Download
         from starburst_node.node import Node
         from starburst_node.paths import DATA, HOME, SUPERSET
-        from starburst_node.render import properties, superset
+        from starburst_node.render import log_excerpt, properties, superset
         from starburst_node.settings import SupersetSettings
         from starburst_node.system import files, machine, probes, process, secrets, trust, waiting
         from starburst_node.system.downloads import Downloads
-        from starburst_node.system.log import log
+        from starburst_node.system.log import log, redact
 
         USER = "superset"
         MIRRORED = "superset-6.1.0-wheels.tar"
@@ -3853,7 +4221,7 @@ Resources:
             options = ("-k", "gthread", "-w", "2", "--threads", "16", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
             command = [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"]
             machine.start("superset", USER, command, ENVIRONMENT | _trust(node, settings))
-            waiting.until(probes.superset_answers, 180, "Superset does not answer")
+            Services().wait_for("superset", probes.superset_answers, 180, "Superset does not answer")
 
 
         def _trust(node: Node, settings: SupersetSettings) -> dict[str, str]:
@@ -3866,8 +4234,9 @@ Resources:
 
 
         def _failed(reason: str, error: process.ProcessError) -> NodeError:
-            log.info("%s", properties.lines(error.output.splitlines()[-20:]))
-            return NodeError(reason)
+            output = redact(error.output)
+            log.info("%s", properties.lines(output.splitlines()[-20:]))
+            return NodeError(f"{reason}: {log_excerpt.cause(output)}")
 
 
         def _install(downloads: Downloads, settings: SupersetSettings) -> None:
@@ -3967,20 +4336,25 @@ Resources:
 
         from __future__ import annotations
 
+        import contextlib
         import sys
         from concurrent.futures import Future
         from dataclasses import replace
+        from functools import partial
 
-        from starburst_node import catalog_files, paths, relay
-        from starburst_node.boot import alluxio, configuration, storage, trino_cache
+        from starburst_node import catalog_files, paths
+        from starburst_node.boot import alluxio, configuration, root_mount, services, storage, trino_cache
         from starburst_node.boot.preparation import Preparation
-        from starburst_node.decide.catalogs import refused
+        from starburst_node.decide.catalogs import disabled, refused
+        from starburst_node.errors import NodeError
         from starburst_node.facts import Engine, Place, S3Secrets, Slot
         from starburst_node.node import Cluster, Node, tolerated
-        from starburst_node.render import catalogs, memory, trino
+        from starburst_node.relay import service as relay
+        from starburst_node.render import catalogs, log_excerpt, memory, trino
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
         from starburst_node.system import files, machine, network, secrets, waiting, web
         from starburst_node.system.alluxio import leader_info
+        from starburst_node.system.log import redact
 
         # The coordinator before may drain for long. CloudFormation waits an hour at most.
         SLOT_SECONDS = 3600
@@ -3990,11 +4364,13 @@ Resources:
         def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
             # Before the slot: the node that holds it may still drain.
             node.begin("installing packages")
+            keys = waiting.retry(lambda: secrets.of_s3(node.aws, settings), 30)
+            root_region = waiting.beside(lambda: root_mount.region(node.aws, settings, keys))
             engine = preparation.install()
             place, slots = _find_place(node, settings, preparation)
+            place = replace(place, root_region=root_region.result())
             node.begin("configuring")
             shares = memory.share(settings, machine.memory_mib())
-            keys = secrets.of_s3(node.aws, settings)
             cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key))
             # The first line is for the catalogs, the rest for Alluxio.
             of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
@@ -4013,13 +4389,15 @@ Resources:
                 relay.start(cluster.trino(settings))
             storage_answers = waiting.beside(lambda: _start_storage(node, settings, place, keys, shares))
             _start(engine)
-            hold_until(storage_answers, settings.port)
+            started = services.Services(lambda service: service == "presto" and _leave_out_refused(loaded))
+            hold_until(started, storage_answers, settings.port)
             node.begin("starting Presto")
-            _wait_for_trino(node, settings, cluster, set(loaded.texts))
+            started.wait_for("presto", cluster.trino(settings).answers, START_SECONDS, "Presto does not answer")
+            _report_catalogs(node, settings, loaded)
             cluster.save(node.home)
             if settings.role == "worker":
                 node.begin("registering")
-                _wait_for_registration(settings, cluster)
+                _wait_for_registration(started, settings, cluster)
             else:
                 with tolerated("the clients' address is left to the watch"):
                     _answer_clients(node, cluster)
@@ -4047,25 +4425,29 @@ Resources:
         def _start_storage(node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, shares: memory.Shares) -> None:
             if settings.role == "coordinator":
                 node.begin("asking the under-store and the metastore")
-                alluxio.prepare_root_mount(node.aws, settings, keys)
+                root_mount.prepare(node.aws, settings, keys)
                 _wait_for_metastore(settings, place)
             if settings.has_alluxio:
                 node.begin("starting Alluxio")
                 alluxio.start(settings, place, shares)
 
 
-        def hold_until(storage_answers: Future[None], port: int) -> None:
+        def hold_until(started: services.Services, storage_answers: Future[None], port: int) -> None:
             """Lets Trino start beside Alluxio, but not take work before it.
 
             Trino opens its port, then loads plugins and catalogs, and only then announces itself and accepts queries.
             """
-            waiting.until(
-                lambda: storage_answers.done() or web.listens("127.0.0.1", port), SLOT_SECONDS, "Presto does not start", 0.1
+            started.wait_for(
+                "presto",
+                lambda: storage_answers.done() or web.listens("127.0.0.1", port),
+                SLOT_SECONDS,
+                "Presto does not start",
             )
             if storage_answers.done() and not storage_answers.exception():
                 return
             with tolerated("Presto was not paused"):
                 machine.kill("presto", "STOP")
+            started.wait_for("alluxio", storage_answers.done, SLOT_SECONDS, "Alluxio does not start")
             storage_answers.result()
             with tolerated("Presto was not continued"):
                 machine.kill("presto", "CONT")
@@ -4092,33 +4474,48 @@ Resources:
             machine.start("presto", "presto", ["/bin/bash", "-c", "; ".join(steps)], environment)
 
 
-        def _wait_for_trino(node: Node, settings: TrinoSettings, cluster: Cluster, removable: set[str]) -> None:
-            server = cluster.trino(settings)
-
-            def answers() -> bool:
-                if server.answers():
-                    return True
-                # Some releases end if a connector refuses its catalog. systemd starts them again.
-                for name in removable & refused(files.read(paths.LOGS / "presto.log")):
-                    removable.remove(name)
-                    files.remove_as("presto", catalog_files.path(name))
-                    node.report(f"catalogs.{name} is left out: Presto refuses it")
-                return False
-
-            waiting.until(answers, START_SECONDS, "Presto does not answer")
+        def _leave_out_refused(loaded: catalog_files.Loaded) -> bool:
+            """With static catalogs, Trino exits if a connector refuses one. Returns whether one of `catalogs` was the cause."""
+            log = services.log_of("presto")
+            names = refused(log) & (loaded.texts.keys() - loaded.refused.keys())
+            for name in names:
+                files.remove_as("presto", catalog_files.path(name))
+                loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(log) if len(names) == 1 else "Presto refuses it")
+            return bool(names)
 
 
-        def _wait_for_registration(settings: TrinoSettings, cluster: Cluster) -> None:
+        def _report_catalogs(node: Node, settings: TrinoSettings, loaded: catalog_files.Loaded) -> None:
+            """The watch reports a list that can change. For any other, this is the only report."""
+            for name, entry in disabled(files.read(paths.LOGS / "presto.log")).items():
+                if name in loaded.texts:
+                    loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(f"ERROR{entry}"))
+            loaded.save(node.home)
+            for name, cause in loaded.left_out.items():
+                node.report(f"catalogs.{name} is left out: {cause}")
+            if settings.role == "coordinator" and loaded.listed and not settings.has_live_catalogs:
+                report = redact(catalogs.report(f"{loaded.listed}|", loaded.left_out, {}))
+                with tolerated("the catalogs were not reported"):
+                    waiting.retry(lambda: node.aws.tag(catalog_files.TAG, report), 30)
+
+
+        def _wait_for_registration(started: services.Services, settings: TrinoSettings, cluster: Cluster) -> None:
             place, server = cluster.place, cluster.trino(settings)
 
-            def is_known() -> bool:
-                workers = waiting.retry(lambda: server.workers(place.client_address), START_SECONDS)
-                if place.address not in workers:
-                    return False
-                return not settings.has_alluxio or f'"{place.address}"' in leader_info(place.coordinators)
+            def lists_this_worker() -> bool:
+                # A coordinator that is being replaced gives no answer for a while.
+                with contextlib.suppress(NodeError):
+                    return place.address in server.workers(place.client_address)
+                return False
 
+            def is_known() -> bool:
+                return lists_this_worker() and (
+                    not settings.has_alluxio or f'"{place.address}"' in leader_info(place.coordinators)
+                )
+
+            answers = partial(server.answers, place.client_address)
+            started.wait_for("presto", answers, START_SECONDS, f"the coordinator at {place.client_address} does not answer")
             who = "coordinator and Alluxio master do" if settings.has_alluxio else "the coordinator does"
-            waiting.until(is_known, START_SECONDS, f"{who} not know this worker")
+            started.wait_for("presto", is_known, START_SECONDS, f"{who} not know this worker")
 
 
         def _answer_clients(node: Node, cluster: Cluster) -> None:
@@ -4173,7 +4570,7 @@ Resources:
 
         import json
         from collections.abc import Iterable
-        from dataclasses import asdict, dataclass
+        from dataclasses import asdict, dataclass, field
         from pathlib import Path
 
         from starburst_node.errors import NodeError
@@ -4184,6 +4581,7 @@ Resources:
 
         # Coordinators serve the digest of their list here. Workers ask them, because each call of Secrets Manager costs money.
         LIST_PORT = 39998
+        TAG = "starburst:catalogs"
 
 
         @dataclass
@@ -4195,6 +4593,13 @@ Resources:
             has_reported: bool = False
             # The text for the tag that the plugin waits for, until EC2 has taken it.
             unsent_report: str = ""
+            # Why catalogs are left out, by name: Trino refuses the text, or the secret cannot be read.
+            refused: dict[str, str] = field(default_factory=dict)
+            unreadable: dict[str, str] = field(default_factory=dict)
+
+            @property
+            def left_out(self) -> dict[str, str]:
+                return self.refused | self.unreadable
 
             def save(self, home: Path) -> None:
                 files.write(home / "catalogs.json", json.dumps(asdict(self)), reader="root")
@@ -4214,20 +4619,20 @@ Resources:
                 files.write(home / "public/list", text)
 
 
-        def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str, str], list[str]]:
-            """Writes the logins. Returns the text of each catalog, and a line for each one that is left out."""
-            texts, problems = {}, []
+        def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str, str], dict[str, str]]:
+            """Writes the logins. Returns the text of each catalog, and the reason for each one that is left out."""
+            texts, unreadable = {}, {}
             wanted = (catalogs.own(context) if context.divides_cache else {}) | catalogs.parse(listed)
             shares = trino_cache.shares(wanted.values())
             for name, lines in wanted.items():
                 try:
                     if login := catalogs.login(name, lines):
                         _write_login(aws, login)
-                except NodeError:
-                    problems.append(f"catalogs.{name} is left out: its secret cannot be read")
+                except NodeError as error:
+                    unreadable[name] = catalogs.short_cause(secrets.reason(error))
                 else:
                     texts[name] = catalogs.file(context, name, lines, shares)
-            return texts, problems
+            return texts, unreadable
 
 
         def remove_caches_of_others(catalogs_in_use: Iterable[str]) -> None:
@@ -4246,6 +4651,10 @@ Resources:
         cat >starburst_node/decide/__init__.py <<'END_OF_FILE'
         """Decisions: pure functions from what a node sees to what it does, and why. Times are seconds."""
         END_OF_FILE
+  NodeScript5D:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/decide/catalogs.py <<'END_OF_FILE'
         """What a node does with the list of catalogs while Trino runs."""
 
@@ -4313,6 +4722,16 @@ Resources:
                     failed |= loading
                     loading = set()
             return failed
+
+
+        def disabled(log: str) -> dict[str, str]:
+            """Returns the catalogs that Trino has started without, each with its entry in the log."""
+            return dict(re.findall(r"-- Failed to load catalog (\S+) .*((?:\n(?!\d{4}-).*)*)", log))
+
+
+        def is_unreachable(error: str) -> bool:
+            """Returns whether a catalog was not created because its server is down, and not because of its properties."""
+            return bool(re.search(r"(?i)connection refused|connect timed out|unknownhost|no route|no answer within", error))
         END_OF_FILE
         cat >starburst_node/decide/drain.py <<'END_OF_FILE'
         """When a node that its group lets go may end."""
@@ -4386,10 +4805,6 @@ Resources:
             """
             return seen.oldest_query is not None and seen.unused_for - seen.oldest_query >= NOTICE
         END_OF_FILE
-  NodeScript5D:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/decide/failover.py <<'END_OF_FILE'
         """Which coordinator answers at the clients' address.
 
@@ -4542,6 +4957,42 @@ Resources:
             # Superset restarts its own workers, and an Alluxio master may be reading its journal.
             return (role, service) not in {("superset", "superset"), ("coordinator", "alluxio")}
         END_OF_FILE
+        cat >starburst_node/decide/query_log.py <<'END_OF_FILE'
+        """How many queries have lost their record."""
+
+        from __future__ import annotations
+
+        from dataclasses import dataclass
+
+        from starburst_node.render.query_log import GIVEN_UP_AFTER
+
+
+        @dataclass(frozen=True)
+        class State:
+            # When each recent look was, and how many completed queries had no record then. The oldest comes first.
+            looks: tuple[tuple[float, int], ...] = ()
+            completed: int = 0
+            # Those of the missing records that were counted as lost.
+            counted: int = 0
+
+            @property
+            def waiting(self) -> int:
+                """Missing records that Trino may still send. One look alone can see a record on its way."""
+                return max(0, min((missing for _, missing in self.looks[-2:]), default=0) - self.counted)
+
+
+        def decide(state: State, completed: int, written: int, now: float) -> tuple[State, int]:
+            """Returns the number of newly lost records: those that were missing for as long as Trino repeats one."""
+            lost_by_restart = 0
+            if completed < state.completed:
+                state, lost_by_restart = State(), state.waiting
+            # A new Trino has nothing missing before its first look.
+            looks = (*(state.looks or [(now - 1, 0)]), (now, max(0, completed - written)))
+            while looks[1][0] <= now - GIVEN_UP_AFTER:
+                looks = looks[1:]
+            lost = min(missing for _, missing in looks)
+            return State(looks, completed, lost), lost_by_restart + max(0, lost - state.counted)
+        END_OF_FILE
         cat >starburst_node/decide/scaling.py <<'END_OF_FILE'
         """How many workers the queries lack. Alarms of the stack change the group by that number."""
 
@@ -4641,6 +5092,14 @@ Resources:
 
         class NodeError(Exception):
             """A step failed. The text is for users: it goes into logs and tags, and holds no secret."""
+
+
+        class ServiceError(NodeError):
+            """A service exited or does not answer. Its log says more."""
+
+            def __init__(self, service: str, text: str) -> None:
+                super().__init__(text)
+                self.service = service
         END_OF_FILE
         cat >starburst_node/facts.py <<'END_OF_FILE'
         """What a node finds out during its boot. Plain data."""
@@ -4694,6 +5153,8 @@ Resources:
             coordinators: tuple[str, ...]
             client_address: str
             metastore_address: str = ""
+            # The region of the root mount's bucket, if it is known.
+            root_region: str = ""
 
 
         @dataclass(frozen=True)
@@ -4712,6 +5173,24 @@ Resources:
             access_key: str = field(default="", repr=False)
             secret_key: str = field(default="", repr=False)
             properties: str = field(default="", repr=False)
+
+
+        @dataclass(frozen=True)
+        class Provider:
+            """The identity provider, and this cluster's client there. A URL is empty if it is not known or not used."""
+
+            client: str
+            secret: str = field(repr=False)
+            # The client, and the other applications whose tokens log in.
+            audiences: list[str]
+            issuer: str = ""
+            token_url: str = ""
+            userinfo_url: str = ""
+            jwks_url: str = ""
+            introspection_url: str = ""
+            token_info_url: str = ""
+            jwt_type: str = ""
+            clock_skew: float = 60
 
 
         @dataclass(frozen=True)
@@ -4741,13 +5220,16 @@ Resources:
         from starburst_node import paths
         from starburst_node.errors import NodeError
         from starburst_node.facts import Engine, Place, Slot
-        from starburst_node.render import properties
+        from starburst_node.render import log_excerpt, properties
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
         from starburst_node.system import files
         from starburst_node.system.aws import Aws
-        from starburst_node.system.log import log
+        from starburst_node.system.log import log, redact
         from starburst_node.system.metadata import Metadata
         from starburst_node.system.trino import Trino
+
+        CONSOLE_LINES = 50
+        TAGGED_LINES = 10
 
 
         @contextlib.contextmanager
@@ -4778,12 +5260,26 @@ Resources:
 
             def report(self, status: str) -> None:
                 """Shows a status in the log, on the console and in a tag. A signal to CloudFormation carries no reason."""
+                status = redact(status)
                 log.info("status: %s", status)
-                with contextlib.suppress(OSError), self.console.open("a") as console:
-                    console.write(f"starburst: {status}\n")
+                self._write_to_console([status])
                 # A stack that is deleted loses EC2's endpoint while its nodes drain.
                 with tolerated("the status tag was not set"):
                     self.aws.tag("starburst:status", status)
+
+            def keep_end_of_log(self, text: str) -> None:
+                """Puts the last lines of a log where they outlive the stack's log group. The plugin shows the tags."""
+                lines = log_excerpt.last_lines(redact(text), CONSOLE_LINES)
+                self._write_to_console(lines)
+                # An instance takes 50 tags, and the user's may leave room for only one.
+                for count in (TAGGED_LINES, 1):
+                    with tolerated("the end of the log was not put into tags"):
+                        self.aws.tags({f"starburst:log{at}": line for at, line in enumerate(lines[-count:])})
+                        return
+
+            def _write_to_console(self, lines: list[str]) -> None:
+                with contextlib.suppress(OSError), self.console.open("a") as console:
+                    console.writelines(f"starburst: {line}\n" for line in lines)
 
             def signal(self, status: str) -> bool:
                 """Returns whether CloudFormation took the signal. A stack at rest refuses it."""
@@ -4865,6 +5361,10 @@ Resources:
         # The engine of nodes without `presto.version` and `presto.packageUri`: URI and SHA-256.
         https://repo1.maven.org/maven2/io/trino/trino-server/476/trino-server-476.tar.gz cfd5accde17e8ebd251eeeb78aed1f490e77bb3a164d95a0f454bf8a7c1cbd3f
         END_OF_FILE
+  NodeScript5E:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/packages/metastore.txt <<'END_OF_FILE'
         # The Hive metastore of a node, as single files of Maven Central: URI and SHA-256, one package a line.
         # The archive brings Guava 19 and Derby 10.10; both are deleted from its lib/ before the jars are added.
@@ -4947,6 +5447,23 @@ Resources:
         now hive.s3.storage-class s3.storage-class
         now hive.s3.signer-type s3.signer-type
         END_OF_FILE
+        cat >starburst_node/packages/reserved.txt <<'END_OF_FILE'
+        # Properties and files that nodes write themselves, whatever a configuration folder says. The preview names each one that
+        # a folder has. All other lines of a folder take effect.
+        #
+        # Columns: when nodes write them, the input to use in their place or `-`, and their names. `*` stands for any ending.
+        always - coordinator discovery.uri discovery-server.enabled node.id node.data-dir node.internal-address
+        always - etc/starburst-node/*
+        https presto.https etc/tls.pem
+        login presto.authentication http-server.authentication.type http-server.authentication.allow-insecure-over-http
+        login presto.authentication password-authenticator.config-files web-ui.authentication.type
+        oidc presto.authentication.oidc.issuer http-server.authentication.oauth2.issuer
+        oidc presto.authentication.oidc.clientId http-server.authentication.oauth2.client-id
+        oidc presto.authentication.oidc.clientSecretArn http-server.authentication.oauth2.client-secret
+        oidc presto.authentication.oidc.principalField http-server.authentication.oauth2.principal-field
+        oidc presto.authentication.oidc.scopes http-server.authentication.oauth2.scopes
+        oidc - http-server.authentication.oauth2.oidc.*
+        END_OF_FILE
         cat >starburst_node/paths.py <<'END_OF_FILE'
         """Where things are on a node. Bootstrap scripts and custom images rely on these paths."""
 
@@ -4955,6 +5472,8 @@ Resources:
         HOME = Path("/opt/starburst")
         TRINO = HOME / "presto"
         TRINO_ETC = TRINO / "etc"
+        # The folder in `etc` with the files of login, rules and query log. No configuration folder can write to it.
+        OWN_ETC = "starburst-node"
         ALLUXIO = HOME / "alluxio"
         METASTORE = HOME / "metastore"
         SUPERSET = HOME / "superset"
@@ -4970,70 +5489,209 @@ Resources:
         TRUSTED = HOME / "trusted.pem"
         COMMAND = Path("/usr/local/bin/starburst-node")
         END_OF_FILE
-  NodeScript5E:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/relay.py <<'END_OF_FILE'
+        mkdir starburst_node/relay
+        cat >starburst_node/relay/__init__.py <<'END_OF_FILE'
         """A service on the coordinator's loopback address, with a user of its own.
 
-        It writes the query log, adds the current client secret to Trino's requests for tokens, and fetches Trino's metrics for
-        the CloudWatch agent. Trino's two addresses have a random part, so that no other process can use them.
+        It writes the query log, stands between Trino and the identity provider, and fetches Trino's metrics for the CloudWatch
+        agent. Trino shows a key with each record and each request for tokens, so that no other process can send them.
         """
+        END_OF_FILE
+        cat >starburst_node/relay/jwt.py <<'END_OF_FILE'
+        """Access tokens that are JSON Web Tokens. `openssl` checks their signatures. Source: RFC 7515, 7518 and 7519."""
 
         from __future__ import annotations
 
         import base64
         import json
-        import logging
-        import threading
+        import re
+        import tempfile
         from collections.abc import Mapping
-        from dataclasses import asdict
-        from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-        from logging.handlers import RotatingFileHandler
+        from dataclasses import dataclass
         from pathlib import Path
-        from secrets import token_hex
         from typing import Any
-        from urllib.parse import quote_plus
 
-        from starburst_node import paths
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Engine
+        from starburst_node.system import process
+
+        # The algorithms that Trino accepts.
+        ALGORITHM = re.compile("(RS|PS|ES)(256|384|512)")
+        # The DER of each kind of public key's AlgorithmIdentifier. Source: RFC 3279 and RFC 5480.
+        RSA = bytes.fromhex("300d06092a864886f70d0101010500")
+        CURVES = {
+            "P-256": bytes.fromhex("301306072a8648ce3d020106082a8648ce3d030107"),
+            "P-384": bytes.fromhex("301006072a8648ce3d020106052b81040022"),
+            "P-521": bytes.fromhex("301006072a8648ce3d020106052b81040023"),
+        }
+        INTEGER, BIT_STRING, SEQUENCE = 0x02, 0x03, 0x30
+
+
+        @dataclass(frozen=True)
+        class Jwt:
+            """A token as it came. Nothing in it is checked."""
+
+            header: dict[str, Any]
+            claims: dict[str, Any]
+            signed: str
+            signature: bytes
+
+            @staticmethod
+            def parse(token: str) -> Jwt | None:
+                """Returns None for a token of another form, or without a signature."""
+                if not (parts := re.fullmatch(r"(([\w-]+)\.([\w-]+))\.([\w-]+)", token, re.ASCII)):
+                    return None
+                try:
+                    header, claims, signature = json.loads(_bytes(parts[2])), json.loads(_bytes(parts[3])), _bytes(parts[4])
+                except (ValueError, RecursionError):
+                    return None
+                is_signed = isinstance(header, dict) and str(header.get("alg", "none")).lower() != "none"
+                return Jwt(header, claims, parts[1], signature) if is_signed and isinstance(claims, dict) else None
+
+            def fits(self, key: Mapping[str, Any]) -> bool:
+                """Returns whether a JSON Web Key is one that the header asks for."""
+                algorithm = str(self.header["alg"])
+                return (
+                    bool(ALGORITHM.fullmatch(algorithm))
+                    and "crit" not in self.header
+                    and key.get("kty") == ("EC" if algorithm.startswith("ES") else "RSA")
+                    and (key.get("use", "sig"), key.get("alg", algorithm)) == ("sig", algorithm)
+                    and self.header.get("kid", key.get("kid")) == key.get("kid")
+                )
+
+            def is_signed_by(self, key: Mapping[str, Any]) -> bool:
+                if not self.fits(key):
+                    return False
+                family, bits, signature = self.header["alg"][:2], self.header["alg"][2:], self.signature
+                options = ["-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:digest"] if family == "PS" else []
+                if family == "ES":
+                    signature = _integers(signature[: len(signature) // 2], signature[len(signature) // 2 :])
+                with tempfile.TemporaryDirectory() as folder:
+                    try:
+                        Path(folder, "key").write_bytes(_public_key(key))
+                        Path(folder, "signature").write_bytes(signature)
+                        files = ["-keyform", "DER", "-verify", f"{folder}/key", "-signature", f"{folder}/signature"]
+                        process.run("openssl", "dgst", f"-sha{bits}", *files, *options, stdin=self.signed)
+                    except (KeyError, ValueError, process.ProcessError):
+                        return False
+                return True
+
+
+        def _bytes(text: str) -> bytes:
+            return base64.urlsafe_b64decode(f"{text}==")
+
+
+        def _public_key(key: Mapping[str, Any]) -> bytes:
+            """Returns a SubjectPublicKeyInfo."""
+            if key["kty"] == "RSA":
+                kind, numbers = RSA, _integers(_bytes(key["n"]), _bytes(key["e"]))
+            else:
+                kind, numbers = CURVES[key["crv"]], b"\4" + _bytes(key["x"]) + _bytes(key["y"])
+            return _der(SEQUENCE, kind + _der(BIT_STRING, b"\0" + numbers))
+
+
+        def _integers(*unsigned: bytes) -> bytes:
+            numbers = (int.from_bytes(number, "big") for number in unsigned)
+            return _der(SEQUENCE, b"".join(_der(INTEGER, one.to_bytes(one.bit_length() // 8 + 1, "big")) for one in numbers))
+
+
+        def _der(tag: int, content: bytes) -> bytes:
+            length = len(content).to_bytes(max(1, (len(content).bit_length() + 7) // 8), "big")
+            return bytes([tag] if len(content) < 0x80 else [tag, 0x80 + len(length)]) + length + content
+        END_OF_FILE
+        cat >starburst_node/relay/records.py <<'END_OF_FILE'
+        """The file of the query log, which the CloudWatch agent sends."""
+
+        from __future__ import annotations
+
+        import contextlib
+        import os
+        import threading
+        from pathlib import Path
+        from typing import Any
+
         from starburst_node.render import query_log
-        from starburst_node.render.agent import RELAY_PORT
-        from starburst_node.system import files, login_server, machine
-        from starburst_node.system.trino import Trino
+        from starburst_node.system import files
 
-        USER = "relay"
-        FOLDER = paths.HOME / "relay"
         LARGEST_FILE = 64 * 2**20
+        OLDER_FILES = 3
         # Trino repeats an event whose answer it has missed.
         REMEMBERED_QUERIES = 10_000
+
+
+        def count(file: Path) -> tuple[str, int]:
+            """Returns the id of Trino's current process, and how many of its queries have a record."""
+            trino, _, number = files.read(file).partition(" ")
+            return trino, int(number) if number.isdigit() else 0
+
+
+        class Records:
+            def __init__(self, file: Path, count_file: Path) -> None:
+                self._file = file
+                self._count_file = count_file
+                self._lock = threading.Lock()
+                self._written: dict[str, None] = {}
+
+            def add(self, event: Any) -> None:
+                """Raises `OSError` unless the whole record is in the file."""
+                query, line = event["metadata"]["queryId"], query_log.record(event)
+                with self._lock:
+                    if query in self._written:
+                        return
+                    # An id ends with that of the process, which counts its queries from zero.
+                    trino, (counted, number) = query.rpartition("_")[2], count(self._count_file)
+                    number = number if trino == counted else 0
+                    try:
+                        self._append(f"{line}\n".encode(errors="replace"))
+                        number += 1
+                    finally:
+                        with contextlib.suppress(OSError):
+                            files.write(self._count_file, f"{trino} {number}")
+                    self._written[query] = None
+                    if len(self._written) > REMEMBERED_QUERIES:
+                        del self._written[next(iter(self._written))]
+
+            def _append(self, line: bytes) -> None:
+                if self._file.exists() and self._file.stat().st_size + len(line) > LARGEST_FILE:
+                    self._rotate()
+                with self._file.open("ab", buffering=0) as file:
+                    size = file.tell()
+                    if os.write(file.fileno(), line) < len(line):
+                        # A part of a line would spoil the next record too.
+                        file.truncate(size)
+                        raise OSError("the disk is full")
+
+            def _rotate(self) -> None:
+                names = [self._file, *(Path(f"{self._file}.{number}") for number in range(1, OLDER_FILES + 1))]
+                for newer, older in reversed(list(zip(names, names[1:]))):
+                    if newer.exists():
+                        newer.replace(older)
+        END_OF_FILE
+        cat >starburst_node/relay/server.py <<'END_OF_FILE'
+        """The relay's HTTP interface."""
+
+        from __future__ import annotations
+
+        import base64
+        import hmac
+        import json
+        import re
+        from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+        from pathlib import Path
+
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Engine, Provider
+        from starburst_node.relay import service
+        from starburst_node.relay.records import Records
+        from starburst_node.relay.tokens import RefusedError, Tokens
+        from starburst_node.render import query_log
+        from starburst_node.render.login import RELAY_PORT
+        from starburst_node.system import files
+        from starburst_node.system.trino import Trino
+
         METRICS_TYPE = "application/openmetrics-text; version=1.0.0; charset=utf-8"
 
 
-        def prepare() -> str:
-            """Returns the URL for Trino."""
-            machine.add_user(USER, FOLDER)
-            path = files.read(FOLDER / "path") or f"/{token_hex(16)}"
-            files.update(FOLDER / "path", path, reader=USER)
-            return f"http://127.0.0.1:{RELAY_PORT}{path}"
-
-
-        def set_login_server(client: str, client_secret: str, metadata: Mapping[str, str]) -> None:
-            login = {"client": client, "secret": client_secret, "url": metadata.get("token_endpoint", "")}
-            files.update(FOLDER / "login.json", json.dumps(login), reader=USER)
-
-
-        def start(trino: Trino) -> None:
-            files.write(FOLDER / "trino.json", json.dumps(asdict(trino)), reader=USER)
-            files.give(USER, query_log.FILE.parent)
-            query_log.FILE.parent.chmod(0o700)
-            machine.start("relay", USER, [str(paths.COMMAND), "relay"])
-
-
         def run() -> int:
-            Relay(RELAY_PORT, FOLDER, query_log.FILE).serve_forever()
+            Relay(RELAY_PORT, service.FOLDER, Records(query_log.FILE, service.COUNT)).serve_forever()
             return 0
 
 
@@ -5041,68 +5699,68 @@ Resources:
             # Many queries can end at once.
             request_queue_size = 1024
 
-            def __init__(self, port: int, folder: Path, log: Path) -> None:
+            def __init__(self, port: int, folder: Path, records: Records) -> None:
                 super().__init__(("127.0.0.1", port), _Request)
-                self.secret_path = files.read(folder / "path")
+                self.key = files.read(folder / "key").encode()
+                self.records = records
+                self.tokens = Tokens()
                 self._folder = folder
-                self._log = RotatingFileHandler(log, "a", LARGEST_FILE, 3, "utf-8", errors="replace")
-                self._logging = threading.Lock()
-                self._logged: dict[str, None] = {}
 
-            def log_query(self, event: Any) -> None:
-                query, line = event["metadata"]["queryId"], query_log.record(event)
-                with self._logging:
-                    if query in self._logged:
-                        return
-                    self._log.emit(logging.makeLogRecord({"msg": line}))
-                    self._logged[query] = None
-                    if len(self._logged) > REMEMBERED_QUERIES:
-                        del self._logged[next(iter(self._logged))]
-
-            def tokens(self, form: bytes) -> tuple[int, bytes]:
-                """Source of the header: RFC 6749, section 2.3.1."""
-                login = json.loads(files.read(self._folder / "login.json"))
-                pair = base64.b64encode(f"{quote_plus(login['client'])}:{quote_plus(login['secret'])}".encode()).decode()
-                headers = {"Authorization": f"Basic {pair}", "Content-Type": "application/x-www-form-urlencoded"}
-                return login_server.ask(login["url"], form, headers)
+            def provider(self) -> Provider:
+                return Provider(**json.loads(files.read(self._folder / "provider.json")))
 
             def metrics(self) -> bytes:
                 saved = json.loads(files.read(self._folder / "trino.json"))
                 return Trino(**{**saved, "engine": Engine(**saved["engine"])}).metrics().encode()
-
-            def server_close(self) -> None:
-                super().server_close()
-                self._log.close()
 
 
         class _Request(BaseHTTPRequestHandler):
             server: Relay
             protocol_version = "HTTP/1.1"
             timeout = 300
+            disable_nagle_algorithm = True
 
             def do_GET(self) -> None:
-                if self.path != "/metrics":
-                    return self._answer(404)
                 try:
-                    return self._answer(200, self.server.metrics(), METRICS_TYPE)
-                except NodeError:
-                    return self._answer(502)
+                    if self.path == "/metrics":
+                        self._answer(200, self.server.metrics(), METRICS_TYPE)
+                    elif self.path == "/userinfo":
+                        self._answer(200, self.server.tokens.identity(self.server.provider(), self._credential("Bearer")))
+                    else:
+                        self._answer(200 if self.path == "/alive" else 404, b"{}")
+                except RefusedError as error:
+                    self._fail(401, f"a token is refused: {error}")
+                except NodeError as error:
+                    self._fail(502, str(error))
 
             def do_POST(self) -> None:
-                if self.path == f"{self.server.secret_path}/queries":
-                    self.server.log_query(json.loads(self._body()))
-                    return self._answer(200)
-                if self.path != f"{self.server.secret_path}/token":
-                    self.close_connection = True
-                    return self._answer(404)
                 try:
-                    return self._answer(*self.server.tokens(self._body()))
+                    if self.path == "/queries" and self._is_key(self.headers.get(query_log.KEY_HEADER, "").encode()):
+                        self.server.records.add(json.loads(self._body()))
+                        self._answer(200)
+                    elif self.path == "/token" and self._is_key(base64.b64decode(self._credential("Basic")).partition(b":")[2]):
+                        self._answer(*self.server.tokens.fetch(self.server.provider(), self._body()))
+                    else:
+                        raise RefusedError("it lacks the key")
+                except RefusedError as error:
+                    self.close_connection = True
+                    self._fail(404, f"a request is refused: {error}")
                 except NodeError as error:
-                    self.log_error("%s", error)
-                    return self._answer(502)
+                    self._fail(502, str(error))
+                except OSError as error:
+                    # Trino sends the record again.
+                    self._fail(503, f"a record was not written: {error}")
 
             def log_request(self, code: object = "", size: object = "") -> None:
-                """The path is a secret."""
+                """Only failures are logged."""
+
+            def _credential(self, scheme: str) -> str:
+                if not (found := re.fullmatch(rf"{scheme} ([!-~]+)", self.headers.get("Authorization", ""))):
+                    raise RefusedError(f"it has no credential of the kind {scheme}")
+                return found[1]
+
+            def _is_key(self, shown: bytes) -> bool:
+                return bool(shown) and hmac.compare_digest(shown, self.server.key)
 
             def _body(self) -> bytes:
                 if self.headers.get("Transfer-Encoding") != "chunked":
@@ -5114,12 +5772,207 @@ Resources:
                 self.rfile.readline()
                 return b"".join(chunks)
 
+            def _fail(self, status: int, reason: str) -> None:
+                # The answer comes first: the log can be on the same full disk.
+                self._answer(status)
+                self.log_error("%s", reason)
+
             def _answer(self, status: int, body: bytes = b"", kind: str = "application/json") -> None:
                 self.send_response(status)
+                if status == 401:
+                    self.send_header("WWW-Authenticate", 'Bearer error="invalid_token"')
                 self.send_header("Content-Type", kind)
                 self.send_header("Content-Length", str(len(body)))
                 self.end_headers()
                 self.wfile.write(body)
+        END_OF_FILE
+        cat >starburst_node/relay/service.py <<'END_OF_FILE'
+        """The relay's files and its start, for the boot and for the watch."""
+
+        from __future__ import annotations
+
+        import json
+        from dataclasses import asdict
+        from secrets import token_hex
+
+        from starburst_node import paths
+        from starburst_node.facts import Provider
+        from starburst_node.render import query_log
+        from starburst_node.render.login import RELAY
+        from starburst_node.system import files, machine, web
+        from starburst_node.system.trino import Trino
+
+        USER = "relay"
+        FOLDER = paths.HOME / "relay"
+        # How many records the relay has written. It is in memory, so a full disk does not stop it.
+        COUNT = paths.RUN / "relay/count"
+
+
+        def prepare() -> str:
+            """Returns the key for Trino."""
+            machine.add_user(USER, FOLDER)
+            key = files.read(FOLDER / "key") or token_hex(16)
+            files.update(FOLDER / "key", key, reader=USER)
+            return key
+
+
+        def set_provider(provider: Provider) -> None:
+            files.update(FOLDER / "provider.json", json.dumps(asdict(provider)), reader=USER)
+
+
+        def start(trino: Trino) -> None:
+            files.write(FOLDER / "trino.json", json.dumps(asdict(trino)), reader=USER)
+            files.give(USER, query_log.FILE.parent, COUNT.parent)
+            query_log.FILE.parent.chmod(0o700)
+            machine.start("relay", USER, [str(paths.COMMAND), "relay"])
+
+
+        def answers() -> bool:
+            return bool(web.answer(f"{RELAY}/alive"))
+        END_OF_FILE
+  NodeScript5F:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/relay/tokens.py <<'END_OF_FILE'
+        """Trino's requests to the identity provider. Only tokens that were issued for this cluster's client get an identity."""
+
+        from __future__ import annotations
+
+        import base64
+        import contextlib
+        import hashlib
+        import json
+        import threading
+        import time
+        from collections.abc import Mapping
+        from typing import Any, Generic, TypeVar
+        from urllib.parse import quote_plus, urlencode
+
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Provider
+        from starburst_node.relay.jwt import Jwt
+        from starburst_node.system import login_server
+
+        Value = TypeVar("Value")
+        FORM = {"Content-Type": "application/x-www-form-urlencoded"}
+        # Claims that name the client of a token: by RFC 9068 and Cognito, OpenID Connect, Okta, and Entra ID.
+        CLIENT_CLAIMS = ("client_id", "azp", "cid", "appid")
+        REMEMBERED_TOKENS = 50_000
+        # Trino asks with each request of a client. A revoked token works this much longer.
+        IDENTITY_SECONDS = 10
+        KEYS_SECONDS = 300
+        # Tokens with unknown keys must not make the relay flood the identity provider.
+        NEW_KEYS_SECONDS = 10
+
+
+        class RefusedError(NodeError):
+            """A token gets no identity."""
+
+
+        class _Memory(Generic[Value]):
+            """Values by token. It forgets the oldest, and holds no token itself."""
+
+            def __init__(self) -> None:
+                self._lock = threading.Lock()
+                self._values: dict[bytes, Value] = {}
+
+            def get(self, token: str) -> Value | None:
+                return self._values.get(hashlib.sha256(token.encode()).digest())
+
+            def set(self, token: str, value: Value) -> None:
+                with self._lock:
+                    self._values[hashlib.sha256(token.encode()).digest()] = value
+                    if len(self._values) > REMEMBERED_TOKENS:
+                        del self._values[next(iter(self._values))]
+
+
+        class Tokens:
+            def __init__(self) -> None:
+                self._own: _Memory[bool] = _Memory()
+                self._identities: _Memory[tuple[float, bytes]] = _Memory()
+                self._keys: tuple[float, list[Any]] = (-KEYS_SECONDS, [])
+
+            def fetch(self, provider: Provider, form: bytes) -> tuple[int, bytes]:
+                """Sends a request for tokens with the current client secret."""
+                status, body = login_server.ask(provider.token_url, form, _as_client(provider))
+                if isinstance(token := _members(status, body).get("access_token"), str):
+                    self._own.set(token, True)
+                return status, body
+
+            def identity(self, provider: Provider, token: str) -> bytes:
+                """Returns the claims of a token as the answer of a userinfo endpoint."""
+                until, claims = self._identities.get(token) or (0, b"")
+                if time.monotonic() >= until:
+                    claims = self._userinfo(provider, token) if provider.userinfo_url else self._claims(provider, token)
+                    self._identities.set(token, (time.monotonic() + IDENTITY_SECONDS, claims))
+                return claims
+
+            def _userinfo(self, provider: Provider, token: str) -> bytes:
+                """The identity provider says whether a token is genuine and valid, but answers for all its clients."""
+                jwt = Jwt.parse(token)
+                if not (self._own.get(token) or (jwt and _is_for(provider, jwt.claims)) or _introspect(provider, token)):
+                    raise RefusedError("it was not issued for this cluster's client")
+                status, body = login_server.ask(provider.userinfo_url, None, {"Authorization": f"Bearer {token}"})
+                if status != 200:
+                    raise RefusedError(f"the userinfo endpoint answers with status {status}")
+                self._own.set(token, True)
+                return body
+
+            def _claims(self, provider: Provider, token: str) -> bytes:
+                """Checks what Trino would. A token without an audience must also be one of this client."""
+                jwt = Jwt.parse(token)
+                if not jwt or not any(map(jwt.is_signed_by, self._keys_for(provider, jwt))):
+                    raise RefusedError("it is no JWT with a signature of the identity provider")
+                claims, now = jwt.claims, time.time()
+                types = [provider.jwt_type.lower()] if provider.jwt_type else ["jwt", "at+jwt"]
+                if claims.get("iss") != provider.issuer or str(jwt.header.get("typ", "jwt")).lower() not in types:
+                    raise RefusedError("it has another issuer or type")
+                if not claims.get("nbf", now) - provider.clock_skew <= now < claims.get("exp", now + 1) + provider.clock_skew:
+                    raise RefusedError("it has expired, or is not valid yet")
+                is_own = self._own.get(token) or _is_for(provider, claims)
+                if not (_is_for(provider, {"aud": claims["aud"]}) if claims.get("aud") else is_own):
+                    raise RefusedError("it was not issued for this cluster's client")
+                # Trino demands a subject in the answer, also if another claim names the user.
+                return json.dumps({"sub": "unknown", **claims}).encode()
+
+            def _keys_for(self, provider: Provider, jwt: Jwt) -> list[Any]:
+                fetched_at, keys = self._keys
+                if time.monotonic() - fetched_at >= (KEYS_SECONDS if any(map(jwt.fits, keys)) else NEW_KEYS_SECONDS):
+                    keys = _members(*login_server.ask(provider.jwks_url)).get("keys", keys)
+                    self._keys = (time.monotonic(), keys)
+                return keys
+
+
+        def _is_for(provider: Provider, claims: Mapping[str, Any]) -> bool:
+            audiences = claims["aud"] if isinstance(claims.get("aud"), list) else [claims.get("aud")]
+            return any(name in provider.audiences for name in (*audiences, *map(claims.get, CLIENT_CLAIMS)))
+
+
+        def _introspect(provider: Provider, token: str) -> bool:
+            """Asks the identity provider whose token it is. Source: RFC 7662."""
+            if provider.introspection_url:
+                form = urlencode({"token": token, "token_type_hint": "access_token"}).encode()
+                about = _members(*login_server.ask(provider.introspection_url, form, _as_client(provider)))
+                return about.get("active") is True and _is_for(provider, about)
+            if provider.token_info_url:
+                form = urlencode({"access_token": token}).encode()
+                return _is_for(provider, _members(*login_server.ask(provider.token_info_url, form, FORM)))
+            return False
+
+
+        def _as_client(provider: Provider) -> dict[str, str]:
+            """Source: RFC 6749, section 2.3.1."""
+            pair = base64.b64encode(f"{quote_plus(provider.client)}:{quote_plus(provider.secret)}".encode()).decode()
+            return {"Authorization": f"Basic {pair}", **FORM}
+
+
+        def _members(status: int, body: bytes) -> dict[str, Any]:
+            """Returns the JSON object of a good answer, and nothing for any other."""
+            with contextlib.suppress(ValueError):
+                if status == 200 and isinstance(members := json.loads(body), dict):
+                    return members
+            return {}
         END_OF_FILE
         cat >starburst_node/releases.py <<'END_OF_FILE'
         """The packages that nodes install, and what each release of Trino needs. The lists are in `packages`."""
@@ -5128,8 +5981,8 @@ Resources:
 
         import re
         from collections.abc import Iterable
-        from pathlib import Path
 
+        from starburst_node import tables
         from starburst_node.errors import NodeError
         from starburst_node.facts import Download, Engine
         from starburst_node.settings import TrinoSettings
@@ -5137,18 +5990,13 @@ Resources:
         GITHUB = "https://github.com/trinodb/trino/releases/download"
 
 
-        def _rows(name: str) -> list[list[str]]:
-            lines = (Path(__file__).parent / "packages" / f"{name}.txt").read_text().splitlines()
-            return [line.split() for line in lines if line and not line.startswith("#")]
-
-
         def pinned(name: str, of_input: str) -> list[Download]:
             """Returns the packages of a list."""
-            return [Download(of_input, uri, sha256) for uri, sha256 in _rows(name)]
+            return [Download(of_input, uri, sha256) for uri, sha256 in tables.rows(name)]
 
 
         def _release_row(release: int) -> list[str] | None:
-            rows = [row for row in _rows("releases") if row[0].isdigit() and int(row[0]) <= release]
+            rows = [row for row in tables.rows("releases") if row[0].isdigit() and int(row[0]) <= release]
             return rows[-1] if rows else None
 
 
@@ -5204,16 +6052,16 @@ Resources:
         import json
         from collections.abc import Mapping
 
-        from starburst_node.paths import TRINO_ETC
+        from starburst_node.paths import OWN_ETC, TRINO_ETC
         from starburst_node.render import login, properties
         from starburst_node.settings import CoordinatorSettings
 
         ACCESS_CONTROL = "access-control.properties"
         CONFIG_FILES = "access-control.config-files"
         GROUP_PROVIDER = "group-provider.properties"
-        OF_INPUTS = "access/rules.properties"
-        OF_NODE = "catalog-rules.properties"
-        NODE_RULES = "rules.json"
+        OF_INPUTS = f"{OWN_ETC}/rules.properties"
+        OF_NODE = f"{OWN_ETC}/node-rules.properties"
+        NODE_RULES = f"{OWN_ETC}/node-rules.json"
         # A regular expression that no name matches.
         NOBODY = "(?!)"
 
@@ -5284,10 +6132,11 @@ Resources:
 
         from starburst_node import paths
         from starburst_node.render import query_log
+        from starburst_node.render.login import RELAY_PORT
         from starburst_node.settings import CoordinatorSettings, Settings, TrinoSettings
 
         LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay")
-        RELAY_PORT = 39997
+        SERVICE = "amazon-cloudwatch-agent"
         DIMENSION = "AutoScalingGroupName"
         # Of some four thousand values. Others would be paid for as logs.
         KEPT = (
@@ -5344,6 +6193,8 @@ Resources:
             return {
                 "prometheus_config_path": f"{paths.HOME}/scrape.yaml",
                 "log_group_name": settings.logs,
+                # Without a name the agent asks EC2 for one, and crashes because the role may not.
+                "cluster_name": settings.stack,
                 "emf_processor": {"metric_namespace": "Starburst", "metric_declaration": [declaration]},
             }
 
@@ -5368,7 +6219,7 @@ Resources:
 
         from __future__ import annotations
 
-        from collections.abc import Mapping
+        from collections.abc import Iterable, Mapping
         from pathlib import Path
 
         from starburst_node import paths
@@ -5398,7 +6249,13 @@ Resources:
         }
 
 
-        def command(java_home: Path, heap: int, *arguments: str) -> list[str]:
+        def class_path(jars: Iterable[Path]) -> str:
+            """Puts the server's jar first. The client's has an older `javax.ws.rs`, with which no web server starts."""
+            ordered = sorted(jars, key=lambda jar: (not jar.name.startswith("alluxio-server-"), jar.name))
+            return ":".join(map(str, [paths.ALLUXIO / "conf", *ordered]))
+
+
+        def command(java_home: Path, jars: Iterable[Path], heap: int, *arguments: str) -> list[str]:
             """Returns how a class of Alluxio is started. Its own scripts are not in every package."""
             return [
                 f"{java_home}/bin/java",
@@ -5411,7 +6268,7 @@ Resources:
                 "-Dalluxio.logger.type=Console",
                 *OPENS,
                 "-cp",
-                f"{paths.ALLUXIO}/conf:{paths.ALLUXIO}/assembly/*",
+                class_path(jars),
                 *arguments,
             ]
 
@@ -5434,6 +6291,8 @@ Resources:
                 "alluxio.master.worker.timeout": "30s",
                 # The check tells a server of Alluxio's makers about the cluster.
                 "alluxio.master.update.check.enabled": "false",
+                # Nothing uses Alluxio's own catalog of tables.
+                "alluxio.table.enabled": "false",
                 # The web ports ask for no login, and would show the content of every file.
                 "alluxio.web.file.info.enabled": "false",
                 "alluxio.master.journal.folder": JOURNAL,
@@ -5449,7 +6308,7 @@ Resources:
                 "alluxio.proxy.web.hostname": "127.0.0.1",
                 "alluxio.proxy.web.bind.host": "127.0.0.1",
                 **READS,
-                **_under_store(settings.s3_endpoint, place.region),
+                **_under_store(settings.s3_endpoint, place.root_region or place.region),
             }
             if secrets.access_key:
                 config |= {"s3a.accessKeyId": secrets.access_key, "s3a.secretKey": secrets.secret_key}
@@ -5488,7 +6347,7 @@ Resources:
             """Returns the lines of NAME=VALUE,NAME=VALUE."""
             return properties.lines(pair for pair in pairs.split(",") if pair)
         END_OF_FILE
-  NodeScript5F:
+  NodeScript5G:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -5516,9 +6375,12 @@ Resources:
         CACHE_PORT = 39999
         CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
         METASTORE_PORT = 9083
-        # Twice Trino's own. Each core has a writer, and a writer holds two parts. More would not fit types with 2 GiB a core.
         SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
+        # Releases of Trino. 474 lacks the second.
         RENAMES_TIMEOUT = 477
+        HAS_CROSS_REGION_ACCESS = 476
+        NEEDS_AUTH_TYPE = 483
+        # Twice Trino's own. Each core has a writer, and a writer holds two parts. More would not fit types with 2 GiB a core.
         PART_SIZE = "64MB"
 
 
@@ -5587,7 +6449,12 @@ Resources:
         def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
             """Returns the text of a catalog. `shares` is the number of catalogs that use the cache inside Trino."""
             is_delta = "connector.name=delta_lake" in lines
-            file_systems = _file_systems(context, is_delta=is_delta)
+            has_role = any(line.startswith("s3.iam-role=") for line in lines)
+            # Alluxio ignores the condition that lets only one of two writers commit to Delta Lake. And Trino would assume a
+            # catalog's role with the made-up keys that it has for Alluxio.
+            file_systems = _file_systems(context, is_direct=is_delta or has_role)
+            if has_role and context.engine.release >= NEEDS_AUTH_TYPE:
+                file_systems["s3.auth-type"] = "IAM_ROLE"
             # Trino refuses a property under both of its names.
             if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
                 file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
@@ -5613,11 +6480,11 @@ Resources:
             return place.metastore_address, METASTORE_PORT
 
 
-        def _file_systems(context: Context, *, is_delta: bool) -> dict[str, str]:
+        def _file_systems(context: Context, *, is_direct: bool) -> dict[str, str]:
             has_alluxio = context.settings.has_alluxio
             config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
             is_native = "native-s3" in context.engine.file_systems
-            if not is_native and not is_delta:
+            if not is_native and not is_direct:
                 # Hadoop's file system has one endpoint, so the whole catalog goes through the cache.
                 return config | {
                     "hive.s3.endpoint": CACHE,
@@ -5628,14 +6495,15 @@ Resources:
                 }
             prefix = "s3" if is_native else "hive.s3"
             config[f"{prefix}.path-style-access"] = "true"
-            if is_native:
-                config["s3.region"] = context.place.region
+            if is_native and context.engine.release >= HAS_CROSS_REGION_ACCESS and not context.settings.s3_endpoint:
+                config |= {"s3.region": context.place.region, "s3.cross-region-access": "true"}
+            elif is_native:
+                config["s3.region"] = context.place.root_region or context.place.region
             if context.settings.s3_endpoint:
                 config[f"{prefix}.endpoint"] = context.settings.s3_endpoint
             if context.has_keys:
                 config |= key_variables(prefix)
-            # Delta Lake goes past Alluxio, which ignores the condition that lets only one of two writers commit.
-            if has_alluxio and not is_delta:
+            if has_alluxio and not is_direct:
                 # Alluxio answers the end of an upload when it has written the whole file. A retry would write it again.
                 config[SOCKET_TIMEOUTS[context.engine.release >= RENAMES_TIMEOUT]] = "10m"
                 # A file that fits one part is written once. Parts are written, read and written again, and then copied.
@@ -5677,12 +6545,19 @@ Resources:
             return f"{statement} WITH ({pairs})" if pairs else statement
 
 
-        def problem(name: str, error: str) -> str:
-            """Returns Trino's error as a part of a tag: its first cause, short, and without passwords."""
+        def short_cause(error: str) -> str:
+            """Returns Trino's error for a tag: its first cause, short, and without passwords."""
             error = re.sub(r"(?i)(?<=://)[^/\s]*@|(?<=password=)\S*", "", error).replace(";", ",")
             numbered = re.search(r"1\) (?:Error: )?(.*)", error)
             cause = numbered[1] if numbered else re.sub("^Error listing schemas for [^:]*: ", "", error).partition("\n")[0]
-            return f"catalogs.{name}: {cause[:90]}"
+            return cause[:90]
+
+
+        def report(listed: str, left_out: Mapping[str, str], silent: Mapping[str, str]) -> str:
+            """Returns the tag for the plugin. A catalog that is left out fails an update, so those come first."""
+            problems = [f"catalogs.{name} is left out: {cause}" for name, cause in sorted(left_out.items())]
+            problems += [f"catalogs.{name}: {cause}" for name, cause in sorted(silent.items())]
+            return f"{digest(listed)}: {';'.join(problems)}".removesuffix(": ")
         END_OF_FILE
         cat >starburst_node/render/folder.py <<'END_OF_FILE'
         """The user's configuration folder on top of the node's own files."""
@@ -5691,26 +6566,38 @@ Resources:
 
         import re
         from collections.abc import Mapping
+        from fnmatch import fnmatchcase
 
+        from starburst_node import tables
         from starburst_node.errors import NodeError
         from starburst_node.render import properties
         from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
-        from starburst_node.settings import TrinoSettings
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
-        # The folder of a single Trino sets these, and they differ from node to node. The preview names them too.
-        COMPUTED = (
-            "coordinator",
-            "discovery.uri",
-            "discovery-server.enabled",
-            "node.id",
-            "node.data-dir",
-            "node.internal-address",
-        )
+        # Trino's own files of properties.
+        OF_SERVER = ("config.properties", "node.properties")
+
+
+        def ignored(settings: TrinoSettings, folder: Mapping[str, str]) -> list[str]:
+            """Returns the files and properties of a folder that `packages/reserved.txt` keeps for the node."""
+            applies = {"always": True}
+            if isinstance(settings, CoordinatorSettings):
+                applies |= {"https": settings.has_https, "login": settings.login, "oidc": bool(settings.oidc_issuer)}
+            reserved = [name for when, _, *names in tables.rows("reserved") if applies.get(when) for name in names]
+            written = {name: value for file in OF_SERVER for name, value in properties.read(folder.get(file, "")).items()}
+            # A discovery URI with HTTPS stays: it is part of TLS between nodes.
+            if "https:" in written.get("discovery.uri", ""):
+                del written["discovery.uri"]
+            names = [*written, *(f"etc/{file}" for file in folder)]
+            return [name for name in names if any(fnmatchcase(name, pattern) for pattern in reserved)]
 
 
         def merge(settings: TrinoSettings, own: Mapping[str, str], folder: Mapping[str, str]) -> dict[str, str]:
             """The user's properties win name by name, lines of jvm.config are added, and other files replace the node's."""
-            merged = {**own, **{name: _merge_file(name, own.get(name, ""), text) for name, text in folder.items()}}
+            left_out = ignored(settings, folder)
+            kept = {name: text for name, text in folder.items() if f"etc/{name}" not in left_out}
+            kept |= {name: properties.without(kept[name], left_out) for name in OF_SERVER if name in kept}
+            merged = {**own, **{name: _merge_file(name, own.get(name, ""), text) for name, text in kept.items()}}
             config = properties.read(merged["config.properties"])
             name = f"presto.{settings.role}Configuration"
             if config.get("http-server.http.enabled", "").strip() == "false":
@@ -5729,10 +6616,6 @@ Resources:
                 return own + text
             if not name.endswith(".properties"):
                 return text
-            if name in ("config.properties", "node.properties"):
-                # A discovery URI with HTTPS stays: it is part of TLS between nodes.
-                written = properties.read(text)
-                text = properties.without(text, (key for key in COMPUTED if "https:" not in written.get(key, "")))
             return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
 
 
@@ -5762,6 +6645,11 @@ Resources:
         WRITE = ["SELECT", "INSERT", "UPDATE", "DELETE", "OWNERSHIP", "GRANT_SELECT"]
         PART = r'("(?:[^"]|"")+"|[^."]+)'
         ANY = ".*"
+        # A name such as orders$snapshots belongs to its table. Source: Trino's connectors Hive, Iceberg, Delta Lake and Hudi.
+        METADATA_TABLES = (
+            *("all_entries", "all_manifests", "data", "entries", "files", "history", "manifests", "materialized_view_storage"),
+            *("metadata_log_entries", "partitions", "properties", "refs", "snapshots", "timeline", "transactions"),
+        )
         # What Trino allows without rules.
         OPEN: Rules = {
             "system_information": [{"allow": ["read"]}],
@@ -5814,8 +6702,7 @@ Resources:
             catalog, schema, table = patterns(grant["tables"])
             kind = "group" if "group" in grant else "user"
             who = {kind: literal(grant[kind]), "catalog": catalog}
-            # A name such as orders$snapshots belongs to its table.
-            tables = {**who, "schema": schema, "table": rf"{table}(\$.*)?"}
+            tables = {**who, "schema": schema, "table": rf"{table}(\$({'|'.join(METADATA_TABLES)}))?"}
             if grant["allow"] != "write":
                 made["catalogs"].append({**who, "allow": "read-only"})
                 # These rules let every reader run ALTER TABLE EXECUTE, which can roll a table back. A row filter forbids it.
@@ -5845,6 +6732,54 @@ Resources:
         def group_file(groups: Mapping[str, list[str]]) -> str:
             return properties.lines(f"{name}:{','.join(members)}" for name, members in groups.items() if members)
         END_OF_FILE
+        cat >starburst_node/render/log_excerpt.py <<'END_OF_FILE'
+        """The cause of a failure and the last lines of a log, short enough for tags."""
+
+        from __future__ import annotations
+
+        import re
+
+        STACK_FRAME = re.compile(r"\s+(at |\.\.\. \d+ |File \")|\s*[=-]*$")
+        # The first line of an error, as Trino, Alluxio, Hive, Java and Python write it.
+        ERROR = re.compile(r"\b(ERROR|FATAL)\b|^Exception in thread|^Error:|^Traceback ")
+        TIME = re.compile(r"^\[?\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\s*")
+        # What Java prints after the reason why it does not start.
+        JAVA_GIVES_UP = ("Error: Could not create the Java Virtual Machine", "Error: A fatal exception has occurred")
+        # From the most to the least telling: a numbered error of Trino's configuration, and exceptions.
+        CAUSES = (re.compile(r"^1\) (?:Error: )?(.+)"), re.compile(r"^(?:Caused by: )?([\w.$]+(?:Exception|Error)\b.*)"))
+        JAVA_PACKAGE = re.compile(r"\b(?:[a-z]\w*\.)+(?=[A-Z]\w*(?:Exception|Error)\b)")
+        CREDENTIALS = re.compile(r"(?i)(://)[^/\s]*(?=@)|((?:password|passwd|secret|token|key)[\w.-]*=)[^\s&;,]+")
+
+
+        def last_lines(log: str, count: int) -> list[str]:
+            """Returns them without stack frames and empty lines."""
+            return [" ".join(line.split()) for line in log.splitlines() if not STACK_FRAME.match(line)][-count:]
+
+
+        def cause(log: str) -> str:
+            """Returns the root cause of the last error that has one. Without an error, returns the last line."""
+            errors: list[list[str]] = []
+            lines = [line for line in last_lines(log, len(log)) if not line.startswith(JAVA_GIVES_UP)]
+            is_in_error = False
+            for line in lines:
+                if ERROR.search(line):
+                    errors.append([])
+                is_in_error = bool(ERROR.search(line)) or (is_in_error and not TIME.match(line))
+                if is_in_error:
+                    errors[-1].append(line)
+            causes = (found[1] for error in errors for pattern in CAUSES[::-1] for found in map(pattern.match, error) if found)
+            best = [*causes] or [error[0] for error in errors] or lines or [""]
+            return JAVA_PACKAGE.sub("", TIME.sub("", best[-1]))
+
+
+        def without_credentials(text: str) -> str:
+            """Removes logins from URLs, and the values of settings that are named like secrets."""
+            return CREDENTIALS.sub(r"\1\2***", text)
+        END_OF_FILE
+  NodeScript5H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/login.py <<'END_OF_FILE'
         """Trino's settings for passwords and for OpenID Connect."""
 
@@ -5853,32 +6788,43 @@ Resources:
         import base64
         import hashlib
         import hmac
+        import re
         from collections.abc import Mapping
 
-        from starburst_node.paths import TRINO_ETC
-        from starburst_node.render import properties
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Provider
+        from starburst_node.paths import OWN_ETC, TRINO_ETC
+        from starburst_node.render import properties, user_mapping
         from starburst_node.settings import CoordinatorSettings
 
         # The user as whom a coordinator changes catalogs, and the one of the stack's Superset.
         NODE_USER = "starburst-node"
         SUPERSET_USER = "superset"
-        PASSWORDS = TRINO_ETC / "access/passwords"
-        GROUPS = TRINO_ETC / "access/groups"
-        RULES = TRINO_ETC / "access/rules.json"
-        AUTHENTICATOR = "access/passwords.properties"
+        PASSWORDS = TRINO_ETC / OWN_ETC / "passwords"
+        GROUPS = TRINO_ETC / OWN_ETC / "groups"
+        RULES = TRINO_ETC / OWN_ETC / "rules.json"
+        AUTHENTICATOR = f"{OWN_ETC}/passwords.properties"
+        # The lines of OAuth from the user's folder. Trino refuses them while it has only passwords.
+        OF_FOLDER = f"{OWN_ETC}/oauth2.properties"
+        RELAY_PORT = 39997
+        RELAY = f"http://127.0.0.1:{RELAY_PORT}"
         # How often Trino looks at these files and at the certificate.
         REFRESH_SECONDS = 2
         # Trino keeps the result of each check until it reads the file again.
         ITERATIONS = 20_000
         OAUTH = "http-server.authentication.oauth2"
-        # Trino's property for each address in a login server's metadata. Tokens come through the relay.
+        # Trino's property for each address in an identity provider's metadata.
         ADDRESSES = {
             "authorization_endpoint": "auth-url",
+            "token_endpoint": "token-url",
             "jwks_uri": "jwks-url",
             "userinfo_endpoint": "userinfo-url",
             "end_session_endpoint": "end-session-url",
             "access_token_issuer": "access-token-issuer",
         }
+        # Google has no introspection of RFC 7662, but this answers the same question. Source: Google Identity, token types.
+        TOKEN_INFO = {"https://accounts.google.com": "https://oauth2.googleapis.com/tokeninfo"}
+        SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400}
         SCOPE_OF_CLAIM = {"email": "email", "preferred_username": "profile"}
 
 
@@ -5909,56 +6855,92 @@ Resources:
             return properties.write({kind: "file", name: path, "file.refresh-period": f"{REFRESH_SECONDS}s"})
 
 
-        def config(
-            settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], relay: str
-        ) -> dict[str, str]:
-            """Returns lines of config.properties. Without the login server's metadata, only passwords work."""
-            common = {
+        def take_oauth(text: str) -> tuple[str, str]:
+            """Splits config.properties into the lines of OAuth, for `OF_FOLDER`, and the rest."""
+            oauth = {name: value for name, value in properties.read(text).items() if name.startswith(f"{OAUTH}.")}
+            if f"{OAUTH}.user-mapping.file" in oauth:
+                raise NodeError(f"presto.coordinatorConfiguration sets {OAUTH}.user-mapping.file: use user-mapping.pattern")
+            return properties.write(oauth), properties.without(text, oauth)
+
+
+        def with_passwords(text: str, shared_secret: str) -> str:
+            """Returns config.properties with a login by password. That also works while the identity provider is down."""
+            config = {
+                "http-server.authentication.type": "PASSWORD",
                 "http-server.authentication.allow-insecure-over-http": "false",
                 "password-authenticator.config-files": str(TRINO_ETC / AUTHENTICATOR),
             }
-            if not metadata:
-                return common | {
-                    "http-server.authentication.type": "PASSWORD",
-                    "web-ui.shared-secret": key(shared_secret, "web interface"),
-                }
-            oauth = {f"{OAUTH}.{name}": value for name, value in _oauth(settings, shared_secret, metadata, relay).items()}
-            # A password is tried first, so that it never waits for the login server.
-            return (
-                common | oauth | {"http-server.authentication.type": "PASSWORD,oauth2", "web-ui.authentication.type": "oauth2"}
-            )
+            if "web-ui.shared-secret" not in properties.read(text):
+                config["web-ui.shared-secret"] = key(shared_secret, "web interface")
+            return properties.replaced(text, config)
 
 
-        def _oauth(
-            settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], relay: str
+        def with_oidc(text: str, oauth: Mapping[str, str]) -> str:
+            """Adds OpenID Connect to the result of `with_passwords`."""
+            # A password is tried first, so that it never waits for the identity provider.
+            types = {"http-server.authentication.type": "PASSWORD,oauth2", "web-ui.authentication.type": "oauth2"}
+            # Trino refuses the key of the web interface's own login page, which it no longer has.
+            rest = properties.without(text, ["web-ui.shared-secret"])
+            return properties.replaced(rest, types | {f"{OAUTH}.{name}": value for name, value in oauth.items()})
+
+
+        def oauth(
+            settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], of_folder: str, relay_key: str
         ) -> dict[str, str]:
+            """Returns Trino's properties of OAuth, by the last part of their names."""
             scopes = settings.oidc_scopes or ",".join(filter(None, ["openid", SCOPE_OF_CLAIM.get(settings.oidc_principal)]))
-            texts = {name: metadata[field] for field, name in ADDRESSES.items() if field in metadata}
-            if not settings.oidc_userinfo:
-                texts.pop("userinfo-url", None)
-            texts |= {
+            defaults = {"state-key": key(shared_secret, "state")}
+            if "offline_access" in scopes.split(","):
+                defaults["refresh-tokens"] = "true"
+            chosen = defaults | _chosen(metadata, of_folder)
+            if chosen.get("refresh-tokens", "").strip().lower() == "true":
+                chosen.setdefault("refresh-tokens.secret-key", key(shared_secret, "refresh tokens"))
+            of_inputs = {
                 "issuer": settings.oidc_issuer,
                 "client-id": settings.oidc_client,
                 "principal-field": settings.oidc_principal,
                 "scopes": scopes,
             }
-            oauth = {name: properties.escape(text) for name, text in texts.items()} | {
-                # Trino would not start while the login server is down.
+            mapping = user_mapping.pattern(chosen.get("user-mapping.pattern", ""), [NODE_USER, SUPERSET_USER])
+            return {
+                **chosen,
+                **{name: properties.escape(text) for name, text in of_inputs.items()},
+                # Trino would not start while the identity provider is down.
                 "oidc.discovery": "false",
-                # Trino reads the client secret only once. The relay puts the current one in its place.
-                "token-url": f"{relay}/token",
-                "client-secret": "unused",
-                "state-key": key(shared_secret, "state"),
-                "user-mapping.pattern": f"((?!(?:{NODE_USER}|{SUPERSET_USER})$).+)",
+                # Trino reads the client secret only once. The relay puts the current one in the place of its own key.
+                "token-url": f"{RELAY}/token",
+                "client-secret": relay_key,
+                # Trino by itself accepts the tokens of other applications: all with userinfo, else those without an audience.
+                "userinfo-url": f"{RELAY}/userinfo",
+                "user-mapping.pattern": mapping,
             }
-            if "offline_access" in scopes.split(","):
-                oauth |= {"refresh-tokens": "true", "refresh-tokens.secret-key": key(shared_secret, "refresh tokens")}
-            return oauth
 
 
-        def without_login(text: str) -> str:
-            """Returns config.properties without what `config` writes for passwords alone."""
-            return properties.without(text, ["http-server.authentication.type", "web-ui.shared-secret"])
+        def provider(settings: CoordinatorSettings, metadata: Mapping[str, str], of_folder: str, secret: str) -> Provider:
+            """Returns what the relay needs to know of the identity provider."""
+            chosen = {name: properties.unescape(value).strip() for name, value in _chosen(metadata, of_folder).items()}
+            audiences = f"{settings.oidc_client},{settings.oidc_audiences},{chosen.get('additional-audiences', '')}"
+            has_userinfo = settings.oidc_userinfo or f"{OAUTH}.userinfo-url" in properties.read(of_folder)
+            skew = re.fullmatch(r"([0-9.]+) *(ms|s|m|h|d)", chosen.get("max-clock-skew", "1m"))
+            return Provider(
+                client=settings.oidc_client,
+                secret=secret,
+                audiences=[audience.strip() for audience in audiences.split(",") if audience.strip()],
+                issuer=chosen.get("access-token-issuer", settings.oidc_issuer),
+                token_url=chosen.get("token-url", ""),
+                userinfo_url=chosen.get("userinfo-url", "") if has_userinfo else "",
+                jwks_url=chosen.get("jwks-url", ""),
+                introspection_url=metadata.get("introspection_endpoint", ""),
+                token_info_url=TOKEN_INFO.get(settings.oidc_issuer, ""),
+                jwt_type=chosen.get("jwt-type", ""),
+                clock_skew=float(skew[1]) * SECONDS[skew[2]] if skew else 0,
+            )
+
+
+        def _chosen(metadata: Mapping[str, str], of_folder: str) -> dict[str, str]:
+            """Returns the identity provider's addresses under the lines of the user's folder."""
+            addresses = {name: properties.escape(metadata[field]) for field, name in ADDRESSES.items() if field in metadata}
+            return addresses | {name.removeprefix(f"{OAUTH}."): value for name, value in properties.read(of_folder).items()}
         END_OF_FILE
         cat >starburst_node/render/memory.py <<'END_OF_FILE'
         """How the memory of a coordinator or worker is shared out. All sizes are MiB."""
@@ -5996,10 +6978,6 @@ Resources:
                 )
             return Shares(trino, alluxio, proxy, cache)
         END_OF_FILE
-  NodeScript5G:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/metastore.py <<'END_OF_FILE'
         """The files of Hive's standalone metastore, and what its database's answers mean."""
 
@@ -6155,7 +7133,9 @@ Resources:
         def without(text: str, names: Iterable[str]) -> str:
             """Returns the text without the lines that set these names."""
             unwanted = set(names)
-            return lines(line for line in text.removesuffix("\n").split("\n") if unwanted.isdisjoint(read(line)))
+            # A backslash at the end of a line continues its value.
+            entries = re.split(r"(?<!\\)\n", text.removesuffix("\n"))
+            return lines(entry for entry in entries if unwanted.isdisjoint(read(entry)))
 
 
         def replaced(text: str, properties: Mapping[str, object]) -> str:
@@ -6182,20 +7162,25 @@ Resources:
 
         from starburst_node import paths
         from starburst_node.render import properties
+        from starburst_node.render.login import RELAY
 
         FILE = paths.LOGS / "queries/queries.jsonl"
-        LISTENER = "query-log.properties"
+        LISTENER = f"{paths.OWN_ETC}/query-log.properties"
         LISTENERS = "event-listener.config-files"
         USUAL_LISTENER = "event-listener.properties"
         # Characters and tables of a record. With these it stays below the 256 KB that the CloudWatch agent sends of a line.
         LONGEST_TEXT = 16_000
         LONGEST_ERROR = 1_000
         MOST_TABLES = 100
+        KEY_HEADER = "X-Relay-Key"
+        # Trino doubles its pause from a second up to a minute, so it gives a record up after five minutes.
+        RETRIES = 10
+        GIVEN_UP_AFTER = 360
         # How long a coordinator that leaves waits for the agent.
         FLUSH_SECONDS = 15
 
 
-        def files(etc: Mapping[str, str], relay: str) -> dict[str, str]:
+        def files(etc: Mapping[str, str], relay_key: str) -> dict[str, str]:
             """Returns the files to add or replace. Listeners of the user's folder stay."""
             text = etc["config.properties"]
             others = properties.read(text).get(
@@ -6205,9 +7190,11 @@ Resources:
             listener = {
                 "event-listener.name": "http",
                 "http-event-listener.log-completed": "true",
-                "http-event-listener.connect-ingest-uri": f"{relay}/queries",
+                "http-event-listener.connect-ingest-uri": f"{RELAY}/queries",
+                # Not in the URL, which Trino logs with each failure.
+                "http-event-listener.connect-http-headers": f"{KEY_HEADER}:{relay_key}",
                 # By default Trino drops an event that it cannot deliver. These retries outlast a restart of the relay.
-                "http-event-listener.connect-retry-count": 10,
+                "http-event-listener.connect-retry-count": RETRIES,
             }
             return {
                 "config.properties": properties.replaced(text, {LISTENERS: listeners}),
@@ -6292,6 +7279,10 @@ Resources:
                 content = content.removeprefix(codecs.BOM_UTF8).replace(b"\r\n" if b"\n" in content else b"\r", b"\n")
             return content.decode(errors="surrogateescape")
         END_OF_FILE
+  NodeScript5I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/trino.py <<'END_OF_FILE'
         """Trino's own files, before the user's configuration folder."""
 
@@ -6541,10 +7532,28 @@ Resources:
                 ]
             )
         END_OF_FILE
-  NodeScript5H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
+        cat >starburst_node/render/user_mapping.py <<'END_OF_FILE'
+        """Trino's pattern that makes a user name from a claim: the user's own, with the reserved names closed."""
+
+        from __future__ import annotations
+
+        from collections.abc import Iterable
+
+        END = r"(?![\s\S])"
+        # What Java trims from a name after the mapping.
+        BLANK = r"[\x00-\x20]"
+
+
+        def pattern(of_folder: str, reserved: Iterable[str]) -> str:
+            """Returns a value for a property file. `of_folder` is one too, and its first group is the name.
+
+            A pattern cannot compare a group with a text. But the group is a part of the claim, so it is a reserved name if it
+            can be found where one begins and ends. A name with a blank at either end is refused in the same way.
+            """
+            refused = [rf"(?={name})\1(?<={name})" for name in reserved] + [rf"(?={BLANK})\1", rf"\1(?<={BLANK})"]
+            after = rf"){END})(?![\s\S]*?(?:{'|'.join(refused)}))[\s\S]+"
+            return "(?=(?:" + (of_folder.strip() or "(.+)") + after.replace("\\", "\\\\")
+        END_OF_FILE
         cat >starburst_node/settings.py <<'END_OF_FILE'
         """The settings that the launch template gives a node, one NAME=VALUE a line. Secrets are named by ARN."""
 
@@ -6659,6 +7668,7 @@ Resources:
             oidc_principal: str = "sub"
             oidc_scopes: str = ""
             oidc_userinfo: bool = True
+            oidc_audiences: str = ""
             # The log group.
             query_log: str = ""
 
@@ -6785,7 +7795,7 @@ Resources:
         from starburst_node import paths
         from starburst_node.errors import NodeError
         from starburst_node.facts import CacheCounts
-        from starburst_node.render import alluxio
+        from starburst_node.render import alluxio, log_excerpt
         from starburst_node.render.catalogs import CACHE, CACHE_PORT
         from starburst_node.system import files, machine, process, web
         from starburst_node.system.log import log
@@ -6796,10 +7806,17 @@ Resources:
         WORKER_STARTED = "Alluxio worker started"
 
 
+        def command(heap: int, *arguments: str) -> list[str]:
+            return alluxio.command(machine.java_home(JAVA), paths.ALLUXIO.glob("assembly/*.jar"), heap, *arguments)
+
+
         def tool(*arguments: str, timeout: float = 300) -> str:
-            # These programs end before Java's slower compiler pays off.
-            command = alluxio.command(machine.java_home(JAVA), 256, "-XX:TieredStopAtLevel=1", *arguments)
-            return process.run(*command, user="presto", timeout=timeout)
+            try:
+                # These programs end before Java's slower compiler pays off.
+                return process.run(*command(256, "-XX:TieredStopAtLevel=1", *arguments), user="presto", timeout=timeout)
+            except process.ProcessError as error:
+                # Alluxio's shells print their reason to the output stream.
+                raise NodeError(log_excerpt.cause(error.output + error.printed) or str(error)) from None
 
 
         def leader_info(masters: Iterable[str]) -> str:
@@ -6872,6 +7889,10 @@ Resources:
                 except NodeError as error:
                     log.info("the abandoned upload of %s stays: %s", key, error)
         END_OF_FILE
+  NodeScript5J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/aws.py <<'END_OF_FILE'
         """AWS, through the `aws` command. Images have no boto3. The command joins all pages of an answer."""
 
@@ -6978,7 +7999,11 @@ Resources:
                 raise NodeError(f"the instance has no volume at {device}")
 
             def tag(self, key: str, text: str) -> None:
-                self.call("ec2", "create-tags", 30, Resources=[self.instance], Tags=[{"Key": key, "Value": text[:LONGEST_TAG]}])
+                self.tags({key: text})
+
+            def tags(self, texts: Mapping[str, str]) -> None:
+                tags = [{"Key": key, "Value": text[:LONGEST_TAG]} for key, text in texts.items()]
+                self.call("ec2", "create-tags", 30, Resources=[self.instance], Tags=tags)
 
             def signal(self, status: str) -> None:
                 self.call(
@@ -6998,6 +8023,9 @@ Resources:
 
             def publish_certificate_days(self, group: str, days: int) -> None:
                 self._publish(group, {"CertificateDaysLeft": days}, 30)
+
+            def publish_lost_records(self, group: str, number: int) -> None:
+                self._publish(group, {"LostQueryRecords": number}, 30)
 
             def publish_bytes(self, group: str, values: Mapping[str, int], timestamp: int) -> None:
                 self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
@@ -7042,6 +8070,7 @@ Resources:
         from __future__ import annotations
 
         import re
+        import socket
         import ssl
         import tempfile
         import time
@@ -7054,6 +8083,8 @@ Resources:
 
         CERTIFICATE = re.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
         KEY = re.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
+        # How `openssl` describes a key that both Trino's PemReader and Java's TLS take. RSA-PSS adds a line on restrictions.
+        KEY_OF_TRINO = re.compile(r"Exponent: .*\s*\Z|NIST CURVE: P-(256|384|521)")
         DAY = 24 * 3600
 
 
@@ -7075,6 +8106,8 @@ Resources:
             own = _openssl(plain, "pkey", "-pubout")
             if own not in public_keys:
                 raise NodeError("its private key belongs to another certificate")
+            if not KEY_OF_TRINO.search(_openssl(own, "pkey", "-pubin", "-noout", "-text_pub")):
+                raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
             chain.insert(0, chain.pop(public_keys.index(own)))
             return "\n".join([*chain, plain])
 
@@ -7093,6 +8126,18 @@ Resources:
 
         def days_left(pem: str) -> int:
             return int(_validity(pem)[1] - time.time()) // DAY
+
+
+        def served(port: int, name: str) -> str:
+            """Returns the certificate that clients of this name get."""
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+            try:
+                plain = socket.create_connection(("127.0.0.1", port), timeout=10)
+                with plain, context.wrap_socket(plain, server_hostname=name.removesuffix(".") or None) as connection:
+                    return ssl.DER_cert_to_PEM_cert(connection.getpeercert(binary_form=True) or b"")
+            except OSError as error:
+                raise NodeError(f"the port {port} serves no certificate: {error}") from None
 
 
         def version_in_acm(aws: Aws, arn: str) -> str:
@@ -7183,10 +8228,6 @@ Resources:
             if not process.succeeds("mountpoint", "-q", folder):
                 process.run("mount", *source, folder)
         END_OF_FILE
-  NodeScript5I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/downloads.py <<'END_OF_FILE'
         """The one way to download. A file is compared before anything uses it."""
 
@@ -7198,6 +8239,7 @@ Resources:
         import sys
         import tempfile
         from dataclasses import dataclass, replace
+        from functools import partial
         from pathlib import Path
 
         from starburst_node.errors import NodeError
@@ -7234,6 +8276,8 @@ Resources:
         class Downloads:
             aws: Aws
             mirror: str
+            # For a file that is read again and again. It is not logged, and errors are reported sooner.
+            is_repeated: bool = False
 
             def fetch(self, wanted: Download, target: Path) -> None:
                 """Puts a file at `target` once it has passed all checks. A mirror has public files under their names."""
@@ -7265,7 +8309,7 @@ Resources:
                 try:
                     process.run("tar", "-xf", archive, "-C", target, *options, timeout=TIMEOUT)
                 except NodeError as error:
-                    raise _unreadable(wanted, target) from error
+                    raise _unreadable(wanted, target, error) from None
                 archive.unlink()
 
             def _in_mirror(self, wanted: Download, sums: Path) -> Download:
@@ -7281,17 +8325,18 @@ Resources:
                 raise NodeError(f"the mirror has no checksum of {wanted.name}")
 
             def _copy(self, wanted: Download, file: Path) -> None:
-                log.info("fetching %s", shown(wanted.uri))
+                if not self.is_repeated:
+                    log.info("fetching %s", shown(wanted.uri))
                 try:
                     if wanted.uri.startswith("s3://"):
                         # A role that was made just now may still be refused.
                         command = ("aws", "s3", "cp", "--only-show-errors", wanted.uri, file)
-                        waiting.retry(lambda: process.run(*command, timeout=TIMEOUT, environment=self.aws.environment), 150)
+                        copy = partial(process.run, *command, timeout=TIMEOUT, environment=self.aws.environment)
+                        waiting.retry(copy, 15 if self.is_repeated else 150)
                     else:
                         process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=TIMEOUT)
                 except NodeError as error:
-                    log.info("%s", shown(str(error)))
-                    raise _unreadable(wanted, file.parent) from None
+                    raise _unreadable(wanted, file.parent, error) from None
 
 
         def _compare(wanted: Download, file: Path) -> None:
@@ -7302,10 +8347,10 @@ Resources:
                 raise NodeError(f"{wanted.input}: {wanted.name} was changed in the bucket after its upload")
 
 
-        def _unreadable(wanted: Download, folder: Path) -> NodeError:
+        def _unreadable(wanted: Download, folder: Path, cause: NodeError) -> NodeError:
             if files.free_mib(folder) < 64:
                 return NodeError(f"the disk is full: {wanted.name} does not fit; raise ec2.rootVolume.sizeGiB")
-            return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read")
+            return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}")
         END_OF_FILE
         cat >starburst_node/system/files.py <<'END_OF_FILE'
         """The one way to write a file."""
@@ -7423,7 +8468,25 @@ Resources:
         import time
         from pathlib import Path
 
+        from starburst_node.render.log_excerpt import without_credentials
+
         log = logging.getLogger("starburst")
+        # Shorter values would hide ordinary words.
+        SHORTEST_SECRET = 5
+        _secrets: set[str] = set()
+
+
+        def keep_secret(value: str) -> None:
+            """Makes `redact` hide a value."""
+            if len(value) >= SHORTEST_SECRET:
+                _secrets.add(value)
+
+
+        def redact(text: str) -> str:
+            """Returns the output of another program without the secrets that this one has read."""
+            for value in sorted(_secrets.copy(), key=len, reverse=True):
+                text = text.replace(value, "***")
+            return without_credentials(text)
 
 
         def start(file: Path) -> None:
@@ -7438,6 +8501,10 @@ Resources:
                 handler.setFormatter(form)
             log.setLevel(logging.INFO)
         END_OF_FILE
+  NodeScript5K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/login_server.py <<'END_OF_FILE'
         """Requests to the login server. They verify its certificate, and follow no redirect."""
 
@@ -7448,6 +8515,7 @@ Resources:
         import ssl
         from collections.abc import Mapping
         from contextlib import closing
+        from functools import cache
         from urllib.parse import urlsplit
 
         from starburst_node import paths
@@ -7474,11 +8542,8 @@ Resources:
 
         def ask(url: str, form: bytes | None = None, headers: Mapping[str, str] | None = None) -> tuple[int, bytes]:
             parts = urlsplit(url)
-            context = ssl.create_default_context()
-            if paths.TRUSTED.exists():
-                context.load_verify_locations(paths.TRUSTED)
             try:
-                with closing(http.client.HTTPSConnection(parts.netloc, timeout=TIMEOUT, context=context)) as connection:
+                with closing(http.client.HTTPSConnection(parts.netloc, timeout=TIMEOUT, context=_context())) as connection:
                     target = f"{parts.path}?{parts.query}".removesuffix("?")
                     all_headers = {"Accept": "application/json", **(headers or {})}
                     connection.request("GET" if form is None else "POST", target, form, all_headers)
@@ -7489,6 +8554,15 @@ Resources:
                 raise NodeError(f"the certificate of {parts.netloc} is refused ({error.verify_message}): {hint}") from None
             except (OSError, http.client.HTTPException) as error:
                 raise NodeError(f"{parts.netloc} does not answer: {error}") from None
+
+
+        @cache
+        def _context() -> ssl.SSLContext:
+            """Reading the authorities takes longer than a request."""
+            context = ssl.create_default_context()
+            if paths.TRUSTED.exists():
+                context.load_verify_locations(paths.TRUSTED)
+            return context
         END_OF_FILE
         cat >starburst_node/system/machine.py <<'END_OF_FILE'
         """The operating system: packages, users, services and memory."""
@@ -7499,17 +8573,18 @@ Resources:
         from pathlib import Path
 
         from starburst_node.errors import NodeError
-        from starburst_node.render import unit
+        from starburst_node.render import properties, unit
         from starburst_node.system import files, process, waiting
-        from starburst_node.system.log import log
+
+        # The services that this process has started.
+        started: list[str] = []
 
 
         def install(*packages: str) -> None:
             try:
                 waiting.retry(lambda: process.run("dnf", "-y", "-q", "install", *packages, timeout=1800), 150)
             except NodeError as error:
-                log.info("%s", error)
-                raise NodeError(f"the system packages {' '.join(packages)} cannot be installed") from None
+                raise NodeError(f"the system packages {' '.join(packages)} cannot be installed: {error}") from None
 
 
         def java_package(release: int) -> str:
@@ -7537,6 +8612,7 @@ Resources:
             files.write(Path(f"/etc/systemd/system/{service}.service"), text)
             process.run("systemctl", "daemon-reload")
             restart(service)
+            started.append(service)
 
 
         def enable(service: str) -> None:
@@ -7553,6 +8629,18 @@ Resources:
 
         def runs(service: str) -> bool:
             return process.succeeds("systemctl", "is-active", "-q", service)
+
+
+        def ending(service: str) -> str:
+            """Returns how a service has ended since it was started, or nothing. systemd may have started it again."""
+            names = "--property=ActiveState,NRestarts,ExecMainCode,ExecMainStatus"
+            shown = properties.read(process.run("systemctl", "show", names, service))
+            if shown["ActiveState"] == "active":
+                return "exited" if shown["NRestarts"] != "0" else ""
+            # The code is that of waitid(2).
+            return (
+                f"{'exited with status' if shown['ExecMainCode'] == '1' else 'was ended by signal'} {shown['ExecMainStatus']}"
+            )
         END_OF_FILE
         cat >starburst_node/system/metadata.py <<'END_OF_FILE'
         """The instance metadata service, version 2."""
@@ -7688,10 +8776,12 @@ Resources:
         class ProcessError(NodeError):
             """A program failed. The text is its last line; its arguments may be secret and are left out."""
 
-            def __init__(self, program: str, status: int, output: str) -> None:
+            def __init__(self, program: str, status: int, output: str, printed: str = "") -> None:
                 super().__init__(output.strip().rpartition("\n")[2] or f"{program} ended with status {status}")
                 self.status = status
+                # The error stream, and the output stream. Only the caller knows whether that can hold a secret.
                 self.output = output
+                self.printed = printed
 
 
         def run(
@@ -7720,7 +8810,7 @@ Resources:
                     os.killpg(child.pid, signal.SIGKILL)
                     raise NodeError(f"{program} did not end within {timeout:g} seconds") from None
             if child.returncode:
-                raise ProcessError(program, child.returncode, errors or "")
+                raise ProcessError(program, child.returncode, errors or "", printed or "")
             return printed or ""
 
 
@@ -7805,6 +8895,7 @@ Resources:
         from starburst_node.facts import S3Secrets
         from starburst_node.settings import StorageSettings
         from starburst_node.system.aws import Aws
+        from starburst_node.system.log import keep_secret
 
         # Parts of a secret's ARN, between colons.
         ARN_PARTS = 7
@@ -7813,7 +8904,7 @@ Resources:
 
 
         class GoneError(NodeError):
-            """A secret does not exist, is being deleted, or is empty."""
+            """A secret does not exist, is being deleted, is empty, or lacks its key."""
 
 
         def read(aws: Aws, reference: str, usual_key: str = "") -> str:
@@ -7822,15 +8913,30 @@ Resources:
             A reference is an ARN, or ARN:KEY:STAGE:VERSION as in Amazon ECS. Without a key, `usual_key` is taken from a secret
             that is a JSON object and has it, as those of Amazon RDS do.
             """
+            value = _value(read_list(aws, reference), _key(reference), usual_key)
+            # The stack's own secrets hold several values: in lines, as JSON, or as NAME=VALUE,NAME=VALUE.
+            for part in (value, *re.findall(r'(?m)(?<=": ")[^"]+|(?<=":")[^"]+|(?<==)[^,\n]+|^.+', value)):
+                keep_secret(part)
+            return value
+
+
+        def read_list(aws: Aws, reference: str) -> str:
+            """Returns the whole text of a secret. Unlike `read`, it leaves that text visible in errors."""
             if not reference:
                 return ""
             parts = reference.split(":")
-            key, stage, version, *_ = [*parts[ARN_PARTS:], "", "", ""]
+            _, stage, version, *_ = [*parts[ARN_PARTS:], "", "", ""]
             request = {"SecretId": ":".join(parts[:ARN_PARTS]), "VersionStage": stage, "VersionId": version}
             answer = aws.call(
                 "secretsmanager", "get-secret-value", 300, **{name: text for name, text in request.items() if text}
             )
-            return _value(answer.get("SecretString", ""), key, usual_key)
+            return str(answer.get("SecretString", "")).rstrip("\n")
+
+
+        def reason(error: NodeError) -> str:
+            """Returns why a secret was not read, in a few words."""
+            code = re.search(r"\((\w+)\) when calling", str(error))
+            return f"its secret cannot be read: {code[1] if code else error}"
 
 
         class Batch:
@@ -7841,34 +8947,50 @@ Resources:
                 self._texts: dict[str, str] = {}
                 arns = sorted({":".join(reference.split(":")[:ARN_PARTS]) for reference in references if reference})
                 for at in range(0, len(arns) if len(arns) > 1 else 0, LARGEST_BATCH):
+                    # `read` then asks for each secret by itself, and reports the error.
                     with contextlib.suppress(NodeError):
                         wanted = arns[at : at + LARGEST_BATCH]
                         answer = aws.call("secretsmanager", "batch-get-secret-value", 60, SecretIdList=wanted)
                         self._texts |= {one["ARN"]: one.get("SecretString", "") for one in answer.get("SecretValues", [])}
 
             def read(self, reference: str, usual_key: str = "") -> str:
-                """Reads by itself what the batch lacks, and versions other than the current one."""
+                """Reads by itself what the batch lacks, and versions other than the current one.
+
+                Whoever removes a key from a JSON secret means to revoke its value. So the rest never stands in for it.
+                """
                 parts = reference.split(":")
-                arn, (key, *version) = ":".join(parts[:ARN_PARTS]), parts[ARN_PARTS:] or [""]
-                if arn in self._texts and not any(version):
-                    return _value(self._texts[arn], key, usual_key)
+                arn, versions = ":".join(parts[:ARN_PARTS]), parts[ARN_PARTS + 1 :]
                 try:
-                    return read(self._aws, reference, usual_key)
+                    text = self._texts[arn] if arn in self._texts and not any(versions) else read_list(self._aws, reference)
                 except NodeError as error:
                     if re.search("ResourceNotFoundException|marked for deletion", str(error)):
                         raise GoneError("its secret does not exist") from None
-                    code = re.search(r"\((\w+)\) when calling", str(error))
-                    raise NodeError(f"its secret cannot be read: {code[1] if code else error}") from None
+                    raise NodeError(reason(error)) from None
+                value = _value(text.rstrip("\n"), _key(reference) or (usual_key if _members(text) is not None else ""), "")
+                if not value:
+                    raise GoneError("its secret is empty")
+                keep_secret(value)
+                return value
+
+
+        def _key(reference: str) -> str:
+            return "".join(reference.split(":")[ARN_PARTS : ARN_PARTS + 1])
+
+
+        def _members(text: str) -> dict[str, object] | None:
+            with contextlib.suppress(ValueError):
+                if isinstance(members := json.loads(text), dict):
+                    return members
+            return None
 
 
         def _value(text: str, key: str, usual_key: str) -> str:
-            text = text.rstrip("\n")
-            try:
-                value = json.loads(text)[key or usual_key]
-            except (ValueError, KeyError, TypeError):
-                if key:
-                    raise NodeError(f"the secret has no key {key}") from None
+            members = _members(text) or {}
+            if not key and usual_key not in members:
                 return text
+            value = members.get(key or usual_key)
+            if value is None or value is False:
+                raise GoneError(f"the secret has no key {key or usual_key}")
             return value if isinstance(value, str) else json.dumps(value)
 
 
@@ -7881,7 +9003,7 @@ Resources:
                 properties.strip(),
             )
         END_OF_FILE
-  NodeScript5J:
+  NodeScript5L:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -8122,7 +9244,6 @@ Resources:
 
         from __future__ import annotations
 
-        import contextlib
         import random
         import threading
         import time
@@ -8131,6 +9252,7 @@ Resources:
         from typing import TypeVar
 
         from starburst_node.errors import NodeError
+        from starburst_node.system.log import log, redact
 
         Result = TypeVar("Result")
         LONGEST_PAUSE = 15
@@ -8148,10 +9270,14 @@ Resources:
 
         def retry(step: Callable[[], Result], seconds: float) -> Result:
             """Repeats a step that fails, until the pauses add up to `seconds`. They are random, since nodes boot together."""
-            pause = 1.0
+            pause, logged = 1.0, ""
             while seconds > 0:
-                with contextlib.suppress(NodeError):
+                try:
                     return step()
+                except NodeError as error:
+                    if str(error) != logged:
+                        logged = str(error)
+                        log.info("trying again after: %s", redact(logged))
                 time.sleep(pause * random.uniform(0.5, 1.5))
                 seconds -= pause
                 pause = min(2 * pause, LONGEST_PAUSE)
@@ -8233,6 +9359,18 @@ Resources:
         def listens(host: str, port: int) -> bool:
             return exchange(host, port) is not None
         END_OF_FILE
+        cat >starburst_node/tables.py <<'END_OF_FILE'
+        """The tables in `packages`. The plugin reads the same files."""
+
+        from __future__ import annotations
+
+        from pathlib import Path
+
+
+        def rows(name: str) -> list[list[str]]:
+            lines = (Path(__file__).parent / "packages" / f"{name}.txt").read_text().splitlines()
+            return [line.split() for line in lines if line and not line.startswith("#")]
+        END_OF_FILE
         mkdir starburst_node/watch
         cat >starburst_node/watch/__init__.py <<'END_OF_FILE'
         """What looks after a node for as long as it lives. Begin with `run`."""
@@ -8245,15 +9383,16 @@ Resources:
         import time
         from collections.abc import Callable
 
-        from starburst_node import relay
         from starburst_node.access_files import OIDC, AccessFiles
         from starburst_node.access_list import AccessList
         from starburst_node.errors import NodeError
         from starburst_node.node import Node
         from starburst_node.paths import TRINO_ETC
+        from starburst_node.relay import service as relay
         from starburst_node.render import login, properties
         from starburst_node.settings import CoordinatorSettings
         from starburst_node.system import certificates, files, machine
+        from starburst_node.system.log import redact
         from starburst_node.system.trino import Trino
         from starburst_node.watch.duty import Look
 
@@ -8273,7 +9412,8 @@ Resources:
                 self._files = AccessFiles(node, settings, trino.engine, trino.shared_secret)
                 self._listed: AccessList | None = None
                 self._changed_at = 0.0
-                self._reported = ""
+                self._revision = ""
+                self._reported: str | None = None
                 self._group = ""
                 # Why people cannot log in yet. None until the login server was asked.
                 self._without_oidc: str | None = None if self._awaits_oidc() else ""
@@ -8287,21 +9427,28 @@ Resources:
                 return duties
 
             def take_list(self) -> Look:
-                listed = self._files.read_list()
-                if listed != self._listed:
+                listed, problems = None, []
+                try:
+                    listed = self._files.read_list()
+                except NodeError as error:
+                    problems.append(str(error))
+                if listed != self._listed or not self._changed_at:
                     self._listed, self._changed_at = listed, time.monotonic()
-                problems = self._files.take(listed) + ([self._without_oidc] if self._without_oidc else [])
+                if listed:
+                    self._revision = listed.revision
+                    problems += self._files.take(listed)
+                problems += [self._without_oidc] if self._without_oidc else []
                 is_new = time.monotonic() - self._changed_at < PERMISSION_SECONDS
                 if is_new and (problems or self._without_oidc is None):
                     return Look(problems, "try again before a problem is reported", 5)
                 said = ";".join(problem.replace(";", ",") for problem in problems)
-                report = f"{listed.revision}: {said}".removesuffix(": ")
+                report = f"{self._revision}: {redact(said)}".removesuffix(": ")
                 if report != self._reported:
                     # The plugin takes the tag to mean that Trino has read the files.
                     time.sleep(login.REFRESH_SECONDS + 1)
                     self._node.aws.tag(TAG, report)
                     self._reported = report
-                return Look(f"revision {listed.revision}", said or "Trino has all access settings", READ_SECONDS)
+                return Look(f"revision {self._revision}", redact(said) or "Trino has all access settings", READ_SECONDS)
 
             def follow_addresses(self) -> Look:
                 self._files.write_keystore()
@@ -8311,7 +9458,7 @@ Resources:
                 if not self._listed or self._listed.publishes != "yes":
                     return Look("no metrics and no alarms", "publish nothing", READ_SECONDS)
                 self._group = self._group or self._node.aws.own_group().name
-                days = certificates.days_left(self._files.good.certificate)
+                days = certificates.days_left(certificates.served(self._settings.https_port, self._listed.name))
                 self._node.aws.publish_certificate_days(self._group, days)
                 return Look(f"{days} days left", "publish them", PUBLISH_SECONDS)
 
@@ -8327,8 +9474,10 @@ Resources:
                 if self._trino.counts().running:
                     self._without_oidc = f"{OIDC}.issuer: people can log in after the next moment without a query"
                     return Look("running queries", "wait with the restart", 1)
-                config = login.config(self._settings, self._trino.shared_secret, self._files.metadata, relay.prepare())
-                files.write(CONFIG, properties.replaced(login.without_login(files.read(CONFIG)), config), reader="presto")
+                self._files.tell_relay()
+                of_folder = files.read(TRINO_ETC / login.OF_FOLDER)
+                oauth = login.oauth(self._settings, self._trino.shared_secret, self._files.metadata, of_folder, relay.prepare())
+                files.write(CONFIG, login.with_oidc(files.read(CONFIG), oauth), reader="presto")
                 machine.restart("presto")
                 self._without_oidc = ""
                 return Look("the login server answers", "restart Trino with its addresses", 1)
@@ -8392,7 +9541,7 @@ Resources:
             """A counter begins again at zero with its service or catalog."""
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         END_OF_FILE
-  NodeScript5K:
+  NodeScript5M:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -8407,12 +9556,12 @@ Resources:
         from secrets import token_hex
 
         from starburst_node import catalog_files, node_rules
-        from starburst_node.decide.catalogs import Action, Seen, changed, decide
+        from starburst_node.decide.catalogs import Action, Seen, changed, decide, is_unreachable
         from starburst_node.node import Cluster, Node
         from starburst_node.render import access, catalogs, login
         from starburst_node.settings import TrinoSettings
         from starburst_node.system import files, machine, secrets, web
-        from starburst_node.system.log import log
+        from starburst_node.system.log import log, redact
         from starburst_node.system.trino import Trino
         from starburst_node.watch.duty import Look
 
@@ -8433,14 +9582,15 @@ Resources:
                 self._is_active = is_active
                 self._loaded = catalog_files.Loaded.load(node.home)
                 self._listed = self._loaded.listed
-                self._read_at = 0.0
+                self._read_at = self._retry_at = 0.0
 
             def look(self) -> Look:
                 is_worker = self._settings.role == "worker"
                 if self._is_other_list_offered() if is_worker else time.monotonic() >= self._read_at:
-                    self._listed = secrets.read(self._node.aws, self._settings.catalogs)
+                    self._listed = secrets.read_list(self._node.aws, self._settings.catalogs)
                     self._read_at = time.monotonic() + READ_SECONDS
                 listed = self._listed
+                self._retry_secrets(listed)
                 if not is_worker:
                     catalog_files.offer(self._node.home, listed)
                 is_active = not is_worker and self._is_active()
@@ -8450,10 +9600,18 @@ Resources:
                 if decision.action is not Action.NOTHING:
                     self._take(listed, decision.action)
                 if self._loaded.unsent_report:
-                    self._node.aws.tag("starburst:catalogs", self._loaded.unsent_report)
+                    self._node.aws.tag(catalog_files.TAG, self._loaded.unsent_report)
                     self._loaded.unsent_report = ""
                     self._loaded.save(self._node.home)
                 return Look(seen, decision.reason, 3 if is_worker else 1)
+
+            def _retry_secrets(self, listed: str) -> None:
+                """Has the same list taken again, once a secret can be read that could not before."""
+                if self._loaded.unreadable and listed == self._loaded.listed and time.monotonic() >= self._retry_at:
+                    _, unreadable = catalog_files.prepare(self._node.aws, self._context, listed)
+                    self._retry_at = time.monotonic() + READ_SECONDS
+                    if unreadable.keys() != self._loaded.unreadable.keys():
+                        self._loaded.listed = ""
 
             def _is_other_list_offered(self) -> bool:
                 hosts = self._context.place.coordinators
@@ -8461,26 +9619,29 @@ Resources:
                 return any(digest not in ("", catalogs.digest(self._loaded.listed)) for digest in offered)
 
             def _take(self, listed: str, action: Action) -> None:
-                wanted, problems = catalog_files.prepare(self._node.aws, self._context, listed)
+                wanted, self._loaded.unreadable = catalog_files.prepare(self._node.aws, self._context, listed)
+                for name in changed(self._loaded.texts, wanted):
+                    self._loaded.refused.pop(name, None)
+                silent = {}
                 if action is Action.RUN_STATEMENTS:
                     if listed != self._loaded.listed and "!login " in listed:
                         time.sleep(WORKERS_HEAD_START)
-                    problems += self._change(wanted) + self._try_all()
+                    silent = self._change(wanted) | self._try_all()
                 elif action is Action.RESTART:
                     self._restart_with(wanted)
                 if self._context.divides_cache:
                     catalog_files.remove_caches_of_others(wanted)
                 if action is not Action.WRITE_LOGINS:
-                    log.info("catalogs: %s", ";".join(problems) or "all answer")
-                    self._loaded.unsent_report = f"{catalogs.digest(listed)}: {';'.join(problems)}".removesuffix(": ")
+                    self._loaded.unsent_report = redact(catalogs.report(listed, self._loaded.left_out, silent))
+                    log.info("catalogs: %s", self._loaded.unsent_report.partition(": ")[2] or "all answer")
                 self._loaded.listed, self._loaded.has_reported = listed, True
                 self._loaded.save(self._node.home)
 
-            def _change(self, wanted: dict[str, str]) -> list[str]:
-                """Drops and creates what differs, as a user whom the rules allow it meanwhile."""
+            def _change(self, wanted: dict[str, str]) -> dict[str, str]:
+                """Drops and creates what differs, as a user whom the rules allow it meanwhile. Returns what is unreachable."""
                 names = changed(self._loaded.texts, wanted)
                 if not names:
-                    return []
+                    return {}
                 # A change that fails halfway is done again at the next look, even if the old list comes back.
                 self._loaded.listed = ""
                 self._loaded.texts |= dict.fromkeys(names, "")
@@ -8492,25 +9653,27 @@ Resources:
                     errors = {name: self._replace(user, name, wanted.get(name)) for name in names}
                 finally:
                     node_rules.let_manage_catalogs(access.NOBODY)
-                return [catalogs.problem(name, error) for name, error in errors.items() if error]
+                return {name: catalogs.short_cause(error) for name, error in errors.items() if is_unreachable(error)}
 
             def _replace(self, user: str, name: str, text: str | None) -> str:
                 error = self._trino.execute(user, f"DROP CATALOG IF EXISTS {catalogs.quoted(name)}")
                 if text and not error:
                     error = self._trino.execute(user, catalogs.create_statement(name, text))
-                if text and not error:
+                if text and not is_unreachable(error):
                     self._loaded.texts[name] = text
+                    if error:
+                        self._loaded.refused[name] = catalogs.short_cause(error)
                 else:
                     del self._loaded.texts[name]
                 return error
 
-            def _try_all(self) -> list[str]:
-                user, names = self._hidden_user(), sorted(self._loaded.texts)
+            def _try_all(self) -> dict[str, str]:
+                user, names = self._hidden_user(), sorted(self._loaded.texts.keys() - self._loaded.refused.keys())
                 with ThreadPoolExecutor(64) as pool:
                     errors = pool.map(
                         lambda name: self._trino.execute(user, f"SHOW SCHEMAS FROM {catalogs.quoted(name)}"), names
                     )
-                return [catalogs.problem(name, error) for name, error in zip(names, errors) if error]
+                return {name: catalogs.short_cause(error) for name, error in zip(names, errors) if error}
 
             def _restart_with(self, wanted: dict[str, str]) -> None:
                 names = changed(self._loaded.texts, wanted)
@@ -8546,6 +9709,7 @@ Resources:
         from starburst_node.watch import status
         from starburst_node.watch.duty import Duty, Look
         from starburst_node.watch.leaving import Coordinator, Worker
+        from starburst_node.watch.query_log import QueryLog
 
         HEARTBEAT_SECONDS = 60
         # The tag is for people, and each change of it is a call of EC2.
@@ -8574,7 +9738,7 @@ Resources:
                 self._reported = ""
                 self._reporting = threading.Lock()
 
-            def run(self) -> None:
+            def run(self, query_log: QueryLog | None = None) -> None:
                 began = self._beginning()
                 done = threading.Event()
                 Duty("hook", self.keep_hook_open, self._folder).start(done)
@@ -8585,6 +9749,9 @@ Resources:
                     self._report()
                     self._node.signal("FAILURE")
                 self._steps.leave()
+                if query_log:
+                    with tolerated("lost records were not counted"):
+                        query_log.end()
                 self._report()
                 done.set()
                 leave_group(self._node, self._group)
@@ -8749,7 +9916,8 @@ Resources:
 
         from starburst_node.decide import health
         from starburst_node.node import Node, tolerated
-        from starburst_node.settings import TrinoSettings
+        from starburst_node.relay import service as relay
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
         from starburst_node.system import alluxio, machine, probes
         from starburst_node.system.log import log
         from starburst_node.system.trino import Trino
@@ -8757,15 +9925,18 @@ Resources:
 
 
         def of_trino(settings: TrinoSettings, trino: Trino) -> dict[str, Callable[[], bool]]:
+            services: dict[str, Callable[[], bool]] = {"presto": trino.answers}
+            if isinstance(settings, CoordinatorSettings) and settings.has_relay:
+                services["relay"] = relay.answers
             if not settings.has_alluxio:
-                return {"presto": trino.answers}
+                return services
 
             def alluxio_answers() -> bool:
                 if settings.role == "coordinator":
                     return alluxio.master_answers(trino.address)
                 return alluxio.worker_answers(trino.address) and alluxio.worker_reaches_s3()
 
-            return {"presto": trino.answers, "alluxio": alluxio_answers, "alluxio-proxy": alluxio.proxy_answers}
+            return services | {"alluxio": alluxio_answers, "alluxio-proxy": alluxio.proxy_answers}
 
 
         def of_service(role: str) -> dict[str, Callable[[], bool]]:
@@ -8950,7 +10121,64 @@ Resources:
                         self._warm_up = waiting.beside(lambda: self._trino.execute("handover", WARM_UP, successor.address))
                 return Look(successor, "prepare the standby that takes over", 5)
         END_OF_FILE
-  NodeScript5L:
+        cat >starburst_node/watch/query_log.py <<'END_OF_FILE'
+        """The duty that compares Trino's number of completed queries with the records of the query log."""
+
+        from __future__ import annotations
+
+        import time
+
+        from starburst_node.decide import query_log
+        from starburst_node.node import Node
+        from starburst_node.relay import records
+        from starburst_node.relay.service import COUNT
+        from starburst_node.render import agent
+        from starburst_node.system import machine
+        from starburst_node.system.log import log
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import Look
+
+        PERIOD = 10
+
+
+        class QueryLog:
+            def __init__(self, node: Node, trino: Trino) -> None:
+                self._aws = node.aws
+                self._trino = trino
+                self._state = query_log.State()
+                self._unpublished = 0
+
+            def look(self) -> Look:
+                if not machine.runs(agent.SERVICE):
+                    log.info("the CloudWatch agent does not run: starting it")
+                    machine.restart(agent.SERVICE)
+                self._count()
+                self._publish()
+                seen = f"{self._state.completed} queries, {self._state.waiting} records on their way"
+                lost = self._state.counted
+                return Look(seen, f"{lost} records are lost" if lost else "no record is lost", PERIOD)
+
+            def end(self) -> None:
+                """For a coordinator that leaves: what is missing now is lost."""
+                self._count()
+                time.sleep(1)
+                self._count()
+                self._unpublished += self._state.waiting
+                self._publish()
+
+            def _count(self) -> None:
+                counts = self._trino.counts()
+                completed, (_, written) = counts.submitted - counts.running, records.count(COUNT)
+                self._state, lost = query_log.decide(self._state, completed, written, time.monotonic())
+                self._unpublished += lost
+
+            def _publish(self) -> None:
+                if self._unpublished:
+                    log.info("the query log has lost %d records", self._unpublished)
+                    self._aws.publish_lost_records(self._aws.own_group().name, self._unpublished)
+                    self._unpublished = 0
+        END_OF_FILE
+  NodeScript5N:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -8972,6 +10200,7 @@ Resources:
         from starburst_node.watch.drain import Drain, leave_group
         from starburst_node.watch.duty import Duty, Look
         from starburst_node.watch.failover import Failover
+        from starburst_node.watch.query_log import QueryLog
         from starburst_node.watch.scaling import Scaling
 
         LARGEST_LOG = 256 * 2**20
@@ -8996,13 +10225,16 @@ Resources:
                     leave_group(node)
                     return 0
             own = settings.parse(text)
+            query_log = None
+            if isinstance(own, settings.CoordinatorSettings) and own.query_log:
+                query_log = QueryLog(node, Cluster.load(node.home).trino(own))
             if not leaving.is_set():
-                for name, look in _duties(node, own).items():
+                for name, look in (_duties(node, own) | ({"query log": query_log.look} if query_log else {})).items():
                     Duty(name, look, paths.RUN).start(leaving)
             leaving.wait()
             if isinstance(own, settings.TrinoSettings):
                 cluster = Cluster.load(node.home)
-                Drain(node, own, cluster, cluster.trino(own), paths.RUN).run()
+                Drain(node, own, cluster, cluster.trino(own), paths.RUN).run(query_log)
             else:
                 leave_group(node)
             return 0

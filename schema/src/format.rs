@@ -76,6 +76,8 @@ pub enum Format {
     Issuer,
     /// A scope of OAuth 2.0.
     Scope,
+    /// The audience or the client of an access token.
+    Audience,
     /// The name of a user as Trino's group file can hold it.
     UserName,
     /// The same before the colon of Trino's files: a user with a password, or a group.
@@ -140,6 +142,7 @@ impl Format {
                 "an HTTPS URL such as `https://login.corp.example`, without `/.well-known` and without a query"
             }
             Self::Scope => "a scope such as `openid`: at most 100 characters, without blanks, commas and quotes",
+            Self::Audience => "an audience such as `api://trino`: at most 255 characters, without blanks and commas",
             Self::UserName => "a name of at most 255 characters, without commas and without `{{`",
             Self::LoginName => "a name of at most 255 characters, without commas, colons and `{{`",
             Self::Tables => "catalog, schema and table, such as `lake.sales.*`",
@@ -198,6 +201,7 @@ impl Format {
             Self::Scope => {
                 (1..=100).contains(&text.len()) && text.chars().all(|c| c.is_ascii_graphic() && !",\"\\".contains(c))
             }
+            Self::Audience => (1..=255).contains(&text.len()) && text.chars().all(|c| c.is_ascii_graphic() && c != ','),
             Self::UserName => forms::is_user_name(text),
             Self::LoginName => forms::is_user_name(text) && !text.contains(':'),
             Self::Tables => parse_tables(text).is_some() && !text.contains(forms::DYNAMIC_REFERENCE),

@@ -31,7 +31,7 @@ impl Field {
             ) => Some(URI),
             Constraint::Form(Format::Arn("secretsmanager")) => Some(ARN),
             Constraint::Form(Format::Sha256) => Some(64),
-            Constraint::Form(Format::Host | Format::DnsName | Format::Scope) => Some(255),
+            Constraint::Form(Format::Host | Format::DnsName | Format::Scope | Format::Audience) => Some(255),
             _ => None,
         });
         bound.unwrap_or(LONGEST_PARAMETER).min(LONGEST_PARAMETER)

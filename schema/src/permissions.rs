@@ -55,6 +55,7 @@ pub static PLUGIN: &[Need] = &[
         &[
             "autoscaling:DescribeAutoScalingGroups",
             "autoscaling:DescribeScalingActivities",
+            "cloudformation:BatchDescribeTypeConfigurations",
             "cloudformation:DescribeEvents",
             "cloudformation:DescribeStackDriftDetectionStatus",
             "cloudformation:DescribeStacks",
@@ -136,7 +137,11 @@ pub static PLUGIN: &[Need] = &[
     Need {
         resource: "arn:*:secretsmanager:*:*:secret:*",
         of_clusters: true,
-        ..need("Password", "Superset's password for the output", &["secretsmanager:GetSecretValue"])
+        ..need(
+            "Password",
+            "Superset's password for the output, and drift of the stack's lists of users and catalogs",
+            &["secretsmanager:GetSecretValue"],
+        )
     },
     Need {
         passed_to: Some("cloudformation.amazonaws.com"),

@@ -110,6 +110,8 @@ fn page() -> String {
          | `--buckets NAME,…` | allows only these buckets. Without it, `caller` lists any bucket and writes below \
          `starburst/` in it, and `boundary` allows all objects. `stack.template.url` needs its bucket here |\n\
          | `--secrets ARN,…` | the secrets that your inputs name. Without it, `boundary` allows none of them |\n\
+         | `--certificates ARN,…` | the certificates in `presto.https.certificateArn`. Without it, `boundary` allows only \
+         those with the tag `starburst:cluster` |\n\
          | `--catalog-roles ARN,…` | the roles that your catalogs assume. Without it, `boundary` allows none |\n\
          | `--role ARN` | allows only this service role for CloudFormation |\n\n\
          ```sh\n\

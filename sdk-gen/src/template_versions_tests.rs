@@ -28,8 +28,19 @@ const KEPT: &[(&str, &[&str])] = &[
     ("AWS::Logs::LogGroup", &["LogGroupName"]),
 ];
 
-/// These can be made again. Most hold what parameters say. A query log that leaves the stack is retained.
-const MADE_AGAIN: [&str; 5] = ["AccessList", "CatalogList", "PropertyPasswords", "QueryLog", "SupersetLogin"];
+/// These can be made again. Most hold what parameters say. A query log that leaves the stack is retained. No output
+/// names the security group of a role.
+const MADE_AGAIN: [&str; 9] = [
+    "AccessList",
+    "CatalogList",
+    "PropertyPasswords",
+    "QueryLog",
+    "SupersetLogin",
+    "CoordinatorPorts",
+    "WorkerPorts",
+    "MetastorePorts",
+    "SupersetPorts",
+];
 
 /// Returns what an update from one to the other would replace or remove.
 fn lost(from: &Value, to: &Value) -> Vec<String> {

@@ -93,7 +93,7 @@ fn elsewhere(answer: Option<&HttpResponse>, own: &str) -> Option<String> {
 
 #[async_trait]
 impl ObjectStore for S3Client {
-    async fn text(&self, bucket: &str, key: &str) -> CallResult<Option<String>> {
+    async fn content(&self, bucket: &str, key: &str, limit: u64) -> CallResult<Option<Vec<u8>>> {
         let call = || self.client.get_object().bucket(bucket).key(key);
         let mut answer = call().send().await;
         if let Some(region) = answer.as_ref().err().and_then(|error| elsewhere(error.raw_response(), &self.region)) {
@@ -104,13 +104,16 @@ impl ObjectStore for S3Client {
             Ok(answer) => answer,
             Err(error) => return unless_absent(self.failures.call("GetObject", &error), None),
         };
+        if answer.content_length.is_some_and(|length| length.unsigned_abs() > limit) {
+            return Ok(None);
+        }
         let content = answer.body.collect().await.map_err(|error| CallError {
             kind: CallErrorKind::Transport,
             action: "s3:GetObject".to_owned(),
             code: String::new(),
             message: error.to_string(),
         })?;
-        Ok(Some(String::from_utf8_lossy(&content.into_bytes()).into_owned()))
+        Ok(Some(content.to_vec()))
     }
 
     async fn bucket(&self, bucket: &str) -> CallResult<Option<String>> {

@@ -24,7 +24,8 @@ pub fn parameters(request: &StackRequest) -> Vec<Parameter> {
         _ => Default::default(),
     };
     let of_text = of_text.map(|(name, text)| Parameter::builder().parameter_key(name).parameter_value(text).build());
-    request.parameters.iter().map(parameter).chain(of_text).collect()
+    let is_left_out = |name| matches!(&request.template, TemplateSource::Text(text) if text.left_out.contains(name));
+    request.parameters.iter().filter(|(name, _)| !is_left_out(*name)).map(parameter).chain(of_text).collect()
 }
 
 /// Makes sure that no answer shows a secret of the request.
@@ -155,7 +156,11 @@ mod tests {
     }
 
     fn text() -> RequestText {
-        RequestText { body: "text".to_owned(), parameters: BTreeMap::from([("Part".to_owned(), "more".to_owned())]) }
+        RequestText {
+            body: "text".to_owned(),
+            parameters: BTreeMap::from([("Part".to_owned(), "more".to_owned())]),
+            ..RequestText::default()
+        }
     }
 
     #[test]

@@ -297,11 +297,12 @@ async fn one_tag_of_many_instances_is_one_call() {
     .await;
     let ids = ["i-1".to_owned(), "i-2".to_owned()];
     let aws = server.aws().await;
-    let told = aws.compute.tag_of(&ids, "starburst:status").await.expect("an answer");
+    let keys = ["starburst:status".to_owned()];
+    let told = aws.compute.tags_of(&ids, &keys).await.expect("an answer");
     let expected = [("i-1", "draining, 2 queries left"), ("i-2", "ready")];
-    assert_eq!(told, expected.map(|(id, text)| (id.to_owned(), text.to_owned())).into());
+    assert_eq!(told, expected.map(|(id, text)| (id.to_owned(), [(keys[0].clone(), text.to_owned())].into())).into());
     assert_eq!(server.sent().len(), 1);
-    assert_eq!(aws.compute.tag_of(&[], "starburst:status").await, Ok(BTreeMap::new()), "nothing is asked of none");
+    assert_eq!(aws.compute.tags_of(&[], &keys).await, Ok(BTreeMap::new()), "nothing is asked of none");
     assert_eq!(server.sent().len(), 1);
 }
 

@@ -56,6 +56,9 @@ pub struct Permissions {
     /// For `caller` and `boundary`: the secrets that the inputs name.
     #[arg(long, value_name = "ARN,...", value_delimiter = ',', value_parser = |text: &str| of_form(Format::Arn("secretsmanager"), secret_arn(text)))]
     secrets: Vec<String>,
+    /// For `boundary`: the ACM certificates that coordinators export (presto.https.certificateArn).
+    #[arg(long, value_name = "ARN,...", value_delimiter = ',', value_parser = |text: &str| of_form(Format::Arn("acm"), text))]
+    certificates: Vec<String>,
 }
 
 /// Whose policy is printed.
@@ -94,6 +97,7 @@ pub fn run(what: &Permissions) -> ExitCode {
         ("--buckets", !what.buckets.is_empty(), &[Whose::Caller, Whose::Boundary]),
         ("--secrets", !what.secrets.is_empty(), &[Whose::Caller, Whose::Boundary]),
         ("--catalog-roles", !what.catalog_roles.is_empty(), &[Whose::Boundary]),
+        ("--certificates", !what.certificates.is_empty(), &[Whose::Boundary]),
         ("--role", what.role.is_some(), &[Whose::Caller]),
     ] {
         if given && !of.contains(&what.of) {
@@ -139,8 +143,12 @@ pub fn run(what: &Permissions) -> ExitCode {
     if what.secrets.is_empty() && what.of == Whose::Boundary {
         eprintln!("This policy allows no secret that your inputs name. Use --secrets ARN,... to allow them.");
     }
+    if what.certificates.is_empty() && what.of == Whose::Boundary {
+        eprintln!("If you use presto.https.certificateArn, allow that certificate with --certificates ARN,...");
+    }
     name_data(&mut policy, what.of, &what.buckets, &what.secrets);
     allow(&mut policy, "CatalogRoles", "sts:AssumeRole", &what.catalog_roles);
+    allow(&mut policy, "Certificates", "acm:ExportCertificate", &what.certificates);
     print(&format!("{policy:#}"))
 }
 

@@ -62,6 +62,8 @@ fn answer(plan: &Plan, before: &Value, after: &Value) -> DiffResponse {
         }
         diffs.insert(top);
     }
+    // The engine shows an update only if a property differs.
+    diffs.extend(plan.pending.iter().map(|pending| pending.section().to_owned()));
     let changes = if plan.is_empty() && replaces.is_empty() { DiffChanges::DiffNone } else { DiffChanges::DiffSome };
     DiffResponse {
         replaces: replaces.into_iter().collect(),

@@ -157,4 +157,7 @@ pub static CODES: &[&Code] = &[
     &SUPERSET_WITHOUT_GRANT,
     &OBJECT_MISSING,
     &TRINO_FAULT,
+    &NOT_ISOLATED,
+    &LIST_EDITED,
+    &LINE_IGNORED,
 ];

@@ -58,10 +58,20 @@ pub static ACCESS_NOT_TAKEN: Code = Code::new(
     4007,
     "the coordinators did not take an access setting",
     "The stack is updated. The coordinators could not read a certificate, password or file of rules, or found it wrong. \
-     They keep the last good value of that input, and have taken all other changes.",
+     They keep the last good value of that input, or deny all tables if they had no rules before. Every update fails until \
+     the problem is solved.",
     "Correct the secret or the input that the message names. Coordinators take a corrected secret by themselves.",
+);
+
+/// The coordinators run without a catalog of the program.
+pub static CATALOG_REFUSED: Code = Code::new(
+    4008,
+    "the coordinators refused a catalog",
+    "The stack is updated. Trino refused the properties of a catalog, or the nodes could not read its secret. All other \
+     catalogs work. Every update fails until the problem is solved.",
+    "Correct the catalog or its secret. If nodes read the secret only when they boot, also change `stack.secretsRefresh`.",
 );
 
 /// All codes of this file, ascending.
 pub static CODES: &[&Code] =
-    &[&ROLLED_BACK, &ROLLBACK_FAILED, &DELETE_FAILED, &PAUSED, &DEAD, &STUCK, &ACCESS_NOT_TAKEN];
+    &[&ROLLED_BACK, &ROLLBACK_FAILED, &DELETE_FAILED, &PAUSED, &DEAD, &STUCK, &ACCESS_NOT_TAKEN, &CATALOG_REFUSED];

@@ -63,6 +63,17 @@ pub static OIDC_USE_USERINFO_ENDPOINT: Field = Field::new("presto.authentication
     .doc("Whether Trino asks the login server about each access token. Otherwise the token must be a JWT, which Trino checks itself.")
     .example("false");
 
+/// `presto.authentication.oidc.additionalAudiences`.
+pub static OIDC_ADDITIONAL_AUDIENCES: Field = Field::new("presto.authentication.oidc.additionalAudiences", Kind::Set)
+    .constraints(&[Constraint::Items(1, 10), Constraint::Form(Format::Audience)])
+    .effect(Effect::Roll(COORDINATORS))
+    .parameter(Parameter::text("OidcAudiences").kind(ParameterType::String).encoding(ParameterEncoding::CommaList))
+    .doc(
+        "Up to 10 other audiences or client ids whose access tokens log in too, such as those of a BI tool. Absent: only \
+         tokens that were issued for `presto.authentication.oidc.clientId` log in.",
+    )
+    .example("[\"api://trino\"]");
+
 const PASSWORD: &[Field] = &[Field::new("passwordSecretArn", Kind::Text)
     .required()
     .constraints(&[Constraint::Form(Format::Arn("secretsmanager"))])

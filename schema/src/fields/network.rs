@@ -30,8 +30,8 @@ pub static SECURITY_GROUP_IDS: Field = Field::new("network.securityGroupIds", Ki
         Parameter::text("SecurityGroups").kind(ParameterType::SecurityGroups).encoding(ParameterEncoding::CommaList),
     )
     .doc(
-        "Ids of one to four existing security groups of that VPC, which every node gets beside the group \
-         of the cluster.",
+        "Ids of one to four existing security groups of that VPC, which every node gets beside the groups \
+         of the cluster. With four, there is no room for the groups that isolate the nodes from each other.",
     )
     .example("[\"sg-0123456789abcdef0\"]");
 

@@ -247,6 +247,7 @@ pub static FIELDS: &[&Field] = &[
     &access::OIDC_PRINCIPAL_FIELD,
     &access::OIDC_SCOPES,
     &access::OIDC_USE_USERINFO_ENDPOINT,
+    &access::OIDC_ADDITIONAL_AUDIENCES,
     &access::PASSWORDS,
     &access::GROUPS,
     &access::GRANTS,

@@ -18,7 +18,7 @@ use self::references::between;
 use self::svg::{Anchor, Canvas, Style};
 
 const WIDTH: u32 = 1268;
-const HEIGHT: u32 = 976;
+const HEIGHT: u32 = 1024;
 /// The bucket, which is the user's and no resource of the stack.
 const BUCKET: (u32, u32, u32, u32) = (1010, 120, 230, 104);
 
@@ -61,8 +61,12 @@ fn place(title: &str) -> Result<usize> {
     PARTS.iter().position(|part| part.title == title).with_context(|| format!("no box is called {title}"))
 }
 
+/// Ending of the logical ids of the roles' security groups. The picture treats them as a type.
+const OF_ROLE: &str = "Ports";
 /// Types whose resources are counted and not named: nobody looks for one of them.
-const COUNTED: [(&str, &str); 4] = [
+const COUNTED: [(&str, &str); 6] = [
+    ("PrefixList", "prefix lists"),
+    (OF_ROLE, "security groups of roles"),
     ("WaitConditionHandle", "pieces of the node program"),
     ("InstanceProfile", "instance profiles"),
     ("Policy", "shared policies"),
@@ -81,6 +85,7 @@ fn sorted(template: &Value) -> Result<Vec<Vec<Line>>> {
         let at = at.with_context(|| format!("{id} has no box: give it one in sdk-gen/src/picture/boxes.rs"))?;
         let stem = id.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
         let kind = resource["Type"].as_str().unwrap_or_default().rsplit("::").next().unwrap_or_default().to_owned();
+        let kind = if id.ends_with(OF_ROLE) { OF_ROLE.to_owned() } else { kind };
         let together = kind == "VPCEndpoint" || COUNTED.iter().any(|(counted, _)| *counted == kind);
         let key = if together { (String::new(), kind) } else { (stem, kind) };
         found[at].entry(key).or_default().push(id.clone());
@@ -224,7 +229,8 @@ fn clients(canvas: &mut Canvas, template: &Value) -> Result<()> {
     let at = (28, 498, 220, 166);
     canvas.part(at, "Clients", "of networks in the prefix list", false)?;
     let mut lines = Vec::new();
-    for rule in rules.iter().map(|rule| rule.pointer("/Fn::If/1").unwrap_or(rule)) {
+    let rules = rules.iter().map(|rule| rule.pointer("/Fn::If/1").unwrap_or(rule));
+    for rule in rules.filter(|rule| rule.get("SourcePrefixListId").is_some()) {
         let name = rule["Description"].as_str().context("a rule of the security group has no description")?;
         match rule["FromPort"].as_u64() {
             Some(port) => lines.push((format!("{name}: port {port}"), Style::Line)),
@@ -306,7 +312,7 @@ mod tests {
     fn clients_come_in_by_the_ports_of_the_rules() {
         let (mut joint, _) = template::joint_template().unwrap();
         let rules = "/Resources/SecurityGroup/Properties/SecurityGroupIngress/Fn::If/1";
-        joint.pointer_mut(rules).unwrap()[3]["FromPort"] = serde_json::json!(9099);
+        joint.pointer_mut(rules).unwrap()[3]["Fn::If"][1]["FromPort"] = serde_json::json!(9099);
         let picture = joint_stack(&joint).unwrap();
         assert!(picture.contains("Superset: port 9099") && picture.contains("presto.httpPort"), "{picture}");
     }

@@ -181,6 +181,8 @@ pub struct Roll {
 pub struct Plan {
     /// Fields whose effective value changes, in the order of the table.
     pub changes: Vec<Change>,
+    /// What the update has to do although no field changes for it.
+    pub pending: BTreeSet<Pending>,
     /// Paths that force a new stack.
     pub replace: Vec<Path>,
     /// Whether the old stack has to go first because names or endpoints would collide.
@@ -205,6 +207,31 @@ pub struct Plan {
     pub warnings: Vec<Violation>,
     /// The template of the stack.
     pub template: TemplateChange,
+}
+
+/// A difference between the program and the cluster that no input shows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Pending {
+    /// The access list was edited, or the coordinators refused a part of it. The update writes it again.
+    AccessList,
+    /// The list of catalogs was edited. The update writes it again.
+    CatalogList,
+    /// The coordinators refused a catalog. The update asks them again.
+    RefusedCatalog,
+    /// All ports are still open between the nodes. The update closes them once the old nodes are gone.
+    Isolation,
+}
+
+impl Pending {
+    /// Returns the top-level input that it belongs to.
+    #[must_use]
+    pub const fn section(self) -> &'static str {
+        match self {
+            Self::AccessList => "presto",
+            Self::CatalogList | Self::RefusedCatalog => "catalogs",
+            Self::Isolation => "network",
+        }
+    }
 }
 
 /// A template that a stack is made from.
@@ -287,12 +314,13 @@ impl Plan {
     /// Returns whether anything changes.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.changes.is_empty()
+        self.changes.is_empty() && self.pending.is_empty()
     }
     /// Returns whether the stack itself has to be updated or replaced.
     #[must_use]
     pub fn touches_stack(&self) -> bool {
         self.changes.iter().any(|change| change.effect != Effect::Operational)
+            || self.pending.iter().any(|pending| *pending != Pending::RefusedCatalog)
     }
     /// Returns whether a change of this field reaches the stack.
     #[must_use]

@@ -76,7 +76,10 @@ pub fn fields_of_resources() -> Fields {
     for (logical_id, path) in template::FIELDS_OF_RESOURCES {
         all = all.resource(*logical_id, Path::field(path));
     }
-    all.with_status_tag(template::STATUS_TAG).with_inputs(FIELDS.iter().map(|field| field.path))
+    let (prefix, count) = template::LOG_TAGS;
+    all.with_status_tag(template::STATUS_TAG)
+        .with_log_tags((0..count).map(|at| format!("{prefix}{at}")))
+        .with_inputs(FIELDS.iter().map(|field| field.path))
 }
 
 #[cfg(test)]

@@ -11,7 +11,7 @@ mod check;
 mod cost;
 pub mod custom_template;
 mod diagnosis;
-mod expected;
+pub(crate) mod expected;
 mod facts;
 mod first_steps;
 pub mod inputs;

@@ -17,6 +17,7 @@ use crate::path::Path;
 use crate::ports::{CallErrorKind, CallResult, Ports, Progress, Stack, Subnet, VpcEndpoint};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
+use crate::template;
 use crate::template::ENDPOINT_SERVICES;
 use crate::time::{Millis, Timestamp};
 
@@ -41,18 +42,27 @@ pub fn service(endpoint: &VpcEndpoint) -> &str {
 }
 
 /// Returns whether the nodes of these inputs call a service.
-pub fn is_called(inputs: &Inputs, service: &str) -> bool {
+pub fn is_called(inputs: &Inputs, template_version: u32, service: &str) -> bool {
     let on = |field| inputs.is_on(field);
     match service {
         "monitoring" => {
             on(&monitoring::CLOUD_WATCH_METRICS)
                 || Owner::of(inputs).range().is_some()
                 || access::watches_certificate(inputs)
+                || template_version >= template::FAILS_CLOSED
+                    && inputs.is_written(&monitoring::QUERY_LOG_RETENTION_DAYS)
+                    && inputs.is_written(&monitoring::ALARM_TOPIC_ARN)
         }
         "glue" => inputs.is(&hive_metastore::TYPE, "glue") || catalogs::use_glue(inputs),
         "ssm" | "ssmmessages" => on(&ec2::SESSION_MANAGER),
         _ => true,
     }
+}
+
+/// Returns whether the nodes of these inputs call other services in another version of the template.
+#[must_use]
+pub fn differ_by_version(inputs: &Inputs) -> bool {
+    is_called(inputs, 1, "monitoring") != is_called(inputs, template::VERSION, "monitoring")
 }
 
 /// Returns the violation of a change after which the cluster has endpoints only for the services in `kept`.
@@ -146,9 +156,9 @@ async fn users(ports: Ports<'_>, prior: &Prior, kept: &[&str]) -> CallResult<Vec
         facts.subnet = inputs.text(&network::SUBNET_ID).map(|id| Subnet { id, ..Subnet::default() });
         inputs.text(&network::VPC_ID).as_ref() == Some(&vpc)
             && facts.way_out(&inputs) == Some(false)
-            && going
-                .iter()
-                .any(|endpoint| is_called(&inputs, service(endpoint)) && facts.is_served_by(endpoint, &inputs))
+            && going.iter().any(|endpoint| {
+                is_called(&inputs, template::VERSION, service(endpoint)) && facts.is_served_by(endpoint, &inputs)
+            })
     });
     Ok(stacks)
 }

@@ -45,6 +45,15 @@ pub struct ClusterState {
     /// Properties, as `LogicalId/Property`, that CloudFormation said it leaves as they are when it reverts drift.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub not_reverted: BTreeSet<String>,
+    /// Logical ids of the stack's secrets that the last refresh found edited.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub edited: BTreeSet<String>,
+    /// The access settings that the coordinators last reported as refused, one line each.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub refused_access: BTreeSet<String>,
+    /// The same for catalogs.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub refused_catalogs: BTreeSet<String>,
     /// Default tags of the provider that the stack has; absent in records that say nothing of them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub default_tags: Option<BTreeMap<String, String>>,

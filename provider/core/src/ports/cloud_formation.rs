@@ -1,6 +1,6 @@
 //! CloudFormation as the core sees it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use async_trait::async_trait;
 
@@ -56,6 +56,8 @@ pub struct RequestText {
     pub body: String,
     /// What the body is too short for.
     pub parameters: BTreeMap<String, String>,
+    /// Parameters of the request that the body does not declare. They have their defaults, and are not sent.
+    pub left_out: BTreeSet<String>,
 }
 
 /// What CreateStack and UpdateStack share.

@@ -172,6 +172,10 @@ pub trait LocalFiles: Send + Sync {
     async fn against_script(&self, _script: &[u8]) -> Option<String> {
         None
     }
+    /// Returns the files of a zip archive, like [`LocalFiles::entries`]. Errors call it `name`.
+    fn unpack(&self, name: &str, _archive: &[u8]) -> Result<Vec<LocalEntry>, String> {
+        Err(format!("{name} cannot be read"))
+    }
     /// Returns a canonical archive: names sorted, times and modes fixed, so that equal content gives equal bytes.
     fn pack(&self, entries: &[LocalEntry]) -> Result<Vec<u8>, String>;
 }

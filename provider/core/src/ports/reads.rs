@@ -210,6 +210,9 @@ pub struct Image {
     pub root_device: String,
 }
 
+/// Tags by the id of their instance and by their key.
+pub type InstanceTags = BTreeMap<String, BTreeMap<String, String>>;
+
 /// EC2 reads.
 #[async_trait]
 pub trait Compute: Send + Sync {
@@ -233,8 +236,8 @@ pub trait Compute: Send + Sync {
     async fn image(&self, id: &str) -> CallResult<Option<Image>>;
     /// Returns the newest Amazon Linux 2023 image of an architecture.
     async fn newest_image(&self, architecture: &str) -> CallResult<Option<Image>>;
-    /// Returns the values of one tag by the id of the instance that has it; of at most 200 instances, one call.
-    async fn tag_of(&self, instances: &[String], key: &str) -> CallResult<BTreeMap<String, String>>;
+    /// Returns these tags of instances with one call. It takes 200 ids and keys together, and leaves out further ids.
+    async fn tags_of(&self, instances: &[String], keys: &[String]) -> CallResult<InstanceTags>;
     /// Returns the security groups of a stack, found by the tag that CloudFormation gives them.
     async fn access_groups(&self, _stack_id: &str) -> CallResult<Vec<AccessGroup>> {
         not_offered("ec2:DescribeSecurityGroups")
@@ -297,7 +300,12 @@ pub trait ObjectStore: Send + Sync {
     /// Returns whether an object exists.
     async fn exists(&self, bucket: &str, key: &str) -> CallResult<bool>;
     /// Returns the text of an object; `None` when it is not there.
-    async fn text(&self, _bucket: &str, _key: &str) -> CallResult<Option<String>> {
+    async fn text(&self, bucket: &str, key: &str) -> CallResult<Option<String>> {
+        let content = self.content(bucket, key, u64::MAX).await?;
+        Ok(content.map(|content| String::from_utf8_lossy(&content).into_owned()))
+    }
+    /// Returns the content of an object; `None` when it is not there, or has more than `limit` bytes.
+    async fn content(&self, _bucket: &str, _key: &str, _limit: u64) -> CallResult<Option<Vec<u8>>> {
         not_offered("s3:GetObject")
     }
     /// Writes an object.

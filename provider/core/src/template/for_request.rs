@@ -6,10 +6,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
+use starburst_schema::fields::ec2::WORKER_COUNT;
 use starburst_schema::{DERIVED, Derived, ParameterType};
 
 use super::conditions::Conditions;
-use super::{LARGEST_BODY, LARGEST_PIECE, PACKED, Version, compact_yaml, launch_tags, settings};
+use super::{LARGEST_BODY, LARGEST_PIECE, PACKED, Version, compact_yaml, launch_tags, make_room, settings};
 use crate::ports::{ParameterValue, RequestText};
 
 /// What decides how a parameter is filled; the rest of a declaration is for people.
@@ -49,6 +50,18 @@ const OF_ACCESS: [&str; 12] = [
     "UserGroups",
 ];
 
+/// Parameters of scaling and of Spot Instances, and others that belong to [`OF_PLUGIN`] and [`OF_ACCESS`] since version 5.
+const OF_OPTIONS: [&str; 8] = [
+    "AccessRulesSha256",
+    "AutoScaling",
+    "ClientAddress",
+    "MoreVpcCidrs",
+    "NodeIsolation",
+    "OnDemandPercentage",
+    "SpotInstanceTypes",
+    "WorkerThreads",
+];
+
 /// Which parameters a text is made for. Another value of such a parameter needs another text.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Fixed {
@@ -56,6 +69,8 @@ enum Fixed {
     OfPlugin,
     /// Also those of [`OF_ACCESS`].
     OfAccess,
+    /// Also those of [`OF_OPTIONS`]. One with its default value is not declared, so the console does not offer it.
+    OfOptions,
     /// All of them.
     All,
 }
@@ -66,6 +81,7 @@ impl Fixed {
         match self {
             Self::OfPlugin => is_among(&OF_PLUGIN),
             Self::OfAccess => is_among(&OF_PLUGIN) || is_among(&OF_ACCESS),
+            Self::OfOptions => Self::OfAccess.includes(parameter) || is_among(&OF_OPTIONS),
             Self::All => true,
         }
     }
@@ -76,8 +92,9 @@ impl Version {
     /// stays in the template with its condition. `recorded`: see [`Version::with_settings`].
     #[must_use]
     pub fn for_request(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value) -> RequestText {
-        let mut general =
-            [Fixed::OfPlugin, Fixed::OfAccess].into_iter().map(|fixed| self.text(parameters, recorded, fixed));
+        let is_recent = self.number >= make_room::FIRST_VERSION;
+        let choices: &[Fixed] = if is_recent { &[Fixed::OfOptions] } else { &[Fixed::OfPlugin, Fixed::OfAccess] };
+        let mut general = choices.iter().map(|fixed| self.text(parameters, recorded, *fixed));
         general.find(|text| text.body.len() <= LARGEST_BODY).unwrap_or_else(|| self.shortest(parameters, recorded))
     }
 
@@ -89,12 +106,39 @@ impl Version {
 
     fn text(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value, fixed: Fixed) -> RequestText {
         let Some(whole) = self.tree() else {
-            return RequestText { body: self.with_settings(recorded), parameters: BTreeMap::new() };
+            return RequestText { body: self.with_settings(recorded), ..RequestText::default() };
         };
-        let (template, script) = shortened(&Known { template: whole, parameters, fixed }, self);
+        let known = Known { template: whole, parameters, fixed };
+        let (mut template, mut moved) = shortened(&known, self);
+        let mut left_out = BTreeSet::new();
+        if self.number >= make_room::FIRST_VERSION {
+            make_room::move_script(&mut template, &mut moved);
+            if fixed == Fixed::All {
+                make_room::move_settings(&mut template, &|name| known.constant(name), &mut moved);
+                make_room::inline_short_values(&mut template, &|name| {
+                    known.constant(name).filter(|_| !known.is_list(name))
+                });
+            }
+            left_out = make_room::remove_unused(&mut template, &|name| {
+                Fixed::OfOptions.includes(name) && known.is_default(name)
+            });
+            make_room::number_conditions(&mut template);
+        }
         let room = if fixed == Fixed::All { LARGEST_BODY } else { usize::MAX };
         let body = settings::record(&compact_yaml::write(&template), self.number, recorded, room);
-        RequestText { body, parameters: script }
+        RequestText { body, parameters: moved, left_out }
+    }
+
+    /// Adds the parameters that a text for a request has left out to those of a stack.
+    pub fn add_left_out(&self, parameters: &mut BTreeMap<String, String>) {
+        let Some(whole) = self.tree().filter(|_| self.number >= make_room::FIRST_VERSION) else { return };
+        let declared = whole["Parameters"].as_object().into_iter().flatten();
+        for (name, parameter) in declared.filter(|(name, _)| Fixed::OfOptions.includes(name)) {
+            let default = &parameter["Default"];
+            parameters
+                .entry(name.clone())
+                .or_insert_with(|| default.as_str().map_or_else(|| default.to_string(), str::to_owned));
+        }
     }
 
     /// Returns names of the parameters that are empty by default, and whose default a shortened text can do without.
@@ -198,6 +242,21 @@ impl Known<'_> {
             Value::Number(number) => Some(number.to_string()),
             _ => None,
         }
+    }
+
+    /// Returns the value of a parameter, unless it may still change after the text is made.
+    fn constant(&self, name: &str) -> Option<String> {
+        let may_change = name.ends_with("Revision") || WORKER_COUNT.parameter.is_some_and(|count| count.name == name);
+        let is_constant = self.template["Parameters"].get(name).is_some() && !may_change;
+        self.text(&json!({ "Ref": name })).filter(|_| is_constant)
+    }
+
+    fn is_list(&self, name: &str) -> bool {
+        self.template["Parameters"][name]["Type"].as_str().is_some_and(|kind| kind.contains("List"))
+    }
+
+    fn is_default(&self, name: &str) -> bool {
+        self.constant(name).is_some_and(|value| self.text(&self.template["Parameters"][name]["Default"]) == Some(value))
     }
 
     /// Returns the value of a reference to a parameter that only the plugin computes, where it is shorter than the

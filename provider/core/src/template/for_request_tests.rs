@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use super::LARGEST_BODY;
-use crate::ports::ParameterValue;
+use crate::cluster::expected::Expected;
+use crate::ports::{ParameterValue, Stack};
 use crate::template::NEWEST;
 use crate::template::document::{mentioned, tree};
 use crate::template::tree as bundled;
@@ -28,6 +29,7 @@ const EVERYTHING: &[(&str, &str)] = &[
     ("KeyName", "ops"),
     ("LaunchSuperset", "yes"),
     ("MetastoreType", "standalone"),
+    ("NodeIsolation", "pending"),
     ("OnDemandPercentage", "30"),
     ("PasswordsRevision", "1"),
     ("PermissionsBoundary", "arn:aws:iam::123456789012:policy/boundary"),
@@ -135,7 +137,10 @@ fn a_list_that_is_joined_and_split_is_written_as_it_is() {
         let template = template(&texts(&[("SecurityGroups", ids)]));
         template["Resources"]["Slot1"]["Properties"]["GroupSet"].clone()
     };
-    assert_eq!(groups("sg-1,sg-2"), serde_json::json!([{ "Ref": "SecurityGroup" }, "sg-1", "sg-2"]));
+    assert_eq!(
+        groups("sg-1,sg-2"),
+        serde_json::json!([{ "Ref": "SecurityGroup" }, { "Ref": "CoordinatorPorts" }, "sg-1", "sg-2"])
+    );
     // A long list is shorter as a reference, which only AWS can split.
     assert!(groups(&["sg-0123456789abcdef0"; 4].join(",")).get("Fn::Split").is_some());
 }
@@ -206,7 +211,8 @@ fn a_usual_cluster_keeps_what_an_update_in_the_console_may_switch_on() {
         ("VpcEndpoints", "yes,yes,yes,yes,yes,yes,yes,no,no,no"),
     ];
     let text = NEWEST.for_request(&as_sent(&isolated), &Value::Null).body;
-    println!("{} of {LARGEST_BODY} bytes", text.len());
+    let count = tree(&text).expect("a template")["Parameters"].as_object().expect("parameters").len();
+    println!("{} of {LARGEST_BODY} bytes, {count} parameters", text.len());
     assert!(text.contains("properties=${AlluxioProperties}") && text.contains("\n Superset: "));
 }
 
@@ -215,4 +221,49 @@ fn counters_of_secrets_stay_parameters() {
     let worker = template(&texts(&[("SecretsRevision", "1"), ("PasswordsRevision", "1")]))["Resources"]["WorkerNode"]
         .to_string();
     assert!(worker.contains("${SecretsRevision}") && worker.contains("${PasswordsRevision}"), "{worker}");
+}
+
+#[test]
+fn every_cluster_that_fitted_with_version_4_still_fits() {
+    let former = crate::template::version(4).expect("version 4");
+    let mut largest = as_sent(EVERYTHING);
+    let mut without_empty_texts = largest.clone();
+    for value in without_empty_texts.values_mut().filter(|value| **value == ParameterValue::Text(String::new())) {
+        *value = ParameterValue::Text("given".to_owned());
+    }
+    largest.extend(texts(&[("SecurityGroups", &["sg-0123456789abcdef0"; 3].join(","))]));
+    let all_roles = as_sent(&[("LaunchSuperset", "yes"), ("MetastoreType", "standalone")]);
+    for mut parameters in [as_sent(&[]), all_roles, as_sent(EVERYTHING), largest, without_empty_texts] {
+        for isolation in ["yes", "pending", "no"] {
+            parameters.extend(texts(&[("NodeIsolation", isolation)]));
+            let [before, now] = [former, NEWEST].map(|version| version.shortest(&parameters, &Value::Null));
+            let count = tree(&now.body).expect("a template")["Parameters"].as_object().expect("parameters").len();
+            println!("{isolation}: {} bytes, before {}; {count} parameters", now.body.len(), before.body.len());
+            assert!(now.body.len() <= before.body.len() && count <= 200);
+        }
+    }
+}
+
+#[test]
+fn each_text_makes_the_resources_of_the_whole_template() {
+    for mut parameters in [as_sent(&[]), as_sent(EVERYTHING)] {
+        parameters.extend(texts(&[("AlluxioProperties", "a=~${b}"), ("SecurityGroups", "sg-1")]));
+        let text = |(name, value): (&String, &ParameterValue)| match value {
+            ParameterValue::Text(text) => Some((name.clone(), text.clone())),
+            _ => None,
+        };
+        let whole = Stack { parameters: parameters.iter().filter_map(text).collect(), ..Stack::default() };
+        let wanted = Expected::new(NEWEST.number, &whole, "");
+        for sent in [NEWEST.for_request(&parameters, &Value::Null), NEWEST.shortest(&parameters, &Value::Null)] {
+            let mut stack = whole.clone();
+            stack.parameters.retain(|name, _| !sent.left_out.contains(name));
+            stack.parameters.extend(sent.parameters);
+            let made = Expected::over(tree(&sent.body).expect("a template"), &stack, "");
+            for id in wanted.resources().keys().filter(|id| !id.starts_with(&NEWEST.node_script())) {
+                assert_eq!(made.properties(id), wanted.properties(id), "{id}");
+            }
+            NEWEST.add_left_out(&mut stack.parameters);
+            assert!(whole.parameters.iter().all(|(name, value)| stack.parameters[name] == *value));
+        }
+    }
 }

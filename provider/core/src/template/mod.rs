@@ -6,8 +6,10 @@ pub mod conditions;
 pub mod document;
 mod for_request;
 pub mod launch_tags;
+mod make_room;
 pub mod packages;
 pub mod releases;
+pub mod reserved;
 mod settings;
 #[cfg(test)]
 mod tests;
@@ -52,6 +54,13 @@ pub const FOLLOWS_CATALOGS: u32 = 4;
 pub const TAKES_NO_WORKERS: u32 = 4;
 /// The first version whose launch templates have the tags.
 pub const TAGS_AT_LAUNCH: u32 = 4;
+/// The first version with a security group for each role.
+pub const ISOLATES_NODES: u32 = 5;
+/// The first version whose nodes check the client of a token, override no line of a folder unless it is reserved, and
+/// report refused catalogs and lost records of the query log.
+pub const FAILS_CLOSED: u32 = 5;
+/// The first version whose nodes use buckets of other regions.
+pub const CROSSES_REGIONS: u32 = 5;
 
 /// Beginning of the logical ids of the resources that have the node script in their metadata. A text for a request has it
 /// packed, behind the prefix [`PACKED`], because CloudFormation updates no resource of this type.
@@ -82,12 +91,20 @@ pub fn group_of(role: Role) -> &'static str {
 
 /// Logical id of the workers' launch template.
 pub const WORKER_LAUNCH_TEMPLATE: &str = "WorkerNode";
+/// Logical id of the rule that opens all ports between nodes.
+pub const NODE_TO_NODE: &str = "NodeToNode";
+/// Logical id of the secret with the access settings.
+pub const ACCESS_LIST: &str = "AccessList";
+/// Logical id of the secret with the catalogs.
+pub const CATALOG_LIST: &str = "CatalogList";
 /// Name of the lifecycle hook that holds a leaving coordinator or worker until it is drained.
 pub const DRAIN_HOOK: &str = "drain";
 /// Heartbeat timeout of that hook in seconds. A node that drains renews it; one that is dead is let go after it.
 pub const DRAIN_HEARTBEAT: u64 = 600;
 /// Tag in which a node says how its boot or its drain goes, at most 256 characters.
 pub const STATUS_TAG: &str = "starburst:status";
+/// Tags in which a node whose boot failed leaves the last lines of its log, numbered from 0.
+pub const LOG_TAGS: (&str, usize) = ("starburst:log", 10);
 /// Tag in which a coordinator says which list of catalogs it has, and which of them do not answer.
 pub const CATALOGS_TAG: &str = "starburst:catalogs";
 /// Tag in which a coordinator says which access settings it has, and which of them it did not take.
@@ -122,7 +139,11 @@ pub const TYPES_LEFT_OUT: &[&str] =
 /// The input behind each resource: what to change when it fails and AWS's words name nothing closer.
 pub const FIELDS_OF_RESOURCES: &[(&str, &str)] = &[
     ("SecurityGroup", "network.vpcId"),
-    ("NodeToNode", "network.vpcId"),
+    (NODE_TO_NODE, "network.vpcId"),
+    ("CoordinatorPorts", "network.vpcId"),
+    ("WorkerPorts", "network.vpcId"),
+    ("MetastorePorts", "hiveMetastore.type"),
+    ("SupersetPorts", "superset.enabled"),
     ("Access", "presto.externalAccessCidrs"),
     ("AlluxioAccess", "alluxio.externalAccessCidrs"),
     ("SupersetAccess", "superset.externalAccessCidrs"),
@@ -146,11 +167,11 @@ pub const FIELDS_OF_RESOURCES: &[(&str, &str)] = &[
     ("SupersetRole", "ec2.permissionsBoundaryArn"),
     ("SupersetProfile", "ec2.instanceProfile"),
     ("EveryNode", "ec2.instanceProfile"),
-    ("SlotHolders", "ec2.instanceProfile"),
+    ("TrinoNodes", "ec2.instanceProfile"),
     ("TableUsers", "s3.dataBuckets"),
     ("MetastorePassword", "hiveMetastore.password"),
     ("NodeSecrets", "s3.secretKey"),
-    ("CatalogList", "catalogs"),
+    (CATALOG_LIST, "catalogs"),
     ("PropertyPasswords", "catalogs"),
     ("Slot1", "network.subnetId"),
     ("PublicAddress", "presto.allowExternalAccessOnHttp"),
@@ -187,9 +208,10 @@ pub const FIELDS_OF_RESOURCES: &[(&str, &str)] = &[
     ("SupersetNode", "superset.instanceType"),
     (SUPERSET, "superset.instanceType"),
     ("DnsRecord", "presto.dns.hostedZoneId"),
-    ("AccessList", "presto.https.certificateSecretArn"),
+    (ACCESS_LIST, "presto.https.certificateSecretArn"),
     ("SupersetLogin", "superset.enabled"),
     ("QueryLog", "monitoring.queryLog.retentionDays"),
+    ("QueryRecordsLost", "monitoring.alarmTopicArn"),
     ("CertificateExpires", "monitoring.alarmTopicArn"),
     ("LogGroup", "monitoring.logRetentionDays"),
     ("Dashboard", "monitoring.cloudWatchMetrics"),

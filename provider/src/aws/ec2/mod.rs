@@ -10,8 +10,8 @@ use aws_sdk_ec2::Client;
 use aws_sdk_ec2::error::{ProvideErrorMetadata, SdkError};
 use aws_sdk_ec2::types::{self, Filter, LocationType, VpcAttributeName};
 use starburst_core::ports::{
-    AccessGroup, CallErrorKind, CallResult, Compute, Image, InstanceType, LaunchData, RouteTable, SecurityGroup,
-    Subnet, Vpc, VpcEndpoint,
+    AccessGroup, CallErrorKind, CallResult, Compute, Image, InstanceTags, InstanceType, LaunchData, RouteTable,
+    SecurityGroup, Subnet, Vpc, VpcEndpoint,
 };
 
 use super::call_error::Failures;
@@ -28,7 +28,7 @@ const AMAZON: &str = "amazon";
 const AMAZON_LINUX: &str = "al2023-ami-2023.*-kernel-*";
 /// The filter for what belongs to a stack: CloudFormation puts this tag on it.
 pub(super) const STACK_FILTER: &str = "tag:aws:cloudformation:stack-id";
-/// A filter takes no more values.
+/// The filters of a call take no more values together.
 const FILTER_VALUES: usize = 200;
 /// CreateTags takes no more resources.
 const TAGGED_A_CALL: usize = 500;
@@ -169,19 +169,23 @@ impl Compute for Ec2Client {
         let pages =
             call.filters(only("architecture", architecture)).filters(only("state", "available")).into_paginator();
         let images = self.answer("DescribeImages", pages.items().send().try_collect().await)?;
-        // Of several with one time the one whose id is the greatest, so that the answer is always the same.
-        Ok(images.into_iter().map(convert::image).max_by(|a, b| (&a.created, &a.id).cmp(&(&b.created, &b.id))))
+        Ok(images.into_iter().map(convert::image).max_by_key(image_order))
     }
 
-    async fn tag_of(&self, instances: &[String], key: &str) -> CallResult<BTreeMap<String, String>> {
-        let ids = instances.get(..FILTER_VALUES).unwrap_or(instances);
+    async fn tags_of(&self, instances: &[String], keys: &[String]) -> CallResult<InstanceTags> {
+        let ids = instances.get(..FILTER_VALUES.saturating_sub(keys.len())).unwrap_or(instances);
+        let mut found = InstanceTags::new();
         if ids.is_empty() {
-            return Ok(BTreeMap::new());
+            return Ok(found);
         }
-        let call = self.client.describe_tags().filters(any_of("resource-id", ids)).filters(only("key", key));
-        let tags = self.answer("DescribeTags", call.into_paginator().items().send().try_collect().await)?;
+        let call = self.client.describe_tags().filters(any_of("resource-id", ids)).filters(any_of("key", keys));
         let redactor = self.failures.redactor();
-        Ok(tags.into_iter().filter_map(|tag| Some((tag.resource_id?, redactor.redact(&tag.value?)))).collect())
+        for tag in self.answer("DescribeTags", call.into_paginator().items().send().try_collect().await)? {
+            if let (Some(id), Some(key), Some(value)) = (tag.resource_id, tag.key, tag.value) {
+                found.entry(id).or_default().insert(key, redactor.redact(&value));
+            }
+        }
+        Ok(found)
     }
 
     async fn access_groups(&self, stack_id: &str) -> CallResult<Vec<AccessGroup>> {
@@ -232,4 +236,12 @@ impl Compute for Ec2Client {
         }
         Ok(())
     }
+}
+
+/// Returns the key that sorts images of Amazon Linux by release and then by kernel. A release has an image for each
+/// kernel, all published together, and the highest kernel is AWS's default. The id makes the order complete.
+fn image_order(image: &Image) -> ([Vec<u64>; 2], String, String) {
+    let (release, kernel) = image.name.split_once("-kernel-").unwrap_or_default();
+    let numbers = |text: &str| text.split(['.', '-']).filter_map(|part| part.parse().ok()).collect();
+    ([release, kernel].map(numbers), image.created.clone(), image.id.clone())
 }

@@ -95,7 +95,8 @@ pub static BUCKET_ABSENT: Code = Code::new(
 pub static BUCKET_ELSEWHERE: Code = Code::new(
     1141,
     "the bucket is in another region",
-    "Access across regions is slow, and AWS charges for it.",
+    "Access across regions is slow, and AWS charges for it. It needs version 5 of the template and a route to the internet. \
+     Data buckets also need Trino 476 or later. The exchange bucket must be in the cluster's region.",
     "Use a bucket in the region of the cluster.",
 );
 

@@ -576,3 +576,30 @@ pub static TRINO_FAULT: Code = Code::new(
      the release or `presto.exchangeUri` changes. It covers only the worst faults of the release notes.",
     "Read the issue that the warning names. If it concerns your tables, set `presto.version` to a release that mends it.",
 );
+
+/// All nodes reach all ports of each other.
+pub static NOT_ISOLATED: Code = Code::new(
+    1192,
+    "the nodes are not isolated from each other",
+    "Each role has a security group with only its ports. A network interface takes five groups, so with four of your own \
+     there is no room for it. An upgrade also keeps all ports open until the old nodes are gone. Superset's node then \
+     reaches Alluxio and the metastore, and clients reach the workers' ports.",
+    "Use at most three groups in `network.securityGroupIds`. After an interrupted upgrade, run the update again.",
+);
+
+/// A secret of the stack was edited.
+pub static LIST_EDITED: Code = Code::new(
+    1193,
+    "the list of users or of catalogs was edited outside of the program",
+    "Coordinators read users, groups, grants and catalogs from secrets of the stack. One of them differs from the program.",
+    "Run the update, which restores the list. Then find out who edited it: CloudTrail logs `PutSecretValue`.",
+);
+
+/// A line of a folder has no effect.
+pub static LINE_IGNORED: Code = Code::new(
+    1194,
+    "nodes ignore a line or a file of your Presto configuration",
+    "The nodes write this property or file themselves, from an input or for the login. Version 4 of the template ignores \
+     more lines than later versions, among them the mapping of user names.",
+    "Remove the line, and use the input that the message names. With version 4, upgrade the template.",
+);

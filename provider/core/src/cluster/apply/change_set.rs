@@ -7,8 +7,9 @@ use starburst_schema::FIELDS;
 use starburst_schema::fields::{alluxio, of_parameter, stack as stack_fields};
 
 use super::update_request::Update;
-use crate::cluster::api::{ChangeSetPreview, Plan};
+use crate::cluster::api::{ChangeSetPreview, Pending, Plan};
 use crate::cluster::diagnosis;
+use crate::cluster::expected;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Failure, Message};
 use crate::path::Path;
@@ -66,6 +67,10 @@ pub fn shown(plan: &Plan) -> Shown {
     let scripts = (1..=template::VERSION).filter_map(template::version).flat_map(|version| version.script_pieces());
     let scripts = scripts.flat_map(|id| [format!("{}{id}", template::PACKED), id]);
     let passwords = changed.contains(alluxio::PROPERTIES.path).then(|| "PropertyPasswords".to_owned());
+    let open_ports = plan.pending.contains(&Pending::Isolation).then(|| template::NODE_TO_NODE.to_owned());
+    let (from, to) = plan.template.other_version().unwrap_or_default();
+    let of_former = expected::tree(from)["Resources"].as_object().into_iter().flatten().map(|(id, _)| id.clone());
+    let removed = of_former.filter(|id| expected::tree(to)["Resources"][id].is_null());
     Shown {
         parameters: parameters.map(|parameter| parameter.name.to_owned()).chain(derived).collect(),
         resources: template::FIELDS_OF_RESOURCES
@@ -74,6 +79,8 @@ pub fn shown(plan: &Plan) -> Shown {
             .map(|(id, _)| (*id).to_owned())
             .chain(scripts)
             .chain(passwords)
+            .chain(open_ports)
+            .chain(removed)
             .collect(),
     }
 }

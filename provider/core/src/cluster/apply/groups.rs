@@ -9,6 +9,7 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::or_warn;
 use crate::cluster::observe::drift;
 use crate::cluster::ownership::is_plugin_tag;
+use crate::cluster::plan::isolation;
 use crate::cluster::stack_groups;
 use crate::cluster::stack_groups::by_logical_id;
 use crate::cluster::state::ClusterState;
@@ -121,7 +122,10 @@ pub async fn record_template_versions(ports: Ports<'_>, mut applied: Applied, st
     let Some(Ok(groups)) = until_cancelled(ports, ports.auto_scaling.stack_groups(&stack.id)).await else {
         return applied;
     };
-    report_draining(ports, &groups);
+    // The second step of such an update waits for them.
+    if !isolation::is_pending(&applied.record) {
+        report_draining(ports, &groups);
+    }
     // A group that is still foreign keeps the version that was noted before.
     let ClusterState { versions: kept, drifted, .. } = &applied.record;
     let versions = by_logical_id(&stack.id, groups)

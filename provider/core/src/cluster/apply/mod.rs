@@ -1,12 +1,11 @@
 //! Create, update and delete: from a plan to the stack engine and back to outputs.
 
-mod access;
 mod beside;
-mod catalogs;
 pub(crate) mod change_set;
-mod coordinators;
 mod groups;
 mod left_versions;
+mod live_settings;
+mod old_nodes;
 pub(crate) mod preview;
 pub(crate) mod revert;
 pub(crate) mod secrets;
@@ -18,12 +17,12 @@ use starburst_schema::fields::{ec2, stack as stack_fields};
 
 use self::beside::{Beside, End};
 use self::update_request::Update;
-use super::api::{Applied, Context, FailedApply, Plan, Prior, Requester};
+use super::api::{Applied, Context, FailedApply, Pending, Plan, Prior, Requester};
 use super::expected::Expected;
 use super::interruption::unless_cancelled;
 use super::observe::provisioned_product::{self, Wanted};
 use super::observe::{self, guard};
-use super::plan::{plan, plan_under, refuse_errors, rolls, template_version};
+use super::plan::{isolation, plan, plan_under, refuse_errors, rolls, template_version};
 use super::state::{ClusterState, STATE_KEY};
 use super::workers::after_update::Lost;
 use super::workers::live::Scaled;
@@ -37,7 +36,7 @@ use crate::cluster::request::{self, Parts, assets, derive, pending};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::{Ports, Progress, Stack, StackRequest, until_cancelled};
 use crate::stack::{self, ChangeSetUse, Goal, OnConflict, OnInterrupt, Operation, Outcome, OwnerTag, Recovery};
-use crate::time::Millis;
+use crate::time::{Millis, Timestamp};
 use crate::value::Value;
 
 /// Default time for a create or a delete.
@@ -66,7 +65,7 @@ pub async fn create(context: Context<'_>, inputs: &Inputs) -> Result<Applied, Fa
     let outcome = stack::run(ports, operation).await;
     let (applied, stack) = conclude(ports, inputs, state, outcome).await?;
     let applied = groups::record_template_versions(ports, applied, &stack).await;
-    let mut result = finished(ports, inputs, &plan, applied, &stack).await;
+    let mut result = live_settings::wait(ports, inputs, &plan, applied, &stack).await;
     // Last of all: a run that is killed before it leaves a stack that the next one takes over.
     if unconfirmed.is_some_and(|found| found.id == stack.id) {
         pending::claim(ports, inputs, &stack.id).await?;
@@ -133,24 +132,52 @@ async fn first_request(
 /// 4. The stack is updated. If that did not begin or was rolled back, step 3 is undone. After any other failure the
 ///    update may still go on, so the record keeps the workers' sizes for the next run.
 /// 5. Operators get their sizes back before drift is reverted, because the revert keeps the sizes that it finds.
-/// 6. Catalogs and access settings are waited for last, because the steps before can replace the coordinators.
+/// 6. If all ports are still open between nodes, a second update closes them once the old nodes are gone.
+/// 7. Catalogs and access settings are waited for last, because the steps before can replace the coordinators.
 ///
 /// # Errors
 /// See [`FailedApply`]. An update that AWS rolled back keeps the old values in the client's state.
 pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Result<Applied, FailedApply> {
-    let Context { ports, requester, settings, timeout } = context;
+    let Context { ports, settings, timeout, .. } = context;
     let interrupted = prior.record.operation.as_ref();
     guard::same_region(ports, &prior.id)?;
     let plan = plan_under(Some(settings), Some(prior), inputs);
     refuse_errors(&plan)?;
     // A deletion that failed takes what it shall leave from the client's state, and no update leads out of it.
     let half_deleted = interrupted.is_some_and(|operation| operation.status == "DELETE_FAILED");
-    if !plan.touches_stack() && (interrupted.is_none() || (half_deleted && !plan.is_empty())) {
+    let is_settled = !plan.touches_stack() && plan.pending.is_empty();
+    if is_settled && (interrupted.is_none() || (half_deleted && !plan.is_empty())) {
         return Ok(Applied {
             id: prior.id.clone(),
             outputs: echo(inputs, &prior.outputs),
             record: prior.record.clone(),
         });
+    }
+    let deadline = timeout.map(|limit| ports.clock.now() + limit);
+    let (mut applied, mut stack, plan) = update_stack(context, prior, inputs, plan, deadline).await?;
+    if isolation::is_pending(&applied.record) {
+        let Applied { id, outputs, record } = applied.clone();
+        let updated = Prior { id, inputs: inputs.clone(), outputs, record };
+        let second = plan_under(Some(settings), Some(&updated), inputs);
+        // A second update that changes nothing must not take the first one out of the client's state.
+        let keep_first = |failed: FailedApply| FailedApply { partial: failed.partial.or(Some(applied)), ..failed };
+        (applied, stack, _) = update_stack(context, &updated, inputs, second, deadline).await.map_err(keep_first)?;
+    }
+    live_settings::wait(ports, inputs, &plan, applied, &stack).await
+}
+
+/// Carries out steps 1 to 5 of [`update`]. Returns the plan too, at the live number of workers.
+async fn update_stack(
+    context: Context<'_>,
+    prior: &Prior,
+    inputs: &Inputs,
+    plan: Plan,
+    deadline: Option<Timestamp>,
+) -> Result<(Applied, Stack, Plan), FailedApply> {
+    let Context { ports, requester, timeout, .. } = context;
+    let interrupted = prior.record.operation.as_ref();
+    if plan.pending.contains(&Pending::Isolation) {
+        old_nodes::wait(ports, prior, deadline).await?;
     }
     let Checked { plan, scaled, sends_size, versions, request, state } =
         unless_cancelled(ports, checked(context, prior, inputs, plan)).await?;
@@ -161,7 +188,6 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Res
         operation.change_set = ChangeSetUse::Execute(change_set::shown(&plan));
     }
     let beside = Beside::prepare(ports, prior, inputs, scaled.as_ref(), versions).await?;
-    let deadline = timeout.map(|limit| ports.clock.now() + limit);
     let outcome = stack::run(ports, operation).await;
     match &outcome {
         Outcome::Failed { failure, .. } if failure.kind == FailureKind::RolledBack => {
@@ -185,7 +211,7 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Res
         groups::give_back(ports, &prior.id, &group.name, lost).await;
     }
     let applied = revert::finish_update(ports, inputs, applied, &stack, deadline).await.map_err(remember_sizes)?;
-    finished(ports, inputs, &plan, applied, &stack).await
+    Ok((applied, stack, plan))
 }
 
 /// An update that AWS has nothing against.
@@ -217,24 +243,6 @@ async fn checked(context: Context<'_>, prior: &Prior, inputs: &Inputs, mut plan:
     let versions = left_versions::newest(ports, prior, &plan).await;
     let sends_size = facts.own.as_ref().is_none_or(|own| own.takes(inputs, &ec2::WORKER_COUNT));
     Ok(Checked { plan, scaled, sends_size, versions, request, state })
-}
-
-/// Waits for what the nodes do after the stack is as asked.
-async fn finished(
-    ports: Ports<'_>,
-    inputs: &Inputs,
-    plan: &Plan,
-    applied: Applied,
-    stack: &Stack,
-) -> Result<Applied, FailedApply> {
-    let taken = async {
-        catalogs::wait(ports, inputs, plan, &applied.record, stack).await?;
-        access::wait(ports, inputs, plan, &applied.record, stack).await
-    };
-    match taken.await {
-        Ok(()) => Ok(applied),
-        Err(failure) => Err(FailedApply { failure, partial: Some(applied) }),
-    }
 }
 
 /// Deletes the cluster; one that is gone is fine.

@@ -190,6 +190,7 @@ pub async fn prepare(
     state.version = STATE_VERSION;
     state.operation = None;
     state.workers_before = None;
+    state.edited.clear();
     state.uploaded =
         uploaded.iter().map(|(path, uri)| (path.render(crate::path::Casing::Camel), uri.clone())).collect();
     Ok((uploaded, state))

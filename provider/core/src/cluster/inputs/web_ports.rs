@@ -1,11 +1,24 @@
-//! Whether Alluxio's web ports would show a secret. They list all properties, and hide only the credentials that Alluxio
+//! Whether Alluxio's web ports are closed. They have no login. They list all properties, and hide only the credentials that Alluxio
 //! knows by name. Source: Alluxio 2.9.4, `PropertyKey` with `DisplayType.CREDENTIALS`.
 
 use starburst_schema::Field;
-use starburst_schema::fields::alluxio::{PROPERTIES, SECRET_PROPERTIES, SECRET_PROPERTIES_SECRET_ARN};
+use starburst_schema::fields::alluxio::{
+    EXTERNAL_ACCESS_CIDRS, PROPERTIES, SECRET_PROPERTIES, SECRET_PROPERTIES_SECRET_ARN,
+};
 
 use super::effective::Inputs;
-use super::passwords;
+use super::{access, passwords};
+use crate::template::FAILS_CLOSED;
+
+/// The template's parameter.
+pub const PARAMETER: &str = "AlluxioWebPorts";
+
+/// Returns whether the ports are closed because Trino has a login. With access control inputs, a folder has one.
+pub fn are_behind_login(inputs: &Inputs, template_version: u32) -> bool {
+    let has_login =
+        if template_version >= FAILS_CLOSED { access::has_rules(inputs) } else { access::has_login(inputs) };
+    has_login && !inputs.is_written(&EXTERNAL_ACCESS_CIDRS)
+}
 
 fn is_hidden(name: &str) -> bool {
     let is_word = |word: &str| !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');

@@ -1,5 +1,6 @@
 //! Live facts of a stack beside what DescribeStacks answers: group sizes, the Superset password.
 
+pub(crate) mod coordinators;
 pub(crate) mod drift;
 pub(crate) mod entrance;
 pub mod guard;

@@ -50,7 +50,7 @@ async fn look(
 ) -> Result<Option<ReadCluster>, Failure> {
     guard::same_region(ports, id)?;
     let stack = ports.cloud_formation.describe_stack(id).await.map_err(|error| from_call(&error))?;
-    let Some(stack) = stack.filter(|stack| !is_gone(stack)) else {
+    let Some(mut stack) = stack.filter(|stack| !is_gone(stack)) else {
         guard::same_account(ports, settings, Some(id)).await?;
         return Ok(None);
     };
@@ -65,6 +65,9 @@ async fn look(
         }
         None => imported(ports, &stack, &mut state).await?,
     };
+    if let Some(version) = template::version(state.template_version) {
+        version.add_left_out(&mut stack.parameters);
+    }
     let before = inputs.clone();
     let mut told = Vec::new();
     state.default_tags = Some(tags::live_defaults(settings, &state, &inputs, &stack));

@@ -7,7 +7,9 @@ mod catalog_names;
 pub(crate) mod catalogs;
 pub(crate) mod computed_values;
 pub(crate) mod diff;
+pub(crate) mod isolation;
 pub(crate) mod notes;
+mod pending;
 #[cfg(test)]
 mod plan_tests;
 pub(crate) mod release;
@@ -19,6 +21,7 @@ mod rolls_tests;
 mod secrets;
 pub(crate) mod tags;
 pub(crate) mod template_version;
+mod upgrade_notes;
 
 use std::collections::BTreeSet;
 
@@ -85,6 +88,7 @@ fn creation(inputs: &Inputs) -> Plan {
     plan.warnings = template_version::unsupported_inputs(&plan.template, inputs);
     plan.warnings.extend(secrets::violations(None, inputs, plan.template.next_version()));
     plan.warnings.extend(template_version::known_faults(&plan.template));
+    plan.warnings.extend(isolation::warning(inputs, &plan));
     plan.notes = notes::of_creation(&plan.template);
     plan.access = access_lines::lines(None, inputs);
     plan
@@ -123,12 +127,24 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
     let of_template =
         |change: &Change| change.path.is_within(stack::TEMPLATE_PREFIX) && change.effect != Effect::Operational;
     let anew = !replace.is_empty() || changes.iter().any(of_template);
-    let (mut stable_outputs, mut unknown_outputs) = outputs(|reach| reaches(reach, &changes, anew));
+    let keeps_stack = replace.is_empty() && !template.is_custom();
+    let pending = if keeps_stack { pending::of(&prior.record, &changes) } else { BTreeSet::new() };
+    let (mut stable_outputs, mut unknown_outputs) =
+        outputs(|reach| reaches(reach, &changes, anew) || matches!(reach, Reach::AnyUpdate) && !pending.is_empty());
     if replace.is_empty() && unknown_outputs.remove(STACK_ID) {
         stable_outputs.insert(STACK_ID.to_owned());
     }
-    let mut plan =
-        Plan { changes, replace, rolls, restart, unknown_outputs, stable_outputs, template, ..Plan::default() };
+    let mut plan = Plan {
+        changes,
+        pending,
+        replace,
+        rolls,
+        restart,
+        unknown_outputs,
+        stable_outputs,
+        template,
+        ..Plan::default()
+    };
     plan.delete_before_replace = replacement::conflict(prior, inputs, &plan).is_some();
     plan.warnings = violations(inputs, &plan);
     if plan.touches_stack() {
@@ -137,6 +153,8 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
     }
     plan.warnings.extend(template_version::known_faults(&plan.template).filter(|_| plan.replace.is_empty()));
     plan.warnings.extend(cache::new_shares(prior, inputs, &plan));
+    plan.warnings.extend(isolation::warning(inputs, &plan));
+    plan.warnings.extend(pending::warnings(&prior.record).into_iter().filter(|_| keeps_stack));
     plan.notes = notes::of_change(from, to, &plan);
     plan.access = access_lines::lines(Some(&prior.inputs), inputs);
     plan.default_tags = tags::of_settings(prior, inputs, &plan.changes);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use starburst_schema::fields::{ec2, hive_metastore as hive, network, presto, stack, superset};
 use starburst_schema::{Field, Role};
 
-use super::{cache, replacement, rolls, template_version};
+use super::{cache, isolation, replacement, rolls, template_version, upgrade_notes};
 use crate::cluster::api::{Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::effective::Inputs;
@@ -63,6 +63,8 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
         return notes;
     }
     notes.extend(template_version::notes(&plan.template, prior, inputs));
+    notes.extend(upgrade_notes::of(&plan.template, prior, inputs));
+    notes.extend(isolation::note(inputs, plan, &prior.record));
     notes.extend(workers::notes::of_change(prior, inputs, plan));
     notes.extend(plan.rolls.iter().map(|roll| of_roll(inputs, roll)));
     notes.extend(order(plan));

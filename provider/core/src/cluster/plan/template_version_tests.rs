@@ -70,7 +70,7 @@ fn an_upgrade_names_the_versions_and_what_differs_for_this_cluster() {
     assert_eq!((&change.before, &change.after), (&Value::text("1"), &Value::text(VERSION.to_string())));
     assert!(found.touches_stack());
     let told = lines(&found);
-    assert_eq!(told[0], "the bundled template goes from version 1 to version 4; for this cluster that changes:");
+    assert_eq!(told[0], "the bundled template goes from version 1 to version 5; for this cluster that changes:");
     for line in [
         "  AlluxioAccess (AWS::EC2::PrefixList) is new",
         "  CoordinatorNode (AWS::EC2::LaunchTemplate): LaunchTemplateData, TagSpecifications, Metadata",
@@ -107,7 +107,7 @@ fn a_cluster_that_stays_behind_is_told_of_the_newer_version() {
         let found = plan(Some(&at(version, base())), &with(&[("ec2.workerCount", json!(4))]));
         found.warnings.iter().map(|warning| warning.render(Client::Pulumi)).chain(lines(&found)).collect()
     };
-    assert!(told(1).contains("version 1 of") && told(1).contains("write `4`"), "{}", told(1));
+    assert!(told(1).contains("version 1 of") && told(1).contains("write `5`"), "{}", told(1));
     assert!(!told(VERSION).contains("version"), "{}", told(VERSION));
 }
 

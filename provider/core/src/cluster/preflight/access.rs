@@ -2,16 +2,20 @@
 
 use std::net::Ipv4Addr;
 
-use starburst_schema::Field;
 use starburst_schema::codes::input::{
     ACCESS_NEEDS, ACCESS_UNREACHABLE, AROUND_THE_LOGIN, ENGINE_WITHOUT_SECURITY, RULES_UNREADABLE, SET_TWICE,
 };
 use starburst_schema::fields::{access, alluxio, network, presto};
+use starburst_schema::{Field, Role};
 
 use super::Case;
 use super::configuration::properties;
-use crate::cluster::inputs::access::{CONTROLS, LOGINS, has_login};
+use super::single_machine::shared_settings;
+use crate::cluster::inputs::access::{CONTROLS, LOGINS, has_https, has_login};
+use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::web_ports;
+use crate::cluster::plan::{isolation, rolls};
 use crate::cluster::shared_endpoints::service;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
@@ -21,8 +25,9 @@ use crate::ports::{IngressRule, LocalEntry};
 
 /// Their workers cannot register over TLS. Source: Trino's release notes, 479.
 const WITHOUT_INTERNAL_TLS: [u32; 2] = [477, 478];
+const METASTORE_PORT: i64 = 9083;
 /// Ports of the metastore and of Alluxio that give data or names without a login.
-const WITHOUT_LOGIN: [i64; 6] = [9083, 19_998, 19_999, 29_999, 30_000, 39_999];
+const WITHOUT_LOGIN: [i64; 6] = [METASTORE_PORT, 19_998, 19_999, 29_999, 30_000, 39_999];
 /// Source: Trino 483, `FileBasedSystemAccessControlRules`.
 const SECTIONS: [&str; 12] = [
     "authorization",
@@ -69,6 +74,7 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
     internal_tls(case, found);
     security_groups(case, found);
     alluxio_ports(case.inputs, found);
+    metastore_port(case, found);
     if case.read.facts.way_out(case.inputs) == Some(false) {
         login_server(case.inputs, found);
         acm(case, found);
@@ -110,6 +116,18 @@ fn alluxio_ports(inputs: &Inputs, found: &mut Violations) {
     }
 }
 
+/// Where all nodes share one security group, the clients' port is open on the metastore's node too.
+fn metastore_port(case: &Case<'_>, found: &mut Violations) {
+    let field = if has_https(case.inputs) { &presto::HTTPS_PORT } else { &presto::HTTP_PORT };
+    let is_shared = !isolation::is_possible(case.plan.template.next_version(), case.inputs);
+    if is_shared && case.inputs.integer(field) == Some(METASTORE_PORT) && rolls::nodes(Role::Metastore, case.inputs) > 0
+    {
+        let message =
+            Message::new("this is also the port of the metastore, which all clients then reach without a login");
+        found.warn(&AROUND_THE_LOGIN, field, message, Message::new("write another port"));
+    }
+}
+
 /// A name may stand for a server inside the network, so only a public address is an error.
 fn login_server(inputs: &Inputs, found: &mut Violations) {
     let Some(issuer) = inputs.text(&access::OIDC_ISSUER) else { return };
@@ -134,8 +152,37 @@ fn acm(case: &Case<'_>, found: &mut Violations) {
     }
 }
 
-/// Applies the rules of a configuration folder.
-pub fn folder(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut Violations) {
+/// Warns of ports that a folder's login leaves open, and of an HTTPS port that no security group opens.
+pub fn ports_of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
+    let (inputs, version) = (case.inputs, case.plan.template.next_version());
+    let settings = shared_settings(entries);
+    let value = |wanted: &str| properties(&settings).filter(|(name, _)| *name == wanted).last().map(|(_, value)| value);
+    let are_open = || case.derived(inputs).get(web_ports::PARAMETER).is_some_and(|ports| ports == "open");
+    if *path == Path::from(&presto::WORKER_CONFIGURATION) {
+        let port = inputs.integer(&presto::HTTPS_PORT).unwrap_or_default().to_string();
+        if let Some(other) = value("http-server.https.port").filter(|other| *other != port)
+            && isolation::is_possible(version, inputs)
+        {
+            let message =
+                Message::new(format!("the folder has the HTTPS port {other}, and other nodes reach only {port}"));
+            let instead = Message::new("use that port, or allow yours in ").field(&network::SECURITY_GROUP_IDS);
+            found.warn_at(&ACCESS_UNREACHABLE, path.clone(), message, instead);
+        }
+    } else if version > 0
+        && value("http-server.authentication.type").is_some()
+        && !has_login(inputs)
+        && !is_embedded(inputs)
+        && are_open()
+    {
+        let message = Message::new("the folder has a login, but the subnet reaches Alluxio's web ports without one");
+        let instead = Message::new("they close with ").field(&access::GRANTS).text(" and version 5 of the template");
+        found.warn_at(&AROUND_THE_LOGIN, path.clone(), message, instead);
+    }
+}
+
+/// Applies the rules of a configuration folder. Returns the names of the files and properties that it refuses.
+pub fn folder(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut Violations) -> Vec<String> {
+    let mut refused = Vec::new();
     let config = entries.iter().find(|entry| entry.name == "etc/config.properties");
     let config = config.map(|entry| String::from_utf8_lossy(&entry.content)).unwrap_or_default();
     let names: Vec<&str> =
@@ -152,6 +199,7 @@ pub fn folder(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut 
                 .field(field)
                 .text(" sets the same");
             found.error_at(&SET_TWICE, path.clone(), message, Message::new("remove one of the two"));
+            refused.extend(set.into_iter().map(str::to_owned));
         }
     }
     let lacks_login = is_coordinator && !has_login(inputs) && !names.contains(&"http-server.authentication.type");
@@ -160,6 +208,7 @@ pub fn folder(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut 
         let message = Message::new("the folder has no login, so everybody can choose any user name");
         found.error(&ACCESS_NEEDS, field, message, Message::new("write ").field(issuer).text(" or ").field(passwords));
     }
+    refused
 }
 
 /// Applies the rules of a file of Trino's rules. Coordinators ask Trino's own parser about the rest.

@@ -6,7 +6,7 @@ use starburst_schema::codes::input::{EMPTY_SCRIPT, FOLDER_WITHOUT_ETC, UNREADABL
 use starburst_schema::fields::access::RULES;
 use starburst_schema::{FIELDS, Kind};
 
-use super::{Case, access, configuration, contents, removed, single_machine};
+use super::{Case, access, configuration, contents, ignored_lines, removed, single_machine};
 use crate::cluster::inputs::local_files::local_entries;
 use crate::cluster::validate::Violations;
 use crate::failure::{Failure, Message};
@@ -24,6 +24,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
     let Case { prior, inputs, plan, .. } = *case;
     let nodes_differ = case.nodes_differ();
     let mut shared = BTreeMap::new();
+    let computed: Vec<String> = single_machine::computed().map(str::to_owned).collect();
     for field in FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder)) {
         let path = Path::from(*field);
         let value = inputs.at(&path);
@@ -31,11 +32,21 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
             continue;
         }
         match local_entries(ports, &path, value).await {
+            Ok(None) if matches!(field.kind, Kind::Folder) => {
+                // Released plugins did not read such a folder, so only what keeps a node from booting is an error.
+                if let Some(entries) = ignored_lines::read_from_s3(ports, case, &path, found).await {
+                    single_machine::rules(plan.template.next_version(), &path, &entries, found);
+                    access::ports_of_folder(case, &path, &entries, found);
+                    ignored_lines::rules(case, &path, &entries, &computed, found);
+                }
+            }
             Ok(None) => {}
             Ok(Some(entries)) if matches!(field.kind, Kind::Folder) => {
                 folder(&path, &entries, found);
                 configuration::rules(&path, inputs, &entries, found);
-                access::folder(&path, inputs, &entries, found);
+                let refused = access::folder(&path, inputs, &entries, found);
+                access::ports_of_folder(case, &path, &entries, found);
+                ignored_lines::rules(case, &path, &entries, &[refused, computed.clone()].concat(), found);
                 removed::of_folder(case, &path, &entries, found);
                 single_machine::rules(plan.template.next_version(), &path, &entries, found);
                 contents::folder(&path, &entries, found);

@@ -12,6 +12,7 @@ mod duration;
 #[cfg(test)]
 mod duration_tests;
 mod files;
+mod ignored_lines;
 mod known_faults;
 mod network;
 mod nodes;
@@ -145,6 +146,8 @@ pub async fn preflight(
     let is_custom = plan.template.is_custom();
     // To come to the bundled template from another one needs all that a new cluster needs.
     let scope = Scope { name: prior.is_none(), ..Scope::of(plan, prior.is_none() || plan.template.leaves_custom()) };
+    let has_other_endpoints = plan.template.other_version().is_some() && shared_endpoints::differ_by_version(inputs);
+    let scope = Scope { network: scope.network || has_other_endpoints, ..scope };
     let scope = if is_custom { scope.of_own_template() } else { scope };
     let mut read = reads::read(ports, inputs, scope).await?;
     read.facts.account = account;

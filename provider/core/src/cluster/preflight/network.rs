@@ -140,7 +140,7 @@ fn endpoints_leaving(case: &Case<'_>, found: &mut Violations) {
     let is_in_the_way = |endpoint: &&VpcEndpoint| {
         endpoint.tags.get("aws:cloudformation:stack-name").is_none_or(|name| Some(name) != own.as_ref())
             && template::ENDPOINT_SERVICES.contains(&service(endpoint))
-            && is_called(case.inputs, service(endpoint))
+            && is_called(case.inputs, case.plan.template.next_version(), service(endpoint))
             && facts.is_served_by(endpoint, case.inputs)
     };
     let services: Vec<&str> = case.read.leaving.iter().filter(is_in_the_way).map(service).collect();
@@ -157,7 +157,7 @@ fn endpoints_of_others(case: &Case<'_>, found: &mut Violations) {
     let own = case.inputs.text(&stack::NAME);
     let facts = &case.read.facts;
     let is_used = |endpoint: &&VpcEndpoint| {
-        let is_called = |service| is_called(case.inputs, service);
+        let is_called = |service| is_called(case.inputs, case.plan.template.next_version(), service);
         is_called(service(endpoint)) && facts.is_served_by(endpoint, case.inputs)
     };
     let all = facts.endpoints.iter().flatten().filter(is_used);
@@ -179,7 +179,9 @@ fn endpoints_missing(case: &Case<'_>, found: &mut Violations) {
     let missing: Vec<&str> = template::ENDPOINT_SERVICES
         .iter()
         .copied()
-        .filter(|service| is_called(case.inputs, service) && !there.contains(service))
+        .filter(|service| {
+            is_called(case.inputs, case.plan.template.next_version(), service) && !there.contains(service)
+        })
         .collect();
     if !missing.is_empty() {
         let message = Message::new(format!(

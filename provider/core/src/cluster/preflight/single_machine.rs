@@ -14,16 +14,19 @@ use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::{LocalEntry, Ports};
+use crate::template::reserved;
 
 /// The first version of the bundled template whose nodes leave these settings out, in `render/folder.py`.
 const CORRECTS: u32 = 4;
-/// Properties that each node computes, beside `coordinator`.
-const COMPUTED: [&str; 5] =
-    ["discovery.uri", "discovery-server.enabled", "node.id", "node.data-dir", "node.internal-address"];
 /// Properties that all nodes must agree on, each with the value that nodes write; that of the secret is not known.
 const SHARED: [(&str, &str); 2] = [("node.environment", "cluster"), ("internal-communication.shared-secret", "")];
 /// The files that have them.
 const FILES: [&str; 2] = ["etc/config.properties", "etc/node.properties"];
+
+/// Returns the properties that each node computes.
+pub fn computed() -> impl Iterator<Item = &'static str> {
+    reserved::all().filter(|one| one.when == "always" && !one.name.contains('/')).map(|one| one.name)
+}
 
 /// Warns once for each file of a folder, for a version of the bundled template. 0 is a custom template.
 pub fn rules(version: u32, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
@@ -39,11 +42,11 @@ pub fn rules(version: u32, path: &Path, entries: &[LocalEntry], found: &mut Viol
             found.warn_at(&SET_BY_NODE, path.clone(), message, Message::new(instead));
         };
         if FILES.contains(&entry.name.as_str()) {
-            let computed = properties(&text).filter_map(|(name, value)| match name {
+            let named = properties(&text).filter_map(|(name, value)| match name {
                 "coordinator" => (value == other_role).then(|| format!("{name}={value}")),
-                _ => (COMPUTED.contains(&name) && !value.contains("https:")).then(|| name.to_owned()),
+                _ => (computed().any(|one| one == name) && !value.contains("https:")).then(|| name.to_owned()),
             });
-            let names = computed.collect::<Vec<_>>().join(", ");
+            let names = named.collect::<Vec<_>>().join(", ");
             if !names.is_empty() {
                 warn(format!("{names}, which each node computes: {outcome}"), "remove these lines");
             }

@@ -1,12 +1,17 @@
 //! Rules of the buckets.
 
+use starburst_schema::Field;
 use starburst_schema::codes::input::{BUCKET_ABSENT, BUCKET_ELSEWHERE};
-use starburst_schema::fields::presto;
+use starburst_schema::fields::{alluxio, presto, s3};
 
 use super::Case;
 use super::reads::Bucket;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
+use crate::template::CROSSES_REGIONS;
+
+/// The first release of Trino in which nodes set `s3.cross-region-access`.
+const FOLLOWS_REDIRECTS: u32 = 476;
 
 /// Applies all rules of this file.
 pub fn rules(case: &Case<'_>, found: &mut Violations) {
@@ -18,17 +23,38 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
             }
             Bucket::There(Some(region)) if *region != case.region => {
                 let message = Message::new(format!("bucket {name} is in {region}, and the cluster in {}", case.region));
-                if field.path == presto::EXCHANGE_URI.path {
-                    let instead =
-                        Message::new("use a bucket of the cluster's region: Trino reaches no other for its exchange");
-                    found.error(&BUCKET_ELSEWHERE, field, message, instead);
-                    continue;
-                }
-                let instead =
-                    Message::new("use a bucket of the cluster's region: reads across regions are slow and are charged");
-                found.warn(&BUCKET_ELSEWHERE, field, message, instead);
+                elsewhere(case, field, message, found);
             }
             Bucket::There(_) => {}
         }
+    }
+}
+
+/// Says what a bucket in another region means for the input that names it.
+fn elsewhere(case: &Case<'_>, field: &Field, message: Message, found: &mut Violations) {
+    let is = |other: &Field| field.path == other.path;
+    let version = case.plan.template.next_version();
+    let is_read_by_nodes = version > 0 && (is(&alluxio::S3_ROOT_MOUNT) || is(&s3::DATA_BUCKETS));
+    let is_isolated = is_read_by_nodes && case.read.facts.way_out(case.inputs) == Some(false);
+    let why = if is(&presto::EXCHANGE_URI) {
+        "Trino reaches no other for its exchange"
+    } else if is_isolated {
+        "the subnet has no route to the internet, and an endpoint for S3 serves only its own region"
+    } else if is_read_by_nodes && version < CROSSES_REGIONS {
+        "nodes reach no other before version 5 of the template"
+    } else if is_read_by_nodes
+        && is(&s3::DATA_BUCKETS)
+        && case.release().is_some_and(|release| release < FOLLOWS_REDIRECTS)
+    {
+        "Trino before 476 reaches only the region of the root mount"
+    } else {
+        "reads across regions are slow and are charged"
+    };
+    let instead = Message::new(format!("use a bucket of the cluster's region: {why}"));
+    // No node boots without its root mount.
+    if is(&presto::EXCHANGE_URI) || is_isolated && is(&alluxio::S3_ROOT_MOUNT) {
+        found.error(&BUCKET_ELSEWHERE, field, message, instead);
+    } else {
+        found.warn(&BUCKET_ELSEWHERE, field, message, instead);
     }
 }

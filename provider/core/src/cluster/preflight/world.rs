@@ -123,7 +123,7 @@ impl Compute for World {
         let newest = self.images.iter().filter(|image| image.architecture == architecture);
         self.call("ec2:DescribeImages", newest.max_by(|a, b| a.created.cmp(&b.created)).cloned())
     }
-    async fn tag_of(&self, _instances: &[String], _key: &str) -> CallResult<BTreeMap<String, String>> {
+    async fn tags_of(&self, _instances: &[String], _keys: &[String]) -> CallResult<crate::ports::InstanceTags> {
         self.call("ec2:DescribeTags", BTreeMap::new())
     }
     async fn tag(&self, _ids: &[String], _tags: &BTreeMap<String, String>) -> CallResult<()> {

@@ -8,13 +8,13 @@ use starburst_schema::fields::{
 };
 use starburst_schema::{DERIVED, Derived, Effect, FIELDS, Field, Role, in_places};
 
-use crate::cluster::api::{Change, Plan};
+use crate::cluster::api::{Change, Pending, Plan};
 use crate::cluster::facts::Facts;
 use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::parameters::{Uploaded, canonical_network, plain_json};
 use crate::cluster::inputs::{access, catalog_rights, catalogs, passwords, web_ports};
-use crate::cluster::plan::{release, rolls};
-use crate::cluster::shared_endpoints::is_called;
+use crate::cluster::plan::{self, isolation, release, rolls};
+use crate::cluster::shared_endpoints::{self, is_called};
 use crate::cluster::workers::owner::Owner;
 use crate::cluster::workers::schedule;
 use crate::path::Path;
@@ -52,8 +52,14 @@ pub struct DeriveContext<'a> {
 }
 
 /// Parameters that are computed in every run: what a restart sets is for one update.
-const PASSING: &[&str] =
-    &["WorkersBatchSize", "WorkersMinInService", "CoordinatorsBatchSize", "CoordinatorsMinInService", "ClientAddress"];
+const PASSING: &[&str] = &[
+    "WorkersBatchSize",
+    "WorkersMinInService",
+    "CoordinatorsBatchSize",
+    "CoordinatorsMinInService",
+    "ClientAddress",
+    isolation::PARAMETER,
+];
 /// Threads that Presto has for its work on each virtual CPU. Source: Trino, `task.max-worker-threads`, the default.
 const THREADS_OF_A_CPU: u32 = 2;
 /// Characters of a revision that is a digest: two in a row that are equal are as good as impossible.
@@ -123,7 +129,21 @@ impl DeriveContext<'_> {
         match launch_tags::role_of(derived.name) {
             // Other tags in a launch template would replace its nodes.
             Some(role) => self.launches_anew(role),
-            None => PASSING.contains(&derived.name) || self.follows_version(derived.name) || self.changes(derived.from),
+            None => {
+                PASSING.contains(&derived.name)
+                    || self.follows_version(derived.name)
+                    || self.is_pending(derived.name)
+                    || self.changes(derived.from)
+            }
+        }
+    }
+
+    /// Returns whether a parameter must change so that CloudFormation writes a secret of the stack again.
+    fn is_pending(&self, name: &str) -> bool {
+        match name {
+            plan::access::REVISION => self.plan.pending.contains(&Pending::AccessList),
+            "CatalogFiles" => self.plan.pending.contains(&Pending::CatalogList),
+            _ => false,
         }
     }
 
@@ -201,7 +221,8 @@ impl DeriveContext<'_> {
             "ReadableArns" | "CoordinatorReads" | "WorkerReads" | "MetastoreReads" | "SupersetReads" => {
                 self.reads(name)
             }
-            "CatalogFiles" => catalogs::text(&for_nodes()),
+            "CatalogFiles" => self.catalog_files(catalogs::text(&for_nodes())),
+            isolation::PARAMETER => isolation::value(inputs, self.plan, self.stored).to_owned(),
             "CatalogSecrets" => catalogs::variables(&for_nodes()).into_iter().collect::<Vec<_>>().join(","),
             "CatalogManagement" => {
                 // Which package it is says nothing of the release.
@@ -217,7 +238,7 @@ impl DeriveContext<'_> {
             "RootDeviceName" => self.root_device()?,
             "SupersetImageId" => self.superset_image()?,
             "MetastoreInstanceType" => metastore_type(inputs, self.facts).to_owned(),
-            "AlluxioWebPorts" => self.web_ports(name),
+            web_ports::PARAMETER => self.web_ports(name),
             passwords::REVISION => self.passwords_revision(),
             "OptionsRevision" => self.options_revision(name),
             _ if name.ends_with("Revision") => self.next_revision(name),
@@ -233,7 +254,18 @@ impl DeriveContext<'_> {
         let of_catalogs = matches!(name, "CatalogFiles" | "CatalogSecrets" | "CoordinatorReads" | "WorkerReads")
             && self.inputs.is_written(&fields::CATALOGS);
         let template = &self.plan.template;
-        (of_catalogs || name == passwords::REVISION) && template.before.is_some_and(|before| before != template.after)
+        let of_endpoints = name == shared_endpoints::PARAMETER && shared_endpoints::differ_by_version(self.inputs);
+        (of_catalogs || of_endpoints || [passwords::REVISION, web_ports::PARAMETER].contains(&name))
+            && template.before.is_some_and(|before| before != template.after)
+    }
+
+    /// Returns the list of catalogs. To restore an edited secret, it must differ from the last one, so its last line
+    /// break comes or goes. The template adds one anyway.
+    fn catalog_files(&self, text: String) -> String {
+        if !self.is_pending("CatalogFiles") || self.stored.get("CatalogFiles") != Some(&text) {
+            return text;
+        }
+        text.strip_suffix('|').map_or_else(|| format!("{text}|"), str::to_owned)
     }
 
     fn passwords_revision(&self) -> String {
@@ -252,13 +284,15 @@ impl DeriveContext<'_> {
 
     /// Closed ports open only when a secret or the login changes: an imported stack has secrets that no input shows.
     fn web_ports(&self, name: &str) -> String {
-        let has_login = access::has_login(self.inputs);
+        let version = self.plan.template.next_version();
+        let has_login =
+            access::has_login(self.inputs) || version >= template::FAILS_CLOSED && access::has_rules(self.inputs);
         let may_open = self.changes(&[&alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN])
             || self.changes_passwords(&alluxio::PROPERTIES)
-            || self.changes(&access::LOGINS) && !has_login
+            || (self.changes(&access::LOGINS) || self.changes(&access::CONTROLS)) && !has_login
             || self.changes(&[&alluxio::EXTERNAL_ACCESS_CIDRS]) && has_login;
         let stays_closed = self.stored.get(name).is_some_and(|ports| ports == "closed") && !may_open;
-        let is_behind_login = has_login && !self.inputs.is_written(&alluxio::EXTERNAL_ACCESS_CIDRS);
+        let is_behind_login = web_ports::are_behind_login(self.inputs, version);
         if stays_closed || is_behind_login || web_ports::exposing(self.inputs).is_some() { "closed" } else { "open" }
             .to_owned()
     }
@@ -334,9 +368,10 @@ impl DeriveContext<'_> {
         // Where the caller may not read the routes, a subnet with public addresses is taken to have a way out.
         let public = self.facts.public_addresses(self.inputs).unwrap_or(false);
         let way_out = self.facts.way_out(self.inputs).unwrap_or(public);
+        let version = self.plan.template.next_version();
         let makes = |service: &&str| match wanted.as_str() {
-            "all" => is_called(self.inputs, service),
-            "auto" => !way_out && is_called(self.inputs, service) && !self.has_endpoint(service),
+            "all" => is_called(self.inputs, version, service),
+            "auto" => !way_out && is_called(self.inputs, version, service) && !self.has_endpoint(service),
             _ => false,
         };
         let places = template::ENDPOINT_SERVICES.iter().map(|service| yes_no(makes(service)));

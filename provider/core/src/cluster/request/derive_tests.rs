@@ -136,6 +136,7 @@ fn a_change_computes_what_comes_from_it_and_nothing_else() {
         "CoordinatorsBatchSize",
         "CoordinatorsMinInService",
         "ClientAddress",
+        "NodeIsolation",
     ];
     // Tags at launch wait for new nodes: see `tests/suite/launch_tags.rs`.
     let follows = |name: &str| !passing.contains(&name) && crate::template::launch_tags::role_of(name).is_none();

@@ -52,7 +52,12 @@ fn oidc(view: &View<'_>, found: &mut Violations) {
         (&access::OIDC_CLIENT_ID, "the id of the cluster's client"),
         (&access::OIDC_CLIENT_SECRET_ARN, "the secret of the cluster's client"),
     ];
-    let optional = [&access::OIDC_PRINCIPAL_FIELD, &access::OIDC_SCOPES, &access::OIDC_USE_USERINFO_ENDPOINT];
+    let optional = [
+        &access::OIDC_PRINCIPAL_FIELD,
+        &access::OIDC_SCOPES,
+        &access::OIDC_USE_USERINFO_ENDPOINT,
+        &access::OIDC_ADDITIONAL_AUDIENCES,
+    ];
     let Some(by) = first(view, required.map(|(field, _)| field).into_iter().chain(optional)) else { return };
     for (field, why) in required.into_iter().filter(|(field, _)| view.is_absent(field)) {
         needs(field, by, why, found);

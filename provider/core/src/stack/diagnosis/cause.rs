@@ -30,6 +30,8 @@ pub struct Evidence {
     pub activities: BTreeMap<String, Vec<String>>,
     /// What nodes that signalled failure say of themselves, by instance id.
     pub nodes: BTreeMap<String, String>,
+    /// The last lines of the logs of these nodes.
+    pub logs: BTreeMap<String, Vec<String>>,
     /// What early validation found; absent until it was read.
     pub findings: Option<Vec<ValidationFinding>>,
 }
@@ -89,13 +91,22 @@ pub fn diagnose(events: &[StackEvent], evidence: &Evidence, fields: &Fields) -> 
     for mut cause in causes {
         let hint = hints::find(&cause.reason);
         let said = instance_of(&cause.reason).and_then(|id| evidence.nodes.get_key_value(id));
-        let named = said.and_then(|(_, words)| fields.named_in(words));
-        cause.field = named.or_else(|| fields.valued_in(&cause.reason)).or_else(|| {
-            hint.and_then(|hint| hint.topic)
-                .and_then(|topic| fields.find(topic, &cause.logical_id))
-                .or_else(|| fields.of_resource(&cause.logical_id))
-                .cloned()
-        });
+        cause.field = match said {
+            // A node names the input if one is at fault.
+            Some((_, words)) => fields.named_in(words),
+            None => fields.valued_in(&cause.reason).or_else(|| {
+                hint.and_then(|hint| hint.topic)
+                    .and_then(|topic| fields.find(topic, &cause.logical_id))
+                    .or_else(|| fields.of_resource(&cause.logical_id))
+                    .cloned()
+            }),
+        };
+        if let Some((id, lines)) = said.and_then(|(id, _)| evidence.logs.get_key_value(id))
+            && !lines.is_empty()
+        {
+            diagnosis
+                .add_hint(Message::new(format!("node {id}, the last lines of its log:\n    {}", lines.join("\n    "))));
+        }
         if let Some(hint) = hint {
             diagnosis.add_hint(Message::new(hint.text));
             if matches!(hint.topic, Some(Topic::BootScript | Topic::BootTimeout)) {

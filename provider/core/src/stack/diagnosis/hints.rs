@@ -75,6 +75,7 @@ pub struct Fields {
     resources: BTreeMap<String, Path>,
     topics: BTreeMap<(Topic, String), Path>,
     status_tag: Option<String>,
+    log_tags: Vec<String>,
     roles: BTreeMap<String, &'static str>,
     inputs: Vec<&'static str>,
     values: Vec<(String, Path)>,
@@ -92,6 +93,19 @@ impl Fields {
     #[must_use]
     pub fn status_tag(&self) -> Option<&str> {
         self.status_tag.as_deref()
+    }
+
+    /// Sets the tags in which a node whose boot failed leaves the last lines of its log, in their order.
+    #[must_use]
+    pub fn with_log_tags(mut self, keys: impl IntoIterator<Item = String>) -> Self {
+        self.log_tags = keys.into_iter().collect();
+        self
+    }
+
+    /// See [`Fields::with_log_tags`].
+    #[must_use]
+    pub fn log_tags(&self) -> &[String] {
+        &self.log_tags
     }
 
     /// Returns dotted paths of all inputs, by which nodes say what to change.

@@ -247,7 +247,7 @@ impl Machine {
         }
         match occurrence {
             Input::Reply(Reply::Groups(answer)) => self.on_groups_reply(now, answer),
-            Input::Reply(Reply::TagOf(answer)) => self.saw_tags(now, answer),
+            Input::Reply(Reply::TagsOf(answer)) => self.saw_tags(now, answer),
             Input::Reply(reply) => {
                 self.awaiting = None;
                 self.on_reply(now, reply);

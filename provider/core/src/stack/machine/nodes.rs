@@ -11,7 +11,7 @@ use super::step::Step;
 use super::timers::Reason;
 use super::{Machine, Phase};
 use crate::failure::Message;
-use crate::ports::{CallError, CallErrorKind, CallResult, Group, GroupInstance, Progress, StackEvent};
+use crate::ports::{CallError, CallErrorKind, CallResult, Group, GroupInstance, InstanceTags, Progress, StackEvent};
 use crate::time::{Millis, Timestamp};
 
 /// How long after a group's change has begun its nodes are looked at first.
@@ -19,7 +19,7 @@ const FIRST: Millis = Millis(5_000);
 /// How often then.
 const EVERY: Millis = Millis(20_000);
 /// Nodes whose tags one call gives.
-const TAGS_A_CALL: usize = 200;
+const TAGS_A_CALL: usize = 199;
 /// Characters of a node's own words that are shown.
 const LONGEST_WORDS: usize = 120;
 
@@ -190,12 +190,12 @@ impl Watched {
     }
 
     /// Returns lines of a look. What is ready at the first one is no news.
-    fn lines(&mut self, group: &Group, tags: Option<&BTreeMap<String, String>>) -> Vec<Progress> {
+    fn lines(&mut self, group: &Group, tags: Option<&InstanceTags>) -> Vec<Progress> {
         let first = !std::mem::replace(&mut self.shown, true);
         let of = self.leave_in_all(Some(group));
         let mut lines = Vec::new();
         for node in &group.instances {
-            let tag = tags.and_then(|tags| tags.get(&node.id)).map(|text| clean(text));
+            let tag = tags.and_then(|tags| tags.get(&node.id)?.values().next()).map(|text| clean(text));
             let open = self.is_open(node);
             let words = match (is_leaving(node), tag) {
                 (true, Some(tag)) if is_of_leaving(&tag) => tag,
@@ -340,11 +340,12 @@ impl Machine {
         self.nodes.questioned = std::mem::take(&mut self.nodes.failed);
         self.nodes.questioned.truncate(TAGS_A_CALL);
         if !self.nodes.questioned.is_empty() {
-            return Some(Step::TagOf(self.nodes.questioned.iter().map(|(_, id)| id.clone()).collect(), key));
+            let keys = [&[key], self.operation.fields.log_tags()].concat();
+            return Some(Step::TagsOf(self.nodes.questioned.iter().map(|(_, id)| id.clone()).collect(), keys));
         }
         let open = self.nodes.open_ids();
         if !open.is_empty() {
-            return Some(Step::TagOf(open, key));
+            return Some(Step::TagsOf(open, vec![key]));
         }
         let changing = self.nodes.groups.iter().filter(|(_, watched)| watched.changes);
         Some(Step::Groups(changing.map(|(name, _)| name.clone()).collect()))
@@ -378,7 +379,7 @@ impl Machine {
         }
     }
 
-    pub(super) fn saw_tags(&mut self, now: Timestamp, answer: CallResult<BTreeMap<String, String>>) {
+    pub(super) fn saw_tags(&mut self, now: Timestamp, answer: CallResult<InstanceTags>) {
         self.nodes.asking = false;
         match answer {
             Ok(tags) if !self.nodes.questioned.is_empty() => self.saw_reasons(now, &tags),
@@ -393,9 +394,12 @@ impl Machine {
     }
 
     /// Notes why boots failed, in the nodes' own words: evidence for the diagnosis, and lines at once.
-    fn saw_reasons(&mut self, now: Timestamp, tags: &BTreeMap<String, String>) {
+    fn saw_reasons(&mut self, now: Timestamp, tags: &InstanceTags) {
         for (label, id) in std::mem::take(&mut self.nodes.questioned) {
-            let Some(words) = tags.get(&id).map(|words| one_line(words, usize::MAX)) else { continue };
+            let fields = &self.operation.fields;
+            let tag = |key: &str| Some(one_line(tags.get(&id)?.get(key)?, usize::MAX));
+            let Some(words) = fields.status_tag().and_then(tag) else { continue };
+            self.evidence.logs.insert(id.clone(), fields.log_tags().iter().filter_map(|key| tag(key)).collect());
             self.report(Progress::Info(Message::new(format!("{label}: node {id}: {words}"))));
             self.evidence.nodes.insert(id, words);
         }
@@ -413,7 +417,7 @@ impl Machine {
         self.report(without(error, "what each node does is not shown"));
     }
 
-    fn report_nodes(&mut self, now: Timestamp, tags: Option<&BTreeMap<String, String>>) {
+    fn report_nodes(&mut self, now: Timestamp, tags: Option<&InstanceTags>) {
         let groups = std::mem::take(&mut self.nodes.seen);
         let mut lines = Vec::new();
         for group in &groups {

@@ -1,11 +1,9 @@
 //! The calls that the machine asks for, and what comes back. Plain data; knows nobody.
 
-use std::collections::BTreeMap;
-
 use crate::failure::Message;
 use crate::ports::{
-    CallResult, ChangeSetPage, ChangeSetSummary, DeleteRequest, EventPage, Group, Progress, Stack, StackRequest,
-    Updated, ValidationFinding,
+    CallResult, ChangeSetPage, ChangeSetSummary, DeleteRequest, EventPage, Group, InstanceTags, Progress, Stack,
+    StackRequest, Updated, ValidationFinding,
 };
 use crate::stack::operation::Outcome;
 use crate::time::Timestamp;
@@ -34,7 +32,7 @@ pub enum Step {
     /// DescribeAutoScalingGroups: names.
     Groups(Vec<String>),
     /// DescribeTags: ids of instances, and the key.
-    TagOf(Vec<String>, String),
+    TagsOf(Vec<String>, Vec<String>),
     /// UpdateTerminationProtection: ARN and whether deletion is refused.
     Protect(String, bool),
     /// ListChangeSets: ARN.
@@ -65,7 +63,7 @@ impl Step {
                 | Self::Events(..)
                 | Self::Activities(_)
                 | Self::Groups(_)
-                | Self::TagOf(..)
+                | Self::TagsOf(..)
                 | Self::ChangeSets(_)
                 | Self::ChangeSet(..)
                 | Self::MakeChangeSet(..)
@@ -100,8 +98,8 @@ pub enum Reply {
     Findings(CallResult<Vec<ValidationFinding>>),
     /// To [`Step::Groups`].
     Groups(CallResult<Vec<Group>>),
-    /// To [`Step::TagOf`].
-    TagOf(CallResult<BTreeMap<String, String>>),
+    /// To [`Step::TagsOf`].
+    TagsOf(CallResult<InstanceTags>),
     /// To all others.
     Done(CallResult<()>),
 }

@@ -144,14 +144,14 @@ impl Compute for Fleet {
     async fn newest_image(&self, architecture: &str) -> CallResult<Option<Image>> {
         Unused.newest_image(architecture).await
     }
-    async fn tag_of(&self, instances: &[String], key: &str) -> CallResult<BTreeMap<String, String>> {
-        assert_eq!(key, "starburst:status");
+    async fn tags_of(&self, instances: &[String], keys: &[String]) -> CallResult<crate::ports::InstanceTags> {
+        assert_eq!(keys[0], "starburst:status");
         self.call("DescribeTags")?;
         let told = self
             .states()
             .into_iter()
             .filter(|(node, _, says)| !says.is_empty() && instances.iter().any(|id| id == node.0));
-        Ok(told.map(|(node, _, says)| (node.0.to_owned(), says.to_owned())).collect())
+        Ok(told.map(|(node, _, says)| (node.0.to_owned(), [(keys[0].clone(), says.to_owned())].into())).collect())
     }
     async fn tag(&self, ids: &[String], tags: &BTreeMap<String, String>) -> CallResult<()> {
         Unused.tag(ids, tags).await

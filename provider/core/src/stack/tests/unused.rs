@@ -52,7 +52,7 @@ impl Compute for Unused {
     async fn newest_image(&self, _: &str) -> CallResult<Option<Image>> {
         unused()
     }
-    async fn tag_of(&self, _: &[String], _: &str) -> CallResult<BTreeMap<String, String>> {
+    async fn tags_of(&self, _: &[String], _: &[String]) -> CallResult<crate::ports::InstanceTags> {
         unused()
     }
     async fn tag(&self, _: &[String], _: &BTreeMap<String, String>) -> CallResult<()> {

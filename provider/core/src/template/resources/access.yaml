@@ -28,8 +28,12 @@ AccessList:
           rules=${AccessRulesURI}
           rules_sha256=${AccessRulesSha256}
           publishes=${Publishes}
+          unrestricted=${Unrestricted}
+          configuration=${AdditionalCoordinatorConfigurationURI} ${CoordinatorConfigurationSha256} ${BootstrapScriptURI} ${BootstrapScriptSha256}
+          client=${OidcIssuer} ${OidcClientId}
         - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
           Publishes: {Fn::If: [WatchesCertificate, "yes", "no"]}
+          Unrestricted: {Fn::If: [IsUnrestricted, "yes", "no"]}
 # The password with which Superset logs in to Trino.
 SupersetLogin:
   Type: AWS::SecretsManager::Secret
@@ -44,6 +48,21 @@ QueryLog:
   UpdateReplacePolicy: Retain
   Properties:
     RetentionInDays: {Ref: QueryLogDays}
+# A coordinator publishes the number only when it has lost records.
+QueryRecordsLost:
+  Type: AWS::CloudWatch::Alarm
+  Condition: HasQueryLogAlarm
+  Properties:
+    AlarmActions: [{Ref: AlarmTopic}]
+    Namespace: Starburst
+    MetricName: LostQueryRecords
+    Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Coordinators}}]
+    Statistic: Sum
+    Period: 300
+    EvaluationPeriods: 1
+    ComparisonOperator: GreaterThanThreshold
+    Threshold: 0
+    TreatMissingData: notBreaching
 # Each coordinator publishes the days of the certificate that it serves, every five minutes.
 CertificateExpires:
   Type: AWS::CloudWatch::Alarm

@@ -110,17 +110,23 @@ KeepsNodeSecrets:
 KnowsAddress: {Fn::Not: [{Fn::Equals: [{Ref: ClientAddress}, ""]}]}
 HasAlluxioAddress: {Fn::And: [{Condition: Full}, {Fn::Equals: [{Ref: AlluxioMode}, cluster]}]}
 ShowsAlluxio: {Fn::Equals: [{Ref: AlluxioWebPorts}, open]}
+# Each node has the security group of its role; all nodes reach all ports of each other. Both hold while it is `pending`.
+Isolates: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: NodeIsolation}, "no"]}]}]}
+SharesPorts: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: NodeIsolation}, "yes"]}]}]}
+SharesAlluxio: {Fn::And: [{Condition: SharesPorts}, {Condition: ShowsAlluxio}]}
 HasAcmCertificate: {Fn::Not: [{Fn::Equals: [{Ref: CertificateArn}, ""]}]}
 HasHttps: {Fn::Or: [{Condition: HasAcmCertificate}, {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpsCertificateSecretArn}, ""]}]}]}
 HasInternalTls: {Fn::Equals: [{Ref: InternalTls}, "yes"]}
+# A configuration folder can switch TLS on too. EC2 takes no rule twice.
+NodesUseHttps:
+  Fn::And:
+    - {Fn::Or: [{Condition: HasInternalTls}, {Fn::Not: [{Fn::Equals: [{Ref: AdditionalWorkersConfigurationURI}, ""]}]}]}
+    - {Fn::Not: [{Fn::Equals: [{Ref: PrestoHttpPort}, {Ref: PrestoHttpsPort}]}]}
 HasName: {Fn::Not: [{Fn::Equals: [{Ref: DnsName}, ""]}]}
 HasDnsRecord: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: HostedZoneId}, ""]}]}]}
 HasLogin: {Fn::Not: [{Fn::And: [{Fn::Equals: [{Ref: OidcIssuer}, ""]}, {Fn::Equals: [{Ref: PasswordUsers}, ""]}]}]}
-HasRules:
-  Fn::Or:
-    - {Condition: HasLogin}
-    - Fn::Not:
-        - Fn::And: [{Fn::Equals: [{Ref: UserGroups}, ""]}, {Fn::Equals: [{Ref: Grants}, ""]}, {Fn::Equals: [{Ref: AccessRulesURI}, ""]}]
+IsUnrestricted: {Fn::And: [{Fn::Equals: [{Ref: Grants}, ""]}, {Fn::Equals: [{Ref: AccessRulesURI}, ""]}]}
+HasRules: {Fn::Or: [{Condition: HasLogin}, {Fn::Not: [{Fn::And: [{Fn::Equals: [{Ref: UserGroups}, ""]}, {Condition: IsUnrestricted}]}]}]}
 SupersetLogsIn: {Fn::And: [{Condition: HasSuperset}, {Condition: HasLogin}]}
 IsOpen: {Fn::Equals: [{Ref: AllowExternalAccessOnHttp}, "yes"]}
 HasPublicAddress: {Fn::And: [{Condition: Full}, {Condition: IsOpen}, {Fn::Equals: [{Ref: SelectedSubnetAutoAssignsPublicIp}, "yes"]}]}
@@ -146,4 +152,5 @@ HasAlarms: {Fn::Not: [{Fn::Equals: [{Ref: AlarmTopic}, ""]}]}
 HasQueryLog: {Fn::Not: [{Fn::Equals: [{Ref: QueryLogDays}, ""]}]}
 HasCertificateAlarm: {Fn::And: [{Condition: HasHttps}, {Condition: HasAlarms}]}
 WatchesCertificate: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: HasMetrics}]}
-CoordinatorsPublish: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: Scales}]}
+HasQueryLogAlarm: {Fn::And: [{Condition: HasQueryLog}, {Condition: HasAlarms}]}
+CoordinatorsPublish: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: HasQueryLog}, {Condition: Scales}]}

@@ -7,7 +7,7 @@ Slot1:
   Properties:
     SubnetId: {Ref: Subnet}
     SecondaryPrivateIpAddressCount: 1
-    GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+    GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
     Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
 # It follows the private address wherever a coordinator moves that.
 PublicAddress:
@@ -30,7 +30,7 @@ Journal1:
 Slot2:
   Type: AWS::EC2::NetworkInterface
   Condition: Slot2
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
 Journal2:
   Type: AWS::EC2::Volume
   Condition: Volume2
@@ -40,7 +40,7 @@ Journal2:
 Slot3:
   Type: AWS::EC2::NetworkInterface
   Condition: Slot3
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
 Journal3:
   Type: AWS::EC2::Volume
   Condition: Volume3
@@ -50,7 +50,7 @@ Journal3:
 Slot4:
   Type: AWS::EC2::NetworkInterface
   Condition: Slot4
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
 Journal4:
   Type: AWS::EC2::Volume
   Condition: Volume4
@@ -60,7 +60,7 @@ Journal4:
 Slot5:
   Type: AWS::EC2::NetworkInterface
   Condition: Slot5
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
 Journal5:
   Type: AWS::EC2::Volume
   Condition: Volume5
@@ -79,7 +79,7 @@ CoordinatorNode:
       InstanceType: {Ref: CoordinatorInstanceType}
       KeyName: {Fn::If: [HasKeyName, {Ref: KeyName}, {Ref: AWS::NoValue}]}
       IamInstanceProfile: {Name: {Fn::If: [OwnProfile, {Ref: InstanceProfile}, {Ref: IamInstanceProfile}]}}
-      SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+      SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
       MetadataOptions: {HttpTokens: required, HttpPutResponseHopLimit: 1}
       BlockDeviceMappings:
         - DeviceName: {Ref: RootDeviceName}
@@ -89,6 +89,7 @@ CoordinatorNode:
             Encrypted: true
             KmsKeyId: {Ref: VolumeKmsKey}
             DeleteOnTermination: true
+      # Settings that are plain parameters come last: a large request moves them into one parameter (make_room.rs)
       UserData:
         Fn::Base64:
           Fn::Join:
@@ -100,6 +101,16 @@ CoordinatorNode:
                   resource=Coordinators
                   stack=${AWS::StackName}
                   logs=${LogGroup}
+                  node_secrets=${NodeSecretsArn}
+                  revision=${SecretsRevision}
+                  shared_secret=${SharedSecret}
+                  catalogs=${List}
+                  passwords=${Passwords}
+                  passwords_revision=${PasswordsRevision}
+                  access_list=${Secured}
+                  login=${Login}
+                  rules=${Rules}
+                  query_log=${Queries}
                   metrics=${EnableCloudWatchMetrics}
                   session_manager=${SessionManager}
                   mirror=${PackageMirror}
@@ -118,9 +129,6 @@ CoordinatorNode:
                   s3_endpoint=${S3Endpoint}
                   s3_access_key_secret=${S3AccessKeySecretArn}
                   s3_secret_key_secret=${S3SecretKeySecretArn}
-                  node_secrets=${NodeSecretsArn}
-                  revision=${SecretsRevision}
-                  shared_secret=${SharedSecret}
                   metastore=${MetastoreType}
                   metastore_host=${ExternalMetastoreHost}
                   metastore_port=${ExternalMetastorePort}
@@ -133,20 +141,14 @@ CoordinatorNode:
                   configuration_sha256=${CoordinatorConfigurationSha256}
                   catalog_management=${CatalogManagement}
                   catalog_secrets=${CatalogSecrets}
-                  catalogs=${List}
-                  passwords=${Passwords}
-                  passwords_revision=${PasswordsRevision}
                   https_port=${PrestoHttpsPort}
                   internal_tls=${InternalTls}
-                  access_list=${Secured}
-                  login=${Login}
-                  rules=${Rules}
                   oidc_issuer=${OidcIssuer}
                   oidc_client=${OidcClientId}
                   oidc_principal=${OidcPrincipal}
                   oidc_scopes=${OidcScopes}
                   oidc_userinfo=${OidcUserinfo}
-                  query_log=${Queries}
+                  oidc_audiences=${OidcAudiences}
                 - NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
                   Passwords: {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, ""]}
                   List: {Fn::If: [IsLive, {Ref: CatalogList}, {Ref: CatalogFiles}]}
@@ -188,7 +190,7 @@ Coordinators:
         Value:
           Fn::Join:
             - ","
-            - - {Fn::If: [Full, {Ref: NodeToNode}, "-"]}
+            - - {Fn::If: [SharesPorts, {Ref: NodeToNode}, "-"]}
               - {Fn::If: [S3Gateway, {Ref: S3GatewayEndpoint}, "-"]}
               - {Fn::If: [CloudFormation, {Ref: CloudFormationEndpoint}, "-"]}
               - {Fn::If: [EC2, {Ref: EC2Endpoint}, "-"]}

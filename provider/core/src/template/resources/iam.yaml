@@ -18,16 +18,30 @@ Role:
         PolicyDocument:
           Version: "2012-10-17"
           Statement:
-            # Move the clients' address to the own slot
+            # On its own group and instances: drain, have a broken node replaced, attach a slot, and report in tags. A call
+            # without tags has no keys
             - Effect: Allow
-              Action: ec2:AssignPrivateIpAddresses
+              Action:
+                - autoscaling:CompleteLifecycleAction
+                - autoscaling:RecordLifecycleActionHeartbeat
+                - autoscaling:SetInstanceHealth
+                - ec2:AttachNetworkInterface
+                - ec2:AttachVolume
+                - ec2:CreateTags
               Resource: "*"
-              Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}}}
-            - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
-            - Fn::If:
-                - HasPasswords
-                - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: PropertyPasswords}}
-                - {Ref: AWS::NoValue}
+              Condition:
+                StringEquals:
+                  "aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}
+                  "aws:ResourceTag/aws:cloudformation:logical-id": {Fn::If: [SharesPorts, [Coordinators, Workers], Coordinators]}
+                ForAllValues:StringLike: {aws:TagKeys: ["starburst:status", "starburst:log*", "starburst:catalogs", "starburst:access"]}
+            # Take a slot of the coordinators, and move the clients' address to it. CloudFormation does not always put its own
+            # tags on interfaces and volumes
+            - Effect: Allow
+              Action: [ec2:AssignPrivateIpAddresses, ec2:AttachNetworkInterface, ec2:AttachVolume]
+              Resource: "*"
+              Condition:
+                StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}}
+                "Null": {"aws:ResourceTag/starburst:slot": "true"}
             - Fn::If:
                 - HasHttps
                 - Effect: Allow
@@ -47,7 +61,7 @@ Role:
                 - HasQueryLog
                 - {Effect: Allow, Action: [logs:CreateLogStream, logs:PutLogEvents], Resource: {Fn::GetAtt: [QueryLog, Arn]}}
                 - {Ref: AWS::NoValue}
-            # Say how many workers the queries need, and how long the certificate lasts
+            # Publish how many workers the queries need, how long the certificate lasts, and lost records of the query log
             - Fn::If:
                 - CoordinatorsPublish
                 - Effect: Allow
@@ -100,7 +114,7 @@ Role:
 InstanceProfile:
   Type: AWS::IAM::InstanceProfile
   Condition: OwnProfile
-  DependsOn: [EveryNode, SlotHolders, TableUsers]
+  DependsOn: [EveryNode, TableUsers]
   Properties:
     Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
     Roles: [{Ref: Role}]
@@ -118,11 +132,18 @@ WorkerRole:
         PolicyDocument:
           Version: "2012-10-17"
           Statement:
-            - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SharedSecret}}
-            - Fn::If:
-                - HasPasswords
-                - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: PropertyPasswords}}
-                - {Ref: AWS::NoValue}
+            - Effect: Allow
+              Action:
+                - autoscaling:CompleteLifecycleAction
+                - autoscaling:RecordLifecycleActionHeartbeat
+                - autoscaling:SetInstanceHealth
+                - ec2:CreateTags
+              Resource: "*"
+              Condition:
+                StringEquals:
+                  "aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}
+                  "aws:ResourceTag/aws:cloudformation:logical-id": Workers
+                ForAllValues:StringLike: {aws:TagKeys: ["starburst:status", "starburst:log*"]}
             - Fn::If:
                 - WorkersRead
                 - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue, sts:AssumeRole], Resource: {Ref: WorkerReads}}
@@ -144,24 +165,38 @@ MetastoreRole:
       Version: "2012-10-17"
       Statement: [{Effect: Allow, Principal: {Service: ec2.amazonaws.com}, Action: sts:AssumeRole}]
     Policies:
-      - Fn::If:
-          - KeepsPassword
-          - PolicyName: password
-            PolicyDocument:
-              Version: "2012-10-17"
-              Statement: [{Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: MetastorePassword}}]
-          - {Ref: AWS::NoValue}
-      - Fn::If:
-          - MetastoreReadsAny
-          - PolicyName: reads
-            PolicyDocument:
-              Version: "2012-10-17"
-              Statement: [{Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: MetastoreReads}}]
-          - {Ref: AWS::NoValue}
+      - PolicyName: metastore
+        PolicyDocument:
+          Version: "2012-10-17"
+          Statement:
+            - Effect: Allow
+              Action:
+                - autoscaling:SetInstanceHealth
+                - ec2:AttachNetworkInterface
+                - ec2:AttachVolume
+                - ec2:CreateTags
+              Resource: "*"
+              Condition:
+                StringEquals:
+                  "aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}
+                  "aws:ResourceTag/aws:cloudformation:logical-id": Metastore
+                ForAllValues:StringLike: {aws:TagKeys: ["starburst:status", "starburst:log*"]}
+            - Effect: Allow
+              Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
+              Resource: "*"
+              Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}, "aws:ResourceTag/starburst:slot": metastore}}
+            - Fn::If:
+                - KeepsPassword
+                - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: MetastorePassword}}
+                - {Ref: AWS::NoValue}
+            - Fn::If:
+                - MetastoreReadsAny
+                - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: MetastoreReads}}
+                - {Ref: AWS::NoValue}
 MetastoreProfile:
   Type: AWS::IAM::InstanceProfile
   Condition: OwnMetastoreProfile
-  DependsOn: [EveryNode, SlotHolders, TableUsers]
+  DependsOn: [EveryNode, TableUsers]
   Properties:
     Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
     Roles: [{Ref: MetastoreRole}]
@@ -179,6 +214,22 @@ SupersetRole:
         PolicyDocument:
           Version: "2012-10-17"
           Statement:
+            - Effect: Allow
+              Action:
+                - autoscaling:SetInstanceHealth
+                - ec2:AttachNetworkInterface
+                - ec2:AttachVolume
+                - ec2:CreateTags
+              Resource: "*"
+              Condition:
+                StringEquals:
+                  "aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}
+                  "aws:ResourceTag/aws:cloudformation:logical-id": Superset
+                ForAllValues:StringLike: {aws:TagKeys: ["starburst:status", "starburst:log*"]}
+            - Effect: Allow
+              Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
+              Resource: "*"
+              Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}, "aws:ResourceTag/starburst:slot": superset}}
             - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SupersetPassword}}
             - Fn::If:
                 - SupersetLogsIn
@@ -191,7 +242,7 @@ SupersetRole:
 SupersetProfile:
   Type: AWS::IAM::InstanceProfile
   Condition: OwnSupersetProfile
-  DependsOn: [EveryNode, SlotHolders]
+  DependsOn: EveryNode
   Properties:
     Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
     Roles: [{Ref: SupersetRole}]
@@ -220,17 +271,6 @@ EveryNode:
             - ec2:DescribeInstances
             - ec2:DescribeNetworkInterfaces
           Resource: "*"
-        # Drain, have a broken node replaced, and say in tags how the boot or the drain goes; calls without tags have no keys
-        - Effect: Allow
-          Action:
-            - autoscaling:CompleteLifecycleAction
-            - autoscaling:RecordLifecycleActionHeartbeat
-            - autoscaling:SetInstanceHealth
-            - ec2:CreateTags
-          Resource: "*"
-          Condition:
-            StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}
-            ForAllValues:StringEquals: {aws:TagKeys: ["starburst:status", "starburst:catalogs", "starburst:access"]}
         - Effect: Allow
           Action: [logs:CreateLogStream, logs:PutLogEvents]
           Resource: {Fn::GetAtt: [LogGroup, Arn]}
@@ -252,28 +292,6 @@ EveryNode:
           Action: [kms:Decrypt, kms:GenerateDataKey]
           Resource: "*"
           Condition: {StringLike: {kms:ViaService: ["s3.*", "secretsmanager.*"]}}
-# Coordinators, metastore and Superset take an interface and a volume of this stack.
-SlotHolders:
-  Type: AWS::IAM::Policy
-  Condition: OwnProfile
-  Properties:
-    PolicyName: slot-holders
-    Roles:
-      - {Ref: Role}
-      - {Fn::If: [RunsMetastore, {Ref: MetastoreRole}, {Ref: AWS::NoValue}]}
-      - {Fn::If: [HasSuperset, {Ref: SupersetRole}, {Ref: AWS::NoValue}]}
-    PolicyDocument:
-      Version: "2012-10-17"
-      Statement:
-        - Effect: Allow
-          Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
-          Resource: "*"
-          Condition: {StringEquals: {"aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}}}
-        # Not every version of the schemas of interfaces and volumes has CloudFormation put its own tags on them
-        - Effect: Allow
-          Action: [ec2:AttachNetworkInterface, ec2:AttachVolume]
-          Resource: "*"
-          Condition: {StringEquals: {aws:ResourceTag/starburst: {Ref: AWS::StackId}}}
         # Attaching an encrypted volume of a customer's key asks EC2 to use that key
         - Fn::If:
             - HasKmsKey
@@ -282,10 +300,11 @@ SlotHolders:
               Resource: "*"
               Condition: {StringLike: {kms:ViaService: "ec2.*"}}
             - {Ref: AWS::NoValue}
-# Coordinators, workers and metastore read and write tables.
+# Coordinators, workers and metastore read and write tables. An upgrade moves permissions from here to TrinoNodes.
 TableUsers:
   Type: AWS::IAM::Policy
   Condition: OwnProfile
+  DependsOn: TrinoNodes
   Properties:
     PolicyName: table-users
     Roles:
@@ -305,17 +324,6 @@ TableUsers:
             - Fn::Join:
               - /
               - Fn::Split: [//, {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [1, {Fn::Split: ["s3://", {Ref: AlluxioS3RootMount}]}]}, "/*"]]}]
-            # The same for what fault-tolerant execution keeps
-            - Fn::If:
-                - HasExchange
-                - {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [2, {Fn::Split: [/, {Ref: ExchangeURI}]}]}]]}
-                - {Ref: AWS::NoValue}
-            - Fn::If:
-                - HasExchange
-                - Fn::Join:
-                  - /
-                  - Fn::Split: [//, {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [1, {Fn::Split: ["s3://", {Ref: ExchangeURI}]}]}, "/*"]]}]
-                - {Ref: AWS::NoValue}
         # The other buckets, and all that is in them
         - Fn::If:
             - HasDataBuckets
@@ -336,9 +344,32 @@ TableUsers:
             - KeepsNodeSecrets
             - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: NodeSecrets}}
             - {Ref: AWS::NoValue}
+# What only the nodes that run Trino need.
+TrinoNodes:
+  Type: AWS::IAM::Policy
+  Condition: OwnProfile
+  Properties:
+    PolicyName: trino-nodes
+    Roles: [{Ref: Role}, {Ref: WorkerRole}]
+    PolicyDocument:
+      Version: "2012-10-17"
+      Statement:
+        - Effect: Allow
+          Action: secretsmanager:GetSecretValue
+          Resource:
+            - {Ref: SharedSecret}
+            - {Fn::If: [HasPasswords, {Ref: PropertyPasswords}, {Ref: AWS::NoValue}]}
+            - {Fn::If: [IsDynamic, {Ref: CatalogList}, {Ref: AWS::NoValue}]}
+        # The files of fault-tolerant execution
         - Fn::If:
-            - IsDynamic
-            - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: CatalogList}}
+            - HasExchange
+            - Effect: Allow
+              Action: ["s3:*MultipartUpload*", s3:DeleteObject, s3:GetBucketLocation, s3:GetObject, s3:ListBucket, s3:PutObject]
+              Resource:
+                - {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [2, {Fn::Split: [/, {Ref: ExchangeURI}]}]}]]}
+                - Fn::Join:
+                  - /
+                  - Fn::Split: [//, {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [1, {Fn::Split: ["s3://", {Ref: ExchangeURI}]}]}, "/*"]]}]
             - {Ref: AWS::NoValue}
         # Workers look partitions up, too, into which they write
         - Fn::If:

@@ -2,13 +2,13 @@
 MetastoreSlot:
   Type: AWS::EC2::NetworkInterface
   Condition: HasMetastoreSlot
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: MetastorePorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: metastore}]}
 MetastoreVolume:
   Type: AWS::EC2::Volume
   Condition: HasMetastoreVolume
   DeletionPolicy: Snapshot
   UpdateReplacePolicy: Snapshot
-  Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: metastore}]}
 MetastoreNode:
   Type: AWS::EC2::LaunchTemplate
   Condition: RunsMetastore
@@ -20,7 +20,7 @@ MetastoreNode:
       InstanceType: {Ref: MetastoreInstanceType}
       KeyName: {Fn::If: [HasKeyName, {Ref: KeyName}, {Ref: AWS::NoValue}]}
       IamInstanceProfile: {Name: {Fn::If: [OwnProfile, {Ref: MetastoreProfile}, {Ref: IamInstanceProfile}]}}
-      SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+      SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: MetastorePorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
       MetadataOptions: {HttpTokens: required, HttpPutResponseHopLimit: 1}
       BlockDeviceMappings:
         - DeviceName: {Ref: RootDeviceName}
@@ -41,6 +41,10 @@ MetastoreNode:
                   resource=Metastore
                   stack=${AWS::StackName}
                   logs=${LogGroup}
+                  password_secret=${PasswordArn}
+                  password_revision=${MetastoreSecretsRevision}
+                  node_secrets=${NodeSecretsArn}
+                  revision=${SecretsRevision}
                   metrics=${EnableCloudWatchMetrics}
                   session_manager=${SessionManager}
                   mirror=${PackageMirror}
@@ -51,16 +55,12 @@ MetastoreNode:
                   user=${ExternalRdbmsMetastoreUserName}
                   database=${ExternalRdbmsMetastoreDatabaseName}
                   tls=${MetastoreTls}
-                  password_secret=${PasswordArn}
-                  password_revision=${MetastoreSecretsRevision}
                   driver=${MySqlDownloadUrl}
                   driver_sha256=${MySqlDriverSha256}
                   root_mount=${AlluxioS3RootMount}
                   s3_endpoint=${S3Endpoint}
                   s3_access_key_secret=${S3AccessKeySecretArn}
                   s3_secret_key_secret=${S3SecretKeySecretArn}
-                  node_secrets=${NodeSecretsArn}
-                  revision=${SecretsRevision}
                 - NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
                   PasswordArn: {Fn::If: [KeepsPassword, {Ref: MetastorePassword}, {Ref: ExternalRdbmsMetastorePasswordSecretArn}]}
 Metastore:

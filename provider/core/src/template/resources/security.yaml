@@ -1,6 +1,6 @@
-# The cluster's own security group. Nodes reach each other on every TCP port. Presto's port, Alluxio's web ports and that of
-# Superset are open to the subnet, and each to the external networks of its own input. With TLS clients reach Presto over
-# that alone. Superset's port is open whether something listens there or not. Alluxio's are closed if they would show a secret.
+# The security group of all nodes. Users' databases allow it, so it is never replaced. It also has the rules between nodes
+# that the other groups cannot have: a group cannot name itself in an inline rule, and two cannot name each other.
+# Where nodes may lack the group of their role (NodeIsolation), it has the rules for clients too.
 SecurityGroup:
   Type: AWS::EC2::SecurityGroup
   Properties:
@@ -9,25 +9,46 @@ SecurityGroup:
     SecurityGroupIngress:
       Fn::If:
         - Full
-        - - IpProtocol: tcp
-            FromPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
-            ToPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
-            SourcePrefixListId: {Ref: Access}
-            Description: Presto
+        - - Fn::If:
+              - SharesPorts
+              - IpProtocol: tcp
+                FromPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+                ToPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+                SourcePrefixListId: {Ref: Access}
+                Description: Presto
+              - {Ref: AWS::NoValue}
           - Fn::If:
-              - ShowsAlluxio
+              - SharesAlluxio
               - {IpProtocol: tcp, FromPort: 19999, ToPort: 19999, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio master}
               - {Ref: AWS::NoValue}
           - Fn::If:
-              - ShowsAlluxio
+              - SharesAlluxio
               - {IpProtocol: tcp, FromPort: 30000, ToPort: 30000, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio worker}
               - {Ref: AWS::NoValue}
-          - {IpProtocol: tcp, FromPort: 8088, ToPort: 8088, SourcePrefixListId: {Ref: SupersetAccess}, Description: Superset}
+          - Fn::If:
+              - SharesPorts
+              - {IpProtocol: tcp, FromPort: 8088, ToPort: 8088, SourcePrefixListId: {Ref: SupersetAccess}, Description: Superset}
+              - {Ref: AWS::NoValue}
+          # Trino
+          - {IpProtocol: tcp, FromPort: {Ref: PrestoHttpPort}, ToPort: {Ref: PrestoHttpPort}, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
+          - {IpProtocol: tcp, FromPort: {Ref: PrestoHttpPort}, ToPort: {Ref: PrestoHttpPort}, SourceSecurityGroupId: {Ref: WorkerPorts}}
+          - Fn::If:
+              - NodesUseHttps
+              - {IpProtocol: tcp, FromPort: {Ref: PrestoHttpsPort}, ToPort: {Ref: PrestoHttpsPort}, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
+              - {Ref: AWS::NoValue}
+          - Fn::If:
+              - NodesUseHttps
+              - {IpProtocol: tcp, FromPort: {Ref: PrestoHttpsPort}, ToPort: {Ref: PrestoHttpsPort}, SourceSecurityGroupId: {Ref: WorkerPorts}}
+              - {Ref: AWS::NoValue}
+          # Alluxio's journal, its masters and its workers
+          - {IpProtocol: tcp, FromPort: 19200, ToPort: 19200, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
+          - {IpProtocol: tcp, FromPort: 19998, ToPort: 19999, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
+          - {IpProtocol: tcp, FromPort: 29999, ToPort: 29999, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
+          - {IpProtocol: tcp, FromPort: 29999, ToPort: 29999, SourceSecurityGroupId: {Ref: WorkerPorts}}
         - {Ref: AWS::NoValue}
-# A rule of its own, because a group cannot name itself among its inline rules.
 NodeToNode:
   Type: AWS::EC2::SecurityGroupIngress
-  Condition: Full
+  Condition: SharesPorts
   Properties:
     GroupId: {Ref: SecurityGroup}
     IpProtocol: tcp
@@ -35,6 +56,62 @@ NodeToNode:
     ToPort: 65535
     SourceSecurityGroupId: {Ref: SecurityGroup}
     Description: Nodes
+# A security group for each role. These two exist even while no node has them: EC2 deletes no group of a node that drains.
+# With a certificate, clients reach only the HTTPS port. Alluxio's web ports are closed if they would show too much.
+CoordinatorPorts:
+  Type: AWS::EC2::SecurityGroup
+  Condition: Full
+  Properties:
+    GroupDescription: Coordinators
+    VpcId: {Ref: VPC}
+    SecurityGroupIngress:
+      - IpProtocol: tcp
+        FromPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+        ToPort: {Fn::If: [HasHttps, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+        SourcePrefixListId: {Ref: Access}
+        Description: Presto
+      - Fn::If:
+          - ShowsAlluxio
+          - {IpProtocol: tcp, FromPort: 19999, ToPort: 19999, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio master}
+          - {Ref: AWS::NoValue}
+      - Fn::If:
+          - HasSupersetSlot
+          - IpProtocol: tcp
+            FromPort: {Fn::If: [HasLogin, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+            ToPort: {Fn::If: [HasLogin, {Ref: PrestoHttpsPort}, {Ref: PrestoHttpPort}]}
+            SourceSecurityGroupId: {Ref: SupersetPorts}
+          - {Ref: AWS::NoValue}
+      # Alluxio's masters, and the digest of the list of catalogs
+      - {IpProtocol: tcp, FromPort: 19998, ToPort: 19999, SourceSecurityGroupId: {Ref: WorkerPorts}}
+      - {IpProtocol: tcp, FromPort: 39998, ToPort: 39998, SourceSecurityGroupId: {Ref: WorkerPorts}}
+WorkerPorts:
+  Type: AWS::EC2::SecurityGroup
+  Condition: Full
+  Properties:
+    GroupDescription: Workers
+    VpcId: {Ref: VPC}
+    SecurityGroupIngress:
+      - Fn::If:
+          - ShowsAlluxio
+          - {IpProtocol: tcp, FromPort: 30000, ToPort: 30000, SourcePrefixListId: {Ref: AlluxioAccess}, Description: Alluxio worker}
+          - {Ref: AWS::NoValue}
+MetastorePorts:
+  Type: AWS::EC2::SecurityGroup
+  Condition: HasMetastoreSlot
+  Properties:
+    GroupDescription: Hive metastore
+    VpcId: {Ref: VPC}
+    SecurityGroupIngress:
+      - {IpProtocol: tcp, FromPort: 9083, ToPort: 9083, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
+      - {IpProtocol: tcp, FromPort: 9083, ToPort: 9083, SourceSecurityGroupId: {Ref: WorkerPorts}}
+SupersetPorts:
+  Type: AWS::EC2::SecurityGroup
+  Condition: HasSupersetSlot
+  Properties:
+    GroupDescription: Superset
+    VpcId: {Ref: VPC}
+    SecurityGroupIngress:
+      - {IpProtocol: tcp, FromPort: 8088, ToPort: 8088, SourcePrefixListId: {Ref: SupersetAccess}, Description: Superset}
 # Who reaches Presto. Loopback networks hold the free places: no packet comes from them. By hand, the first external network
 # is taken from the user's own list. MaxEntries counts against the 60 rules of a group, once for each rule that refers to
 # it.

@@ -2,13 +2,13 @@
 SupersetSlot:
   Type: AWS::EC2::NetworkInterface
   Condition: HasSupersetSlot
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: SupersetPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: superset}]}
 SupersetVolume:
   Type: AWS::EC2::Volume
   Condition: HasSupersetVolume
   DeletionPolicy: Snapshot
   UpdateReplacePolicy: Snapshot
-  Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]}
+  Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: superset}]}
 SupersetNode:
   Type: AWS::EC2::LaunchTemplate
   Condition: HasSuperset
@@ -20,7 +20,7 @@ SupersetNode:
       InstanceType: {Ref: SupersetInstanceType}
       KeyName: {Fn::If: [HasKeyName, {Ref: KeyName}, {Ref: AWS::NoValue}]}
       IamInstanceProfile: {Name: {Fn::If: [OwnProfile, {Ref: SupersetProfile}, {Ref: IamInstanceProfile}]}}
-      SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+      SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: SupersetPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
       MetadataOptions: {HttpTokens: required, HttpPutResponseHopLimit: 1}
       BlockDeviceMappings:
         - DeviceName: {Ref: RootDeviceName}
@@ -41,6 +41,9 @@ SupersetNode:
                   resource=Superset
                   stack=${AWS::StackName}
                   logs=${LogGroup}
+                  password_secret=${SupersetPassword}
+                  login_secret=${Login}
+                  https=${Https}
                   metrics=${EnableCloudWatchMetrics}
                   session_manager=${SessionManager}
                   mirror=${PackageMirror}
@@ -48,9 +51,6 @@ SupersetNode:
                   superset_sha256=${SupersetPackageSha256}
                   port=${PrestoHttpPort}
                   metastore=${MetastoreType}
-                  password_secret=${SupersetPassword}
-                  login_secret=${Login}
-                  https=${Https}
                 - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
                   Https: {Fn::If: [SupersetLogsIn, {Fn::Sub: "${DnsName}:${PrestoHttpsPort}"}, ""]}
 Superset:

@@ -9,7 +9,7 @@ WorkerNode:
       InstanceType: {Ref: WorkerInstanceType}
       KeyName: {Fn::If: [HasKeyName, {Ref: KeyName}, {Ref: AWS::NoValue}]}
       IamInstanceProfile: {Name: {Fn::If: [OwnProfile, {Ref: WorkerProfile}, {Ref: IamInstanceProfile}]}}
-      SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
+      SecurityGroupIds: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: WorkerPorts}, {Ref: AWS::NoValue}]}, {Fn::Join: [",", {Ref: SecurityGroups}]}]]}]}
       MetadataOptions: {HttpTokens: required, HttpPutResponseHopLimit: 1}
       BlockDeviceMappings:
         - DeviceName: {Ref: RootDeviceName}
@@ -41,6 +41,14 @@ WorkerNode:
                   resource=Workers
                   stack=${AWS::StackName}
                   logs=${LogGroup}
+                  node_secrets=${NodeSecretsArn}
+                  revision=${SecretsRevision}
+                  shared_secret=${SharedSecret}
+                  catalogs=${List}
+                  passwords=${Passwords}
+                  passwords_revision=${PasswordsRevision}
+                  https_port=${TlsPort}
+                  market=${Market}
                   metrics=${EnableCloudWatchMetrics}
                   session_manager=${SessionManager}
                   mirror=${PackageMirror}
@@ -59,9 +67,6 @@ WorkerNode:
                   s3_endpoint=${S3Endpoint}
                   s3_access_key_secret=${S3AccessKeySecretArn}
                   s3_secret_key_secret=${S3SecretKeySecretArn}
-                  node_secrets=${NodeSecretsArn}
-                  revision=${SecretsRevision}
-                  shared_secret=${SharedSecret}
                   metastore=${MetastoreType}
                   metastore_host=${ExternalMetastoreHost}
                   metastore_port=${ExternalMetastorePort}
@@ -74,15 +79,10 @@ WorkerNode:
                   configuration_sha256=${WorkerConfigurationSha256}
                   catalog_management=${CatalogManagement}
                   catalog_secrets=${CatalogSecrets}
-                  catalogs=${List}
-                  passwords=${Passwords}
-                  passwords_revision=${PasswordsRevision}
-                  https_port=${TlsPort}
                   internal_tls=${InternalTls}
                   storage=${AlluxioStorageMedium}
                   storage_percent=${AlluxioStoragePercent}
                   volume=${WorkerMountVolume}
-                  market=${Market}
                 - # No node reads it: CloudFormation replaces the workers only for another launch template
                   Market: {Fn::If: [HasSpot, {Fn::Join: [",", [{Ref: OnDemandPercentage}, {Fn::Join: [",", {Ref: SpotInstanceTypes}]}]]}, ""]}
                   NodeSecretsArn: {Fn::If: [KeepsNodeSecrets, {Ref: NodeSecrets}, ""]}
@@ -107,6 +107,8 @@ Workers:
     MinSize: {Fn::If: [StopsIdle, 0, {Fn::If: [Scales, {Ref: AutoScalingMinimum}, {Ref: WorkersCount}]}]}
     MaxSize: {Fn::If: [Scales, {Ref: AutoScalingMaximum}, {Ref: WorkersMaximum}]}
     DesiredCapacity: {Ref: WorkersCount}
+    # A rollback first restores the size. By default it would remove an old, healthy worker and keep the one that failed
+    TerminationPolicies: [NewestInstance]
     VPCZoneIdentifier: [{Ref: Subnet}]
     LaunchTemplate:
       Fn::If:

@@ -10,6 +10,7 @@ mod access;
 mod fields;
 mod full;
 mod groups;
+mod live_settings;
 #[cfg(test)]
 mod tests;
 
@@ -123,6 +124,7 @@ pub async fn look(
         Ok(StackGroups { groups, all }) => {
             seen.all_groups = all;
             groups::compare(ports, stack, inputs, state, &expected, &groups, &mut seen).await?;
+            seen.notes.extend(live_settings::compare(ports, stack, &groups, &expected, state, inputs).await);
         }
         Err(why) => seen.notes.push(Message::new(format!("drift: groups were not compared: {why}"))),
     }

@@ -1,0 +1,151 @@
+//! The wait for the coordinators to take catalogs, certificate, users, groups and rules while Trino runs. When an
+//! operation has succeeded, they enforce what the program says.
+
+use std::collections::BTreeSet;
+
+use starburst_schema::Role;
+use starburst_schema::codes::stack::{ACCESS_NOT_TAKEN, CATALOG_REFUSED};
+use starburst_schema::fields::catalogs::CATALOGS;
+
+use crate::cluster::api::{Applied, FailedApply, Pending, Plan};
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::interruption::interrupted;
+use crate::cluster::observe::coordinators::{Reports, Topic, is_refusal, with_path};
+use crate::cluster::observe::drift;
+use crate::cluster::plan::catalogs::are_live;
+use crate::cluster::state::ClusterState;
+use crate::failure::{Failure, FailureKind, Message};
+use crate::ports::{Ports, Progress, Stack, until_cancelled};
+use crate::stack::PendingOperation;
+use crate::time::Millis;
+
+/// Coordinators read the catalogs every 10 seconds, and give the workers 10 more.
+const FOR_CATALOGS: Millis = Millis::from_seconds(120);
+/// Coordinators read the access list every 15 seconds, try for 30 before they report a problem, and try a download for 150.
+const FOR_ACCESS: Millis = Millis::from_seconds(240);
+
+/// Waits for the coordinators, and records what they refused.
+///
+/// # Errors
+/// A cancellation, and refusals of an existing cluster. For a new cluster these are warnings: after an error, Terraform
+/// would replace it.
+pub async fn wait(
+    ports: Ports<'_>,
+    inputs: &Inputs,
+    plan: &Plan,
+    mut applied: Applied,
+    stack: &Stack,
+) -> Result<Applied, FailedApply> {
+    let mut state = applied.record.clone();
+    let waited = async {
+        state.refused_catalogs = catalogs(ports, inputs, plan, &state, stack).await?;
+        state.refused_access = access(ports, inputs, &state, stack).await?;
+        Ok(())
+    };
+    let result = match waited.await {
+        Ok(()) => judge(ports, plan, &state),
+        Err(failure) => {
+            // The next run waits again.
+            state.operation = Some(PendingOperation::left(stack));
+            Err(failure)
+        }
+    };
+    applied.change_record(|record| *record = state);
+    match result {
+        Ok(()) => Ok(applied),
+        Err(failure) => Err(FailedApply { failure, partial: Some(applied) }),
+    }
+}
+
+fn judge(ports: Ports<'_>, plan: &Plan, state: &ClusterState) -> Result<(), Failure> {
+    let refused: Vec<Message> =
+        state.refused_access.iter().chain(&state.refused_catalogs).map(|problem| with_path(problem)).collect();
+    if plan.template.before.is_none() || refused.is_empty() {
+        refused.into_iter().for_each(|problem| ports.progress.report(Progress::Warning(problem)));
+        return Ok(());
+    }
+    let summary = Message::new("the stack is updated, but the coordinators refused:");
+    let summary = refused.into_iter().fold(summary, |summary, problem| summary.text("\n  ").then(problem));
+    let code = if state.refused_access.is_empty() { &CATALOG_REFUSED } else { &ACCESS_NOT_TAKEN };
+    let hint = "correct the secret or the input, and run the update again; every update fails until then";
+    Err(Failure::new(FailureKind::Stuck, code, summary).hint(Message::new(hint)))
+}
+
+/// Returns the refused catalogs, and warns of those that do not answer.
+async fn catalogs(
+    ports: Ports<'_>,
+    inputs: &Inputs,
+    plan: &Plan,
+    state: &ClusterState,
+    stack: &Stack,
+) -> Result<BTreeSet<String>, Failure> {
+    let is_changed = plan.touches(&CATALOGS) || plan.pending.contains(&Pending::CatalogList);
+    let Some(topic) = Topic::catalogs(state, inputs).filter(|_| is_changed || inputs.is_written(&CATALOGS)) else {
+        return Ok(BTreeSet::new());
+    };
+    let is_loaded_anew =
+        is_changed || !plan.restart.is_empty() || plan.rolls.iter().any(|roll| roll.role == Role::Coordinator);
+    let is_postponed = |reports: &Reports| reports.without_workers && are_live(state, inputs);
+    let is_done = |reports: &Reports| !is_loaded_anew || is_postponed(reports) || reports.are_complete(&topic);
+    let known = if is_changed { BTreeSet::new() } else { state.refused_catalogs.clone() };
+    let Some(reports) = poll(ports, stack, "the catalogs", FOR_CATALOGS, is_done).await? else { return Ok(known) };
+    let problems = reports.problems(&topic);
+    if is_changed && is_postponed(&reports) {
+        let later = ": the cluster has no workers now; the coordinators take the change when the next worker serves";
+        ports.progress.report(Progress::Info(Message::of(&CATALOGS).text(later)));
+    } else if !is_done(&reports) {
+        let silent = ": the coordinators did not say within two minutes that they took the change; their logs say why";
+        ports.progress.report(Progress::Warning(Message::of(&CATALOGS).text(silent)));
+    } else if is_changed && are_live(state, inputs) && problems.as_ref().is_some_and(BTreeSet::is_empty) {
+        ports.progress.report(Progress::Info(Message::new("the coordinators have the catalogs, and all answer")));
+    }
+    let (refused, silent): (BTreeSet<_>, _) = problems.unwrap_or(known).into_iter().partition(|one| is_refusal(one));
+    for problem in silent.into_iter().filter(|_| is_loaded_anew) {
+        ports.progress.report(Progress::Warning(Message::new(problem)));
+    }
+    Ok(refused)
+}
+
+/// Returns the refused access settings.
+async fn access(
+    ports: Ports<'_>,
+    inputs: &Inputs,
+    state: &ClusterState,
+    stack: &Stack,
+) -> Result<BTreeSet<String>, Failure> {
+    let Some(topic) = Topic::access(state, inputs) else { return Ok(BTreeSet::new()) };
+    ports.progress.report(Progress::Status(Message::new("waiting for the coordinators to take the access settings")));
+    let is_done = |reports: &Reports| reports.are_complete(&topic);
+    Ok(match poll(ports, stack, "the access settings", FOR_ACCESS, is_done).await? {
+        Some(reports) if is_done(&reports) => reports.problems(&topic).unwrap_or_default(),
+        Some(_) => {
+            [format!("all access settings: a coordinator did not answer within {FOR_ACCESS}; its log says why")].into()
+        }
+        None => state.refused_access.clone(),
+    })
+}
+
+/// Reads the tags until `is_done` or for `limit`, and returns the last ones. Warns if they cannot be read.
+async fn poll(
+    ports: Ports<'_>,
+    stack: &Stack,
+    what: &str,
+    limit: Millis,
+    is_done: impl Fn(&Reports) -> bool,
+) -> Result<Option<Reports>, Failure> {
+    let until = ports.clock.now() + limit;
+    let cancelled = || interrupted(&format!("the run was cancelled while the coordinators took {what}"));
+    loop {
+        let read = until_cancelled(ports, Reports::read(ports, stack)).await.ok_or_else(cancelled)?;
+        let is_late = ports.clock.now() >= until;
+        match read {
+            Ok(reports) if is_late || reports.as_ref().is_none_or(&is_done) => return Ok(reports),
+            Err(error) if is_late || !error.kind.is_passing() => {
+                let unknown = format!("it is not known whether the coordinators took {what}: {}", error.message);
+                ports.progress.report(Progress::Warning(Message::new(unknown)));
+                return Ok(None);
+            }
+            _ => drift::pause(ports).await.map_err(|_| cancelled())?,
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! Whether each role of nodes has a security group of its own.
+//!
+//! Nodes of an older template lack these groups, and they still drain when CloudFormation has ended an update. So that
+//! update keeps all ports open between nodes, and a second one closes them.
+
+use std::collections::BTreeMap;
+
+use starburst_schema::codes::input::NOT_ISOLATED;
+use starburst_schema::fields::network::SECURITY_GROUP_IDS;
+
+use crate::cluster::api::{Pending, Plan, StackTemplate};
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::state::ClusterState;
+use crate::failure::{Message, Violation};
+use crate::path::Path;
+use crate::template::ISOLATES_NODES;
+
+/// The template's parameter.
+pub const PARAMETER: &str = "NodeIsolation";
+const PENDING: &str = "pending";
+/// An interface takes five security groups, and two are the cluster's. Source: Amazon VPC quotas.
+const MOST_USER_GROUPS: usize = 3;
+
+/// Returns whether the nodes of a template version have the groups of their roles.
+#[must_use]
+pub fn is_possible(version: u32, inputs: &Inputs) -> bool {
+    let groups = inputs.written(&SECURITY_GROUP_IDS).as_list().map_or(0, <[_]>::len);
+    version >= ISOLATES_NODES && groups <= MOST_USER_GROUPS
+}
+
+/// Returns whether the second update is still to come.
+#[must_use]
+pub fn is_pending(state: &ClusterState) -> bool {
+    state.template_version >= ISOLATES_NODES && state.derived.get(PARAMETER).is_some_and(|value| value == PENDING)
+}
+
+/// Returns the parameter's value for an operation. `stored` has the derived parameters before it.
+#[must_use]
+pub fn value(inputs: &Inputs, plan: &Plan, stored: &BTreeMap<String, String>) -> &'static str {
+    let was_isolated = match plan.template.before {
+        None => true,
+        Some(StackTemplate::Bundled(1..ISOLATES_NODES) | StackTemplate::Custom) => false,
+        Some(StackTemplate::Bundled(_)) => stored.get(PARAMETER).is_none_or(|value| value == "yes"),
+    };
+    if !is_possible(plan.template.next_version(), inputs) {
+        "no"
+    } else if was_isolated || plan.pending.contains(&Pending::Isolation) {
+        "yes"
+    } else {
+        PENDING
+    }
+}
+
+/// Returns the note that an update has two steps.
+#[must_use]
+pub fn note(inputs: &Inputs, plan: &Plan, state: &ClusterState) -> Option<Message> {
+    let text = "this takes two updates of the stack: when the old nodes have drained, the second one closes the ports \
+                between nodes that Trino, Alluxio and the metastore do not use; to keep another port open, allow it in ";
+    let has_two_steps = plan.touches_stack() && value(inputs, plan, &state.derived) == PENDING;
+    has_two_steps.then(|| Message::new(text).field(&SECURITY_GROUP_IDS))
+}
+
+/// Returns the warning for nodes that are not isolated, where the plan has a part in that.
+#[must_use]
+pub fn warning(inputs: &Inputs, plan: &Plan) -> Option<Violation> {
+    let version = plan.template.next_version();
+    let is_new = plan.touches(&SECURITY_GROUP_IDS) || plan.template.before != Some(plan.template.after);
+    let (why, instead) = if plan.pending.contains(&Pending::Isolation) {
+        ("an earlier update was not finished", "this update closes the ports that they do not need")
+    } else if is_new && version >= ISOLATES_NODES && !is_possible(version, inputs) {
+        ("four groups leave no room for the group of each role", "use at most three groups")
+    } else {
+        return None;
+    };
+    let message = Message::new(format!("all nodes reach all ports of each other, because {why}"));
+    Some(Violation::warning(&NOT_ISOLATED, Path::from(&SECURITY_GROUP_IDS), message, Message::new(instead)))
+}

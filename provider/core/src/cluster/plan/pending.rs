@@ -1,0 +1,49 @@
+//! The pending work of a plan: what the record says that the cluster lacks, whatever the program changes.
+
+use std::collections::BTreeSet;
+
+use starburst_schema::codes::input::LIST_EDITED;
+use starburst_schema::codes::stack::{ACCESS_NOT_TAKEN, CATALOG_REFUSED};
+use starburst_schema::{Code, Effect};
+
+use super::isolation;
+use crate::cluster::api::{Change, Pending};
+use crate::cluster::observe::coordinators::with_path;
+use crate::cluster::state::ClusterState;
+use crate::failure::{Message, Violation};
+use crate::path::Path;
+use crate::template::{ACCESS_LIST, CATALOG_LIST};
+
+/// Returns the pending work of an update with these changes.
+pub fn of(state: &ClusterState, changes: &[Change]) -> BTreeSet<Pending> {
+    // The ports are closed in an update of their own, which follows any other.
+    let is_alone = changes.iter().all(|change| change.effect == Effect::Operational);
+    let all = [
+        (Pending::AccessList, !state.refused_access.is_empty() || state.edited.contains(ACCESS_LIST)),
+        (Pending::CatalogList, state.edited.contains(CATALOG_LIST)),
+        (Pending::RefusedCatalog, !state.refused_catalogs.is_empty()),
+        (Pending::Isolation, isolation::is_pending(state) && is_alone),
+    ];
+    all.into_iter().filter_map(|(pending, is_due)| is_due.then_some(pending)).collect()
+}
+
+/// Returns a warning for each refusal and for each edited list.
+pub fn warnings(state: &ClusterState) -> Vec<Violation> {
+    let refusal = |code: &'static Code, pending: Pending, line: &str| {
+        let message = Message::new("the coordinators refused ").then(with_path(line));
+        Violation::warning(
+            code,
+            Path::field(pending.section()),
+            message,
+            Message::new("correct it: updates fail until then"),
+        )
+    };
+    let edited = state.edited.iter().map(|id| {
+        let message = Message::new(format!("the stack's secret {id} was edited outside of this program"));
+        let section = if id == CATALOG_LIST { Pending::CatalogList } else { Pending::AccessList }.section();
+        Violation::warning(&LIST_EDITED, Path::field(section), message, Message::new("this update restores it"))
+    });
+    let access = state.refused_access.iter().map(|line| refusal(&ACCESS_NOT_TAKEN, Pending::AccessList, line));
+    let catalogs = state.refused_catalogs.iter().map(|line| refusal(&CATALOG_REFUSED, Pending::RefusedCatalog, line));
+    edited.chain(access).chain(catalogs).collect()
+}

@@ -1,0 +1,37 @@
+//! Who can lose access by an upgrade of the template, and the input that gives it back.
+
+use starburst_schema::fields::{access, alluxio};
+
+use crate::cluster::api::{Prior, TemplateChange};
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::web_ports;
+use crate::failure::Message;
+use crate::template::FAILS_CLOSED;
+
+/// Returns a note for each way in which this cluster's users can be locked out.
+#[must_use]
+pub fn of(template: &TemplateChange, prior: &Prior, inputs: &Inputs) -> Vec<Message> {
+    let Some((_, to)) = template.versions().filter(|(from, to)| *from < FAILS_CLOSED && *to >= FAILS_CLOSED) else {
+        return Vec::new();
+    };
+    let were_ports_open = prior.record.derived.get(web_ports::PARAMETER).is_none_or(|ports| ports != "closed");
+    let all = [
+        (
+            prior.inputs.is_written(&access::OIDC_ISSUER) && inputs.is_written(&access::OIDC_ISSUER),
+            "tokens that were issued for other clients no longer log in; list the clients that may still log in in ",
+            &access::OIDC_ADDITIONAL_AUDIENCES,
+        ),
+        (
+            prior.inputs.is_written(&access::GRANTS) && inputs.is_written(&access::GRANTS),
+            "a grant on a table `orders` still covers `orders$snapshots`, but no other table such as `orders$archive`; \
+             add such tables to ",
+            &access::GRANTS,
+        ),
+        (
+            were_ports_open && web_ports::are_behind_login(inputs, to),
+            "Alluxio's web ports close, because they have no login; to keep them open, set ",
+            &alluxio::EXTERNAL_ACCESS_CIDRS,
+        ),
+    ];
+    all.into_iter().filter(|(applies, ..)| *applies).map(|(_, text, field)| Message::new(text).field(field)).collect()
+}

@@ -1,0 +1,113 @@
+//! Names the lines and files of a configuration folder that nodes ignore, so that none is overridden silently.
+
+use starburst_schema::codes::input::{LINE_IGNORED, NOT_CHECKED, SET_TWICE};
+use starburst_schema::fields::{access, presto, stack};
+use starburst_schema::format::s3_parts;
+
+use super::Case;
+use super::configuration::names;
+use crate::cluster::inputs::access::{has_https, has_login, has_rules};
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::parameters::scalar;
+use crate::cluster::validate::Violations;
+use crate::failure::Message;
+use crate::path::Path;
+use crate::ports::{LocalEntry, Ports};
+use crate::template::reserved::{self, Reserved};
+use crate::template::{FAILS_CLOSED, LIVE_ACCESS};
+
+/// The preview reads no larger archive from S3.
+const LARGEST_ARCHIVE: u64 = 64 << 20;
+const MAPPING_FILE: &str = "http-server.authentication.oauth2.user-mapping.file";
+/// What only version 4 of the template overrides, and what the coordinators must have for that.
+const OF_VERSION_4: [(&str, &str); 14] = [
+    ("rules", "etc/rules.json"),
+    ("rules", "etc/groups"),
+    ("login", "etc/passwords"),
+    ("login", "web-ui.shared-secret"),
+    ("oidc", "http-server.authentication.oauth2.access-token-issuer"),
+    ("oidc", "http-server.authentication.oauth2.auth-url"),
+    ("oidc", "http-server.authentication.oauth2.end-session-url"),
+    ("oidc", "http-server.authentication.oauth2.jwks-url"),
+    ("oidc", "http-server.authentication.oauth2.refresh-tokens"),
+    ("oidc", "http-server.authentication.oauth2.refresh-tokens.secret-key"),
+    ("oidc", "http-server.authentication.oauth2.state-key"),
+    ("oidc", "http-server.authentication.oauth2.token-url"),
+    ("oidc", "http-server.authentication.oauth2.user-mapping.pattern"),
+    ("oidc", "http-server.authentication.oauth2.userinfo-url"),
+];
+
+/// Warns of each line and file that has no effect. `reported` has those that other rules have named.
+pub fn rules(case: &Case<'_>, path: &Path, entries: &[LocalEntry], reported: &[String], found: &mut Violations) {
+    let template = &case.plan.template;
+    if template.next_version() < LIVE_ACCESS {
+        return;
+    }
+    let is_coordinator = *path == Path::from(&presto::COORDINATOR_CONFIGURATION);
+    let applies = |when: &str| when == "always" || is_coordinator && has(case.inputs, when);
+    let names: Vec<String> = names(entries).into_iter().filter(|name| !reported.contains(name)).collect();
+    for name in &names {
+        if let Some(Reserved { input, .. }) = reserved::all().find(|one| applies(one.when) && one.matches(name)) {
+            let instead =
+                input.map_or(Message::new("remove it"), |input| Message::new("use ").path(&Path::field(input)));
+            let message = Message::new(format!("nodes ignore `{name}` of the folder, because they set it themselves"));
+            found.warn_at(&LINE_IGNORED, path.clone(), message, instead);
+        }
+    }
+    if applies("oidc") && names.iter().any(|name| name == MAPPING_FILE) {
+        let message =
+            Message::new(format!("the folder has `{MAPPING_FILE}`, and Trino takes no file beside the pattern of "));
+        let instead = Message::new("write the mapping as `user-mapping.pattern`");
+        found.error_at(&SET_TWICE, path.clone(), message.field(&access::OIDC_ISSUER), instead);
+    }
+    let overridden = OF_VERSION_4.iter().filter(|(when, name)| applies(when) && names.iter().any(|one| one == name));
+    let overridden = overridden.map(|(_, name)| *name).collect::<Vec<_>>().join("`, `");
+    let (message, instead) = match template.versions() {
+        _ if overridden.is_empty() => return,
+        _ if template.next_version() < FAILS_CLOSED => (
+            format!("version 4 of the template overrides `{overridden}` of the folder"),
+            Message::new("write ").field(&stack::TEMPLATE_VERSION).text(format!(" = `{FAILS_CLOSED}`")),
+        ),
+        Some((LIVE_ACCESS, _)) => (
+            format!(
+                "nodes ignored `{overridden}` of the folder so far; from now on it decides who logs in, and as whom"
+            ),
+            Message::new("check these lines, and the user names in ").field(&access::GRANTS),
+        ),
+        _ => return,
+    };
+    found.warn_at(&LINE_IGNORED, path.clone(), Message::new(message), instead);
+}
+
+fn has(inputs: &Inputs, feature: &str) -> bool {
+    match feature {
+        "https" => has_https(inputs),
+        "login" => has_login(inputs),
+        "rules" => has_rules(inputs),
+        _ => inputs.is_written(&access::OIDC_ISSUER),
+    }
+}
+
+/// Returns the files of a folder at an `s3://` URI. Warns if the folder of a coordinator with a login cannot be read.
+pub async fn read_from_s3(
+    ports: Ports<'_>,
+    case: &Case<'_>,
+    path: &Path,
+    found: &mut Violations,
+) -> Option<Vec<LocalEntry>> {
+    let uri = scalar(case.inputs.at(path)).filter(|_| case.plan.template.next_version() >= LIVE_ACCESS)?;
+    let (bucket, key) = s3_parts(&uri)?;
+    let entries = match ports.objects.content(bucket, key, LARGEST_ARCHIVE).await {
+        Ok(Some(archive)) => ports.files.unpack(&uri, &archive),
+        Ok(None) => Err(format!("{uri} does not exist or has more than {} MiB", LARGEST_ARCHIVE >> 20)),
+        Err(error) => Err(error.message),
+    };
+    if let Err(why) = &entries
+        && has_login(case.inputs)
+        && *path == Path::from(&presto::COORDINATOR_CONFIGURATION)
+    {
+        let message = Message::new(format!("the folder was not checked for lines that the login overrides: {why}"));
+        found.warn_at(&NOT_CHECKED, path.clone(), message, Message::new("the coordinator's log names such lines"));
+    }
+    entries.ok()
+}

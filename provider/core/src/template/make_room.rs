@@ -1,0 +1,123 @@
+//! Makes the text for a request smaller without changing what it creates. Parameter values do not count as text.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::{Value, json};
+use starburst_schema::LONGEST_PARAMETER;
+
+use super::document::mentioned;
+
+/// The first version of the template that gets this. The requests of released versions never change.
+pub const FIRST_VERSION: u32 = 5;
+
+/// The parameter with the script at the beginning of all user data.
+const USER_DATA: &str = "UserDataScript";
+/// Characters that can stand for a line break in a parameter. The console's input fields drop line breaks.
+const LINE_BREAKS: [&str; 4] = ["~", "^", "`", "<"];
+
+/// Moves the script of the user data from the mappings into a parameter.
+pub fn move_script(template: &mut Value, moved: &mut BTreeMap<String, String>) {
+    let script = template["Mappings"]["Node"]["User"]["Data"].as_str().unwrap_or_default().to_owned();
+    let Some(reference) = move_text(template, USER_DATA, &script, moved) else { return };
+    template["Mappings"].take();
+    visit(&mut template["Resources"], &mut |node| {
+        if node.get("Fn::FindInMap").is_some() {
+            node.clone_from(&reference);
+        }
+    });
+}
+
+/// Moves the end of each role's settings into a parameter, as far as `value` knows the parameters in it.
+pub fn move_settings(
+    template: &mut Value,
+    value: &dyn Fn(&str) -> Option<String>,
+    moved: &mut BTreeMap<String, String>,
+) {
+    let ids: Vec<String> = template["Resources"].as_object().into_iter().flatten().map(|(id, _)| id.clone()).collect();
+    for id in ids {
+        let parts = format!("/Resources/{id}/Properties/LaunchTemplateData/UserData/Fn::Base64/Fn::Join/1");
+        let settings = format!("{parts}/1/Fn::Sub/0");
+        let Some(mut head) = template.pointer(&settings).and_then(Value::as_str) else { continue };
+        let mut tail = String::new();
+        while let Some((before, reference)) = head.rsplit_once("${")
+            && let Some((name, after)) = reference.split_once('}')
+        {
+            let Some(known) = value(name) else {
+                tail.insert_str(0, after);
+                head = &head[..head.len() - after.len()];
+                break;
+            };
+            tail.insert_str(0, &(known + after));
+            head = before;
+        }
+        let head = json!(head);
+        let Some(reference) = move_text(template, &format!("{id}Settings"), &tail, moved) else { continue };
+        if let Some(text) = template.pointer_mut(&settings) {
+            *text = head;
+        }
+        if let Some(Value::Array(parts)) = template.pointer_mut(&parts) {
+            parts.push(reference);
+        }
+    }
+}
+
+/// Replaces references to parameters by their values, where `value` knows them and they are shorter.
+pub fn inline_short_values(template: &mut Value, value: &dyn Fn(&str) -> Option<String>) {
+    visit(&mut template["Resources"], &mut |node| {
+        if let Some(name) = node["Ref"].as_str()
+            && let Some(short) = value(name).filter(|short| short.len() <= name.len())
+        {
+            *node = Value::String(short);
+        }
+    });
+}
+
+/// Declares a parameter with this text. Returns the expression for the text, or `None` if it does not fit.
+fn move_text(template: &mut Value, name: &str, text: &str, moved: &mut BTreeMap<String, String>) -> Option<Value> {
+    let line_break = LINE_BREAKS.into_iter().find(|candidate| !text.contains(candidate))?;
+    let value = Some(text.replace('\n', line_break)).filter(|value| value.len() <= LONGEST_PARAMETER)?;
+    moved.insert(name.to_owned(), value);
+    template["Parameters"][name] = json!({ "Type": "String" });
+    Some(json!({ "Fn::Join": ["\n", { "Fn::Split": [line_break, { "Ref": name }] }] }))
+}
+
+/// Removes the parameters that nothing refers to and that `may_go`. Returns their names.
+pub fn remove_unused(template: &mut Value, may_go: &dyn Fn(&str) -> bool) -> BTreeSet<String> {
+    let used: BTreeSet<String> =
+        ["Conditions", "Resources", "Outputs"].iter().flat_map(|section| mentioned(&template[section])).collect();
+    let Some(declared) = template["Parameters"].as_object_mut() else { return BTreeSet::new() };
+    let unused: BTreeSet<String> =
+        declared.keys().filter(|name| !used.contains(*name) && may_go(name)).cloned().collect();
+    declared.retain(|name, _| !unused.contains(name));
+    unused
+}
+
+/// Renames the conditions to `C0`, `C1` and so on.
+pub fn number_conditions(template: &mut Value) {
+    let Some(conditions) = template["Conditions"].as_object_mut().map(std::mem::take) else { return };
+    let names: BTreeMap<String, String> =
+        conditions.keys().enumerate().map(|(at, name)| (name.clone(), format!("C{at}"))).collect();
+    template["Conditions"] = conditions.into_iter().map(|(name, rule)| (names[&name].clone(), rule)).collect();
+    visit(template, &mut |node| {
+        // A statement of a policy has a member `Condition` too, which is no string.
+        for pointer in ["/Condition", "/Fn::If/0"] {
+            if let Some(Value::String(name)) = node.pointer_mut(pointer)
+                && let Some(short) = names.get(name)
+            {
+                name.clone_from(short);
+            }
+        }
+    });
+}
+
+/// Calls `change` for each object of a tree, from the top.
+fn visit(node: &mut Value, change: &mut impl FnMut(&mut Value)) {
+    if node.is_object() {
+        change(node);
+    }
+    match node {
+        Value::Object(members) => members.values_mut().for_each(|member| visit(member, change)),
+        Value::Array(items) => items.iter_mut().for_each(|item| visit(item, change)),
+        _ => {}
+    }
+}
