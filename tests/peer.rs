@@ -35,7 +35,7 @@ fn request(stand_in: &StandIn) -> RequestText {
 /// Returns the program, whose variable `tag` changes the stack in place. `mirror` holds the AWS provider.
 pub fn project(stand_in: &StandIn, mirror: &Path) -> Result<TerraformProject> {
     let endpoint = stand_in.env().into_iter().find(|(name, _)| name == "AWS_ENDPOINT_URL").context("the endpoint")?.1;
-    let RequestText { body, parameters } = request(stand_in);
+    let RequestText { body, parameters, .. } = request(stand_in);
     let program = json!({
         "terraform": { "required_providers": { "aws": { "source": "registry.terraform.io/hashicorp/aws" } } },
         "provider": { "aws": {
@@ -77,7 +77,7 @@ mod tests {
     fn the_stack_of_the_peer_can_be_created() -> Result<()> {
         let stand_in = StandIn::start(Aws::Model, 600.0)?;
         let model = World::new(WorldConfig::simulated(&SimClock::new()));
-        let RequestText { body, parameters } = request(&stand_in);
+        let RequestText { body, parameters, .. } = request(&stand_in);
         let parameters: Vec<Json> =
             parameters.iter().map(|(name, value)| json!({ "ParameterKey": name, "ParameterValue": value })).collect();
         let create = json!({ "StackName": STACK, "TemplateBody": body, "Parameters": parameters, "Capabilities": capabilities() });

@@ -38,12 +38,9 @@ fn has_the_layout() -> Result<()> {
     let folder = mirror()?;
     let listed = command::run(Command::new("tar").arg("-tzf").arg(folder.join(ALLUXIO_ARCHIVE)), LIMIT)?.success()?;
     let names: Vec<_> = listed.stdout.lines().collect();
-    for part in
-        ["core-server-master", "core-server-worker", "core-server-proxy", "shell", "underfs-s3a", "underfs-local"]
-    {
-        let name = format!("alluxio-2.9.4/assembly/alluxio-{part}-2.9.4.jar");
-        assert!(names.contains(&name.as_str()), "{name}");
-    }
+    let jars: Vec<_> = names.iter().filter_map(|name| name.strip_suffix("-2.9.4.jar")?.split_once('/')).collect();
+    let published = ["assembly/alluxio-client", "assembly/alluxio-server", "lib/alluxio-underfs-s3a"];
+    assert_eq!(jars, published.map(|jar| ("alluxio-2.9.4", jar)));
     assert!(names.contains(&"alluxio-2.9.4/conf/"));
     assert!(names.iter().all(|name| name.starts_with("alluxio-2.9.4/")));
     // No lock of another program is left behind, and nothing else is in the mirror than what the sums name.

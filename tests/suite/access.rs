@@ -1,6 +1,8 @@
 //! A name, a login, grants and a query log under both clients: what a preview says, and what an update replaces.
 
+mod folders;
 mod mistakes;
+mod refusals;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::{self as fake, seed};

@@ -12,6 +12,7 @@ mod endpoints;
 mod faults;
 mod generate;
 mod imports;
+mod isolation;
 mod kill_matrix;
 mod launch_tags;
 mod lifecycle;

@@ -19,6 +19,7 @@ const ANOTHER_WAY: &[&str] = &["cloudformation:SetStackPolicy"];
 const ELSEWHERE: &[(&str, &str)] = &[
     ("autoscaling:CreateOrUpdateTags", "parity::tags: tags of groups"),
     ("autoscaling:DescribeScalingActivities", "diagnosis: launches that fail"),
+    ("cloudformation:BatchDescribeTypeConfigurations", "CloudFormation asks for it behind DetectStackDrift"),
     ("cloudformation:CancelUpdateStack", "faults: an update that is interrupted with cancelUpdate"),
     ("cloudformation:ContinueUpdateRollback", "status_table::recoveries"),
     ("cloudformation:DeleteChangeSet", "change_sets: a preview that is not applied"),

@@ -93,17 +93,17 @@ async fn a_download_without_a_checksum_names_the_input_for_it() -> Result<()> {
 
 #[tokio::test]
 async fn an_older_template_is_told_once_until_it_is_upgraded() -> Result<()> {
-    for version in ["1", "2", "3"] {
+    for version in ["1", "2", "3", "4"] {
         let mut both = Both::instant().await?;
         let program = with(named_cluster(), "/stack/templateVersion", json!(version));
         both.apply(&program).await?;
         for (pointer, value, times) in [
             ("/ec2/workerCount", json!(3), 1),
             ("/ec2/workerCount", json!(4), 1),
-            ("/stack/templateVersion", json!("4"), 0),
+            ("/stack/templateVersion", json!("5"), 0),
         ] {
             let said = both.previewed(&with(program.clone(), pointer, value)).await?;
-            assert_eq!(said.matches("that version 4 mends").count(), times, "{said}");
+            assert_eq!(said.matches("that version 5 fixes").count(), times, "{said}");
         }
     }
     Ok(())
@@ -207,5 +207,24 @@ async fn an_object_that_nodes_need_and_s3_lacks_is_told() -> Result<()> {
     both.terraform.model.put_object(REGION, seed::BUCKET, "boot.sh", "true");
     let said = both.previewed(&program).await?;
     ensure!(!said.contains("SB1190"), "{said}");
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_bucket_of_another_region_is_refused_only_where_no_node_could_boot() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let created = both.terraform.model.with(|state| {
+        let place = fake::state::Place { account: fake::ACCOUNT.into(), region: "eu-west-3".into() };
+        let buckets = &mut state.region(&place).buckets;
+        buckets.get(seed::BUCKET).cloned().map(|bucket| buckets.insert("far-data".into(), bucket))
+    });
+    ensure!(created.is_some(), "the other region has no bucket to copy");
+    let far = with(named_cluster(), "/alluxio/s3RootMount", json!("s3://far-data/alluxio"));
+    says(&both.previewed(&far).await?, &["SB1141", "slow and are charged"])?;
+    let old = with(far.clone(), "/stack/templateVersion", json!("4"));
+    says(&both.previewed(&old).await?, &["SB1141", "before version 5"])?;
+    let config = both.config(&crate::parity::both::isolated(far));
+    let told = both.terraform.try_plan(&config).await?.told;
+    ensure!(told.iter().any(|told| told.is_error && told.text().contains("serves only its own region")), "{told:?}");
     Ok(())
 }

@@ -6,7 +6,7 @@ mod broken;
 mod limits;
 mod sizes;
 mod terraform;
-mod world;
+pub mod world;
 
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed;

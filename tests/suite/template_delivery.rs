@@ -197,7 +197,7 @@ async fn a_create_from_a_bucket_goes_on_after_a_kill_and_refuses_a_changed_objec
 #[tokio::test]
 async fn an_object_that_changes_after_its_checksum_was_compared_is_refused() -> Result<()> {
     let bench = Bench::new().await?;
-    ensure!(bench.model.put_object(REGION, seed::BUCKET, "template-own", &large_body()), "there is a bucket");
+    ensure!(bench.model.put_object(REGION, seed::BUCKET, "template-own", large_body()), "there is a bucket");
     let url = format!("https://{}.s3.{REGION}.amazonaws.com/template-own", seed::BUCKET);
     let program =
         with(named_cluster(), "/stack/template", json!({ "url": url, "sha256": sha256(large_body().as_bytes()) }));

@@ -46,6 +46,29 @@ fn a_bootstrap_script_that_fails_is_named_with_its_status() -> Result<()> {
 }
 
 #[test]
+fn a_service_that_exits_fails_the_boot_at_once_with_the_end_of_its_log() -> Result<()> {
+    super::in_a_long_world(
+        "failing::a_service_that_exits_fails_the_boot_at_once_with_the_end_of_its_log",
+        MEMORY,
+        |base| {
+            let wrong = "properties: { alluxio.master.web.bind.host: 10.0.3.250,";
+            let words = ["alluxio exited with status", "Cannot assign requested address", "the last lines of its log"];
+            fails(base, "properties: {", wrong, &words)
+        },
+    )
+}
+
+#[test]
+fn a_property_that_trino_does_not_know_is_named() -> Result<()> {
+    super::in_a_long_world("failing::a_property_that_trino_does_not_know_is_named", MEMORY, |base| {
+        let script = base.join("prepare.sh");
+        std::fs::write(&script, "echo query.max-memroy=1GB >>/opt/starburst/presto/etc/config.properties\n")?;
+        let wrong = format!("bootstrapScript: '{}'\n        packageUri", script.display());
+        fails(base, "packageUri", &wrong, &["presto exited with status 100", "'query.max-memroy' was not used"])
+    })
+}
+
+#[test]
 fn a_root_mount_that_cannot_be_written_fails_before_alluxio_starts() -> Result<()> {
     let name = "failing::a_root_mount_that_cannot_be_written_fails_before_alluxio_starts";
     super::in_a_long_world(name, MEMORY, |base| {

@@ -11,6 +11,7 @@ mod login_server;
 mod neighbours;
 mod records;
 mod secured;
+mod tokens;
 
 use anyhow::{Result, ensure};
 use real_clients::pulumi::{PREVIEW, UP};
@@ -19,6 +20,7 @@ use real_clients::{browser, node, node_packages};
 use self::login_server::LoginServer;
 use self::secured::{Secured, Source};
 use super::cache_mode::Mode;
+use super::ports::{self, Setup};
 
 /// Two coordinators, a worker and a browser.
 const MEMORY: u64 = 10;
@@ -40,16 +42,22 @@ fn run(secured: &mut Secured, steps: &[Step]) -> Result<()> {
     Ok(())
 }
 
+fn scan_ports(secured: &mut Secured) -> Result<()> {
+    ports::match_the_manual(&secured.cluster, Setup { has_certificate: true, has_login: true })
+}
+
+fn needs(release: u32) -> Result<()> {
+    if release > 476 {
+        node_packages::release(release)?;
+    }
+    node_packages::jdbc_driver()?;
+    node::modules()?;
+    browser::find()?;
+    starburst_tests::real::image::add_iptables()
+}
+
 fn on(name: &str, release: u32, prepare: impl FnOnce(&mut Secured) -> Result<()>) -> Result<()> {
-    let needs = || {
-        if release > 476 {
-            node_packages::release(release)?;
-        }
-        node_packages::jdbc_driver()?;
-        node::modules()?;
-        browser::find()?;
-        starburst_tests::real::image::add_iptables()
-    };
+    let needs = || needs(release);
     super::in_a_long_world_with(&format!("login::{name}"), MEMORY, needs, |base| {
         let mut secured = Secured::new(base, release, 2, Mode::Embedded)?;
         secured.measure_load();
@@ -58,10 +66,12 @@ fn on(name: &str, release: u32, prepare: impl FnOnce(&mut Secured) -> Result<()>
         secured.preview = secured.cluster.command(PREVIEW, &mut |_| {})?.text();
         secured.cluster.act(UP)?;
         secured.resolve_name()?;
-        let steps: [Step; 12] = [
+        let steps: [Step; 14] = [
+            ("ports", scan_ports),
             ("nothing goes around the login", clients::nothing_goes_around),
             // Trino restarts for a login server that comes late, and forgets its tables in memory.
             ("Trino's own clients", clients::log_in),
+            ("tokens of other clients", tokens::of_other_clients_are_refused),
             ("the preview and Trino agree", grants::agree_with_preview),
             ("what no grant allows", grants::all_else_is_denied),
             ("a change under queries", changes::of_program),
@@ -94,4 +104,28 @@ fn on_483_with_acm_and_tls_between_nodes() -> Result<()> {
         secured.login_server = Some(LoginServer::start(secured, secured::CLIENT_SECRET)?);
         Ok(())
     })
+}
+
+#[test]
+fn a_folder_limits_the_login_to_one_domain_and_lost_records_are_counted() -> Result<()> {
+    let name = "login::a_folder_limits_the_login_to_one_domain_and_lost_records_are_counted";
+    super::in_a_long_world_with(
+        name,
+        MEMORY,
+        || needs(476),
+        |base| {
+            let mut secured = Secured::new(base, 476, 1, Mode::Embedded)?;
+            std::fs::create_dir_all(base.join("folder/etc"))?;
+            let pattern = "http-server.authentication.oauth2.user-mapping.pattern=(.*)@corp\\\\.example\n";
+            std::fs::write(base.join("folder/etc/config.properties"), pattern)?;
+            secured.presto["coordinatorConfiguration"] = base.join("folder").display().to_string().into();
+            secured.presto["authentication"]["oidc"]["additionalAudiences"] = ["bi"].into();
+            secured.login_server = Some(LoginServer::start(&secured, secured::CLIENT_SECRET)?);
+            secured.up()?.success()?;
+            secured.resolve_name()?;
+            let steps: [Step; 2] =
+                [("one domain", tokens::follow_the_folder_and_the_audiences), ("a full disk", records::on_a_full_disk)];
+            run(&mut secured, &steps)
+        },
+    )
 }

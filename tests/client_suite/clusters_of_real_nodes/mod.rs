@@ -3,6 +3,7 @@
 //! without root, `ip` or Java. The longer forms run when what they test has changed since they passed (`passed`), the
 //! long ones with `STARBURST_REAL_NODES=full`.
 
+mod alluxio_jars;
 mod cache_compared;
 mod cache_faults;
 mod cache_mode;
@@ -20,11 +21,14 @@ mod metastore;
 mod monitoring;
 mod one;
 mod passed;
+mod ports;
 mod private;
+mod regions;
 mod releases;
 mod short;
 mod speed;
 mod superset;
+mod systemd;
 mod under_queries;
 mod upgrade;
 mod user_data;
@@ -36,7 +40,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use real_clients::missing::or_skip;
-use real_clients::{Missing, judges, node_packages, place, plugin, tools};
+use real_clients::{Missing, judges, node, node_packages, place, plugin, tools};
 use starburst_tests::real;
 
 /// For one world from its first to its last second.
@@ -107,12 +111,17 @@ fn in_a_world_with(
         }
         // Inside there is no network: what can only be had with one is there before.
         real::image::find()?;
+        node::modules()?;
+        plugin::folder()?;
         needs()?;
         let body = |folder: &Path| {
             if memory > 1 {
                 go_first()?;
             }
-            body(folder)
+            body(folder)?;
+            let refused = real::iam::refused_of_nodes(folder)?;
+            ensure!(refused.is_empty(), "IAM would refuse these calls of nodes: {refused:#?}");
+            Ok(())
         };
         real::inside(&format!("{HERE}::{name}"), LIMIT, body)?;
         if !is_inside && passed::is_longer(name) { passed::RECORD.note(name) } else { Ok(()) }

@@ -1,4 +1,4 @@
-//! The benchmark of the nodes: template version 3 beside version 4, on the default release of Trino. Prints each phase, and
+//! The benchmark of the nodes: template version 3 beside the newest, on the default release of Trino. Prints each phase, and
 //! asserts nothing by the clock.
 
 use std::path::Path;
@@ -7,12 +7,15 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, anyhow, ensure};
 use real_clients::pulumi::UP;
 use serde_json::json;
+use starburst_core::template::VERSION;
 use starburst_tests::real::cluster::{Cluster, Wanted};
 use starburst_tests::real::{self, RealWorld, Wait};
 
 use super::load;
 
 const RELEASE: u32 = 483;
+/// A command that succeeds only on nodes of version 5 and later.
+pub const IS_NEW: &str = "test -d /opt/starburst/starburst_node/relay";
 /// Old workers drain beside new ones.
 const MEMORY: u64 = 12;
 
@@ -26,7 +29,9 @@ pub fn needs() -> Result<()> {
 
 /// Returns a cluster whose template version is the configuration value `version`. `script` ends its bootstrap script.
 pub fn cluster(base: &Path, wanted: Wanted, script: &str) -> Result<Cluster> {
-    let program = super::catalogs::with_script(base, wanted, RELEASE, script)?
+    // Nodes before version 5 boot with only one order of Alluxio's jars.
+    let script = format!("if ! {IS_NEW}; then\n{}fi\n{script}", super::alluxio_jars::putting_first("server"));
+    let program = super::catalogs::with_script(base, wanted, RELEASE, &script)?
         .replace("config:\n", "config:\n  version: { type: integer }\n")
         .replace("stack: { ", "stack: { templateVersion: '${version}', ")
         .replace("catalogs: {}", "catalogs: { tpch: { connector: { name: tpch } } }")
@@ -44,10 +49,13 @@ fn compare(name: &str, wanted: Wanted, measure: impl Fn(&Cluster, u32) -> Result
             cluster.project.config_set_all(&[("version", &number), ("workerCount", &workers), ("percent", "10")])?;
             measure(&cluster, version)
         };
-        let new = of_version(4)?;
+        let new = of_version(VERSION)?;
         cluster.act(real_clients::pulumi::DESTROY)?;
         for ((what, old), (_, new)) in of_version(3)?.into_iter().zip(new) {
-            println!("measured: {what}: {old:.1?} with version 3, {new:.1?} with 4: {:.2}", new.div_duration_f64(old));
+            println!(
+                "measured: {what}: {old:.1?} with version 3, {new:.1?} with {VERSION}: {:.2}",
+                new.div_duration_f64(old)
+            );
         }
         cluster.world.end().map(drop)
     })

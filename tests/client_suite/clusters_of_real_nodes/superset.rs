@@ -10,6 +10,8 @@ use starburst_tests::real::RealWorld;
 use starburst_tests::real::cluster::{Cluster, Wanted, program};
 use starburst_tests::real::world::{Options, PACKAGES};
 
+use super::ports::{self, Setup};
+
 /// A coordinator, a worker, Superset and the browser.
 const MEMORY: u64 = 8;
 const QUERY: &str = "SELECT count(*) AS orders FROM tpch.tiny.orders";
@@ -52,6 +54,7 @@ fn a_user_logs_in_with_the_clusters_password_and_asks_the_cluster() -> Result<()
         ensure!(seen.contains("gunicorn") && !seen.contains(&password), "the password is in an argument or a log");
         let key = cluster.world.on(&node, "stat", &["-c", "%a %U", "/var/lib/starburst/key"])?;
         ensure!(key.trim() == "600 superset", "others may read the key of Superset: {key}");
+        ports::match_the_manual(&cluster, Setup::default())?;
         cluster.down()
     })
 }

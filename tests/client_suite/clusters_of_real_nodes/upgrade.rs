@@ -1,37 +1,36 @@
-//! A cluster of template version 3 under queries: an upgrade that fails and rolls back, then one that succeeds.
+//! A cluster of a released template version under queries: an upgrade that fails and rolls back, then one that succeeds.
 
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
 use real_clients::pulumi::UP;
+use starburst_core::template::VERSION;
 use starburst_tests::real::Wait;
 use starburst_tests::real::cluster::{Cluster, Wanted};
 
 use super::catalogs::SHORT_GRACE;
-use super::{load, speed};
+use super::speed::{self, IS_NEW};
+use super::{load, ports};
 
 const MEMORY: u64 = 7;
-/// Workers of version 4 fail until an object exists. By then the coordinator has version 4.
-const FAILS: &str = "[[ $1 == coordinator || ! -e /usr/local/bin/starburst-node ]] || \
-                     aws s3 cp s3://analytics-data/alluxio/mended -\n";
 
-fn have_the_program(cluster: &Cluster) -> Vec<bool> {
-    cluster.nodes("").iter().map(|id| cluster.world.on(id, "starburst-node", &["status"]).is_ok()).collect()
+fn are_new(cluster: &Cluster) -> Vec<bool> {
+    cluster.nodes("").iter().map(|id| cluster.world.on(id, "bash", &["-c", IS_NEW]).is_ok()).collect()
 }
 
 fn roll_back_then_upgrade(cluster: &Cluster) -> Result<()> {
     let workers = cluster.nodes("worker");
-    cluster.project.config_set("version", "4")?;
+    cluster.project.config_set("version", &VERSION.to_string())?;
     let said = cluster.project.run(UP)?.text();
     ensure!(said.contains("presto.bootstrapScript ended with status 1"), "{said}\n{}", cluster.world.logs());
     cluster.until_drained()?;
-    ensure!(have_the_program(cluster) == [false; 2], "a node of version 4 is left\n{said}");
+    ensure!(are_new(cluster) == [false; 2], "a node of the new version is left\n{said}");
     cluster.query("SELECT count(*) FROM tpch.tiny.nation")?;
     cluster
         .say(&format!("the upgrade is rolled back; workers before: {workers:?}, now: {:?}", cluster.nodes("worker")));
-    cluster.world.put(seed::BUCKET, "alluxio/mended", b"yes")?;
+    cluster.world.put(seed::BUCKET, "alluxio/fixed", b"yes")?;
     cluster.up_and_ask(1)?;
-    ensure!(have_the_program(cluster) == [true; 2], "a node of version 3 is left");
-    Ok(())
+    ensure!(are_new(cluster) == [true; 2], "a node of the old version is left");
+    ports::match_the_manual(cluster, ports::Setup::default())
 }
 
 fn the_watch_comes_back(cluster: &Cluster) -> Result<()> {
@@ -48,17 +47,27 @@ fn the_watch_comes_back(cluster: &Cluster) -> Result<()> {
     }
 }
 
-#[test]
-fn no_accepted_query_fails_in_an_upgrade_or_its_rollback() -> Result<()> {
-    let name = "upgrade::no_accepted_query_fails_in_an_upgrade_or_its_rollback";
+fn no_accepted_query_fails(name: &str, version: &str) -> Result<()> {
     super::in_a_long_world_with(name, MEMORY, speed::needs, |base| {
         let wanted = Wanted { coordinators: 1, workers: 1, metastore: "none" };
-        let cluster = speed::cluster(base, wanted, &format!("{SHORT_GRACE}{FAILS}"))?;
-        cluster.project.config_set("version", "3")?;
+        // New workers fail until an object exists. By then the coordinator is new.
+        let fails = format!("[[ $1 == coordinator ]] || ! {IS_NEW} || aws s3 cp s3://analytics-data/alluxio/fixed -\n");
+        let cluster = speed::cluster(base, wanted, &format!("{SHORT_GRACE}{fails}"))?;
+        cluster.project.config_set("version", version)?;
         cluster.up_and_ask(1)?;
         let seen = load::during(&cluster, || roll_back_then_upgrade(&cluster))?;
         the_watch_comes_back(&cluster)?;
         ensure!(seen.failed.is_empty(), "{:#?}", seen.failed);
         cluster.down()
     })
+}
+
+#[test]
+fn no_accepted_query_fails_in_an_upgrade_or_its_rollback() -> Result<()> {
+    no_accepted_query_fails("upgrade::no_accepted_query_fails_in_an_upgrade_or_its_rollback", "4")
+}
+
+#[test]
+fn the_same_holds_from_version_3() -> Result<()> {
+    no_accepted_query_fails("upgrade::the_same_holds_from_version_3", "3")
 }

@@ -74,7 +74,7 @@ async fn a_template_in_another_regions_bucket_is_used_by_its_right_name() -> Res
     let bench = Bench::new().await?;
     let there = Place { account: ACCOUNT.into(), region: "eu-central-1".into() };
     bench.model.with(|world| world.region(&there).buckets.insert("templates".into(), Bucket::default()));
-    ensure!(bench.model.put_object("eu-central-1", "templates", "joint.yaml", &template(VENDOR_BEFORE)));
+    ensure!(bench.model.put_object("eu-central-1", "templates", "joint.yaml", template(VENDOR_BEFORE)));
     let url = |host: &str| json!({ "url": format!("https://templates.{host}.amazonaws.com/joint.yaml") });
     let told = refused(&bench, &from(&url("s3.us-east-1"))).await?;
     let right = "write https://templates.s3.eu-central-1.amazonaws.com/joint.yaml";

@@ -93,7 +93,7 @@ pub fn replay(stand_in: &StandIn, version: u32, client: &str) -> Result<Json> {
         let body = version.with_settings(&recording["settings"]);
         recording["request"]["TemplateURL"] = json!(world.host_template(&region, &body));
     } else {
-        let RequestText { body, parameters: script } = shortened(version, &recording)?;
+        let RequestText { body, parameters: script, .. } = shortened(version, &recording)?;
         recording["request"]["TemplateBody"] = json!(body);
         let parameters = recording["request"]["Parameters"].as_array_mut().context("parameters")?;
         parameters.extend(script.iter().map(|(name, part)| json!({ "ParameterKey": name, "ParameterValue": part })));

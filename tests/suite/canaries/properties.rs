@@ -126,7 +126,7 @@ async fn alluxios_web_ports_close_only_for_a_secret_that_they_would_show() -> Re
         let groups = both.pulumi.model.with(|state| {
             json!(state.places.values_mut().map(|region| region.kind("security-group").clone()).collect::<Vec<_>>())
         });
-        assert_eq!(groups.to_string().contains("19999"), is_open, "{name}");
+        assert_eq!(groups.to_string().contains("Alluxio master"), is_open, "{name}");
     }
     Ok(())
 }

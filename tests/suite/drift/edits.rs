@@ -118,7 +118,7 @@ impl Outside<'_> {
         for (key, value) in source.as_object().into_iter().flatten() {
             rule[key] = value.clone();
         }
-        let params = json!({ "GroupId": self.physical("SecurityGroup")?, "IpPermissions": [rule] });
+        let params = json!({ "GroupId": self.physical("CoordinatorPorts")?, "IpPermissions": [rule] });
         self.call("ec2", action, params).map(drop)
     }
 
@@ -236,8 +236,8 @@ pub static EDITS: &[Edit] = &[
         o.version("WorkerNode", "Workers", json!({ "IamInstanceProfile": { "Name": "analytics-nodes" } }))
     }),
     on("security groups of workers", &["network.securityGroupIds"], |o| {
-        let own = o.physical("SecurityGroup")?;
-        o.version("WorkerNode", "Workers", json!({ "SecurityGroupIds": [own, seed::SECOND_SECURITY_GROUP] }))
+        let (own, of_role) = (o.physical("SecurityGroup")?, o.physical("WorkerPorts")?);
+        o.version("WorkerNode", "Workers", json!({ "SecurityGroupIds": [own, of_role, seed::SECOND_SECURITY_GROUP] }))
     }),
     on("type of coordinators", &["ec2.coordinatorInstanceType"], |o| {
         o.version("CoordinatorNode", "Coordinators", json!({ "InstanceType": "r5.4xlarge" }))
@@ -309,11 +309,11 @@ pub static EDITS: &[Edit] = &[
         o.group("Metastore", json!({ "MinSize": 0, "DesiredCapacity": 0 }))
     }),
     note("name of the workers' group", &["Workers/Tags/Name", "is renamed"], |o| o.tag("Name", "renamed")),
-    note("a rule on a port of nobody", &["SecurityGroup/SecurityGroupIngress", "tcp 22 from 192.0.2.0/24"], |o| {
+    note("a rule on a port of nobody", &["CoordinatorPorts/SecurityGroupIngress", "tcp 22 from 192.0.2.0/24"], |o| {
         let source = json!({ "IpRanges": [{ "CidrIp": FOREIGN }] });
         o.rule("AuthorizeSecurityGroupIngress", 22, source)
     }),
-    note("Presto's rule removed", &["SecurityGroup/SecurityGroupIngress/0", "is absent, not tcp 8080"], |o| {
+    note("Presto's rule removed", &["CoordinatorPorts/SecurityGroupIngress/0", "is absent, not tcp 8080"], |o| {
         o.rule("RevokeSecurityGroupIngress", 8080, o.list_as_source()?)
     }),
     note("another script for workers", &["WorkerNode/LaunchTemplateData/UserData", "is another script"], |o| {

@@ -144,6 +144,7 @@ pub static ROWS: &[Row] = &[
     Row::new("presto.authentication.oidc.clientSecretArn", SECRET, OTHER_SECRET).with(LOGIN),
     Row::new("presto.authentication.oidc.principalField", r#""email""#, r#""upn""#).with(LOGIN),
     Row::new("presto.authentication.oidc.scopes", r#"["openid"]"#, r#"["email", "openid"]"#).with(LOGIN),
+    Row::new("presto.authentication.oidc.additionalAudiences", r#"["bi"]"#, r#"["api://trino", "bi"]"#).with(LOGIN),
     Row::new("presto.authentication.oidc.useUserinfoEndpoint", "false", "true").with(LOGIN),
     Row::new(
         "presto.authentication.passwords",

@@ -58,9 +58,9 @@ async fn an_image_that_is_gone_rolls_back_and_costs_no_query() -> Result<()> {
 #[tokio::test]
 async fn a_configuration_with_which_a_node_does_not_boot_rolls_back_and_costs_no_query() -> Result<()> {
     let uri = json!("s3://analytics-data/worker.zip");
-    let named = "a node reported that its boot failed";
-    // The rollback sets the size back first, and the group lets a worker of the older launch template version go.
-    broken("/presto/workerConfiguration", uri, named, 2, |model| model.node_fate("Workers", NodeFate::Fails, 1)).await
+    let named = "the last lines of its log:\n    step: starting Presto\n";
+    // The rollback sets the size back first, which must remove the failed worker and no healthy one.
+    broken("/presto/workerConfiguration", uri, named, 3, |model| model.node_fate("Workers", NodeFate::Fails, 1)).await
 }
 
 /// What holds all the others up: the measurement sees a query fail, and a worker that is killed is replaced.

@@ -9,7 +9,7 @@ use real_clients::command::run;
 use real_clients::{browser, node_packages, place, plugin};
 use serde_json::{Value, json};
 use starburst_tests::real::image;
-use starburst_tests::real::query::{query, query_as};
+use starburst_tests::real::query::query_as;
 
 use super::login_server::LoginServer;
 use super::secured::{CLIENT_SECRET, NAME, ODD, Secured, URL, password};
@@ -35,19 +35,27 @@ pub fn nothing_goes_around(secured: &mut Secured) -> Result<()> {
         ensure!(error.as_ref().is_some_and(|error| error.contains("401")), "{user} with another password: {error:?}");
     }
     let worker = secured.cluster.world.instances().into_iter().find(|one| one.to_string().contains("-worker"));
-    let worker = worker.map(|one| one["privateIpAddress"].as_str().unwrap_or_default().to_owned()).unwrap_or_default();
-    for host in [NAME, &worker] {
-        ensure!(query(&format!("http://{host}:8080"), "SELECT 1", LIMIT).is_err(), "{host} takes a query over HTTP");
+    let worker = worker.context("a worker")?;
+    let [id, address] = ["instanceId", "privateIpAddress"].map(|key| worker[key].as_str().unwrap_or_default());
+    // The security groups let only nodes reach the HTTP port.
+    let from_worker = |url: &str, more: &[&str]| {
+        let options = ["-ks", "-m", "20", "-o", "/dev/null", "-w", "%{http_code}", "-H", "X-Trino-User: dbt", url];
+        secured.cluster.world.on(id, "curl", &[&options, more].concat())
+    };
+    let coordinator = secured.address()?;
+    for host in [&coordinator, address] {
+        let status = from_worker(&format!("http://{host}:8080/v1/statement"), &["-d", "SELECT 1"])?;
+        ensure!(status.starts_with('4'), "{host} answers a query over HTTP with {status}");
     }
-    let closed = ["v1/query", "metrics", "ui/api/query"].map(|path| format!("http://{NAME}:8080/{path}"));
-    for url in closed.into_iter().chain([format!("http://{worker}:8080/v1/task"), format!("{URL}/v1/query")]) {
-        let said = head(&["-H", "X-Trino-User: dbt", &url])?;
-        ensure!(
-            said.lines().next().is_some_and(|line| line.contains(" 401") || line.contains(" 403")),
-            "{url}: {said}"
-        );
+    let closed = ["v1/query", "metrics", "ui/api/query"].map(|path| format!("http://{coordinator}:8080/{path}"));
+    let others = [format!("http://{address}:8080/v1/task"), format!("https://{coordinator}:8443/v1/query")];
+    for url in closed.into_iter().chain(others) {
+        let status = from_worker(&url, &[])?;
+        ensure!(["401", "403"].contains(&status.as_str()), "{url}: {status}");
     }
-    ensure!(std::net::TcpStream::connect((NAME, 39997)).is_err(), "the relay answers on the network");
+    let listening =
+        secured.cluster.world.on(&secured.cluster.world.holder(&coordinator), "ss", &["-Hltn", "sport", "39997"])?;
+    ensure!(listening.contains("127.0.0.1:39997"), "the relay listens on {listening}");
     let login = secured.curl("ben", &password("ben"));
     let as_dbt = [&login.each_ref().map(String::as_str)[..], &["-H", "X-Trino-User: dbt"]].concat();
     ensure!(query_as(&as_dbt, URL, "SELECT 1", LIMIT).is_err(), "a user acts as another one");

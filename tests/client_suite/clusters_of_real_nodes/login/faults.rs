@@ -41,6 +41,7 @@ pub fn of_rules(secured: &mut Secured) -> Result<()> {
         !refused.status.success() && said.contains("presto.accessControl.rules: Trino refuses the rules: "),
         "{said}"
     );
+    ensure!(secured.up()?.text().contains("SB4007"), "the same update again is green");
     secured.cluster.say(said.lines().find(|line| line.contains("Trino refuses")).unwrap_or_default());
     ensure!(
         allows(secured, "dbt", "SELECT * FROM lake.hr.pay")? && !allows(secured, "axb", "SELECT * FROM lake.hr.pay")?

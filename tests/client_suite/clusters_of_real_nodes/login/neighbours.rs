@@ -83,7 +83,7 @@ fn superset_logs_in_and_databases_are_verified() -> Result<()> {
         let said = secured.up()?.success().map_err(|error| secured.cluster.with_logs(&error))?.text();
         ensure!(said.contains("catalogs.shop: ") && !said.contains("catalogs.crm: "), "{said}");
         secured.resolve_name()?;
-        let steps: [Step; 2] = [("databases", of_databases), ("Superset", of_superset)];
+        let steps: [Step; 3] = [("databases", of_databases), ("Superset", of_superset), ("ports", super::scan_ports)];
         run(&mut secured, &steps)?;
         secured.cluster.world.end().map(drop)
     })

@@ -8,6 +8,8 @@ use super::clients::as_user;
 use super::secured::Secured;
 
 const QUERIES: usize = 1000;
+/// The query log on a coordinator.
+const FILE: &str = "/var/log/starburst/queries/queries.jsonl";
 
 /// Returns the records of the query log.
 pub fn records(secured: &Secured, group: &str) -> Vec<Value> {
@@ -43,6 +45,30 @@ pub fn of_queries(secured: &mut Secured) -> Result<()> {
     Ok(())
 }
 
+/// A record waits for room on the disk. If Trino ends meanwhile, it counts as lost.
+pub fn on_a_full_disk(secured: &mut Secured) -> Result<()> {
+    let (world, group) = (&secured.cluster.world, secured.output("queryLogGroupName")?);
+    let node = secured.cluster.nodes("coordinator").pop().context("a coordinator")?;
+    let on_node = |script: &str| world.on(&node, "bash", &["-c", script]);
+    let ask_on_full_disk = |text: &str| {
+        on_node(&format!("mount --bind /dev/full {FILE}"))?;
+        secured.ask("dbt", &format!("SELECT '{text}'"))?;
+        secured.until("a record waits", || Ok(on_node("starburst-node status")?.contains(" 1 records on their way")))
+    };
+    let is_lost =
+        || world.in_region(|region| region.metrics.data.keys().any(|metric| metric.name == "LostQueryRecords"));
+
+    ask_on_full_disk("it waits")?;
+    on_node(&format!("umount -l {FILE}"))?;
+    secured.until("the record arrives", || Ok(with_text(records(secured, &group), "it waits").len() == 1))?;
+    secured.until("none waits", || Ok(on_node("starburst-node status")?.contains(" 0 records on their way")))?;
+    ensure!(!is_lost(), "a record that came late counts as lost");
+
+    ask_on_full_disk("it is lost")?;
+    on_node("systemctl kill -s KILL presto")?;
+    secured.until("the lost record is published", || Ok(is_lost()))
+}
+
 pub fn of_metrics(secured: &mut Secured) -> Result<()> {
     let has = |name: &str| {
         Ok(secured
@@ -65,11 +91,16 @@ pub fn show_no_password(secured: &mut Secured) -> Result<()> {
             .into_iter()
             .filter_map(|((kind, _), object)| kind.starts_with("AWS::Logs::").then(|| object.properties.to_string())),
     );
+    let mut secrets = ["canary", ":20000:", "PRIVATE KEY-----\nM"].map(str::to_owned).to_vec();
     for node in secured.cluster.nodes("coordinator") {
+        let pattern = "s/.*oauth2.\\(state-key\\|client-secret\\)=//p";
+        let keys = world.on(&node, "sed", &["-n", pattern, "/opt/starburst/presto/etc/config.properties"])?;
+        ensure!(keys.lines().count() == 2, "the keys of OAuth and of the relay are not in Trino's file");
+        secrets.extend(keys.lines().map(str::to_owned));
         let readable = "ps -eo args; cat /opt/starburst/node.* /var/log/starburst/*.log /run/starburst/* /var/lib/starburst/access";
         shown += &world.on(&node, "bash", &["-c", &format!("{readable}; true")])?;
     }
-    for secret in ["canary", ":20000:", "PRIVATE KEY-----\nM"] {
+    for secret in &secrets {
         let line = shown.lines().find(|line| line.contains(secret)).unwrap_or_default();
         ensure!(!shown.contains(secret), "{secret} is shown: {}", line.chars().take(300).collect::<String>());
     }

@@ -1,0 +1,42 @@
+//! A coordinator and a worker under the real systemd and cloud-init, with XFS on a block device.
+
+use anyhow::{Context, Result, ensure};
+use starburst_tests::real::cluster::{Cluster, Wanted};
+use starburst_tests::real::{self, RealWorld, Wait};
+
+use super::catalogs::{SHORT_GRACE, needs_of, with_script};
+
+const MEMORY: u64 = 7;
+const RELEASE: u32 = 483;
+/// Starts a service that fails, and prints what the boot would find out about it.
+const ENDING: &str = "from starburst_node.system import machine; import time
+machine.start('fails', 'root', ['/bin/sh', '-c', 'exit 7']); time.sleep(2)
+print(machine.ending('fails'), '|', machine.ending('presto'))";
+
+#[test]
+fn a_coordinator_and_a_worker_boot_and_answer_a_query() -> Result<()> {
+    let needs = || real::systemd::packages().and_then(|_| needs_of(RELEASE));
+    super::in_a_long_world_with("systemd::a_coordinator_and_a_worker_boot_and_answer_a_query", MEMORY, needs, |base| {
+        let wanted = Wanted { coordinators: 1, workers: 1, metastore: "none" };
+        let program = with_script(base, wanted, RELEASE, SHORT_GRACE)?
+            .replace("catalogs: {}", "catalogs: { tpch: { connector: { name: tpch } } }");
+        let world = RealWorld::start(base, &real::Options { systemd: true, ..real::Options::default() })?;
+        let cluster = Cluster::of(world, wanted, program)?;
+        cluster.up_and_ask(1)?;
+        let node = cluster.nodes("coordinator").pop().context("a coordinator")?;
+        let on_node = |script: &str| cluster.world.on(&node, "bash", &["-c", script]);
+        let system = on_node("cat /proc/1/comm; cloud-init status --wait; findmnt -no FSTYPE /var/lib/starburst")?;
+        ensure!(system.replace('.', "").split_whitespace().eq(["systemd", "status:", "done", "xfs"]), "{system}");
+        let endings = cluster.world.on(&node, "env", &["-C", "/opt/starburst", "python3", "-c", ENDING])?;
+        ensure!(endings.trim() == "exited with status 7 |", "{endings}");
+
+        on_node("systemctl kill -s KILL presto")?;
+        let mut wait = Wait::new(&cluster.world);
+        while on_node("systemctl show -P NRestarts presto")?.trim() != "1"
+            || cluster.query("SELECT count(*) FROM tpch.tiny.nation").is_err()
+        {
+            wait.pause("systemd does not bring Trino back")?;
+        }
+        cluster.down()
+    })
+}

@@ -1,0 +1,190 @@
+//! What the coordinators refuse, and what somebody edits in their lists, stays visible until it is resolved.
+
+use anyhow::{Context, Result, anyhow, ensure};
+use fake_aws::{self as fake, World};
+use serde_json::{Value as Json, json};
+use starburst_tests::support::model_world::nodes;
+use starburst_tests::support::pulumi::{REGION, STACK, updated};
+use starburst_tests::support::terraform::core::Action;
+use starburst_tests::support::with;
+
+use super::{UPDATED, made, secured};
+use crate::parity::both::{Both, Outcome};
+use crate::preview_warnings::says;
+use crate::rolling::world::planned;
+
+const UNCHANGED: Outcome = Outcome::Done(Action::NoOp);
+const RULES: &str = "presto.accessControl.rules: Trino refuses the rules: no such key";
+const CATALOG: &str = "catalogs.lake is left out: Configuration property 'x' was not used";
+
+/// Lets all coordinators report these problems of their access settings and of their catalogs from now on.
+fn report(both: &Both, access: &str, catalogs: &str) {
+    for model in both.models() {
+        model.settings(|settings| (settings.access_says, settings.catalogs_say) = (access.into(), catalogs.into()));
+        model.let_coordinators_report(REGION, STACK);
+    }
+}
+
+fn call(model: &World, service: &str, action: &str, params: Json) -> Result<Json> {
+    model.call(service, action, params).map_err(|error| anyhow!("{error}"))
+}
+
+/// Returns the ARN and the text of a secret of the stack.
+fn list(model: &World, logical_id: &str) -> Result<(Json, String)> {
+    let resource = json!({ "StackName": STACK, "LogicalResourceId": logical_id });
+    let arn =
+        call(model, "cloudformation", "DescribeStackResource", resource)?["StackResourceDetail"]["PhysicalResourceId"]
+            .take();
+    let value = call(model, "secretsmanager", "GetSecretValue", json!({ "SecretId": arn }))?;
+    Ok((arn, value["SecretString"].as_str().context("a text")?.to_owned()))
+}
+
+fn edit(both: &Both, logical_id: &str, change: impl Fn(&str) -> String) -> Result<()> {
+    for model in both.models() {
+        let (arn, text) = list(&model, logical_id)?;
+        call(&model, "secretsmanager", "PutSecretValue", json!({ "SecretId": arn, "SecretString": change(&text) }))?;
+        model.let_coordinators_report(REGION, STACK);
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn every_update_fails_until_a_refusal_is_resolved() -> Result<()> {
+    for (access, catalogs, code) in [(RULES, "", "SB4007"), ("", CATALOG, "SB4008")] {
+        let mut both = made(&secured()).await?;
+        let before = nodes(&both.pulumi.model);
+        report(&both, access, catalogs);
+        // Terraform refreshes before each plan, and so knows of it first.
+        both.refresh().await?;
+        let unrelated = with(secured(), "/monitoring/logRetentionDays", json!(7));
+        let operational = with(unrelated.clone(), "/stack/onConflict", json!("wait"));
+        for program in [&unrelated, &unrelated, &operational] {
+            assert_eq!(both.apply(program).await?, Outcome::failed(code));
+        }
+        says(&both.previewed(&operational).await?, &[code, "the coordinators refused"])?;
+
+        report(&both, "", "");
+        both.refresh().await?;
+        ensure!(matches!(both.apply(&operational).await?, Outcome::Done(_)), "{:?}", both.last);
+        assert_eq!(both.apply(&operational).await?, UNCHANGED);
+        assert_eq!(nodes(&both.pulumi.model), before);
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn without_a_refresh_an_update_finds_a_refusal_and_its_end() -> Result<()> {
+    for (access, catalogs, code) in [(RULES, "", "SB4007"), ("", CATALOG, "SB4008")] {
+        let both = made(&secured()).await?;
+        let bench = &both.pulumi;
+        let mut stored = bench.import(STACK).await?.context("the cluster")?;
+        let unrelated = with(secured(), "/monitoring/logRetentionDays", json!(7));
+        report(&both, access, catalogs);
+        for _ in 0..2 {
+            let trouble = bench.update(&stored, &unrelated).await?.err().context("the update fails")?;
+            says(&trouble.text, &[code])?;
+            stored = trouble.partial.context("the state")?;
+            ensure!(!planned(&stored, &stored.inputs).is_empty(), "nothing is pending");
+        }
+        report(&both, "", "");
+        let stored = updated(bench, &stored, &unrelated).await?;
+        ensure!(planned(&stored, &stored.inputs).is_empty(), "something is still pending");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_refresh_finds_a_refusal_and_its_end() -> Result<()> {
+    let mut both = made(&secured()).await?;
+    report(&both, RULES, "");
+    both.refresh().await?;
+    says(&both.previewed(&secured()).await?, &["SB4007", "presto.access_control.rules: Trino refuses"])?;
+    assert_eq!(both.apply(&secured()).await?, Outcome::failed("SB4007"));
+    report(&both, "", "catalogs.lake: Connection refused");
+    both.refresh().await?;
+    assert_eq!(both.apply(&secured()).await?, UNCHANGED);
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_create_only_warns_of_a_refusal_and_the_next_update_fails() -> Result<()> {
+    // Coordinators with a folder read their catalogs only when they boot.
+    let with_folder = with(secured(), "/presto/coordinatorConfiguration", json!("s3://analytics-data/etc.zip"));
+    for program in [secured(), with_folder] {
+        let mut both = Both::instant().await?;
+        report(&both, "", CATALOG);
+        assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
+        assert_eq!(both.apply(&program).await?, Outcome::failed("SB4008"));
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn tags_that_cannot_be_read_are_a_warning_and_clear_no_refusal() -> Result<()> {
+    let mut both = made(&secured()).await?;
+    let deny = |both: &Both, times| both.terraform.model.fault("ec2", "DescribeTags", 0, times, fake::Effect::denied());
+    let next = |days: u32| with(secured(), "/monitoring/logRetentionDays", json!(days));
+    deny(&both, 3);
+    let applied = both.terraform.try_apply(&both.config(&next(7))).await?;
+    let told: String = applied.told.iter().map(|told| told.text()).collect();
+    says(&told, &["it is not known whether the coordinators took the access settings"])?;
+
+    report(&both, RULES, "");
+    both.terraform.refresh().await?;
+    deny(&both, 100);
+    let applied = both.terraform.try_apply(&both.config(&next(14))).await?;
+    ensure!(applied.told.iter().any(|told| told.is_error && told.text().contains("SB4007")), "{:?}", applied.told);
+    Ok(())
+}
+
+#[tokio::test]
+async fn an_edited_list_is_drift_and_the_next_update_restores_it() -> Result<()> {
+    type Edit = fn(&str) -> String;
+    let edits: [(&str, Edit); 4] = [
+        ("AccessList", |text| text.replace("lake.sales.*", "*.*.*")),
+        ("AccessList", |text| text.replace("unrestricted=no", "unrestricted=yes")),
+        ("AccessList", |_| r#"{"password":"rotated"}"#.to_owned()),
+        ("CatalogList", |text| format!("{text}[more]|connector.name=tpch|")),
+    ];
+    let mut both = made(&secured()).await?;
+    let before = nodes(&both.pulumi.model);
+    let content = |both: &Both, id| -> Result<String> {
+        let (_, text) = list(&both.pulumi.model, id)?;
+        Ok(text.trim_end_matches('|').lines().filter(|line| !line.starts_with("revision=")).collect())
+    };
+    for (at, (id, change)) in edits.into_iter().chain([edits[3]]).enumerate() {
+        let right = content(&both, id)?;
+        edit(&both, id, change)?;
+        both.refresh().await?;
+        let said = both.previewed(&secured()).await?;
+        says(&said, &["SB1193", id])?;
+        says(&said, if at == 0 { &["analysts: - read *.*.*"] } else { &[] })?;
+        assert_eq!(both.apply(&secured()).await?, UPDATED);
+        assert_eq!(content(&both, id)?, right);
+        both.refresh().await?;
+        assert_eq!(both.apply(&secured()).await?, UNCHANGED);
+    }
+    assert_eq!(nodes(&both.pulumi.model), before);
+    Ok(())
+}
+
+#[tokio::test]
+async fn the_list_says_explicitly_that_a_program_without_grants_is_open() -> Result<()> {
+    let mut both = made(&secured()).await?;
+    let open = with(secured(), "/presto/accessControl/grants", Json::Null);
+    for (program, line) in [(open, "unrestricted=yes"), (secured(), "unrestricted=no")] {
+        assert_eq!(both.apply(&program).await?, UPDATED);
+        says(&list(&both.pulumi.model, "AccessList")?.1, &[line])?;
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_query_log_with_a_topic_has_an_alarm_for_lost_records() -> Result<()> {
+    let topic = json!("arn:aws:sns:us-east-1:123456789012:alarms");
+    let both = made(&with(secured(), "/monitoring/alarmTopicArn", topic.clone())).await?;
+    let alarms = both.objects("AWS::CloudWatch::Alarm");
+    let alarm = alarms.iter().find(|alarm| alarm["MetricName"] == "LostQueryRecords").context("the alarm")?;
+    assert_eq!(alarm["AlarmActions"], json!([topic]));
+    Ok(())
+}
