@@ -1269,7 +1269,7 @@ Mappings:
           python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-          echo 'c722c919c447e368b7881590ea3e950e94b5c3805f864acd5e8dfb8b372f2ff1  node.sh' | sha256sum -c --status && exec bash node.sh boot
+          echo 'e583df54c07cd9867d825dac693eede556850586c22394c3bb85d2c22e76ec76  node.sh' | sha256sum -c --status && exec bash node.sh boot
         }
         for _ in {1..60}; do
           start PackedNodeScript5{A..D}
@@ -3009,7 +3009,7 @@ Resources:
         import os
         import sys
 
-        from starburst_node import paths, settings
+        from starburst_node import catalog_files, paths, settings
         from starburst_node.boot import run as boot
         from starburst_node.node import Node
         from starburst_node.relay import server as relay
@@ -3027,12 +3027,16 @@ Resources:
             commands.add_parser("boot", help="install and start the services; user data runs this once")
             commands.add_parser("watch", help="look after the node and drain it; the service starburst-watch runs this")
             commands.add_parser("relay", help="write the query log and check tokens for Trino; the service relay runs this")
+            commands.add_parser("catalogs", help="tell workers which catalogs are current; the service catalogs runs this")
             command = parser.parse_args().command
             if command == "status":
                 sys.stdout.write(status.describe(paths.RUN))
                 return 0
             if command == "relay":
                 return relay.run()
+            if command == "catalogs":
+                catalog_files.serve(paths.HOME)
+                return 0
             os.umask(0o022)
             log.start(paths.HOME / "node.log")
             text = files.read(paths.HOME / "node.conf")
@@ -3939,18 +3943,20 @@ Resources:
         import sys
         import time
 
-        from starburst_node import paths, settings
+        from starburst_node import catalog_files, paths, settings
         from starburst_node.boot import metastore, services, superset, trino
         from starburst_node.boot.preparation import Preparation
         from starburst_node.errors import NodeError, ServiceError
-        from starburst_node.node import Node
-        from starburst_node.render import agent
-        from starburst_node.system import files, machine, process, waiting
+        from starburst_node.node import Node, tolerated
+        from starburst_node.render import agent, catalogs, login
+        from starburst_node.system import files, machine, network, process, waiting
         from starburst_node.system.log import log
 
         AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
         # Without it, a group would launch one failing node after another.
         PAUSE_BEFORE_REPLACEMENT = 120
+        # The ports of services that lie in the range from which Linux gives ports to outgoing connections.
+        HIGH_PORTS = (login.RELAY_PORT, catalog_files.LIST_PORT, catalogs.CACHE_PORT)
 
 
         def run(node: Node, text: str) -> int:
@@ -3972,6 +3978,8 @@ Resources:
 
 
         def _boot(node: Node, text: str) -> None:
+            with tolerated("the ports of the services are not reserved"):
+                network.reserve_ports(*HIGH_PORTS)
             node.report("booting")
             for folder in (paths.RUN, paths.LOGS):
                 folder.mkdir(parents=True, exist_ok=True)
@@ -4337,7 +4345,6 @@ Resources:
         from __future__ import annotations
 
         import contextlib
-        import sys
         from concurrent.futures import Future
         from dataclasses import replace
         from functools import partial
@@ -4418,8 +4425,7 @@ Resources:
 
         def _offer_list(node: Node, listed: str) -> None:
             catalog_files.offer(node.home, listed)
-            serve = f"exec {sys.executable} -m http.server {catalog_files.LIST_PORT} --directory {node.home}/public 2>/dev/null"
-            machine.start("catalogs", "presto", ["/bin/bash", "-c", serve])
+            machine.start("catalogs", "presto", [str(paths.COMMAND), "catalogs"])
 
 
         def _start_storage(node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, shares: memory.Shares) -> None:
@@ -4571,6 +4577,8 @@ Resources:
         import json
         from collections.abc import Iterable
         from dataclasses import asdict, dataclass, field
+        from functools import partial
+        from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
         from pathlib import Path
 
         from starburst_node.errors import NodeError
@@ -4617,6 +4625,16 @@ Resources:
             text = catalogs.digest(listed) + "\n"
             if files.read(home / "public/list") != text:
                 files.write(home / "public/list", text)
+
+
+        class _QuietHandler(SimpleHTTPRequestHandler):
+            def log_message(self, *_: object) -> None:
+                """Logs no requests: each worker asks every three seconds."""
+
+
+        def serve(home: Path) -> None:
+            with ThreadingHTTPServer(("", LIST_PORT), partial(_QuietHandler, directory=str(home / "public"))) as server:
+                server.serve_forever()
 
 
         def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str, str], dict[str, str]]:
@@ -8726,6 +8744,13 @@ Resources:
         def allow_low_ports() -> None:
             """Lets Trino, which does not run as root, listen below port 1024."""
             process.run("sysctl", "-qw", "net.ipv4.ip_unprivileged_port_start=0")
+
+
+        def reserve_ports(*ports: int) -> None:
+            """Keeps outgoing connections off these ports. A service could not listen on a port that one of them has used."""
+            setting = "net.ipv4.ip_local_reserved_ports"
+            reserved = [*process.run("sysctl", "-n", setting).split(), *map(str, ports)]
+            process.run("sysctl", "-qw", f"{setting}={','.join(reserved)}")
 
 
         def refuse_queries(port: int) -> None:

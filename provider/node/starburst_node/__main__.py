@@ -4,7 +4,7 @@ import argparse
 import os
 import sys
 
-from starburst_node import paths, settings
+from starburst_node import catalog_files, paths, settings
 from starburst_node.boot import run as boot
 from starburst_node.node import Node
 from starburst_node.relay import server as relay
@@ -22,12 +22,16 @@ def main() -> int:
     commands.add_parser("boot", help="install and start the services; user data runs this once")
     commands.add_parser("watch", help="look after the node and drain it; the service starburst-watch runs this")
     commands.add_parser("relay", help="write the query log and check tokens for Trino; the service relay runs this")
+    commands.add_parser("catalogs", help="tell workers which catalogs are current; the service catalogs runs this")
     command = parser.parse_args().command
     if command == "status":
         sys.stdout.write(status.describe(paths.RUN))
         return 0
     if command == "relay":
         return relay.run()
+    if command == "catalogs":
+        catalog_files.serve(paths.HOME)
+        return 0
     os.umask(0o022)
     log.start(paths.HOME / "node.log")
     text = files.read(paths.HOME / "node.conf")

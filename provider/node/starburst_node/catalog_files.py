@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable
 from dataclasses import asdict, dataclass, field
+from functools import partial
+from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 from starburst_node.errors import NodeError
@@ -51,6 +53,16 @@ def offer(home: Path, listed: str) -> None:
     text = catalogs.digest(listed) + "\n"
     if files.read(home / "public/list") != text:
         files.write(home / "public/list", text)
+
+
+class _QuietHandler(SimpleHTTPRequestHandler):
+    def log_message(self, *_: object) -> None:
+        """Logs no requests: each worker asks every three seconds."""
+
+
+def serve(home: Path) -> None:
+    with ThreadingHTTPServer(("", LIST_PORT), partial(_QuietHandler, directory=str(home / "public"))) as server:
+        server.serve_forever()
 
 
 def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str, str], dict[str, str]]:

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import json
+import re
 from concurrent.futures import Future
+from pathlib import Path
 from unittest import mock
 
-from starburst_node.boot import root_mount, storage
+from starburst_node.boot import root_mount, run, storage
 from starburst_node.boot.services import Services
 from starburst_node.boot.trino import hold_until
 from starburst_node.errors import NodeError
 from starburst_node.facts import S3Secrets, Slot
 from starburst_node.render import log_excerpt
-from starburst_node.system import log, process
+from starburst_node.system import log, network, process
 from tests.world import WORKER, OnNode
 
 OF_ALLUXIO = """2026-12-01 10:00:00,001 INFO  AlluxioMasterProcess - Starting
@@ -53,6 +55,18 @@ class BesideAlluxio(OnNode):
         self.alluxio.set_exception(NodeError("no master"))
         self.assertRaisesRegex(NodeError, "no master", hold_until, Services(), self.alluxio, self.serve({}))
         self.assertEqual(self.kill.mock_calls, [mock.call("presto", "STOP")])
+
+
+class Ports(OnNode):
+    def test_every_port_that_outgoing_connections_could_take_is_reserved(self) -> None:
+        sources = "".join(file.read_text() for file in Path(run.__file__).parents[1].rglob("*.py"))
+        ports = {int(port) for port in re.findall(r"_PORT = (\d+)", sources)}
+        self.assertEqual({port for port in ports if port >= 32768}, set(run.HIGH_PORTS))
+
+    def test_ports_that_the_image_reserves_stay_reserved(self) -> None:
+        sysctl = self.patch("starburst_node.system.process.run", return_value="40000-40010\n")
+        network.reserve_ports(39997, 39998)
+        sysctl.assert_called_with("sysctl", "-qw", "net.ipv4.ip_local_reserved_ports=40000-40010,39997,39998")
 
 
 class Causes(OnNode):

@@ -3,18 +3,20 @@
 import sys
 import time
 
-from starburst_node import paths, settings
+from starburst_node import catalog_files, paths, settings
 from starburst_node.boot import metastore, services, superset, trino
 from starburst_node.boot.preparation import Preparation
 from starburst_node.errors import NodeError, ServiceError
-from starburst_node.node import Node
-from starburst_node.render import agent
-from starburst_node.system import files, machine, process, waiting
+from starburst_node.node import Node, tolerated
+from starburst_node.render import agent, catalogs, login
+from starburst_node.system import files, machine, network, process, waiting
 from starburst_node.system.log import log
 
 AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
 # Without it, a group would launch one failing node after another.
 PAUSE_BEFORE_REPLACEMENT = 120
+# The ports of services that lie in the range from which Linux gives ports to outgoing connections.
+HIGH_PORTS = (login.RELAY_PORT, catalog_files.LIST_PORT, catalogs.CACHE_PORT)
 
 
 def run(node: Node, text: str) -> int:
@@ -36,6 +38,8 @@ def run(node: Node, text: str) -> int:
 
 
 def _boot(node: Node, text: str) -> None:
+    with tolerated("the ports of the services are not reserved"):
+        network.reserve_ports(*HIGH_PORTS)
     node.report("booting")
     for folder in (paths.RUN, paths.LOGS):
         folder.mkdir(parents=True, exist_ok=True)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import sys
 from concurrent.futures import Future
 from dataclasses import replace
 from functools import partial
@@ -84,8 +83,7 @@ def _find_place(node: Node, settings: TrinoSettings, preparation: Preparation) -
 
 def _offer_list(node: Node, listed: str) -> None:
     catalog_files.offer(node.home, listed)
-    serve = f"exec {sys.executable} -m http.server {catalog_files.LIST_PORT} --directory {node.home}/public 2>/dev/null"
-    machine.start("catalogs", "presto", ["/bin/bash", "-c", serve])
+    machine.start("catalogs", "presto", [str(paths.COMMAND), "catalogs"])
 
 
 def _start_storage(node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, shares: memory.Shares) -> None:

@@ -52,6 +52,13 @@ def allow_low_ports() -> None:
     process.run("sysctl", "-qw", "net.ipv4.ip_unprivileged_port_start=0")
 
 
+def reserve_ports(*ports: int) -> None:
+    """Keeps outgoing connections off these ports. A service could not listen on a port that one of them has used."""
+    setting = "net.ipv4.ip_local_reserved_ports"
+    reserved = [*process.run("sysctl", "-n", setting).split(), *map(str, ports)]
+    process.run("sysctl", "-qw", f"{setting}={','.join(reserved)}")
+
+
 def refuse_queries(port: int) -> None:
     """Resets the requests that begin a query. Over HTTPS they cannot be told from others."""
     refuse(port, "-m", "string", "--algo", "bm", "--string", "POST /v1/statement ")
