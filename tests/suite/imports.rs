@@ -50,6 +50,23 @@ async fn the_program_that_made_a_stack_changes_nothing_after_its_import() -> Res
 }
 
 #[tokio::test]
+async fn an_update_after_an_import_keeps_the_parameters_that_the_request_left_out() -> Result<()> {
+    let larger = with(named_cluster(), "/ec2/workerCount", json!(5));
+    let mut stacks = Vec::new();
+    for is_imported in [false, true] {
+        let mut both = Both::instant().await?;
+        both.apply(&named_cluster()).await?;
+        if is_imported {
+            both.import(STACK).await?;
+        }
+        assert_eq!(both.apply(&larger).await?, Outcome::Done(Action::Update));
+        stacks.push((both.parameter("VpcEndpoints"), both.objects("AWS::EC2::VPCEndpoint")));
+    }
+    assert_eq!(stacks, [(Json::Null, Vec::new()), (Json::Null, Vec::new())]);
+    Ok(())
+}
+
+#[tokio::test]
 async fn a_program_that_differs_from_the_import_is_an_update() -> Result<()> {
     let mut both = Both::instant().await?;
     both.apply(&own()).await?;

@@ -59,15 +59,13 @@ async fn look(
         Some(prior) => {
             if prior.outputs.at(&Path::root().key(STATE_KEY)).is_null() {
                 // The run that had the record was killed: the stack tells it anew, the inputs are the state's.
-                imported(ports, &stack, &mut state).await?;
+                imported(ports, &mut stack, &mut state).await?;
             }
             prior.inputs.clone()
         }
-        None => imported(ports, &stack, &mut state).await?,
+        None => imported(ports, &mut stack, &mut state).await?,
     };
-    if let Some(version) = template::version(state.template_version) {
-        version.add_left_out(&mut stack.parameters);
-    }
+    add_left_out(&mut stack, &state);
     let before = inputs.clone();
     let mut told = Vec::new();
     state.default_tags = Some(tags::live_defaults(settings, &state, &inputs, &stack));
@@ -160,6 +158,14 @@ fn is_gone(stack: &Stack) -> bool {
     table::decide(&StackStatus::from(stack.status.as_str()), Goal::Observe) == Decision::Gone
 }
 
+/// Adds the parameters that the request left out because they have their default. Without them, an update would compute
+/// them again.
+fn add_left_out(stack: &mut Stack, state: &ClusterState) {
+    if let Some(version) = template::version(state.template_version) {
+        version.add_left_out(&mut stack.parameters);
+    }
+}
+
 /// Records the derived parameters of these names as the stack has them.
 fn adopt_derived(stack: &Stack, state: &mut ClusterState, wanted: impl Fn(&str) -> bool) {
     for derived in starburst_schema::DERIVED.iter().filter(|derived| !derived.secret && wanted(derived.name)) {
@@ -170,7 +176,7 @@ fn adopt_derived(stack: &Stack, state: &mut ClusterState, wanted: impl Fn(&str) 
 }
 
 /// Returns inputs of a stack that no program describes yet: what differs from the defaults.
-async fn imported(ports: Ports<'_>, stack: &Stack, state: &mut ClusterState) -> Result<Inputs, Failure> {
+async fn imported(ports: Ports<'_>, stack: &mut Stack, state: &mut ClusterState) -> Result<Inputs, Failure> {
     let mut inputs = Inputs::default();
     let body = ports.cloud_formation.template(&stack.id).await.map_err(|error| from_call(&error))?;
     state.version = STATE_VERSION;
@@ -194,6 +200,7 @@ async fn imported(ports: Ports<'_>, stack: &Stack, state: &mut ClusterState) -> 
         return Ok(inputs);
     };
     state.template_version = bundled.version;
+    add_left_out(stack, state);
     adopt_derived(stack, state, |_| true);
     for parameter in FIELDS.iter().filter(|field| field.computed).filter_map(|field| field.parameter) {
         if let Some(text) = stack.parameters.get(parameter.name) {
