@@ -32,8 +32,7 @@ fn list(w: &mut State, place: &Place, stack: &str) -> Option<String> {
     let stack = w.stack(stack)?;
     let Some(secret) = stack.resources.get(LIST).map(|r| r.physical.clone()) else {
         let files = stack.config.parameters.get("CatalogFiles")?.value.as_str()?;
-        return (stack.config.parameters.contains_key("NodeIsolation") && !files.is_empty())
-            .then(|| format!("{files}|"));
+        return (stack.resources.contains_key("WorkerPorts") && !files.is_empty()).then(|| format!("{files}|"));
     };
     Some(w.region(place).secrets.get(&secret)?.versions.last()?.1.clone())
 }

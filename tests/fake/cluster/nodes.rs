@@ -71,7 +71,7 @@ fn broken(w: &mut State, place: &Place, name: &str, id: &str, why: &str) {
         node.stage = Stage::Broken;
     }
     status(w, place, id, &format!("boot failed: {why}"));
-    if w.stack(&stack).is_some_and(|stack| stack.config.parameters.contains_key("NodeIsolation")) {
+    if w.stack(&stack).is_some_and(|stack| stack.resources.contains_key("WorkerPorts")) {
         for (at, line) in ["step: starting Presto", why].into_iter().enumerate() {
             crate::resources::compute::set_tag(w, place, id, &format!("starburst:log{at}"), line);
         }

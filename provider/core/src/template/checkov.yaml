@@ -14,3 +14,8 @@
   resources: [QueryLog]
   reason: >-
     The group exists only if the parameter with its days is set. The check looks at the parameter's empty default.
+- check: CKV_AWS_23
+  resources: [CoordinatorPorts, WorkerPorts, MetastorePorts]
+  reason: >-
+    Rules for clients have a description. A rule between nodes has none: its source is the group of a role, whose own
+    description names the role, and a request has no room for more text.
