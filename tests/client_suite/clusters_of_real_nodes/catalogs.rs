@@ -62,8 +62,8 @@ fn secret(cluster: &Cluster, name: &str, text: &str) -> Result<String> {
     Ok(made["ARN"].as_str().context("an ARN")?.to_owned())
 }
 
-/// Runs `pulumi up` with these catalogs, and answers what it said and how long it took.
-fn change(cluster: &Cluster, catalogs: &serde_json::Value) -> Result<(String, Instant)> {
+/// Writes these catalogs into the program.
+fn write(cluster: &Cluster, catalogs: &serde_json::Value) -> Result<()> {
     let file = cluster.project.folder().join("Pulumi.yaml");
     let text = std::fs::read_to_string(&file)?;
     let line = text.lines().find(|line| line.starts_with("      catalogs: ")).context("the program has catalogs")?;
@@ -72,7 +72,12 @@ fn change(cluster: &Cluster, catalogs: &serde_json::Value) -> Result<(String, In
     if line.contains(safety::CANARY) {
         catalogs["by_url"] = by_url();
     }
-    std::fs::write(&file, text.replace(line, &format!("      catalogs: {catalogs}")))?;
+    Ok(std::fs::write(&file, text.replace(line, &format!("      catalogs: {catalogs}")))?)
+}
+
+/// Runs `pulumi up` with these catalogs. Returns its output and the time of its start.
+fn change(cluster: &Cluster, catalogs: &serde_json::Value) -> Result<(String, Instant)> {
+    write(cluster, catalogs)?;
     let begun = Instant::now();
     let run = safety::watched(cluster, || cluster.command(UP, &mut |_| {}))?;
     cluster.say(&format!("pulumi up with {} catalogs", catalogs.as_object().map_or(0, serde_json::Map::len)));
@@ -261,10 +266,10 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
         let nowhere = json!({ "mysql": { "host": "nowhere.invalid", "userName": "trino" } });
         let refused = json!({ "memory": { "properties": { "memory.nonsense": "1" } } });
         let all = json!({ "crm": database(&right), "old": database(&wrong), "away": nowhere, "odd": refused });
-        let (said, _) = change(&cluster, &all)?;
-        for words in
-            ["catalogs.old: ", "password authentication failed", "catalogs.away: ", "catalogs.odd: ", "nonsense"]
-        {
+        write(&cluster, &all)?;
+        let said = safety::watched(&cluster, || cluster.project.run(UP))?.failure()?.text();
+        let warnings = ["catalogs.old: ", "password authentication failed", "catalogs.away: "];
+        for words in warnings.into_iter().chain(["SB4008", "catalogs.odd is left out: ", "nonsense"]) {
             ensure!(said.contains(words), "{words} is not said:\n{said}\n{}", cluster.world.logs());
         }
         ensure!(cluster.query(count)? == [json!([700])], "the others go on");

@@ -23,7 +23,7 @@ fn user_of(secured: &Secured, client: &str, name: &str) -> Result<Value> {
         Ok(run(&mut curl, LIMIT)?.success()?.stdout)
     };
     let token = get("issue", &["-d", &format!("client={client}"), "--data-urlencode", &format!("name={name}")])?;
-    let header = format!("Authorization: Bearer {token}");
+    let header = format!("Authorization: Bearer {}", token.trim());
     ensure!(get("me", &["-H", &header])?.contains("email"), "the login server does not know its own token");
     match query_as(&["--cacert", &authority, "-H", &header, "-H", "X-Trino-User:"], URL, "SELECT current_user", LIMIT) {
         Ok(rows) => Ok(rows[0][0].clone()),
