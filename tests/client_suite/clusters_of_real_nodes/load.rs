@@ -58,7 +58,8 @@ impl Client<'_> {
 
     fn ask_until(&self, over: &AtomicBool) -> Seen {
         let sql = format!("SELECT count(*) FROM {}", self.table);
-        let (mut seen, mut since) = (Seen::default(), Instant::now());
+        let started = Instant::now();
+        let (mut seen, mut since) = (Seen::default(), started);
         while !over.load(Ordering::Relaxed) {
             let answer = query_as(self.options, self.url, &sql, LIMIT);
             seen.longest_wait = seen.longest_wait.max(since.elapsed());
@@ -71,7 +72,7 @@ impl Client<'_> {
                 }
                 // Only the error of an accepted query names its text.
                 Err(error) if !error.to_string().contains(&sql) => seen.refused += 1,
-                other => seen.failed.push(format!("{other:?}")),
+                other => seen.failed.push(format!("after {} s: {other:?}", started.elapsed().as_secs())),
             }
             std::thread::sleep(PAUSE_BEFORE_RETRY);
         }
