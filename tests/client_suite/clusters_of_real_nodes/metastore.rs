@@ -31,9 +31,9 @@ fn template() -> Result<String> {
     while let Some(name) = named.pop() {
         let Some(resource) = resources.get(&name).filter(|_| !kept.contains(&name)) else { continue };
         named.extend(mentioned(resource));
-        named.extend(
-            resource["DependsOn"].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned),
-        );
+        let depends_on = &resource["DependsOn"];
+        let dependencies = depends_on.as_array().map_or(std::slice::from_ref(depends_on), Vec::as_slice);
+        named.extend(dependencies.iter().filter_map(Value::as_str).map(str::to_owned));
         kept.insert(name);
     }
     ensure!(!kept.contains("Coordinators"), "the metastore leans on all of a cluster: {kept:?}");
