@@ -70,9 +70,16 @@ impl Node {
         let named = |(name, value): &(&str, &str)| json!({ "ParameterKey": name, "ParameterValue": value });
         let parameters: Vec<Value> = parameters.iter().map(named).collect();
         let template = world.model.host_template(real::world::REGION, &template()?);
-        let request = json!({ "StackName": STACK, "TemplateURL": template, "OnFailure": "DO_NOTHING",
+        // The plugin sets this tag on every stack, and the printed boundary requires it.
+        let tags = json!([{ "Key": "starburst:cluster", "Value": STACK }]);
+        let request = json!({ "StackName": STACK, "TemplateURL": template, "OnFailure": "DO_NOTHING", "Tags": tags,
             "Parameters": parameters, "Capabilities": ["CAPABILITY_IAM"] });
         let node = Self { world };
+        // The stack lets only coordinators and workers reach the metastore. The test comes in by the user's group.
+        let sources = json!([{ "CidrIp": format!("{}/32", real::network::HERE) }]);
+        let rule = json!({ "IpProtocol": "tcp", "FromPort": "9083", "ToPort": "9083", "IpRanges": sources });
+        let opening = json!({ "GroupId": seed::SECURITY_GROUP, "IpPermissions": [rule] });
+        node.call("ec2", "AuthorizeSecurityGroupIngress", opening)?;
         node.call("cloudformation", "CreateStack", request)?;
         let status = node.wait("the stack", || {
             let status = node.world.model.stack_status(real::world::REGION, STACK).unwrap_or_default();
