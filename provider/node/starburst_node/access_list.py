@@ -31,6 +31,8 @@ class AccessList:
     # replaces them.
     configuration: str = ""
     client: str = ""
+    # The certificate, secrets and objects that the coordinators' role may read once the same update has reached it.
+    permissions: str = ""
 
     @staticmethod
     def parse(text: str) -> AccessList:

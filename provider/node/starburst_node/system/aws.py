@@ -102,6 +102,14 @@ class Aws:
                 return str(mapping["Ebs"]["VolumeId"])
         raise NodeError(f"the instance has no volume at {device}")
 
+    def resource_metadata(self, logical_id: str) -> dict[str, str] | None:
+        """Returns the metadata of a stack resource, or None while CloudFormation changes that resource."""
+        request = {"StackName": self.member.stack, "LogicalResourceId": logical_id}
+        detail = self.call("cloudformation", "describe-stack-resource", 30, **request)["StackResourceDetail"]
+        if detail["ResourceStatus"].endswith("_IN_PROGRESS"):
+            return None
+        return dict(json.loads(detail.get("Metadata") or "{}") or {})
+
     def tag(self, key: str, text: str) -> None:
         self.tags({key: text})
 

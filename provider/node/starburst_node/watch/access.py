@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 from collections.abc import Callable
 
@@ -20,7 +21,9 @@ from starburst_node.system.trino import Trino
 from starburst_node.watch.duty import PollResult
 
 READ_SECONDS = 15
-# The role's permissions change together with the list, and take seconds to propagate.
+# CloudFormation updates the role after the list. The wait is short, because the list can also revoke access.
+ROLE_SECONDS = 60
+# New permissions take seconds to propagate.
 PERMISSION_SECONDS = 30
 PUBLISH_SECONDS = 300
 CONFIG = TRINO_ETC / "config.properties"
@@ -34,6 +37,7 @@ class Access:
         self._files = AccessFiles(node, settings, trino.engine, trino.shared_secret)
         self._listed: AccessList | None = None
         self._changed_at = 0.0
+        self._permissions: set[str] = set()
         self._revision = ""
         self._reported: str | None = None
         self._group = ""
@@ -56,6 +60,8 @@ class Access:
             problems.append(str(error))
         if listed != self._listed or not self._changed_at:
             self._listed, self._changed_at = listed, time.monotonic()
+        if listed and self._waits_for_role(listed):
+            return PollResult(f"revision {listed.revision}", "wait until the role may read the new secrets", 3)
         if listed:
             self._revision = listed.revision
             problems += self._files.take(listed)
@@ -105,6 +111,18 @@ class Access:
         machine.restart("presto")
         self._without_oidc = ""
         return PollResult("the login server answers", "restart Trino with its addresses", 1)
+
+    def _waits_for_role(self, listed: AccessList) -> bool:
+        needed = set(filter(None, listed.permissions.split(",")))
+        if not needed <= self._permissions:
+            # With the user's instance profile, the stack has no role.
+            with contextlib.suppress(NodeError):
+                metadata = self._node.aws.resource_metadata("Role") or {}
+                if metadata.get("Reads") != listed.permissions and time.monotonic() - self._changed_at < ROLE_SECONDS:
+                    return True
+            self._changed_at = time.monotonic()
+        self._permissions = needed
+        return False
 
     def _awaits_oidc(self) -> bool:
         return bool(self._settings.oidc_issuer) and f"{login.OAUTH}.issuer" not in properties.read(files.read(CONFIG))

@@ -31,7 +31,9 @@ AccessList:
           unrestricted=${Unrestricted}
           configuration=${AdditionalCoordinatorConfigurationURI} ${CoordinatorConfigurationSha256} ${BootstrapScriptURI} ${BootstrapScriptSha256}
           client=${OidcIssuer} ${OidcClientId}
+          permissions=${CertificateArn},${Login},${Reads}
         - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
+          Reads: {Fn::Join: [",", {Ref: CoordinatorReads}]}
           Publishes: {Fn::If: [WatchesCertificate, "yes", "no"]}
           Unrestricted: {Fn::If: [IsUnrestricted, "yes", "no"]}
 # Superset's password for Trino.

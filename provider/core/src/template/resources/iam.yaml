@@ -5,6 +5,9 @@
 Role:
   Type: AWS::IAM::Role
   Condition: OwnProfile
+  # AccessList is updated first. Coordinators apply it when its line `permissions` equals this value.
+  Metadata:
+    Reads: {Fn::If: [HasHttps, {Fn::Join: [",", [{Ref: CertificateArn}, {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}, {Fn::Join: [",", {Ref: CoordinatorReads}]}]]}, ""]}
   Properties:
     Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
     PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
