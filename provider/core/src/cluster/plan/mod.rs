@@ -150,7 +150,8 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
         ..Plan::default()
     };
     plan.engine = engine::resolve(Some(prior), inputs, &template, None);
-    plan.changes_engine = plan.engine != engine::resolve(Some(prior), &prior.inputs, &template, None);
+    let unchanged = template_version::template_change(Some(prior), &prior.inputs);
+    plan.changes_engine = plan.engine != engine::resolve(Some(prior), &prior.inputs, &unchanged, None);
     plan.replacement_conflict = replacement::conflict(prior, inputs, &plan);
     plan.violations = violations(inputs, &plan);
     if plan.touches_stack() {
