@@ -48,7 +48,9 @@ impl AutoScalingClient {
     /// Returns the latest activities of a group, newest first. AWS lists those in progress first, and a page may be
     /// short even if more follow. Source: API reference, DescribeScalingActivities.
     async fn activities(&self, name: &str) -> CallResult<Vec<types::Activity>> {
-        let request = self.client.describe_scaling_activities().auto_scaling_group_name(name);
+        // The rollback of a create can delete the group before the next poll.
+        let request =
+            self.client.describe_scaling_activities().auto_scaling_group_name(name).include_deleted_groups(true);
         let mut pages = request.max_records(size_out(ACTIVITIES)).into_paginator().send();
         let mut activities = Vec::new();
         for _ in 0..MAX_ACTIVITY_PAGES {

@@ -100,7 +100,7 @@ impl Machine {
     }
 
     /// Returns groups that just failed because instances are missing. Stack events only report missing signals. The
-    /// cause is in the group's scaling activities, which are lost when the rollback deletes the group.
+    /// cause is in the group's scaling activities.
     fn groups_needing_activities(&self, new: &[StackEvent]) -> Vec<String> {
         let mut groups: Vec<String> = Vec::new();
         for event in new.iter().filter(|event| cause::wants_activities(event)) {
