@@ -99,6 +99,7 @@ Metadata:
         Parameters:
           - AlluxioMode
           - AlluxioS3RootMount
+          - AlluxioPreload
           - AlluxioProperties
           - AlluxioSecretProperties
           - AlluxioSecretPropertiesSecretArn
@@ -109,6 +110,7 @@ Metadata:
         Parameters:
           - AlluxioStorageMedium
           - AlluxioStoragePercent
+          - AlluxioPercent
       - Label: {"default":"The Hive metastore."}
         Parameters:
           - MetastoreType
@@ -625,10 +627,10 @@ Parameters:
     Type: "String"
   AlluxioMode:
     Description: >-
-      Where the cache runs. `cluster`: Alluxio servers on all nodes cache the root mount. `embedded`: Trino's built-in
-      file system cache covers tables in all buckets, writes go directly to S3, and no Alluxio server runs. `embedded`
-      requires Trino 464 or later.
-    AllowedValues: ["cluster","embedded"]
+      Where the cache runs: `embedded` in Trino 464 or later, `cluster` in Alluxio's servers, and `tiered` in both,
+      with Alluxio holding the folders of `AlluxioPreload`. If unset, a new cluster gets `tiered` if its engine
+      supports it and otherwise `cluster`, and then keeps that mode.
+    AllowedValues: ["tiered","cluster","embedded"]
     Default: "cluster"
     Type: "String"
   AlluxioS3RootMount:
@@ -636,6 +638,13 @@ Parameters:
       Existing S3 location to mount at the root of Alluxio, as `s3://bucket/directory` or `s3://bucket`. The nodes
       read and write there.
     AllowedPattern: "s3://[^/\\s]+/.*"
+    Type: "String"
+  AlluxioPreload:
+    Description: >-
+      Folders below `AlluxioS3RootMount` that the cluster keeps loaded, the most important first. The first folder
+      raises the default of `AlluxioPercent`, which replaces the workers. Default: none.
+    AllowedPattern: ".*"
+    Default: ""
     Type: "String"
   AlluxioProperties:
     Description: >-
@@ -690,6 +699,14 @@ Parameters:
   AlluxioStoragePercent:
     Description: >-
       Percentage of the storage medium to use for the cache, 1 to 95. Default: 33 for memory, 90 for disks.
+    AllowedPattern: "[0-9]*"
+    ConstraintDescription: "a whole number without a unit, or nothing"
+    Default: ""
+    Type: "String"
+  AlluxioPercent:
+    Description: >-
+      Percentage of a `tiered` cache that Alluxio gets, 1 to 90; Trino's cache gets the rest. Default: 50 with
+      `AlluxioPreload`, otherwise 1.
     AllowedPattern: "[0-9]*"
     ConstraintDescription: "a whole number without a unit, or nothing"
     Default: ""
@@ -1269,11 +1286,11 @@ Mappings:
           python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-          echo 'fd6fda2b78ca812a4d35b7080a5fad8fcc0704fb92769e0078214691bc730b6d  node.sh' | sha256sum -c --status && exec bash node.sh boot
+          echo '991217dd55dea79de6499dc975b54bc412e479d278e24b89eb372d1d97772562  node.sh' | sha256sum -c --status && exec bash node.sh boot
         }
         for _ in {1..60}; do
           start PackedNodeScript5{A..D}
-          start NodeScript5{A..M}
+          start NodeScript5{A..N}
           sleep $((RANDOM % 20))
         done
         instance=$(metadata ": $token" meta-data/instance-id)
@@ -1293,6 +1310,12 @@ Conditions:
   HasKeyName: {Fn::Not: [{Fn::Equals: [{Ref: KeyName}, ""]}]}
   HasKmsKey: {Fn::Not: [{Fn::And: [{Fn::Equals: [{Ref: VolumeKmsKey}, alias/aws/ebs]}, {Fn::Equals: [{Ref: LastingKey}, alias/aws/ebs]}]}]}
   HasWorkerVolume: {Fn::Equals: [{Ref: WorkerMountVolume}, "yes"]}
+  # Only the first and the last preloaded folder replace the workers, and only if they change Alluxio's share
+  PreloadSetsShare:
+    Fn::And:
+      - {Fn::Equals: [{Ref: AlluxioMode}, tiered]}
+      - {Fn::Equals: [{Ref: AlluxioPercent}, ""]}
+      - {Fn::Not: [{Fn::Equals: [{Ref: AlluxioPreload}, ""]}]}
   # Workers scale with the query load
   Scales:
     Fn::And:
@@ -1392,7 +1415,7 @@ Conditions:
 
   # Access. The client address comes from the first slot during creation, and from a parameter afterward.
   KnowsAddress: {Fn::Not: [{Fn::Equals: [{Ref: ClientAddress}, ""]}]}
-  HasAlluxioAddress: {Fn::And: [{Condition: Full}, {Fn::Equals: [{Ref: AlluxioMode}, cluster]}]}
+  HasAlluxioAddress: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: AlluxioMode}, embedded]}]}]}
   ShowsAlluxio: {Fn::Equals: [{Ref: AlluxioWebPorts}, open]}
   # Either each role has its own security group, or all ports are open between nodes. `pending` enables both.
   Isolates: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: NodeIsolation}, "no"]}]}]}
@@ -1719,6 +1742,9 @@ Resources:
   Role:
     Type: AWS::IAM::Role
     Condition: OwnProfile
+    # AccessList is updated first. Coordinators apply it when its line `permissions` equals this value.
+    Metadata:
+      Reads: {Fn::If: [HasHttps, {Fn::Join: [",", [{Ref: CertificateArn}, {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}, {Fn::Join: [",", {Ref: CoordinatorReads}]}]]}, ""]}
     Properties:
       Path: {Fn::If: [HasRolePath, {Ref: RolePath}, {Ref: AWS::NoValue}]}
       PermissionsBoundary: {Fn::If: [HasBoundary, {Ref: PermissionsBoundary}, {Ref: AWS::NoValue}]}
@@ -1745,7 +1771,7 @@ Resources:
                   StringEquals:
                     "aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}
                     "aws:ResourceTag/aws:cloudformation:logical-id": {Fn::If: [SharesPorts, [Coordinators, Workers], Coordinators]}
-                  ForAllValues:StringLike: {aws:TagKeys: ["starburst:status", "starburst:log*", "starburst:catalogs", "starburst:access"]}
+                  ForAllValues:StringLike: {aws:TagKeys: ["starburst:status", "starburst:log*", "starburst:catalogs", "starburst:access", "starburst:preload"]}
               # Attach a coordinator slot and move the client address to it. CloudFormation does not always tag
               # interfaces and volumes
               - Effect: Allow
@@ -2134,6 +2160,8 @@ Resources:
   CatalogList:
     Type: AWS::SecretsManager::Secret
     Condition: IsDynamic
+    # The roles are updated first, so that nodes may read the secret of a new catalog. DependsOn takes no condition.
+    Metadata: {After: {Fn::If: [OwnProfile, [{Ref: Role}, {Ref: WorkerRole}], ""]}}
     Properties:
       SecretString: {Fn::Sub: "${CatalogFiles}|"}
   # Three lines: access key, secret key, secret properties of Alluxio as KEY=VALUE,KEY=VALUE.
@@ -2350,6 +2378,7 @@ Resources:
                     node_secrets=${NodeSecretsArn}
                     passwords=${Passwords}
                     catalogs=${List}
+                    preloads=${Preloads}
                     https_port=${TlsPort}
                     revision=${SecretsRevision}
                     passwords_revision=${PasswordsRevision}
@@ -2380,6 +2409,7 @@ Resources:
                     alluxio_sha256=${AlluxioPackageSha256}
                     storage=${AlluxioStorageMedium}
                     storage_percent=${AlluxioStoragePercent}
+                    alluxio_percent=${AlluxioPercent}
                     metastore=${MetastoreType}
                     metastore_host=${ExternalMetastoreHost}
                     metastore_port=${ExternalMetastorePort}
@@ -2392,6 +2422,7 @@ Resources:
                     NodeSecretsArn: {"Fn::If":["KeepsNodeSecrets",{"Ref":"NodeSecrets"},""]}
                     Passwords: {"Fn::If":["HasPasswords",{"Ref":"PropertyPasswords"},""]}
                     List: {"Fn::If":["IsDynamic",{"Ref":"CatalogList"},{"Ref":"CatalogFiles"}]}
+                    Preloads: {"Fn::If":["PreloadSetsShare","yes",""]}
                     TlsPort: {"Fn::If":["HasInternalTls",{"Ref":"PrestoHttpsPort"},""]}
                     Market: {"Fn::If":["HasSpot",{"Fn::Join":[",",[{"Ref":"OnDemandPercentage"},{"Fn::Join":[",",{"Ref":"SpotInstanceTypes"}]}]]},""]}
   SupersetNode:
@@ -2881,7 +2912,9 @@ Resources:
             unrestricted=${Unrestricted}
             configuration=${AdditionalCoordinatorConfigurationURI} ${CoordinatorConfigurationSha256} ${BootstrapScriptURI} ${BootstrapScriptSha256}
             client=${OidcIssuer} ${OidcClientId}
+            permissions=${CertificateArn},${Login},${Reads}
           - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
+            Reads: {Fn::Join: [",", {Ref: CoordinatorReads}]}
             Publishes: {Fn::If: [WatchesCertificate, "yes", "no"]}
             Unrestricted: {Fn::If: [IsUnrestricted, "yes", "no"]}
   # Superset's password for Trino.
@@ -2939,6 +2972,8 @@ Resources:
       Catalogs: {Ref: Catalogs}
       # The source of the ScheduledWorkers parameters.
       Schedule: {Ref: AutoScalingSchedule}
+      # The active coordinator polls this, so a change does not replace it.
+      Preload: {Fn::Sub: "${AlluxioPercent}/${AlluxioPreload}"}
     Properties:
       RetentionInDays: {Ref: LogRetentionDays}
   # Counts and CPU come from AWS, cache bytes from the workers (watch/cache.py), and the rest from the CloudWatch agent
@@ -2950,7 +2985,7 @@ Resources:
       DashboardBody:
         Fn::Sub:
           - >-
-            {"widgets":[${W}"metrics":[["AWS/AutoScaling","GroupInServiceInstances",${C}],["...","${Workers}"]]}},${W}"metrics":[["AWS/EC2","CPUUtilization",${C}],["...","${Workers}"],["Starburst","mem_used_percent",${C}],["...","${Workers}"],[".","disk_used_percent",${C}],["...","${Workers}"]]}},${W}"metrics":[["Starburst","${Q}RunningQueries",${C}],[".","${Q}QueuedQueries",${C}],[".","${Q}FailedQueries",${C},{"stat":"Sum"}],[".","Cluster_LostWorkers",${C}]]}},${W}"metrics":[["Starburst","trino_memory_type_MemoryPool_name_general_ReservedBytes",${C}],["...","${Workers}"]]}},${S}"title":"Cache","metrics":[["Starburst","CacheHitBytes",${K},{"id":"hit"}],[".","CacheFetchedBytes",${K},{"id":"fetched"}],[{"expression":"100*hit/(hit+fetched)","label":"Hit rate (%)","yAxis":"right"}]]}},${S}"title":"Size of the cache","metrics":[["Starburst","CacheUsedBytes",${K}]]}}]}
+            {"widgets":[${W}"metrics":[["AWS/AutoScaling","GroupInServiceInstances",${C}],["...","${Workers}"]]}},${W}"metrics":[["AWS/EC2","CPUUtilization",${C}],["...","${Workers}"],["Starburst","mem_used_percent",${C}],["...","${Workers}"],[".","disk_used_percent",${C}],["...","${Workers}"]]}},${W}"metrics":[["Starburst","${Q}RunningQueries",${C}],[".","${Q}QueuedQueries",${C}],[".","${Q}FailedQueries",${C},{"stat":"Sum"}],[".","Cluster_LostWorkers",${C}]]}},${W}"metrics":[["Starburst","trino_memory_type_MemoryPool_name_general_ReservedBytes",${C}],["...","${Workers}"]]}},${S}"title":"Cache","metrics":[["Starburst","CacheHitBytes",${K},{"id":"hit"}],[".","CacheFetchedBytes",${K},{"id":"fetched"}],[{"expression":"100*hit/(hit+fetched)","label":"Hit rate (%)","yAxis":"right"}]]}},${S}"title":"Size of the cache","metrics":[["Starburst","CacheUsedBytes",${K}],[".","PreloadedPercent",${C},{"stat":"Minimum","yAxis":"right"}]]}}]}
           - W: {Fn::Sub: '{"type":"metric","properties":{"region":"${AWS::Region}","stat":"Maximum",'}
             S: {Fn::Sub: '{"type":"metric","properties":{"region":"${AWS::Region}","stat":"Sum","period":60,'}
             K: {Fn::Sub: '"AutoScalingGroupName","${Workers}"'}
@@ -2999,7547 +3034,8348 @@ Resources:
   # the digest. A handle without a wait condition creates nothing. Each template version has its own handles, so nodes
   # of the previous version still find theirs during an upgrade.
   NodeScript5A:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        #!/bin/bash
-        set -e
-        umask 022
-        rm -rf starburst_node
-        mkdir starburst_node
-        cat >starburst_node/__init__.py <<'END_OF_FILE'
-        """The program that runs on every cluster node. Start at `__main__`.
-
-        `decide` and `render` are pure functions. `system` has all side effects. `boot` and `watch` combine them.
-        It needs Python 3.9, its standard library and the `aws` command.
-        """
-        END_OF_FILE
-        cat >starburst_node/__main__.py <<'END_OF_FILE'
-        """The command `starburst-node`."""
-
-        import argparse
-        import os
-        import sys
-
-        from starburst_node import catalog_files, paths, settings
-        from starburst_node.boot import run as boot
-        from starburst_node.node import Node
-        from starburst_node.relay import server as relay
-        from starburst_node.system import files, log, waiting
-        from starburst_node.system.aws import Aws
-        from starburst_node.system.metadata import Metadata
-        from starburst_node.watch import run as watch
-        from starburst_node.watch import status
-
-
-        def main() -> int:
-            parser = argparse.ArgumentParser(prog="starburst-node", description="Boots a node of the cluster and watches it.")
-            commands = parser.add_subparsers(dest="command", required=True)
-            commands.add_parser("status", help="show what the node sees and what it last decided")
-            commands.add_parser("boot", help="install and start the services; user data runs this once")
-            commands.add_parser("watch", help="supervise and drain the node; the service starburst-watch runs this")
-            commands.add_parser("relay", help="write the query log and check tokens for Trino; the service relay runs this")
-            commands.add_parser("catalogs", help="tell workers which catalogs are current; the service catalogs runs this")
-            command = parser.parse_args().command
-            if command == "status":
-                sys.stdout.write(status.describe(paths.RUN))
-                return 0
-            if command == "relay":
-                return relay.run()
-            if command == "catalogs":
-                catalog_files.serve(paths.HOME)
-                return 0
-            os.umask(0o022)
-            log.start(paths.HOME / "node.log")
-            text = files.read(paths.HOME / "node.conf")
-            node = waiting.retry(lambda: _this_node(settings.membership(text)), 60)
-            return boot.run(node, text) if command == "boot" else watch.run(node, text)
-
-
-        def _this_node(member: settings.Membership) -> Node:
-            metadata = Metadata("169.254.169.254")
-            return Node(Aws(metadata.get("placement/region"), metadata.get("instance-id"), member), metadata)
-
-
-        if __name__ == "__main__":
-            sys.exit(main())
-        END_OF_FILE
-        cat >starburst_node/access_files.py <<'END_OF_FILE'
-        """Writes a coordinator's certificate, passwords, groups and rules, at boot and at runtime.
-
-        Each part is applied independently, and an invalid one keeps its last good value. "Allow all" is never a fallback, and
-        new users are added only after the rules apply.
-        """
-
-        from __future__ import annotations
-
-        import hashlib
-        import json
-        import threading
-        import time
-        from collections.abc import Callable, Mapping
-        from dataclasses import asdict, dataclass, field
-
-        from starburst_node import paths
-        from starburst_node.access_list import AccessList
-        from starburst_node.constants import NODE_USER, SUPERSET_USER
-        from starburst_node.engines.base import Engine
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Download
-        from starburst_node.node import Node, tolerated
-        from starburst_node.relay import service as relay
-        from starburst_node.render import access, grants, login
-        from starburst_node.settings import CoordinatorSettings
-        from starburst_node.system import certificates, files, login_server, network, rules_check, sealed, secrets
-        from starburst_node.system.downloads import UPLOAD, Downloads
-
-        KEYSTORE = paths.TRINO_ETC / "tls.pem"
-        # On the slot's volume, so the next coordinator boots even if an input is invalid or the identity provider is down.
-        SAVED = paths.DATA / "access"
-        OIDC = "presto.authentication.oidc"
-        CONTROL = "presto.accessControl"
-
-
-        @dataclass
-        class Good:
-            """The last good value of each part, and its source."""
-
-            certificate: str = field(default="", repr=False)
-            certificate_source: str = ""
-            # The secret's ARN and the hash, by user.
-            passwords: dict[str, list[str]] = field(default_factory=dict, repr=False)
-            client_secret: str = field(default="", repr=False)
-            client_secret_source: str = ""
-            metadata: dict[str, str] = field(default_factory=dict)
-            rules: str = ""
-            rules_source: str = ""
-            rules_sha256: str = ""
-
-
-        class AccessFiles:
-            def __init__(self, node: Node, settings: CoordinatorSettings, engine: Engine, shared_secret: str) -> None:
-                self._node = node
-                self._settings = settings
-                self._engine = engine
-                self._shared_secret = shared_secret
-                self._saved = sealed.read(SAVED, shared_secret)
-                known = json.loads(self._saved or "{}")
-                self.good = Good(**{name: known[name] for name in vars(Good()) if name in known})
-                # Template version 4 saved "allow all".
-                if self.good.rules == _text(grants.OPEN):
-                    self.good.rules = self.good.rules_source = ""
-                self._refused_rules = ("", "")
-                self._writing_keystore = threading.Lock()
-
-            def read_list(self) -> AccessList:
-                try:
-                    text = secrets.read_list(self._node.aws, self._settings.access_list)
-                except NodeError as error:
-                    raise NodeError(f"{CONTROL}: the access list: {secrets.reason(error)}") from None
-                try:
-                    return AccessList.parse(text)
-                except NodeError as error:
-                    raise NodeError(f"{CONTROL}: the stack's secret AccessList was edited: {error}") from None
-
-            def take(self, listed: AccessList) -> list[str]:
-                """Applies changes. Returns one line per problem, prefixed with the input's name."""
-                problems: list[str] = []
-
-                def part(name: str, take: Callable[[], None]) -> bool:
-                    try:
-                        take()
-                        return True
-                    except NodeError as error:
-                        problems.append(str(error) if str(error).startswith(name) else f"{name}: {error}")
-                    except (ValueError, LookupError, TypeError, AttributeError):
-                        problems.append(f"{name}: the value has the wrong format")
-                    return False
-
-                users: dict[str, str] = {}
-                part("presto.authentication.passwords", lambda: users.update(_password_secrets(listed)))
-                has_client = bool(self._settings.oidc_issuer) and listed.has_client_of(self._settings)
-                client_secret = listed.client_secret if has_client else ""
-                values = secrets.Batch(self._node.aws, [listed.certificate_secret, client_secret, *users.values()])
-                passwords = self._read_passwords(users, values, problems) if self._settings.login else {}
-                # Revocations come before the rules, whose download and check take a while.
-                self._write_passwords({user: hashed for user, hashed in passwords.items() if user in self.good.passwords})
-                part(listed.certificate_input, lambda: self._take_certificate(listed, values))
-                self.write_keystore()
-                if has_client:
-                    part(f"{OIDC}.clientSecretArn", lambda: self._take_client_secret(listed, values))
-                self.tell_relay()
-                rules_before, rules_hold = files.read(login.RULES), True
-                if self._settings.rules:
-                    part(f"{CONTROL}.groups", lambda: _take_groups(listed))
-                    rules_hold = part(f"{CONTROL}.{'rules' if listed.rules else 'grants'}", lambda: self._take_rules(listed))
-                if rules_hold and passwords != self.good.passwords:
-                    if rules_before not in ("", files.read(login.RULES)):
-                        time.sleep(login.REFRESH_SECONDS + 1)
-                    self._write_passwords(passwords)
-                self._save()
-                return problems
-
-            def write_last_good(self) -> None:
-                """For a boot without a usable list. No table is open unless grants or rules were saved."""
-                self._write_passwords(self.good.passwords)
-                self.write_keystore()
-                self.tell_relay()
-                if self._settings.rules:
-                    files.update(login.GROUPS, "", reader="presto")
-                    self._write_rules(self.good.rules)
-
-            @property
-            def metadata(self) -> Mapping[str, str]:
-                """The identity provider's latest metadata. Empty if it never responded."""
-                is_current = self._settings.oidc_issuer and self.good.metadata.get("issuer") == self._settings.oidc_issuer
-                return self.good.metadata if is_current else {}
-
-            def discover(self) -> None:
-                self.good.metadata = login_server.metadata(self._settings.oidc_issuer)
-
-            def tell_relay(self) -> None:
-                if self._settings.oidc_issuer:
-                    # Never send the old identity provider's secret to a new one.
-                    secret = self.good.client_secret if self.good.client_secret_source == self._client() else ""
-                    of_folder = files.read(paths.TRINO_ETC / login.OF_FOLDER)
-                    relay.set_provider(login.provider(self._settings, self.metadata, of_folder, secret))
-
-            def write_keystore(self) -> None:
-                """When this file changes, Trino regenerates its internal certificate for the current addresses."""
-                with self._writing_keystore:
-                    addresses = f"{' '.join(sorted(network.devices()))}\n" if self._settings.internal_tls else ""
-                    if self.good.certificate:
-                        files.update(KEYSTORE, self.good.certificate + addresses, reader="presto")
-
-            def _read_passwords(
-                self, users: Mapping[str, str], values: secrets.Batch, problems: list[str]
-            ) -> dict[str, list[str]]:
-                read = {}
-                for user, reference in users.items():
-                    try:
-                        password = values.read(reference, "password")
-                        read[user] = [reference, login.password_hash(self._shared_secret, user, password)]
-                    except NodeError as error:
-                        problems.append(f"presto.authentication.passwords.{user}: {error}")
-                        # Deleting a secret or its key revokes the password.
-                        if user in self.good.passwords and not isinstance(error, secrets.GoneError):
-                            read[user] = self.good.passwords[user]
-                return read
-
-            def _write_passwords(self, passwords: dict[str, list[str]]) -> None:
-                self.good.passwords = passwords
-                if self._settings.login:
-                    own = login.key(self._shared_secret, NODE_USER)
-                    hashes = {user: hashed for user, (_, hashed) in passwords.items()}
-                    hashes[NODE_USER] = login.password_hash(self._shared_secret, NODE_USER, own)
-                    files.update(login.PASSWORDS, login.password_file(hashes), reader="presto")
-
-            def _take_certificate(self, listed: AccessList, values: secrets.Batch) -> None:
-                aws, good = self._node.aws, self.good
-                source = certificates.version_in_acm(aws, listed.certificate) if listed.certificate else ""
-                if source and source == good.certificate_source:
-                    pem = good.certificate
-                elif source:
-                    pem = certificates.export(aws, listed.certificate)
-                else:
-                    pem = certificates.keystore(values.read(listed.certificate_secret))
-                flaw = certificates.flaw(pem, listed.name)
-                # A flawed certificate is better than none: clients can choose to accept it.
-                if not flaw or not good.certificate:
-                    good.certificate, good.certificate_source = pem, source
-                if flaw:
-                    raise NodeError(flaw)
-
-            def _client(self) -> str:
-                return f"{self._settings.oidc_issuer} {self._settings.oidc_client}"
-
-            def _take_client_secret(self, listed: AccessList, values: secrets.Batch) -> None:
-                try:
-                    self.good.client_secret = values.read(listed.client_secret, "client_secret")
-                except secrets.GoneError:
-                    self.good.client_secret = ""
-                    raise
-                self.good.client_secret_source = self._client()
-
-            def _take_rules(self, listed: AccessList) -> None:
-                good = self.good
-                if listed.unrestricted == "yes" and not (listed.rules or listed.grants):
-                    return self._open(listed)
-                try:
-                    if (listed.rules or listed.grants) and self._has_rules_of_folder():
-                        raise NodeError("presto.coordinatorConfiguration also configures access control")
-                    if listed.rules:
-                        self._take_file_of_rules(Download(f"{CONTROL}.rules", listed.rules, listed.rules_sha256))
-                    else:
-                        good.rules = _text(grants.rules(json.loads(listed.grants or "[]")))
-                        good.rules_source = good.rules_sha256 = ""
-                finally:
-                    self._write_rules(good.rules)
-                return None
-
-            def _open(self, listed: AccessList) -> None:
-                if not listed.is_for(self._settings):
-                    # The new coordinators may have rules in their folder, or other authentication.
-                    if not login.RULES.exists():
-                        self._write_rules(self.good.rules)
-                    raise NodeError("this coordinator keeps its rules and users until it is replaced")
-                self.good.rules = self.good.rules_source = self.good.rules_sha256 = ""
-                self._write_rules(_text(grants.OPEN))
-
-            def _take_file_of_rules(self, wanted: Download) -> None:
-                """Downloads the rules on every poll, unless a checksum pins them."""
-                source = f"{wanted.uri} {wanted.sha256}" if wanted.sha256 or UPLOAD.fullmatch(wanted.uri) else ""
-                if source and source == self.good.rules_source:
-                    return
-                text = Downloads(self._node.aws, "", is_repeated=True).text(wanted, self._node.home)
-                digest = hashlib.sha256(text.encode(errors="replace")).hexdigest()
-                if digest not in (self.good.rules_sha256, self._refused_rules[0]):
-                    if refusal := rules_check.refusal(self._engine, text, self._node.home):
-                        self._refused_rules = (digest, refusal)
-                    else:
-                        self.good.rules, self.good.rules_sha256 = _text(json.loads(text)), digest
-                if digest != self.good.rules_sha256:
-                    raise NodeError(f"Trino refuses the rules: {self._refused_rules[1]}")
-                self.good.rules_source = source
-
-            @staticmethod
-            def _write_rules(text: str) -> None:
-                files.update(login.RULES, text or _text(grants.rules([])), reader="presto")
-
-            @staticmethod
-            def _has_rules_of_folder() -> bool:
-                return not (paths.TRINO_ETC / access.OF_INPUTS).exists()
-
-            def _save(self) -> None:
-                text = json.dumps(asdict(self.good))
-                if text != self._saved:
-                    with tolerated("the last good access settings were not saved"):
-                        sealed.write(SAVED, text, self._shared_secret)
-                        self._saved = text
-
-
-        def _password_secrets(listed: AccessList) -> dict[str, str]:
-            users = {user: one["passwordSecretArn"] for user, one in json.loads(listed.passwords or "{}").items()}
-            return users | ({SUPERSET_USER: listed.superset_secret} if listed.superset_secret else {})
-
-
-        def _take_groups(listed: AccessList) -> None:
-            try:
-                text = grants.group_file(json.loads(listed.groups or "{}"))
-            except (ValueError, TypeError, AttributeError):
-                # Trino does not start without the file.
-                files.update(login.GROUPS, files.read(login.GROUPS), reader="presto")
-                raise
-            files.update(login.GROUPS, text, reader="presto")
-            if text and str(login.GROUPS) not in files.read(paths.TRINO_ETC / access.GROUP_PROVIDER):
-                raise NodeError("presto.coordinatorConfiguration also configures a group provider")
-
-
-        def _text(rules: grants.Rules) -> str:
-            return json.dumps(grants.with_node_user(rules)) + "\n"
-        END_OF_FILE
-        cat >starburst_node/access_list.py <<'END_OF_FILE'
-        """The stack's `AccessList` secret: inputs that coordinators apply at runtime. Secrets appear only as ARNs."""
-
-        from __future__ import annotations
-
-        import dataclasses
-        from dataclasses import dataclass
-
-        from starburst_node.errors import NodeError
-        from starburst_node.settings import CoordinatorSettings
-
-
-        @dataclass(frozen=True)
-        class AccessList:
-            """One NAME=VALUE per line. Passwords, groups and grants are the inputs as JSON."""
-
-            revision: str = ""
-            name: str = ""
-            certificate_secret: str = ""
-            certificate: str = ""
-            passwords: str = ""
-            client_secret: str = ""
-            superset_secret: str = ""
-            groups: str = ""
-            grants: str = ""
-            rules: str = ""
-            rules_sha256: str = ""
-            publishes: str = "no"
-            # `yes` if the program has neither grants nor rules. Nothing else opens all tables.
-            unrestricted: str = "no"
-            # Identifies the intended coordinators by folder, script, issuer and client. An update changes the list before it
-            # replaces them.
-            configuration: str = ""
-            client: str = ""
-
-            @staticmethod
-            def parse(text: str) -> AccessList:
-                """Ignores lines from newer templates. Fails if a known line is missing."""
-                values = {name: value for name, _, value in (line.partition("=") for line in text.split("\n"))}
-                names = [field.name for field in dataclasses.fields(AccessList)]
-                if missing := [name for name in names if name not in values]:
-                    raise NodeError(f"it lacks the line {missing[0]}")
-                return AccessList(**{name: values[name] for name in names})
-
-            @property
-            def certificate_input(self) -> str:
-                return "presto.https.certificateArn" if self.certificate else "presto.https.certificateSecretArn"
-
-            def has_client_of(self, settings: CoordinatorSettings) -> bool:
-                return self.client.split() == f"{settings.oidc_issuer} {settings.oidc_client}".split()
-
-            def is_for(self, settings: CoordinatorSettings) -> bool:
-                own = f"{settings.configuration} {settings.configuration_sha256} {settings.script} {settings.script_sha256}"
-                return self.configuration.split() == own.split() and self.has_client_of(settings)
-        END_OF_FILE
-        mkdir starburst_node/boot
-        cat >starburst_node/boot/__init__.py <<'END_OF_FILE'
-        """The first boot of each role. Start at `run`."""
-        END_OF_FILE
-        cat >starburst_node/boot/access.py <<'END_OF_FILE'
-        """Sets up a coordinator's HTTPS, login, rules and query log."""
-
-        from __future__ import annotations
-
-        from collections.abc import Mapping
-
-        from starburst_node.access_files import OIDC, AccessFiles
-        from starburst_node.errors import NodeError
-        from starburst_node.node import Node, tolerated
-        from starburst_node.relay import service as relay
-        from starburst_node.render import access, login, query_log
-        from starburst_node.settings import CoordinatorSettings
-        from starburst_node.system import waiting
-
-        # New IAM permissions take time to propagate.
-        PERMISSION_SECONDS = 60
-
-
-        def etc_files(
-            settings: CoordinatorSettings, etc: Mapping[str, str], taken: AccessFiles | None, shared_secret: str
-        ) -> dict[str, str]:
-            """Returns all of `etc`. Runs after the user's folder is merged, so that cannot disable the login."""
-            files = dict(etc)
-            relay_key = relay.prepare() if settings.has_relay else ""
-            if taken and settings.login:
-                files["config.properties"] = login.with_passwords(files["config.properties"], shared_secret)
-                files[login.AUTHENTICATOR] = login.authenticator()
-            if taken and settings.oidc_issuer:
-                with tolerated(f"{OIDC}.issuer"):
-                    taken.discover()
-                files[login.OF_FOLDER], files["config.properties"] = login.take_oauth(files["config.properties"])
-                if taken.metadata:
-                    oauth = login.oauth(settings, shared_secret, taken.metadata, files[login.OF_FOLDER], relay_key)
-                    files["config.properties"] = login.with_oidc(files["config.properties"], oauth)
-            files |= access.of_coordinator(settings, files)
-            return files | (query_log.files(files, relay_key) if settings.query_log else {})
-
-
-        def take_list(node: Node, taken: AccessFiles) -> None:
-            """Only a missing certificate fails the boot. The watch reports all other problems."""
-
-            def take() -> None:
-                listed = taken.read_list()
-                problems = taken.take(listed)
-                if not taken.good.certificate:
-                    raise NodeError(next(problem for problem in problems if problem.startswith(listed.certificate_input)))
-                for problem in problems:
-                    node.report(problem)
-
-            try:
-                waiting.retry(take, PERMISSION_SECONDS)
-            except NodeError as error:
-                if not taken.good.certificate:
-                    raise
-                node.report(str(error))
-                taken.write_last_good()
-        END_OF_FILE
-        cat >starburst_node/boot/alluxio.py <<'END_OF_FILE'
-        """Starts an Alluxio master or worker, and the S3 proxy that Trino reads through."""
-
-        from __future__ import annotations
-
-        import json
-        from pathlib import Path
-
-        from starburst_node import paths
-        from starburst_node.boot import storage
-        from starburst_node.boot.services import wait_for
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Place, S3Secrets
-        from starburst_node.node import Node, tolerated
-        from starburst_node.render import alluxio as render
-        from starburst_node.render import properties
-        from starburst_node.render.memory import Shares
-        from starburst_node.settings import TrinoSettings, WorkerSettings
-        from starburst_node.system import alluxio, disks, files, machine, secrets, waiting
-
-        CONF = paths.ALLUXIO / "conf"
-        SHELL = "alluxio.cli.fs.FileSystemShell"
-
-
-        def configure(node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, cache: int, passwords: str) -> None:
-            text = render.site(settings, place, keys)
-            if isinstance(settings, WorkerSettings):
-                free = {folder: files.free_mib(folder) for folder in storage.cache_folders(node.aws, settings)}
-                text += render.storage(settings, place.address, cache, free)
-            # The user's properties come last, so they win.
-            text += render.from_pairs(keys.properties)
-            text += properties.write(json.loads(secrets.read(node.aws, settings.properties_secret) or "{}"))
-            text += render.from_pairs(settings.properties) + render.from_pairs(passwords)
-            files.write(CONF / "alluxio-site.properties", text, reader="presto")
-            # The S3 proxy logs every request, thousands per second.
-            quiet = "log4j.logger.alluxio.web.ProxyWebServer=WARN\n"
-            files.write(CONF / "log4j.properties", files.read(CONF / "log4j.properties") + quiet)
-            # Trino's Alluxio client reads this path.
-            files.link(Path("/etc/alluxio"), CONF)
-
-
-        def start(settings: TrinoSettings, place: Place, shares: Shares) -> None:
-            files.give("presto", render.JOURNAL, *(paths.HOME / name for name in ("logs", "tmp", "work")))
-            proxy = alluxio.command(shares.proxy, "alluxio.proxy.AlluxioProxy")
-            if settings.role == "coordinator":
-                _format_journal(settings.root_mount)
-                machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.master.AlluxioMaster"))
-                wait_for(
-                    "alluxio",
-                    lambda: alluxio.master_answers(place.address) and alluxio.leader_info(place.coordinators),
-                    300,
-                    "the Alluxio masters have no leader, or this one is not among them",
-                )
-                machine.start("alluxio-proxy", "presto", proxy)
-                waiting.retry(lambda: _mount_by_name(settings, place), 50)
-            else:
-                # Alluxio counts bytes, but the file system counts pages. Unused pages take no memory.
-                disks.mount_memory(shares.cache + shares.cache // 16, paths.RAMDISK)
-                files.give("presto", paths.RAMDISK)
-                machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.worker.AlluxioWorker"))
-                machine.start("alluxio-proxy", "presto", proxy)
-                wait_for("alluxio", lambda: alluxio.worker_answers(place.address), 600, "the Alluxio worker does not answer")
-            wait_for("alluxio-proxy", alluxio.proxy_answers, 300, "the S3 interface of Alluxio does not answer")
-
-
-        def _format_journal(root_mount: str) -> None:
-            """Keeps an existing journal, unless the root mount has changed."""
-            mark = paths.DATA / "root_mount"
-            if files.read(mark).removesuffix("\n") != root_mount:
-                files.remove(render.JOURNAL)
-                files.give("presto", render.JOURNAL)
-            if not any(render.JOURNAL.iterdir()):
-                alluxio.tool("alluxio.cli.Format", "MASTER")
-            files.write(mark, f"{root_mount}\n")
-
-
-        def _mount_by_name(settings: TrinoSettings, place: Place) -> None:
-            """Mounts the root again at /BUCKET/FOLDER, where the S3 proxy looks for s3://BUCKET/FOLDER.
-
-            Alluxio rejects nested URIs, but treats s3a: and s3: as different.
-            """
-            path = settings.root.removeprefix("s3:/")
-            try:
-                if path in alluxio.mount_points(place.coordinators):
-                    return
-                if settings.folder:
-                    # The parent folder exists only in Alluxio, not in S3. Another coordinator may have created it.
-                    with tolerated("the folder above the mount was not made"):
-                        alluxio.tool("-Dalluxio.user.file.writetype.default=MUST_CACHE", SHELL, "mkdir", str(Path(path).parent))
-                alluxio.tool(SHELL, "mount", "--shared", path, f"s3a:/{path}/")
-            except NodeError as error:
-                raise NodeError(f"{settings.root_mount} cannot be mounted in Alluxio a second time: {error}") from None
-        END_OF_FILE
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     #!/bin/bash
+     set -e
+     umask 022
+     rm -rf starburst_node
+     mkdir starburst_node
+     expand -it4 >starburst_node/__init__.py <<'END_OF_FILE'
+     """The program that runs on every cluster node. Start at `__main__`.
+
+     `decide` and `render` are pure functions. `system` has all side effects. `boot` and `watch` combine them.
+     It needs Python 3.9, its standard library and the `aws` command.
+     """
+     END_OF_FILE
+     expand -it4 >starburst_node/__main__.py <<'END_OF_FILE'
+     """The command `starburst-node`."""
+
+     import argparse
+     import os
+     import sys
+
+     from starburst_node import catalog_files, paths, settings
+     from starburst_node.boot import run as boot
+     from starburst_node.node import Node
+     from starburst_node.relay import server as relay
+     from starburst_node.system import files, log, waiting
+     from starburst_node.system.aws import Aws
+     from starburst_node.system.metadata import Metadata
+     from starburst_node.watch import run as watch
+     from starburst_node.watch import status
+
+
+     def main() -> int:
+     	parser = argparse.ArgumentParser(prog="starburst-node", description="Boots a node of the cluster and watches it.")
+     	commands = parser.add_subparsers(dest="command", required=True)
+     	commands.add_parser("status", help="show what the node sees and what it last decided")
+     	commands.add_parser("boot", help="install and start the services; user data runs this once")
+     	commands.add_parser("watch", help="supervise and drain the node; the service starburst-watch runs this")
+     	commands.add_parser("relay", help="write the query log and check tokens for Trino; the service relay runs this")
+     	commands.add_parser("catalogs", help="tell workers which catalogs are current; the service catalogs runs this")
+     	command = parser.parse_args().command
+     	if command == "status":
+     		sys.stdout.write(status.describe(paths.RUN))
+     		return 0
+     	if command == "relay":
+     		return relay.run()
+     	if command == "catalogs":
+     		catalog_files.serve(paths.HOME)
+     		return 0
+     	os.umask(0o022)
+     	log.start(paths.HOME / "node.log")
+     	text = files.read(paths.HOME / "node.conf")
+     	node = waiting.retry(lambda: _this_node(settings.membership(text)), 60)
+     	return boot.run(node, text) if command == "boot" else watch.run(node, text)
+
+
+     def _this_node(member: settings.Membership) -> Node:
+     	metadata = Metadata("169.254.169.254")
+     	return Node(Aws(metadata.get("placement/region"), metadata.get("instance-id"), member), metadata)
+
+
+     if __name__ == "__main__":
+     	sys.exit(main())
+     END_OF_FILE
+     expand -it4 >starburst_node/access_files.py <<'END_OF_FILE'
+     """Writes a coordinator's certificate, passwords, groups and rules, at boot and at runtime.
+
+     Each part is applied independently, and an invalid one keeps its last good value. "Allow all" is never a fallback, and
+     new users are added only after the rules apply.
+     """
+
+     from __future__ import annotations
+
+     import hashlib
+     import json
+     import threading
+     import time
+     from collections.abc import Callable, Mapping
+     from dataclasses import asdict, dataclass, field
+
+     from starburst_node import paths
+     from starburst_node.access_list import AccessList
+     from starburst_node.constants import NODE_USER, SUPERSET_USER
+     from starburst_node.engines.base import Engine
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Download
+     from starburst_node.node import Node, tolerated
+     from starburst_node.relay import service as relay
+     from starburst_node.render import access, grants, login
+     from starburst_node.settings import CoordinatorSettings
+     from starburst_node.system import certificates, files, login_server, network, rules_check, sealed, secrets
+     from starburst_node.system.downloads import UPLOAD, Downloads
+
+     KEYSTORE = paths.TRINO_ETC / "tls.pem"
+     # On the slot's volume, so the next coordinator boots even if an input is invalid or the identity provider is down.
+     SAVED = paths.DATA / "access"
+     OIDC = "presto.authentication.oidc"
+     CONTROL = "presto.accessControl"
+
+
+     @dataclass
+     class Good:
+     	"""The last good value of each part, and its source."""
+
+     	certificate: str = field(default="", repr=False)
+     	certificate_source: str = ""
+     	# The secret's ARN and the hash, by user.
+     	passwords: dict[str, list[str]] = field(default_factory=dict, repr=False)
+     	client_secret: str = field(default="", repr=False)
+     	client_secret_source: str = ""
+     	metadata: dict[str, str] = field(default_factory=dict)
+     	rules: str = ""
+     	rules_source: str = ""
+     	rules_sha256: str = ""
+
+
+     class AccessFiles:
+     	def __init__(self, node: Node, settings: CoordinatorSettings, engine: Engine, shared_secret: str) -> None:
+     		self._node = node
+     		self._settings = settings
+     		self._engine = engine
+     		self._shared_secret = shared_secret
+     		self._saved = sealed.read(SAVED, shared_secret)
+     		known = json.loads(self._saved or "{}")
+     		self.good = Good(**{name: known[name] for name in vars(Good()) if name in known})
+     		# Template version 4 saved "allow all".
+     		if self.good.rules == _text(grants.OPEN):
+     			self.good.rules = self.good.rules_source = ""
+     		self._refused_rules = ("", "")
+     		self._writing_keystore = threading.Lock()
+
+     	def read_list(self) -> AccessList:
+     		try:
+     			text = secrets.read_list(self._node.aws, self._settings.access_list)
+     		except NodeError as error:
+     			raise NodeError(f"{CONTROL}: the access list: {secrets.reason(error)}") from None
+     		try:
+     			return AccessList.parse(text)
+     		except NodeError as error:
+     			raise NodeError(f"{CONTROL}: the stack's secret AccessList was edited: {error}") from None
+
+     	def take(self, listed: AccessList) -> list[str]:
+     		"""Applies changes. Returns one line per problem, prefixed with the input's name."""
+     		problems: list[str] = []
+
+     		def part(name: str, take: Callable[[], None]) -> bool:
+     			try:
+     				take()
+     				return True
+     			except NodeError as error:
+     				problems.append(str(error) if str(error).startswith(name) else f"{name}: {error}")
+     			except (ValueError, LookupError, TypeError, AttributeError):
+     				problems.append(f"{name}: the value has the wrong format")
+     			return False
+
+     		users: dict[str, str] = {}
+     		part("presto.authentication.passwords", lambda: users.update(_password_secrets(listed)))
+     		has_client = bool(self._settings.oidc_issuer) and listed.has_client_of(self._settings)
+     		client_secret = listed.client_secret if has_client else ""
+     		values = secrets.Batch(self._node.aws, [listed.certificate_secret, client_secret, *users.values()])
+     		passwords = self._read_passwords(users, values, problems) if self._settings.login else {}
+     		# Revocations come before the rules, whose download and check take a while.
+     		self._write_passwords({user: hashed for user, hashed in passwords.items() if user in self.good.passwords})
+     		part(listed.certificate_input, lambda: self._take_certificate(listed, values))
+     		self.write_keystore()
+     		if has_client:
+     			part(f"{OIDC}.clientSecretArn", lambda: self._take_client_secret(listed, values))
+     		self.tell_relay()
+     		rules_before, rules_hold = files.read(login.RULES), True
+     		if self._settings.rules:
+     			part(f"{CONTROL}.groups", lambda: _take_groups(listed))
+     			rules_hold = part(f"{CONTROL}.{'rules' if listed.rules else 'grants'}", lambda: self._take_rules(listed))
+     		if rules_hold and passwords != self.good.passwords:
+     			if rules_before not in ("", files.read(login.RULES)):
+     				time.sleep(login.REFRESH_SECONDS + 1)
+     			self._write_passwords(passwords)
+     		self._save()
+     		return problems
+
+     	def write_last_good(self) -> None:
+     		"""For a boot without a usable list. No table is open unless grants or rules were saved."""
+     		self._write_passwords(self.good.passwords)
+     		self.write_keystore()
+     		self.tell_relay()
+     		if self._settings.rules:
+     			files.update(login.GROUPS, "", reader="presto")
+     			self._write_rules(self.good.rules)
+
+     	@property
+     	def metadata(self) -> Mapping[str, str]:
+     		"""The identity provider's latest metadata. Empty if it never responded."""
+     		is_current = self._settings.oidc_issuer and self.good.metadata.get("issuer") == self._settings.oidc_issuer
+     		return self.good.metadata if is_current else {}
+
+     	def discover(self) -> None:
+     		self.good.metadata = login_server.metadata(self._settings.oidc_issuer)
+
+     	def tell_relay(self) -> None:
+     		if self._settings.oidc_issuer:
+     			# Never send the old identity provider's secret to a new one.
+     			secret = self.good.client_secret if self.good.client_secret_source == self._client() else ""
+     			of_folder = files.read(paths.TRINO_ETC / login.OF_FOLDER)
+     			relay.set_provider(login.provider(self._settings, self.metadata, of_folder, secret))
+
+     	def write_keystore(self) -> None:
+     		"""When this file changes, Trino regenerates its internal certificate for the current addresses."""
+     		with self._writing_keystore:
+     			addresses = f"{' '.join(sorted(network.devices()))}\n" if self._settings.internal_tls else ""
+     			if self.good.certificate:
+     				files.update(KEYSTORE, self.good.certificate + addresses, reader="presto")
+
+     	def _read_passwords(
+     		self, users: Mapping[str, str], values: secrets.Batch, problems: list[str]
+     	) -> dict[str, list[str]]:
+     		read = {}
+     		for user, reference in users.items():
+     			try:
+     				password = values.read(reference, "password")
+     				read[user] = [reference, login.password_hash(self._shared_secret, user, password)]
+     			except NodeError as error:
+     				problems.append(f"presto.authentication.passwords.{user}: {error}")
+     				# Deleting a secret or its key revokes the password.
+     				if user in self.good.passwords and not isinstance(error, secrets.GoneError):
+     					read[user] = self.good.passwords[user]
+     		return read
+
+     	def _write_passwords(self, passwords: dict[str, list[str]]) -> None:
+     		self.good.passwords = passwords
+     		if self._settings.login:
+     			own = login.key(self._shared_secret, NODE_USER)
+     			hashes = {user: hashed for user, (_, hashed) in passwords.items()}
+     			hashes[NODE_USER] = login.password_hash(self._shared_secret, NODE_USER, own)
+     			files.update(login.PASSWORDS, login.password_file(hashes), reader="presto")
+
+     	def _take_certificate(self, listed: AccessList, values: secrets.Batch) -> None:
+     		aws, good = self._node.aws, self.good
+     		source = certificates.version_in_acm(aws, listed.certificate) if listed.certificate else ""
+     		if source and source == good.certificate_source:
+     			pem = good.certificate
+     		elif source:
+     			pem = certificates.export(aws, listed.certificate)
+     		else:
+     			pem = certificates.keystore(values.read(listed.certificate_secret))
+     		flaw = certificates.flaw(pem, listed.name)
+     		# A flawed certificate is better than none: clients can choose to accept it.
+     		if not flaw or not good.certificate:
+     			good.certificate, good.certificate_source = pem, source
+     		if flaw:
+     			raise NodeError(flaw)
+
+     	def _client(self) -> str:
+     		return f"{self._settings.oidc_issuer} {self._settings.oidc_client}"
+
+     	def _take_client_secret(self, listed: AccessList, values: secrets.Batch) -> None:
+     		try:
+     			self.good.client_secret = values.read(listed.client_secret, "client_secret")
+     		except secrets.GoneError:
+     			self.good.client_secret = ""
+     			raise
+     		self.good.client_secret_source = self._client()
+
+     	def _take_rules(self, listed: AccessList) -> None:
+     		good = self.good
+     		if listed.unrestricted == "yes" and not (listed.rules or listed.grants):
+     			return self._open(listed)
+     		try:
+     			if (listed.rules or listed.grants) and self._has_rules_of_folder():
+     				raise NodeError("presto.coordinatorConfiguration also configures access control")
+     			if listed.rules:
+     				self._take_file_of_rules(Download(f"{CONTROL}.rules", listed.rules, listed.rules_sha256))
+     			else:
+     				good.rules = _text(grants.rules(json.loads(listed.grants or "[]")))
+     				good.rules_source = good.rules_sha256 = ""
+     		finally:
+     			self._write_rules(good.rules)
+     		return None
+
+     	def _open(self, listed: AccessList) -> None:
+     		if not listed.is_for(self._settings):
+     			# The new coordinators may have rules in their folder, or other authentication.
+     			if not login.RULES.exists():
+     				self._write_rules(self.good.rules)
+     			raise NodeError("this coordinator keeps its rules and users until it is replaced")
+     		self.good.rules = self.good.rules_source = self.good.rules_sha256 = ""
+     		self._write_rules(_text(grants.OPEN))
+
+     	def _take_file_of_rules(self, wanted: Download) -> None:
+     		"""Downloads the rules on every poll, unless a checksum pins them."""
+     		source = f"{wanted.uri} {wanted.sha256}" if wanted.sha256 or UPLOAD.fullmatch(wanted.uri) else ""
+     		if source and source == self.good.rules_source:
+     			return
+     		text = Downloads(self._node.aws, "", is_repeated=True).text(wanted, self._node.home)
+     		digest = hashlib.sha256(text.encode(errors="replace")).hexdigest()
+     		if digest not in (self.good.rules_sha256, self._refused_rules[0]):
+     			if refusal := rules_check.refusal(self._engine, text, self._node.home):
+     				self._refused_rules = (digest, refusal)
+     			else:
+     				self.good.rules, self.good.rules_sha256 = _text(json.loads(text)), digest
+     		if digest != self.good.rules_sha256:
+     			raise NodeError(f"Trino refuses the rules: {self._refused_rules[1]}")
+     		self.good.rules_source = source
+
+     	@staticmethod
+     	def _write_rules(text: str) -> None:
+     		files.update(login.RULES, text or _text(grants.rules([])), reader="presto")
+
+     	@staticmethod
+     	def _has_rules_of_folder() -> bool:
+     		return not (paths.TRINO_ETC / access.OF_INPUTS).exists()
+
+     	def _save(self) -> None:
+     		text = json.dumps(asdict(self.good))
+     		if text != self._saved:
+     			with tolerated("the last good access settings were not saved"):
+     				sealed.write(SAVED, text, self._shared_secret)
+     				self._saved = text
+
+
+     def _password_secrets(listed: AccessList) -> dict[str, str]:
+     	users = {user: one["passwordSecretArn"] for user, one in json.loads(listed.passwords or "{}").items()}
+     	return users | ({SUPERSET_USER: listed.superset_secret} if listed.superset_secret else {})
+
+
+     def _take_groups(listed: AccessList) -> None:
+     	try:
+     		text = grants.group_file(json.loads(listed.groups or "{}"))
+     	except (ValueError, TypeError, AttributeError):
+     		# Trino does not start without the file.
+     		files.update(login.GROUPS, files.read(login.GROUPS), reader="presto")
+     		raise
+     	files.update(login.GROUPS, text, reader="presto")
+     	if text and str(login.GROUPS) not in files.read(paths.TRINO_ETC / access.GROUP_PROVIDER):
+     		raise NodeError("presto.coordinatorConfiguration also configures a group provider")
+
+
+     def _text(rules: grants.Rules) -> str:
+     	return json.dumps(grants.with_node_user(rules)) + "\n"
+     END_OF_FILE
+     expand -it4 >starburst_node/access_list.py <<'END_OF_FILE'
+     """The stack's `AccessList` secret: inputs that coordinators apply at runtime. Secrets appear only as ARNs."""
+
+     from __future__ import annotations
+
+     import dataclasses
+     from dataclasses import dataclass
+
+     from starburst_node.errors import NodeError
+     from starburst_node.settings import CoordinatorSettings
+
+
+     @dataclass(frozen=True)
+     class AccessList:
+     	"""One NAME=VALUE per line. Passwords, groups and grants are the inputs as JSON."""
+
+     	revision: str = ""
+     	name: str = ""
+     	certificate_secret: str = ""
+     	certificate: str = ""
+     	passwords: str = ""
+     	client_secret: str = ""
+     	superset_secret: str = ""
+     	groups: str = ""
+     	grants: str = ""
+     	rules: str = ""
+     	rules_sha256: str = ""
+     	publishes: str = "no"
+     	# `yes` if the program has neither grants nor rules. Nothing else opens all tables.
+     	unrestricted: str = "no"
+     	# Identifies the intended coordinators by folder, script, issuer and client. An update changes the list before it
+     	# replaces them.
+     	configuration: str = ""
+     	client: str = ""
+     	# The certificate, secrets and objects that the coordinators' role may read once the same update has reached it.
+     	permissions: str = ""
+
+     	@staticmethod
+     	def parse(text: str) -> AccessList:
+     		"""Ignores lines from newer templates. Fails if a known line is missing."""
+     		values = {name: value for name, _, value in (line.partition("=") for line in text.split("\n"))}
+     		names = [field.name for field in dataclasses.fields(AccessList)]
+     		if missing := [name for name in names if name not in values]:
+     			raise NodeError(f"it lacks the line {missing[0]}")
+     		return AccessList(**{name: values[name] for name in names})
+
+     	@property
+     	def certificate_input(self) -> str:
+     		return "presto.https.certificateArn" if self.certificate else "presto.https.certificateSecretArn"
+
+     	def has_client_of(self, settings: CoordinatorSettings) -> bool:
+     		return self.client.split() == f"{settings.oidc_issuer} {settings.oidc_client}".split()
+
+     	def is_for(self, settings: CoordinatorSettings) -> bool:
+     		own = f"{settings.configuration} {settings.configuration_sha256} {settings.script} {settings.script_sha256}"
+     		return self.configuration.split() == own.split() and self.has_client_of(settings)
+     END_OF_FILE
+     mkdir starburst_node/boot
+     expand -it4 >starburst_node/boot/__init__.py <<'END_OF_FILE'
+     """The first boot of each role. Start at `run`."""
+     END_OF_FILE
+     expand -it4 >starburst_node/boot/access.py <<'END_OF_FILE'
+     """Sets up a coordinator's HTTPS, login, rules and query log."""
+
+     from __future__ import annotations
+
+     from collections.abc import Mapping
+
+     from starburst_node.access_files import OIDC, AccessFiles
+     from starburst_node.errors import NodeError
+     from starburst_node.node import Node, tolerated
+     from starburst_node.relay import service as relay
+     from starburst_node.render import access, login, query_log
+     from starburst_node.settings import CoordinatorSettings
+     from starburst_node.system import waiting
+
+     # New IAM permissions take time to propagate.
+     PERMISSION_SECONDS = 60
+
+
+     def etc_files(
+     	settings: CoordinatorSettings, etc: Mapping[str, str], taken: AccessFiles | None, shared_secret: str
+     ) -> dict[str, str]:
+     	"""Returns all of `etc`. Runs after the user's folder is merged, so that cannot disable the login."""
+     	files = dict(etc)
+     	relay_key = relay.prepare() if settings.has_relay else ""
+     	if taken and settings.login:
+     		files["config.properties"] = login.with_passwords(files["config.properties"], shared_secret)
+     		files[login.AUTHENTICATOR] = login.authenticator()
+     	if taken and settings.oidc_issuer:
+     		with tolerated(f"{OIDC}.issuer"):
+     			taken.discover()
+     		files[login.OF_FOLDER], files["config.properties"] = login.take_oauth(files["config.properties"])
+     		if taken.metadata:
+     			oauth = login.oauth(settings, shared_secret, taken.metadata, files[login.OF_FOLDER], relay_key)
+     			files["config.properties"] = login.with_oidc(files["config.properties"], oauth)
+     	files |= access.of_coordinator(settings, files)
+     	return files | (query_log.files(files, relay_key) if settings.query_log else {})
+
+
+     def take_list(node: Node, taken: AccessFiles) -> None:
+     	"""Only a missing certificate fails the boot. The watch reports all other problems."""
+
+     	def take() -> None:
+     		listed = taken.read_list()
+     		problems = taken.take(listed)
+     		if not taken.good.certificate:
+     			raise NodeError(next(problem for problem in problems if problem.startswith(listed.certificate_input)))
+     		for problem in problems:
+     			node.report(problem)
+
+     	try:
+     		waiting.retry(take, PERMISSION_SECONDS)
+     	except NodeError as error:
+     		if not taken.good.certificate:
+     			raise
+     		node.report(str(error))
+     		taken.write_last_good()
+     END_OF_FILE
+     expand -it4 >starburst_node/boot/alluxio.py <<'END_OF_FILE'
+     """Starts an Alluxio master or worker, and the S3 proxy that Trino reads through."""
+
+     from __future__ import annotations
+
+     import json
+     from pathlib import Path
+
+     from starburst_node import paths
+     from starburst_node.boot.services import wait_for
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Place, S3Secrets
+     from starburst_node.node import Node, tolerated
+     from starburst_node.render import alluxio as render
+     from starburst_node.render import properties
+     from starburst_node.render.memory import Shares
+     from starburst_node.settings import TrinoSettings, WorkerSettings
+     from starburst_node.system import alluxio, files, machine, secrets, waiting
+     from starburst_node.system.alluxio import SHELL
+
+     CONF = paths.ALLUXIO / "conf"
+
+
+     def configure(
+     	node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, sizes: dict[Path, int], passwords: str
+     ) -> None:
+     	text = render.site(settings, place, keys)
+     	if isinstance(settings, WorkerSettings):
+     		text += render.storage(settings, place.address, sizes)
+     	# The user's properties come last, so they win.
+     	text += render.from_pairs(keys.properties)
+     	text += properties.write(json.loads(secrets.read(node.aws, settings.properties_secret) or "{}"))
+     	text += render.from_pairs(settings.properties) + render.from_pairs(passwords)
+     	files.write(CONF / "alluxio-site.properties", text, reader="presto")
+     	# The S3 proxy logs every request, thousands per second.
+     	quiet = "log4j.logger.alluxio.web.ProxyWebServer=WARN\n"
+     	files.write(CONF / "log4j.properties", files.read(CONF / "log4j.properties") + quiet)
+     	# Trino's Alluxio client reads this path.
+     	files.link(Path("/etc/alluxio"), CONF)
+
+
+     def start(settings: TrinoSettings, place: Place, shares: Shares) -> None:
+     	files.give("presto", render.JOURNAL, *(paths.HOME / name for name in ("logs", "tmp", "work")))
+     	options = render.ALWAYS_SYNC if settings.is_tiered else ()
+     	proxy = alluxio.command(shares.proxy, *options, "alluxio.proxy.AlluxioProxy")
+     	if settings.role == "coordinator":
+     		_format_journal(settings.root_mount)
+     		machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.master.AlluxioMaster"))
+     		wait_for(
+     			"alluxio",
+     			lambda: alluxio.master_answers(place.address) and alluxio.leader_info(place.coordinators),
+     			300,
+     			"the Alluxio masters have no leader, or this one is not among them",
+     		)
+     		if settings.is_tiered:
+     			waiting.retry(alluxio.exempt_proxy_folder_from_sync, 50)
+     		machine.start("alluxio-proxy", "presto", proxy)
+     		waiting.retry(lambda: _mount_by_name(settings, place), 50)
+     	else:
+     		machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.worker.AlluxioWorker"))
+     		machine.start("alluxio-proxy", "presto", proxy)
+     		wait_for("alluxio", lambda: alluxio.worker_answers(place.address), 600, "the Alluxio worker does not answer")
+     	wait_for("alluxio-proxy", alluxio.proxy_answers, 300, "the S3 interface of Alluxio does not answer")
+
+
+     def _format_journal(root_mount: str) -> None:
+     	"""Keeps an existing journal, unless the root mount has changed."""
+     	mark = paths.DATA / "root_mount"
+     	if files.read(mark).removesuffix("\n") != root_mount:
+     		files.remove(render.JOURNAL)
+     		files.give("presto", render.JOURNAL)
+     	if not any(render.JOURNAL.iterdir()):
+     		alluxio.tool("alluxio.cli.Format", "MASTER")
+     	files.write(mark, f"{root_mount}\n")
+
+
+     def _mount_by_name(settings: TrinoSettings, place: Place) -> None:
+     	"""Mounts the root again at /BUCKET/FOLDER, where the S3 proxy looks for s3://BUCKET/FOLDER.
+
+     	Alluxio rejects nested URIs, but treats s3a: and s3: as different.
+     	"""
+     	path = settings.root.removeprefix("s3:/")
+     	try:
+     		if path in alluxio.mount_points(place.coordinators):
+     			return
+     		if settings.folder:
+     			# The parent folder exists only in Alluxio, not in S3. Another coordinator may have created it.
+     			with tolerated("the folder above the mount was not made"):
+     				alluxio.tool("-Dalluxio.user.file.writetype.default=MUST_CACHE", SHELL, "mkdir", str(Path(path).parent))
+     		alluxio.tool(SHELL, "mount", "--shared", path, f"s3a:/{path}/")
+     	except NodeError as error:
+     		raise NodeError(f"{settings.root_mount} cannot be mounted in Alluxio a second time: {error}") from None
+     END_OF_FILE
   NodeScript5B:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/boot/configuration.py <<'END_OF_FILE'
-        """Trino's `etc` folder, with the user's folder and bootstrap script."""
-
-        from __future__ import annotations
-
-        import json
-        import tempfile
-        import zipfile
-        from functools import partial
-        from pathlib import Path, PurePosixPath
-        from secrets import token_hex
-
-        from starburst_node import catalog_files
-        from starburst_node.access_files import AccessFiles
-        from starburst_node.boot import access as access_settings
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Download, S3Secrets
-        from starburst_node.node import Cluster, Node, tolerated
-        from starburst_node.paths import TRINO_ETC
-        from starburst_node.render import access, catalogs, folder, properties, trino, trino_cache
-        from starburst_node.render.memory import Shares
-        from starburst_node.render.text import tidy
-        from starburst_node.settings import CoordinatorSettings, TrinoSettings
-        from starburst_node.system import files, process, secrets, trust, waiting
-        from starburst_node.system.downloads import TIMEOUT, Downloads, shown
-        from starburst_node.system.log import log
-
-        SERVICE_USER = "presto"
-
-
-        def write(
-            node: Node, settings: TrinoSettings, cluster: Cluster, keys: S3Secrets, shares: Shares, passwords: str
-        ) -> catalog_files.Loaded:
-            """Writes all of `etc`. Keeps files from the package or image unless the node generates them."""
-            (TRINO_ETC / "catalog").mkdir(parents=True, exist_ok=True)
-            present = {str(file.relative_to(TRINO_ETC)): files.read(file) for file in TRINO_ETC.rglob("*.properties")}
-            context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
-            listed = _list_of_catalogs(node, settings)
-            texts, unreadable = catalog_files.prepare(node.aws, context, listed)
-            own = {name: catalogs.file(context, name, lines) for name, lines in catalogs.own(context).items()}
-            variables = _variables(node, settings, keys) | json.loads(passwords.strip() or "{}")
-            if settings.has_alluxio:
-                of_cache = {"s3.json": catalogs.s3_mapping(context)}
-            else:
-                of_cache = trino_cache.managers(cluster.engine, shares.cache)
-                variables |= trino_cache.variables(cluster.engine, shares.cache)
-            etc = {
-                **present,
-                **_of_server(node, settings, cluster, shares.trino),
-                **{f"catalog/{name}.properties": text for name, text in (own | texts).items()},
-                **of_cache,
-                "secrets.sh": catalogs.environment(variables),
-            }
-            has_relay = isinstance(settings, CoordinatorSettings) and settings.has_relay
-            if settings.catalog_secrets or settings.passwords or has_relay:
-                # Trino would log all properties, including these variables, the relay key and the OAuth state key.
-                etc["log.properties"] = etc.get("log.properties", "") + "Bootstrap=WARN\nio.trino.bootstrap=WARN\n"
-            of_user, executables = read_folder(node, settings)
-            etc = folder.merge(settings, etc, of_user)
-            if ignored := folder.ignored(settings, of_user):
-                log.info("ignored in presto.%sConfiguration: %s", settings.role, ", ".join(ignored))
-            taken = None
-            if isinstance(settings, CoordinatorSettings):
-                shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
-                taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
-                etc = access_settings.etc_files(settings, etc, taken, shared_secret)
-            for name, text in etc.items():
-                files.write(TRINO_ETC / name, text, reader=SERVICE_USER, executable=name in executables)
-            if taken:
-                access_settings.take_list(node, taken)
-            files.restrict(SERVICE_USER, TRINO_ETC)
-            # Trino stores the catalogs that it creates while it runs.
-            files.give(SERVICE_USER, TRINO_ETC / "catalog", trino.DATA)
-            loaded = catalog_files.Loaded(listed, texts, unreadable=unreadable)
-            loaded.save(node.home)
-            return loaded
-
-
-        def _list_of_catalogs(node: Node, settings: TrinoSettings) -> str:
-            if not settings.has_live_catalogs:
-                return settings.catalogs
-            with tolerated("the catalogs are left to the watch"):
-                # New IAM permissions take time to propagate.
-                return waiting.retry(lambda: secrets.read_list(node.aws, settings.catalogs), 30)
-            return ""
-
-
-        def _of_server(node: Node, settings: TrinoSettings, cluster: Cluster, heap: int) -> dict[str, str]:
-            place, engine = cluster.place, cluster.engine
-            shared_secret = secrets.read(node.aws, settings.shared_secret)
-            of_trust = properties.lines(trust.java_options(node.aws, settings, engine.java))
-            etc = {
-                "node.properties": trino.node_properties(settings, place),
-                "jvm.config": trino.jvm_config(engine, heap) + of_trust,
-                "config.properties": trino.config_properties(settings, engine, place, shared_secret),
-            }
-            if settings.role == "worker" and engine.authorizes_shutdown:
-                user = f"drain-{token_hex(16)}"
-                files.write(node.home / "drain-user", user, reader="root")
-                etc |= access.of_worker(user)
-            if settings.exchange:
-                etc["exchange-manager.properties"] = trino.exchange_manager(settings, place.region, has_keys=cluster.has_keys)
-            if settings.license:
-                wanted = Download("presto.licenseUri", settings.license, settings.license_sha256)
-                etc["starburstdata.license"] = Downloads(node.aws, settings.mirror).text(wanted, node.home)
-            return etc
-
-
-        def _variables(node: Node, settings: TrinoSettings, keys: S3Secrets) -> dict[str, str]:
-            variables = {"S3_ACCESS": keys.access_key, "S3_SECRET": keys.secret_key}
-            for reference in filter(None, settings.catalog_secrets.split(",")):
-                name = f"CATALOG_{catalogs.digest(reference)}"
-                key = "username" if reference.endswith("#username") else "password"
-                try:
-                    variables[name] = waiting.retry(
-                        partial(secrets.read, node.aws, reference.removesuffix("#username"), key), 15
-                    )
-                except NodeError as error:
-                    variables[name] = ""
-                    node.report(f"catalogs: {reference}: {secrets.reason(error)}")
-            return variables
-
-
-        def read_folder(node: Node, settings: TrinoSettings) -> tuple[dict[str, str], set[str]]:
-            """Returns the files below `etc` of the user's archive, and the names of the executable ones."""
-            if not settings.configuration:
-                return {}, set()
-            wanted = Download(f"presto.{settings.role}Configuration", settings.configuration, settings.configuration_sha256)
-            with tempfile.TemporaryDirectory(dir=node.home) as private:
-                file = Path(private, "folder.zip")
-                Downloads(node.aws, settings.mirror).fetch(wanted, file)
-                if not zipfile.is_zipfile(file):
-                    raise NodeError(f"{wanted.input}: {shown(wanted.uri)} is not a zip archive")
-                with zipfile.ZipFile(file) as archive:
-                    entries = _below_etc(archive, wanted)
-                    texts = {name: tidy(archive.read(entry)) for name, entry in entries.items()}
-            # The upper half of the attributes is the file's mode.
-            return texts, {name for name, entry in entries.items() if entry.external_attr >> 16 & 0o100}
-
-
-        def _below_etc(archive: zipfile.ZipFile, wanted: Download) -> dict[str, zipfile.ZipInfo]:
-            # Some programs on Windows write backslashes.
-            names = {entry.filename.replace("\\", "/"): entry for entry in archive.infolist()}
-            parts = {name: PurePosixPath(name).parts for name in names}
-            inside = [name for name in names if parts[name][:1] == ("etc",) and ".." not in parts[name]]
-            if not inside:
-                raise NodeError(f"{wanted.input}: {shown(wanted.uri)} has no top-level etc/ folder")
-            return {"/".join(parts[name][1:]): names[name] for name in inside if not name.endswith("/")}
-
-
-        def run_script(node: Node, settings: TrinoSettings) -> None:
-            """Runs the bootstrap script. It may contain passwords, so it is root-only and deleted afterward."""
-            if not settings.script:
-                return
-            wanted = Download("presto.bootstrapScript", settings.script, settings.script_sha256)
-            script = node.home / "user-script.sh"
-            files.write(script, Downloads(node.aws, settings.mirror).text(wanted, node.home), reader="root")
-            try:
-                with process.pipe_to(node.home / "node.log") as output:
-                    process.run("bash", script, settings.role, timeout=TIMEOUT, environment=node.aws.environment, output=output)
-            except process.ProcessError as error:
-                raise NodeError(f"{wanted.input} ended with status {error.status}") from None
-            finally:
-                script.unlink(missing_ok=True)
-
-
-        def leave_out_missing_agents() -> None:
-            """Java fails to start if an agent is missing. The bootstrap script may have installed it."""
-            kept = []
-            for option in files.read(TRINO_ETC / "jvm.config").splitlines():
-                agent = folder.agent(option)
-                if agent and not Path(agent).exists():
-                    log.info("jvm.config: the agent %s does not exist and is left out", agent)
-                else:
-                    kept.append(option)
-            files.write(TRINO_ETC / "jvm.config", properties.lines(kept), reader=SERVICE_USER)
-        END_OF_FILE
-        cat >starburst_node/boot/metastore.py <<'END_OF_FILE'
-        """Boots the standalone Hive metastore, backed by Derby on the slot's volume or by the user's database."""
-
-        from __future__ import annotations
-
-        import contextlib
-        import tempfile
-
-        from starburst_node import paths, releases
-        from starburst_node.boot import storage
-        from starburst_node.boot.services import Services
-        from starburst_node.constants import METASTORE_PORT
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Download
-        from starburst_node.node import Node
-        from starburst_node.paths import METASTORE
-        from starburst_node.render import metastore, properties
-        from starburst_node.settings import MetastoreSettings
-        from starburst_node.system import files, machine, probes, process, secrets, trust, waiting, web
-        from starburst_node.system.downloads import Downloads
-        from starburst_node.system.log import log
-
-        USER = "metastore"
-        JAVA = 17
-        OPTIONS = METASTORE / "conf/java-options"
-
-
-        def boot(node: Node, settings: MetastoreSettings) -> None:
-            node.begin("installing packages")
-            installed = waiting.in_background(lambda: _install(Downloads(node.aws, settings.mirror), settings))
-            machine.install(machine.java_package(JAVA))
-            machine.add_user(USER, METASTORE)
-            installed.result()
-            storage.take_only_slot(node)
-            node.begin("preparing the database")
-            password = secrets.read(node.aws, settings.password_secret, "password")
-            site = metastore.site(settings, node.aws.region, password, secrets.of_s3(node.aws, settings))
-            files.write(METASTORE / "conf/metastore-site.xml", site, reader=USER)
-            files.write(METASTORE / "conf/sql", metastore.sqlline_login(settings, password), reader=USER)
-            files.write(OPTIONS, properties.lines(trust.java_options(node.aws, settings, JAVA)))
-            _prepare_database(settings)
-            node.begin("starting the metastore")
-            server = ("org.apache.hadoop.hive.metastore.HiveMetaStore", "-p", str(METASTORE_PORT))
-            machine.start("metastore", USER, _java(f"-Xmx{machine.memory_mib() // 2}m", *server))
-            Services().wait_for("metastore", probes.metastore_answers, 180, "the metastore does not answer")
-
-
-        def _install(downloads: Downloads, settings: MetastoreSettings) -> None:
-            if not METASTORE.is_dir():
-                new = METASTORE.with_suffix(".new")
-                archive, *jars = releases.pinned("metastore", "packages.mirrorUri")
-                downloads.unpack(archive, new)
-                for old in (*new.glob("lib/guava-19*"), *new.glob("lib/derby-10.10*")):
-                    old.unlink()
-                for jar in jars:
-                    downloads.fetch(jar, new / "lib" / jar.name)
-                new.rename(METASTORE)
-            if settings.metastore == "mysql" and settings.driver:
-                for old in METASTORE.glob("lib/mysql*"):
-                    old.unlink()
-                driver = Download("hiveMetastore.mysqlDriverUri", settings.driver, settings.driver_sha256)
-                downloads.fetch(driver, METASTORE / "lib/mysql.jar")
-
-
-        def _java(*arguments: str) -> list[str]:
-            return [
-                f"{machine.java_home(JAVA)}/bin/java",
-                f"@{OPTIONS}",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-Dlog4j2.level=WARN",
-                "-Dderby.stream.error.field=java.lang.System.err",
-                "-cp",
-                f"{METASTORE}/conf:{METASTORE}/lib/*",
-                *(f"--add-opens=java.base/java.{package}=ALL-UNNAMED" for package in ("lang", "net", "util")),
-                *arguments,
-            ]
-
-
-        def _prepare_database(settings: MetastoreSettings) -> None:
-            """Creates the schema in an empty database. Never modifies an existing schema."""
-            if settings.metastore == "standalone":
-                files.give(USER, paths.DATA)
-            else:
-                host, port = settings.metastore_host, metastore.port(settings)
-                waiting.until(lambda: web.listens(host, port), 60, f"hiveMetastore.host {host}:{port} cannot be reached")
-            dialect = metastore.DIALECTS[settings.metastore]
-            answer = _sql(metastore.schema_queries(dialect))
-            if "'tables','0'" in answer:
-                log.info("making the schema")
-                errors = [line for line in _sql(metastore.schema_creation(dialect)).splitlines() if line.startswith("Error")]
-                answer = properties.lines(errors) + _sql(metastore.schema_queries(dialect))
-            if problem := metastore.schema_problem(settings, answer):
-                raise NodeError(problem)
-
-
-        def _sql(statements: list[str]) -> str:
-            """Runs SQL through the metastore's driver. Returns the output and errors."""
-            script = METASTORE / "statements"
-            files.write(script, properties.lines(["!set outputformat csv", f"!properties {METASTORE}/conf/sql", *statements]))
-            command = _java("sqlline.SqlLine", "--silent=true", f"--run={script}")
-            with tempfile.TemporaryFile("w+", errors="replace") as output:
-                with contextlib.suppress(process.ProcessError):
-                    process.run(*command, user=USER, timeout=900, output=output)
-                output.seek(0)
-                return output.read()
-        END_OF_FILE
-        cat >starburst_node/boot/preparation.py <<'END_OF_FILE'
-        """Downloads Trino and Alluxio while the system packages install."""
-
-        from __future__ import annotations
-
-        from functools import partial
-        from pathlib import Path
-
-        from starburst_node import engines, paths, releases
-        from starburst_node.engines.base import Engine
-        from starburst_node.facts import Download, Slot
-        from starburst_node.settings import TrinoSettings
-        from starburst_node.system import files, machine, network
-        from starburst_node.system.alluxio import JAVA
-        from starburst_node.system.aws import Aws
-        from starburst_node.system.downloads import Downloads
-        from starburst_node.system.log import log
-        from starburst_node.system.waiting import in_background
-
-
-        class Preparation:
-            def __init__(self, aws: Aws, settings: TrinoSettings) -> None:
-                unpack = partial(_unpack, Downloads(aws, settings.mirror))
-                trino, alluxio = releases.trino_package(settings), releases.alluxio_package(settings)
-                self._settings = settings
-                self._packages = [
-                    in_background(lambda: unpack(trino, paths.TRINO, is_chosen=bool(settings.version or settings.presto)))
-                ]
-                if settings.has_alluxio:
-                    self._packages.append(
-                        in_background(lambda: unpack(alluxio, paths.ALLUXIO, is_chosen=bool(settings.alluxio)))
-                    )
-                self.slots = in_background(lambda: _slots(aws))
-
-            def install(self) -> Engine:
-                """Installs the system's packages, and waits for Trino's and Alluxio's."""
-                javas = {JAVA} if self._settings.has_alluxio else set()
-                if self._settings.version:
-                    javas.add(releases.trino(self._settings.version).java)
-                # Bootstrap scripts may use unzip. A draining coordinator rejects new queries with iptables.
-                machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl")
-                machine.add_user("presto", paths.HOME)
-                network.allow_low_ports()
-                for package in self._packages:
-                    package.result()
-                engine = engines.detect(file.name for file in paths.TRINO.glob("lib/*"))
-                log.info("the package contains %s", engine.title)
-                engine.check(self._settings)
-                if engine.java not in javas:
-                    machine.install(machine.java_package(engine.java))
-                return engine
-
-
-        def _slots(aws: Aws) -> tuple[list[Slot], list[Slot]]:
-            """Returns the coordinator slots and the metastore slots."""
-            groups = aws.groups()
-            return aws.slots(groups, "Coordinators"), aws.slots(groups, "Metastore")
-
-
-        def _unpack(downloads: Downloads, package: Download, target: Path, *, is_chosen: bool) -> None:
-            """Keeps the image's package, unless an input selects a different one."""
-            mark = target / ".package"
-            if not target.is_dir() or (is_chosen and files.read(mark).strip() != package.uri):
-                downloads.unpack(package, target)
-                files.write(mark, f"{package.uri}\n", reader="root")
-        END_OF_FILE
-        cat >starburst_node/boot/root_mount.py <<'END_OF_FILE'
-        """The bucket of `alluxio.s3RootMount`: its region, and whether the node may write to it."""
-
-        from __future__ import annotations
-
-        import json
-
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import S3Secrets
-        from starburst_node.node import tolerated
-        from starburst_node.settings import TrinoSettings
-        from starburst_node.system import process
-        from starburst_node.system.aws import Aws
-
-
-        def region(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> str:
-            """Returns "" if unknown or for a custom endpoint. An older `aws` needs the second call."""
-            if settings.s3_endpoint:
-                return ""
-            for call, name in (("head-bucket", "BucketRegion"), ("get-bucket-location", "LocationConstraint")):
-                with tolerated(f"{call} did not name the region of the root mount"):
-                    printed = _run(aws, keys, 60, "s3api", call, f"--bucket={settings.bucket}", "--output=json")
-                    if name in (answer := json.loads(printed or "{}")):
-                        # Source: Amazon S3, GetBucketLocation.
-                        return str({None: "us-east-1", "EU": "eu-west-1"}.get(answer[name], answer[name]))
-            return ""
-
-
-        def prepare(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> None:
-            """Tests write access. Alluxio would start without it, then fail on the first table."""
-            endpoint = ["--endpoint-url", settings.s3_endpoint] if settings.s3_endpoint else []
-            probe = f"{settings.root}/.starburst-{aws.instance}"
-            commands = [["s3", "cp", "-", probe], ["s3", "ls", probe], ["s3", "rm", probe]]
-            if settings.folder:
-                # Alluxio cannot mount an empty folder twice, so create a folder marker as the S3 console does.
-                commands.append(["s3api", "put-object", f"--bucket={settings.bucket}", f"--key={settings.folder}/"])
-            try:
-                for command in commands:
-                    _run(aws, keys, 300, *command, *endpoint)
-            except NodeError as error:
-                cause = str(error).rpartition(": ")[2]
-                raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None
-
-
-        def _run(aws: Aws, keys: S3Secrets, timeout: float, *arguments: str) -> str:
-            environment = aws.environment
-            if keys.access_key:
-                environment |= {"AWS_ACCESS_KEY_ID": keys.access_key, "AWS_SECRET_ACCESS_KEY": keys.secret_key}
-            return process.run("aws", *arguments, timeout=timeout, environment=environment)
-        END_OF_FILE
-        cat >starburst_node/boot/run.py <<'END_OF_FILE'
-        """Runs the boot and signals the result."""
-
-        import sys
-        import time
-
-        from starburst_node import catalog_files, paths, settings
-        from starburst_node.boot import metastore, services, superset, trino
-        from starburst_node.boot.preparation import Preparation
-        from starburst_node.constants import CACHE_PORT
-        from starburst_node.errors import NodeError, ServiceError
-        from starburst_node.node import Node, tolerated
-        from starburst_node.render import agent, login
-        from starburst_node.system import files, machine, network, process, waiting
-        from starburst_node.system.log import log
-
-        AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
-        # Without it, a group would launch one failing node after another.
-        PAUSE_BEFORE_REPLACEMENT = 120
-        # Service ports in Linux's ephemeral port range.
-        HIGH_PORTS = (login.RELAY_PORT, catalog_files.LIST_PORT, CACHE_PORT)
-
-
-        def run(node: Node, text: str) -> int:
-            try:
-                _boot(node, text)
-            except Exception as error:
-                if not isinstance(error, NodeError):
-                    log.exception("the boot met an unexpected error")
-                of_node = files.tail(node.home / "node.log", services.LOG_BYTES)
-                node.report(f"boot failed: {node.step}: {error}")
-                node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)
-                if not node.signal("FAILURE"):
-                    time.sleep(PAUSE_BEFORE_REPLACEMENT)
-                    node.ask_for_replacement()
-                return 1
-            node.report("ready")
-            node.signal("SUCCESS")
-            return 0
-
-
-        def _boot(node: Node, text: str) -> None:
-            with tolerated("the ports of the services are not reserved"):
-                network.reserve_ports(*HIGH_PORTS)
-            node.report("booting")
-            for folder in (paths.RUN, paths.LOGS):
-                folder.mkdir(parents=True, exist_ok=True)
-            # Start the watch first: it completes the lifecycle hook even if the boot fails.
-            _start_watch()
-            node.begin("reading the configuration")
-            own = settings.parse(text)
-            if isinstance(own, settings.TrinoSettings):
-                preparation = Preparation(node.aws, own)
-                _start_agent(node, own)
-                trino.boot(node, own, preparation)
-            elif isinstance(own, settings.MetastoreSettings):
-                _start_agent(node, own)
-                metastore.boot(node, own)
-            elif isinstance(own, settings.SupersetSettings):
-                _start_agent(node, own)
-                superset.boot(node, own)
-            files.write(node.home / "booted", "")
-
-
-        def _start_watch() -> None:
-            script = f'#!/bin/sh\ncd {paths.HOME} && exec {sys.executable} -m starburst_node "$@"\n'
-            files.write(paths.COMMAND, script, executable=True)
-            machine.start(services.WATCH, "root", [str(paths.COMMAND), "watch"])
-            machine.enable(services.WATCH)
-
-
-        def _start_agent(node: Node, own: settings.Settings) -> None:
-            node.begin("starting the log agent")
-            machine.install("amazon-cloudwatch-agent")
-            files.link(paths.LOGS / "node.log", node.home / "node.log")
-            group = waiting.retry(node.aws.own_group, 60).name if own.metrics else ""
-            for name, text in agent.files(own, node.aws.instance, group).items():
-                files.write(node.home / name, text)
-            process.run(AGENT, "-a", "fetch-config", "-m", "ec2", "-s", "-c", f"file:{node.home}/agent.json")
-        END_OF_FILE
-        cat >starburst_node/boot/services.py <<'END_OF_FILE'
-        """Waits for services at boot, failing fast if one exits."""
-
-        from __future__ import annotations
-
-        import time
-        from collections.abc import Callable
-
-        from starburst_node import paths
-        from starburst_node.errors import ServiceError
-        from starburst_node.render import log_excerpt
-        from starburst_node.system import files, machine
-
-        WATCH = "starburst-watch"
-        CHECK_SECONDS = 2
-        PAUSE = 0.25
-        LOG_BYTES = 2**18
-
-
-        def log_of(service: str) -> str:
-            """Returns the end of a service's log."""
-            return files.tail(paths.LOGS / f"{service}.log", LOG_BYTES)
-
-
-        def wait_for(service: str, poll: Callable[[], object], seconds: float, otherwise: str) -> None:
-            """Polls until true. On timeout, the error quotes the last problem in the service's log."""
-            deadline = time.monotonic() + seconds
-            while not poll():
-                if time.monotonic() >= deadline:
-                    raise ServiceError(service, f"{otherwise}; its log: {log_excerpt.cause(log_of(service))}")
-                time.sleep(PAUSE)
-
-
-        class Services:
-            """Checks all started services while the main thread waits."""
-
-            def __init__(self, repair: Callable[[str], bool] = lambda _: False) -> None:
-                """`repair` receives a service that exited, and returns whether to restart it."""
-                self._repair = repair
-                self._check_at = 0.0
-
-            def wait_for(self, service: str, poll: Callable[[], object], seconds: float, otherwise: str) -> None:
-                def checked() -> object:
-                    answer = poll()
-                    if answer or time.monotonic() >= self._check_at:
-                        self.check()
-                    return answer
-
-                wait_for(service, checked, seconds, otherwise)
-
-            def check(self) -> None:
-                self._check_at = time.monotonic() + CHECK_SECONDS
-                # The watch exits normally when the node is terminating.
-                for service in [one for one in machine.started if one != WATCH]:
-                    if not (ending := machine.ending(service)):
-                        continue
-                    if not self._repair(service):
-                        raise ServiceError(service, f"{service} {ending}: {log_excerpt.cause(log_of(service))}")
-                    machine.restart(service)
-        END_OF_FILE
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/boot/configuration.py <<'END_OF_FILE'
+     """Trino's `etc` folder, with the user's folder and bootstrap script."""
+
+     from __future__ import annotations
+
+     import json
+     import tempfile
+     import zipfile
+     from functools import partial
+     from pathlib import Path, PurePosixPath
+     from secrets import token_hex
+
+     from starburst_node import catalog_files
+     from starburst_node.access_files import AccessFiles
+     from starburst_node.boot import access as access_settings
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Download, S3Secrets
+     from starburst_node.node import Cluster, Node, tolerated
+     from starburst_node.paths import S3_MAPPING, TRINO_ETC
+     from starburst_node.render import access, catalogs, folder, properties, trino, trino_cache
+     from starburst_node.render.memory import Shares
+     from starburst_node.render.text import tidy
+     from starburst_node.settings import CoordinatorSettings, TrinoSettings
+     from starburst_node.system import files, process, secrets, trust, waiting
+     from starburst_node.system.downloads import TIMEOUT, Downloads, shown
+     from starburst_node.system.log import log
+
+     SERVICE_USER = "presto"
+
+
+     def write(
+     	node: Node, settings: TrinoSettings, cluster: Cluster, keys: S3Secrets, shares: Shares, passwords: str
+     ) -> catalog_files.Loaded:
+     	"""Writes all of `etc`. Keeps files from the package or image unless the node generates them."""
+     	(TRINO_ETC / "catalog").mkdir(parents=True, exist_ok=True)
+     	present = {str(file.relative_to(TRINO_ETC)): files.read(file) for file in TRINO_ETC.rglob("*.properties")}
+     	context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
+     	listed = _list_of_catalogs(node, settings)
+     	texts, unreadable = catalog_files.prepare(node.aws, context, listed)
+     	own = {name: catalogs.file(context, name, lines) for name, lines in catalogs.own(context).items()}
+     	variables = _variables(node, settings, keys) | json.loads(passwords.strip() or "{}")
+     	of_cache = {S3_MAPPING.name: catalogs.s3_mapping(context)} if settings.has_alluxio else {}
+     	if settings.has_trino_cache:
+     		of_cache |= trino_cache.managers(cluster.engine, shares.cache)
+     		variables |= trino_cache.variables(cluster.engine, shares.cache)
+     	etc = {
+     		**present,
+     		**_of_server(node, settings, cluster, shares.trino),
+     		**{f"catalog/{name}.properties": text for name, text in (own | texts).items()},
+     		**of_cache,
+     		"secrets.sh": catalogs.environment(variables),
+     	}
+     	has_relay = isinstance(settings, CoordinatorSettings) and settings.has_relay
+     	if settings.catalog_secrets or settings.passwords or has_relay:
+     		# Trino would log all properties, including these variables, the relay key and the OAuth state key.
+     		etc["log.properties"] = etc.get("log.properties", "") + "Bootstrap=WARN\nio.trino.bootstrap=WARN\n"
+     	of_user, executables = read_folder(node, settings)
+     	etc = folder.merge(settings, etc, of_user)
+     	if ignored := folder.ignored(settings, of_user):
+     		log.info("ignored in presto.%sConfiguration: %s", settings.role, ", ".join(ignored))
+     	taken = None
+     	if isinstance(settings, CoordinatorSettings):
+     		shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
+     		taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
+     		etc = access_settings.etc_files(settings, etc, taken, shared_secret)
+     	for name, text in etc.items():
+     		files.write(TRINO_ETC / name, text, reader=SERVICE_USER, executable=name in executables)
+     	if taken:
+     		access_settings.take_list(node, taken)
+     	files.restrict(SERVICE_USER, TRINO_ETC)
+     	# Trino stores the catalogs that it creates while it runs.
+     	files.give(SERVICE_USER, TRINO_ETC / "catalog", trino.DATA)
+     	loaded = catalog_files.Loaded(listed, texts, unreadable=unreadable)
+     	loaded.save(node.home)
+     	return loaded
+
+
+     def _list_of_catalogs(node: Node, settings: TrinoSettings) -> str:
+     	if not settings.has_live_catalogs:
+     		return settings.catalogs
+     	with tolerated("the catalogs are left to the watch"):
+     		# New IAM permissions take time to propagate.
+     		return waiting.retry(lambda: secrets.read_list(node.aws, settings.catalogs), 30)
+     	return ""
+
+
+     def _of_server(node: Node, settings: TrinoSettings, cluster: Cluster, heap: int) -> dict[str, str]:
+     	place, engine = cluster.place, cluster.engine
+     	shared_secret = secrets.read(node.aws, settings.shared_secret)
+     	of_trust = properties.lines(trust.java_options(node.aws, settings, engine.java))
+     	etc = {
+     		"node.properties": trino.node_properties(settings, place),
+     		"jvm.config": trino.jvm_config(engine, heap) + of_trust,
+     		"config.properties": trino.config_properties(settings, engine, place, shared_secret),
+     	}
+     	if settings.role == "worker" and engine.authorizes_shutdown:
+     		user = f"drain-{token_hex(16)}"
+     		files.write(node.home / "drain-user", user, reader="root")
+     		etc |= access.of_worker(user)
+     	if settings.exchange:
+     		etc["exchange-manager.properties"] = trino.exchange_manager(settings, place.region, has_keys=cluster.has_keys)
+     	if settings.license:
+     		wanted = Download("presto.licenseUri", settings.license, settings.license_sha256)
+     		etc["starburstdata.license"] = Downloads(node.aws, settings.mirror).text(wanted, node.home)
+     	return etc
+
+
+     def _variables(node: Node, settings: TrinoSettings, keys: S3Secrets) -> dict[str, str]:
+     	variables = {"S3_ACCESS": keys.access_key, "S3_SECRET": keys.secret_key}
+     	for reference in filter(None, settings.catalog_secrets.split(",")):
+     		name = f"CATALOG_{catalogs.digest(reference)}"
+     		key = "username" if reference.endswith("#username") else "password"
+     		try:
+     			variables[name] = waiting.retry(
+     				partial(secrets.read, node.aws, reference.removesuffix("#username"), key), 15
+     			)
+     		except NodeError as error:
+     			variables[name] = ""
+     			node.report(f"catalogs: {reference}: {secrets.reason(error)}")
+     	return variables
+
+
+     def read_folder(node: Node, settings: TrinoSettings) -> tuple[dict[str, str], set[str]]:
+     	"""Returns the files below `etc` of the user's archive, and the names of the executable ones."""
+     	if not settings.configuration:
+     		return {}, set()
+     	wanted = Download(f"presto.{settings.role}Configuration", settings.configuration, settings.configuration_sha256)
+     	with tempfile.TemporaryDirectory(dir=node.home) as private:
+     		file = Path(private, "folder.zip")
+     		Downloads(node.aws, settings.mirror).fetch(wanted, file)
+     		if not zipfile.is_zipfile(file):
+     			raise NodeError(f"{wanted.input}: {shown(wanted.uri)} is not a zip archive")
+     		with zipfile.ZipFile(file) as archive:
+     			entries = _below_etc(archive, wanted)
+     			texts = {name: tidy(archive.read(entry)) for name, entry in entries.items()}
+     	# The upper half of the attributes is the file's mode.
+     	return texts, {name for name, entry in entries.items() if entry.external_attr >> 16 & 0o100}
+
+
+     def _below_etc(archive: zipfile.ZipFile, wanted: Download) -> dict[str, zipfile.ZipInfo]:
+     	# Some programs on Windows write backslashes.
+     	names = {entry.filename.replace("\\", "/"): entry for entry in archive.infolist()}
+     	parts = {name: PurePosixPath(name).parts for name in names}
+     	inside = [name for name in names if parts[name][:1] == ("etc",) and ".." not in parts[name]]
+     	if not inside:
+     		raise NodeError(f"{wanted.input}: {shown(wanted.uri)} has no top-level etc/ folder")
+     	return {"/".join(parts[name][1:]): names[name] for name in inside if not name.endswith("/")}
+
+
+     def run_script(node: Node, settings: TrinoSettings) -> None:
+     	"""Runs the bootstrap script. It may contain passwords, so it is root-only and deleted afterward."""
+     	if not settings.script:
+     		return
+     	wanted = Download("presto.bootstrapScript", settings.script, settings.script_sha256)
+     	script = node.home / "user-script.sh"
+     	files.write(script, Downloads(node.aws, settings.mirror).text(wanted, node.home), reader="root")
+     	try:
+     		with process.pipe_to(node.home / "node.log") as output:
+     			process.run("bash", script, settings.role, timeout=TIMEOUT, environment=node.aws.environment, output=output)
+     	except process.ProcessError as error:
+     		raise NodeError(f"{wanted.input} ended with status {error.status}") from None
+     	finally:
+     		script.unlink(missing_ok=True)
+
+
+     def leave_out_missing_agents() -> None:
+     	"""Java fails to start if an agent is missing. The bootstrap script may have installed it."""
+     	kept = []
+     	for option in files.read(TRINO_ETC / "jvm.config").splitlines():
+     		agent = folder.agent(option)
+     		if agent and not Path(agent).exists():
+     			log.info("jvm.config: the agent %s does not exist and is left out", agent)
+     		else:
+     			kept.append(option)
+     	files.write(TRINO_ETC / "jvm.config", properties.lines(kept), reader=SERVICE_USER)
+     END_OF_FILE
+     expand -it4 >starburst_node/boot/metastore.py <<'END_OF_FILE'
+     """Boots the standalone Hive metastore, backed by Derby on the slot's volume or by the user's database."""
+
+     from __future__ import annotations
+
+     import contextlib
+     import tempfile
+
+     from starburst_node import paths, releases
+     from starburst_node.boot import storage
+     from starburst_node.boot.services import Services
+     from starburst_node.constants import METASTORE_PORT
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Download
+     from starburst_node.node import Node
+     from starburst_node.paths import METASTORE
+     from starburst_node.render import metastore, properties
+     from starburst_node.settings import MetastoreSettings
+     from starburst_node.system import files, machine, probes, process, secrets, trust, waiting, web
+     from starburst_node.system.downloads import Downloads
+     from starburst_node.system.log import log
+
+     USER = "metastore"
+     JAVA = 17
+     OPTIONS = METASTORE / "conf/java-options"
+
+
+     def boot(node: Node, settings: MetastoreSettings) -> None:
+     	node.begin("installing packages")
+     	installed = waiting.in_background(lambda: _install(Downloads(node.aws, settings.mirror), settings))
+     	machine.install(machine.java_package(JAVA))
+     	machine.add_user(USER, METASTORE)
+     	installed.result()
+     	storage.take_only_slot(node)
+     	node.begin("preparing the database")
+     	password = secrets.read(node.aws, settings.password_secret, "password")
+     	site = metastore.site(settings, node.aws.region, password, secrets.of_s3(node.aws, settings))
+     	files.write(METASTORE / "conf/metastore-site.xml", site, reader=USER)
+     	files.write(METASTORE / "conf/sql", metastore.sqlline_login(settings, password), reader=USER)
+     	files.write(OPTIONS, properties.lines(trust.java_options(node.aws, settings, JAVA)))
+     	_prepare_database(settings)
+     	node.begin("starting the metastore")
+     	server = ("org.apache.hadoop.hive.metastore.HiveMetaStore", "-p", str(METASTORE_PORT))
+     	machine.start("metastore", USER, _java(f"-Xmx{machine.memory_mib() // 2}m", *server))
+     	Services().wait_for("metastore", probes.metastore_answers, 180, "the metastore does not answer")
+
+
+     def _install(downloads: Downloads, settings: MetastoreSettings) -> None:
+     	if not METASTORE.is_dir():
+     		new = METASTORE.with_suffix(".new")
+     		archive, *jars = releases.pinned("metastore", "packages.mirrorUri")
+     		downloads.unpack(archive, new)
+     		for old in (*new.glob("lib/guava-19*"), *new.glob("lib/derby-10.10*")):
+     			old.unlink()
+     		for jar in jars:
+     			downloads.fetch(jar, new / "lib" / jar.name)
+     		new.rename(METASTORE)
+     	if settings.metastore == "mysql" and settings.driver:
+     		for old in METASTORE.glob("lib/mysql*"):
+     			old.unlink()
+     		driver = Download("hiveMetastore.mysqlDriverUri", settings.driver, settings.driver_sha256)
+     		downloads.fetch(driver, METASTORE / "lib/mysql.jar")
+
+
+     def _java(*arguments: str) -> list[str]:
+     	return [
+     		f"{machine.java_home(JAVA)}/bin/java",
+     		f"@{OPTIONS}",
+     		"-XX:+ExitOnOutOfMemoryError",
+     		"-Dlog4j2.level=WARN",
+     		"-Dderby.stream.error.field=java.lang.System.err",
+     		"-cp",
+     		f"{METASTORE}/conf:{METASTORE}/lib/*",
+     		*(f"--add-opens=java.base/java.{package}=ALL-UNNAMED" for package in ("lang", "net", "util")),
+     		*arguments,
+     	]
+
+
+     def _prepare_database(settings: MetastoreSettings) -> None:
+     	"""Creates the schema in an empty database. Never modifies an existing schema."""
+     	if settings.metastore == "standalone":
+     		files.give(USER, paths.DATA)
+     	else:
+     		host, port = settings.metastore_host, metastore.port(settings)
+     		waiting.until(lambda: web.listens(host, port), 60, f"hiveMetastore.host {host}:{port} cannot be reached")
+     	dialect = metastore.DIALECTS[settings.metastore]
+     	answer = _sql(metastore.schema_queries(dialect))
+     	if "'tables','0'" in answer:
+     		log.info("making the schema")
+     		errors = [line for line in _sql(metastore.schema_creation(dialect)).splitlines() if line.startswith("Error")]
+     		answer = properties.lines(errors) + _sql(metastore.schema_queries(dialect))
+     	if problem := metastore.schema_problem(settings, answer):
+     		raise NodeError(problem)
+
+
+     def _sql(statements: list[str]) -> str:
+     	"""Runs SQL through the metastore's driver. Returns the output and errors."""
+     	script = METASTORE / "statements"
+     	files.write(script, properties.lines(["!set outputformat csv", f"!properties {METASTORE}/conf/sql", *statements]))
+     	command = _java("sqlline.SqlLine", "--silent=true", f"--run={script}")
+     	with tempfile.TemporaryFile("w+", errors="replace") as output:
+     		with contextlib.suppress(process.ProcessError):
+     			process.run(*command, user=USER, timeout=900, output=output)
+     		output.seek(0)
+     		return output.read()
+     END_OF_FILE
+     expand -it4 >starburst_node/boot/preparation.py <<'END_OF_FILE'
+     """Downloads Trino and Alluxio while the system packages install."""
+
+     from __future__ import annotations
+
+     from functools import partial
+     from pathlib import Path
+
+     from starburst_node import engines, paths, releases
+     from starburst_node.engines.base import Engine
+     from starburst_node.facts import Download, Slot
+     from starburst_node.settings import TrinoSettings
+     from starburst_node.system import files, machine, network
+     from starburst_node.system.alluxio import JAVA
+     from starburst_node.system.aws import Aws
+     from starburst_node.system.downloads import Downloads
+     from starburst_node.system.log import log
+     from starburst_node.system.waiting import in_background
+
+
+     class Preparation:
+     	def __init__(self, aws: Aws, settings: TrinoSettings) -> None:
+     		unpack = partial(_unpack, Downloads(aws, settings.mirror))
+     		trino, alluxio = releases.trino_package(settings), releases.alluxio_package(settings)
+     		self._settings = settings
+     		self._packages = [
+     			in_background(lambda: unpack(trino, paths.TRINO, is_chosen=bool(settings.version or settings.presto)))
+     		]
+     		if settings.has_alluxio:
+     			self._packages.append(
+     				in_background(lambda: unpack(alluxio, paths.ALLUXIO, is_chosen=bool(settings.alluxio)))
+     			)
+     		self.slots = in_background(lambda: _slots(aws))
+
+     	def install(self) -> Engine:
+     		"""Installs the system's packages, and waits for Trino's and Alluxio's."""
+     		javas = {JAVA} if self._settings.has_alluxio else set()
+     		if self._settings.version:
+     			javas.add(releases.trino(self._settings.version).java)
+     		# Bootstrap scripts may use unzip. A draining coordinator rejects new queries with iptables.
+     		machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl")
+     		machine.add_user("presto", paths.HOME)
+     		network.allow_low_ports()
+     		for package in self._packages:
+     			package.result()
+     		engine = engines.detect(file.name for file in paths.TRINO.glob("lib/*"))
+     		log.info("the package contains %s", engine.title)
+     		engine.check(self._settings)
+     		if engine.java not in javas:
+     			machine.install(machine.java_package(engine.java))
+     		return engine
+
+
+     def _slots(aws: Aws) -> tuple[list[Slot], list[Slot]]:
+     	"""Returns the coordinator slots and the metastore slots."""
+     	groups = aws.groups()
+     	return aws.slots(groups, "Coordinators"), aws.slots(groups, "Metastore")
+
+
+     def _unpack(downloads: Downloads, package: Download, target: Path, *, is_chosen: bool) -> None:
+     	"""Keeps the image's package, unless an input selects a different one."""
+     	mark = target / ".package"
+     	if not target.is_dir() or (is_chosen and files.read(mark).strip() != package.uri):
+     		downloads.unpack(package, target)
+     		files.write(mark, f"{package.uri}\n", reader="root")
+     END_OF_FILE
+     expand -it4 >starburst_node/boot/root_mount.py <<'END_OF_FILE'
+     """The bucket of `alluxio.s3RootMount`: its region, and whether the node may write to it."""
+
+     from __future__ import annotations
+
+     import json
+
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import S3Secrets
+     from starburst_node.node import tolerated
+     from starburst_node.settings import TrinoSettings
+     from starburst_node.system import s3
+     from starburst_node.system.aws import Aws
+
+
+     def region(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> str:
+     	"""Returns "" if unknown or for a custom endpoint. An older `aws` needs the second call."""
+     	if settings.s3_endpoint:
+     		return ""
+     	for call, name in (("head-bucket", "BucketRegion"), ("get-bucket-location", "LocationConstraint")):
+     		with tolerated(f"{call} did not name the region of the root mount"):
+     			printed = s3.run(aws, settings, keys, 60, "s3api", call, f"--bucket={settings.bucket}", "--output=json")
+     			if name in (answer := json.loads(printed or "{}")):
+     				# Source: Amazon S3, GetBucketLocation.
+     				return str({None: "us-east-1", "EU": "eu-west-1"}.get(answer[name], answer[name]))
+     	return ""
+
+
+     def prepare(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> None:
+     	"""Tests write access. Alluxio would start without it, then fail on the first table."""
+     	probe = f"{settings.root}/.starburst-{aws.instance}"
+     	commands = [["s3", "cp", "-", probe], ["s3", "ls", probe], ["s3", "rm", probe]]
+     	if settings.folder:
+     		# Alluxio cannot mount an empty folder twice, so create a folder marker as the S3 console does.
+     		commands.append(["s3api", "put-object", f"--bucket={settings.bucket}", f"--key={settings.folder}/"])
+     	try:
+     		for command in commands:
+     			s3.run(aws, settings, keys, 300, *command)
+     	except NodeError as error:
+     		cause = str(error).rpartition(": ")[2]
+     		raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None
+     END_OF_FILE
+     expand -it4 >starburst_node/boot/run.py <<'END_OF_FILE'
+     """Runs the boot and signals the result."""
+
+     import sys
+     import time
+
+     from starburst_node import catalog_files, paths, settings
+     from starburst_node.boot import metastore, services, superset, trino
+     from starburst_node.boot.preparation import Preparation
+     from starburst_node.constants import CACHE_PORT
+     from starburst_node.errors import NodeError, ServiceError
+     from starburst_node.node import Node, tolerated
+     from starburst_node.render import agent, login
+     from starburst_node.system import files, machine, network, process, waiting
+     from starburst_node.system.log import log
+
+     AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
+     # Without it, a group would launch one failing node after another.
+     PAUSE_BEFORE_REPLACEMENT = 120
+     # Service ports in Linux's ephemeral port range.
+     HIGH_PORTS = (login.RELAY_PORT, catalog_files.LIST_PORT, CACHE_PORT)
+
+
+     def run(node: Node, text: str) -> int:
+     	try:
+     		_boot(node, text)
+     	except Exception as error:
+     		if not isinstance(error, NodeError):
+     			log.exception("the boot met an unexpected error")
+     		of_node = files.tail(node.home / "node.log", services.LOG_BYTES)
+     		node.report(f"boot failed: {node.step}: {error}")
+     		node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)
+     		if not node.signal("FAILURE"):
+     			time.sleep(PAUSE_BEFORE_REPLACEMENT)
+     			node.ask_for_replacement()
+     		return 1
+     	node.report("ready")
+     	node.signal("SUCCESS")
+     	return 0
+
+
+     def _boot(node: Node, text: str) -> None:
+     	with tolerated("the ports of the services are not reserved"):
+     		network.reserve_ports(*HIGH_PORTS)
+     	node.report("booting")
+     	for folder in (paths.RUN, paths.LOGS):
+     		folder.mkdir(parents=True, exist_ok=True)
+     	# Start the watch first: it completes the lifecycle hook even if the boot fails.
+     	_start_watch()
+     	node.begin("reading the configuration")
+     	own = settings.parse(text)
+     	if isinstance(own, settings.TrinoSettings):
+     		preparation = Preparation(node.aws, own)
+     		_start_agent(node, own)
+     		trino.boot(node, own, preparation)
+     	elif isinstance(own, settings.MetastoreSettings):
+     		_start_agent(node, own)
+     		metastore.boot(node, own)
+     	elif isinstance(own, settings.SupersetSettings):
+     		_start_agent(node, own)
+     		superset.boot(node, own)
+     	files.write(node.home / "booted", "")
+
+
+     def _start_watch() -> None:
+     	script = f'#!/bin/sh\ncd {paths.HOME} && exec {sys.executable} -m starburst_node "$@"\n'
+     	files.write(paths.COMMAND, script, executable=True)
+     	machine.start(services.WATCH, "root", [str(paths.COMMAND), "watch"])
+     	machine.enable(services.WATCH)
+
+
+     def _start_agent(node: Node, own: settings.Settings) -> None:
+     	node.begin("starting the log agent")
+     	machine.install("amazon-cloudwatch-agent")
+     	files.link(paths.LOGS / "node.log", node.home / "node.log")
+     	group = waiting.retry(node.aws.own_group, 60).name if own.metrics else ""
+     	for name, text in agent.files(own, node.aws.instance, group).items():
+     		files.write(node.home / name, text)
+     	process.run(AGENT, "-a", "fetch-config", "-m", "ec2", "-s", "-c", f"file:{node.home}/agent.json")
+     END_OF_FILE
+     expand -it4 >starburst_node/boot/services.py <<'END_OF_FILE'
+     """Waits for services at boot, failing fast if one exits."""
+
+     from __future__ import annotations
+
+     import time
+     from collections.abc import Callable
+
+     from starburst_node import paths
+     from starburst_node.errors import ServiceError
+     from starburst_node.render import log_excerpt
+     from starburst_node.system import files, machine
+
+     WATCH = "starburst-watch"
+     CHECK_SECONDS = 2
+     PAUSE = 0.25
+     LOG_BYTES = 2**18
+
+
+     def log_of(service: str) -> str:
+     	"""Returns the end of a service's log."""
+     	return files.tail(paths.LOGS / f"{service}.log", LOG_BYTES)
+
+
+     def wait_for(service: str, poll: Callable[[], object], seconds: float, otherwise: str) -> None:
+     	"""Polls until true. On timeout, the error quotes the last problem in the service's log."""
+     	deadline = time.monotonic() + seconds
+     	while not poll():
+     		if time.monotonic() >= deadline:
+     			raise ServiceError(service, f"{otherwise}; its log: {log_excerpt.cause(log_of(service))}")
+     		time.sleep(PAUSE)
+
+
+     class Services:
+     	"""Checks all started services while the main thread waits."""
+
+     	def __init__(self, repair: Callable[[str], bool] = lambda _: False) -> None:
+     		"""`repair` receives a service that exited, and returns whether to restart it."""
+     		self._repair = repair
+     		self._check_at = 0.0
+
+     	def wait_for(self, service: str, poll: Callable[[], object], seconds: float, otherwise: str) -> None:
+     		def checked() -> object:
+     			answer = poll()
+     			if answer or time.monotonic() >= self._check_at:
+     				self.check()
+     			return answer
+
+     		wait_for(service, checked, seconds, otherwise)
+
+     	def check(self) -> None:
+     		self._check_at = time.monotonic() + CHECK_SECONDS
+     		# The watch exits normally when the node is terminating.
+     		for service in [one for one in machine.started if one != WATCH]:
+     			if not (ending := machine.ending(service)):
+     				continue
+     			if not self._repair(service):
+     				raise ServiceError(service, f"{service} {ending}: {log_excerpt.cause(log_of(service))}")
+     			machine.restart(service)
+     END_OF_FILE
+     expand -it4 >starburst_node/boot/storage.py <<'END_OF_FILE'
+     """The slot of a node, and the disks of a worker."""
+
+     from __future__ import annotations
+
+     import re
+     import shutil
+     from pathlib import Path
+
+     from starburst_node import paths
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Slot
+     from starburst_node.node import Node
+     from starburst_node.settings import WorkerSettings
+     from starburst_node.system import disks, files, network, waiting
+     from starburst_node.system.aws import Aws
+     from starburst_node.system.log import log
+
+     SLOT_DEVICE = "/dev/sdj"
+     WORKER_DEVICE = "/dev/sdf"
+     # New IAM permissions take time to propagate.
+     ERROR_SECONDS = 30
+
+
+     def take_slot(aws: Aws, slots: list[Slot], seconds: float) -> Slot:
+     	"""Attaches the first free slot. EC2 rejects one that is in use."""
+
+     	def attach() -> Slot | None:
+     		errors = []
+     		for slot in slots:
+     			try:
+     				# An earlier response may have been lost.
+     				if slot.address not in network.devices():
+     					aws.attach_interface(slot)
+     				return slot
+     			except NodeError as error:
+     				if not re.search("InvalidNetworkInterface.InUse|in use", str(error)):
+     					errors.append(NodeError(f"the interface {slot.interface} cannot be attached: {error}"))
+     		if errors:
+     			raise errors[0]
+     		return None
+
+     	slot = waiting.until(lambda: waiting.retry(attach, ERROR_SECONDS), seconds, "no slot is free", pause=5)
+     	if slot.volume and not paths.DATA.is_mount():
+     		mount_slot_volume(aws, slot.volume)
+     	log.info("took slot %s with address %s", slot.interface, slot.address)
+     	return slot
+
+
+     def take_only_slot(node: Node) -> None:
+     	"""Attaches the metastore's or Superset's slot, if the stack has slots."""
+     	node.begin("taking the slot")
+     	if slots := node.aws.slots(node.aws.groups(), node.aws.member.resource):
+     		take_slot(node.aws, slots, 600)
+
+
+     def mount_slot_volume(aws: Aws, volume: str) -> None:
+     	try:
+     		waiting.retry(lambda: aws.attach_volume(volume, SLOT_DEVICE), 120)
+     	except NodeError as error:
+     		raise NodeError(f"volume {volume} cannot be attached: {error}") from None
+     	disks.mount_volume(volume, SLOT_DEVICE, paths.DATA)
+
+
+     def mount_cache(aws: Aws, settings: WorkerSettings, memory: int) -> dict[Path, int]:
+     	"""Mounts a worker's cache storage, and returns the cache's size in each folder. Sizes are MiB."""
+     	folders = cache_folders(aws, settings)
+     	if settings.storage != "memory":
+     		return {folder: settings.share_of_disk(files.free_mib(folder)) for folder in folders}
+     	# Alluxio counts bytes, but the file system counts pages. Unused pages take no memory.
+     	disks.mount_memory(memory + settings.share_of_alluxio(memory) // 16, paths.RAMDISK)
+     	files.give("presto", paths.RAMDISK)
+     	return {paths.RAMDISK: memory}
+
+
+     def cache_folders(aws: Aws, settings: WorkerSettings) -> list[Path]:
+     	"""Mounts the worker's volume at /data, or the instance store at /data, /data1 and so on."""
+     	mounts = []
+     	if settings.volume:
+     		mounts.append(Path("/data"))
+     		disks.mount_volume(aws.volume_at(WORKER_DEVICE), WORKER_DEVICE, mounts[0])
+     	elif settings.storage == "instanceStore":
+     		devices = disks.instance_store()
+     		if len(devices) > 1 and settings.has_trino_cache:
+     			# A catalog sets the same folders for all workers, but disk counts vary by instance type.
+     			devices = [disks.stripe(devices)]
+     		for number, device in enumerate(devices):
+     			mounts.append(Path(f"/data{number or ''}"))
+     			disks.mount(device, mounts[-1])
+     		if not mounts:
+     			raise NodeError(
+     				"the instance type has no instance store: alluxio.workerStorage.medium cannot be instanceStore"
+     			)
+     	folders = [mount / "alluxio" for mount in mounts]
+     	if folders:
+     		files.give("presto", *folders)
+     		shutil.chown(mounts[0], "presto")
+     	return folders
+     END_OF_FILE
   NodeScript5C:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/boot/storage.py <<'END_OF_FILE'
-        """The slot of a node, and the disks of a worker."""
-
-        from __future__ import annotations
-
-        import re
-        import shutil
-        from pathlib import Path
-
-        from starburst_node import paths
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Slot
-        from starburst_node.node import Node
-        from starburst_node.settings import WorkerSettings
-        from starburst_node.system import disks, files, network, waiting
-        from starburst_node.system.aws import Aws
-        from starburst_node.system.log import log
-
-        SLOT_DEVICE = "/dev/sdj"
-        WORKER_DEVICE = "/dev/sdf"
-        # New IAM permissions take time to propagate.
-        ERROR_SECONDS = 30
-
-
-        def take_slot(aws: Aws, slots: list[Slot], seconds: float) -> Slot:
-            """Attaches the first free slot. EC2 rejects one that is in use."""
-
-            def attach() -> Slot | None:
-                errors = []
-                for slot in slots:
-                    try:
-                        # An earlier response may have been lost.
-                        if slot.address not in network.devices():
-                            aws.attach_interface(slot)
-                        return slot
-                    except NodeError as error:
-                        if not re.search("InvalidNetworkInterface.InUse|in use", str(error)):
-                            errors.append(NodeError(f"the interface {slot.interface} cannot be attached: {error}"))
-                if errors:
-                    raise errors[0]
-                return None
-
-            slot = waiting.until(lambda: waiting.retry(attach, ERROR_SECONDS), seconds, "no slot is free", pause=5)
-            if slot.volume and not paths.DATA.is_mount():
-                mount_slot_volume(aws, slot.volume)
-            log.info("took slot %s with address %s", slot.interface, slot.address)
-            return slot
-
-
-        def take_only_slot(node: Node) -> None:
-            """Attaches the metastore's or Superset's slot, if the stack has slots."""
-            node.begin("taking the slot")
-            if slots := node.aws.slots(node.aws.groups(), node.aws.member.resource):
-                take_slot(node.aws, slots, 600)
-
-
-        def mount_slot_volume(aws: Aws, volume: str) -> None:
-            try:
-                waiting.retry(lambda: aws.attach_volume(volume, SLOT_DEVICE), 120)
-            except NodeError as error:
-                raise NodeError(f"volume {volume} cannot be attached: {error}") from None
-            disks.mount_volume(volume, SLOT_DEVICE, paths.DATA)
-
-
-        def cache_folders(aws: Aws, settings: WorkerSettings) -> list[Path]:
-            """Mounts the worker's volume at /data, or the instance store at /data, /data1 and so on."""
-            mounts = []
-            if settings.volume:
-                mounts.append(Path("/data"))
-                disks.mount_volume(aws.volume_at(WORKER_DEVICE), WORKER_DEVICE, mounts[0])
-            elif settings.storage == "instanceStore":
-                devices = disks.instance_store()
-                if len(devices) > 1 and not settings.has_alluxio:
-                    # A catalog sets the same folders for all workers, but disk counts vary by instance type.
-                    devices = [disks.stripe(devices)]
-                for number, device in enumerate(devices):
-                    mounts.append(Path(f"/data{number or ''}"))
-                    disks.mount(device, mounts[-1])
-                if not mounts:
-                    raise NodeError(
-                        "the instance type has no instance store: alluxio.workerStorage.medium cannot be instanceStore"
-                    )
-            folders = [mount / "alluxio" for mount in mounts]
-            if folders:
-                files.give("presto", *folders)
-                shutil.chown(mounts[0], "presto")
-            return folders
-        END_OF_FILE
-        cat >starburst_node/boot/superset.py <<'END_OF_FILE'
-        """Boots Apache Superset, with its database on the slot's volume."""
-
-        from __future__ import annotations
-
-        import contextlib
-        import hashlib
-        import json
-        from functools import partial
-        from pathlib import Path
-        from secrets import token_urlsafe
-
-        from starburst_node.boot import storage
-        from starburst_node.boot.services import Services
-        from starburst_node.constants import SUPERSET_ARCHIVE
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Download
-        from starburst_node.node import Node
-        from starburst_node.paths import DATA, HOME, SUPERSET
-        from starburst_node.render import log_excerpt, properties, superset
-        from starburst_node.settings import SupersetSettings
-        from starburst_node.system import files, machine, probes, process, secrets, trust, waiting
-        from starburst_node.system.downloads import Downloads
-        from starburst_node.system.log import log, redact
-
-        USER = "superset"
-        WANTED = ("apache-superset==6.1.0", "trino[sqlalchemy]==0.337.0", "rich", "cachetools")
-        # PyPI has no lock file, so resolve dependencies as of the day after the release.
-        DAY = "2026-05-14"
-        # Checksum of the resulting, tested requirements list, including file hashes.
-        LIST_SHA256 = "504f9234f28ec5a72bad6daf8e4207b8a8dcd74157c6755638ef45a04b07398b"
-        # With the hashes of its wheels for both architectures.
-        RESOLVER = (
-            "uv==0.13.9"
-            " --hash=sha256:d7f459fe4fd247d830351c75686d3996ace3c6f3f728eb0e85a30b7ada0cef19"
-            " --hash=sha256:5435c5ce14a56431208ca0996416d310f1598e8c2c8ba707688985a16bb82dbe"
-        )
-        ENVIRONMENT = {"SUPERSET_CONFIG_PATH": f"{SUPERSET}/config.py"}
-
-        _pip_install = partial(process.run, SUPERSET / "bin/pip", "install", "-q", timeout=1800)
-        _uv = partial(process.run, SUPERSET / "bin/uv", "-q", "pip", timeout=1800)
-
-
-        def boot(node: Node, settings: SupersetSettings) -> None:
-            node.begin("installing packages")
-            machine.install("python3.11")
-            machine.add_user(USER, DATA)
-            try:
-                _install(Downloads(node.aws, settings.mirror), settings)
-            except process.ProcessError as error:
-                raise _failed("the packages of Superset cannot be installed", error) from None
-            storage.take_only_slot(node)
-            node.begin("preparing Superset")
-            try:
-                _prepare(node, settings)
-            except process.ProcessError as error:
-                raise _failed("the database of Superset cannot be prepared", error) from None
-            node.begin("starting Superset")
-            options = ("-k", "gthread", "-w", "2", "--threads", "16", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
-            command = [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"]
-            machine.start("superset", USER, command, ENVIRONMENT | _trust(node, settings))
-            Services().wait_for("superset", probes.superset_answers, 180, "Superset does not answer")
-
-
-        def _trust(node: Node, settings: SupersetSettings) -> dict[str, str]:
-            """Returns the environment that adds the user's CAs to the Trino client."""
-            if not (own := trust.fetch(node.aws, settings)):
-                return {}
-            public = process.run(SUPERSET / "bin/python", "-m", "certifi", "--contents")
-            files.write(SUPERSET / "trusted.pem", public + properties.lines(own))
-            return {"REQUESTS_CA_BUNDLE": f"{SUPERSET}/trusted.pem"}
-
-
-        def _failed(reason: str, error: process.ProcessError) -> NodeError:
-            output = redact(error.output)
-            log.info("%s", properties.lines(output.splitlines()[-20:]))
-            return NodeError(f"{reason}: {log_excerpt.cause(output)}")
-
-
-        def _install(downloads: Downloads, settings: SupersetSettings) -> None:
-            if (SUPERSET / ".package").exists():
-                return
-            process.run("python3.11", "-m", "venv", "--clear", SUPERSET, timeout=600)
-            if settings.mirror:
-                archive = Download("packages.mirrorUri", SUPERSET_ARCHIVE, settings.superset_sha256)
-                downloads.unpack(archive, HOME / "wheels", top_folders=0)
-                _pip_install("--no-index", "--find-links", HOME / "wheels", *WANTED)
-                files.remove(HOME / "wheels")
-            else:
-                waiting.retry(_install_from_pypi, 30)
-            files.write(SUPERSET / ".package", "")
-
-
-        def _install_from_pypi() -> None:
-            file = SUPERSET / "list"
-            files.write(file, RESOLVER)
-            _pip_install("--require-hashes", "-r", file)
-            options = ("--exclude-newer", DAY, "--python-version", "3.11", "--generate-hashes", "--no-header", "--no-annotate")
-            listed = _uv("compile", *options, "-", stdin=properties.lines(WANTED))
-            if hashlib.sha256(listed.encode()).hexdigest() != LIST_SHA256:
-                raise NodeError("the packages of Superset cannot be installed: those on PyPI differ from the tested ones")
-            files.write(file, listed)
-            _uv("install", "--require-hashes", "-r", file, environment={"VIRTUAL_ENV": str(SUPERSET)})
-
-
-        def _prepare(node: Node, settings: SupersetSettings) -> None:
-            slots = node.aws.slots(node.aws.groups(), "Coordinators")
-            address = next((slot.second_address for slot in slots if slot.second_address), "")
-            uri = superset.connection(settings, address)
-            if name := settings.https.partition(":")[0]:
-                # The user's DNS record may not exist yet, or may point to the public address.
-                with Path("/etc/hosts").open("a") as hosts:
-                    hosts.write(f"{address} {name}\n")
-            files.give(USER, DATA)
-            if not _read(DATA / "key"):
-                files.write_as(USER, DATA / "key", token_urlsafe(42))
-            files.write(SUPERSET / "config.py", superset.config())
-            run = partial(process.run, "env", f"HOME={DATA}", user=USER, environment=ENVIRONMENT, timeout=1800)
-            run(SUPERSET / "bin/superset", "db", "upgrade")
-            run(SUPERSET / "bin/superset", "init")
-            passwords = json.dumps([secrets.read(node.aws, one) for one in (settings.password_secret, settings.login_secret)])
-            # -P keeps this file from shadowing the `superset` package.
-            script = ("-P", Path(__file__).with_name("superset_admin.py"))
-            run(SUPERSET / "bin/python", *script, uri, _read(DATA / "connection"), stdin=passwords)
-            files.write_as(USER, DATA / "connection", f"{uri}\n")
-
-
-        def _read(file: Path) -> str:
-            """Reads as Superset's user, who could have put a link there."""
-            with contextlib.suppress(process.ProcessError):
-                return process.run("cat", file, user=USER).strip()
-            return ""
-        END_OF_FILE
-        cat >starburst_node/boot/superset_admin.py <<'END_OF_FILE'
-        """Sets the password of Superset's admin, and its connection to the cluster. Runs in Superset's own Python.
-
-        The arguments are the new and the previous connection URI. Standard input is a JSON list:
-        the admin's password, and the one for Trino.
-        """
-
-        import json
-        import sys
-
-        from superset.app import create_app
-
-        connection, former_connection = sys.argv[1:]
-        password, trino_password = json.load(sys.stdin)
-
-        with create_app().app_context():
-            # These need the app context.
-            from superset import db, security_manager
-            from superset.models.core import Database
-
-            if admin := security_manager.find_user("admin"):
-                security_manager.reset_password(admin.id, password)
-            else:
-                role = security_manager.find_role("Admin")
-                security_manager.add_user("admin", "Admin", "Admin", "admin@localhost", role, password)
-            database = db.session.query(Database).filter_by(database_name="Presto").first()
-            # Keep a connection that a user edited.
-            if not database or database.sqlalchemy_uri == former_connection:
-                database = database or Database(database_name="Presto")
-                database.set_sqlalchemy_uri(connection)
-                database.password = trino_password or None
-                extra = json.loads(database.extra or "{}")
-                arguments = extra.setdefault("engine_params", {}).setdefault("connect_args", {})
-                arguments["http_scheme"] = "https" if trino_password else "http"
-                database.extra = json.dumps(extra)
-                db.session.add(database)
-            db.session.commit()
-        END_OF_FILE
-        cat >starburst_node/boot/trino.py <<'END_OF_FILE'
-        """Boots a coordinator or worker."""
-
-        from __future__ import annotations
-
-        import contextlib
-        from concurrent.futures import Future
-        from dataclasses import replace
-        from functools import partial
-
-        from starburst_node import catalog_files, paths
-        from starburst_node.boot import alluxio, configuration, root_mount, services, storage, trino_cache
-        from starburst_node.boot.preparation import Preparation
-        from starburst_node.constants import CATALOGS_TAG
-        from starburst_node.decide.catalogs import disabled, refused
-        from starburst_node.engines.base import Engine
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Place, S3Secrets, Slot
-        from starburst_node.node import Cluster, Node, tolerated
-        from starburst_node.relay import service as relay
-        from starburst_node.render import catalogs, log_excerpt, memory, trino
-        from starburst_node.settings import CoordinatorSettings, TrinoSettings
-        from starburst_node.system import files, machine, network, secrets, waiting, web
-        from starburst_node.system.alluxio import leader_info
-        from starburst_node.system.log import redact
-
-        # The old coordinator may drain for a long time. CloudFormation waits an hour at most.
-        SLOT_SECONDS = 3600
-        START_SECONDS = 600
-
-
-        def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
-            # Install first: the slot's current node may still be draining.
-            node.begin("installing packages")
-            keys = waiting.retry(lambda: secrets.of_s3(node.aws, settings), 30)
-            root_region = waiting.in_background(lambda: root_mount.region(node.aws, settings, keys))
-            engine = preparation.install()
-            place, slots = _find_place(node, settings, preparation)
-            place = replace(place, root_region=root_region.result())
-            node.begin("configuring")
-            shares = memory.share(settings, machine.memory_mib())
-            cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key))
-            # The first line is for the catalogs, the rest for Alluxio.
-            of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
-            if settings.has_alluxio:
-                alluxio.configure(node, settings, place, keys, shares.cache, of_alluxio)
-            else:
-                shares = replace(shares, cache=trino_cache.prepare(node.aws, settings, shares.cache))
-            loaded = configuration.write(node, settings, cluster, keys, shares, of_catalogs)
-            # Before Trino starts, so that workers have the catalog credentials.
-            if settings.role == "coordinator" and settings.catalog_management == "dynamic":
-                _offer_list(node, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
-            node.begin("running the bootstrap script")
-            configuration.run_script(node, settings)
-            configuration.leave_out_missing_agents()
-            if isinstance(settings, CoordinatorSettings) and settings.has_relay:
-                relay.start(cluster.trino(settings))
-            storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares))
-            _start(engine)
-            started = services.Services(lambda service: service == "presto" and _leave_out_refused(loaded))
-            hold_until(started, storage_answers, settings.port)
-            node.begin(f"starting {engine.title}")
-            started.wait_for("presto", cluster.trino(settings).answers, START_SECONDS, f"{engine.title} does not answer")
-            _report_catalogs(node, settings, loaded)
-            cluster.save(node.home)
-            if settings.role == "worker":
-                node.begin("registering")
-                _wait_for_registration(started, settings, cluster)
-            else:
-                with tolerated("the clients' address is left to the watch"):
-                    _answer_clients(node, cluster)
-
-
-        def _find_place(node: Node, settings: TrinoSettings, preparation: Preparation) -> tuple[Place, list[Slot]]:
-            node.begin("finding the coordinators")
-            slots, of_metastore = preparation.slots.result()
-            metastore = next((slot.address for slot in of_metastore), "")
-            address = waiting.retry(lambda: node.metadata.get("local-ipv4"), 60)
-            if settings.role == "coordinator" and slots:
-                node.begin("taking a slot")
-                address = storage.take_slot(node.aws, slots, SLOT_SECONDS).address
-            coordinators = tuple(slot.address for slot in slots) or (address,)
-            clients = next((slot.second_address for slot in slots if slot.second_address), coordinators[0])
-            return Place(node.aws.instance, node.aws.region, address, coordinators, clients, metastore), slots
-
-
-        def _offer_list(node: Node, listed: str) -> None:
-            catalog_files.offer(node.home, listed)
-            machine.start("catalogs", "presto", [str(paths.COMMAND), "catalogs"])
-
-
-        def _start_storage(node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, shares: memory.Shares) -> None:
-            if settings.role == "coordinator":
-                node.begin("asking the under-store and the metastore")
-                root_mount.prepare(node.aws, settings, keys)
-                _wait_for_metastore(settings, place)
-            if settings.has_alluxio:
-                node.begin("starting Alluxio")
-                alluxio.start(settings, place, shares)
-
-
-        def hold_until(started: services.Services, storage_answers: Future[None], port: int) -> None:
-            """Starts Trino in parallel, but pauses it until Alluxio is ready.
-
-            Trino opens its port, then loads plugins and catalogs, and only then announces itself and accepts queries.
-            """
-            started.wait_for(
-                "presto",
-                lambda: storage_answers.done() or web.listens("127.0.0.1", port),
-                SLOT_SECONDS,
-                "the query engine does not start",
-            )
-            if storage_answers.done() and not storage_answers.exception():
-                return
-            with tolerated("the query engine was not paused"):
-                machine.kill("presto", "STOP")
-            started.wait_for("alluxio", storage_answers.done, SLOT_SECONDS, "Alluxio does not start")
-            storage_answers.result()
-            with tolerated("the query engine was not resumed"):
-                machine.kill("presto", "CONT")
-
-
-        def _wait_for_metastore(settings: TrinoSettings, place: Place) -> None:
-            if settings.metastore in ("none", "glue"):
-                return
-            host, port = catalogs.metastore(settings, place)
-            # The stack's own metastore boots at the same time.
-            seconds = 60 if settings.metastore == "external" else START_SECONDS
-            waiting.until(lambda: web.listens(host, port), seconds, f"hiveMetastore: nothing answers at {host}:{port}")
-
-
-        def _start(engine: Engine) -> None:
-            java = machine.java_home(engine.java)
-            steps = (
-                # After a crash, this PID may belong to another process.
-                f"rm -f {trino.DATA}/var/run/launcher.pid",
-                f". {paths.TRINO_ETC}/secrets.sh",
-                f"exec {paths.TRINO}/bin/launcher run",
-            )
-            environment = {"JAVA_HOME": str(java), "PATH": f"{java}/bin:/usr/bin:/bin", "LANG": "C.UTF-8"}
-            machine.start("presto", "presto", ["/bin/bash", "-c", "; ".join(steps)], environment)
-
-
-        def _leave_out_refused(loaded: catalog_files.Loaded) -> bool:
-            """With static catalogs, Trino exits if a connector refuses one. Returns whether one of `catalogs` was the cause."""
-            log = services.log_of("presto")
-            names = refused(log) & (loaded.texts.keys() - loaded.refused.keys())
-            for name in names:
-                files.remove_as("presto", catalog_files.path(name))
-                loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(log) if len(names) == 1 else "it does not load")
-            return bool(names)
-
-
-        def _report_catalogs(node: Node, settings: TrinoSettings, loaded: catalog_files.Loaded) -> None:
-            """The watch reports live catalogs. Others are reported only here."""
-            for name, entry in disabled(files.read(paths.LOGS / "presto.log")).items():
-                if name in loaded.texts:
-                    loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(f"ERROR{entry}"))
-            loaded.save(node.home)
-            for name, cause in loaded.left_out.items():
-                node.report(f"catalogs.{name} is left out: {cause}")
-            if settings.role == "coordinator" and loaded.listed and not settings.has_live_catalogs:
-                report = redact(catalogs.report(f"{loaded.listed}|", loaded.left_out, {}))
-                with tolerated("the catalogs were not reported"):
-                    waiting.retry(lambda: node.aws.tag(CATALOGS_TAG, report), 30)
-
-
-        def _wait_for_registration(started: services.Services, settings: TrinoSettings, cluster: Cluster) -> None:
-            place, server = cluster.place, cluster.trino(settings)
-
-            def lists_this_worker() -> bool:
-                # A coordinator is briefly unreachable while it is replaced.
-                with contextlib.suppress(NodeError):
-                    return place.address in server.workers(place.client_address)
-                return False
-
-            def is_known() -> bool:
-                return lists_this_worker() and (
-                    not settings.has_alluxio or f'"{place.address}"' in leader_info(place.coordinators)
-                )
-
-            answers = partial(server.answers, place.client_address)
-            started.wait_for("presto", answers, START_SECONDS, f"the coordinator at {place.client_address} does not answer")
-            who = "coordinator and Alluxio master do" if settings.has_alluxio else "the coordinator does"
-            started.wait_for("presto", is_known, START_SECONDS, f"{who} not know this worker")
-
-
-        def _answer_clients(node: Node, cluster: Cluster) -> None:
-            """Configures the client address before the signal, if this slot has it. The watch does so afterward."""
-            place = cluster.place
-            device = network.devices().get(place.address)
-            if device and place.client_address != place.address and place.client_address in node.metadata.addresses(device.mac):
-                network.add_address(place.client_address, device)
-        END_OF_FILE
-        cat >starburst_node/boot/trino_cache.py <<'END_OF_FILE'
-        """The folder of Trino's embedded cache."""
-
-        from __future__ import annotations
-
-        from starburst_node import paths
-        from starburst_node.boot import storage
-        from starburst_node.render import alluxio, trino_cache
-        from starburst_node.settings import TrinoSettings, WorkerSettings
-        from starburst_node.system import disks, files
-        from starburst_node.system.aws import Aws
-
-
-        def prepare(aws: Aws, settings: TrinoSettings, memory: int) -> int:
-            """Creates `paths.CACHE` and returns its size. Sizes are MiB."""
-            size = _of_worker(aws, settings, memory) if isinstance(settings, WorkerSettings) else _of_coordinator()
-            # Trino's cache files are world-readable.
-            paths.CACHE.chmod(0o700)
-            return size
-
-
-        def _of_coordinator() -> int:
-            # If Alluxio is enabled again, its masters must not find a stale journal.
-            files.remove(alluxio.JOURNAL)
-            files.give("presto", paths.CACHE)
-            return trino_cache.OF_COORDINATOR
-
-
-        def _of_worker(aws: Aws, settings: WorkerSettings, memory: int) -> int:
-            folders = storage.cache_folders(aws, settings)
-            if settings.storage == "memory":
-                disks.mount_memory(memory, paths.RAMDISK)
-                files.give("presto", paths.RAMDISK)
-                files.link(paths.CACHE, paths.RAMDISK)
-                return memory
-            files.link(paths.CACHE, folders[0])
-            return settings.share_of_disk(files.free_mib(folders[0]))
-        END_OF_FILE
-        cat >starburst_node/catalog_files.py <<'END_OF_FILE'
-        """Writes the files for the `catalogs` input, at boot and at runtime."""
-
-        from __future__ import annotations
-
-        import json
-        from collections.abc import Iterable
-        from dataclasses import asdict, dataclass, field
-        from functools import partial
-        from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
-        from pathlib import Path
-
-        from starburst_node.errors import NodeError
-        from starburst_node.paths import CACHE, TRINO_ETC
-        from starburst_node.render import catalogs, trino_cache
-        from starburst_node.system import files, secrets, waiting
-        from starburst_node.system.aws import Aws
-
-        # Coordinators serve their list's digest here. Workers poll it, because Secrets Manager charges per call.
-        LIST_PORT = 39998
-
-
-        @dataclass
-        class Loaded:
-            """The files that Trino has, by catalog, and the list that they came from."""
-
-            listed: str
-            texts: dict[str, str]
-            has_reported: bool = False
-            # The tag value that the plugin waits for, kept until EC2 accepts it.
-            unsent_report: str = ""
-            # Reasons for skipped catalogs, by name: Trino rejects the file, or the secret is unreadable.
-            refused: dict[str, str] = field(default_factory=dict)
-            unreadable: dict[str, str] = field(default_factory=dict)
-
-            @property
-            def left_out(self) -> dict[str, str]:
-                return self.refused | self.unreadable
-
-            def save(self, home: Path) -> None:
-                files.write(home / "catalogs.json", json.dumps(asdict(self)), reader="root")
-
-            @staticmethod
-            def load(home: Path) -> Loaded:
-                return Loaded(**json.loads(files.read(home / "catalogs.json")))
-
-
-        def path(name: str) -> Path:
-            return TRINO_ETC / "catalog" / f"{name}.properties"
-
-
-        def offer(home: Path, listed: str) -> None:
-            text = catalogs.digest(listed) + "\n"
-            if files.read(home / "public/list") != text:
-                files.write(home / "public/list", text)
-
-
-        class _QuietHandler(SimpleHTTPRequestHandler):
-            def log_message(self, *_: object) -> None:
-                """Logs no requests: each worker polls every three seconds."""
-
-
-        def serve(home: Path) -> None:
-            with ThreadingHTTPServer(("", LIST_PORT), partial(_QuietHandler, directory=str(home / "public"))) as server:
-                server.serve_forever()
-
-
-        def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str, str], dict[str, str]]:
-            """Writes the logins. Returns the text of each catalog, and the reason for each one that is left out."""
-            texts, unreadable = {}, {}
-            wanted = (catalogs.own(context) if context.divides_cache else {}) | catalogs.parse(listed)
-            shares = trino_cache.shares(wanted.values())
-            for name, lines in wanted.items():
-                try:
-                    if login := catalogs.login(name, lines):
-                        _write_login(aws, login)
-                except NodeError as error:
-                    unreadable[name] = catalogs.short_cause(secrets.reason(error))
-                else:
-                    texts[name] = catalogs.file(context, name, lines, shares)
-            return texts, unreadable
-
-
-        def remove_caches_of_others(catalogs_in_use: Iterable[str]) -> None:
-            """Deletes the caches of dropped catalogs, which Trino leaves behind."""
-            for name in {folder.name for folder in CACHE.iterdir()}.difference(catalogs_in_use):
-                files.remove_as("presto", CACHE / name)
-
-
-        def _write_login(aws: Aws, login: catalogs.Login) -> None:
-            if not (TRINO_ETC / login.file).exists():
-                # New IAM permissions take time to propagate.
-                password = waiting.retry(lambda: secrets.read(aws, login.secret, "password"), 30)
-                files.write(TRINO_ETC / login.file, login.text(password), reader="presto")
-        END_OF_FILE
-        cat >starburst_node/constants.py <<'END_OF_FILE'
-        """Values that the plugin and the nodes must agree on.
-
-        The plugin reads this file when it is compiled, so each value is a plain integer or string on one line.
-        """
-
-        STATUS_TAG = "starburst:status"
-        CATALOGS_TAG = "starburst:catalogs"
-        ACCESS_TAG = "starburst:access"
-        LOG_TAG_PREFIX = "starburst:log"
-        LOG_TAG_COUNT = 10
-        DRAIN_HOOK = "drain"
-
-        # The Trino users for catalog changes and for Superset.
-        NODE_USER = "starburst-node"
-        SUPERSET_USER = "superset"
-
-        METASTORE_PORT = 9083
-        ALLUXIO_JOURNAL_PORT = 19200
-        ALLUXIO_RPC_PORT = 19998
-        # Alluxio's S3 proxy.
-        CACHE_PORT = 39999
-
-        MIN_HEAP_MIB = 1024
-        DEFAULT_CACHE_PERCENT = 33
-
-        # Hexadecimal digits of the digest that identifies a list or a secret, and of the one in an uploaded file's key.
-        SHORT_DIGEST_LENGTH = 8
-        UPLOAD_DIGEST_LENGTH = 32
-
-        TRINO_DOWNLOADS = "https://github.com/trinodb/trino/releases/download"
-        SUPERSET_ARCHIVE = "superset-6.1.0-wheels.tar"
-        END_OF_FILE
-        mkdir starburst_node/decide
-        cat >starburst_node/decide/__init__.py <<'END_OF_FILE'
-        """Pure functions from observations to an action and its reason. Times are in seconds."""
-        END_OF_FILE
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/boot/superset.py <<'END_OF_FILE'
+     """Boots Apache Superset, with its database on the slot's volume."""
+
+     from __future__ import annotations
+
+     import contextlib
+     import hashlib
+     import json
+     from functools import partial
+     from pathlib import Path
+     from secrets import token_urlsafe
+
+     from starburst_node.boot import storage
+     from starburst_node.boot.services import Services
+     from starburst_node.constants import SUPERSET_ARCHIVE
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Download
+     from starburst_node.node import Node
+     from starburst_node.paths import DATA, HOME, SUPERSET
+     from starburst_node.render import log_excerpt, properties, superset
+     from starburst_node.settings import SupersetSettings
+     from starburst_node.system import files, machine, probes, process, secrets, trust, waiting
+     from starburst_node.system.downloads import Downloads
+     from starburst_node.system.log import log, redact
+
+     USER = "superset"
+     WANTED = ("apache-superset==6.1.0", "trino[sqlalchemy]==0.337.0", "rich", "cachetools")
+     # PyPI has no lock file, so resolve dependencies as of the day after the release.
+     DAY = "2026-05-14"
+     # Checksum of the resulting, tested requirements list, including file hashes.
+     LIST_SHA256 = "504f9234f28ec5a72bad6daf8e4207b8a8dcd74157c6755638ef45a04b07398b"
+     # With the hashes of its wheels for both architectures.
+     RESOLVER = (
+     	"uv==0.13.9"
+     	" --hash=sha256:d7f459fe4fd247d830351c75686d3996ace3c6f3f728eb0e85a30b7ada0cef19"
+     	" --hash=sha256:5435c5ce14a56431208ca0996416d310f1598e8c2c8ba707688985a16bb82dbe"
+     )
+     ENVIRONMENT = {"SUPERSET_CONFIG_PATH": f"{SUPERSET}/config.py"}
+
+     _pip_install = partial(process.run, SUPERSET / "bin/pip", "install", "-q", timeout=1800)
+     _uv = partial(process.run, SUPERSET / "bin/uv", "-q", "pip", timeout=1800)
+
+
+     def boot(node: Node, settings: SupersetSettings) -> None:
+     	node.begin("installing packages")
+     	machine.install("python3.11")
+     	machine.add_user(USER, DATA)
+     	try:
+     		_install(Downloads(node.aws, settings.mirror), settings)
+     	except process.ProcessError as error:
+     		raise _failed("the packages of Superset cannot be installed", error) from None
+     	storage.take_only_slot(node)
+     	node.begin("preparing Superset")
+     	try:
+     		_prepare(node, settings)
+     	except process.ProcessError as error:
+     		raise _failed("the database of Superset cannot be prepared", error) from None
+     	node.begin("starting Superset")
+     	options = ("-k", "gthread", "-w", "2", "--threads", "16", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
+     	command = [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"]
+     	machine.start("superset", USER, command, ENVIRONMENT | _trust(node, settings))
+     	Services().wait_for("superset", probes.superset_answers, 180, "Superset does not answer")
+
+
+     def _trust(node: Node, settings: SupersetSettings) -> dict[str, str]:
+     	"""Returns the environment that adds the user's CAs to the Trino client."""
+     	if not (own := trust.fetch(node.aws, settings)):
+     		return {}
+     	public = process.run(SUPERSET / "bin/python", "-m", "certifi", "--contents")
+     	files.write(SUPERSET / "trusted.pem", public + properties.lines(own))
+     	return {"REQUESTS_CA_BUNDLE": f"{SUPERSET}/trusted.pem"}
+
+
+     def _failed(reason: str, error: process.ProcessError) -> NodeError:
+     	output = redact(error.output)
+     	log.info("%s", properties.lines(output.splitlines()[-20:]))
+     	return NodeError(f"{reason}: {log_excerpt.cause(output)}")
+
+
+     def _install(downloads: Downloads, settings: SupersetSettings) -> None:
+     	if (SUPERSET / ".package").exists():
+     		return
+     	process.run("python3.11", "-m", "venv", "--clear", SUPERSET, timeout=600)
+     	if settings.mirror:
+     		archive = Download("packages.mirrorUri", SUPERSET_ARCHIVE, settings.superset_sha256)
+     		downloads.unpack(archive, HOME / "wheels", top_folders=0)
+     		_pip_install("--no-index", "--find-links", HOME / "wheels", *WANTED)
+     		files.remove(HOME / "wheels")
+     	else:
+     		waiting.retry(_install_from_pypi, 30)
+     	files.write(SUPERSET / ".package", "")
+
+
+     def _install_from_pypi() -> None:
+     	file = SUPERSET / "list"
+     	files.write(file, RESOLVER)
+     	_pip_install("--require-hashes", "-r", file)
+     	options = ("--exclude-newer", DAY, "--python-version", "3.11", "--generate-hashes", "--no-header", "--no-annotate")
+     	listed = _uv("compile", *options, "-", stdin=properties.lines(WANTED))
+     	if hashlib.sha256(listed.encode()).hexdigest() != LIST_SHA256:
+     		raise NodeError("the packages of Superset cannot be installed: those on PyPI differ from the tested ones")
+     	files.write(file, listed)
+     	_uv("install", "--require-hashes", "-r", file, environment={"VIRTUAL_ENV": str(SUPERSET)})
+
+
+     def _prepare(node: Node, settings: SupersetSettings) -> None:
+     	slots = node.aws.slots(node.aws.groups(), "Coordinators")
+     	address = next((slot.second_address for slot in slots if slot.second_address), "")
+     	uri = superset.connection(settings, address)
+     	if name := settings.https.partition(":")[0]:
+     		# The user's DNS record may not exist yet, or may point to the public address.
+     		with Path("/etc/hosts").open("a") as hosts:
+     			hosts.write(f"{address} {name}\n")
+     	files.give(USER, DATA)
+     	if not _read(DATA / "key"):
+     		files.write_as(USER, DATA / "key", token_urlsafe(42))
+     	files.write(SUPERSET / "config.py", superset.config())
+     	run = partial(process.run, "env", f"HOME={DATA}", user=USER, environment=ENVIRONMENT, timeout=1800)
+     	run(SUPERSET / "bin/superset", "db", "upgrade")
+     	run(SUPERSET / "bin/superset", "init")
+     	passwords = json.dumps([secrets.read(node.aws, one) for one in (settings.password_secret, settings.login_secret)])
+     	# -P keeps this file from shadowing the `superset` package.
+     	script = ("-P", Path(__file__).with_name("superset_admin.py"))
+     	run(SUPERSET / "bin/python", *script, uri, _read(DATA / "connection"), stdin=passwords)
+     	files.write_as(USER, DATA / "connection", f"{uri}\n")
+
+
+     def _read(file: Path) -> str:
+     	"""Reads as Superset's user, who could have put a link there."""
+     	with contextlib.suppress(process.ProcessError):
+     		return process.run("cat", file, user=USER).strip()
+     	return ""
+     END_OF_FILE
+     expand -it4 >starburst_node/boot/superset_admin.py <<'END_OF_FILE'
+     """Sets the password of Superset's admin, and its connection to the cluster. Runs in Superset's own Python.
+
+     The arguments are the new and the previous connection URI. Standard input is a JSON list:
+     the admin's password, and the one for Trino.
+     """
+
+     import json
+     import sys
+
+     from superset.app import create_app
+
+     connection, former_connection = sys.argv[1:]
+     password, trino_password = json.load(sys.stdin)
+
+     with create_app().app_context():
+     	# These need the app context.
+     	from superset import db, security_manager
+     	from superset.models.core import Database
+
+     	if admin := security_manager.find_user("admin"):
+     		security_manager.reset_password(admin.id, password)
+     	else:
+     		role = security_manager.find_role("Admin")
+     		security_manager.add_user("admin", "Admin", "Admin", "admin@localhost", role, password)
+     	database = db.session.query(Database).filter_by(database_name="Presto").first()
+     	# Keep a connection that a user edited.
+     	if not database or database.sqlalchemy_uri == former_connection:
+     		database = database or Database(database_name="Presto")
+     		database.set_sqlalchemy_uri(connection)
+     		database.password = trino_password or None
+     		extra = json.loads(database.extra or "{}")
+     		arguments = extra.setdefault("engine_params", {}).setdefault("connect_args", {})
+     		arguments["http_scheme"] = "https" if trino_password else "http"
+     		database.extra = json.dumps(extra)
+     		db.session.add(database)
+     	db.session.commit()
+     END_OF_FILE
+     expand -it4 >starburst_node/boot/trino.py <<'END_OF_FILE'
+     """Boots a coordinator or worker."""
+
+     from __future__ import annotations
+
+     import contextlib
+     from concurrent.futures import Future
+     from dataclasses import replace
+     from functools import partial
+
+     from starburst_node import catalog_files, paths
+     from starburst_node.boot import alluxio, configuration, root_mount, services, storage, trino_cache
+     from starburst_node.boot.preparation import Preparation
+     from starburst_node.constants import CATALOGS_TAG
+     from starburst_node.decide.catalogs import disabled, refused
+     from starburst_node.engines.base import Engine
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Place, S3Secrets, Slot
+     from starburst_node.node import Cluster, Node, tolerated
+     from starburst_node.relay import service as relay
+     from starburst_node.render import catalogs, log_excerpt, memory, trino
+     from starburst_node.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
+     from starburst_node.system import files, machine, network, secrets, waiting, web
+     from starburst_node.system.alluxio import leader_info
+     from starburst_node.system.log import redact
+
+     # The old coordinator may drain for a long time. CloudFormation waits an hour at most.
+     SLOT_SECONDS = 3600
+     START_SECONDS = 600
+
+
+     def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
+     	# Install first: the slot's current node may still be draining.
+     	node.begin("installing packages")
+     	keys = waiting.retry(lambda: secrets.of_s3(node.aws, settings), 30)
+     	root_region = waiting.in_background(lambda: root_mount.region(node.aws, settings, keys))
+     	engine = preparation.install()
+     	place, slots = _find_place(node, settings, preparation)
+     	place = replace(place, root_region=root_region.result())
+     	node.begin("configuring")
+     	shares = memory.share(settings, machine.memory_mib())
+     	cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key))
+     	# The first line is for the catalogs, the rest for Alluxio.
+     	of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
+     	sizes = storage.mount_cache(node.aws, settings, shares.cache) if isinstance(settings, WorkerSettings) else {}
+     	if settings.has_alluxio:
+     		alluxio.configure(node, settings, place, keys, sizes, of_alluxio)
+     	if settings.has_trino_cache:
+     		shares = replace(shares, cache=trino_cache.prepare(settings, sizes))
+     	loaded = configuration.write(node, settings, cluster, keys, shares, of_catalogs)
+     	# Before Trino starts, so that workers have the catalog credentials.
+     	if settings.role == "coordinator" and (settings.catalog_management == "dynamic" or settings.is_tiered):
+     		_offer_list(node, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
+     	node.begin("running the bootstrap script")
+     	configuration.run_script(node, settings)
+     	configuration.leave_out_missing_agents()
+     	if isinstance(settings, CoordinatorSettings) and settings.has_relay:
+     		relay.start(cluster.trino(settings))
+     	storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares))
+     	_start(engine)
+     	started = services.Services(lambda service: service == "presto" and _leave_out_refused(loaded))
+     	hold_until(started, storage_answers, settings.port)
+     	node.begin(f"starting {engine.title}")
+     	started.wait_for("presto", cluster.trino(settings).answers, START_SECONDS, f"{engine.title} does not answer")
+     	_report_catalogs(node, settings, loaded)
+     	cluster.save(node.home)
+     	if settings.role == "worker":
+     		node.begin("registering")
+     		_wait_for_registration(started, settings, cluster)
+     	else:
+     		with tolerated("the clients' address is left to the watch"):
+     			_answer_clients(node, cluster)
+
+
+     def _find_place(node: Node, settings: TrinoSettings, preparation: Preparation) -> tuple[Place, list[Slot]]:
+     	node.begin("finding the coordinators")
+     	slots, of_metastore = preparation.slots.result()
+     	metastore = next((slot.address for slot in of_metastore), "")
+     	address = waiting.retry(lambda: node.metadata.get("local-ipv4"), 60)
+     	if settings.role == "coordinator" and slots:
+     		node.begin("taking a slot")
+     		address = storage.take_slot(node.aws, slots, SLOT_SECONDS).address
+     	coordinators = tuple(slot.address for slot in slots) or (address,)
+     	clients = next((slot.second_address for slot in slots if slot.second_address), coordinators[0])
+     	return Place(node.aws.instance, node.aws.region, address, coordinators, clients, metastore), slots
+
+
+     def _offer_list(node: Node, listed: str) -> None:
+     	catalog_files.offer(node.home, listed)
+     	machine.start("catalogs", "presto", [str(paths.COMMAND), "catalogs"])
+
+
+     def _start_storage(node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, shares: memory.Shares) -> None:
+     	if settings.role == "coordinator":
+     		node.begin("asking the under-store and the metastore")
+     		root_mount.prepare(node.aws, settings, keys)
+     		_wait_for_metastore(settings, place)
+     	if settings.has_alluxio:
+     		node.begin("starting Alluxio")
+     		alluxio.start(settings, place, shares)
+
+
+     def hold_until(started: services.Services, storage_answers: Future[None], port: int) -> None:
+     	"""Starts Trino in parallel, but pauses it until Alluxio is ready.
+
+     	Trino opens its port, then loads plugins and catalogs, and only then announces itself and accepts queries.
+     	"""
+     	started.wait_for(
+     		"presto",
+     		lambda: storage_answers.done() or web.listens("127.0.0.1", port),
+     		SLOT_SECONDS,
+     		"the query engine does not start",
+     	)
+     	if storage_answers.done() and not storage_answers.exception():
+     		return
+     	with tolerated("the query engine was not paused"):
+     		machine.kill("presto", "STOP")
+     	started.wait_for("alluxio", storage_answers.done, SLOT_SECONDS, "Alluxio does not start")
+     	storage_answers.result()
+     	with tolerated("the query engine was not resumed"):
+     		machine.kill("presto", "CONT")
+
+
+     def _wait_for_metastore(settings: TrinoSettings, place: Place) -> None:
+     	if settings.metastore in ("none", "glue"):
+     		return
+     	host, port = catalogs.metastore(settings, place)
+     	# The stack's own metastore boots at the same time.
+     	seconds = 60 if settings.metastore == "external" else START_SECONDS
+     	waiting.until(lambda: web.listens(host, port), seconds, f"hiveMetastore: nothing answers at {host}:{port}")
+
+
+     def _start(engine: Engine) -> None:
+     	java = machine.java_home(engine.java)
+     	steps = (
+     		# After a crash, this PID may belong to another process.
+     		f"rm -f {trino.DATA}/var/run/launcher.pid",
+     		f". {paths.TRINO_ETC}/secrets.sh",
+     		f"exec {paths.TRINO}/bin/launcher run",
+     	)
+     	environment = {"JAVA_HOME": str(java), "PATH": f"{java}/bin:/usr/bin:/bin", "LANG": "C.UTF-8"}
+     	machine.start("presto", "presto", ["/bin/bash", "-c", "; ".join(steps)], environment)
+
+
+     def _leave_out_refused(loaded: catalog_files.Loaded) -> bool:
+     	"""With static catalogs, Trino exits if a connector refuses one. Returns whether one of `catalogs` was the cause."""
+     	log = services.log_of("presto")
+     	names = refused(log) & (catalogs.parse(loaded.listed).keys() - loaded.left_out.keys())
+     	for name in names:
+     		files.remove_as("presto", catalog_files.path(name))
+     		loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(log) if len(names) == 1 else "it does not load")
+     	return bool(names)
+
+
+     def _report_catalogs(node: Node, settings: TrinoSettings, loaded: catalog_files.Loaded) -> None:
+     	"""The watch reports live catalogs. Others are reported only here."""
+     	for name, entry in disabled(files.read(paths.LOGS / "presto.log")).items():
+     		if name in loaded.texts:
+     			loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(f"ERROR{entry}"))
+     	loaded.save(node.home)
+     	for name, cause in loaded.left_out.items():
+     		node.report(f"catalogs.{name} is left out: {cause}")
+     	if settings.role == "coordinator" and loaded.listed and not settings.has_live_catalogs:
+     		report = redact(catalogs.report(f"{loaded.listed}|", loaded.left_out, {}))
+     		with tolerated("the catalogs were not reported"):
+     			waiting.retry(lambda: node.aws.tag(CATALOGS_TAG, report), 30)
+
+
+     def _wait_for_registration(started: services.Services, settings: TrinoSettings, cluster: Cluster) -> None:
+     	place, server = cluster.place, cluster.trino(settings)
+
+     	def lists_this_worker() -> bool:
+     		# A coordinator is briefly unreachable while it is replaced.
+     		with contextlib.suppress(NodeError):
+     			return place.address in server.workers(place.client_address)
+     		return False
+
+     	def is_known() -> bool:
+     		return lists_this_worker() and (
+     			not settings.has_alluxio or f'"{place.address}"' in leader_info(place.coordinators)
+     		)
+
+     	answers = partial(server.answers, place.client_address)
+     	started.wait_for("presto", answers, START_SECONDS, f"the coordinator at {place.client_address} does not answer")
+     	who = "coordinator and Alluxio master do" if settings.has_alluxio else "the coordinator does"
+     	started.wait_for("presto", is_known, START_SECONDS, f"{who} not know this worker")
+
+
+     def _answer_clients(node: Node, cluster: Cluster) -> None:
+     	"""Configures the client address before the signal, if this slot has it. The watch does so afterward."""
+     	place = cluster.place
+     	device = network.devices().get(place.address)
+     	if device and place.client_address != place.address and place.client_address in node.metadata.addresses(device.mac):
+     		network.add_address(place.client_address, device)
+     END_OF_FILE
+     expand -it4 >starburst_node/boot/trino_cache.py <<'END_OF_FILE'
+     """The folder of Trino's embedded cache."""
+
+     from __future__ import annotations
+
+     from pathlib import Path
+
+     from starburst_node import paths
+     from starburst_node.render import alluxio, trino_cache
+     from starburst_node.settings import TrinoSettings, WorkerSettings
+     from starburst_node.system import files
+
+
+     def prepare(settings: TrinoSettings, sizes: dict[Path, int]) -> int:
+     	"""Creates `paths.CACHE` and returns its size. `sizes` has a worker's whole cache. Sizes are MiB."""
+     	size = _of_worker(settings, sizes) if isinstance(settings, WorkerSettings) else _of_coordinator(settings)
+     	# Trino's cache files are world-readable.
+     	paths.CACHE.chmod(0o700)
+     	return size
+
+
+     def _of_coordinator(settings: TrinoSettings) -> int:
+     	if not settings.has_alluxio:
+     		# If Alluxio is enabled again, its masters must not find a stale journal.
+     		files.remove(alluxio.JOURNAL)
+     	files.give("presto", paths.CACHE)
+     	return trino_cache.OF_COORDINATOR
+
+
+     def _of_worker(settings: WorkerSettings, sizes: dict[Path, int]) -> int:
+     	[(folder, size)] = sizes.items()
+     	if settings.has_alluxio:
+     		folder /= "trino"
+     		files.give("presto", folder)
+     	files.link(paths.CACHE, folder)
+     	return size - settings.share_of_alluxio(size)
+     END_OF_FILE
+     expand -it4 >starburst_node/catalog_files.py <<'END_OF_FILE'
+     """Writes the files for the `catalogs` input, at boot and at runtime."""
+
+     from __future__ import annotations
+
+     import json
+     from collections.abc import Iterable
+     from dataclasses import asdict, dataclass, field
+     from functools import partial
+     from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
+     from pathlib import Path
+
+     from starburst_node.errors import NodeError
+     from starburst_node.paths import CACHE, TRINO_ETC
+     from starburst_node.render import catalogs, properties, trino_cache
+     from starburst_node.system import files, secrets, waiting
+     from starburst_node.system.aws import Aws
+
+     # Coordinators serve their list's digest and the preloaded folders here. Workers poll it, because AWS charges per call.
+     LIST_PORT = 39998
+
+
+     @dataclass
+     class Loaded:
+     	"""The files that Trino has, by catalog, and the list that they came from."""
+
+     	listed: str
+     	texts: dict[str, str]
+     	has_reported: bool = False
+     	# The tag value that the plugin waits for, kept until EC2 accepts it.
+     	unsent_report: str = ""
+     	# Reasons for skipped catalogs, by name: Trino rejects the file, or the secret is unreadable.
+     	refused: dict[str, str] = field(default_factory=dict)
+     	unreadable: dict[str, str] = field(default_factory=dict)
+
+     	@property
+     	def left_out(self) -> dict[str, str]:
+     		return self.refused | self.unreadable
+
+     	def save(self, home: Path) -> None:
+     		files.write(home / "catalogs.json", json.dumps(asdict(self)), reader="root")
+
+     	@staticmethod
+     	def load(home: Path) -> Loaded:
+     		return Loaded(**json.loads(files.read(home / "catalogs.json")))
+
+
+     def path(name: str) -> Path:
+     	return TRINO_ETC / "catalog" / f"{name}.properties"
+
+
+     def offer(home: Path, listed: str) -> None:
+     	text = catalogs.digest(listed) + "\n"
+     	if files.read(home / "public/list") != text:
+     		files.write(home / "public/list", text)
+
+
+     class _QuietHandler(SimpleHTTPRequestHandler):
+     	def log_message(self, *_: object) -> None:
+     		"""Logs no requests: each worker polls every three seconds."""
+
+
+     def serve(home: Path) -> None:
+     	with ThreadingHTTPServer(("", LIST_PORT), partial(_QuietHandler, directory=str(home / "public"))) as server:
+     		server.serve_forever()
+
+
+     def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str, str], dict[str, str]]:
+     	"""Writes the logins. Returns the text of each catalog, and the reason for each one that is left out."""
+     	texts, unreadable = {}, {}
+     	wanted = (catalogs.own(context) if context.divides_cache else {}) | catalogs.parse(listed)
+     	shares = trino_cache.shares(wanted.values())
+     	for name, lines in wanted.items():
+     		try:
+     			if login := catalogs.login(name, lines):
+     				_write_login(aws, login)
+     		except NodeError as error:
+     			unreadable[name] = catalogs.short_cause(secrets.reason(error))
+     		else:
+     			texts[name] = catalogs.file(context, name, lines, shares)
+     	return texts, unreadable
+
+
+     def with_edits(name: str, loaded: str, wanted: str) -> str:
+     	"""Returns the text to load. If only the share of the cache changes, a bootstrap script's edits stay."""
+     	size = "fs.cache.max-sizes"
+     	before, after = properties.read(loaded), properties.read(wanted)
+     	if size not in before or size not in after or before | {size: after[size]} != after or not path(name).exists():
+     		return wanted
+     	current = properties.read(files.read_as("presto", path(name)))
+     	has_generated_size = properties.unescape(current.get(size, "")) == before[size]
+     	return properties.write(current | {size: after[size]} if has_generated_size else current)
+
+
+     def remove_caches_of_others(catalogs_in_use: Iterable[str]) -> None:
+     	"""Deletes the caches of dropped catalogs, which Trino leaves behind."""
+     	for name in {folder.name for folder in CACHE.iterdir()}.difference(catalogs_in_use):
+     		files.remove_as("presto", CACHE / name)
+
+
+     def _write_login(aws: Aws, login: catalogs.Login) -> None:
+     	if not (TRINO_ETC / login.file).exists():
+     		# New IAM permissions take time to propagate.
+     		password = waiting.retry(lambda: secrets.read(aws, login.secret, "password"), 30)
+     		files.write(TRINO_ETC / login.file, login.text(password), reader="presto")
+     END_OF_FILE
+     expand -it4 >starburst_node/constants.py <<'END_OF_FILE'
+     """Values that the plugin and the nodes must agree on.
+
+     The plugin reads this file when it is compiled, so each value is a plain integer or string on one line.
+     """
+
+     STATUS_TAG = "starburst:status"
+     CATALOGS_TAG = "starburst:catalogs"
+     ACCESS_TAG = "starburst:access"
+     PRELOAD_TAG = "starburst:preload"
+     LOG_TAG_PREFIX = "starburst:log"
+     LOG_TAG_COUNT = 10
+     DRAIN_HOOK = "drain"
+
+     # The Trino users for catalog changes and for Superset.
+     NODE_USER = "starburst-node"
+     SUPERSET_USER = "superset"
+
+     METASTORE_PORT = 9083
+     ALLUXIO_JOURNAL_PORT = 19200
+     ALLUXIO_RPC_PORT = 19998
+     # Alluxio's S3 proxy.
+     CACHE_PORT = 39999
+
+     MIN_HEAP_MIB = 1024
+     DEFAULT_CACHE_PERCENT = 33
+     DEFAULT_DISK_PERCENT = 90
+     # Alluxio's default share of a tiered cache, without and with preloaded folders.
+     IDLE_ALLUXIO_PERCENT = 1
+     PRELOAD_ALLUXIO_PERCENT = 50
+     # Preloaded folders may fill this much of a cache. Data is never spread evenly over the workers.
+     PRELOAD_FILL_PERCENT = 80
+     MAX_PRELOAD_FILES = 100000
+
+     # Hexadecimal digits of the digest that identifies a list or a secret, and of the one in an uploaded file's key.
+     SHORT_DIGEST_LENGTH = 8
+     UPLOAD_DIGEST_LENGTH = 32
+
+     TRINO_DOWNLOADS = "https://github.com/trinodb/trino/releases/download"
+     SUPERSET_ARCHIVE = "superset-6.1.0-wheels.tar"
+     END_OF_FILE
+     mkdir starburst_node/decide
+     expand -it4 >starburst_node/decide/__init__.py <<'END_OF_FILE'
+     """Pure functions from observations to an action and its reason. Times are in seconds."""
+     END_OF_FILE
+     expand -it4 >starburst_node/decide/catalogs.py <<'END_OF_FILE'
+     """Decides how to apply the catalog list while Trino runs."""
+
+     from __future__ import annotations
+
+     import re
+     from collections.abc import Mapping
+     from dataclasses import dataclass
+     from enum import Enum, auto
+
+
+     class Action(Enum):
+     	NOTHING = auto()
+     	# Workers need only the credentials. Trino sends the rest.
+     	WRITE_LOGINS = auto()
+     	RUN_STATEMENTS = auto()
+     	RESTART = auto()
+     	REPORT = auto()
+
+
+     @dataclass(frozen=True)
+     class Seen:
+     	list_changed: bool
+     	# A coordinator reports unavailable catalogs once after boot.
+     	has_reported: bool
+     	is_active: bool
+     	has_workers: bool
+
+
+     @dataclass(frozen=True)
+     class Decision:
+     	action: Action
+     	reason: str
+
+
+     def decide(role: str, seen: Seen) -> Decision:
+     	if not seen.list_changed and (role == "worker" or seen.has_reported):
+     		return Decision(Action.NOTHING, "the catalogs are up to date")
+     	if role == "worker":
+     		return Decision(Action.WRITE_LOGINS, "the list changed")
+     	if seen.is_active and seen.has_workers:
+     		return Decision(Action.RUN_STATEMENTS, "Trino gets the list by statements")
+     	if seen.is_active:
+     		return Decision(Action.NOTHING, "Trino begins no statement without a worker")
+     	if seen.list_changed:
+     		return Decision(Action.RESTART, "a standby has no workers and no queries, so it starts with the new files")
+     	return Decision(Action.REPORT, "a standby cannot try its catalogs")
+
+
+     def changed(loaded: Mapping[str, str], wanted: Mapping[str, str]) -> list[str]:
+     	"""Returns the names of added, removed and changed catalogs."""
+     	return sorted(name for name in {*loaded, *wanted} if loaded.get(name) != wanted.get(name))
+
+
+     def refused(log: str) -> set[str]:
+     	"""Returns the catalogs that kept Trino from starting. It tries all, and logs those that it adds."""
+     	failed: set[str] = set()
+     	loading: set[str] = set()
+     	for line in log.splitlines():
+     		if found := re.search(r"-- Loading catalog (\S+)", line):
+     			loading.add(found[1])
+     		elif found := re.search(r"-- Added catalog (\S+)", line):
+     			loading.discard(found[1])
+     		elif "ERROR\tmain" in line:
+     			failed |= loading
+     			loading = set()
+     	return failed
+
+
+     def disabled(log: str) -> dict[str, str]:
+     	"""Returns the catalogs that Trino skipped at startup, with their log entries."""
+     	return dict(re.findall(r"-- Failed to load catalog (\S+) .*((?:\n(?!\d{4}-).*)*)", log))
+
+
+     def is_unreachable(error: str) -> bool:
+     	"""Returns whether a catalog failed because its server is down, not because of its properties."""
+     	return bool(re.search(r"(?i)connection refused|connect timed out|unknownhost|no route|no answer within", error))
+     END_OF_FILE
   NodeScript5D:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/decide/catalogs.py <<'END_OF_FILE'
-        """Decides how to apply the catalog list while Trino runs."""
-
-        from __future__ import annotations
-
-        import re
-        from collections.abc import Mapping
-        from dataclasses import dataclass
-        from enum import Enum, auto
-
-
-        class Action(Enum):
-            NOTHING = auto()
-            # Workers need only the credentials. Trino sends the rest.
-            WRITE_LOGINS = auto()
-            RUN_STATEMENTS = auto()
-            RESTART = auto()
-            REPORT = auto()
-
-
-        @dataclass(frozen=True)
-        class Seen:
-            list_changed: bool
-            # A coordinator reports unavailable catalogs once after boot.
-            has_reported: bool
-            is_active: bool
-            has_workers: bool
-
-
-        @dataclass(frozen=True)
-        class Decision:
-            action: Action
-            reason: str
-
-
-        def decide(role: str, seen: Seen) -> Decision:
-            if not seen.list_changed and (role == "worker" or seen.has_reported):
-                return Decision(Action.NOTHING, "the catalogs are up to date")
-            if role == "worker":
-                return Decision(Action.WRITE_LOGINS, "the list changed")
-            if seen.is_active and seen.has_workers:
-                return Decision(Action.RUN_STATEMENTS, "Trino gets the list by statements")
-            if seen.is_active:
-                return Decision(Action.NOTHING, "Trino begins no statement without a worker")
-            if seen.list_changed:
-                return Decision(Action.RESTART, "a standby has no workers and no queries, so it starts with the new files")
-            return Decision(Action.REPORT, "a standby cannot try its catalogs")
-
-
-        def changed(loaded: Mapping[str, str], wanted: Mapping[str, str]) -> list[str]:
-            """Returns the names of added, removed and changed catalogs."""
-            return sorted(name for name in {*loaded, *wanted} if loaded.get(name) != wanted.get(name))
-
-
-        def refused(log: str) -> set[str]:
-            """Returns the catalogs that kept Trino from starting. It tries all, and logs those that it adds."""
-            failed: set[str] = set()
-            loading: set[str] = set()
-            for line in log.splitlines():
-                if found := re.search(r"-- Loading catalog (\S+)", line):
-                    loading.add(found[1])
-                elif found := re.search(r"-- Added catalog (\S+)", line):
-                    loading.discard(found[1])
-                elif "ERROR\tmain" in line:
-                    failed |= loading
-                    loading = set()
-            return failed
-
-
-        def disabled(log: str) -> dict[str, str]:
-            """Returns the catalogs that Trino skipped at startup, with their log entries."""
-            return dict(re.findall(r"-- Failed to load catalog (\S+) .*((?:\n(?!\d{4}-).*)*)", log))
-
-
-        def is_unreachable(error: str) -> bool:
-            """Returns whether a catalog failed because its server is down, not because of its properties."""
-            return bool(re.search(r"(?i)connection refused|connect timed out|unknownhost|no route|no answer within", error))
-        END_OF_FILE
-        cat >starburst_node/decide/drain.py <<'END_OF_FILE'
-        """Decides when a draining node may terminate."""
-
-        from __future__ import annotations
-
-        import re
-        from dataclasses import dataclass
-        from enum import Enum, auto
-
-        # A coordinator polls worker state every five seconds, and a query caches its worker list for five more.
-        NOTICE = 20
-        # Trino counts a query only when its client asks for the first result.
-        FIRST_REQUEST = 0.5
-
-
-        @dataclass(frozen=True)
-        class Terms:
-            """The notification metadata of the lifecycle hook."""
-
-            limit: int = 1800
-            fails_update: bool = True
-
-            @staticmethod
-            def parse(metadata: str) -> Terms:
-                limit, _, policy = metadata.strip().partition(" ")
-                return Terms(int(limit) if re.fullmatch("[0-9]{1,9}", limit) else Terms.limit, policy != "terminate")
-
-
-        class Action(Enum):
-            WAIT = auto()
-            LEAVE = auto()
-            FAIL_AND_LEAVE = auto()
-
-
-        @dataclass(frozen=True)
-        class Seen:
-            trino_runs: bool
-            # None if unknown.
-            queries: int | None
-            # Time since the node started refusing work, or since a worker last got a task for a new query.
-            unused_for: float = 0
-            # The age of the cluster's oldest running query. None unless the coordinator shows all of them.
-            oldest_query: float | None = None
-
-
-        @dataclass(frozen=True)
-        class Decision:
-            action: Action
-            # The node's status tag. The plugin shows it during a rolling update.
-            reason: str
-
-
-        def decide(role: str, terms: Terms | None, seen: Seen, elapsed: float) -> Decision:
-            no_more_work = seen.unused_for >= FIRST_REQUEST if role == "coordinator" else _is_forgotten(seen)
-            # Trino exits on a worker once the coordinator has fetched all its results.
-            if not seen.trino_runs or (seen.queries == 0 and no_more_work):
-                return Decision(Action.LEAVE, "drained")
-            if terms and elapsed >= terms.limit:
-                action = Action.FAIL_AND_LEAVE if terms.fails_update else Action.LEAVE
-                return Decision(action, f"not drained within {terms.limit} seconds")
-            if not seen.queries:
-                return Decision(Action.WAIT, "draining")
-            return Decision(Action.WAIT, f"draining, {seen.queries} {'query' if seen.queries == 1 else 'queries'} left")
-
-
-        def _is_forgotten(seen: Seen) -> bool:
-            """Returns whether all running queries started after the coordinator stopped scheduling on this worker.
-
-            That ends a drain before Trino's two grace periods. Shorter periods would fail queries that send a task late.
-            """
-            return seen.oldest_query is not None and seen.unused_for - seen.oldest_query >= NOTICE
-        END_OF_FILE
-        cat >starburst_node/decide/failover.py <<'END_OF_FILE'
-        """Decides which coordinator serves the client address.
-
-        EC2 routes the address to one slot. Instance metadata shows for free whether it is this one, but lags.
-        The EC2 API costs a call, and can lag too.
-        """
-
-        from __future__ import annotations
-
-        from dataclasses import dataclass, replace
-        from enum import Enum, auto
-
-        from starburst_node.facts import Slot
-
-        # GC pauses on a large heap can last many seconds.
-        SILENCE = 30
-        # Higher slots wait longer, so that one standby comes first.
-        SILENCE_PER_SLOT = 5
-        # An outage may be a handover, so a standby polls EC2 this long. The first response may be stale.
-        HANDOVER = 10
-        # EC2 may report the old holder this long after a move.
-        SETTLING = 120
-
-
-        class Action(Enum):
-            NOTHING = auto()
-            # Decide again, with the holder from EC2.
-            ASK_EC2 = auto()
-            # Put the address on the slot's interface.
-            ANSWER = auto()
-            # Move the address in EC2, then ANSWER.
-            TAKE = auto()
-            # Remove the address from the interface, and restart Trino.
-            LEAVE = auto()
-
-
-        @dataclass(frozen=True)
-        class State:
-            silent_since: float | None = None
-            # The holder when the outage started. Empty if unknown.
-            former_holder: str = ""
-            settled_at: float = 0
-
-
-        @dataclass(frozen=True)
-        class Seen:
-            # None if instance metadata is inconclusive.
-            in_metadata: bool | None
-            on_interface: bool
-            active_answers: bool
-            own_answers: bool
-            # The interface with the address; None until EC2 is queried.
-            holder: str | None = None
-
-
-        @dataclass(frozen=True)
-        class Decision:
-            state: State
-            action: Action
-            reason: str
-
-
-        def decide(state: State, seen: Seen, slot: Slot, now: float) -> Decision:
-            calm = replace(state, silent_since=None)
-            if seen.in_metadata:
-                return Decision(calm, Action.NOTHING if seen.on_interface else Action.ANSWER, "this coordinator is active")
-            if seen.in_metadata is None:
-                return Decision(calm, Action.NOTHING, "instance metadata does not say who holds the address")
-            if seen.on_interface:
-                return _doubt(calm, seen.holder, slot, now)
-            if seen.active_answers or not seen.own_answers:
-                return Decision(calm, Action.NOTHING, "this coordinator is a standby")
-            return _silence(state, seen.holder, slot, now)
-
-
-        def _doubt(state: State, holder: str | None, slot: Slot, now: float) -> Decision:
-            """Decides for an active coordinator whose instance metadata lacks the address."""
-            if holder is None:
-                return Decision(state, Action.ASK_EC2, "instance metadata lacks the address")
-            may_be_old = now < state.settled_at and (not state.former_holder or holder in ("", state.former_holder))
-            if holder == slot.interface or may_be_old:
-                return Decision(state, Action.NOTHING, "this coordinator is active")
-            return Decision(state, Action.LEAVE, "this coordinator is a standby")
-
-
-        def _silence(state: State, holder: str | None, slot: Slot, now: float) -> Decision:
-            """Decides for a healthy standby when the client address does not respond."""
-            reason = "the active coordinator is silent"
-            silence = 0 if state.silent_since is None else now - state.silent_since
-            is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number
-            if silence >= HANDOVER and not is_due:
-                return Decision(state, Action.NOTHING, reason)
-            if holder is None:
-                return Decision(state, Action.ASK_EC2, reason)
-            taken = State(None, "" if state.silent_since is None else state.former_holder, now + SETTLING)
-            if holder == slot.interface:
-                return Decision(taken, Action.ANSWER, "the address was handed over to this coordinator")
-            # A new holder means that another standby was faster. Restart the wait.
-            if state.silent_since is None or holder != state.former_holder:
-                return Decision(State(now, holder, state.settled_at), Action.NOTHING, reason)
-            if not is_due:
-                return Decision(state, Action.NOTHING, reason)
-            return Decision(taken, Action.TAKE, f"{reason}: taking its address")
-        END_OF_FILE
-        cat >starburst_node/decide/health.py <<'END_OF_FILE'
-        """Decides how to handle unresponsive services."""
-
-        from __future__ import annotations
-
-        from dataclasses import dataclass
-
-        # GC pauses on a large heap can last many seconds, and startup takes minutes on a small node.
-        KILL_AFTER = 180
-        # Alluxio's S3 proxy has a small heap and no state, and every read on its node depends on it.
-        KILL_PROXY_AFTER = 60
-        REPLACE_AFTER = 300
-
-
-        @dataclass(frozen=True)
-        class State:
-            """Start times of the waits: the last healthy poll, or the last such action."""
-
-            kill_wait: float
-            replace_wait: float
-
-
-        @dataclass(frozen=True)
-        class Decision:
-            state: State
-            reason: str
-            # systemd restarts killed services.
-            kill: tuple[str, ...] = ()
-            replace_node: bool = False
-
-
-        def decide(state: State, role: str, silent: list[str], now: float) -> Decision:
-            if not silent:
-                return Decision(State(now, now), "all services answer")
-            kill = now - state.kill_wait > (KILL_PROXY_AFTER if silent == ["alluxio-proxy"] else KILL_AFTER)
-            replace = now - state.replace_wait > REPLACE_AFTER
-            return Decision(
-                State(now if kill else state.kill_wait, now if replace else state.replace_wait),
-                f"no answer from {', '.join(silent)}",
-                tuple(service for service in silent if kill and _may_kill(role, service)),
-                replace,
-            )
-
-
-        def _may_kill(role: str, service: str) -> bool:
-            # Superset restarts its own workers, and an Alluxio master may be reading its journal.
-            return (role, service) not in {("superset", "superset"), ("coordinator", "alluxio")}
-        END_OF_FILE
-        cat >starburst_node/decide/query_log.py <<'END_OF_FILE'
-        """Counts lost query log records."""
-
-        from __future__ import annotations
-
-        from dataclasses import dataclass
-
-        from starburst_node.render.query_log import GIVEN_UP_AFTER
-
-
-        @dataclass(frozen=True)
-        class State:
-            # Time and number of missing records for each recent poll, oldest first.
-            looks: tuple[tuple[float, int], ...] = ()
-            completed: int = 0
-            # Missing records already counted as lost.
-            counted: int = 0
-
-            @property
-            def waiting(self) -> int:
-                """Missing records that Trino may still send. Uses two polls to ignore records in flight."""
-                return max(0, min((missing for _, missing in self.looks[-2:]), default=0) - self.counted)
-
-
-        def decide(state: State, completed: int, written: int, now: float) -> tuple[State, int]:
-            """Returns the number of newly lost records: those missing for Trino's whole retry period."""
-            lost_by_restart = 0
-            if completed < state.completed:
-                state, lost_by_restart = State(), state.waiting
-            # Nothing is missing before the first poll of a new Trino.
-            looks = (*(state.looks or [(now - 1, 0)]), (now, max(0, completed - written)))
-            while looks[1][0] <= now - GIVEN_UP_AFTER:
-                looks = looks[1:]
-            lost = min(missing for _, missing in looks)
-            return State(looks, completed, lost), lost_by_restart + max(0, lost - state.counted)
-        END_OF_FILE
-        cat >starburst_node/decide/scaling.py <<'END_OF_FILE'
-        """Computes the number of missing workers. The stack's alarms resize the group by it."""
-
-        from __future__ import annotations
-
-        import math
-        import re
-        from collections.abc import Mapping, Sequence
-        from dataclasses import dataclass
-
-        # Share of a worker's threads that should be busy.
-        TARGET = 0.8
-        # Above this utilization, the real demand is unknown.
-        SATURATED = 0.9
-        # The scale-in alarm's window, which counts toward the idle time.
-        ALARM_WINDOW = 300
-        # Polls to average busy threads over, about a minute. Workers report task times only every few seconds.
-        POLLS = 8
-
-
-        @dataclass(frozen=True)
-        class Rule:
-            """The tag `starburst:threads` of the worker group."""
-
-            threads_per_worker: int
-            # Both are 0 unless the cluster scales to zero.
-            usual_minimum: int = 0
-            idle_stop: int = 0
-
-            @staticmethod
-            def parse(tag: str) -> Rule | None:
-                """Returns None if autoscaling is off or the tag is invalid. Others can edit it."""
-                if not re.fullmatch(r"[1-9][0-9]{0,8}( [0-9]{1,9}){0,2}", tag.strip()):
-                    return None
-                return Rule(*map(int, tag.split()))
-
-
-        @dataclass(frozen=True)
-        class Work:
-            """Thread time and elapsed time of a running query or task, in seconds."""
-
-            worked: float
-            age: float
-            waits_for_memory: bool = False
-
-
-        @dataclass(frozen=True)
-        class Load:
-            # The desired capacity, which includes booting workers.
-            workers: int
-            queries: int
-            busy_threads: float
-            idle_for: float
-            # The group's minimum size, which the schedule changes.
-            minimum: int = 0
-            waits_for_memory: bool = False
-
-
-        @dataclass(frozen=True)
-        class Decision:
-            # Negative for workers that are not needed.
-            missing_workers: int
-            reason: str
-
-
-        def busy_threads(looks: Sequence[Mapping[str, Work]]) -> float:
-            """Returns the recent average of busy threads for the work in the last poll. Polls are oldest first."""
-
-            def threads(name: str, now: Work) -> float:
-                before = next((poll[name] for poll in looks[-POLLS : -POLLS // 2] if name in poll), Work(0, 0))
-                return max(0, now.worked - before.worked) / max(1, now.age - before.age)
-
-            return sum(threads(name, now) for name, now in looks[-1].items())
-
-
-        def decide(rule: Rule, load: Load) -> Decision:
-            busy_workers = load.busy_threads / rule.threads_per_worker
-            needs = [(math.ceil(busy_workers / TARGET), "the running work")]
-            if load.queries:
-                one_each = min(load.queries, max(1, 2 * load.workers))
-                needs.append((rule.usual_minimum, "the minimum"))
-                if busy_workers >= SATURATED * load.workers:
-                    needs.append((one_each, "queries that wait"))
-                if load.waits_for_memory:
-                    needs.append((max(one_each, load.workers), "queries that wait for memory"))
-            elif load.idle_for < rule.idle_stop - ALARM_WINDOW:
-                # Never add workers without a query: a new coordinator has no query history.
-                needs.append((min(rule.usual_minimum, load.workers), "the time until the idle stop"))
-            # Otherwise an idle cluster's alarm would never clear.
-            needs.append((min(load.minimum, load.workers), "the minimum"))
-            needed, cause = max(needs, key=lambda need: need[0])
-            return Decision(needed - load.workers, f"{needed} workers are needed for {cause}, and {load.workers} are there")
-        END_OF_FILE
-        mkdir starburst_node/engines
-        cat >starburst_node/engines/__init__.py <<'END_OF_FILE'
-        """The query engines. Each has a file here, and its rows in `packages/engines.txt`."""
-
-        from __future__ import annotations
-
-        import re
-        from collections.abc import Iterable
-
-        from starburst_node import tables
-        from starburst_node.engines.base import Engine
-        from starburst_node.engines.prestodb import PrestoDbEngine
-        from starburst_node.engines.prestosql import PrestoSqlEngine
-        from starburst_node.engines.trino import TrinoEngine
-        from starburst_node.errors import NodeError
-
-        CLASSES: dict[str, type[Engine]] = {"trino": TrinoEngine, "prestosql": PrestoSqlEngine, "prestodb": PrestoDbEngine}
-
-
-        def create(distribution: str, release: int) -> Engine:
-            return CLASSES[distribution](distribution, release)
-
-
-        def detect(libraries: Iterable[str]) -> Engine:
-            """Recognizes the engine of a package by the names of the files in its `lib`."""
-            names = "\n".join(sorted(libraries))
-            for _, distribution, _, pattern in (row for row in tables.rows("engines") if row[0] == "engine"):
-                # Newer releases put the Maven group before the name.
-                if found := re.search(re.escape(pattern.replace("*", "main")) + r"(\d+).*\.jar$", names, re.MULTILINE):
-                    return create(distribution, int(found[1]))
-            raise NodeError("presto.packageUri is not a package of Trino, Starburst, PrestoSQL or PrestoDB")
-        END_OF_FILE
-        cat >starburst_node/engines/base.py <<'END_OF_FILE'
-        """The interface of a query engine, and its lookups in `packages/engines.txt`."""
-
-        from __future__ import annotations
-
-        import hashlib
-        from dataclasses import dataclass
-        from typing import ClassVar
-
-        from starburst_node import tables
-        from starburst_node.errors import NodeError
-        from starburst_node.settings import CoordinatorSettings, TrinoSettings
-
-
-        @dataclass(frozen=True)
-        class Engine:
-            """One release of an engine. The defaults are those of Presto before it was forked."""
-
-            distribution: str
-            # 287 for PrestoDB 0.287.
-            release: int
-
-            # The prefix of the engine's own HTTP headers.
-            header: ClassVar[str] = "X-Presto"
-            hive_connector: ClassVar[str] = "hive-hadoop2"
-            # Whether a worker asks its access control before it shuts down.
-            authorizes_shutdown: ClassVar[bool] = True
-
-            def jvm_options(self) -> list[str]:
-                """Returns the options that only this engine needs."""
-                return []
-
-            def coordinator_properties(self) -> dict[str, object]:
-                return {"discovery-server.enabled": "true"}
-
-            def worker_properties(self) -> dict[str, object]:
-                return {}
-
-            def workers_path(self) -> str:
-                """Returns the REST resource that lists a coordinator's workers."""
-                return "/v1/node"
-
-            def token_key(self, shared_secret: bytes) -> bytes:
-                """Returns the key that signs the tokens between nodes."""
-                return hashlib.sha256(shared_secret).digest()
-
-            @property
-            def title(self) -> str:
-                return next(row[2] for row in tables.rows("engines") if row[:2] == ["engine", self.distribution])
-
-            @property
-            def java(self) -> int:
-                return int(self._values("java")[0])
-
-            @property
-            def sha256(self) -> str:
-                """The checksum of the published archive. Empty if it is not known."""
-                return "".join(self._values("sha256"))
-
-            @property
-            def file_systems(self) -> list[str]:
-                return self._values("file-system")
-
-            def supports(self, capability: str) -> bool:
-                return capability in self._values("capability")
-
-            def check(self, settings: TrinoSettings) -> None:
-                """Rejects inputs that this engine does not support. The preview cannot if the archive was renamed."""
-                needs = [
-                    ("alluxio.mode embedded", not settings.has_alluxio, "file-cache"),
-                    ("presto.exchangeUri", bool(settings.exchange), "exchange"),
-                    ("presto.internalTls", settings.internal_tls, "internal-tls"),
-                ]
-                if isinstance(settings, CoordinatorSettings):
-                    needs += [
-                        ("presto.https", settings.has_https, "https"),
-                        ("presto.authentication, presto.accessControl", settings.rules, "access-control"),
-                        ("monitoring.queryLog", bool(settings.query_log), "query-log"),
-                    ]
-                if refused := [name for name, is_used, capability in needs if is_used and not self.supports(capability)]:
-                    raise NodeError(f"{', '.join(refused)}: not supported with this release of {self.title}; use a newer Trino")
-
-            def _values(self, kind: str) -> list[str]:
-                return [row[1] for row in tables.rows("engines") if row[0] == kind and any(map(self._is_in, row[2:]))]
-
-            def _is_in(self, releases: str) -> bool:
-                distribution, _, bounds = releases.partition(":")
-                first, _, last = bounds.partition("-")
-                return distribution == self.distribution and int(first or 0) <= self.release <= int(last or self.release)
-        END_OF_FILE
-        cat >starburst_node/engines/prestodb.py <<'END_OF_FILE'
-        """PrestoDB, whose releases are numbered 0.N."""
-
-        from starburst_node.engines.base import Engine
-
-
-        class PrestoDbEngine(Engine):
-            authorizes_shutdown = False
-        END_OF_FILE
-        cat >starburst_node/engines/prestosql.py <<'END_OF_FILE'
-        """PrestoSQL, and Starburst before its release 354."""
-
-        from __future__ import annotations
-
-        from starburst_node.engines.base import Engine
-        from starburst_node.render.java import OPENS
-
-
-        class PrestoSqlEngine(Engine):
-            def jvm_options(self) -> list[str]:
-                return OPENS
-        END_OF_FILE
-        cat >starburst_node/engines/trino.py <<'END_OF_FILE'
-        """Trino, and Starburst from its release 354 on."""
-
-        from __future__ import annotations
-
-        import hmac
-
-        from starburst_node.engines.base import Engine
-
-
-        class TrinoEngine(Engine):
-            header = "X-Trino"
-            hive_connector = "hive"
-
-            def jvm_options(self) -> list[str]:
-                return ["--add-modules=jdk.incubator.vector"] if self.java >= 25 else []
-
-            def coordinator_properties(self) -> dict[str, object]:
-                return {}
-
-            def worker_properties(self) -> dict[str, object]:
-                if self.supports("announce"):
-                    return {}
-                # An announcement to a lost coordinator must not hang for a minute. Newer releases wait three seconds.
-                return {
-                    "discovery.http-client.connect-timeout": "2s",
-                    "discovery.http-client.idle-timeout": "4s",
-                    "discovery.http-client.request-timeout": "4s",
-                }
-
-            def workers_path(self) -> str:
-                return "/v1/announce" if self.supports("announce") else super().workers_path()
-
-            def token_key(self, shared_secret: bytes) -> bytes:
-                if not self.supports("hkdf-token-key"):
-                    return super().token_key(shared_secret)
-                return hmac.digest(hmac.digest(b"", shared_secret, "sha256"), b"internal-communication\1", "sha256")
-        END_OF_FILE
-        cat >starburst_node/errors.py <<'END_OF_FILE'
-        """Expected failures."""
-
-
-        class NodeError(Exception):
-            """A step failed. Users see the message in logs and tags, so it must not contain secrets."""
-
-
-        class ServiceError(NodeError):
-            """A service exited or is unresponsive. See its log."""
-
-            def __init__(self, service: str, text: str) -> None:
-                super().__init__(text)
-                self.service = service
-        END_OF_FILE
-        cat >starburst_node/facts.py <<'END_OF_FILE'
-        """Plain data that a node collects at boot."""
-
-        from __future__ import annotations
-
-        from collections.abc import Mapping
-        from dataclasses import dataclass, field
-
-
-        @dataclass(frozen=True)
-        class Slot:
-            """A network interface of the stack, with a volume where the stack has one. Both outlive a node."""
-
-            number: int
-            interface: str
-            volume: str
-            address: str
-            # The client address, if assigned to this slot.
-            second_address: str = ""
-
-
-        @dataclass(frozen=True)
-        class Place:
-            """The cluster topology as one node sees it."""
-
-            instance: str
-            region: str
-            address: str
-            coordinators: tuple[str, ...]
-            client_address: str
-            metastore_address: str = ""
-            # The region of the root mount's bucket, if it is known.
-            root_region: str = ""
-
-
-        @dataclass(frozen=True)
-        class CacheCounts:
-            """Cache statistics of one worker, in bytes. Hits and S3 fetches are keyed by counter."""
-
-            hit: Mapping[str, int]
-            fetched: Mapping[str, int]
-            used: int
-
-
-        @dataclass(frozen=True)
-        class S3Secrets:
-            """Keys for S3, empty for the instance's own credentials, and Alluxio's secret properties."""
-
-            access_key: str = field(default="", repr=False)
-            secret_key: str = field(default="", repr=False)
-            properties: str = field(default="", repr=False)
-
-
-        @dataclass(frozen=True)
-        class Provider:
-            """The identity provider, and this cluster's client there. A URL is empty if it is not known or not used."""
-
-            client: str
-            secret: str = field(repr=False)
-            # The client, and other applications whose tokens are accepted.
-            audiences: list[str]
-            issuer: str = ""
-            token_url: str = ""
-            userinfo_url: str = ""
-            jwks_url: str = ""
-            introspection_url: str = ""
-            token_info_url: str = ""
-            jwt_type: str = ""
-            clock_skew: float = 60
-
-
-        @dataclass(frozen=True)
-        class Download:
-            """A file to fetch, and the input to name in errors."""
-
-            input: str
-            uri: str
-            sha256: str = ""
-
-            @property
-            def name(self) -> str:
-                """The file name, without the query string, which may contain a token."""
-                return self.uri.partition("?")[0].rpartition("/")[2]
-        END_OF_FILE
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/decide/drain.py <<'END_OF_FILE'
+     """Decides when a draining node may terminate."""
+
+     from __future__ import annotations
+
+     import re
+     from dataclasses import dataclass
+     from enum import Enum, auto
+
+     # A coordinator polls worker state every five seconds, and a query caches its worker list for five more.
+     NOTICE = 20
+     # Trino counts a query only when its client asks for the first result.
+     FIRST_REQUEST = 0.5
+
+
+     @dataclass(frozen=True)
+     class Terms:
+     	"""The notification metadata of the lifecycle hook."""
+
+     	limit: int = 1800
+     	fails_update: bool = True
+
+     	@staticmethod
+     	def parse(metadata: str) -> Terms:
+     		limit, _, policy = metadata.strip().partition(" ")
+     		return Terms(int(limit) if re.fullmatch("[0-9]{1,9}", limit) else Terms.limit, policy != "terminate")
+
+
+     class Action(Enum):
+     	WAIT = auto()
+     	LEAVE = auto()
+     	FAIL_AND_LEAVE = auto()
+
+
+     @dataclass(frozen=True)
+     class Seen:
+     	trino_runs: bool
+     	# None if unknown.
+     	queries: int | None
+     	# Time since the node started refusing work, or since a worker last got a task for a new query.
+     	unused_for: float = 0
+     	# The age of the cluster's oldest running query. None unless the coordinator shows all of them.
+     	oldest_query: float | None = None
+
+
+     @dataclass(frozen=True)
+     class Decision:
+     	action: Action
+     	# The node's status tag. The plugin shows it during a rolling update.
+     	reason: str
+
+
+     def decide(role: str, terms: Terms | None, seen: Seen, elapsed: float) -> Decision:
+     	no_more_work = seen.unused_for >= FIRST_REQUEST if role == "coordinator" else _is_forgotten(seen)
+     	# Trino exits on a worker once the coordinator has fetched all its results.
+     	if not seen.trino_runs or (seen.queries == 0 and no_more_work):
+     		return Decision(Action.LEAVE, "drained")
+     	if terms and elapsed >= terms.limit:
+     		action = Action.FAIL_AND_LEAVE if terms.fails_update else Action.LEAVE
+     		return Decision(action, f"not drained within {terms.limit} seconds")
+     	if not seen.queries:
+     		return Decision(Action.WAIT, "draining")
+     	return Decision(Action.WAIT, f"draining, {seen.queries} {'query' if seen.queries == 1 else 'queries'} left")
+
+
+     def _is_forgotten(seen: Seen) -> bool:
+     	"""Returns whether all running queries started after the coordinator stopped scheduling on this worker.
+
+     	That ends a drain before Trino's two grace periods. Shorter periods would fail queries that send a task late.
+     	"""
+     	return seen.oldest_query is not None and seen.unused_for - seen.oldest_query >= NOTICE
+     END_OF_FILE
+     expand -it4 >starburst_node/decide/failover.py <<'END_OF_FILE'
+     """Decides which coordinator serves the client address.
+
+     EC2 routes the address to one slot. Instance metadata shows for free whether it is this one, but lags.
+     The EC2 API costs a call, and can lag too.
+     """
+
+     from __future__ import annotations
+
+     from dataclasses import dataclass, replace
+     from enum import Enum, auto
+
+     from starburst_node.facts import Slot
+
+     # GC pauses on a large heap can last many seconds.
+     SILENCE = 30
+     # Higher slots wait longer, so that one standby comes first.
+     SILENCE_PER_SLOT = 5
+     # An outage may be a handover, so a standby polls EC2 this long. The first response may be stale.
+     HANDOVER = 10
+     # EC2 may report the old holder this long after a move.
+     SETTLING = 120
+
+
+     class Action(Enum):
+     	NOTHING = auto()
+     	# Decide again, with the holder from EC2.
+     	ASK_EC2 = auto()
+     	# Put the address on the slot's interface.
+     	ANSWER = auto()
+     	# Move the address in EC2, then ANSWER.
+     	TAKE = auto()
+     	# Remove the address from the interface, and restart Trino.
+     	LEAVE = auto()
+
+
+     @dataclass(frozen=True)
+     class State:
+     	silent_since: float | None = None
+     	# The holder when the outage started. Empty if unknown.
+     	former_holder: str = ""
+     	settled_at: float = 0
+
+
+     @dataclass(frozen=True)
+     class Seen:
+     	# None if instance metadata is inconclusive.
+     	in_metadata: bool | None
+     	on_interface: bool
+     	active_answers: bool
+     	own_answers: bool
+     	# The interface with the address; None until EC2 is queried.
+     	holder: str | None = None
+
+
+     @dataclass(frozen=True)
+     class Decision:
+     	state: State
+     	action: Action
+     	reason: str
+
+
+     def decide(state: State, seen: Seen, slot: Slot, now: float) -> Decision:
+     	calm = replace(state, silent_since=None)
+     	if seen.in_metadata:
+     		return Decision(calm, Action.NOTHING if seen.on_interface else Action.ANSWER, "this coordinator is active")
+     	if seen.in_metadata is None:
+     		return Decision(calm, Action.NOTHING, "instance metadata does not say who holds the address")
+     	if seen.on_interface:
+     		return _doubt(calm, seen.holder, slot, now)
+     	if seen.active_answers or not seen.own_answers:
+     		return Decision(calm, Action.NOTHING, "this coordinator is a standby")
+     	return _silence(state, seen.holder, slot, now)
+
+
+     def _doubt(state: State, holder: str | None, slot: Slot, now: float) -> Decision:
+     	"""Decides for an active coordinator whose instance metadata lacks the address."""
+     	if holder is None:
+     		return Decision(state, Action.ASK_EC2, "instance metadata lacks the address")
+     	may_be_old = now < state.settled_at and (not state.former_holder or holder in ("", state.former_holder))
+     	if holder == slot.interface or may_be_old:
+     		return Decision(state, Action.NOTHING, "this coordinator is active")
+     	return Decision(state, Action.LEAVE, "this coordinator is a standby")
+
+
+     def _silence(state: State, holder: str | None, slot: Slot, now: float) -> Decision:
+     	"""Decides for a healthy standby when the client address does not respond."""
+     	reason = "the active coordinator is silent"
+     	silence = 0 if state.silent_since is None else now - state.silent_since
+     	is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number
+     	if silence >= HANDOVER and not is_due:
+     		return Decision(state, Action.NOTHING, reason)
+     	if holder is None:
+     		return Decision(state, Action.ASK_EC2, reason)
+     	taken = State(None, "" if state.silent_since is None else state.former_holder, now + SETTLING)
+     	if holder == slot.interface:
+     		return Decision(taken, Action.ANSWER, "the address was handed over to this coordinator")
+     	# A new holder means that another standby was faster. Restart the wait.
+     	if state.silent_since is None or holder != state.former_holder:
+     		return Decision(State(now, holder, state.settled_at), Action.NOTHING, reason)
+     	if not is_due:
+     		return Decision(state, Action.NOTHING, reason)
+     	return Decision(taken, Action.TAKE, f"{reason}: taking its address")
+     END_OF_FILE
+     expand -it4 >starburst_node/decide/health.py <<'END_OF_FILE'
+     """Decides how to handle unresponsive services."""
+
+     from __future__ import annotations
+
+     from dataclasses import dataclass
+
+     # GC pauses on a large heap can last many seconds, and startup takes minutes on a small node.
+     KILL_AFTER = 180
+     # Alluxio's S3 proxy has a small heap and no state, and every read on its node depends on it.
+     KILL_PROXY_AFTER = 60
+     REPLACE_AFTER = 300
+
+
+     @dataclass(frozen=True)
+     class State:
+     	"""Start times of the waits: the last healthy poll, or the last such action."""
+
+     	kill_wait: float
+     	replace_wait: float
+
+
+     @dataclass(frozen=True)
+     class Decision:
+     	state: State
+     	reason: str
+     	# systemd restarts killed services.
+     	kill: tuple[str, ...] = ()
+     	replace_node: bool = False
+
+
+     def decide(state: State, role: str, silent: list[str], now: float) -> Decision:
+     	if not silent:
+     		return Decision(State(now, now), "all services answer")
+     	kill = now - state.kill_wait > (KILL_PROXY_AFTER if silent == ["alluxio-proxy"] else KILL_AFTER)
+     	replace = now - state.replace_wait > REPLACE_AFTER
+     	return Decision(
+     		State(now if kill else state.kill_wait, now if replace else state.replace_wait),
+     		f"no answer from {', '.join(silent)}",
+     		tuple(service for service in silent if kill and _may_kill(role, service)),
+     		replace,
+     	)
+
+
+     def _may_kill(role: str, service: str) -> bool:
+     	# Superset restarts its own workers, and an Alluxio master may be reading its journal.
+     	return (role, service) not in {("superset", "superset"), ("coordinator", "alluxio")}
+     END_OF_FILE
+     expand -it4 >starburst_node/decide/query_log.py <<'END_OF_FILE'
+     """Counts lost query log records."""
+
+     from __future__ import annotations
+
+     from dataclasses import dataclass
+
+     from starburst_node.render.query_log import GIVEN_UP_AFTER
+
+
+     @dataclass(frozen=True)
+     class State:
+     	# Time and number of missing records for each recent poll, oldest first.
+     	looks: tuple[tuple[float, int], ...] = ()
+     	completed: int = 0
+     	# Missing records already counted as lost.
+     	counted: int = 0
+
+     	@property
+     	def waiting(self) -> int:
+     		"""Missing records that Trino may still send. Uses two polls to ignore records in flight."""
+     		return max(0, min((missing for _, missing in self.looks[-2:]), default=0) - self.counted)
+
+
+     def decide(state: State, completed: int, written: int, now: float) -> tuple[State, int]:
+     	"""Returns the number of newly lost records: those missing for Trino's whole retry period."""
+     	lost_by_restart = 0
+     	if completed < state.completed:
+     		state, lost_by_restart = State(), state.waiting
+     	# Nothing is missing before the first poll of a new Trino.
+     	looks = (*(state.looks or [(now - 1, 0)]), (now, max(0, completed - written)))
+     	while looks[1][0] <= now - GIVEN_UP_AFTER:
+     		looks = looks[1:]
+     	lost = min(missing for _, missing in looks)
+     	return State(looks, completed, lost), lost_by_restart + max(0, lost - state.counted)
+     END_OF_FILE
+     expand -it4 >starburst_node/decide/scaling.py <<'END_OF_FILE'
+     """Computes the number of missing workers. The stack's alarms resize the group by it."""
+
+     from __future__ import annotations
+
+     import math
+     import re
+     from collections.abc import Mapping, Sequence
+     from dataclasses import dataclass
+
+     # Share of a worker's threads that should be busy.
+     TARGET = 0.8
+     # Above this utilization, the real demand is unknown.
+     SATURATED = 0.9
+     # The scale-in alarm's window, which counts toward the idle time.
+     ALARM_WINDOW = 300
+     # Polls to average busy threads over, about a minute. Workers report task times only every few seconds.
+     POLLS = 8
+
+
+     @dataclass(frozen=True)
+     class Rule:
+     	"""The tag `starburst:threads` of the worker group."""
+
+     	threads_per_worker: int
+     	# Both are 0 unless the cluster scales to zero.
+     	usual_minimum: int = 0
+     	idle_stop: int = 0
+
+     	@staticmethod
+     	def parse(tag: str) -> Rule | None:
+     		"""Returns None if autoscaling is off or the tag is invalid. Others can edit it."""
+     		if not re.fullmatch(r"[1-9][0-9]{0,8}( [0-9]{1,9}){0,2}", tag.strip()):
+     			return None
+     		return Rule(*map(int, tag.split()))
+
+
+     @dataclass(frozen=True)
+     class Work:
+     	"""Thread time and elapsed time of a running query or task, in seconds."""
+
+     	worked: float
+     	age: float
+     	waits_for_memory: bool = False
+
+
+     @dataclass(frozen=True)
+     class Load:
+     	# The desired capacity, which includes booting workers.
+     	workers: int
+     	queries: int
+     	busy_threads: float
+     	idle_for: float
+     	# The group's minimum size, which the schedule changes.
+     	minimum: int = 0
+     	waits_for_memory: bool = False
+
+
+     @dataclass(frozen=True)
+     class Decision:
+     	# Negative for workers that are not needed.
+     	missing_workers: int
+     	reason: str
+
+
+     def busy_threads(looks: Sequence[Mapping[str, Work]]) -> float:
+     	"""Returns the recent average of busy threads for the work in the last poll. Polls are oldest first."""
+
+     	def threads(name: str, now: Work) -> float:
+     		before = next((poll[name] for poll in looks[-POLLS : -POLLS // 2] if name in poll), Work(0, 0))
+     		return max(0, now.worked - before.worked) / max(1, now.age - before.age)
+
+     	return sum(threads(name, now) for name, now in looks[-1].items())
+
+
+     def decide(rule: Rule, load: Load) -> Decision:
+     	busy_workers = load.busy_threads / rule.threads_per_worker
+     	needs = [(math.ceil(busy_workers / TARGET), "the running work")]
+     	if load.queries:
+     		one_each = min(load.queries, max(1, 2 * load.workers))
+     		needs.append((rule.usual_minimum, "the minimum"))
+     		if busy_workers >= SATURATED * load.workers:
+     			needs.append((one_each, "queries that wait"))
+     		if load.waits_for_memory:
+     			needs.append((max(one_each, load.workers), "queries that wait for memory"))
+     	elif load.idle_for < rule.idle_stop - ALARM_WINDOW:
+     		# Never add workers without a query: a new coordinator has no query history.
+     		needs.append((min(rule.usual_minimum, load.workers), "the time until the idle stop"))
+     	# Otherwise an idle cluster's alarm would never clear.
+     	needs.append((min(load.minimum, load.workers), "the minimum"))
+     	needed, cause = max(needs, key=lambda need: need[0])
+     	return Decision(needed - load.workers, f"{needed} workers are needed for {cause}, and {load.workers} are there")
+     END_OF_FILE
+     mkdir starburst_node/engines
+     expand -it4 >starburst_node/engines/__init__.py <<'END_OF_FILE'
+     """The query engines. Each has a file here, and its rows in `packages/engines.txt`."""
+
+     from __future__ import annotations
+
+     import re
+     from collections.abc import Iterable
+
+     from starburst_node import tables
+     from starburst_node.engines.base import Engine
+     from starburst_node.engines.prestodb import PrestoDbEngine
+     from starburst_node.engines.prestosql import PrestoSqlEngine
+     from starburst_node.engines.trino import TrinoEngine
+     from starburst_node.errors import NodeError
+
+     CLASSES: dict[str, type[Engine]] = {"trino": TrinoEngine, "prestosql": PrestoSqlEngine, "prestodb": PrestoDbEngine}
+
+
+     def create(distribution: str, release: int) -> Engine:
+     	return CLASSES[distribution](distribution, release)
+
+
+     def detect(libraries: Iterable[str]) -> Engine:
+     	"""Recognizes the engine of a package by the names of the files in its `lib`."""
+     	names = "\n".join(sorted(libraries))
+     	for _, distribution, _, pattern in (row for row in tables.rows("engines") if row[0] == "engine"):
+     		# Newer releases put the Maven group before the name.
+     		if found := re.search(re.escape(pattern.replace("*", "main")) + r"(\d+).*\.jar$", names, re.MULTILINE):
+     			return create(distribution, int(found[1]))
+     	raise NodeError("presto.packageUri is not a package of Trino, Starburst, PrestoSQL or PrestoDB")
+     END_OF_FILE
+     expand -it4 >starburst_node/engines/base.py <<'END_OF_FILE'
+     """The interface of a query engine, and its lookups in `packages/engines.txt`."""
+
+     from __future__ import annotations
+
+     import hashlib
+     from dataclasses import dataclass
+     from typing import ClassVar
+
+     from starburst_node import tables
+     from starburst_node.errors import NodeError
+     from starburst_node.settings import CoordinatorSettings, TrinoSettings
+
+
+     @dataclass(frozen=True)
+     class Engine:
+     	"""One release of an engine. The defaults are those of Presto before it was forked."""
+
+     	distribution: str
+     	# 287 for PrestoDB 0.287.
+     	release: int
+
+     	# The prefix of the engine's own HTTP headers.
+     	header: ClassVar[str] = "X-Presto"
+     	hive_connector: ClassVar[str] = "hive-hadoop2"
+     	# Whether a worker asks its access control before it shuts down.
+     	authorizes_shutdown: ClassVar[bool] = True
+
+     	def jvm_options(self) -> list[str]:
+     		"""Returns the options that only this engine needs."""
+     		return []
+
+     	def coordinator_properties(self) -> dict[str, object]:
+     		return {"discovery-server.enabled": "true"}
+
+     	def worker_properties(self) -> dict[str, object]:
+     		return {}
+
+     	def workers_path(self) -> str:
+     		"""Returns the REST resource that lists a coordinator's workers."""
+     		return "/v1/node"
+
+     	def token_key(self, shared_secret: bytes) -> bytes:
+     		"""Returns the key that signs the tokens between nodes."""
+     		return hashlib.sha256(shared_secret).digest()
+
+     	@property
+     	def title(self) -> str:
+     		return next(row[2] for row in tables.rows("engines") if row[:2] == ["engine", self.distribution])
+
+     	@property
+     	def java(self) -> int:
+     		return int(self._values("java")[0])
+
+     	@property
+     	def sha256(self) -> str:
+     		"""The checksum of the published archive. Empty if it is not known."""
+     		return "".join(self._values("sha256"))
+
+     	@property
+     	def file_systems(self) -> list[str]:
+     		return self._values("file-system")
+
+     	def supports(self, capability: str) -> bool:
+     		return capability in self._values("capability")
+
+     	def check(self, settings: TrinoSettings) -> None:
+     		"""Rejects inputs that this engine does not support. The preview cannot if the archive was renamed."""
+     		needs = [
+     			(f"alluxio.mode {settings.mode}", settings.has_trino_cache, "file-cache"),
+     			("presto.exchangeUri", bool(settings.exchange), "exchange"),
+     			("presto.internalTls", settings.internal_tls, "internal-tls"),
+     		]
+     		if isinstance(settings, CoordinatorSettings):
+     			needs += [
+     				("presto.https", settings.has_https, "https"),
+     				("presto.authentication, presto.accessControl", settings.rules, "access-control"),
+     				("monitoring.queryLog", bool(settings.query_log), "query-log"),
+     			]
+     		if refused := [name for name, is_used, capability in needs if is_used and not self.supports(capability)]:
+     			raise NodeError(f"{', '.join(refused)}: not supported with this release of {self.title}; use a newer Trino")
+
+     	def _values(self, kind: str) -> list[str]:
+     		return [row[1] for row in tables.rows("engines") if row[0] == kind and any(map(self._is_in, row[2:]))]
+
+     	def _is_in(self, releases: str) -> bool:
+     		distribution, _, bounds = releases.partition(":")
+     		first, _, last = bounds.partition("-")
+     		return distribution == self.distribution and int(first or 0) <= self.release <= int(last or self.release)
+     END_OF_FILE
+     expand -it4 >starburst_node/engines/prestodb.py <<'END_OF_FILE'
+     """PrestoDB, whose releases are numbered 0.N."""
+
+     from starburst_node.engines.base import Engine
+
+
+     class PrestoDbEngine(Engine):
+     	authorizes_shutdown = False
+     END_OF_FILE
+     expand -it4 >starburst_node/engines/prestosql.py <<'END_OF_FILE'
+     """PrestoSQL, and Starburst before its release 354."""
+
+     from __future__ import annotations
+
+     from starburst_node.engines.base import Engine
+     from starburst_node.render.java import OPENS
+
+
+     class PrestoSqlEngine(Engine):
+     	def jvm_options(self) -> list[str]:
+     		return OPENS
+     END_OF_FILE
+     expand -it4 >starburst_node/engines/trino.py <<'END_OF_FILE'
+     """Trino, and Starburst from its release 354 on."""
+
+     from __future__ import annotations
+
+     import hmac
+
+     from starburst_node.engines.base import Engine
+
+
+     class TrinoEngine(Engine):
+     	header = "X-Trino"
+     	hive_connector = "hive"
+
+     	def jvm_options(self) -> list[str]:
+     		return ["--add-modules=jdk.incubator.vector"] if self.java >= 25 else []
+
+     	def coordinator_properties(self) -> dict[str, object]:
+     		return {}
+
+     	def worker_properties(self) -> dict[str, object]:
+     		if self.supports("announce"):
+     			return {}
+     		# An announcement to a lost coordinator must not hang for a minute. Newer releases wait three seconds.
+     		return {
+     			"discovery.http-client.connect-timeout": "2s",
+     			"discovery.http-client.idle-timeout": "4s",
+     			"discovery.http-client.request-timeout": "4s",
+     		}
+
+     	def workers_path(self) -> str:
+     		return "/v1/announce" if self.supports("announce") else super().workers_path()
+
+     	def token_key(self, shared_secret: bytes) -> bytes:
+     		if not self.supports("hkdf-token-key"):
+     			return super().token_key(shared_secret)
+     		return hmac.digest(hmac.digest(b"", shared_secret, "sha256"), b"internal-communication\1", "sha256")
+     END_OF_FILE
+     expand -it4 >starburst_node/errors.py <<'END_OF_FILE'
+     """Expected failures."""
+
+
+     class NodeError(Exception):
+     	"""A step failed. Users see the message in logs and tags, so it must not contain secrets."""
+
+
+     class ServiceError(NodeError):
+     	"""A service exited or is unresponsive. See its log."""
+
+     	def __init__(self, service: str, text: str) -> None:
+     		super().__init__(text)
+     		self.service = service
+     END_OF_FILE
+     expand -it4 >starburst_node/facts.py <<'END_OF_FILE'
+     """Plain data that a node collects at boot."""
+
+     from __future__ import annotations
+
+     from collections.abc import Mapping
+     from dataclasses import dataclass, field
+
+
+     @dataclass(frozen=True)
+     class Slot:
+     	"""A network interface of the stack, with a volume where the stack has one. Both outlive a node."""
+
+     	number: int
+     	interface: str
+     	volume: str
+     	address: str
+     	# The client address, if assigned to this slot.
+     	second_address: str = ""
+
+
+     @dataclass(frozen=True)
+     class Place:
+     	"""The cluster topology as one node sees it."""
+
+     	instance: str
+     	region: str
+     	address: str
+     	coordinators: tuple[str, ...]
+     	client_address: str
+     	metastore_address: str = ""
+     	# The region of the root mount's bucket, if it is known.
+     	root_region: str = ""
+
+
+     @dataclass(frozen=True)
+     class CacheCounts:
+     	"""Cache statistics of one worker, in bytes. Hits and S3 fetches are keyed by counter."""
+
+     	hit: Mapping[str, int]
+     	fetched: Mapping[str, int]
+     	used: int
+
+
+     @dataclass(frozen=True)
+     class S3Secrets:
+     	"""Keys for S3, empty for the instance's own credentials, and Alluxio's secret properties."""
+
+     	access_key: str = field(default="", repr=False)
+     	secret_key: str = field(default="", repr=False)
+     	properties: str = field(default="", repr=False)
+
+
+     @dataclass(frozen=True)
+     class Provider:
+     	"""The identity provider, and this cluster's client there. A URL is empty if it is not known or not used."""
+
+     	client: str
+     	secret: str = field(repr=False)
+     	# The client, and other applications whose tokens are accepted.
+     	audiences: list[str]
+     	issuer: str = ""
+     	token_url: str = ""
+     	userinfo_url: str = ""
+     	jwks_url: str = ""
+     	introspection_url: str = ""
+     	token_info_url: str = ""
+     	jwt_type: str = ""
+     	clock_skew: float = 60
+
+
+     @dataclass(frozen=True)
+     class Download:
+     	"""A file to fetch, and the input to name in errors."""
+
+     	input: str
+     	uri: str
+     	sha256: str = ""
+
+     	@property
+     	def name(self) -> str:
+     		"""The file name, without the query string, which may contain a token."""
+     		return self.uri.partition("?")[0].rpartition("/")[2]
+     END_OF_FILE
+     expand -it4 >starburst_node/node.py <<'END_OF_FILE'
+     """Status reporting, and the state that the boot saves for the watch."""
+
+     from __future__ import annotations
+
+     import contextlib
+     import json
+     from collections.abc import Iterator
+     from dataclasses import asdict, dataclass
+     from pathlib import Path
+
+     from starburst_node import engines, paths
+     from starburst_node.constants import LOG_TAG_COUNT, LOG_TAG_PREFIX, STATUS_TAG
+     from starburst_node.engines.base import Engine
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Place, Slot
+     from starburst_node.render import log_excerpt, properties
+     from starburst_node.settings import CoordinatorSettings, TrinoSettings
+     from starburst_node.system import files
+     from starburst_node.system.aws import Aws
+     from starburst_node.system.log import log, redact
+     from starburst_node.system.metadata import Metadata
+     from starburst_node.system.trino import Trino
+
+     CONSOLE_LINES = 50
+
+
+     @contextlib.contextmanager
+     def tolerated(consequence: str) -> Iterator[None]:
+     	"""Logs and ignores the failure of an optional step."""
+     	try:
+     		yield
+     	except (NodeError, OSError) as error:
+     		log.info("%s: %s", consequence, error)
+
+
+     @dataclass
+     class Node:
+     	aws: Aws
+     	metadata: Metadata
+     	home: Path = paths.HOME
+     	console: Path = Path("/dev/console")
+     	# The current boot step, for error messages.
+     	step: str = "start"
+
+     	@property
+     	def is_booted(self) -> bool:
+     		return (self.home / "booted").exists()
+
+     	def begin(self, step: str) -> None:
+     		self.step = step
+     		log.info("step: %s", step)
+
+     	def report(self, status: str) -> None:
+     		"""Shows a status in the log, on the console and in a tag. A signal to CloudFormation carries no reason."""
+     		status = redact(status)
+     		log.info("status: %s", status)
+     		self._write_to_console([status])
+     		# Stack deletion removes the EC2 endpoint while nodes still drain.
+     		with tolerated("the status tag was not set"):
+     			self.aws.tag(STATUS_TAG, status)
+
+     	def keep_end_of_log(self, text: str) -> None:
+     		"""Copies a log's tail to the console and tags, which outlive the log group. The plugin shows the tags."""
+     		lines = log_excerpt.last_lines(redact(text), CONSOLE_LINES)
+     		self._write_to_console(lines)
+     		# An instance allows 50 tags, and user tags may leave room for only one.
+     		for count in (LOG_TAG_COUNT, 1):
+     			with tolerated("the end of the log was not put into tags"):
+     				self.aws.tags({f"{LOG_TAG_PREFIX}{at}": line for at, line in enumerate(lines[-count:])})
+     				return
+
+     	def _write_to_console(self, lines: list[str]) -> None:
+     		with contextlib.suppress(OSError), self.console.open("a") as console:
+     			console.writelines(f"starburst: {line}\n" for line in lines)
+
+     	def signal(self, status: str) -> bool:
+     		"""Returns whether CloudFormation accepted the signal. An idle stack rejects it."""
+     		with tolerated(f"CloudFormation did not take the signal {status}"):
+     			self.aws.signal(status)
+     			return True
+     		return False
+
+     	def ask_for_replacement(self) -> None:
+     		with tolerated("the group did not take that this node is unhealthy"):
+     			self.aws.set_unhealthy()
+
+
+     @dataclass(frozen=True)
+     class Cluster:
+     	"""Cluster details discovered at boot."""
+
+     	place: Place
+     	engine: Engine
+     	# Coordinator slots, if the stack has any.
+     	slots: list[Slot]
+     	has_keys: bool
+
+     	@property
+     	def own_slot(self) -> Slot | None:
+     		return next((slot for slot in self.slots if slot.address == self.place.address), None)
+
+     	def save(self, home: Path) -> None:
+     		files.write(home / "cluster.json", json.dumps(asdict(self), indent=2))
+
+     	@staticmethod
+     	def load(home: Path) -> Cluster:
+     		saved = json.loads(files.read(home / "cluster.json"))
+     		slots = [Slot(**slot) for slot in saved["slots"]]
+     		place, engine = Place(**saved["place"]), engines.create(**saved["engine"])
+     		return Cluster(place, engine, slots, saved["has_keys"])
+
+     	def trino(self, settings: TrinoSettings) -> Trino:
+     		"""Takes the shared secret from Trino's file, where the user's folder or script may have changed it."""
+     		config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+     		secret = config.get("internal-communication.shared-secret", "").strip()
+     		has_login = isinstance(settings, CoordinatorSettings) and settings.login
+     		https = (settings.https_port, settings.internal_tls, has_login)
+     		return Trino(self.engine, self.place.instance, self.place.address, settings.port, secret, *https)
+     END_OF_FILE
+     expand -it4 >starburst_node/node_rules.py <<'END_OF_FILE'
+     """The node's own access rules at runtime. A catalog change and a drain can write them concurrently."""
+
+     import threading
+
+     from starburst_node import paths
+     from starburst_node.render import access
+     from starburst_node.system import files
+
+     FILE = paths.TRINO_ETC / access.NODE_RULES
+     # Survives a restart of the watch.
+     REFUSING = paths.RUN / "refuses-queries"
+     # Trino reads these rules every second.
+     DELAY = 2
+     _writing = threading.Lock()
+
+
+     def let_manage_catalogs(user: str) -> None:
+     	with _writing:
+     		files.write(FILE, access.catalog_rules(user, takes_queries=not REFUSING.exists()), reader="presto")
+
+
+     def refuse_queries() -> None:
+     	"""Trino checks this only when a query starts, so running queries continue."""
+     	files.write(REFUSING, "")
+     	let_manage_catalogs(access.NOBODY)
+     END_OF_FILE
+     mkdir starburst_node/packages
+     expand -it4 >starburst_node/packages/alluxio.txt <<'END_OF_FILE'
+     # Default Alluxio package: URI and SHA-256. Upstream publishes no checksum; this one is from Homebrew's formula.
+     https://downloads.alluxio.io/downloads/files/2.9.4/alluxio-2.9.4-bin.tar.gz 21ec1fbe838a998d3bfd1072b07fbcac0919052c810df49d006f89b52d471b4b
+     END_OF_FILE
   NodeScript5E:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/node.py <<'END_OF_FILE'
-        """Status reporting, and the state that the boot saves for the watch."""
-
-        from __future__ import annotations
-
-        import contextlib
-        import json
-        from collections.abc import Iterator
-        from dataclasses import asdict, dataclass
-        from pathlib import Path
-
-        from starburst_node import engines, paths
-        from starburst_node.constants import LOG_TAG_COUNT, LOG_TAG_PREFIX, STATUS_TAG
-        from starburst_node.engines.base import Engine
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Place, Slot
-        from starburst_node.render import log_excerpt, properties
-        from starburst_node.settings import CoordinatorSettings, TrinoSettings
-        from starburst_node.system import files
-        from starburst_node.system.aws import Aws
-        from starburst_node.system.log import log, redact
-        from starburst_node.system.metadata import Metadata
-        from starburst_node.system.trino import Trino
-
-        CONSOLE_LINES = 50
-
-
-        @contextlib.contextmanager
-        def tolerated(consequence: str) -> Iterator[None]:
-            """Logs and ignores the failure of an optional step."""
-            try:
-                yield
-            except (NodeError, OSError) as error:
-                log.info("%s: %s", consequence, error)
-
-
-        @dataclass
-        class Node:
-            aws: Aws
-            metadata: Metadata
-            home: Path = paths.HOME
-            console: Path = Path("/dev/console")
-            # The current boot step, for error messages.
-            step: str = "start"
-
-            @property
-            def is_booted(self) -> bool:
-                return (self.home / "booted").exists()
-
-            def begin(self, step: str) -> None:
-                self.step = step
-                log.info("step: %s", step)
-
-            def report(self, status: str) -> None:
-                """Shows a status in the log, on the console and in a tag. A signal to CloudFormation carries no reason."""
-                status = redact(status)
-                log.info("status: %s", status)
-                self._write_to_console([status])
-                # Stack deletion removes the EC2 endpoint while nodes still drain.
-                with tolerated("the status tag was not set"):
-                    self.aws.tag(STATUS_TAG, status)
-
-            def keep_end_of_log(self, text: str) -> None:
-                """Copies a log's tail to the console and tags, which outlive the log group. The plugin shows the tags."""
-                lines = log_excerpt.last_lines(redact(text), CONSOLE_LINES)
-                self._write_to_console(lines)
-                # An instance allows 50 tags, and user tags may leave room for only one.
-                for count in (LOG_TAG_COUNT, 1):
-                    with tolerated("the end of the log was not put into tags"):
-                        self.aws.tags({f"{LOG_TAG_PREFIX}{at}": line for at, line in enumerate(lines[-count:])})
-                        return
-
-            def _write_to_console(self, lines: list[str]) -> None:
-                with contextlib.suppress(OSError), self.console.open("a") as console:
-                    console.writelines(f"starburst: {line}\n" for line in lines)
-
-            def signal(self, status: str) -> bool:
-                """Returns whether CloudFormation accepted the signal. An idle stack rejects it."""
-                with tolerated(f"CloudFormation did not take the signal {status}"):
-                    self.aws.signal(status)
-                    return True
-                return False
-
-            def ask_for_replacement(self) -> None:
-                with tolerated("the group did not take that this node is unhealthy"):
-                    self.aws.set_unhealthy()
-
-
-        @dataclass(frozen=True)
-        class Cluster:
-            """Cluster details discovered at boot."""
-
-            place: Place
-            engine: Engine
-            # Coordinator slots, if the stack has any.
-            slots: list[Slot]
-            has_keys: bool
-
-            @property
-            def own_slot(self) -> Slot | None:
-                return next((slot for slot in self.slots if slot.address == self.place.address), None)
-
-            def save(self, home: Path) -> None:
-                files.write(home / "cluster.json", json.dumps(asdict(self), indent=2))
-
-            @staticmethod
-            def load(home: Path) -> Cluster:
-                saved = json.loads(files.read(home / "cluster.json"))
-                slots = [Slot(**slot) for slot in saved["slots"]]
-                place, engine = Place(**saved["place"]), engines.create(**saved["engine"])
-                return Cluster(place, engine, slots, saved["has_keys"])
-
-            def trino(self, settings: TrinoSettings) -> Trino:
-                """Takes the shared secret from Trino's file, where the user's folder or script may have changed it."""
-                config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
-                secret = config.get("internal-communication.shared-secret", "").strip()
-                has_login = isinstance(settings, CoordinatorSettings) and settings.login
-                https = (settings.https_port, settings.internal_tls, has_login)
-                return Trino(self.engine, self.place.instance, self.place.address, settings.port, secret, *https)
-        END_OF_FILE
-        cat >starburst_node/node_rules.py <<'END_OF_FILE'
-        """The node's own access rules at runtime. A catalog change and a drain can write them concurrently."""
-
-        import threading
-
-        from starburst_node import paths
-        from starburst_node.render import access
-        from starburst_node.system import files
-
-        FILE = paths.TRINO_ETC / access.NODE_RULES
-        # Survives a restart of the watch.
-        REFUSING = paths.RUN / "refuses-queries"
-        # Trino reads these rules every second.
-        DELAY = 2
-        _writing = threading.Lock()
-
-
-        def let_manage_catalogs(user: str) -> None:
-            with _writing:
-                files.write(FILE, access.catalog_rules(user, takes_queries=not REFUSING.exists()), reader="presto")
-
-
-        def refuse_queries() -> None:
-            """Trino checks this only when a query starts, so running queries continue."""
-            files.write(REFUSING, "")
-            let_manage_catalogs(access.NOBODY)
-        END_OF_FILE
-        mkdir starburst_node/packages
-        cat >starburst_node/packages/alluxio.txt <<'END_OF_FILE'
-        # Default Alluxio package: URI and SHA-256. Upstream publishes no checksum; this one is from Homebrew's formula.
-        https://downloads.alluxio.io/downloads/files/2.9.4/alluxio-2.9.4-bin.tar.gz 21ec1fbe838a998d3bfd1072b07fbcac0919052c810df49d006f89b52d471b4b
-        END_OF_FILE
-        cat >starburst_node/packages/engines.txt <<'END_OF_FILE'
-        # The query engines, and what each of their releases needs and supports. The plugin and the nodes both read this table.
-        # Sources: the engines' release notes and source code.
-        #
-        # engine NAME TITLE PATTERN
-        # The pattern is the start of a file name, up to the release number. `*` is `server` in the archive's name, which the
-        # plugin sees, and `main` in the name of a jar, which the node sees. The first match counts.
-        # Starburst is PrestoSQL before its release 354, and Trino from then on.
-        engine trino Trino trino-*-
-        engine prestodb PrestoDB presto-*-0.
-        engine prestosql PrestoSQL presto-*-
-
-        # All other rows are KIND VALUE RELEASES..., where releases are ENGINE, ENGINE:FIRST- or ENGINE:FIRST-LAST.
-        java 11 prestodb
-        java 17 prestosql trino:0-425
-        java 21 trino:426-446
-        java 25 trino:447-
-
-        # Server archive checksums. Source: Homebrew's formula.
-        sha256 4f3978428f26f36398c94b85a3e03b5301394919c8a4271b497b0fcd1698d0cb trino:483-483
-        sha256 4b2d05f2e52fcc156b2f137cabc886353e5dde782d12bf71e290ffc13463b81a trino:484-484
-
-        # File systems enabled for catalogs on S3.
-        file-system hadoop trino:458-463
-        file-system alluxio trino:464-481
-        file-system native-s3 trino:464-
-
-        # Capabilities that inputs need. PrestoDB reads no PEM. Workers of Trino 477 and 478 cannot register over TLS.
-        capability https trino prestosql
-        capability access-control trino
-        capability query-log trino
-        capability internal-tls trino:0-476 trino:479-
-        capability exchange trino
-        capability file-cache trino:464-
-
-        # Capabilities that change the configuration or the calls of a node.
-        capability s3-cross-region-access trino:476-
-        capability s3-socket-timeout trino:477-
-        capability s3-auth-type trino:483-
-        # Workers register at /v1/announce, and no longer through `discovery.http-client`.
-        capability announce trino:477-
-        capability hkdf-token-key trino:480-
-        # The coordinator sets how many workers cache a file, and no longer each catalog.
-        capability scheduler-preferred-hosts trino:481-
-        # All catalogs of a node share one file cache.
-        capability shared-file-cache trino:484-
-        END_OF_FILE
-        cat >starburst_node/packages/metastore.txt <<'END_OF_FILE'
-        # Hive metastore files from Maven Central: one URI and SHA-256 per line.
-        # The archive brings Guava 19 and Derby 10.10; both are deleted from its lib/ before the jars are added.
-        https://repo1.maven.org/maven2/org/apache/hive/hive-standalone-metastore/3.1.3/hive-standalone-metastore-3.1.3-bin.tar.gz 83ddf76717eeb789091d845c069a631c25cad561c3d31ec0843a1ddf21f29409
-        https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-client-api/3.3.6/hadoop-client-api-3.3.6.jar f3d2347a6e1c6885d5bcfd4f60c3ac3810ec11068fc161e04329baabf412d963
-        https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-client-runtime/3.3.6/hadoop-client-runtime-3.3.6.jar 15f01bc804294df06d2effc87de363a83cf589f50558bdbf48f72541ad8de854
-        https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-aws/3.3.6/hadoop-aws-3.3.6.jar fba9eb73e6f0f5458355627fe095f5124705d4048551f4d6aa4084777b824c13
-        https://repo1.maven.org/maven2/com/google/guava/guava/31.0.1-jre/guava-31.0.1-jre.jar d5be94d65e87bd219fb3193ad1517baa55a3b88fc91d21cf735826ab5af087b9
-        https://repo1.maven.org/maven2/com/google/guava/failureaccess/1.0.1/failureaccess-1.0.1.jar a171ee4c734dd2da837e4b16be9df4661afab72a41adaf31eb84dfdaf936ca26
-        https://repo1.maven.org/maven2/org/postgresql/postgresql/42.7.4/postgresql-42.7.4.jar 188976721ead8e8627eb6d8389d500dccc0c9bebd885268a3047180274a6031e
-        https://repo1.maven.org/maven2/com/mysql/mysql-connector-j/8.4.0/mysql-connector-j-8.4.0.jar d77962877d010777cff997015da90ee689f0f4bb76848340e1488f2b83332af5
-        https://repo1.maven.org/maven2/org/apache/derby/derby/10.14.2.0/derby-10.14.2.0.jar 2c40eb581e5221ab33c7c796979b49ce404e7e393357c58f7bcdb30a09efca72
-        https://repo1.maven.org/maven2/commons-logging/commons-logging/1.2/commons-logging-1.2.jar daddea1ea0be0f56978ab3006b8ac92834afeefbd9b7e4e6316fca57df0fa636
-        https://repo1.maven.org/maven2/com/amazonaws/aws-java-sdk-bundle/1.12.367/aws-java-sdk-bundle-1.12.367.jar 5e51f896c86c922c254c0184d91a1957929d12c3f1d6fe17aae65909230bc125
-        https://repo1.maven.org/maven2/org/slf4j/slf4j-api/1.7.36/slf4j-api-1.7.36.jar d3ef575e3e4979678dc01bf1dcce51021493b4d11fb7f1be8ad982877c16a1c0
-        https://repo1.maven.org/maven2/commons-cli/commons-cli/1.2/commons-cli-1.2.jar e7cd8951956d349b568b7ccfd4f5b2529a8c113e67c32b028f52ffda371259d9
-        https://repo1.maven.org/maven2/commons-codec/commons-codec/1.15/commons-codec-1.15.jar b3e9f6d63a790109bf0d056611fbed1cf69055826defeb9894a71369d246ed63
-        https://repo1.maven.org/maven2/com/lmax/disruptor/3.3.7/disruptor-3.3.7.jar d5135e76ee238c2f3a5da905115de15ca4c1f1338a3c8869d6947cf108acdb9c
-        https://repo1.maven.org/maven2/commons-collections/commons-collections/3.2.2/commons-collections-3.2.2.jar eeeae917917144a68a741d4c0dff66aa5c5c5fd85593ff217bced3fc8ca783b8
-        END_OF_FILE
-        cat >starburst_node/packages/reserved.txt <<'END_OF_FILE'
-        # Properties and files that a configuration folder cannot override. The preview lists those that a folder sets.
-        # All its other lines take effect.
-        #
-        # Columns: when they are reserved, the input to use instead or `-`, and their names. `*` matches any suffix.
-        always - coordinator discovery.uri discovery-server.enabled node.id node.data-dir node.internal-address
-        always - etc/starburst-node/*
-        https presto.https etc/tls.pem
-        login presto.authentication http-server.authentication.type http-server.authentication.allow-insecure-over-http
-        login presto.authentication password-authenticator.config-files web-ui.authentication.type
-        oidc presto.authentication.oidc.issuer http-server.authentication.oauth2.issuer
-        oidc presto.authentication.oidc.clientId http-server.authentication.oauth2.client-id
-        oidc presto.authentication.oidc.clientSecretArn http-server.authentication.oauth2.client-secret
-        oidc presto.authentication.oidc.principalField http-server.authentication.oauth2.principal-field
-        oidc presto.authentication.oidc.scopes http-server.authentication.oauth2.scopes
-        oidc - http-server.authentication.oauth2.oidc.*
-        END_OF_FILE
-        cat >starburst_node/packages/trino.txt <<'END_OF_FILE'
-        # The engine of nodes without `presto.version` and `presto.packageUri`: URI and SHA-256.
-        https://repo1.maven.org/maven2/io/trino/trino-server/476/trino-server-476.tar.gz cfd5accde17e8ebd251eeeb78aed1f490e77bb3a164d95a0f454bf8a7c1cbd3f
-        END_OF_FILE
-        cat >starburst_node/paths.py <<'END_OF_FILE'
-        """Paths on a node. Bootstrap scripts and custom images rely on them."""
-
-        from pathlib import Path
-
-        HOME = Path("/opt/starburst")
-        TRINO = HOME / "presto"
-        TRINO_ETC = TRINO / "etc"
-        # The folder in `etc` with the files of login, rules and query log. No configuration folder can write to it.
-        OWN_ETC = "starburst-node"
-        ALLUXIO = HOME / "alluxio"
-        METASTORE = HOME / "metastore"
-        SUPERSET = HOME / "superset"
-        # The volume of the node's slot, which outlives the node.
-        DATA = Path("/var/lib/starburst")
-        LOGS = Path("/var/log/starburst")
-        # Cleared on reboot.
-        RUN = Path("/run/starburst")
-        RAMDISK = Path("/mnt/ramdisk")
-        # Trino's embedded cache. On a worker, a link to the RAM disk or disk.
-        CACHE = HOME / "cache"
-        # The user's CA certificates, as PEM.
-        TRUSTED = HOME / "trusted.pem"
-        COMMAND = Path("/usr/local/bin/starburst-node")
-        END_OF_FILE
-        mkdir starburst_node/relay
-        cat >starburst_node/relay/__init__.py <<'END_OF_FILE'
-        """A loopback service on the coordinator that runs as its own user.
-
-        It writes the query log, proxies Trino's calls to the identity provider, and fetches Trino's metrics for the CloudWatch
-        agent. Trino sends a key with each record and token request, so other processes cannot forge them.
-        """
-        END_OF_FILE
-        cat >starburst_node/relay/jwt.py <<'END_OF_FILE'
-        """Access tokens that are JSON Web Tokens. `openssl` checks their signatures. Source: RFC 7515, 7518 and 7519."""
-
-        from __future__ import annotations
-
-        import base64
-        import json
-        import re
-        import tempfile
-        from collections.abc import Mapping
-        from dataclasses import dataclass
-        from pathlib import Path
-        from typing import Any
-
-        from starburst_node.system import process
-
-        # The algorithms that Trino accepts.
-        ALGORITHM = re.compile("(RS|PS|ES)(256|384|512)")
-        # The DER of each kind of public key's AlgorithmIdentifier. Source: RFC 3279 and RFC 5480.
-        RSA = bytes.fromhex("300d06092a864886f70d0101010500")
-        CURVES = {
-            "P-256": bytes.fromhex("301306072a8648ce3d020106082a8648ce3d030107"),
-            "P-384": bytes.fromhex("301006072a8648ce3d020106052b81040022"),
-            "P-521": bytes.fromhex("301006072a8648ce3d020106052b81040023"),
-        }
-        INTEGER, BIT_STRING, SEQUENCE = 0x02, 0x03, 0x30
-
-
-        @dataclass(frozen=True)
-        class Jwt:
-            """A parsed but unverified token."""
-
-            header: dict[str, Any]
-            claims: dict[str, Any]
-            signed: str
-            signature: bytes
-
-            @staticmethod
-            def parse(token: str) -> Jwt | None:
-                """Returns None for a malformed or unsigned token."""
-                if not (parts := re.fullmatch(r"(([\w-]+)\.([\w-]+))\.([\w-]+)", token, re.ASCII)):
-                    return None
-                try:
-                    header, claims, signature = json.loads(_bytes(parts[2])), json.loads(_bytes(parts[3])), _bytes(parts[4])
-                except (ValueError, RecursionError):
-                    return None
-                is_signed = isinstance(header, dict) and str(header.get("alg", "none")).lower() != "none"
-                return Jwt(header, claims, parts[1], signature) if is_signed and isinstance(claims, dict) else None
-
-            def fits(self, key: Mapping[str, Any]) -> bool:
-                """Returns whether a JSON Web Key matches the header."""
-                algorithm = str(self.header["alg"])
-                return (
-                    bool(ALGORITHM.fullmatch(algorithm))
-                    and "crit" not in self.header
-                    and key.get("kty") == ("EC" if algorithm.startswith("ES") else "RSA")
-                    and (key.get("use", "sig"), key.get("alg", algorithm)) == ("sig", algorithm)
-                    and self.header.get("kid", key.get("kid")) == key.get("kid")
-                )
-
-            def is_signed_by(self, key: Mapping[str, Any]) -> bool:
-                if not self.fits(key):
-                    return False
-                family, bits, signature = self.header["alg"][:2], self.header["alg"][2:], self.signature
-                options = ["-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:digest"] if family == "PS" else []
-                if family == "ES":
-                    signature = _integers(signature[: len(signature) // 2], signature[len(signature) // 2 :])
-                with tempfile.TemporaryDirectory() as folder:
-                    try:
-                        Path(folder, "key").write_bytes(_public_key(key))
-                        Path(folder, "signature").write_bytes(signature)
-                        files = ["-keyform", "DER", "-verify", f"{folder}/key", "-signature", f"{folder}/signature"]
-                        process.run("openssl", "dgst", f"-sha{bits}", *files, *options, stdin=self.signed)
-                    except (KeyError, ValueError, process.ProcessError):
-                        return False
-                return True
-
-
-        def _bytes(text: str) -> bytes:
-            return base64.urlsafe_b64decode(f"{text}==")
-
-
-        def _public_key(key: Mapping[str, Any]) -> bytes:
-            """Returns a SubjectPublicKeyInfo."""
-            if key["kty"] == "RSA":
-                kind, numbers = RSA, _integers(_bytes(key["n"]), _bytes(key["e"]))
-            else:
-                kind, numbers = CURVES[key["crv"]], b"\4" + _bytes(key["x"]) + _bytes(key["y"])
-            return _der(SEQUENCE, kind + _der(BIT_STRING, b"\0" + numbers))
-
-
-        def _integers(*unsigned: bytes) -> bytes:
-            numbers = (int.from_bytes(number, "big") for number in unsigned)
-            return _der(SEQUENCE, b"".join(_der(INTEGER, one.to_bytes(one.bit_length() // 8 + 1, "big")) for one in numbers))
-
-
-        def _der(tag: int, content: bytes) -> bytes:
-            length = len(content).to_bytes(max(1, (len(content).bit_length() + 7) // 8), "big")
-            return bytes([tag] if len(content) < 0x80 else [tag, 0x80 + len(length)]) + length + content
-        END_OF_FILE
-        cat >starburst_node/relay/records.py <<'END_OF_FILE'
-        """The file of the query log, which the CloudWatch agent sends."""
-
-        from __future__ import annotations
-
-        import contextlib
-        import os
-        import threading
-        from pathlib import Path
-        from typing import Any
-
-        from starburst_node.render import query_log
-        from starburst_node.system import files
-
-        LARGEST_FILE = 64 * 2**20
-        OLDER_FILES = 3
-        # Trino resends an event if it misses the response.
-        REMEMBERED_QUERIES = 10_000
-
-
-        def count(file: Path) -> tuple[str, int]:
-            """Returns the id of Trino's current process, and how many of its queries have a record."""
-            trino, _, number = files.read(file).partition(" ")
-            return trino, int(number) if number.isdigit() else 0
-
-
-        class Records:
-            def __init__(self, file: Path, count_file: Path) -> None:
-                self._file = file
-                self._count_file = count_file
-                self._lock = threading.Lock()
-                self._written: dict[str, None] = {}
-
-            def add(self, event: Any) -> None:
-                """Raises `OSError` unless the whole record is in the file."""
-                query, line = event["metadata"]["queryId"], query_log.record(event)
-                with self._lock:
-                    if query in self._written:
-                        return
-                    # A query ID ends with the ID of its Trino process, which counts from zero.
-                    trino, (counted, number) = query.rpartition("_")[2], count(self._count_file)
-                    number = number if trino == counted else 0
-                    try:
-                        self._append(f"{line}\n".encode(errors="replace"))
-                        number += 1
-                    finally:
-                        with contextlib.suppress(OSError):
-                            files.write(self._count_file, f"{trino} {number}")
-                    self._written[query] = None
-                    if len(self._written) > REMEMBERED_QUERIES:
-                        del self._written[next(iter(self._written))]
-
-            def _append(self, line: bytes) -> None:
-                if self._file.exists() and self._file.stat().st_size + len(line) > LARGEST_FILE:
-                    self._rotate()
-                with self._file.open("ab", buffering=0) as file:
-                    size = file.tell()
-                    if os.write(file.fileno(), line) < len(line):
-                        # A partial line would corrupt the next record.
-                        file.truncate(size)
-                        raise OSError("the disk is full")
-
-            def _rotate(self) -> None:
-                names = [self._file, *(Path(f"{self._file}.{number}") for number in range(1, OLDER_FILES + 1))]
-                for newer, older in reversed(list(zip(names, names[1:]))):
-                    if newer.exists():
-                        newer.replace(older)
-        END_OF_FILE
-        cat >starburst_node/relay/server.py <<'END_OF_FILE'
-        """The relay's HTTP interface."""
-
-        from __future__ import annotations
-
-        import base64
-        import hmac
-        import json
-        import re
-        from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-        from pathlib import Path
-
-        from starburst_node import engines
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Provider
-        from starburst_node.relay import service
-        from starburst_node.relay.records import Records
-        from starburst_node.relay.tokens import RefusedError, Tokens
-        from starburst_node.render import query_log
-        from starburst_node.render.login import RELAY_PORT
-        from starburst_node.system import files
-        from starburst_node.system.trino import Trino
-
-        METRICS_TYPE = "application/openmetrics-text; version=1.0.0; charset=utf-8"
-
-
-        def run() -> int:
-            Relay(RELAY_PORT, service.FOLDER, Records(query_log.FILE, service.COUNT)).serve_forever()
-            return 0
-
-
-        class Relay(ThreadingHTTPServer):
-            # Many queries can end at once.
-            request_queue_size = 1024
-
-            def __init__(self, port: int, folder: Path, records: Records) -> None:
-                super().__init__(("127.0.0.1", port), _Request)
-                self.key = files.read(folder / "key").encode()
-                self.records = records
-                self.tokens = Tokens()
-                self._folder = folder
-
-            def provider(self) -> Provider:
-                return Provider(**json.loads(files.read(self._folder / "provider.json")))
-
-            def metrics(self) -> bytes:
-                saved = json.loads(files.read(self._folder / "trino.json"))
-                return Trino(**{**saved, "engine": engines.create(**saved["engine"])}).metrics().encode()
-
-
-        class _Request(BaseHTTPRequestHandler):
-            server: Relay
-            protocol_version = "HTTP/1.1"
-            timeout = 300
-            disable_nagle_algorithm = True
-
-            def do_GET(self) -> None:
-                try:
-                    if self.path == "/metrics":
-                        self._answer(200, self.server.metrics(), METRICS_TYPE)
-                    elif self.path == "/userinfo":
-                        self._answer(200, self.server.tokens.identity(self.server.provider(), self._credential("Bearer")))
-                    else:
-                        self._answer(200 if self.path == "/alive" else 404, b"{}")
-                except RefusedError as error:
-                    self._fail(401, f"a token is refused: {error}")
-                except NodeError as error:
-                    self._fail(502, str(error))
-
-            def do_POST(self) -> None:
-                try:
-                    if self.path == "/queries" and self._is_key(self.headers.get(query_log.KEY_HEADER, "").encode()):
-                        self.server.records.add(json.loads(self._body()))
-                        self._answer(200)
-                    elif self.path == "/token" and self._is_key(base64.b64decode(self._credential("Basic")).partition(b":")[2]):
-                        self._answer(*self.server.tokens.fetch(self.server.provider(), self._body()))
-                    else:
-                        raise RefusedError("it lacks the key")
-                except RefusedError as error:
-                    self.close_connection = True
-                    self._fail(404, f"a request is refused: {error}")
-                except NodeError as error:
-                    self._fail(502, str(error))
-                except OSError as error:
-                    # Trino sends the record again.
-                    self._fail(503, f"a record was not written: {error}")
-
-            def log_request(self, code: object = "", size: object = "") -> None:
-                """Only failures are logged."""
-
-            def _credential(self, scheme: str) -> str:
-                if not (found := re.fullmatch(rf"{scheme} ([!-~]+)", self.headers.get("Authorization", ""))):
-                    raise RefusedError(f"it has no credential of the kind {scheme}")
-                return found[1]
-
-            def _is_key(self, shown: bytes) -> bool:
-                return bool(shown) and hmac.compare_digest(shown, self.server.key)
-
-            def _body(self) -> bytes:
-                if self.headers.get("Transfer-Encoding") != "chunked":
-                    return self.rfile.read(int(self.headers.get("Content-Length", 0)))
-                chunks = []
-                while size := int(self.rfile.readline().partition(b";")[0], 16):
-                    chunks.append(self.rfile.read(size))
-                    self.rfile.readline()
-                self.rfile.readline()
-                return b"".join(chunks)
-
-            def _fail(self, status: int, reason: str) -> None:
-                # Respond first: the log may be on the same full disk.
-                self._answer(status)
-                self.log_error("%s", reason)
-
-            def _answer(self, status: int, body: bytes = b"", kind: str = "application/json") -> None:
-                self.send_response(status)
-                if status == 401:
-                    self.send_header("WWW-Authenticate", 'Bearer error="invalid_token"')
-                self.send_header("Content-Type", kind)
-                self.send_header("Content-Length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
-        END_OF_FILE
-        cat >starburst_node/relay/service.py <<'END_OF_FILE'
-        """Configures and starts the relay."""
-
-        from __future__ import annotations
-
-        import json
-        from dataclasses import asdict
-        from secrets import token_hex
-
-        from starburst_node import paths
-        from starburst_node.facts import Provider
-        from starburst_node.render import query_log
-        from starburst_node.render.login import RELAY
-        from starburst_node.system import files, machine, web
-        from starburst_node.system.trino import Trino
-
-        USER = "relay"
-        FOLDER = paths.HOME / "relay"
-        # The number of records written. On tmpfs, so it works with a full disk.
-        COUNT = paths.RUN / "relay/count"
-
-
-        def prepare() -> str:
-            """Returns the key for Trino."""
-            machine.add_user(USER, FOLDER)
-            key = files.read(FOLDER / "key") or token_hex(16)
-            files.update(FOLDER / "key", key, reader=USER)
-            return key
-
-
-        def set_provider(provider: Provider) -> None:
-            files.update(FOLDER / "provider.json", json.dumps(asdict(provider)), reader=USER)
-
-
-        def start(trino: Trino) -> None:
-            files.write(FOLDER / "trino.json", json.dumps(asdict(trino)), reader=USER)
-            files.give(USER, query_log.FILE.parent, COUNT.parent)
-            query_log.FILE.parent.chmod(0o700)
-            machine.start("relay", USER, [str(paths.COMMAND), "relay"])
-
-
-        def answers() -> bool:
-            return bool(web.answer(f"{RELAY}/alive"))
-        END_OF_FILE
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/packages/engines.txt <<'END_OF_FILE'
+     # The query engines, and what each of their releases needs and supports. The plugin and the nodes both read this table.
+     # Sources: the engines' release notes and source code.
+     #
+     # engine NAME TITLE PATTERN
+     # The pattern is the start of a file name, up to the release number. `*` is `server` in the archive's name, which the
+     # plugin sees, and `main` in the name of a jar, which the node sees. The first match counts.
+     # Starburst is PrestoSQL before its release 354, and Trino from then on.
+     engine trino Trino trino-*-
+     engine prestodb PrestoDB presto-*-0.
+     engine prestosql PrestoSQL presto-*-
+
+     # All other rows are KIND VALUE RELEASES..., where releases are ENGINE, ENGINE:FIRST- or ENGINE:FIRST-LAST.
+     java 11 prestodb
+     java 17 prestosql trino:0-425
+     java 21 trino:426-446
+     java 25 trino:447-
+
+     # Server archive checksums. Source: Homebrew's formula.
+     sha256 4f3978428f26f36398c94b85a3e03b5301394919c8a4271b497b0fcd1698d0cb trino:483-483
+     sha256 4b2d05f2e52fcc156b2f137cabc886353e5dde782d12bf71e290ffc13463b81a trino:484-484
+
+     # File systems enabled for catalogs on S3.
+     file-system hadoop trino:458-463
+     file-system alluxio trino:464-481
+     file-system native-s3 trino:464-
+
+     # Capabilities that inputs need. PrestoDB reads no PEM. Workers of Trino 477 and 478 cannot register over TLS.
+     capability https trino prestosql
+     capability access-control trino
+     capability query-log trino
+     capability internal-tls trino:0-476 trino:479-
+     capability exchange trino
+     capability file-cache trino:464-
+
+     # Capabilities that change the configuration or the calls of a node.
+     capability s3-cross-region-access trino:476-
+     capability s3-socket-timeout trino:477-
+     capability s3-auth-type trino:483-
+     # Workers register at /v1/announce, and no longer through `discovery.http-client`.
+     capability announce trino:477-
+     capability hkdf-token-key trino:480-
+     # The coordinator sets how many workers cache a file, and no longer each catalog.
+     capability scheduler-preferred-hosts trino:481-
+     # All catalogs of a node share one file cache.
+     capability shared-file-cache trino:484-
+     END_OF_FILE
+     expand -it4 >starburst_node/packages/metastore.txt <<'END_OF_FILE'
+     # Hive metastore files from Maven Central: one URI and SHA-256 per line.
+     # The archive brings Guava 19 and Derby 10.10; both are deleted from its lib/ before the jars are added.
+     https://repo1.maven.org/maven2/org/apache/hive/hive-standalone-metastore/3.1.3/hive-standalone-metastore-3.1.3-bin.tar.gz 83ddf76717eeb789091d845c069a631c25cad561c3d31ec0843a1ddf21f29409
+     https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-client-api/3.3.6/hadoop-client-api-3.3.6.jar f3d2347a6e1c6885d5bcfd4f60c3ac3810ec11068fc161e04329baabf412d963
+     https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-client-runtime/3.3.6/hadoop-client-runtime-3.3.6.jar 15f01bc804294df06d2effc87de363a83cf589f50558bdbf48f72541ad8de854
+     https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-aws/3.3.6/hadoop-aws-3.3.6.jar fba9eb73e6f0f5458355627fe095f5124705d4048551f4d6aa4084777b824c13
+     https://repo1.maven.org/maven2/com/google/guava/guava/31.0.1-jre/guava-31.0.1-jre.jar d5be94d65e87bd219fb3193ad1517baa55a3b88fc91d21cf735826ab5af087b9
+     https://repo1.maven.org/maven2/com/google/guava/failureaccess/1.0.1/failureaccess-1.0.1.jar a171ee4c734dd2da837e4b16be9df4661afab72a41adaf31eb84dfdaf936ca26
+     https://repo1.maven.org/maven2/org/postgresql/postgresql/42.7.4/postgresql-42.7.4.jar 188976721ead8e8627eb6d8389d500dccc0c9bebd885268a3047180274a6031e
+     https://repo1.maven.org/maven2/com/mysql/mysql-connector-j/8.4.0/mysql-connector-j-8.4.0.jar d77962877d010777cff997015da90ee689f0f4bb76848340e1488f2b83332af5
+     https://repo1.maven.org/maven2/org/apache/derby/derby/10.14.2.0/derby-10.14.2.0.jar 2c40eb581e5221ab33c7c796979b49ce404e7e393357c58f7bcdb30a09efca72
+     https://repo1.maven.org/maven2/commons-logging/commons-logging/1.2/commons-logging-1.2.jar daddea1ea0be0f56978ab3006b8ac92834afeefbd9b7e4e6316fca57df0fa636
+     https://repo1.maven.org/maven2/com/amazonaws/aws-java-sdk-bundle/1.12.367/aws-java-sdk-bundle-1.12.367.jar 5e51f896c86c922c254c0184d91a1957929d12c3f1d6fe17aae65909230bc125
+     https://repo1.maven.org/maven2/org/slf4j/slf4j-api/1.7.36/slf4j-api-1.7.36.jar d3ef575e3e4979678dc01bf1dcce51021493b4d11fb7f1be8ad982877c16a1c0
+     https://repo1.maven.org/maven2/commons-cli/commons-cli/1.2/commons-cli-1.2.jar e7cd8951956d349b568b7ccfd4f5b2529a8c113e67c32b028f52ffda371259d9
+     https://repo1.maven.org/maven2/commons-codec/commons-codec/1.15/commons-codec-1.15.jar b3e9f6d63a790109bf0d056611fbed1cf69055826defeb9894a71369d246ed63
+     https://repo1.maven.org/maven2/com/lmax/disruptor/3.3.7/disruptor-3.3.7.jar d5135e76ee238c2f3a5da905115de15ca4c1f1338a3c8869d6947cf108acdb9c
+     https://repo1.maven.org/maven2/commons-collections/commons-collections/3.2.2/commons-collections-3.2.2.jar eeeae917917144a68a741d4c0dff66aa5c5c5fd85593ff217bced3fc8ca783b8
+     END_OF_FILE
+     expand -it4 >starburst_node/packages/reserved.txt <<'END_OF_FILE'
+     # Properties and files that a configuration folder cannot override. The preview lists those that a folder sets.
+     # All its other lines take effect.
+     #
+     # Columns: when they are reserved, the input to use instead or `-`, and their names. `*` matches any suffix.
+     always - coordinator discovery.uri discovery-server.enabled node.id node.data-dir node.internal-address
+     always - etc/starburst-node/*
+     https presto.https etc/tls.pem
+     login presto.authentication http-server.authentication.type http-server.authentication.allow-insecure-over-http
+     login presto.authentication password-authenticator.config-files web-ui.authentication.type
+     oidc presto.authentication.oidc.issuer http-server.authentication.oauth2.issuer
+     oidc presto.authentication.oidc.clientId http-server.authentication.oauth2.client-id
+     oidc presto.authentication.oidc.clientSecretArn http-server.authentication.oauth2.client-secret
+     oidc presto.authentication.oidc.principalField http-server.authentication.oauth2.principal-field
+     oidc presto.authentication.oidc.scopes http-server.authentication.oauth2.scopes
+     oidc - http-server.authentication.oauth2.oidc.*
+     END_OF_FILE
+     expand -it4 >starburst_node/packages/trino.txt <<'END_OF_FILE'
+     # The engine of nodes without `presto.version` and `presto.packageUri`: URI and SHA-256.
+     https://repo1.maven.org/maven2/io/trino/trino-server/476/trino-server-476.tar.gz cfd5accde17e8ebd251eeeb78aed1f490e77bb3a164d95a0f454bf8a7c1cbd3f
+     END_OF_FILE
+     expand -it4 >starburst_node/paths.py <<'END_OF_FILE'
+     """Paths on a node. Bootstrap scripts and custom images rely on them."""
+
+     from pathlib import Path
+
+     HOME = Path("/opt/starburst")
+     TRINO = HOME / "presto"
+     TRINO_ETC = TRINO / "etc"
+     S3_MAPPING = TRINO_ETC / "s3.json"
+     # The folder in `etc` with the files of login, rules and query log. No configuration folder can write to it.
+     OWN_ETC = "starburst-node"
+     ALLUXIO = HOME / "alluxio"
+     METASTORE = HOME / "metastore"
+     SUPERSET = HOME / "superset"
+     # The volume of the node's slot, which outlives the node.
+     DATA = Path("/var/lib/starburst")
+     LOGS = Path("/var/log/starburst")
+     # Cleared on reboot.
+     RUN = Path("/run/starburst")
+     RAMDISK = Path("/mnt/ramdisk")
+     # Trino's embedded cache. On a worker, a link to the RAM disk or disk.
+     CACHE = HOME / "cache"
+     # The user's CA certificates, as PEM.
+     TRUSTED = HOME / "trusted.pem"
+     COMMAND = Path("/usr/local/bin/starburst-node")
+     END_OF_FILE
+     mkdir starburst_node/preload
+     expand -it4 >starburst_node/preload/__init__.py <<'END_OF_FILE'
+     """`alluxio.preload`: the active coordinator keeps folders loaded, and workers read them through Alluxio."""
+     END_OF_FILE
+     expand -it4 >starburst_node/preload/loader.py <<'END_OF_FILE'
+     """Loads folders into Alluxio, and then into Trino's cache."""
+
+     from __future__ import annotations
+
+     import time
+     from collections import Counter, defaultdict
+     from collections.abc import Callable, Iterable, Mapping
+     from dataclasses import dataclass
+     from functools import partial
+
+     from starburst_node.constants import MAX_PRELOAD_FILES, PRELOAD_FILL_PERCENT
+     from starburst_node.errors import NodeError
+     from starburst_node.node import tolerated
+     from starburst_node.preload import routes, warming
+     from starburst_node.preload.progress import Folder
+     from starburst_node.preload.queries import OwnQueries
+     from starburst_node.render.catalogs import short_cause
+     from starburst_node.settings import TrinoSettings
+     from starburst_node.system import alluxio
+     from starburst_node.system.s3 import S3File
+
+     LIST_SECONDS = 60
+     # S3 charges for each 1,000 listed files, so large folders are listed less often.
+     LISTED_FILES_PER_SECOND = 100
+     # Other reads and writes can evict loaded blocks.
+     RELOAD_SECONDS = 900
+     # Alluxio repeats a load forever if a block keeps failing. A slower job is stopped.
+     SLOWEST_BYTES_PER_SECOND = 5 * 2**20
+     LONGEST_WARM_PAUSE = 3600
+
+
+     @dataclass(frozen=True)
+     class Loader:
+     	"""One pass over the folders, for one set of workers."""
+
+     	settings: TrinoSettings
+     	folders: Mapping[str, Folder]
+     	# Alluxio's capacity in bytes, by worker.
+     	workers: Mapping[str, int]
+     	# The bytes of Trino's cache that each catalog can use, on all workers together.
+     	catalogs: Mapping[str, int]
+     	list_folder: Callable[[str, int], list[S3File]]
+     	queries: OwnQueries
+     	# Raises `OutdatedError` when this pass should end.
+     	check_current: Callable[[], None]
+
+     	def run(self) -> None:
+     		due = {name for name, folder in self.folders.items() if time.monotonic() >= folder.list_at}
+     		listed = {
+     			name for name in due if self._attempt(self.folders[name], "cannot be listed", partial(self._list, name))
+     		}
+     		room = sum(self.workers.values()) * PRELOAD_FILL_PERCENT // 100
+     		for name, folder in self.folders.items():
+     			refusal = _refusal(folder, room)
+     			room -= 0 if refusal else folder.size
+     			if name in listed and refusal:
+     				folder.problem, folder.is_loaded, folder.loaded_bytes, folder.load_at = refusal, False, 0, 0
+     			elif name in listed and self._attempt(folder, "is not loaded", partial(self._load, name)):
+     				self._attempt(folder, "is not fully in Trino's cache", partial(self._warm, folder))
+     			if name in due:
+     				folder.is_done = True
+     				folder.list_at = time.monotonic() + max(LIST_SECONDS, len(folder.files) / LISTED_FILES_PER_SECOND)
+
+     	def _attempt(self, folder: Folder, consequence: str, step: Callable[[], None]) -> bool:
+     		self.check_current()
+     		try:
+     			step()
+     		except NodeError as error:
+     			self.check_current()
+     			folder.problem = f"{consequence}: {short_cause(str(error))}"
+     			return False
+     		return True
+
+     	def _list(self, name: str) -> None:
+     		folder = self.folders[name]
+     		try:
+     			files = frozenset(self.list_folder(name, MAX_PRELOAD_FILES + 1))
+     		except NodeError:
+     			# The load after the next listing clears the problem.
+     			folder.load_at = 0
+     			raise
+     		if not files <= folder.files:
+     			folder.load_at = folder.warm_at = folder.warm_attempts = 0
+     		folder.loaded_bytes = min(folder.loaded_bytes, sum(file.size for file in files & folder.files))
+     		folder.warm = {file: catalog for file, catalog in folder.warm.items() if file in files}
+     		folder.files, folder.size = files, sum(file.size for file in files)
+
+     	def _load(self, name: str) -> None:
+     		folder, began = self.folders[name], time.monotonic()
+     		if began < folder.load_at:
+     			return
+     		path, before = f"{self.settings.root.removeprefix('s3:/')}/{name}", folder.loaded_bytes
+     		alluxio.start_load(path)
+     		try:
+     			while (fetched := alluxio.load_progress(path)) is not None:
+     				folder.loaded_bytes, spent = min(folder.size, before + fetched), time.monotonic() - began
+     				if spent > RELOAD_SECONDS + folder.size / SLOWEST_BYTES_PER_SECOND:
+     					raise NodeError("Alluxio's load job does not end")
+     				# Each poll starts a JVM.
+     				time.sleep(min(15, spent / 4))
+     				self.check_current()
+     		except Exception:
+     			with tolerated("the load job was not stopped"):
+     				alluxio.stop_load(path)
+     			raise
+     		was_loaded, folder.is_loaded = folder.is_loaded, True
+     		folder.loaded_bytes, folder.load_at = folder.size, time.monotonic() + RELOAD_SECONDS
+     		if folder.problem:
+     			folder.problem, folder.warm_at = "", 0
+     		if self.catalogs and not was_loaded:
+     			# Otherwise Trino would fetch the files from S3 a second time.
+     			time.sleep(routes.DELAY)
+
+     	def _warm(self, folder: Folder) -> None:
+     		if not self.catalogs or time.monotonic() < folder.warm_at:
+     			return
+     		try:
+     			self._read_new_files(folder)
+     		except NodeError:
+     			folder.tables.clear()
+     			_retry_later(folder)
+     			raise
+     		folder.problem = ""
+     		_retry_later(folder)
+
+     	def _read_new_files(self, folder: Folder) -> None:
+     		query = partial(self.queries.rows, check_current=self.check_current)
+     		# A catalog can be dropped while Trino runs.
+     		folder.tables = {prefix: table for prefix, table in folder.tables.items() if table.catalog in self.catalogs}
+     		folder.warm = {file: catalog for file, catalog in folder.warm.items() if catalog in self.catalogs}
+     		files = sorted(filter(warming.is_data, folder.files - folder.warm.keys()))
+     		why_not_found = "no table that the node may read is named like its folder"
+     		for catalog in self.catalogs:
+     			try:
+     				found = warming.find_tables(query, catalog, self.settings.bucket, _by_table(folder, files)[None])
+     				folder.tables = {table.prefix: table for table in found} | folder.tables
+     			except NodeError as error:
+     				why_not_found = str(error)
+     		by_table = _by_table(folder, files)
+     		problem = why_not_found if by_table[None] else ""
+     		used: Counter[str] = sum((one.warm_bytes() for one in self.folders.values()), Counter())
+     		for table, own in by_table.items():
+     			if table is None:
+     				continue
+     			if used[table.catalog] + sum(file.size for file in own) > self.catalogs[table.catalog]:
+     				problem = f"the share of the catalog {table.catalog} is too small"
+     				continue
+     			for file in warming.read(query, table, own, len(self.workers)):
+     				folder.warm[file] = table.catalog
+     				used[table.catalog] += file.size
+     		if problem:
+     			raise NodeError(problem)
+
+
+     def _refusal(folder: Folder, room: int) -> str:
+     	if len(folder.files) > MAX_PRELOAD_FILES:
+     		return f"has more than {MAX_PRELOAD_FILES} files"
+     	if folder.size > room:
+     		return f"does not fit: it has {folder.size >> 20} MiB, and {room >> 20} MiB are left"
+     	return "" if folder.size else "has no files"
+
+
+     def _retry_later(folder: Folder) -> None:
+     	"""Files are written before they are committed, and often before their table exists."""
+     	folder.warm_at = time.monotonic() + min(LONGEST_WARM_PAUSE, LIST_SECONDS * folder.warm_attempts**2)
+     	folder.warm_attempts += 1
+
+
+     def _by_table(folder: Folder, files: Iterable[S3File]) -> defaultdict[warming.Table | None, list[S3File]]:
+     	"""Groups files by the table with the longest matching location."""
+     	groups: defaultdict[warming.Table | None, list[S3File]] = defaultdict(list)
+     	for file in files:
+     		parent = file.key.rpartition("/")[0]
+     		while parent and f"{parent}/" not in folder.tables:
+     			parent = parent.rpartition("/")[0]
+     		groups[folder.tables.get(f"{parent}/")].append(file)
+     	return groups
+     END_OF_FILE
+     expand -it4 >starburst_node/preload/progress.py <<'END_OF_FILE'
+     """The state of the preloaded folders, and its summary for the plugin and the dashboard."""
+
+     from __future__ import annotations
+
+     from collections import Counter
+     from collections.abc import Mapping
+     from dataclasses import dataclass, field
+
+     from starburst_node.preload.warming import Table
+     from starburst_node.system.s3 import S3File
+
+
+     @dataclass
+     class Folder:
+     	"""The state of one folder on one set of workers. Times are those of `time.monotonic`."""
+
+     	files: frozenset[S3File] = frozenset()
+     	size: int = 0
+     	list_at: float = 0
+     	# Whether the first attempt has ended.
+     	is_done: bool = False
+     	problem: str = ""
+
+     	# Whether Alluxio has loaded the folder, so that Trino may read it there.
+     	is_loaded: bool = False
+     	loaded_bytes: int = 0
+     	load_at: float = 0
+
+     	# The tables that were found, by the key of their folder, and the catalog of each file that Trino has read.
+     	tables: dict[str, Table] = field(default_factory=dict)
+     	warm: dict[S3File, str] = field(default_factory=dict)
+     	warm_at: float = 0
+     	warm_attempts: int = 0
+
+     	def warm_bytes(self) -> Counter[str]:
+     		sizes: Counter[str] = Counter()
+     		for file, catalog in self.warm.items():
+     			sizes[catalog] += file.size
+     		return sizes
+
+
+     def percent(folders: Mapping[str, Folder]) -> int:
+     	"""Returns the share of the folders' bytes that Alluxio has."""
+     	return 100 * sum(one.loaded_bytes for one in folders.values()) // max(1, sum(one.size for one in folders.values()))
+
+
+     def summary(folders: Mapping[str, Folder]) -> str:
+     	"""Returns `DONE/ALL PERCENT;PROBLEM;PROBLEM`, which the plugin parses."""
+     	problems = [f"{name} {one.problem}".replace(";", ",") for name, one in folders.items() if one.problem]
+     	done = sum(one.is_done for one in folders.values())
+     	return ";".join([f"{done}/{len(folders)} {percent(folders)}", *problems])
+     END_OF_FILE
+     expand -it4 >starburst_node/preload/queries.py <<'END_OF_FILE'
+     """Runs the queries that warm Trino's cache, and counts them, so that autoscaling can ignore them."""
+
+     from __future__ import annotations
+
+     import time
+     from collections.abc import Callable
+     from contextlib import closing
+     from typing import Any
+
+     from starburst_node.constants import NODE_USER
+     from starburst_node.errors import NodeError
+     from starburst_node.system.trino import Trino
+
+     # A query can stay queued in a resource group, and later folders wait for it.
+     QUERY_SECONDS = 600
+
+
+     class OutdatedError(Exception):
+     	"""The workers or the list of folders changed during a load."""
+
+
+     class QueryError(NodeError):
+     	"""Trino accepted a query, and it failed."""
+
+
+     class OwnQueries:
+     	"""Runs one query at a time."""
+
+     	def __init__(self, trino: Trino) -> None:
+     		self._trino = trino
+     		self.submitted = 0
+     		self.completed = 0
+     		self.latest_id = ""
+
+     	def rows(self, sql: str, check_current: Callable[[], None]) -> list[Any]:
+     		"""Cancels the query if `check_current` raises."""
+     		check_current()
+     		with closing(self._trino.responses(NODE_USER, sql)) as responses:
+     			# Trino submits a query only with the client's second request.
+     			self.latest_id = next(responses)["id"]
+     			self.submitted += 1
+     			rows, deadline = [], time.monotonic() + QUERY_SECONDS
+     			try:
+     				for response in responses:
+     					if "error" in response:
+     						raise QueryError(str(response["error"].get("message", "the query failed")))
+     					rows += response.get("data", [])
+     					check_current()
+     					if time.monotonic() > deadline:
+     						raise NodeError("a query did not end within ten minutes")
+     			finally:
+     				self.completed += 1
+     		return rows
+     END_OF_FILE
+     expand -it4 >starburst_node/preload/routes.py <<'END_OF_FILE'
+     """Switches a worker's Trino between S3 and Alluxio, folder by folder.
+
+     Both return the same content (see `ALWAYS_SYNC`), so the workers need not switch together. Coordinators always use S3.
+     """
+
+     from __future__ import annotations
+
+     import contextlib
+     import json
+     from collections.abc import Iterable
+     from pathlib import Path
+
+     from starburst_node import paths
+     from starburst_node.catalog_files import LIST_PORT
+     from starburst_node.facts import Place
+     from starburst_node.render import catalogs
+     from starburst_node.system import alluxio, files, web
+     from starburst_node.watch.duty import PollResult
+
+     POLL_SECONDS = 2
+     # From the end of a load until every worker reads the folder through Alluxio.
+     DELAY = 2 * POLL_SECONDS + catalogs.MAPPING_SECONDS
+
+
+     def offer(home: Path, folders: Iterable[str]) -> None:
+     	"""Publishes the loaded folders on a coordinator."""
+     	files.update(home / "public/preloaded", ",".join(folders), reader="")
+
+
+     def follow(root: str, place: Place) -> PollResult:
+     	"""Routes the active coordinator's loaded folders to Alluxio. Without an answer, everything is read from S3."""
+     	if not _is_generated(files.read(paths.S3_MAPPING), place.region):
+     		return PollResult("a custom s3.json", "keep the custom s3.json, so no folder is read through Alluxio", 60)
+     	offered = web.answer(f"http://{place.client_address}:{LIST_PORT}/preloaded", 3)
+     	folders = offered.split(",") if offered and alluxio.proxy_answers() else []
+     	mapping = catalogs.mapping_of((f"{root}/{folder}/" for folder in folders), place.region)
+     	files.update(paths.S3_MAPPING, mapping, reader="presto")
+     	return PollResult(folders, f"read {len(folders)} folders through Alluxio", POLL_SECONDS)
+
+
+     def _is_generated(text: str, region: str) -> bool:
+     	"""A mapping from the user's folder or script can restrict access, so it is never replaced."""
+     	with contextlib.suppress(ValueError, LookupError, TypeError):
+     		return text == catalogs.mapping_of([one["prefix"] for one in json.loads(text)["mappings"][:-1]], region)
+     	return False
+     END_OF_FILE
+     expand -it4 >starburst_node/preload/warming.py <<'END_OF_FILE'
+     """Fills Trino's cache by reading the tables in a folder."""
+
+     from __future__ import annotations
+
+     import re
+     from collections.abc import Callable, Iterable, Iterator
+     from dataclasses import dataclass
+     from typing import Any
+
+     from starburst_node.preload.queries import QueryError
+     from starburst_node.render.catalogs import quoted
+     from starburst_node.system.s3 import S3File
+
+     # Longer lists exceed Trino's limit of a million characters, or are not pushed down to the connector.
+     MAX_LIST = 800
+     # A draining worker waits for the query, so it must be short.
+     BYTES_PER_WORKER = 2**30
+     NOT_DATA = re.compile(r"/[._][^/]*$|/_delta_log/|/metadata/[^/]*$")
+
+     Query = Callable[[str], list[Any]]
+
+
+     @dataclass(frozen=True)
+     class Table:
+     	catalog: str
+     	# Qualified and quoted.
+     	name: str
+     	# The scheme and bucket as the table's paths spell them, and the key of its folder. Both end with a slash.
+     	bucket_uri: str
+     	prefix: str
+
+
+     def is_data(file: S3File) -> bool:
+     	return file.size > 0 and not NOT_DATA.search(file.key)
+
+
+     def table_name(folder: str) -> str:
+     	"""Returns the usual name of the table in a folder. Iceberg and Delta Lake append a random suffix."""
+     	return re.sub(r"-[0-9a-f]{32}$", "", folder.lower()).replace("-", "_")
+
+
+     def find_tables(query: Query, catalog: str, bucket: str, files: Iterable[S3File]) -> Iterator[Table]:
+     	"""Finds the tables that are named like a folder of these files. No metastore can search by location."""
+     	folders = {(depth, part) for file in files for depth, part in enumerate(file.key.split("/")[:-1])}
+     	names = list(dict.fromkeys(table_name(part) for _, part in sorted(folders) if "=" not in part))[:MAX_LIST]
+     	if not names:
+     		return
+     	candidates = query(
+     		f"SELECT table_schema, table_name FROM {quoted(catalog)}.information_schema.tables "
+     		f"WHERE table_type = 'BASE TABLE' AND table_name IN ({_literals(names)})"
+     	)
+     	for schema, table in candidates:
+     		name = ".".join(map(quoted, (catalog, schema, table)))
+     		try:
+     			sample = query(f'SELECT "$path" FROM {name} LIMIT 1')
+     		except QueryError:
+     			# Catalogs that share a metastore list each other's tables.
+     			continue
+     		parts = sample[0][0].split("/")[:-1] if sample else []
+     		depths = [depth for depth in range(3, len(parts)) if table_name(parts[depth]) == table]
+     		if depths and parts[2] == bucket:
+     			yield Table(catalog, name, "/".join(parts[:3]) + "/", "/".join(parts[3 : depths[-1] + 1]) + "/")
+
+
+     def read(query: Query, table: Table, files: Iterable[S3File], workers: int) -> Iterator[S3File]:
+     	"""Reads all columns of these files, and yields the files that belong to the table."""
+     	counts = ", ".join(f"count({quoted(row[0])})" for row in query(f"SHOW COLUMNS FROM {table.name}"))
+     	for batch in _batches(files, workers * BYTES_PER_WORKER):
+     		by_path = {table.bucket_uri + file.key: file for file in batch}
+     		rows = query(f'SELECT "$path", {counts} FROM {table.name} WHERE "$path" IN ({_literals(by_path)}) GROUP BY 1')
+     		yield from (by_path[row[0]] for row in rows)
+
+
+     def _batches(files: Iterable[S3File], max_bytes: int) -> Iterator[list[S3File]]:
+     	batch: list[S3File] = []
+     	size = 0
+     	for file in files:
+     		batch.append(file)
+     		size += file.size
+     		if size >= max_bytes or len(batch) == MAX_LIST:
+     			yield batch
+     			batch, size = [], 0
+     	if batch:
+     		yield batch
+
+
+     def _literals(texts: Iterable[str]) -> str:
+     	return ", ".join(quoted(text, "'") for text in texts)
+     END_OF_FILE
+     mkdir starburst_node/relay
+     expand -it4 >starburst_node/relay/__init__.py <<'END_OF_FILE'
+     """A loopback service on the coordinator that runs as its own user.
+
+     It writes the query log, proxies Trino's calls to the identity provider, and fetches Trino's metrics for the CloudWatch
+     agent. Trino sends a key with each record and token request, so other processes cannot forge them.
+     """
+     END_OF_FILE
   NodeScript5F:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/relay/tokens.py <<'END_OF_FILE'
-        """Trino's requests to the identity provider. Only tokens that were issued for this cluster's client get an identity."""
-
-        from __future__ import annotations
-
-        import base64
-        import contextlib
-        import hashlib
-        import json
-        import threading
-        import time
-        from collections.abc import Mapping
-        from typing import Any, Generic, TypeVar
-        from urllib.parse import quote_plus, urlencode
-
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Provider
-        from starburst_node.relay.jwt import Jwt
-        from starburst_node.system import login_server
-
-        Value = TypeVar("Value")
-        FORM = {"Content-Type": "application/x-www-form-urlencoded"}
-        # Claims that name the client of a token: by RFC 9068 and Cognito, OpenID Connect, Okta, and Entra ID.
-        CLIENT_CLAIMS = ("client_id", "azp", "cid", "appid")
-        REMEMBERED_TOKENS = 50_000
-        # Cache lifetime: Trino checks every client request. A revoked token works this much longer.
-        IDENTITY_SECONDS = 10
-        KEYS_SECONDS = 300
-        # Tokens with unknown keys must not make the relay flood the identity provider.
-        NEW_KEYS_SECONDS = 10
-
-
-        class RefusedError(NodeError):
-            """A token was rejected."""
-
-
-        class _Memory(Generic[Value]):
-            """A cache keyed by token hash. Evicts the oldest entry."""
-
-            def __init__(self) -> None:
-                self._lock = threading.Lock()
-                self._values: dict[bytes, Value] = {}
-
-            def get(self, token: str) -> Value | None:
-                return self._values.get(hashlib.sha256(token.encode()).digest())
-
-            def set(self, token: str, value: Value) -> None:
-                with self._lock:
-                    self._values[hashlib.sha256(token.encode()).digest()] = value
-                    if len(self._values) > REMEMBERED_TOKENS:
-                        del self._values[next(iter(self._values))]
-
-
-        class Tokens:
-            def __init__(self) -> None:
-                self._own: _Memory[bool] = _Memory()
-                self._identities: _Memory[tuple[float, bytes]] = _Memory()
-                self._keys: tuple[float, list[Any]] = (-KEYS_SECONDS, [])
-
-            def fetch(self, provider: Provider, form: bytes) -> tuple[int, bytes]:
-                """Sends a request for tokens with the current client secret."""
-                status, body = login_server.ask(provider.token_url, form, _as_client(provider))
-                if isinstance(token := _members(status, body).get("access_token"), str):
-                    self._own.set(token, True)
-                return status, body
-
-            def identity(self, provider: Provider, token: str) -> bytes:
-                """Returns a token's claims as a userinfo response."""
-                until, claims = self._identities.get(token) or (0, b"")
-                if time.monotonic() >= until:
-                    claims = self._userinfo(provider, token) if provider.userinfo_url else self._claims(provider, token)
-                    self._identities.set(token, (time.monotonic() + IDENTITY_SECONDS, claims))
-                return claims
-
-            def _userinfo(self, provider: Provider, token: str) -> bytes:
-                """The userinfo endpoint validates a token, but accepts those of any client."""
-                jwt = Jwt.parse(token)
-                if not (self._own.get(token) or (jwt and _is_for(provider, jwt.claims)) or _introspect(provider, token)):
-                    raise RefusedError("it was not issued for this cluster's client")
-                status, body = login_server.ask(provider.userinfo_url, None, {"Authorization": f"Bearer {token}"})
-                if status != 200:
-                    raise RefusedError(f"the userinfo endpoint answers with status {status}")
-                self._own.set(token, True)
-                return body
-
-            def _claims(self, provider: Provider, token: str) -> bytes:
-                """Runs Trino's checks. A token without an audience must also belong to this client."""
-                jwt = Jwt.parse(token)
-                if not jwt or not any(map(jwt.is_signed_by, self._keys_for(provider, jwt))):
-                    raise RefusedError("it is no JWT with a signature of the identity provider")
-                claims, now = jwt.claims, time.time()
-                types = [provider.jwt_type.lower()] if provider.jwt_type else ["jwt", "at+jwt"]
-                if claims.get("iss") != provider.issuer or str(jwt.header.get("typ", "jwt")).lower() not in types:
-                    raise RefusedError("it has another issuer or type")
-                if not claims.get("nbf", now) - provider.clock_skew <= now < claims.get("exp", now + 1) + provider.clock_skew:
-                    raise RefusedError("it has expired, or is not valid yet")
-                is_own = self._own.get(token) or _is_for(provider, claims)
-                if not (_is_for(provider, {"aud": claims["aud"]}) if claims.get("aud") else is_own):
-                    raise RefusedError("it was not issued for this cluster's client")
-                # Trino requires a subject, even if another claim names the user.
-                return json.dumps({"sub": "unknown", **claims}).encode()
-
-            def _keys_for(self, provider: Provider, jwt: Jwt) -> list[Any]:
-                fetched_at, keys = self._keys
-                if time.monotonic() - fetched_at >= (KEYS_SECONDS if any(map(jwt.fits, keys)) else NEW_KEYS_SECONDS):
-                    keys = _members(*login_server.ask(provider.jwks_url)).get("keys", keys)
-                    self._keys = (time.monotonic(), keys)
-                return keys
-
-
-        def _is_for(provider: Provider, claims: Mapping[str, Any]) -> bool:
-            audiences = claims["aud"] if isinstance(claims.get("aud"), list) else [claims.get("aud")]
-            return any(name in provider.audiences for name in (*audiences, *map(claims.get, CLIENT_CLAIMS)))
-
-
-        def _introspect(provider: Provider, token: str) -> bool:
-            """Asks the identity provider whose token it is. Source: RFC 7662."""
-            if provider.introspection_url:
-                form = urlencode({"token": token, "token_type_hint": "access_token"}).encode()
-                about = _members(*login_server.ask(provider.introspection_url, form, _as_client(provider)))
-                return about.get("active") is True and _is_for(provider, about)
-            if provider.token_info_url:
-                form = urlencode({"access_token": token}).encode()
-                return _is_for(provider, _members(*login_server.ask(provider.token_info_url, form, FORM)))
-            return False
-
-
-        def _as_client(provider: Provider) -> dict[str, str]:
-            """Source: RFC 6749, section 2.3.1."""
-            pair = base64.b64encode(f"{quote_plus(provider.client)}:{quote_plus(provider.secret)}".encode()).decode()
-            return {"Authorization": f"Basic {pair}", **FORM}
-
-
-        def _members(status: int, body: bytes) -> dict[str, Any]:
-            """Returns the JSON object of a successful response, or else {}."""
-            with contextlib.suppress(ValueError):
-                if status == 200 and isinstance(members := json.loads(body), dict):
-                    return members
-            return {}
-        END_OF_FILE
-        cat >starburst_node/releases.py <<'END_OF_FILE'
-        """The packages that nodes install. The lists are in `packages`."""
-
-        from __future__ import annotations
-
-        from starburst_node import engines, tables
-        from starburst_node.constants import TRINO_DOWNLOADS
-        from starburst_node.engines.base import Engine
-        from starburst_node.facts import Download
-        from starburst_node.settings import TrinoSettings
-
-
-        def pinned(name: str, of_input: str) -> list[Download]:
-            """Returns the packages of a list."""
-            return [Download(of_input, uri, sha256) for uri, sha256 in tables.rows(name)]
-
-
-        def _chosen(default: Download, uri: str, sha256: str) -> Download:
-            if not uri:
-                return default
-            return Download(default.input, uri, sha256 or (default.sha256 if uri == default.uri else ""))
-
-
-        def trino_package(settings: TrinoSettings) -> Download:
-            version = settings.version
-            [default] = pinned("trino", "presto.version" if version else "presto.packageUri")
-            if not version:
-                return _chosen(default, settings.presto, settings.presto_sha256)
-            if not default.uri.endswith(f"-{version}.tar.gz"):
-                uri = f"{TRINO_DOWNLOADS}/{version}/trino-server-{version}.tar.gz"
-                default = Download(default.input, uri, trino(version).sha256)
-            return _chosen(default, default.uri, settings.presto_sha256)
-
-
-        def alluxio_package(settings: TrinoSettings) -> Download:
-            [default] = pinned("alluxio", "alluxio.packageUri")
-            return _chosen(default, settings.alluxio, settings.alluxio_sha256)
-
-
-        def trino(release: int) -> Engine:
-            return engines.create("trino", release)
-        END_OF_FILE
-        mkdir starburst_node/render
-        cat >starburst_node/render/__init__.py <<'END_OF_FILE'
-        """The text of every file that a node writes, as pure functions of its settings."""
-        END_OF_FILE
-        cat >starburst_node/render/access.py <<'END_OF_FILE'
-        """Trino's access controls: those that the node needs for itself, and the one for the inputs."""
-
-        from __future__ import annotations
-
-        import json
-        from collections.abc import Mapping
-
-        from starburst_node.constants import NODE_USER
-        from starburst_node.paths import OWN_ETC, TRINO_ETC
-        from starburst_node.render import login, properties
-        from starburst_node.settings import CoordinatorSettings
-
-        ACCESS_CONTROL = "access-control.properties"
-        CONFIG_FILES = "access-control.config-files"
-        GROUP_PROVIDER = "group-provider.properties"
-        OF_INPUTS = f"{OWN_ETC}/rules.properties"
-        OF_NODE = f"{OWN_ETC}/node-rules.properties"
-        NODE_RULES = f"{OWN_ETC}/node-rules.json"
-        # A regular expression that no name matches.
-        NOBODY = "(?!)"
-
-
-        def of_worker(drain_user: str) -> dict[str, str]:
-            """Lets one user shut the worker down. Only this node knows the name. All may read, as by default."""
-            rules = {"system_information": [{"user": drain_user, "allow": ["read", "write"]}, {"allow": ["read"]}]}
-            return {"drain.json": json.dumps(rules) + "\n", ACCESS_CONTROL: _file_rules(str(TRINO_ETC / "drain.json"))}
-
-
-        def of_coordinator(settings: CoordinatorSettings, etc: Mapping[str, str]) -> dict[str, str]:
-            """Returns the files to add or replace, once the user's folder is in `etc`. The folder's rules and groups stay."""
-            text = etc["config.properties"]
-            config = properties.read(text)
-            # With authentication, Trino rejects metrics requests without a user. Custom rules might deny that user, which
-            # would also block the workers' registration checks.
-            has_own_login = settings.has_https and "http-server.authentication.type" in config
-            has_own_rules = ACCESS_CONTROL in etc or CONFIG_FILES in config
-            asks_for_user = settings.metrics and has_own_login and not settings.relays_metrics
-            if asks_for_user and not has_own_rules and "management.user" not in config:
-                text += "management.user=metrics\n"
-            if settings.catalog_management != "dynamic" and not settings.rules:
-                return {"config.properties": text}
-            files = {OF_NODE: _file_rules(str(TRINO_ETC / NODE_RULES), 1), NODE_RULES: catalog_rules(NOBODY)}
-            others = config.get(CONFIG_FILES, TRINO_ETC / ACCESS_CONTROL)
-            if settings.rules and not has_own_rules:
-                others = TRINO_ETC / OF_INPUTS
-                files[OF_INPUTS] = _file_rules(str(login.RULES), login.REFRESH_SECONDS)
-            elif not has_own_rules:
-                files[ACCESS_CONTROL] = "access-control.name=default\n"
-            if settings.rules and GROUP_PROVIDER not in etc:
-                files[GROUP_PROVIDER] = login.group_provider()
-            return files | {"config.properties": properties.replaced(text, {CONFIG_FILES: f"{others},{TRINO_ETC / OF_NODE}"})}
-
-
-        def catalog_rules(owner: str, *, takes_queries: bool = True) -> str:
-            """Lets only the owner create catalogs, because a catalog can send the secrets of others to any server.
-
-            A request must pass all access controls, so the user's rules still apply.
-            """
-            hidden = {"queryOwner": f"catalogs-[0-9a-f]{{32}}|{NODE_USER}", "allow": []}
-            rules = {
-                "catalogs": [{"user": owner, "allow": "owner"}, {"allow": "all"}],
-                # /v1/resourceGroupState names the users of running queries, and the owner's name is a secret.
-                "system_information": [{"allow": ["read", "write"] if owner == NOBODY else []}],
-                "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
-                "procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
-                "queries": [hidden, {"allow": ["execute", "view", "kill"] if takes_queries else ["view", "kill"]}],
-                "impersonation": [{"new_user": ".*"}],
-                "authorization": [{"new_user": ".*", "allow": True}, {"new_role": ".*", "allow": True}],
-            }
-            return json.dumps(rules) + "\n"
-
-
-        def _file_rules(path: str, refresh_seconds: int = 0) -> str:
-            refresh = {"security.refresh-period": f"{refresh_seconds}s"} if refresh_seconds else {}
-            return properties.write({"access-control.name": "file", "security.config-file": path, **refresh})
-        END_OF_FILE
-        cat >starburst_node/render/agent.py <<'END_OF_FILE'
-        """The configuration of the CloudWatch agent.
-
-        The group is the only dimension of all metrics: CloudWatch charges by metric, so their number must not grow with nodes.
-        """
-
-        from __future__ import annotations
-
-        import json
-
-        from starburst_node import paths
-        from starburst_node.render import query_log
-        from starburst_node.render.login import RELAY_PORT
-        from starburst_node.settings import CoordinatorSettings, Settings, TrinoSettings
-
-        LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay")
-        SERVICE = "amazon-cloudwatch-agent"
-        DIMENSION = "AutoScalingGroupName"
-        # Out of about 4,000 metrics. The rest would be billed as logs.
-        KEPT = (
-            "trino_execution_name_QueryManager_(Running|Queued|Failed)Queries",
-            "trino_memory_type_MemoryPool_name_general_ReservedBytes",
-            "Cluster_(BytesReadCache|BytesReadUfsAll|CapacityUsed|LostWorkers)",
-        )
-
-
-        def files(settings: Settings, instance: str, group: str) -> dict[str, str]:
-            streams = [
-                {
-                    "file_path": f"{paths.LOGS}/{name}.log",
-                    "log_group_name": settings.logs,
-                    "log_stream_name": f"{name}-{settings.role}-{instance}",
-                }
-                for name in LOGS
-            ]
-            logs: dict[str, object] = {"logs_collected": {"files": {"collect_list": streams}}}
-            if isinstance(settings, CoordinatorSettings) and settings.query_log:
-                file = str(query_log.FILE)
-                streams.append({"file_path": file, "log_group_name": settings.query_log, "log_stream_name": instance})
-                # Unsent records are lost if the instance fails.
-                logs["force_flush_interval"] = 1
-            agent: dict[str, object] = {"agent": {"omit_hostname": True}, "logs": logs}
-            documents = {"agent.json": agent}
-            if settings.metrics:
-                agent["metrics"] = _of_machine(group)
-            if settings.metrics and isinstance(settings, TrinoSettings):
-                logs["metrics_collected"] = {"prometheus": _of_services(settings)}
-                # JSON is YAML too.
-                documents["scrape.yaml"] = {"scrape_configs": [_scrape(settings, instance, group)]}
-            return {name: json.dumps(document, indent=2) for name, document in documents.items()}
-
-
-        def _of_machine(group: str) -> dict[str, object]:
-            used = {"append_dimensions": {DIMENSION: group}, "measurement": ["used_percent"]}
-            # Only the aggregate of the disks is kept. Its maximum is the fullest one.
-            disks = {"resources": ["/", "/data", str(paths.DATA)], "drop_original_metrics": ["disk_used_percent"]}
-            return {
-                "namespace": "Starburst",
-                "aggregation_dimensions": [[DIMENSION]],
-                "metrics_collected": {"mem": used, "disk": {**used, **disks}},
-            }
-
-
-        def _of_services(settings: Settings) -> dict[str, object]:
-            declaration = {
-                "source_labels": ["job"],
-                "label_matcher": ".",
-                "metric_selectors": ["^(trino|Cluster)_"],
-                "dimensions": [[DIMENSION]],
-            }
-            return {
-                "prometheus_config_path": f"{paths.HOME}/scrape.yaml",
-                "log_group_name": settings.logs,
-                # Without a name, the agent queries EC2 and crashes when that is denied.
-                "cluster_name": settings.stack,
-                "emf_processor": {"metric_namespace": "Starburst", "metric_declaration": [declaration]},
-            }
-
-
-        def _scrape(settings: TrinoSettings, instance: str, group: str) -> dict[str, object]:
-            port = RELAY_PORT if isinstance(settings, CoordinatorSettings) and settings.relays_metrics else settings.port
-            targets = [{"targets": [f"127.0.0.1:{port}"], "labels": {DIMENSION: group}}]
-            if settings.role == "coordinator" and settings.has_alluxio:
-                labels = {DIMENSION: group, "__metrics_path__": "/metrics/prometheus/"}
-                targets.append({"targets": ["127.0.0.1:19999"], "labels": labels})
-            return {
-                "job_name": f"metrics-{settings.role}-{instance}",
-                "scrape_interval": "1m",
-                # Trino needs a user but no password.
-                "basic_auth": {"username": "metrics"},
-                "metric_relabel_configs": [{"source_labels": ["__name__"], "action": "keep", "regex": "|".join(KEPT)}],
-                "static_configs": targets,
-            }
-        END_OF_FILE
-        cat >starburst_node/render/alluxio.py <<'END_OF_FILE'
-        """Alluxio's site properties and command lines."""
-
-        from __future__ import annotations
-
-        from collections.abc import Iterable, Mapping
-        from pathlib import Path
-
-        from starburst_node import paths
-        from starburst_node.constants import ALLUXIO_JOURNAL_PORT, ALLUXIO_RPC_PORT
-        from starburst_node.facts import Place, S3Secrets
-        from starburst_node.render import properties
-        from starburst_node.render.java import OPENS
-        from starburst_node.settings import TrinoSettings, WorkerSettings
-
-        JOURNAL = paths.DATA / "journal"
-        # Alluxio caches whole blocks. With the default 64 MB, a query of two columns fetches the entire table.
-        BLOCK = "4MB"
-        READS = {
-            "alluxio.user.block.size.bytes.default": BLOCK,
-            # Read each block in one step. If a client disconnects while a block is being cached, Alluxio 2.9.4 leaks the S3
-            # connection. Once the pool is empty, all reads hang (github.com/Alluxio/alluxio/issues/18723).
-            "alluxio.user.streaming.reader.chunk.size.bytes": BLOCK,
-            "alluxio.worker.network.reader.max.chunk.size.bytes": BLOCK,
-            # The size of that pool. Files first seen with larger blocks still leak connections.
-            "alluxio.underfs.s3.threads.max": 256,
-            # Read short ranges exactly, not to the end of the block.
-            "alluxio.proxy.s3.use.position.read.range.size": BLOCK,
-            # One worker caches each block. The others read it remotely without copying it.
-            "alluxio.user.ufs.block.read.location.policy": "alluxio.client.block.policy.DeterministicHashPolicy",
-            "alluxio.user.file.passive.cache.enabled": "false",
-        }
-
-
-        def class_path(jars: Iterable[Path]) -> str:
-            """Puts the server jar first. The client jar's older `javax.ws.rs` breaks the web servers."""
-            ordered = sorted(jars, key=lambda jar: (not jar.name.startswith("alluxio-server-"), jar.name))
-            return ":".join(map(str, [paths.ALLUXIO / "conf", *ordered]))
-
-
-        def command(java_home: Path, jars: Iterable[Path], heap: int, *arguments: str) -> list[str]:
-            """Returns the command to run an Alluxio class. Some packages lack the scripts."""
-            return [
-                f"{java_home}/bin/java",
-                f"-Xmx{heap}m",
-                f"-Dalluxio.home={paths.ALLUXIO}",
-                f"-Dalluxio.conf.dir={paths.ALLUXIO}/conf",
-                # The install folder is owned by root.
-                f"-Dalluxio.logs.dir={paths.HOME}/logs",
-                f"-Dalluxio.work.dir={paths.HOME}/work",
-                "-Dalluxio.logger.type=Console",
-                *OPENS,
-                "-cp",
-                class_path(jars),
-                *arguments,
-            ]
-
-
-        def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
-            """Returns the properties of masters and workers, before those of the user."""
-            config: dict[str, object] = {
-                "alluxio.master.hostname": place.address if settings.role == "coordinator" else place.coordinators[0],
-                "alluxio.master.mount.table.root.ufs": settings.root_mount,
-                "alluxio.underfs.s3.inherit.acl": "false",
-                # Upload each file in one request. Alluxio 2.9.4 can shut down its multipart threads, which stops all writes
-                # (github.com/Alluxio/alluxio/issues/18643).
-                "alluxio.underfs.s3.streaming.upload.enabled": "true",
-                "alluxio.underfs.s3.streaming.upload.partition.size": "5GB",
-                "alluxio.user.file.writetype.default": "CACHE_THROUGH",
-                "alluxio.security.authorization.permission.enabled": "false",
-                # A draining worker waits this long for clients to notice. The default is two minutes.
-                "alluxio.user.worker.list.refresh.interval": "20s",
-                # Every table has blocks on a lost worker, so reads wait for this timeout. The default is five minutes.
-                "alluxio.master.worker.timeout": "30s",
-                # The check sends cluster details to Alluxio's vendor.
-                "alluxio.master.update.check.enabled": "false",
-                # Nothing uses Alluxio's own catalog of tables.
-                "alluxio.table.enabled": "false",
-                # The web ports have no authentication, and would expose every file.
-                "alluxio.web.file.info.enabled": "false",
-                "alluxio.master.journal.folder": JOURNAL,
-                "alluxio.master.embedded.journal.addresses": ",".join(
-                    f"{host}:{ALLUXIO_JOURNAL_PORT}" for host in place.coordinators
-                ),
-                "alluxio.master.rpc.addresses": ",".join(f"{host}:{ALLUXIO_RPC_PORT}" for host in place.coordinators),
-                "alluxio.master.daily.backup.enabled": "true",
-                # A path in the bucket. Nodes may write only below the root mount.
-                "alluxio.master.backup.directory": Path("/", settings.folder, "alluxio_backups"),
-                # Uploads are buffered here in full, and /tmp is in memory.
-                "alluxio.tmp.dirs": paths.HOME / "tmp",
-                # Files that other programs write are seen after this time.
-                "alluxio.user.file.metadata.sync.interval": "1min",
-                "alluxio.proxy.web.hostname": "127.0.0.1",
-                "alluxio.proxy.web.bind.host": "127.0.0.1",
-                **READS,
-                **_under_store(settings.s3_endpoint, place.root_region or place.region),
-            }
-            if secrets.access_key:
-                config |= {"s3a.accessKeyId": secrets.access_key, "s3a.secretKey": secrets.secret_key}
-            return properties.write(config)
-
-
-        def _under_store(endpoint: str, region: str) -> dict[str, str]:
-            # By default Alluxio reads S3 over plain HTTP.
-            config = {} if endpoint.startswith("http://") else {"alluxio.underfs.s3.secure.http.enabled": "true"}
-            if not endpoint:
-                # By default it calls another region first, which a private subnet cannot reach.
-                return config | {"alluxio.underfs.s3.region": region}
-            if ".amazonaws.com" not in endpoint:
-                config["alluxio.underfs.s3.disable.dns.buckets"] = "true"
-            return config | {"alluxio.underfs.s3.endpoint": endpoint}
-
-
-        def storage(settings: WorkerSettings, address: str, memory: int, free_by_disk: Mapping[Path, int]) -> str:
-            """Returns a worker's cache properties. Sizes are MiB."""
-            quotas = {paths.RAMDISK: memory}
-            if settings.storage != "memory":
-                quotas = {folder: settings.share_of_disk(free) for folder, free in free_by_disk.items()}
-            return properties.write(
-                {
-                    "alluxio.worker.tieredstore.level0.alias": "MEM" if settings.storage == "memory" else "SSD",
-                    "alluxio.worker.tieredstore.level0.dirs.path": ",".join(map(str, quotas)),
-                    "alluxio.worker.tieredstore.level0.dirs.quota": ",".join(f"{quota}MB" for quota in quotas.values()),
-                    "alluxio.worker.hostname": address,
-                    # Otherwise the S3 proxy compares host names, and misses that this worker is local.
-                    "alluxio.locality.node": address,
-                }
-            )
-
-
-        def from_pairs(pairs: str) -> str:
-            """Returns the lines of NAME=VALUE,NAME=VALUE."""
-            return properties.lines(pair for pair in pairs.split(",") if pair)
-        END_OF_FILE
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/relay/jwt.py <<'END_OF_FILE'
+     """Access tokens that are JSON Web Tokens. `openssl` checks their signatures. Source: RFC 7515, 7518 and 7519."""
+
+     from __future__ import annotations
+
+     import base64
+     import json
+     import re
+     import tempfile
+     from collections.abc import Mapping
+     from dataclasses import dataclass
+     from pathlib import Path
+     from typing import Any
+
+     from starburst_node.system import process
+
+     # The algorithms that Trino accepts.
+     ALGORITHM = re.compile("(RS|PS|ES)(256|384|512)")
+     # The DER of each kind of public key's AlgorithmIdentifier. Source: RFC 3279 and RFC 5480.
+     RSA = bytes.fromhex("300d06092a864886f70d0101010500")
+     CURVES = {
+     	"P-256": bytes.fromhex("301306072a8648ce3d020106082a8648ce3d030107"),
+     	"P-384": bytes.fromhex("301006072a8648ce3d020106052b81040022"),
+     	"P-521": bytes.fromhex("301006072a8648ce3d020106052b81040023"),
+     }
+     INTEGER, BIT_STRING, SEQUENCE = 0x02, 0x03, 0x30
+
+
+     @dataclass(frozen=True)
+     class Jwt:
+     	"""A parsed but unverified token."""
+
+     	header: dict[str, Any]
+     	claims: dict[str, Any]
+     	signed: str
+     	signature: bytes
+
+     	@staticmethod
+     	def parse(token: str) -> Jwt | None:
+     		"""Returns None for a malformed or unsigned token."""
+     		if not (parts := re.fullmatch(r"(([\w-]+)\.([\w-]+))\.([\w-]+)", token, re.ASCII)):
+     			return None
+     		try:
+     			header, claims, signature = json.loads(_bytes(parts[2])), json.loads(_bytes(parts[3])), _bytes(parts[4])
+     		except (ValueError, RecursionError):
+     			return None
+     		is_signed = isinstance(header, dict) and str(header.get("alg", "none")).lower() != "none"
+     		return Jwt(header, claims, parts[1], signature) if is_signed and isinstance(claims, dict) else None
+
+     	def fits(self, key: Mapping[str, Any]) -> bool:
+     		"""Returns whether a JSON Web Key matches the header."""
+     		algorithm = str(self.header["alg"])
+     		return (
+     			bool(ALGORITHM.fullmatch(algorithm))
+     			and "crit" not in self.header
+     			and key.get("kty") == ("EC" if algorithm.startswith("ES") else "RSA")
+     			and (key.get("use", "sig"), key.get("alg", algorithm)) == ("sig", algorithm)
+     			and self.header.get("kid", key.get("kid")) == key.get("kid")
+     		)
+
+     	def is_signed_by(self, key: Mapping[str, Any]) -> bool:
+     		if not self.fits(key):
+     			return False
+     		family, bits, signature = self.header["alg"][:2], self.header["alg"][2:], self.signature
+     		options = ["-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:digest"] if family == "PS" else []
+     		if family == "ES":
+     			signature = _integers(signature[: len(signature) // 2], signature[len(signature) // 2 :])
+     		with tempfile.TemporaryDirectory() as folder:
+     			try:
+     				Path(folder, "key").write_bytes(_public_key(key))
+     				Path(folder, "signature").write_bytes(signature)
+     				files = ["-keyform", "DER", "-verify", f"{folder}/key", "-signature", f"{folder}/signature"]
+     				process.run("openssl", "dgst", f"-sha{bits}", *files, *options, stdin=self.signed)
+     			except (KeyError, ValueError, process.ProcessError):
+     				return False
+     		return True
+
+
+     def _bytes(text: str) -> bytes:
+     	return base64.urlsafe_b64decode(f"{text}==")
+
+
+     def _public_key(key: Mapping[str, Any]) -> bytes:
+     	"""Returns a SubjectPublicKeyInfo."""
+     	if key["kty"] == "RSA":
+     		kind, numbers = RSA, _integers(_bytes(key["n"]), _bytes(key["e"]))
+     	else:
+     		kind, numbers = CURVES[key["crv"]], b"\4" + _bytes(key["x"]) + _bytes(key["y"])
+     	return _der(SEQUENCE, kind + _der(BIT_STRING, b"\0" + numbers))
+
+
+     def _integers(*unsigned: bytes) -> bytes:
+     	numbers = (int.from_bytes(number, "big") for number in unsigned)
+     	return _der(SEQUENCE, b"".join(_der(INTEGER, one.to_bytes(one.bit_length() // 8 + 1, "big")) for one in numbers))
+
+
+     def _der(tag: int, content: bytes) -> bytes:
+     	length = len(content).to_bytes(max(1, (len(content).bit_length() + 7) // 8), "big")
+     	return bytes([tag] if len(content) < 0x80 else [tag, 0x80 + len(length)]) + length + content
+     END_OF_FILE
+     expand -it4 >starburst_node/relay/records.py <<'END_OF_FILE'
+     """The file of the query log, which the CloudWatch agent sends."""
+
+     from __future__ import annotations
+
+     import contextlib
+     import os
+     import threading
+     from pathlib import Path
+     from typing import Any
+
+     from starburst_node.render import query_log
+     from starburst_node.system import files
+
+     LARGEST_FILE = 64 * 2**20
+     OLDER_FILES = 3
+     # Trino resends an event if it misses the response.
+     REMEMBERED_QUERIES = 10_000
+
+
+     def count(file: Path) -> tuple[str, int]:
+     	"""Returns the id of Trino's current process, and how many of its queries have a record."""
+     	trino, _, number = files.read(file).partition(" ")
+     	return trino, int(number) if number.isdigit() else 0
+
+
+     class Records:
+     	def __init__(self, file: Path, count_file: Path) -> None:
+     		self._file = file
+     		self._count_file = count_file
+     		self._lock = threading.Lock()
+     		self._written: dict[str, None] = {}
+
+     	def add(self, event: Any) -> None:
+     		"""Raises `OSError` unless the whole record is in the file."""
+     		query, line = event["metadata"]["queryId"], query_log.record(event)
+     		with self._lock:
+     			if query in self._written:
+     				return
+     			# A query ID ends with the ID of its Trino process, which counts from zero.
+     			trino, (counted, number) = query.rpartition("_")[2], count(self._count_file)
+     			number = number if trino == counted else 0
+     			try:
+     				self._append(f"{line}\n".encode(errors="replace"))
+     				number += 1
+     			finally:
+     				with contextlib.suppress(OSError):
+     					files.write(self._count_file, f"{trino} {number}")
+     			self._written[query] = None
+     			if len(self._written) > REMEMBERED_QUERIES:
+     				del self._written[next(iter(self._written))]
+
+     	def _append(self, line: bytes) -> None:
+     		if self._file.exists() and self._file.stat().st_size + len(line) > LARGEST_FILE:
+     			self._rotate()
+     		with self._file.open("ab", buffering=0) as file:
+     			size = file.tell()
+     			if os.write(file.fileno(), line) < len(line):
+     				# A partial line would corrupt the next record.
+     				file.truncate(size)
+     				raise OSError("the disk is full")
+
+     	def _rotate(self) -> None:
+     		names = [self._file, *(Path(f"{self._file}.{number}") for number in range(1, OLDER_FILES + 1))]
+     		for newer, older in reversed(list(zip(names, names[1:]))):
+     			if newer.exists():
+     				newer.replace(older)
+     END_OF_FILE
+     expand -it4 >starburst_node/relay/server.py <<'END_OF_FILE'
+     """The relay's HTTP interface."""
+
+     from __future__ import annotations
+
+     import base64
+     import hmac
+     import json
+     import re
+     from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+     from pathlib import Path
+
+     from starburst_node import engines
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Provider
+     from starburst_node.relay import service
+     from starburst_node.relay.records import Records
+     from starburst_node.relay.tokens import RefusedError, Tokens
+     from starburst_node.render import query_log
+     from starburst_node.render.login import RELAY_PORT
+     from starburst_node.system import files
+     from starburst_node.system.trino import Trino
+
+     METRICS_TYPE = "application/openmetrics-text; version=1.0.0; charset=utf-8"
+
+
+     def run() -> int:
+     	Relay(RELAY_PORT, service.FOLDER, Records(query_log.FILE, service.COUNT)).serve_forever()
+     	return 0
+
+
+     class Relay(ThreadingHTTPServer):
+     	# Many queries can end at once.
+     	request_queue_size = 1024
+
+     	def __init__(self, port: int, folder: Path, records: Records) -> None:
+     		super().__init__(("127.0.0.1", port), _Request)
+     		self.key = files.read(folder / "key").encode()
+     		self.records = records
+     		self.tokens = Tokens()
+     		self._folder = folder
+
+     	def provider(self) -> Provider:
+     		return Provider(**json.loads(files.read(self._folder / "provider.json")))
+
+     	def metrics(self) -> bytes:
+     		saved = json.loads(files.read(self._folder / "trino.json"))
+     		return Trino(**{**saved, "engine": engines.create(**saved["engine"])}).metrics().encode()
+
+
+     class _Request(BaseHTTPRequestHandler):
+     	server: Relay
+     	protocol_version = "HTTP/1.1"
+     	timeout = 300
+     	disable_nagle_algorithm = True
+
+     	def do_GET(self) -> None:
+     		try:
+     			if self.path == "/metrics":
+     				self._answer(200, self.server.metrics(), METRICS_TYPE)
+     			elif self.path == "/userinfo":
+     				self._answer(200, self.server.tokens.identity(self.server.provider(), self._credential("Bearer")))
+     			else:
+     				self._answer(200 if self.path == "/alive" else 404, b"{}")
+     		except RefusedError as error:
+     			self._fail(401, f"a token is refused: {error}")
+     		except NodeError as error:
+     			self._fail(502, str(error))
+
+     	def do_POST(self) -> None:
+     		try:
+     			if self.path == "/queries" and self._is_key(self.headers.get(query_log.KEY_HEADER, "").encode()):
+     				self.server.records.add(json.loads(self._body()))
+     				self._answer(200)
+     			elif self.path == "/token" and self._is_key(base64.b64decode(self._credential("Basic")).partition(b":")[2]):
+     				self._answer(*self.server.tokens.fetch(self.server.provider(), self._body()))
+     			else:
+     				raise RefusedError("it lacks the key")
+     		except RefusedError as error:
+     			self.close_connection = True
+     			self._fail(404, f"a request is refused: {error}")
+     		except NodeError as error:
+     			self._fail(502, str(error))
+     		except OSError as error:
+     			# Trino sends the record again.
+     			self._fail(503, f"a record was not written: {error}")
+
+     	def log_request(self, code: object = "", size: object = "") -> None:
+     		"""Only failures are logged."""
+
+     	def _credential(self, scheme: str) -> str:
+     		if not (found := re.fullmatch(rf"{scheme} ([!-~]+)", self.headers.get("Authorization", ""))):
+     			raise RefusedError(f"it has no credential of the kind {scheme}")
+     		return found[1]
+
+     	def _is_key(self, shown: bytes) -> bool:
+     		return bool(shown) and hmac.compare_digest(shown, self.server.key)
+
+     	def _body(self) -> bytes:
+     		if self.headers.get("Transfer-Encoding") != "chunked":
+     			return self.rfile.read(int(self.headers.get("Content-Length", 0)))
+     		chunks = []
+     		while size := int(self.rfile.readline().partition(b";")[0], 16):
+     			chunks.append(self.rfile.read(size))
+     			self.rfile.readline()
+     		self.rfile.readline()
+     		return b"".join(chunks)
+
+     	def _fail(self, status: int, reason: str) -> None:
+     		# Respond first: the log may be on the same full disk.
+     		self._answer(status)
+     		self.log_error("%s", reason)
+
+     	def _answer(self, status: int, body: bytes = b"", kind: str = "application/json") -> None:
+     		self.send_response(status)
+     		if status == 401:
+     			self.send_header("WWW-Authenticate", 'Bearer error="invalid_token"')
+     		self.send_header("Content-Type", kind)
+     		self.send_header("Content-Length", str(len(body)))
+     		self.end_headers()
+     		self.wfile.write(body)
+     END_OF_FILE
+     expand -it4 >starburst_node/relay/service.py <<'END_OF_FILE'
+     """Configures and starts the relay."""
+
+     from __future__ import annotations
+
+     import json
+     from dataclasses import asdict
+     from secrets import token_hex
+
+     from starburst_node import paths
+     from starburst_node.facts import Provider
+     from starburst_node.render import query_log
+     from starburst_node.render.login import RELAY
+     from starburst_node.system import files, machine, web
+     from starburst_node.system.trino import Trino
+
+     USER = "relay"
+     FOLDER = paths.HOME / "relay"
+     # The number of records written. On tmpfs, so it works with a full disk.
+     COUNT = paths.RUN / "relay/count"
+
+
+     def prepare() -> str:
+     	"""Returns the key for Trino."""
+     	machine.add_user(USER, FOLDER)
+     	key = files.read(FOLDER / "key") or token_hex(16)
+     	files.update(FOLDER / "key", key, reader=USER)
+     	return key
+
+
+     def set_provider(provider: Provider) -> None:
+     	files.update(FOLDER / "provider.json", json.dumps(asdict(provider)), reader=USER)
+
+
+     def start(trino: Trino) -> None:
+     	files.write(FOLDER / "trino.json", json.dumps(asdict(trino)), reader=USER)
+     	files.give(USER, query_log.FILE.parent, COUNT.parent)
+     	query_log.FILE.parent.chmod(0o700)
+     	machine.start("relay", USER, [str(paths.COMMAND), "relay"])
+
+
+     def answers() -> bool:
+     	return bool(web.answer(f"{RELAY}/alive"))
+     END_OF_FILE
+     expand -it4 >starburst_node/relay/tokens.py <<'END_OF_FILE'
+     """Trino's requests to the identity provider. Only tokens that were issued for this cluster's client get an identity."""
+
+     from __future__ import annotations
+
+     import base64
+     import contextlib
+     import hashlib
+     import json
+     import threading
+     import time
+     from collections.abc import Mapping
+     from typing import Any, Generic, TypeVar
+     from urllib.parse import quote_plus, urlencode
+
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Provider
+     from starburst_node.relay.jwt import Jwt
+     from starburst_node.system import login_server
+
+     Value = TypeVar("Value")
+     FORM = {"Content-Type": "application/x-www-form-urlencoded"}
+     # Claims that name the client of a token: by RFC 9068 and Cognito, OpenID Connect, Okta, and Entra ID.
+     CLIENT_CLAIMS = ("client_id", "azp", "cid", "appid")
+     REMEMBERED_TOKENS = 50_000
+     # Cache lifetime: Trino checks every client request. A revoked token works this much longer.
+     IDENTITY_SECONDS = 10
+     KEYS_SECONDS = 300
+     # Tokens with unknown keys must not make the relay flood the identity provider.
+     NEW_KEYS_SECONDS = 10
+
+
+     class RefusedError(NodeError):
+     	"""A token was rejected."""
+
+
+     class _Memory(Generic[Value]):
+     	"""A cache keyed by token hash. Evicts the oldest entry."""
+
+     	def __init__(self) -> None:
+     		self._lock = threading.Lock()
+     		self._values: dict[bytes, Value] = {}
+
+     	def get(self, token: str) -> Value | None:
+     		return self._values.get(hashlib.sha256(token.encode()).digest())
+
+     	def set(self, token: str, value: Value) -> None:
+     		with self._lock:
+     			self._values[hashlib.sha256(token.encode()).digest()] = value
+     			if len(self._values) > REMEMBERED_TOKENS:
+     				del self._values[next(iter(self._values))]
+
+
+     class Tokens:
+     	def __init__(self) -> None:
+     		self._own: _Memory[bool] = _Memory()
+     		self._identities: _Memory[tuple[float, bytes]] = _Memory()
+     		self._keys: tuple[float, list[Any]] = (-KEYS_SECONDS, [])
+
+     	def fetch(self, provider: Provider, form: bytes) -> tuple[int, bytes]:
+     		"""Sends a request for tokens with the current client secret."""
+     		status, body = login_server.ask(provider.token_url, form, _as_client(provider))
+     		if isinstance(token := _members(status, body).get("access_token"), str):
+     			self._own.set(token, True)
+     		return status, body
+
+     	def identity(self, provider: Provider, token: str) -> bytes:
+     		"""Returns a token's claims as a userinfo response."""
+     		until, claims = self._identities.get(token) or (0, b"")
+     		if time.monotonic() >= until:
+     			claims = self._userinfo(provider, token) if provider.userinfo_url else self._claims(provider, token)
+     			self._identities.set(token, (time.monotonic() + IDENTITY_SECONDS, claims))
+     		return claims
+
+     	def _userinfo(self, provider: Provider, token: str) -> bytes:
+     		"""The userinfo endpoint validates a token, but accepts those of any client."""
+     		jwt = Jwt.parse(token)
+     		if not (self._own.get(token) or (jwt and _is_for(provider, jwt.claims)) or _introspect(provider, token)):
+     			raise RefusedError("it was not issued for this cluster's client")
+     		status, body = login_server.ask(provider.userinfo_url, None, {"Authorization": f"Bearer {token}"})
+     		if status != 200:
+     			raise RefusedError(f"the userinfo endpoint answers with status {status}")
+     		self._own.set(token, True)
+     		return body
+
+     	def _claims(self, provider: Provider, token: str) -> bytes:
+     		"""Runs Trino's checks. A token without an audience must also belong to this client."""
+     		jwt = Jwt.parse(token)
+     		if not jwt or not any(map(jwt.is_signed_by, self._keys_for(provider, jwt))):
+     			raise RefusedError("it is no JWT with a signature of the identity provider")
+     		claims, now = jwt.claims, time.time()
+     		types = [provider.jwt_type.lower()] if provider.jwt_type else ["jwt", "at+jwt"]
+     		if claims.get("iss") != provider.issuer or str(jwt.header.get("typ", "jwt")).lower() not in types:
+     			raise RefusedError("it has another issuer or type")
+     		if not claims.get("nbf", now) - provider.clock_skew <= now < claims.get("exp", now + 1) + provider.clock_skew:
+     			raise RefusedError("it has expired, or is not valid yet")
+     		is_own = self._own.get(token) or _is_for(provider, claims)
+     		if not (_is_for(provider, {"aud": claims["aud"]}) if claims.get("aud") else is_own):
+     			raise RefusedError("it was not issued for this cluster's client")
+     		# Trino requires a subject, even if another claim names the user.
+     		return json.dumps({"sub": "unknown", **claims}).encode()
+
+     	def _keys_for(self, provider: Provider, jwt: Jwt) -> list[Any]:
+     		fetched_at, keys = self._keys
+     		if time.monotonic() - fetched_at >= (KEYS_SECONDS if any(map(jwt.fits, keys)) else NEW_KEYS_SECONDS):
+     			keys = _members(*login_server.ask(provider.jwks_url)).get("keys", keys)
+     			self._keys = (time.monotonic(), keys)
+     		return keys
+
+
+     def _is_for(provider: Provider, claims: Mapping[str, Any]) -> bool:
+     	audiences = claims["aud"] if isinstance(claims.get("aud"), list) else [claims.get("aud")]
+     	return any(name in provider.audiences for name in (*audiences, *map(claims.get, CLIENT_CLAIMS)))
+
+
+     def _introspect(provider: Provider, token: str) -> bool:
+     	"""Asks the identity provider whose token it is. Source: RFC 7662."""
+     	if provider.introspection_url:
+     		form = urlencode({"token": token, "token_type_hint": "access_token"}).encode()
+     		about = _members(*login_server.ask(provider.introspection_url, form, _as_client(provider)))
+     		return about.get("active") is True and _is_for(provider, about)
+     	if provider.token_info_url:
+     		form = urlencode({"access_token": token}).encode()
+     		return _is_for(provider, _members(*login_server.ask(provider.token_info_url, form, FORM)))
+     	return False
+
+
+     def _as_client(provider: Provider) -> dict[str, str]:
+     	"""Source: RFC 6749, section 2.3.1."""
+     	pair = base64.b64encode(f"{quote_plus(provider.client)}:{quote_plus(provider.secret)}".encode()).decode()
+     	return {"Authorization": f"Basic {pair}", **FORM}
+
+
+     def _members(status: int, body: bytes) -> dict[str, Any]:
+     	"""Returns the JSON object of a successful response, or else {}."""
+     	with contextlib.suppress(ValueError):
+     		if status == 200 and isinstance(members := json.loads(body), dict):
+     			return members
+     	return {}
+     END_OF_FILE
+     expand -it4 >starburst_node/releases.py <<'END_OF_FILE'
+     """The packages that nodes install. The lists are in `packages`."""
+
+     from __future__ import annotations
+
+     from starburst_node import engines, tables
+     from starburst_node.constants import TRINO_DOWNLOADS
+     from starburst_node.engines.base import Engine
+     from starburst_node.facts import Download
+     from starburst_node.settings import TrinoSettings
+
+
+     def pinned(name: str, of_input: str) -> list[Download]:
+     	"""Returns the packages of a list."""
+     	return [Download(of_input, uri, sha256) for uri, sha256 in tables.rows(name)]
+
+
+     def _chosen(default: Download, uri: str, sha256: str) -> Download:
+     	if not uri:
+     		return default
+     	return Download(default.input, uri, sha256 or (default.sha256 if uri == default.uri else ""))
+
+
+     def trino_package(settings: TrinoSettings) -> Download:
+     	version = settings.version
+     	[default] = pinned("trino", "presto.version" if version else "presto.packageUri")
+     	if not version:
+     		return _chosen(default, settings.presto, settings.presto_sha256)
+     	if not default.uri.endswith(f"-{version}.tar.gz"):
+     		uri = f"{TRINO_DOWNLOADS}/{version}/trino-server-{version}.tar.gz"
+     		default = Download(default.input, uri, trino(version).sha256)
+     	return _chosen(default, default.uri, settings.presto_sha256)
+
+
+     def alluxio_package(settings: TrinoSettings) -> Download:
+     	[default] = pinned("alluxio", "alluxio.packageUri")
+     	return _chosen(default, settings.alluxio, settings.alluxio_sha256)
+
+
+     def trino(release: int) -> Engine:
+     	return engines.create("trino", release)
+     END_OF_FILE
+     mkdir starburst_node/render
+     expand -it4 >starburst_node/render/__init__.py <<'END_OF_FILE'
+     """The text of every file that a node writes, as pure functions of its settings."""
+     END_OF_FILE
+     expand -it4 >starburst_node/render/access.py <<'END_OF_FILE'
+     """Trino's access controls: those that the node needs for itself, and the one for the inputs."""
+
+     from __future__ import annotations
+
+     import json
+     from collections.abc import Mapping
+
+     from starburst_node.constants import NODE_USER
+     from starburst_node.paths import OWN_ETC, TRINO_ETC
+     from starburst_node.render import login, properties
+     from starburst_node.settings import CoordinatorSettings
+
+     ACCESS_CONTROL = "access-control.properties"
+     CONFIG_FILES = "access-control.config-files"
+     GROUP_PROVIDER = "group-provider.properties"
+     OF_INPUTS = f"{OWN_ETC}/rules.properties"
+     OF_NODE = f"{OWN_ETC}/node-rules.properties"
+     NODE_RULES = f"{OWN_ETC}/node-rules.json"
+     # A regular expression that no name matches.
+     NOBODY = "(?!)"
+
+
+     def of_worker(drain_user: str) -> dict[str, str]:
+     	"""Lets one user shut the worker down. Only this node knows the name. All may read, as by default."""
+     	rules = {"system_information": [{"user": drain_user, "allow": ["read", "write"]}, {"allow": ["read"]}]}
+     	return {"drain.json": json.dumps(rules) + "\n", ACCESS_CONTROL: _file_rules(str(TRINO_ETC / "drain.json"))}
+
+
+     def of_coordinator(settings: CoordinatorSettings, etc: Mapping[str, str]) -> dict[str, str]:
+     	"""Returns the files to add or replace, once the user's folder is in `etc`. The folder's rules and groups stay."""
+     	text = etc["config.properties"]
+     	config = properties.read(text)
+     	# With authentication, Trino rejects metrics requests without a user. Custom rules might deny that user, which
+     	# would also block the workers' registration checks.
+     	has_own_login = settings.has_https and "http-server.authentication.type" in config
+     	has_own_rules = ACCESS_CONTROL in etc or CONFIG_FILES in config
+     	asks_for_user = settings.metrics and has_own_login and not settings.relays_metrics
+     	if asks_for_user and not has_own_rules and "management.user" not in config:
+     		text += "management.user=metrics\n"
+     	if settings.catalog_management != "dynamic" and not settings.rules:
+     		return {"config.properties": text}
+     	files = {OF_NODE: _file_rules(str(TRINO_ETC / NODE_RULES), 1), NODE_RULES: catalog_rules(NOBODY)}
+     	others = config.get(CONFIG_FILES, TRINO_ETC / ACCESS_CONTROL)
+     	if settings.rules and not has_own_rules:
+     		others = TRINO_ETC / OF_INPUTS
+     		files[OF_INPUTS] = _file_rules(str(login.RULES), login.REFRESH_SECONDS)
+     	elif not has_own_rules:
+     		files[ACCESS_CONTROL] = "access-control.name=default\n"
+     	if settings.rules and GROUP_PROVIDER not in etc:
+     		files[GROUP_PROVIDER] = login.group_provider()
+     	return files | {"config.properties": properties.replaced(text, {CONFIG_FILES: f"{others},{TRINO_ETC / OF_NODE}"})}
+
+
+     def catalog_rules(owner: str, *, takes_queries: bool = True) -> str:
+     	"""Lets only the owner create catalogs, because a catalog can send the secrets of others to any server.
+
+     	A request must pass all access controls, so the user's rules still apply.
+     	"""
+     	hidden = {"queryOwner": f"catalogs-[0-9a-f]{{32}}|{NODE_USER}", "allow": []}
+     	rules = {
+     		"catalogs": [{"user": owner, "allow": "owner"}, {"allow": "all"}],
+     		# /v1/resourceGroupState names the users of running queries, and the owner's name is a secret.
+     		"system_information": [{"allow": ["read", "write"] if owner == NOBODY else []}],
+     		"functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
+     		"procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
+     		"queries": [hidden, {"allow": ["execute", "view", "kill"] if takes_queries else ["view", "kill"]}],
+     		"impersonation": [{"new_user": ".*"}],
+     		"authorization": [{"new_user": ".*", "allow": True}, {"new_role": ".*", "allow": True}],
+     	}
+     	return json.dumps(rules) + "\n"
+
+
+     def _file_rules(path: str, refresh_seconds: int = 0) -> str:
+     	refresh = {"security.refresh-period": f"{refresh_seconds}s"} if refresh_seconds else {}
+     	return properties.write({"access-control.name": "file", "security.config-file": path, **refresh})
+     END_OF_FILE
   NodeScript5G:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/render/catalogs.py <<'END_OF_FILE'
-        """Catalogs: from the plugin's list to Trino's files and statements.
-
-        In the list, `[NAME]` starts a catalog, `|` ends a line, and `!` marks a line that the node fills in.
-        """
-
-        from __future__ import annotations
-
-        import hashlib
-        import json
-        import re
-        import shlex
-        from collections.abc import Mapping
-        from dataclasses import dataclass
-
-        from starburst_node.constants import CACHE_PORT, METASTORE_PORT, SHORT_DIGEST_LENGTH
-        from starburst_node.engines.base import Engine
-        from starburst_node.facts import Place
-        from starburst_node.paths import TRINO_ETC
-        from starburst_node.render import properties, trino_cache
-        from starburst_node.settings import TrinoSettings
-
-        # The local Alluxio S3 proxy, which lets tables keep their s3:// locations.
-        CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
-        SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
-        # Twice Trino's default. Each core has a writer that buffers two parts. More would not fit in 2 GiB per core.
-        PART_SIZE = "64MB"
-
-
-        @dataclass(frozen=True)
-        class Login:
-            """Database credentials. Kept in a file, because Trino does not redact statements."""
-
-            file: str
-            secret: str
-            user: str
-
-            def text(self, password: str) -> str:
-                return properties.write({"connection-user": self.user, "connection-password": properties.escape(password)})
-
-
-        @dataclass(frozen=True)
-        class Context:
-            settings: TrinoSettings
-            engine: Engine
-            place: Place
-            has_keys: bool
-
-            @property
-            def divides_cache(self) -> bool:
-                """Whether each catalog has a share of the cache, which depends on the number of catalogs."""
-                return not self.settings.has_alluxio and not self.engine.supports("shared-file-cache")
-
-
-        def digest(text: str) -> str:
-            """Returns the short digest of a list or secret, as the plugin computes it."""
-            return hashlib.sha256(text.encode()).hexdigest()[:SHORT_DIGEST_LENGTH]
-
-
-        def parse(listed: str) -> dict[str, list[str]]:
-            """Returns the lines of each catalog."""
-            catalogs: dict[str, list[str]] = {}
-            lines: list[str] = []
-            for line in listed.split("|"):
-                if found := re.fullmatch(r"\[([\w-]+)\]", line):
-                    lines = catalogs.setdefault(found[1], [])
-                elif line:
-                    lines.append(line)
-            return catalogs
-
-
-        def own(context: Context) -> dict[str, list[str]]:
-            """Returns the catalog `hive` of a cluster that has a metastore."""
-            if context.settings.metastore == "none":
-                return {}
-            metastore = ["hive.metastore=glue", "!glue"] if context.settings.metastore == "glue" else ["!metastore"]
-            return {"hive": [f"connector.name={context.engine.hive_connector}", "!s3", *metastore]}
-
-
-        def login(name: str, lines: list[str]) -> Login | None:
-            for line in lines:
-                if line.startswith("!login "):
-                    secret, _, user = line.removeprefix("!login ").partition(" ")
-                    # The name changes with the user or secret, because Trino reads a file once. Nodes of all template
-                    # versions must agree on the name.
-                    version = digest(line + "\n")
-                    return Login(f"{name}.{version}.login", secret, user)
-            return None
-
-
-        def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
-            """Returns the text of a catalog. `shares` is the number of catalogs that use the cache inside Trino."""
-            is_delta = "connector.name=delta_lake" in lines
-            has_role = any(line.startswith("s3.iam-role=") for line in lines)
-            # Alluxio ignores the conditional writes that Delta Lake commits rely on. And Trino would assume a catalog's role
-            # with the dummy keys for Alluxio.
-            file_systems = _file_systems(context, is_direct=is_delta or has_role)
-            if has_role and context.engine.supports("s3-auth-type"):
-                file_systems["s3.auth-type"] = "IAM_ROLE"
-            # Trino rejects a property set under both names.
-            if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
-                file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
-            if not context.settings.has_alluxio and trino_cache.is_cached(lines):
-                file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
-            filled = {
-                "!s3": file_systems,
-                "!glue": {
-                    "hive.metastore.glue.region": context.place.region,
-                    "hive.metastore.glue.default-warehouse-dir": f"{context.settings.root}/warehouse",
-                },
-                "!metastore": {"hive.metastore.uri": "thrift://{}:{}".format(*metastore(context.settings, context.place))},
-            }
-            if found := login(name, lines):
-                path = str(TRINO_ETC / found.file)
-                filled["!login"] = {"credential-provider.type": "FILE", "connection-credential-file": path}
-            return "".join(properties.write(filled[line.split()[0]]) if line[0] == "!" else f"{line}\n" for line in lines)
-
-
-        def metastore(settings: TrinoSettings, place: Place) -> tuple[str, int]:
-            if settings.metastore == "external":
-                return settings.metastore_host, settings.metastore_port or METASTORE_PORT
-            return place.metastore_address, METASTORE_PORT
-
-
-        def _file_systems(context: Context, *, is_direct: bool) -> dict[str, str]:
-            has_alluxio = context.settings.has_alluxio
-            config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
-            is_native = "native-s3" in context.engine.file_systems
-            if not is_native and not is_direct:
-                # Hadoop's file system has one endpoint, so the whole catalog goes through the cache.
-                return config | {
-                    "hive.s3.endpoint": CACHE,
-                    "hive.s3.path-style-access": "true",
-                    "hive.s3.ssl.enabled": "false",
-                    "hive.s3.aws-access-key": "presto",
-                    "hive.s3.aws-secret-key": "presto",
-                }
-            prefix = "s3" if is_native else "hive.s3"
-            config[f"{prefix}.path-style-access"] = "true"
-            if is_native and context.engine.supports("s3-cross-region-access") and not context.settings.s3_endpoint:
-                config |= {"s3.region": context.place.region, "s3.cross-region-access": "true"}
-            elif is_native:
-                config["s3.region"] = context.place.root_region or context.place.region
-            if context.settings.s3_endpoint:
-                config[f"{prefix}.endpoint"] = context.settings.s3_endpoint
-            if context.has_keys:
-                config |= key_variables(prefix)
-            if has_alluxio and not is_direct:
-                # Alluxio responds only after writing the whole file. A retry would write it again.
-                config[SOCKET_TIMEOUTS[context.engine.supports("s3-socket-timeout")]] = "10m"
-                # A file that fits one part is written once. Parts are written, read and written again, and then copied.
-                config["s3.streaming.part-size"] = PART_SIZE
-                config["s3.security-mapping.enabled"] = "true"
-                config["s3.security-mapping.config-file"] = str(TRINO_ETC / "s3.json")
-            return config
-
-
-        def key_variables(prefix: str) -> dict[str, str]:
-            return {f"{prefix}.aws-access-key": "${ENV:S3_ACCESS}", f"{prefix}.aws-secret-key": "${ENV:S3_SECRET}"}
-
-
-        def s3_mapping(context: Context) -> str:
-            """Routes the root mount to the cache and the rest to S3. The cache needs only a user name."""
-            cached = {
-                "prefix": f"{context.settings.root}/",
-                "endpoint": CACHE,
-                "region": context.place.region,
-                "accessKey": "presto",
-                "secretKey": "presto",
-            }
-            return json.dumps({"mappings": [cached, {"useClusterDefault": True}]}) + "\n"
-
-
-        def environment(variables: Mapping[str, str]) -> str:
-            """Returns the file that the shell reads before it starts Trino."""
-            return properties.lines("export " + shlex.quote(f"{name}={value}") for name, value in variables.items())
-
-
-        def quoted(text: str, quote: str = '"') -> str:
-            return quote + text.replace(quote, quote * 2) + quote
-
-
-        def create_statement(name: str, text: str) -> str:
-            config = dict(line.split("=", 1) for line in text.splitlines())
-            statement = f"CREATE CATALOG {quoted(name)} USING {config.pop('connector.name')}"
-            pairs = ", ".join(quoted(key) + " = " + quoted(properties.unescape(value), "'") for key, value in config.items())
-            return f"{statement} WITH ({pairs})" if pairs else statement
-
-
-        def short_cause(error: str) -> str:
-            """Returns Trino's error for a tag: its first cause, short, and without passwords."""
-            error = re.sub(r"(?i)(?<=://)[^/\s]*@|(?<=password=)\S*", "", error).replace(";", ",")
-            numbered = re.search(r"1\) (?:Error: )?(.*)", error)
-            cause = numbered[1] if numbered else re.sub("^Error listing schemas for [^:]*: ", "", error).partition("\n")[0]
-            return cause[:90]
-
-
-        def report(listed: str, left_out: Mapping[str, str], silent: Mapping[str, str]) -> str:
-            """Returns the tag for the plugin. A catalog that is left out fails an update, so those come first."""
-            problems = [f"catalogs.{name} is left out: {cause}" for name, cause in sorted(left_out.items())]
-            problems += [f"catalogs.{name}: {cause}" for name, cause in sorted(silent.items())]
-            return f"{digest(listed)}: {';'.join(problems)}".removesuffix(": ")
-        END_OF_FILE
-        cat >starburst_node/render/folder.py <<'END_OF_FILE'
-        """The user's configuration folder on top of the node's own files."""
-
-        from __future__ import annotations
-
-        import re
-        from collections.abc import Mapping
-        from fnmatch import fnmatchcase
-
-        from starburst_node import tables
-        from starburst_node.errors import NodeError
-        from starburst_node.render import properties
-        from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
-        from starburst_node.settings import CoordinatorSettings, TrinoSettings
-
-        # Trino's server property files.
-        OF_SERVER = ("config.properties", "node.properties")
-
-
-        def ignored(settings: TrinoSettings, folder: Mapping[str, str]) -> list[str]:
-            """Returns a folder's files and properties that `packages/reserved.txt` reserves."""
-            applies = {"always": True}
-            if isinstance(settings, CoordinatorSettings):
-                applies |= {"https": settings.has_https, "login": settings.login, "oidc": bool(settings.oidc_issuer)}
-            reserved = [name for when, _, *names in tables.rows("reserved") if applies.get(when) for name in names]
-            written = {name: value for file in OF_SERVER for name, value in properties.read(folder.get(file, "")).items()}
-            # A discovery URI with HTTPS stays: it is part of TLS between nodes.
-            if "https:" in written.get("discovery.uri", ""):
-                del written["discovery.uri"]
-            names = [*written, *(f"etc/{file}" for file in folder)]
-            return [name for name in names if any(fnmatchcase(name, pattern) for pattern in reserved)]
-
-
-        def merge(settings: TrinoSettings, own: Mapping[str, str], folder: Mapping[str, str]) -> dict[str, str]:
-            """The user's properties win name by name, lines of jvm.config are added, and other files replace the node's."""
-            left_out = ignored(settings, folder)
-            kept = {name: text for name, text in folder.items() if f"etc/{name}" not in left_out}
-            kept |= {name: properties.without(kept[name], left_out) for name in OF_SERVER if name in kept}
-            merged = {**own, **{name: _merge_file(name, own.get(name, ""), text) for name, text in kept.items()}}
-            config = properties.read(merged["config.properties"])
-            name = f"presto.{settings.role}Configuration"
-            if config.get("http-server.http.enabled", "").strip() == "false":
-                raise NodeError(f"{name} sets http-server.http.enabled=false, but health checks need HTTP")
-            if config["http-server.http.port"].strip() != str(settings.port):
-                raise NodeError(f"{name} sets http-server.http.port: set presto.httpPort instead")
-            if ACCESS_CONTROL in own and (merged[ACCESS_CONTROL] != own[ACCESS_CONTROL] or CONFIG_FILES in config):
-                raise NodeError(
-                    f"{name} sets access control, which breaks draining: move it to presto.coordinatorConfiguration"
-                )
-            return merged
-
-
-        def _merge_file(name: str, own: str, text: str) -> str:
-            if name == "jvm.config":
-                return own + text
-            if not name.endswith(".properties"):
-                return text
-            return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
-
-
-        def agent(option: str) -> str | None:
-            """Returns the file of the agent that a line of jvm.config loads."""
-            found = re.match(r" *-(?:agentpath|javaagent):(/[^=\s]*)", option)
-            return found[1] if found else None
-        END_OF_FILE
-        cat >starburst_node/render/grants.py <<'END_OF_FILE'
-        """Renders groups and grants as Trino files.
-
-        The first rule that matches decides. Source: Trino, "File-based access control".
-        """
-
-        from __future__ import annotations
-
-        import re
-        from collections.abc import Iterable, Mapping
-        from typing import Any
-
-        from starburst_node.constants import NODE_USER
-        from starburst_node.errors import NodeError
-        from starburst_node.render import properties
-
-        Rules = dict[str, Any]
-
-        WRITE = ["SELECT", "INSERT", "UPDATE", "DELETE", "OWNERSHIP", "GRANT_SELECT"]
-        PART = r'("(?:[^"]|"")+"|[^."]+)'
-        ANY = ".*"
-        # A name such as orders$snapshots belongs to its table. Source: Trino's connectors Hive, Iceberg, Delta Lake and Hudi.
-        METADATA_TABLES = (
-            *("all_entries", "all_manifests", "data", "entries", "files", "history", "manifests", "materialized_view_storage"),
-            *("metadata_log_entries", "partitions", "properties", "refs", "snapshots", "timeline", "transactions"),
-        )
-        # Trino's defaults without rules.
-        OPEN: Rules = {
-            "system_information": [{"allow": ["read"]}],
-            "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
-            "procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
-        }
-        # Clients browse metadata through these. Trino filters the rows by user.
-        FOR_EVERYBODY: Rules = {
-            "tables": [
-                {"catalog": "system", "schema": "jdbc|metadata", "privileges": ["SELECT"]},
-                {"catalog": "system", "schema": "runtime", "table": "queries", "privileges": ["SELECT"]},
-            ],
-            "procedures": [
-                {"catalog": "system", "schema": "builtin", "privileges": ["EXECUTE", "GRANT_EXECUTE"]},
-                {"catalog": "system", "schema": "runtime", "procedure": "kill_query", "privileges": ["EXECUTE"]},
-            ],
-        }
-
-
-        def literal(text: str) -> str:
-            """Returns the pattern that matches only this text, in Java as in Python."""
-            return re.sub(r"[!-/:-@\[-^`{-~ ]", r"\\\g<0>", text)
-
-
-        def patterns(tables: str) -> list[str]:
-            """Returns the patterns for catalog, schema and table. Trino has all these names in lower case."""
-            found = re.fullmatch(rf"{PART}\.{PART}\.{PART}", tables.lower())
-            if not found:
-                raise NodeError(f"{tables} is not CATALOG.SCHEMA.TABLE")
-            return [
-                literal(part[1:-1].replace('""', '"')) if part[0] == '"' else ANY.join(map(literal, re.split(r"\*+", part)))
-                for part in found.groups()
-            ]
-
-
-        def rules(grants: Iterable[Mapping[str, str]]) -> Rules:
-            """Denies all that the grants do not allow."""
-            made: Rules = {"catalogs": [], "schemas": [], "tables": [], "procedures": [], "queries": [{"allow": ["execute"]}]}
-            # Write grants come first, so that read grants cannot shadow them.
-            for grant in sorted(grants, key=lambda grant: grant["allow"] != "write"):
-                _add(made, grant)
-            for section, more in FOR_EVERYBODY.items():
-                made[section] += more
-            # Trino allows this catalog last. A grant to read it would otherwise come first.
-            made["catalogs"].insert(0, {"catalog": "system", "allow": "all"})
-            return made
-
-
-        def _add(made: Rules, grant: Mapping[str, str]) -> None:
-            catalog, schema, table = patterns(grant["tables"])
-            kind = "group" if "group" in grant else "user"
-            who = {kind: literal(grant[kind]), "catalog": catalog}
-            tables = {**who, "schema": schema, "table": rf"{table}(\$({'|'.join(METADATA_TABLES)}))?"}
-            if grant["allow"] != "write":
-                made["catalogs"].append({**who, "allow": "read-only"})
-                # These rules let every reader run ALTER TABLE EXECUTE, which can roll a table back. A row filter forbids it.
-                made["tables"].append({**tables, "privileges": ["SELECT"], "filter": "true"})
-                return
-            made["catalogs"].append({**who, "allow": "all"})
-            made["tables"].append({**tables, "privileges": WRITE})
-            if table == ANY:
-                made["schemas"].append({**who, "schema": schema, "owner": True})
-            if table == schema == ANY:
-                made["procedures"].append({**who, "privileges": ["EXECUTE"]})
-
-
-        def with_node_user(of_users: Rules) -> Rules:
-            """Lets the node manage catalogs and warm up a standby, and bars impersonating it. A missing section allows all."""
-            node = {"user": literal(NODE_USER)}
-            first: Rules = {
-                "queries": {**node, "allow": ["execute"]},
-                "tables": {**node, "catalog": "system", "schema": "runtime", "privileges": ["SELECT"]},
-                "impersonation": {"new_user": NODE_USER, "allow": False},
-            }
-            present = {name: [rule, *of_users[name]] for name, rule in first.items() if of_users.get(name) is not None}
-            catalogs = [{"allow": "all"}] if of_users.get("catalogs") is None else of_users["catalogs"]
-            return {**of_users, **present, "catalogs": [{**node, "allow": "owner"}, *catalogs]}
-
-
-        def group_file(groups: Mapping[str, list[str]]) -> str:
-            return properties.lines(f"{name}:{','.join(members)}" for name, members in groups.items() if members)
-        END_OF_FILE
-        cat >starburst_node/render/java.py <<'END_OF_FILE'
-        """JVM options that several services need."""
-
-        # Java 17 denies reflective access to these packages by default.
-        OPENS = [f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in ("java.lang", "java.nio", "java.util", "sun.nio.ch")]
-        END_OF_FILE
-        cat >starburst_node/render/log_excerpt.py <<'END_OF_FILE'
-        """The cause of a failure and the last lines of a log, short enough for tags."""
-
-        from __future__ import annotations
-
-        import re
-
-        STACK_FRAME = re.compile(r"\s+(at |\.\.\. \d+ |File \")|\s*[=-]*$")
-        # The first line of an error, as Trino, Alluxio, Hive, Java and Python write it.
-        ERROR = re.compile(r"\b(ERROR|FATAL)\b|^Exception in thread|^Error:|^Traceback ")
-        # The error with which Alluxio or another Java program stops. Later errors are only effects of the shutdown.
-        FATAL = re.compile(r'Uncaught exception while running|Fatal error:|^Exception in thread "main"')
-        TIME = re.compile(r"^\[?\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\s*")
-        # Java prints these after the real startup error.
-        JAVA_GIVES_UP = ("Error: Could not create the Java Virtual Machine", "Error: A fatal exception has occurred")
-        # Most informative first: Trino's numbered configuration errors, then exceptions.
-        CAUSES = (re.compile(r"^1\) (?:Error: )?(.+)"), re.compile(r"^(?:Caused by: )?([\w.$]+(?:Exception|Error)\b.*)"))
-        JAVA_PACKAGE = re.compile(r"\b(?:[a-z]\w*\.)+(?=[A-Z]\w*(?:Exception|Error)\b)")
-        CREDENTIALS = re.compile(r"(?i)(://)[^/\s]*(?=@)|((?:password|passwd|secret|token|key)[\w.-]*=)[^\s&;,]+")
-
-
-        def last_lines(log: str, count: int) -> list[str]:
-            """Skips stack frames and empty lines."""
-            return [" ".join(line.split()) for line in log.splitlines() if not STACK_FRAME.match(line)][-count:]
-
-
-        def cause(log: str) -> str:
-            """Returns the root cause of the fatal error, or else of the last error. Without an error, returns the last line."""
-            errors: list[list[str]] = []
-            lines = [line for line in last_lines(log, len(log)) if not line.startswith(JAVA_GIVES_UP)]
-            is_in_error = False
-            for line in lines:
-                if ERROR.search(line):
-                    errors.append([])
-                is_in_error = bool(ERROR.search(line)) or (is_in_error and not TIME.match(line))
-                if is_in_error:
-                    errors[-1].append(line)
-            if fatal := [at for at, error in enumerate(errors) if FATAL.search(error[0])]:
-                errors = errors[: fatal[-1] + 1]
-            causes = (found[1] for error in errors for pattern in CAUSES[::-1] for found in map(pattern.match, error) if found)
-            best = [*causes] or [error[0] for error in errors] or lines or [""]
-            return JAVA_PACKAGE.sub("", TIME.sub("", best[-1]))
-
-
-        def without_credentials(text: str) -> str:
-            """Removes logins from URLs, and the values of settings that are named like secrets."""
-            return CREDENTIALS.sub(r"\1\2***", text)
-        END_OF_FILE
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/render/agent.py <<'END_OF_FILE'
+     """The configuration of the CloudWatch agent.
+
+     The group is the only dimension of all metrics: CloudWatch charges by metric, so their number must not grow with nodes.
+     """
+
+     from __future__ import annotations
+
+     import json
+
+     from starburst_node import paths
+     from starburst_node.render import query_log
+     from starburst_node.render.login import RELAY_PORT
+     from starburst_node.settings import CoordinatorSettings, Settings, TrinoSettings
+
+     LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay")
+     SERVICE = "amazon-cloudwatch-agent"
+     DIMENSION = "AutoScalingGroupName"
+     # Out of about 4,000 metrics. The rest would be billed as logs.
+     KEPT = (
+     	"trino_execution_name_QueryManager_(Running|Queued|Failed)Queries",
+     	"trino_memory_type_MemoryPool_name_general_ReservedBytes",
+     	"Cluster_(BytesReadCache|BytesReadUfsAll|CapacityUsed|LostWorkers)",
+     )
+
+
+     def files(settings: Settings, instance: str, group: str) -> dict[str, str]:
+     	streams = [
+     		{
+     			"file_path": f"{paths.LOGS}/{name}.log",
+     			"log_group_name": settings.logs,
+     			"log_stream_name": f"{name}-{settings.role}-{instance}",
+     		}
+     		for name in LOGS
+     	]
+     	logs: dict[str, object] = {"logs_collected": {"files": {"collect_list": streams}}}
+     	if isinstance(settings, CoordinatorSettings) and settings.query_log:
+     		file = str(query_log.FILE)
+     		streams.append({"file_path": file, "log_group_name": settings.query_log, "log_stream_name": instance})
+     		# Unsent records are lost if the instance fails.
+     		logs["force_flush_interval"] = 1
+     	agent: dict[str, object] = {"agent": {"omit_hostname": True}, "logs": logs}
+     	documents = {"agent.json": agent}
+     	if settings.metrics:
+     		agent["metrics"] = _of_machine(group)
+     	if settings.metrics and isinstance(settings, TrinoSettings):
+     		logs["metrics_collected"] = {"prometheus": _of_services(settings)}
+     		# JSON is YAML too.
+     		documents["scrape.yaml"] = {"scrape_configs": [_scrape(settings, instance, group)]}
+     	return {name: json.dumps(document, indent=2) for name, document in documents.items()}
+
+
+     def _of_machine(group: str) -> dict[str, object]:
+     	used = {"append_dimensions": {DIMENSION: group}, "measurement": ["used_percent"]}
+     	# Only the aggregate of the disks is kept. Its maximum is the fullest one.
+     	disks = {"resources": ["/", "/data", str(paths.DATA)], "drop_original_metrics": ["disk_used_percent"]}
+     	return {
+     		"namespace": "Starburst",
+     		"aggregation_dimensions": [[DIMENSION]],
+     		"metrics_collected": {"mem": used, "disk": {**used, **disks}},
+     	}
+
+
+     def _of_services(settings: Settings) -> dict[str, object]:
+     	declaration = {
+     		"source_labels": ["job"],
+     		"label_matcher": ".",
+     		"metric_selectors": ["^(trino|Cluster)_"],
+     		"dimensions": [[DIMENSION]],
+     	}
+     	return {
+     		"prometheus_config_path": f"{paths.HOME}/scrape.yaml",
+     		"log_group_name": settings.logs,
+     		# Without a name, the agent queries EC2 and crashes when that is denied.
+     		"cluster_name": settings.stack,
+     		"emf_processor": {"metric_namespace": "Starburst", "metric_declaration": [declaration]},
+     	}
+
+
+     def _scrape(settings: TrinoSettings, instance: str, group: str) -> dict[str, object]:
+     	port = RELAY_PORT if isinstance(settings, CoordinatorSettings) and settings.relays_metrics else settings.port
+     	targets = [{"targets": [f"127.0.0.1:{port}"], "labels": {DIMENSION: group}}]
+     	if settings.role == "coordinator" and settings.has_alluxio:
+     		labels = {DIMENSION: group, "__metrics_path__": "/metrics/prometheus/"}
+     		targets.append({"targets": ["127.0.0.1:19999"], "labels": labels})
+     	return {
+     		"job_name": f"metrics-{settings.role}-{instance}",
+     		"scrape_interval": "1m",
+     		# Trino needs a user but no password.
+     		"basic_auth": {"username": "metrics"},
+     		"metric_relabel_configs": [{"source_labels": ["__name__"], "action": "keep", "regex": "|".join(KEPT)}],
+     		"static_configs": targets,
+     	}
+     END_OF_FILE
+     expand -it4 >starburst_node/render/alluxio.py <<'END_OF_FILE'
+     """Alluxio's site properties and command lines."""
+
+     from __future__ import annotations
+
+     from collections.abc import Iterable, Mapping
+     from pathlib import Path
+
+     from starburst_node import paths
+     from starburst_node.constants import ALLUXIO_JOURNAL_PORT, ALLUXIO_RPC_PORT
+     from starburst_node.facts import Place, S3Secrets
+     from starburst_node.render import properties
+     from starburst_node.render.java import OPENS
+     from starburst_node.settings import TrinoSettings, WorkerSettings
+
+     JOURNAL = paths.DATA / "journal"
+     # Alluxio caches whole blocks. With the default 64 MB, a query of two columns fetches the entire table.
+     BLOCK = "4MB"
+     READS = {
+     	"alluxio.user.block.size.bytes.default": BLOCK,
+     	# Read each block in one step. If a client disconnects while a block is being cached, Alluxio 2.9.4 leaks the S3
+     	# connection. Once the pool is empty, all reads hang (github.com/Alluxio/alluxio/issues/18723).
+     	"alluxio.user.streaming.reader.chunk.size.bytes": BLOCK,
+     	"alluxio.worker.network.reader.max.chunk.size.bytes": BLOCK,
+     	# The size of that pool. Files first seen with larger blocks still leak connections.
+     	"alluxio.underfs.s3.threads.max": 256,
+     	# Read short ranges exactly, not to the end of the block.
+     	"alluxio.proxy.s3.use.position.read.range.size": BLOCK,
+     	# One worker caches each block. The others read it remotely without copying it.
+     	"alluxio.user.ufs.block.read.location.policy": "alluxio.client.block.policy.DeterministicHashPolicy",
+     	"alluxio.user.file.passive.cache.enabled": "false",
+     }
+     # In a tiered cache, Trino lists files in S3 and caches them under their modification time. Old content from Alluxio
+     # would stay in that cache for good, so the S3 proxy compares the ETag on each request. These options override the
+     # user's properties.
+     ALWAYS_SYNC = ("-Dalluxio.user.file.metadata.sync.interval=0", "-Dalluxio.user.metadata.cache.enabled=false")
+     # Listing a preloaded folder must not write folder markers into it.
+     TIERED = {"alluxio.underfs.object.store.breadcrumbs.enabled": "false"}
+
+
+     def class_path(jars: Iterable[Path]) -> str:
+     	"""Puts the server jar first. The client jar's older `javax.ws.rs` breaks the web servers."""
+     	ordered = sorted(jars, key=lambda jar: (not jar.name.startswith("alluxio-server-"), jar.name))
+     	return ":".join(map(str, [paths.ALLUXIO / "conf", *ordered]))
+
+
+     def command(java_home: Path, jars: Iterable[Path], heap: int, *arguments: str) -> list[str]:
+     	"""Returns the command to run an Alluxio class. Some packages lack the scripts."""
+     	return [
+     		f"{java_home}/bin/java",
+     		f"-Xmx{heap}m",
+     		f"-Dalluxio.home={paths.ALLUXIO}",
+     		f"-Dalluxio.conf.dir={paths.ALLUXIO}/conf",
+     		# The install folder is owned by root.
+     		f"-Dalluxio.logs.dir={paths.HOME}/logs",
+     		f"-Dalluxio.work.dir={paths.HOME}/work",
+     		"-Dalluxio.logger.type=Console",
+     		*OPENS,
+     		"-cp",
+     		class_path(jars),
+     		*arguments,
+     	]
+
+
+     def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
+     	"""Returns the properties of masters and workers, before those of the user."""
+     	config: dict[str, object] = {
+     		"alluxio.master.hostname": place.address if settings.role == "coordinator" else place.coordinators[0],
+     		"alluxio.master.mount.table.root.ufs": settings.root_mount,
+     		"alluxio.underfs.s3.inherit.acl": "false",
+     		# Upload each file in one request. Alluxio 2.9.4 can shut down its multipart threads, which stops all writes
+     		# (github.com/Alluxio/alluxio/issues/18643).
+     		"alluxio.underfs.s3.streaming.upload.enabled": "true",
+     		"alluxio.underfs.s3.streaming.upload.partition.size": "5GB",
+     		"alluxio.user.file.writetype.default": "CACHE_THROUGH",
+     		"alluxio.security.authorization.permission.enabled": "false",
+     		# A draining worker waits this long for clients to notice. The default is two minutes.
+     		"alluxio.user.worker.list.refresh.interval": "20s",
+     		# Every table has blocks on a lost worker, so reads wait for this timeout. The default is five minutes.
+     		"alluxio.master.worker.timeout": "30s",
+     		# The check sends cluster details to Alluxio's vendor.
+     		"alluxio.master.update.check.enabled": "false",
+     		# Nothing uses Alluxio's own catalog of tables.
+     		"alluxio.table.enabled": "false",
+     		# The web ports have no authentication, and would expose every file.
+     		"alluxio.web.file.info.enabled": "false",
+     		"alluxio.master.journal.folder": JOURNAL,
+     		"alluxio.master.embedded.journal.addresses": ",".join(
+     			f"{host}:{ALLUXIO_JOURNAL_PORT}" for host in place.coordinators
+     		),
+     		"alluxio.master.rpc.addresses": ",".join(f"{host}:{ALLUXIO_RPC_PORT}" for host in place.coordinators),
+     		"alluxio.master.daily.backup.enabled": "true",
+     		# A path in the bucket. Nodes may write only below the root mount.
+     		"alluxio.master.backup.directory": Path("/", settings.folder, "alluxio_backups"),
+     		# Uploads are buffered here in full, and /tmp is in memory.
+     		"alluxio.tmp.dirs": paths.HOME / "tmp",
+     		# Files that other programs write are seen after this time.
+     		"alluxio.user.file.metadata.sync.interval": "1min",
+     		"alluxio.proxy.web.hostname": "127.0.0.1",
+     		"alluxio.proxy.web.bind.host": "127.0.0.1",
+     		**READS,
+     		**(TIERED if settings.is_tiered else {}),
+     		**_under_store(settings.s3_endpoint, place.root_region or place.region),
+     	}
+     	if secrets.access_key:
+     		config |= {"s3a.accessKeyId": secrets.access_key, "s3a.secretKey": secrets.secret_key}
+     	return properties.write(config)
+
+
+     def _under_store(endpoint: str, region: str) -> dict[str, str]:
+     	# By default Alluxio reads S3 over plain HTTP.
+     	config = {} if endpoint.startswith("http://") else {"alluxio.underfs.s3.secure.http.enabled": "true"}
+     	if not endpoint:
+     		# By default it calls another region first, which a private subnet cannot reach.
+     		return config | {"alluxio.underfs.s3.region": region}
+     	if ".amazonaws.com" not in endpoint:
+     		config["alluxio.underfs.s3.disable.dns.buckets"] = "true"
+     	return config | {"alluxio.underfs.s3.endpoint": endpoint}
+
+
+     def storage(settings: WorkerSettings, address: str, sizes: Mapping[Path, int]) -> str:
+     	"""Returns a worker's cache properties. `sizes` are the MiB of the whole cache, by folder."""
+     	quotas = {folder: settings.share_of_alluxio(size) for folder, size in sizes.items()}
+     	return properties.write(
+     		{
+     			"alluxio.worker.tieredstore.level0.alias": "MEM" if settings.storage == "memory" else "SSD",
+     			"alluxio.worker.tieredstore.level0.dirs.path": ",".join(map(str, quotas)),
+     			"alluxio.worker.tieredstore.level0.dirs.quota": ",".join(f"{quota}MB" for quota in quotas.values()),
+     			"alluxio.worker.hostname": address,
+     			# Otherwise the S3 proxy compares host names, and misses that this worker is local.
+     			"alluxio.locality.node": address,
+     		}
+     	)
+
+
+     def from_pairs(pairs: str) -> str:
+     	"""Returns the lines of NAME=VALUE,NAME=VALUE."""
+     	return properties.lines(pair for pair in pairs.split(",") if pair)
+     END_OF_FILE
+     expand -it4 >starburst_node/render/catalogs.py <<'END_OF_FILE'
+     """Catalogs: from the plugin's list to Trino's files and statements.
+
+     In the list, `[NAME]` starts a catalog, `|` ends a line, and `!` marks a line that the node fills in.
+     """
+
+     from __future__ import annotations
+
+     import hashlib
+     import json
+     import re
+     import shlex
+     from collections.abc import Iterable, Mapping
+     from dataclasses import dataclass
+
+     from starburst_node.constants import CACHE_PORT, METASTORE_PORT, SHORT_DIGEST_LENGTH
+     from starburst_node.engines.base import Engine
+     from starburst_node.facts import Place
+     from starburst_node.paths import S3_MAPPING, TRINO_ETC
+     from starburst_node.render import properties, trino_cache
+     from starburst_node.settings import TrinoSettings
+
+     # The local Alluxio S3 proxy, which lets tables keep their s3:// locations.
+     CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
+     SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
+     # Twice Trino's default. Each core has a writer that buffers two parts. More would not fit in 2 GiB per core.
+     PART_SIZE = "64MB"
+     MAPPING_SECONDS = 1
+
+
+     @dataclass(frozen=True)
+     class Login:
+     	"""Database credentials. Kept in a file, because Trino does not redact statements."""
+
+     	file: str
+     	secret: str
+     	user: str
+
+     	def text(self, password: str) -> str:
+     		return properties.write({"connection-user": self.user, "connection-password": properties.escape(password)})
+
+
+     @dataclass(frozen=True)
+     class Context:
+     	settings: TrinoSettings
+     	engine: Engine
+     	place: Place
+     	has_keys: bool
+
+     	@property
+     	def divides_cache(self) -> bool:
+     		"""Whether each catalog has a share of the cache, which depends on the number of catalogs."""
+     		return self.settings.has_trino_cache and not self.engine.supports("shared-file-cache")
+
+
+     def digest(text: str) -> str:
+     	"""Returns the short digest of a list or secret, as the plugin computes it."""
+     	return hashlib.sha256(text.encode()).hexdigest()[:SHORT_DIGEST_LENGTH]
+
+
+     def parse(listed: str) -> dict[str, list[str]]:
+     	"""Returns the lines of each catalog."""
+     	catalogs: dict[str, list[str]] = {}
+     	lines: list[str] = []
+     	for line in listed.split("|"):
+     		if found := re.fullmatch(r"\[([\w-]+)\]", line):
+     			lines = catalogs.setdefault(found[1], [])
+     		elif line:
+     			lines.append(line)
+     	return catalogs
+
+
+     def own(context: Context) -> dict[str, list[str]]:
+     	"""Returns the catalog `hive` of a cluster that has a metastore."""
+     	if context.settings.metastore == "none":
+     		return {}
+     	metastore = ["hive.metastore=glue", "!glue"] if context.settings.metastore == "glue" else ["!metastore"]
+     	return {"hive": [f"connector.name={context.engine.hive_connector}", "!s3", *metastore]}
+
+
+     def login(name: str, lines: list[str]) -> Login | None:
+     	for line in lines:
+     		if line.startswith("!login "):
+     			secret, _, user = line.removeprefix("!login ").partition(" ")
+     			# The name changes with the user or secret, because Trino reads a file once. Nodes of all template
+     			# versions must agree on the name.
+     			version = digest(line + "\n")
+     			return Login(f"{name}.{version}.login", secret, user)
+     	return None
+
+
+     def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
+     	"""Returns the text of a catalog. `shares` is the number of catalogs that use the cache inside Trino."""
+     	is_delta = "connector.name=delta_lake" in lines
+     	has_role = any(line.startswith("s3.iam-role=") for line in lines)
+     	# Alluxio ignores the conditional writes that Delta Lake commits rely on. And Trino would assume a catalog's role
+     	# with the dummy keys for Alluxio.
+     	file_systems = _file_systems(context, is_direct=is_delta or has_role)
+     	if has_role and context.engine.supports("s3-auth-type"):
+     		file_systems["s3.auth-type"] = "IAM_ROLE"
+     	# Trino rejects a property set under both names.
+     	if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
+     		file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
+     	if context.settings.has_trino_cache and trino_cache.is_cached(lines):
+     		file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
+     	filled = {
+     		"!s3": file_systems,
+     		"!glue": {
+     			"hive.metastore.glue.region": context.place.region,
+     			"hive.metastore.glue.default-warehouse-dir": f"{context.settings.root}/warehouse",
+     		},
+     		"!metastore": {"hive.metastore.uri": "thrift://{}:{}".format(*metastore(context.settings, context.place))},
+     	}
+     	if found := login(name, lines):
+     		path = str(TRINO_ETC / found.file)
+     		filled["!login"] = {"credential-provider.type": "FILE", "connection-credential-file": path}
+     	return "".join(properties.write(filled[line.split()[0]]) if line[0] == "!" else f"{line}\n" for line in lines)
+
+
+     def metastore(settings: TrinoSettings, place: Place) -> tuple[str, int]:
+     	if settings.metastore == "external":
+     		return settings.metastore_host, settings.metastore_port or METASTORE_PORT
+     	return place.metastore_address, METASTORE_PORT
+
+
+     def _file_systems(context: Context, *, is_direct: bool) -> dict[str, str]:
+     	has_alluxio = context.settings.has_alluxio
+     	config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
+     	is_native = "native-s3" in context.engine.file_systems
+     	if not is_native and not is_direct:
+     		# Hadoop's file system has one endpoint, so the whole catalog goes through the cache.
+     		return config | {
+     			"hive.s3.endpoint": CACHE,
+     			"hive.s3.path-style-access": "true",
+     			"hive.s3.ssl.enabled": "false",
+     			"hive.s3.aws-access-key": "presto",
+     			"hive.s3.aws-secret-key": "presto",
+     		}
+     	prefix = "s3" if is_native else "hive.s3"
+     	config[f"{prefix}.path-style-access"] = "true"
+     	if is_native and context.engine.supports("s3-cross-region-access") and not context.settings.s3_endpoint:
+     		config |= {"s3.region": context.place.region, "s3.cross-region-access": "true"}
+     	elif is_native:
+     		config["s3.region"] = context.place.root_region or context.place.region
+     	if context.settings.s3_endpoint:
+     		config[f"{prefix}.endpoint"] = context.settings.s3_endpoint
+     	if context.has_keys:
+     		config |= key_variables(prefix)
+     	if has_alluxio and not is_direct:
+     		# Alluxio responds only after writing the whole file. A retry would write it again.
+     		config[SOCKET_TIMEOUTS[context.engine.supports("s3-socket-timeout")]] = "10m"
+     		# A file that fits one part is written once. Parts are written, read and written again, and then copied.
+     		config["s3.streaming.part-size"] = PART_SIZE
+     		config["s3.security-mapping.enabled"] = "true"
+     		config["s3.security-mapping.config-file"] = str(S3_MAPPING)
+     		if context.settings.is_tiered:
+     			config["s3.security-mapping.refresh-period"] = f"{MAPPING_SECONDS}s"
+     	return config
+
+
+     def key_variables(prefix: str) -> dict[str, str]:
+     	return {f"{prefix}.aws-access-key": "${ENV:S3_ACCESS}", f"{prefix}.aws-secret-key": "${ENV:S3_SECRET}"}
+
+
+     def s3_mapping(context: Context) -> str:
+     	"""Returns the mapping at boot. In a tiered cache, workers add the preloaded folders later."""
+     	return mapping_of([] if context.settings.is_tiered else [f"{context.settings.root}/"], context.place.region)
+
+
+     def mapping_of(prefixes: Iterable[str], region: str) -> str:
+     	"""Routes these locations to Alluxio and the rest to S3. Alluxio needs only a user name."""
+     	alluxio = {"endpoint": CACHE, "region": region, "accessKey": "presto", "secretKey": "presto"}
+     	cached = [{"prefix": prefix, **alluxio} for prefix in prefixes]
+     	return json.dumps({"mappings": [*cached, {"useClusterDefault": True}]}) + "\n"
+
+
+     def environment(variables: Mapping[str, str]) -> str:
+     	"""Returns the file that the shell reads before it starts Trino."""
+     	return properties.lines("export " + shlex.quote(f"{name}={value}") for name, value in variables.items())
+
+
+     def quoted(text: str, quote: str = '"') -> str:
+     	return quote + text.replace(quote, quote * 2) + quote
+
+
+     def create_statement(name: str, text: str) -> str:
+     	config = dict(line.split("=", 1) for line in text.splitlines())
+     	statement = f"CREATE CATALOG {quoted(name)} USING {config.pop('connector.name')}"
+     	pairs = ", ".join(quoted(key) + " = " + quoted(properties.unescape(value), "'") for key, value in config.items())
+     	return f"{statement} WITH ({pairs})" if pairs else statement
+
+
+     def short_cause(error: str) -> str:
+     	"""Returns Trino's error for a tag: its first cause, short, and without passwords."""
+     	error = re.sub(r"(?i)(?<=://)[^/\s]*@|(?<=password=)\S*", "", error).replace(";", ",")
+     	numbered = re.search(r"1\) (?:Error: )?(.*)", error)
+     	cause = numbered[1] if numbered else re.sub("^Error listing schemas for [^:]*: ", "", error).partition("\n")[0]
+     	return cause[:90]
+
+
+     def report(listed: str, left_out: Mapping[str, str], silent: Mapping[str, str]) -> str:
+     	"""Returns the tag for the plugin. A catalog that is left out fails an update, so those come first."""
+     	problems = [f"catalogs.{name} is left out: {cause}" for name, cause in sorted(left_out.items())]
+     	problems += [f"catalogs.{name}: {cause}" for name, cause in sorted(silent.items())]
+     	return f"{digest(listed)}: {';'.join(problems)}".removesuffix(": ")
+     END_OF_FILE
+     expand -it4 >starburst_node/render/folder.py <<'END_OF_FILE'
+     """The user's configuration folder on top of the node's own files."""
+
+     from __future__ import annotations
+
+     import re
+     from collections.abc import Mapping
+     from fnmatch import fnmatchcase
+
+     from starburst_node import tables
+     from starburst_node.errors import NodeError
+     from starburst_node.paths import S3_MAPPING
+     from starburst_node.render import properties
+     from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
+     from starburst_node.render.trino_cache import SECURITY_MAPPING
+     from starburst_node.settings import CoordinatorSettings, TrinoSettings
+
+     # Trino's server property files.
+     OF_SERVER = ("config.properties", "node.properties")
+
+
+     def ignored(settings: TrinoSettings, folder: Mapping[str, str]) -> list[str]:
+     	"""Returns a folder's files and properties that `packages/reserved.txt` reserves."""
+     	applies = {"always": True}
+     	if isinstance(settings, CoordinatorSettings):
+     		applies |= {"https": settings.has_https, "login": settings.login, "oidc": bool(settings.oidc_issuer)}
+     	reserved = [name for when, _, *names in tables.rows("reserved") if applies.get(when) for name in names]
+     	written = {name: value for file in OF_SERVER for name, value in properties.read(folder.get(file, "")).items()}
+     	# A discovery URI with HTTPS stays: it is part of TLS between nodes.
+     	if "https:" in written.get("discovery.uri", ""):
+     		del written["discovery.uri"]
+     	names = [*written, *(f"etc/{file}" for file in folder)]
+     	return [name for name in names if any(fnmatchcase(name, pattern) for pattern in reserved)]
+
+
+     def merge(settings: TrinoSettings, own: Mapping[str, str], folder: Mapping[str, str]) -> dict[str, str]:
+     	"""The user's properties win name by name, lines of jvm.config are added, and other files replace the node's."""
+     	left_out = ignored(settings, folder)
+     	kept = {name: text for name, text in folder.items() if f"etc/{name}" not in left_out}
+     	kept |= {name: properties.without(kept[name], left_out) for name in OF_SERVER if name in kept}
+     	own = {
+     		name: _without_conflicting_cache(text, kept.get(name, ""), has_own_mapping=S3_MAPPING.name in kept)
+     		for name, text in own.items()
+     	}
+     	merged = {**own, **{name: _merge_file(name, own.get(name, ""), text) for name, text in kept.items()}}
+     	config = properties.read(merged["config.properties"])
+     	name = f"presto.{settings.role}Configuration"
+     	if config.get("http-server.http.enabled", "").strip() == "false":
+     		raise NodeError(f"{name} sets http-server.http.enabled=false, but health checks need HTTP")
+     	if config["http-server.http.port"].strip() != str(settings.port):
+     		raise NodeError(f"{name} sets http-server.http.port: set presto.httpPort instead")
+     	if ACCESS_CONTROL in own and (merged[ACCESS_CONTROL] != own[ACCESS_CONTROL] or CONFIG_FILES in config):
+     		raise NodeError(
+     			f"{name} sets access control, which breaks draining: move it to presto.coordinatorConfiguration"
+     		)
+     	return merged
+
+
+     def _merge_file(name: str, own: str, text: str) -> str:
+     	if name == "jvm.config":
+     		return own + text
+     	if not name.endswith(".properties"):
+     		return text
+     	return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
+
+
+     def _without_conflicting_cache(own: str, of_user: str, *, has_own_mapping: bool) -> str:
+     	"""Removes a catalog's cache settings if the folder has its own, or gives users different access to S3."""
+     	written, settings = properties.read(of_user), [name for name in properties.read(own) if "fs.cache." in name]
+     	enabled = written.get("fs.cache.enabled", "").strip()
+     	is_mapped = (has_own_mapping and SECURITY_MAPPING in own) or any(
+     		key.startswith(SECURITY_MAPPING) for key in written
+     	)
+     	if settings and (enabled == "false" or (is_mapped and not enabled)):
+     		return properties.without(own, settings)
+     	if "fs.cache.max-disk-usage-percentages" in written:
+     		return properties.without(own, ["fs.cache.max-sizes"])
+     	return own
+
+
+     def agent(option: str) -> str | None:
+     	"""Returns the file of the agent that a line of jvm.config loads."""
+     	found = re.match(r" *-(?:agentpath|javaagent):(/[^=\s]*)", option)
+     	return found[1] if found else None
+     END_OF_FILE
   NodeScript5H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/render/login.py <<'END_OF_FILE'
-        """Trino's settings for passwords and for OpenID Connect."""
-
-        from __future__ import annotations
-
-        import base64
-        import hashlib
-        import hmac
-        import re
-        from collections.abc import Mapping
-
-        from starburst_node.constants import NODE_USER, SUPERSET_USER
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Provider
-        from starburst_node.paths import OWN_ETC, TRINO_ETC
-        from starburst_node.render import properties, user_mapping
-        from starburst_node.settings import CoordinatorSettings
-
-        PASSWORDS = TRINO_ETC / OWN_ETC / "passwords"
-        GROUPS = TRINO_ETC / OWN_ETC / "groups"
-        RULES = TRINO_ETC / OWN_ETC / "rules.json"
-        AUTHENTICATOR = f"{OWN_ETC}/passwords.properties"
-        # OAuth properties from the user's folder. Trino rejects them until OAuth is enabled.
-        OF_FOLDER = f"{OWN_ETC}/oauth2.properties"
-        RELAY_PORT = 39997
-        RELAY = f"http://127.0.0.1:{RELAY_PORT}"
-        # Trino's reload interval for these files and the certificate.
-        REFRESH_SECONDS = 2
-        # Trino keeps the result of each check until it reads the file again.
-        ITERATIONS = 20_000
-        OAUTH = "http-server.authentication.oauth2"
-        # Trino's property for each address in an identity provider's metadata.
-        ADDRESSES = {
-            "authorization_endpoint": "auth-url",
-            "token_endpoint": "token-url",
-            "jwks_uri": "jwks-url",
-            "userinfo_endpoint": "userinfo-url",
-            "end_session_endpoint": "end-session-url",
-            "access_token_issuer": "access-token-issuer",
-        }
-        # Google's substitute for RFC 7662 introspection. Source: Google Identity, token types.
-        TOKEN_INFO = {"https://accounts.google.com": "https://oauth2.googleapis.com/tokeninfo"}
-        SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400}
-        SCOPE_OF_CLAIM = {"email": "email", "preferred_username": "profile"}
-
-
-        def key(shared_secret: str, purpose: str) -> str:
-            """Returns a secret that is the same on all coordinators, so that a session outlives a failover."""
-            return base64.b64encode(hmac.digest(shared_secret.encode(), purpose.encode(), "sha256")).decode()
-
-
-        def password_hash(shared_secret: str, user: str, password: str) -> str:
-            """Returns PBKDF2 in Trino's format. The salt is secret and deterministic, so the file is stable."""
-            salt = hmac.digest(shared_secret.encode(), f"salt of {user}".encode(), "sha256")[:16]
-            return f"{ITERATIONS}:{salt.hex()}:{hashlib.pbkdf2_hmac('sha1', password.encode(), salt, ITERATIONS).hex()}"
-
-
-        def password_file(hashes: Mapping[str, str]) -> str:
-            return properties.lines(f"{user}:{hashed}" for user, hashed in hashes.items())
-
-
-        def authenticator() -> str:
-            return _of_file("password-authenticator.name", "file.password-file", str(PASSWORDS))
-
-
-        def group_provider() -> str:
-            return _of_file("group-provider.name", "file.group-file", str(GROUPS))
-
-
-        def _of_file(kind: str, name: str, path: str) -> str:
-            return properties.write({kind: "file", name: path, "file.refresh-period": f"{REFRESH_SECONDS}s"})
-
-
-        def take_oauth(text: str) -> tuple[str, str]:
-            """Splits config.properties into OAuth lines, for `OF_FOLDER`, and the rest."""
-            oauth = {name: value for name, value in properties.read(text).items() if name.startswith(f"{OAUTH}.")}
-            if f"{OAUTH}.user-mapping.file" in oauth:
-                raise NodeError(f"presto.coordinatorConfiguration sets {OAUTH}.user-mapping.file: use user-mapping.pattern")
-            return properties.write(oauth), properties.without(text, oauth)
-
-
-        def with_passwords(text: str, shared_secret: str) -> str:
-            """Adds password authentication to config.properties. It works even if the identity provider is down."""
-            config = {
-                "http-server.authentication.type": "PASSWORD",
-                "http-server.authentication.allow-insecure-over-http": "false",
-                "password-authenticator.config-files": str(TRINO_ETC / AUTHENTICATOR),
-            }
-            if "web-ui.shared-secret" not in properties.read(text):
-                config["web-ui.shared-secret"] = key(shared_secret, "web interface")
-            return properties.replaced(text, config)
-
-
-        def with_oidc(text: str, oauth: Mapping[str, str]) -> str:
-            """Adds OpenID Connect to the result of `with_passwords`."""
-            # A password is tried first, so that it never waits for the identity provider.
-            types = {"http-server.authentication.type": "PASSWORD,oauth2", "web-ui.authentication.type": "oauth2"}
-            # With OAuth, Trino rejects the key for the web UI's login form.
-            rest = properties.without(text, ["web-ui.shared-secret"])
-            return properties.replaced(rest, types | {f"{OAUTH}.{name}": value for name, value in oauth.items()})
-
-
-        def oauth(
-            settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], of_folder: str, relay_key: str
-        ) -> dict[str, str]:
-            """Returns Trino's OAuth properties, without their prefix."""
-            scopes = settings.oidc_scopes or ",".join(filter(None, ["openid", SCOPE_OF_CLAIM.get(settings.oidc_principal)]))
-            defaults = {"state-key": key(shared_secret, "state")}
-            if "offline_access" in scopes.split(","):
-                defaults["refresh-tokens"] = "true"
-            chosen = defaults | _chosen(metadata, of_folder)
-            if chosen.get("refresh-tokens", "").strip().lower() == "true":
-                chosen.setdefault("refresh-tokens.secret-key", key(shared_secret, "refresh tokens"))
-            of_inputs = {
-                "issuer": settings.oidc_issuer,
-                "client-id": settings.oidc_client,
-                "principal-field": settings.oidc_principal,
-                "scopes": scopes,
-            }
-            mapping = user_mapping.pattern(chosen.get("user-mapping.pattern", ""), [NODE_USER, SUPERSET_USER])
-            return {
-                **chosen,
-                **{name: properties.escape(text) for name, text in of_inputs.items()},
-                # Trino would not start while the identity provider is down.
-                "oidc.discovery": "false",
-                # Trino reads the client secret only once, so the relay swaps its key for the current secret.
-                "token-url": f"{RELAY}/token",
-                "client-secret": relay_key,
-                # Trino by itself accepts the tokens of other applications: all with userinfo, else those without an audience.
-                "userinfo-url": f"{RELAY}/userinfo",
-                "user-mapping.pattern": mapping,
-            }
-
-
-        def provider(settings: CoordinatorSettings, metadata: Mapping[str, str], of_folder: str, secret: str) -> Provider:
-            """Returns the relay's identity provider settings."""
-            chosen = {name: properties.unescape(value).strip() for name, value in _chosen(metadata, of_folder).items()}
-            audiences = f"{settings.oidc_client},{settings.oidc_audiences},{chosen.get('additional-audiences', '')}"
-            has_userinfo = settings.oidc_userinfo or f"{OAUTH}.userinfo-url" in properties.read(of_folder)
-            skew = re.fullmatch(r"([0-9.]+) *(ms|s|m|h|d)", chosen.get("max-clock-skew", "1m"))
-            return Provider(
-                client=settings.oidc_client,
-                secret=secret,
-                audiences=[audience.strip() for audience in audiences.split(",") if audience.strip()],
-                issuer=chosen.get("access-token-issuer", settings.oidc_issuer),
-                token_url=chosen.get("token-url", ""),
-                userinfo_url=chosen.get("userinfo-url", "") if has_userinfo else "",
-                jwks_url=chosen.get("jwks-url", ""),
-                introspection_url=metadata.get("introspection_endpoint", ""),
-                token_info_url=TOKEN_INFO.get(settings.oidc_issuer, ""),
-                jwt_type=chosen.get("jwt-type", ""),
-                clock_skew=float(skew[1]) * SECONDS[skew[2]] if skew else 0,
-            )
-
-
-        def _chosen(metadata: Mapping[str, str], of_folder: str) -> dict[str, str]:
-            """Returns the identity provider's URLs, overridden by the user's folder."""
-            addresses = {name: properties.escape(metadata[field]) for field, name in ADDRESSES.items() if field in metadata}
-            return addresses | {name.removeprefix(f"{OAUTH}."): value for name, value in properties.read(of_folder).items()}
-        END_OF_FILE
-        cat >starburst_node/render/memory.py <<'END_OF_FILE'
-        """Divides the memory of a coordinator or worker. All sizes are MiB."""
-
-        from dataclasses import dataclass
-
-        from starburst_node.constants import DEFAULT_CACHE_PERCENT, MIN_HEAP_MIB
-        from starburst_node.errors import NodeError
-        from starburst_node.settings import TrinoSettings, WorkerSettings
-
-        # Trino's deployment page recommends 70 to 85.
-        LARGEST_HEAP_PERCENT = 85
-
-
-        @dataclass(frozen=True)
-        class Shares:
-            trino: int
-            alluxio: int
-            proxy: int
-            cache: int
-
-
-        def share(settings: TrinoSettings, total: int) -> Shares:
-            """Leaves an eighth and 1 GiB free, and gives Trino what Alluxio and the cache do not take."""
-            cache = 0
-            if isinstance(settings, WorkerSettings) and settings.storage == "memory":
-                cache = total * (settings.storage_percent or DEFAULT_CACHE_PERCENT) // 100
-            alluxio, proxy = (total // 16 + 512, total // 32 + 128) if settings.has_alluxio else (0, 0)
-            trino = min(total - total // 8 - 1024 - cache - alluxio - proxy, total * LARGEST_HEAP_PERCENT // 100)
-            if trino < MIN_HEAP_MIB:
-                raise NodeError(
-                    f"{total} MiB of memory leave {trino} MiB for the query engine, which needs {MIN_HEAP_MIB}: "
-                    "choose a larger instance type or a smaller alluxio.workerStorage.percent"
-                )
-            return Shares(trino, alluxio, proxy, cache)
-        END_OF_FILE
-        cat >starburst_node/render/metastore.py <<'END_OF_FILE'
-        """Renders the Hive metastore's files, and interprets database output."""
-
-        from __future__ import annotations
-
-        import re
-        from dataclasses import dataclass
-        from xml.sax.saxutils import escape
-
-        from starburst_node import paths
-        from starburst_node.facts import S3Secrets
-        from starburst_node.render import properties
-        from starburst_node.settings import MetastoreSettings
-
-        SCHEMA = "3.1.0"
-
-
-        @dataclass(frozen=True)
-        class Dialect:
-            # As in the names of Hive's scripts.
-            name: str
-            driver: str
-            default_port: int
-            user_tables: str
-            quote: str = ""
-
-
-        DIALECTS = {
-            "standalone": Dialect("derby", "org.apache.derby.jdbc.EmbeddedDriver", 0, "sys.systables where tabletype='T'"),
-            "postgresql": Dialect(
-                "postgres",
-                "org.postgresql.Driver",
-                5432,
-                "pg_tables where schemaname not in ('pg_catalog','information_schema')",
-                quote='"',
-            ),
-            "mysql": Dialect(
-                "mysql", "com.mysql.cj.jdbc.Driver", 3306, "information_schema.tables where table_schema=database()"
-            ),
-        }
-
-        # Parameters of the URL for each value of `hiveMetastore.tls`. With `verify`, both drivers use Java's trust store.
-        TLS = {
-            "postgresql": {
-                "verify": "sslmode=verify-full&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory",
-                "require": "sslmode=require",
-                "off": "sslmode=disable",
-            },
-            "mysql": {"verify": "sslMode=VERIFY_IDENTITY", "require": "sslMode=REQUIRED", "off": "sslMode=DISABLED"},
-        }
-
-
-        def port(settings: MetastoreSettings) -> int:
-            return settings.metastore_port or DIALECTS[settings.metastore].default_port
-
-
-        def _connection(settings: MetastoreSettings) -> dict[str, str]:
-            driver = DIALECTS[settings.metastore].driver
-            if settings.metastore == "standalone":
-                return {"url": f"jdbc:derby:{paths.DATA}/metastore;create=true", "driver": driver, "user": "APP"}
-            url = f"jdbc:{settings.metastore}://{settings.metastore_host}:{port(settings)}/{settings.database}"
-            if settings.tls:
-                url += f"?{TLS[settings.metastore][settings.tls]}"
-            return {"url": url, "driver": driver, "user": settings.user}
-
-
-        def site(settings: MetastoreSettings, region: str, password: str, secrets: S3Secrets) -> str:
-            connection = _connection(settings)
-            config = {
-                "javax.jdo.option.ConnectionURL": connection["url"],
-                "javax.jdo.option.ConnectionDriverName": connection["driver"],
-                "javax.jdo.option.ConnectionUserName": connection["user"],
-                "javax.jdo.option.ConnectionPassword": password,
-                "metastore.warehouse.dir": f"{settings.root}/warehouse",
-                # The defaults are classes of Hive itself, which is not installed.
-                "metastore.expression.proxy": "org.apache.hadoop.hive.metastore.DefaultPartitionExpressionProxy",
-                "metastore.task.threads.always": "org.apache.hadoop.hive.metastore.events.EventCleanerTask",
-                "fs.s3.impl": "org.apache.hadoop.fs.s3a.S3AFileSystem",
-                "fs.s3a.endpoint.region": region,
-            }
-            if settings.s3_endpoint:
-                config["fs.s3a.endpoint"] = settings.s3_endpoint
-                if "amazonaws.com" not in settings.s3_endpoint:
-                    config["fs.s3a.path.style.access"] = "true"
-            if secrets.access_key:
-                config |= {"fs.s3a.access.key": secrets.access_key, "fs.s3a.secret.key": secrets.secret_key}
-            entries = (
-                f"<property><name>{name}</name><value>{escape(text)}</value></property>" for name, text in config.items()
-            )
-            return properties.lines(["<configuration>", *entries, "</configuration>"])
-
-
-        def sqlline_login(settings: MetastoreSettings, password: str) -> str:
-            return properties.write(_connection(settings) | {"password": properties.escape(password)})
-
-
-        def schema_queries(dialect: Dialect) -> list[str]:
-            quote = dialect.quote
-            return [
-                f"select 'tables' a, count(*) b from {dialect.user_tables};",
-                f"select 'version' a, {quote}SCHEMA_VERSION{quote} b from {quote}VERSION{quote};",
-            ]
-
-
-        def schema_creation(dialect: Dialect) -> list[str]:
-            """Uses one transaction, so a database with transactional DDL never keeps a partial schema."""
-            script = paths.METASTORE / f"scripts/metastore/upgrade/{dialect.name}/hive-schema-{SCHEMA}.{dialect.name}.sql"
-            return ["!autocommit off", f"!run {script}", "!commit"]
-
-
-        def schema_problem(settings: MetastoreSettings, answer: str) -> str | None:
-            """Returns why the database is unusable, given the output of `schema_queries`."""
-            host = f"hiveMetastore.host {settings.metastore_host}:{port(settings)}"
-            database = f"hiveMetastore.databaseName {settings.database}"
-            if settings.metastore == "standalone":
-                host = database = "the metastore's volume"
-            if version := re.search("'version','(.*)'", answer):
-                return None if version[1] == SCHEMA else f"{database} has a schema of version {version[1]}, not {SCHEMA}"
-            if re.search("'tables','[1-9]", answer):
-                return f"{database} has tables, but no schema of a metastore: name an empty database"
-            if re.search('to database|Unknown database|database ".*does not exist', answer):
-                return f"{database} does not exist, or hiveMetastore.userName may not use it"
-            if re.search("authentication failed|Access denied", answer):
-                return f"{host} refuses hiveMetastore.userName {settings.user} or its password"
-            if settings.tls and re.search("SSL|PKIX|certificate|Communications link failure", answer):
-                return f"{host} does not meet hiveMetastore.tls {settings.tls}: see network.trustedCertificatesSecretArn"
-            error = next((line for line in answer.splitlines() if "Error" in line), "no answer")
-            return f"{host}: {error[:120]}"
-        END_OF_FILE
-        cat >starburst_node/render/properties.py <<'END_OF_FILE'
-        """Java's property files."""
-
-        from __future__ import annotations
-
-        import re
-        from collections.abc import Iterable, Mapping
-
-
-        def lines(items: Iterable[str]) -> str:
-            return "".join(f"{item}\n" for item in items)
-
-
-        def write(properties: Mapping[str, object]) -> str:
-            return lines(f"{name}={value}" for name, value in properties.items())
-
-
-        def read(text: str) -> dict[str, str]:
-            """Returns the properties with their escapes. The last value of a name counts."""
-            joined = re.sub(r"(?<!\\)\\\r?\n[ \t]*", "", text)
-            return dict(re.findall(r"^[ \t]*([^#!=:\s][^=:\s]*)[ \t]*[=:]?[ \t]*(.*?)\r?$", joined, re.MULTILINE))
-
-
-        def without(text: str, names: Iterable[str]) -> str:
-            """Returns the text without the lines that set these names."""
-            unwanted = set(names)
-            # A backslash at the end of a line continues its value.
-            entries = re.split(r"(?<!\\)\n", text.removesuffix("\n"))
-            return lines(entry for entry in entries if unwanted.isdisjoint(read(entry)))
-
-
-        def replaced(text: str, properties: Mapping[str, object]) -> str:
-            return without(text, properties) + write(properties)
-
-
-        def escape(text: str) -> str:
-            """Writes every character as a Unicode escape."""
-            return re.sub("....", r"\\u\g<0>", text.encode("utf-16-be").hex())
-
-
-        def unescape(value: str) -> str:
-            units = re.sub(r"\\(?:u(....)|(.))", lambda found: found[2] or chr(int(found[1], 16)), value)
-            return units.encode("utf-16", "surrogatepass").decode("utf-16")
-        END_OF_FILE
-        cat >starburst_node/render/query_log.py <<'END_OF_FILE'
-        """The query log: Trino's event listener, and the short record that is kept of each event."""
-
-        from __future__ import annotations
-
-        import json
-        from collections.abc import Mapping
-        from typing import Any
-
-        from starburst_node import paths
-        from starburst_node.render import properties
-        from starburst_node.render.login import RELAY
-
-        FILE = paths.LOGS / "queries/queries.jsonl"
-        LISTENER = f"{paths.OWN_ETC}/query-log.properties"
-        LISTENERS = "event-listener.config-files"
-        DEFAULT_LISTENER = "event-listener.properties"
-        # These limits keep a record below the CloudWatch agent's 256 KB per line.
-        LONGEST_TEXT = 16_000
-        LONGEST_ERROR = 1_000
-        MOST_TABLES = 100
-        KEY_HEADER = "X-Relay-Key"
-        # Trino's backoff doubles from a second to a minute, so it drops a record after five minutes.
-        RETRIES = 10
-        GIVEN_UP_AFTER = 360
-        # A draining coordinator waits this long for the agent.
-        FLUSH_SECONDS = 15
-
-
-        def files(etc: Mapping[str, str], relay_key: str) -> dict[str, str]:
-            """Returns the files to add or replace. Listeners of the user's folder stay."""
-            text = etc["config.properties"]
-            others = properties.read(text).get(
-                LISTENERS, str(paths.TRINO_ETC / DEFAULT_LISTENER) if DEFAULT_LISTENER in etc else ""
-            )
-            listeners = ",".join(filter(None, [others, str(paths.TRINO_ETC / LISTENER)]))
-            listener = {
-                "event-listener.name": "http",
-                "http-event-listener.log-completed": "true",
-                "http-event-listener.connect-ingest-uri": f"{RELAY}/queries",
-                # Not in the URL, which Trino logs with each failure.
-                "http-event-listener.connect-http-headers": f"{KEY_HEADER}:{relay_key}",
-                # By default Trino drops an event that it cannot deliver. These retries outlast a restart of the relay.
-                "http-event-listener.connect-retry-count": RETRIES,
-            }
-            return {
-                "config.properties": properties.replaced(text, {LISTENERS: listeners}),
-                LISTENER: properties.write(listener),
-            }
-
-
-        def record(event: Any) -> str:
-            """Returns one line of JSON. Source of the names: Trino's `QueryCompletedEvent`."""
-            about, context, statistics = event["metadata"], event["context"], event["statistics"]
-            failure, output = event.get("failureInfo") or {}, event["ioMetadata"].get("output")
-            read = {f"{one['catalog']}.{one['schema']}.{one['table']}" for one in about.get("tables", [])}
-            error = failure.get("errorCode", {}).get("name")
-            fields = {
-                "queryId": about["queryId"],
-                "user": context["user"],
-                "principal": context.get("principal"),
-                "address": context.get("remoteClientAddress"),
-                "source": context.get("source", "")[:LONGEST_ERROR] or None,
-                "text": about["query"][:LONGEST_TEXT],
-                "preparedText": about.get("preparedQuery", "")[:LONGEST_TEXT] or None,
-                "isCut": max(len(about["query"]), len(about.get("preparedQuery", ""))) > LONGEST_TEXT
-                or len(read) > MOST_TABLES
-                or None,
-                "tables": sorted(read)[:MOST_TABLES],
-                "writtenTable": output and f"{output['catalogName']}.{output['schema']}.{output['table']}",
-                "result": "refused" if error == "PERMISSION_DENIED" else about["queryState"].lower(),
-                "error": error,
-                "message": failure.get("failureMessage", "")[:LONGEST_ERROR] or None,
-                "created": event["createTime"],
-                "ended": event["endTime"],
-                "queuedSeconds": statistics["queuedTime"],
-                "cpuSeconds": statistics["cpuTime"],
-                "readBytes": statistics["physicalInputBytes"],
-                "returnedBytes": statistics["outputBytes"],
-                "writtenBytes": statistics["writtenBytes"],
-            }
-            kept = {name: value for name, value in fields.items() if value is not None}
-            return json.dumps(kept, ensure_ascii=False, separators=(",", ":"))
-        END_OF_FILE
-        cat >starburst_node/render/superset.py <<'END_OF_FILE'
-        """Superset's configuration, and its connection to the cluster."""
-
-        from starburst_node.constants import SUPERSET_USER
-        from starburst_node.paths import DATA
-        from starburst_node.settings import SupersetSettings
-
-        PASSWORD_MASK = "X" * 10
-
-
-        def config() -> str:
-            """Returns a configuration whose key and database are on the slot's volume."""
-            return (
-                f"SECRET_KEY = open('{DATA}/key').read().strip()\n"
-                f"SQLALCHEMY_DATABASE_URI = 'sqlite:///{DATA}/superset.db?check_same_thread=false'\n"
-            )
-
-
-        def connection(settings: SupersetSettings, client_address: str) -> str:
-            """Returns the URI as Superset stores it: the password is in a column of its own."""
-            catalog = "" if settings.metastore == "none" else "/hive"
-            if not settings.login_secret:
-                return f"trino://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
-            name, _, port = settings.https.partition(":")
-            return f"trino://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
-        END_OF_FILE
-        cat >starburst_node/render/text.py <<'END_OF_FILE'
-        """Normalizes the encoding of user files, as the plugin does for uploads."""
-
-        from __future__ import annotations
-
-        import codecs
-        import contextlib
-
-
-        def tidy(content: bytes) -> str:
-            """Returns a text without a byte order mark and with Unix line ends. Other bytes survive `files.write`."""
-            if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-                with contextlib.suppress(UnicodeError):
-                    content = content.decode("utf-16").encode()
-            if b"\0" not in content:
-                content = content.removeprefix(codecs.BOM_UTF8).replace(b"\r\n" if b"\n" in content else b"\r", b"\n")
-            return content.decode(errors="surrogateescape")
-        END_OF_FILE
-        cat >starburst_node/render/trino.py <<'END_OF_FILE'
-        """Trino's own files, before the user's configuration folder."""
-
-        from __future__ import annotations
-
-        from starburst_node import paths
-        from starburst_node.engines.base import Engine
-        from starburst_node.facts import Place
-        from starburst_node.render import login, properties, trino_cache
-        from starburst_node.render.catalogs import key_variables
-        from starburst_node.settings import CoordinatorSettings, TrinoSettings
-
-        # Not on the slot's volume, where Trino's PID file would outlive the node.
-        DATA = paths.HOME / "data"
-
-
-        def node_properties(settings: TrinoSettings, place: Place) -> str:
-            # This name in the TLS handshake distinguishes nodes from clients.
-            address = f"{place.address.replace('.', '-')}.ip" if settings.internal_tls else place.address
-            return properties.write(
-                {
-                    "node.environment": "cluster",
-                    "node.id": place.instance,
-                    "node.internal-address": address,
-                    "node.data-dir": DATA,
-                }
-            )
-
-
-        def jvm_config(engine: Engine, heap: int) -> str:
-            """Returns Trino's recommended options, except the heap dump, which would fill the disk."""
-            options = [
-                "-server",
-                f"-Xmx{heap}M",
-                "-XX:+UseG1GC",
-                "-XX:G1HeapRegionSize=32M",
-                "-XX:+ExplicitGCInvokesConcurrent",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-XX:-OmitStackTraceInFastThrow",
-                "-XX:ReservedCodeCacheSize=512M",
-                "-XX:PerMethodRecompilationCutoff=10000",
-                "-XX:PerBytecodeRecompilationCutoff=10000",
-                "-Djdk.attach.allowAttachSelf=true",
-                "-Djdk.nio.maxCachedBufferSize=2000000",
-            ]
-            return properties.lines(options + engine.jvm_options())
-
-
-        def config_properties(settings: TrinoSettings, engine: Engine, place: Place, shared_secret: str) -> str:
-            is_coordinator = settings.role == "coordinator"
-            # A coordinator is its own discovery server. Workers announce themselves to the active one.
-            discovery = place.address if is_coordinator else place.client_address
-            config: dict[str, object] = {
-                "coordinator": "true" if is_coordinator else "false",
-                "http-server.http.port": settings.port,
-                "discovery.uri": f"http://{discovery}:{settings.port}",
-                "internal-communication.shared-secret": shared_secret,
-            }
-            if settings.catalog_management == "dynamic":
-                config["catalog.management"] = "dynamic"
-            config |= (
-                _of_coordinator(settings, engine) if isinstance(settings, CoordinatorSettings) else engine.worker_properties()
-            )
-            if settings.internal_tls:
-                config |= _internal_tls(settings, discovery)
-            if not settings.has_alluxio:
-                config |= trino_cache.of_server(engine, settings.role)
-            if settings.exchange:
-                config["retry-policy"] = "TASK"
-            return properties.write(config)
-
-
-        def _of_coordinator(settings: CoordinatorSettings, engine: Engine) -> dict[str, object]:
-            config: dict[str, object] = {
-                "node-scheduler.include-coordinator": "false",
-                # The default is 20 GB regardless of cluster size. The per-node limit still applies.
-                "query.max-memory": "100TB",
-                # The default is five minutes, which the boot of a first worker can take.
-                "query-manager.required-workers-max-wait": "15m",
-            }
-            config |= engine.coordinator_properties()
-            if settings.has_https:
-                # HTTP stays for the nodes. The security group keeps clients away from it.
-                config["http-server.https.enabled"] = "true"
-                config["http-server.https.port"] = settings.https_port
-                config["http-server.https.keystore.path"] = paths.TRINO_ETC / "tls.pem"
-                config["http-server.https.ssl-context.refresh-time"] = f"{login.REFRESH_SECONDS}s"
-            return config
-
-
-        def _internal_tls(settings: TrinoSettings, discovery: str) -> dict[str, object]:
-            """Each node derives its certificate from the shared secret."""
-            return {
-                "http-server.https.enabled": "true",
-                "http-server.https.port": settings.https_port,
-                "internal-communication.https.required": "true",
-                "discovery.uri": f"https://{discovery}:{settings.https_port}",
-            }
-
-
-        def exchange_manager(settings: TrinoSettings, region: str, *, has_keys: bool) -> str:
-            """Configures spooling of task results, so Trino can retry a lost worker's tasks."""
-            config = {
-                "exchange-manager.name": "filesystem",
-                "exchange.base-directories": settings.exchange.removesuffix("/"),
-                "exchange.s3.region": region,
-                "exchange.s3.path-style-access": "true",
-            }
-            if settings.s3_endpoint:
-                config["exchange.s3.endpoint"] = settings.s3_endpoint
-            if has_keys:
-                config |= key_variables("exchange.s3")
-            return properties.write(config)
-        END_OF_FILE
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/render/grants.py <<'END_OF_FILE'
+     """Renders groups and grants as Trino files.
+
+     The first rule that matches decides. Source: Trino, "File-based access control".
+     """
+
+     from __future__ import annotations
+
+     import re
+     from collections.abc import Iterable, Mapping
+     from typing import Any
+
+     from starburst_node.constants import NODE_USER
+     from starburst_node.errors import NodeError
+     from starburst_node.render import properties
+
+     Rules = dict[str, Any]
+
+     WRITE = ["SELECT", "INSERT", "UPDATE", "DELETE", "OWNERSHIP", "GRANT_SELECT"]
+     PART = r'("(?:[^"]|"")+"|[^."]+)'
+     ANY = ".*"
+     # A name such as orders$snapshots belongs to its table. Source: Trino's connectors Hive, Iceberg, Delta Lake and Hudi.
+     METADATA_TABLES = (
+     	*("all_entries", "all_manifests", "data", "entries", "files", "history", "manifests", "materialized_view_storage"),
+     	*("metadata_log_entries", "partitions", "properties", "refs", "snapshots", "timeline", "transactions"),
+     )
+     # Trino's defaults without rules.
+     OPEN: Rules = {
+     	"system_information": [{"allow": ["read"]}],
+     	"functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
+     	"procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
+     }
+     # Clients browse metadata through these. Trino filters the rows by user.
+     FOR_EVERYBODY: Rules = {
+     	"tables": [
+     		{"catalog": "system", "schema": "jdbc|metadata", "privileges": ["SELECT"]},
+     		{"catalog": "system", "schema": "runtime", "table": "queries", "privileges": ["SELECT"]},
+     	],
+     	"procedures": [
+     		{"catalog": "system", "schema": "builtin", "privileges": ["EXECUTE", "GRANT_EXECUTE"]},
+     		{"catalog": "system", "schema": "runtime", "procedure": "kill_query", "privileges": ["EXECUTE"]},
+     	],
+     }
+
+
+     def literal(text: str) -> str:
+     	"""Returns the pattern that matches only this text, in Java as in Python."""
+     	return re.sub(r"[!-/:-@\[-^`{-~ ]", r"\\\g<0>", text)
+
+
+     def patterns(tables: str) -> list[str]:
+     	"""Returns the patterns for catalog, schema and table. Trino has all these names in lower case."""
+     	found = re.fullmatch(rf"{PART}\.{PART}\.{PART}", tables.lower())
+     	if not found:
+     		raise NodeError(f"{tables} is not CATALOG.SCHEMA.TABLE")
+     	return [
+     		literal(part[1:-1].replace('""', '"')) if part[0] == '"' else ANY.join(map(literal, re.split(r"\*+", part)))
+     		for part in found.groups()
+     	]
+
+
+     def rules(grants: Iterable[Mapping[str, str]]) -> Rules:
+     	"""Denies all that the grants do not allow."""
+     	made: Rules = {"catalogs": [], "schemas": [], "tables": [], "procedures": [], "queries": [{"allow": ["execute"]}]}
+     	# Write grants come first, so that read grants cannot shadow them.
+     	for grant in sorted(grants, key=lambda grant: grant["allow"] != "write"):
+     		_add(made, grant)
+     	for section, more in FOR_EVERYBODY.items():
+     		made[section] += more
+     	# Trino allows this catalog last. A grant to read it would otherwise come first.
+     	made["catalogs"].insert(0, {"catalog": "system", "allow": "all"})
+     	return made
+
+
+     def _add(made: Rules, grant: Mapping[str, str]) -> None:
+     	catalog, schema, table = patterns(grant["tables"])
+     	kind = "group" if "group" in grant else "user"
+     	who = {kind: literal(grant[kind]), "catalog": catalog}
+     	tables = {**who, "schema": schema, "table": rf"{table}(\$({'|'.join(METADATA_TABLES)}))?"}
+     	if grant["allow"] != "write":
+     		made["catalogs"].append({**who, "allow": "read-only"})
+     		# These rules let every reader run ALTER TABLE EXECUTE, which can roll a table back. A row filter forbids it.
+     		made["tables"].append({**tables, "privileges": ["SELECT"], "filter": "true"})
+     		return
+     	made["catalogs"].append({**who, "allow": "all"})
+     	made["tables"].append({**tables, "privileges": WRITE})
+     	if table == ANY:
+     		made["schemas"].append({**who, "schema": schema, "owner": True})
+     	if table == schema == ANY:
+     		made["procedures"].append({**who, "privileges": ["EXECUTE"]})
+
+
+     def with_node_user(of_users: Rules) -> Rules:
+     	"""Lets the node manage catalogs and warm up a standby, and bars impersonating it. A missing section allows all."""
+     	node = {"user": literal(NODE_USER)}
+     	first: Rules = {
+     		"queries": {**node, "allow": ["execute"]},
+     		"tables": {**node, "catalog": "system", "schema": "runtime", "privileges": ["SELECT"]},
+     		"impersonation": {"new_user": NODE_USER, "allow": False},
+     	}
+     	present = {name: [rule, *of_users[name]] for name, rule in first.items() if of_users.get(name) is not None}
+     	catalogs = [{"allow": "all"}] if of_users.get("catalogs") is None else of_users["catalogs"]
+     	return {**of_users, **present, "catalogs": [{**node, "allow": "owner"}, *catalogs]}
+
+
+     def group_file(groups: Mapping[str, list[str]]) -> str:
+     	return properties.lines(f"{name}:{','.join(members)}" for name, members in groups.items() if members)
+     END_OF_FILE
+     expand -it4 >starburst_node/render/java.py <<'END_OF_FILE'
+     """JVM options that several services need."""
+
+     # Java 17 denies reflective access to these packages by default.
+     OPENS = [f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in ("java.lang", "java.nio", "java.util", "sun.nio.ch")]
+     END_OF_FILE
+     expand -it4 >starburst_node/render/log_excerpt.py <<'END_OF_FILE'
+     """The cause of a failure and the last lines of a log, short enough for tags."""
+
+     from __future__ import annotations
+
+     import re
+
+     STACK_FRAME = re.compile(r"\s+(at |\.\.\. \d+ |File \")|\s*[=-]*$")
+     # The first line of an error, as Trino, Alluxio, Hive, Java and Python write it.
+     ERROR = re.compile(r"\b(ERROR|FATAL)\b|^Exception in thread|^Error:|^Traceback ")
+     # The error with which Alluxio or another Java program stops. Later errors are only effects of the shutdown.
+     FATAL = re.compile(r'Uncaught exception while running|Fatal error:|^Exception in thread "main"')
+     TIME = re.compile(r"^\[?\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\s*")
+     # Java prints these after the real startup error.
+     JAVA_GIVES_UP = ("Error: Could not create the Java Virtual Machine", "Error: A fatal exception has occurred")
+     # Most informative first: Trino's numbered configuration errors, then exceptions.
+     CAUSES = (re.compile(r"^1\) (?:Error: )?(.+)"), re.compile(r"^(?:Caused by: )?([\w.$]+(?:Exception|Error)\b.*)"))
+     JAVA_PACKAGE = re.compile(r"\b(?:[a-z]\w*\.)+(?=[A-Z]\w*(?:Exception|Error)\b)")
+     CREDENTIALS = re.compile(r"(?i)(://)[^/\s]*(?=@)|((?:password|passwd|secret|token|key)[\w.-]*=)[^\s&;,]+")
+
+
+     def last_lines(log: str, count: int) -> list[str]:
+     	"""Skips stack frames and empty lines."""
+     	return [" ".join(line.split()) for line in log.splitlines() if not STACK_FRAME.match(line)][-count:]
+
+
+     def cause(log: str) -> str:
+     	"""Returns the root cause of the fatal error, or else of the last error. Without an error, returns the last line."""
+     	errors: list[list[str]] = []
+     	lines = [line for line in last_lines(log, len(log)) if not line.startswith(JAVA_GIVES_UP)]
+     	is_in_error = False
+     	for line in lines:
+     		if ERROR.search(line):
+     			errors.append([])
+     		is_in_error = bool(ERROR.search(line)) or (is_in_error and not TIME.match(line))
+     		if is_in_error:
+     			errors[-1].append(line)
+     	if fatal := [at for at, error in enumerate(errors) if FATAL.search(error[0])]:
+     		errors = errors[: fatal[-1] + 1]
+     	causes = (found[1] for error in errors for pattern in CAUSES[::-1] for found in map(pattern.match, error) if found)
+     	best = [*causes] or [error[0] for error in errors] or lines or [""]
+     	return JAVA_PACKAGE.sub("", TIME.sub("", best[-1]))
+
+
+     def without_credentials(text: str) -> str:
+     	"""Removes logins from URLs, and the values of settings that are named like secrets."""
+     	return CREDENTIALS.sub(r"\1\2***", text)
+     END_OF_FILE
+     expand -it4 >starburst_node/render/login.py <<'END_OF_FILE'
+     """Trino's settings for passwords and for OpenID Connect."""
+
+     from __future__ import annotations
+
+     import base64
+     import hashlib
+     import hmac
+     import re
+     from collections.abc import Mapping
+
+     from starburst_node.constants import NODE_USER, SUPERSET_USER
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Provider
+     from starburst_node.paths import OWN_ETC, TRINO_ETC
+     from starburst_node.render import properties, user_mapping
+     from starburst_node.settings import CoordinatorSettings
+
+     PASSWORDS = TRINO_ETC / OWN_ETC / "passwords"
+     GROUPS = TRINO_ETC / OWN_ETC / "groups"
+     RULES = TRINO_ETC / OWN_ETC / "rules.json"
+     AUTHENTICATOR = f"{OWN_ETC}/passwords.properties"
+     # OAuth properties from the user's folder. Trino rejects them until OAuth is enabled.
+     OF_FOLDER = f"{OWN_ETC}/oauth2.properties"
+     RELAY_PORT = 39997
+     RELAY = f"http://127.0.0.1:{RELAY_PORT}"
+     # Trino's reload interval for these files and the certificate.
+     REFRESH_SECONDS = 2
+     # Trino keeps the result of each check until it reads the file again.
+     ITERATIONS = 20_000
+     OAUTH = "http-server.authentication.oauth2"
+     # Trino's property for each address in an identity provider's metadata.
+     ADDRESSES = {
+     	"authorization_endpoint": "auth-url",
+     	"token_endpoint": "token-url",
+     	"jwks_uri": "jwks-url",
+     	"userinfo_endpoint": "userinfo-url",
+     	"end_session_endpoint": "end-session-url",
+     	"access_token_issuer": "access-token-issuer",
+     }
+     # Google's substitute for RFC 7662 introspection. Source: Google Identity, token types.
+     TOKEN_INFO = {"https://accounts.google.com": "https://oauth2.googleapis.com/tokeninfo"}
+     SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400}
+     SCOPE_OF_CLAIM = {"email": "email", "preferred_username": "profile"}
+
+
+     def key(shared_secret: str, purpose: str) -> str:
+     	"""Returns a secret that is the same on all coordinators, so that a session outlives a failover."""
+     	return base64.b64encode(hmac.digest(shared_secret.encode(), purpose.encode(), "sha256")).decode()
+
+
+     def password_hash(shared_secret: str, user: str, password: str) -> str:
+     	"""Returns PBKDF2 in Trino's format. The salt is secret and deterministic, so the file is stable."""
+     	salt = hmac.digest(shared_secret.encode(), f"salt of {user}".encode(), "sha256")[:16]
+     	return f"{ITERATIONS}:{salt.hex()}:{hashlib.pbkdf2_hmac('sha1', password.encode(), salt, ITERATIONS).hex()}"
+
+
+     def password_file(hashes: Mapping[str, str]) -> str:
+     	return properties.lines(f"{user}:{hashed}" for user, hashed in hashes.items())
+
+
+     def authenticator() -> str:
+     	return _of_file("password-authenticator.name", "file.password-file", str(PASSWORDS))
+
+
+     def group_provider() -> str:
+     	return _of_file("group-provider.name", "file.group-file", str(GROUPS))
+
+
+     def _of_file(kind: str, name: str, path: str) -> str:
+     	return properties.write({kind: "file", name: path, "file.refresh-period": f"{REFRESH_SECONDS}s"})
+
+
+     def take_oauth(text: str) -> tuple[str, str]:
+     	"""Splits config.properties into OAuth lines, for `OF_FOLDER`, and the rest."""
+     	oauth = {name: value for name, value in properties.read(text).items() if name.startswith(f"{OAUTH}.")}
+     	if f"{OAUTH}.user-mapping.file" in oauth:
+     		raise NodeError(f"presto.coordinatorConfiguration sets {OAUTH}.user-mapping.file: use user-mapping.pattern")
+     	return properties.write(oauth), properties.without(text, oauth)
+
+
+     def with_passwords(text: str, shared_secret: str) -> str:
+     	"""Adds password authentication to config.properties. It works even if the identity provider is down."""
+     	config = {
+     		"http-server.authentication.type": "PASSWORD",
+     		"http-server.authentication.allow-insecure-over-http": "false",
+     		"password-authenticator.config-files": str(TRINO_ETC / AUTHENTICATOR),
+     	}
+     	if "web-ui.shared-secret" not in properties.read(text):
+     		config["web-ui.shared-secret"] = key(shared_secret, "web interface")
+     	return properties.replaced(text, config)
+
+
+     def with_oidc(text: str, oauth: Mapping[str, str]) -> str:
+     	"""Adds OpenID Connect to the result of `with_passwords`."""
+     	# A password is tried first, so that it never waits for the identity provider.
+     	types = {"http-server.authentication.type": "PASSWORD,oauth2", "web-ui.authentication.type": "oauth2"}
+     	# With OAuth, Trino rejects the key for the web UI's login form.
+     	rest = properties.without(text, ["web-ui.shared-secret"])
+     	return properties.replaced(rest, types | {f"{OAUTH}.{name}": value for name, value in oauth.items()})
+
+
+     def oauth(
+     	settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], of_folder: str, relay_key: str
+     ) -> dict[str, str]:
+     	"""Returns Trino's OAuth properties, without their prefix."""
+     	scopes = settings.oidc_scopes or ",".join(filter(None, ["openid", SCOPE_OF_CLAIM.get(settings.oidc_principal)]))
+     	defaults = {"state-key": key(shared_secret, "state")}
+     	if "offline_access" in scopes.split(","):
+     		defaults["refresh-tokens"] = "true"
+     	chosen = defaults | _chosen(metadata, of_folder)
+     	if chosen.get("refresh-tokens", "").strip().lower() == "true":
+     		chosen.setdefault("refresh-tokens.secret-key", key(shared_secret, "refresh tokens"))
+     	of_inputs = {
+     		"issuer": settings.oidc_issuer,
+     		"client-id": settings.oidc_client,
+     		"principal-field": settings.oidc_principal,
+     		"scopes": scopes,
+     	}
+     	mapping = user_mapping.pattern(chosen.get("user-mapping.pattern", ""), [NODE_USER, SUPERSET_USER])
+     	return {
+     		**chosen,
+     		**{name: properties.escape(text) for name, text in of_inputs.items()},
+     		# Trino would not start while the identity provider is down.
+     		"oidc.discovery": "false",
+     		# Trino reads the client secret only once, so the relay swaps its key for the current secret.
+     		"token-url": f"{RELAY}/token",
+     		"client-secret": relay_key,
+     		# Trino by itself accepts the tokens of other applications: all with userinfo, else those without an audience.
+     		"userinfo-url": f"{RELAY}/userinfo",
+     		"user-mapping.pattern": mapping,
+     	}
+
+
+     def provider(settings: CoordinatorSettings, metadata: Mapping[str, str], of_folder: str, secret: str) -> Provider:
+     	"""Returns the relay's identity provider settings."""
+     	chosen = {name: properties.unescape(value).strip() for name, value in _chosen(metadata, of_folder).items()}
+     	audiences = f"{settings.oidc_client},{settings.oidc_audiences},{chosen.get('additional-audiences', '')}"
+     	has_userinfo = settings.oidc_userinfo or f"{OAUTH}.userinfo-url" in properties.read(of_folder)
+     	skew = re.fullmatch(r"([0-9.]+) *(ms|s|m|h|d)", chosen.get("max-clock-skew", "1m"))
+     	return Provider(
+     		client=settings.oidc_client,
+     		secret=secret,
+     		audiences=[audience.strip() for audience in audiences.split(",") if audience.strip()],
+     		issuer=chosen.get("access-token-issuer", settings.oidc_issuer),
+     		token_url=chosen.get("token-url", ""),
+     		userinfo_url=chosen.get("userinfo-url", "") if has_userinfo else "",
+     		jwks_url=chosen.get("jwks-url", ""),
+     		introspection_url=metadata.get("introspection_endpoint", ""),
+     		token_info_url=TOKEN_INFO.get(settings.oidc_issuer, ""),
+     		jwt_type=chosen.get("jwt-type", ""),
+     		clock_skew=float(skew[1]) * SECONDS[skew[2]] if skew else 0,
+     	)
+
+
+     def _chosen(metadata: Mapping[str, str], of_folder: str) -> dict[str, str]:
+     	"""Returns the identity provider's URLs, overridden by the user's folder."""
+     	addresses = {name: properties.escape(metadata[field]) for field, name in ADDRESSES.items() if field in metadata}
+     	return addresses | {name.removeprefix(f"{OAUTH}."): value for name, value in properties.read(of_folder).items()}
+     END_OF_FILE
+     expand -it4 >starburst_node/render/memory.py <<'END_OF_FILE'
+     """Divides the memory of a coordinator or worker. All sizes are MiB."""
+
+     from dataclasses import dataclass
+
+     from starburst_node.constants import DEFAULT_CACHE_PERCENT, MIN_HEAP_MIB
+     from starburst_node.errors import NodeError
+     from starburst_node.settings import TrinoSettings, WorkerSettings
+
+     # Trino's deployment page recommends 70 to 85.
+     LARGEST_HEAP_PERCENT = 85
+
+
+     @dataclass(frozen=True)
+     class Shares:
+     	trino: int
+     	alluxio: int
+     	proxy: int
+     	cache: int
+
+
+     def share(settings: TrinoSettings, total: int) -> Shares:
+     	"""Leaves an eighth and 1 GiB free, and gives Trino what Alluxio and the cache do not take."""
+     	cache = 0
+     	if isinstance(settings, WorkerSettings) and settings.storage == "memory":
+     		cache = total * (settings.storage_percent or DEFAULT_CACHE_PERCENT) // 100
+     	alluxio, proxy = (total // 16 + 512, total // 32 + 128) if settings.has_alluxio else (0, 0)
+     	if isinstance(settings, WorkerSettings) and settings.is_tiered:
+     		alluxio = min(alluxio, 1024 + settings.share_of_alluxio(total // 16))
+     		proxy = min(proxy, 512 + settings.share_of_alluxio(total // 32))
+     	trino = min(total - total // 8 - 1024 - cache - alluxio - proxy, total * LARGEST_HEAP_PERCENT // 100)
+     	if trino < MIN_HEAP_MIB:
+     		raise NodeError(
+     			f"{total} MiB of memory leave {trino} MiB for the query engine, which needs {MIN_HEAP_MIB}: "
+     			"choose a larger instance type or a smaller alluxio.workerStorage.percent"
+     		)
+     	return Shares(trino, alluxio, proxy, cache)
+     END_OF_FILE
+     expand -it4 >starburst_node/render/metastore.py <<'END_OF_FILE'
+     """Renders the Hive metastore's files, and interprets database output."""
+
+     from __future__ import annotations
+
+     import re
+     from dataclasses import dataclass
+     from xml.sax.saxutils import escape
+
+     from starburst_node import paths
+     from starburst_node.facts import S3Secrets
+     from starburst_node.render import properties
+     from starburst_node.settings import MetastoreSettings
+
+     SCHEMA = "3.1.0"
+
+
+     @dataclass(frozen=True)
+     class Dialect:
+     	# As in the names of Hive's scripts.
+     	name: str
+     	driver: str
+     	default_port: int
+     	user_tables: str
+     	quote: str = ""
+
+
+     DIALECTS = {
+     	"standalone": Dialect("derby", "org.apache.derby.jdbc.EmbeddedDriver", 0, "sys.systables where tabletype='T'"),
+     	"postgresql": Dialect(
+     		"postgres",
+     		"org.postgresql.Driver",
+     		5432,
+     		"pg_tables where schemaname not in ('pg_catalog','information_schema')",
+     		quote='"',
+     	),
+     	"mysql": Dialect(
+     		"mysql", "com.mysql.cj.jdbc.Driver", 3306, "information_schema.tables where table_schema=database()"
+     	),
+     }
+
+     # Parameters of the URL for each value of `hiveMetastore.tls`. With `verify`, both drivers use Java's trust store.
+     TLS = {
+     	"postgresql": {
+     		"verify": "sslmode=verify-full&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory",
+     		"require": "sslmode=require",
+     		"off": "sslmode=disable",
+     	},
+     	"mysql": {"verify": "sslMode=VERIFY_IDENTITY", "require": "sslMode=REQUIRED", "off": "sslMode=DISABLED"},
+     }
+
+
+     def port(settings: MetastoreSettings) -> int:
+     	return settings.metastore_port or DIALECTS[settings.metastore].default_port
+
+
+     def _connection(settings: MetastoreSettings) -> dict[str, str]:
+     	driver = DIALECTS[settings.metastore].driver
+     	if settings.metastore == "standalone":
+     		return {"url": f"jdbc:derby:{paths.DATA}/metastore;create=true", "driver": driver, "user": "APP"}
+     	url = f"jdbc:{settings.metastore}://{settings.metastore_host}:{port(settings)}/{settings.database}"
+     	if settings.tls:
+     		url += f"?{TLS[settings.metastore][settings.tls]}"
+     	return {"url": url, "driver": driver, "user": settings.user}
+
+
+     def site(settings: MetastoreSettings, region: str, password: str, secrets: S3Secrets) -> str:
+     	connection = _connection(settings)
+     	config = {
+     		"javax.jdo.option.ConnectionURL": connection["url"],
+     		"javax.jdo.option.ConnectionDriverName": connection["driver"],
+     		"javax.jdo.option.ConnectionUserName": connection["user"],
+     		"javax.jdo.option.ConnectionPassword": password,
+     		"metastore.warehouse.dir": f"{settings.root}/warehouse",
+     		# The defaults are classes of Hive itself, which is not installed.
+     		"metastore.expression.proxy": "org.apache.hadoop.hive.metastore.DefaultPartitionExpressionProxy",
+     		"metastore.task.threads.always": "org.apache.hadoop.hive.metastore.events.EventCleanerTask",
+     		"fs.s3.impl": "org.apache.hadoop.fs.s3a.S3AFileSystem",
+     		"fs.s3a.endpoint.region": region,
+     	}
+     	if settings.s3_endpoint:
+     		config["fs.s3a.endpoint"] = settings.s3_endpoint
+     		if "amazonaws.com" not in settings.s3_endpoint:
+     			config["fs.s3a.path.style.access"] = "true"
+     	if secrets.access_key:
+     		config |= {"fs.s3a.access.key": secrets.access_key, "fs.s3a.secret.key": secrets.secret_key}
+     	entries = (
+     		f"<property><name>{name}</name><value>{escape(text)}</value></property>" for name, text in config.items()
+     	)
+     	return properties.lines(["<configuration>", *entries, "</configuration>"])
+
+
+     def sqlline_login(settings: MetastoreSettings, password: str) -> str:
+     	return properties.write(_connection(settings) | {"password": properties.escape(password)})
+
+
+     def schema_queries(dialect: Dialect) -> list[str]:
+     	quote = dialect.quote
+     	return [
+     		f"select 'tables' a, count(*) b from {dialect.user_tables};",
+     		f"select 'version' a, {quote}SCHEMA_VERSION{quote} b from {quote}VERSION{quote};",
+     	]
+
+
+     def schema_creation(dialect: Dialect) -> list[str]:
+     	"""Uses one transaction, so a database with transactional DDL never keeps a partial schema."""
+     	script = paths.METASTORE / f"scripts/metastore/upgrade/{dialect.name}/hive-schema-{SCHEMA}.{dialect.name}.sql"
+     	return ["!autocommit off", f"!run {script}", "!commit"]
+
+
+     def schema_problem(settings: MetastoreSettings, answer: str) -> str | None:
+     	"""Returns why the database is unusable, given the output of `schema_queries`."""
+     	host = f"hiveMetastore.host {settings.metastore_host}:{port(settings)}"
+     	database = f"hiveMetastore.databaseName {settings.database}"
+     	if settings.metastore == "standalone":
+     		host = database = "the metastore's volume"
+     	if version := re.search("'version','(.*)'", answer):
+     		return None if version[1] == SCHEMA else f"{database} has a schema of version {version[1]}, not {SCHEMA}"
+     	if re.search("'tables','[1-9]", answer):
+     		return f"{database} has tables, but no schema of a metastore: name an empty database"
+     	if re.search('to database|Unknown database|database ".*does not exist', answer):
+     		return f"{database} does not exist, or hiveMetastore.userName may not use it"
+     	if re.search("authentication failed|Access denied", answer):
+     		return f"{host} refuses hiveMetastore.userName {settings.user} or its password"
+     	if settings.tls and re.search("SSL|PKIX|certificate|Communications link failure", answer):
+     		return f"{host} does not meet hiveMetastore.tls {settings.tls}: see network.trustedCertificatesSecretArn"
+     	error = next((line for line in answer.splitlines() if "Error" in line), "no answer")
+     	return f"{host}: {error[:120]}"
+     END_OF_FILE
+     expand -it4 >starburst_node/render/properties.py <<'END_OF_FILE'
+     """Java's property files."""
+
+     from __future__ import annotations
+
+     import re
+     from collections.abc import Iterable, Mapping
+
+
+     def lines(items: Iterable[str]) -> str:
+     	return "".join(f"{item}\n" for item in items)
+
+
+     def write(properties: Mapping[str, object]) -> str:
+     	return lines(f"{name}={value}" for name, value in properties.items())
+
+
+     def read(text: str) -> dict[str, str]:
+     	"""Returns the properties with their escapes. The last value of a name counts."""
+     	joined = re.sub(r"(?<!\\)\\\r?\n[ \t]*", "", text)
+     	return dict(re.findall(r"^[ \t]*([^#!=:\s][^=:\s]*)[ \t]*[=:]?[ \t]*(.*?)\r?$", joined, re.MULTILINE))
+
+
+     def without(text: str, names: Iterable[str]) -> str:
+     	"""Returns the text without the lines that set these names."""
+     	unwanted = set(names)
+     	# A backslash at the end of a line continues its value.
+     	entries = re.split(r"(?<!\\)\n", text.removesuffix("\n"))
+     	return lines(entry for entry in entries if unwanted.isdisjoint(read(entry)))
+
+
+     def replaced(text: str, properties: Mapping[str, object]) -> str:
+     	return without(text, properties) + write(properties)
+
+
+     def escape(text: str) -> str:
+     	"""Writes every character as a Unicode escape."""
+     	return re.sub("....", r"\\u\g<0>", text.encode("utf-16-be").hex())
+
+
+     def unescape(value: str) -> str:
+     	units = re.sub(r"\\(?:u(....)|(.))", lambda found: found[2] or chr(int(found[1], 16)), value)
+     	return units.encode("utf-16", "surrogatepass").decode("utf-16")
+     END_OF_FILE
   NodeScript5I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/render/trino_cache.py <<'END_OF_FILE'
-        """The cache inside Trino, for `alluxio.mode: embedded`. Source: Trino's page "File system cache", and its release 484.
-
-        Workers get their catalogs from the coordinator. So each node has the same path, and its own sizes in variables.
-        """
-
-        from __future__ import annotations
-
-        from collections.abc import Iterable
-
-        from starburst_node import paths
-        from starburst_node.engines.base import Engine
-        from starburst_node.render import properties
-
-        # MiB of a coordinator's root volume. It caches the metadata of Iceberg tables.
-        OF_COORDINATOR = 1024
-        # More catalogs than the plugin's list has room for.
-        MOST_SHARES = 128
-        # Trino's default of two workers per file halves the capacity. Busy workers are skipped anyway.
-        PREFERRED_HOSTS = "1"
-        MANAGERS = ("cache-manager-alluxio.properties", "cache-manager-memory.properties")
-
-
-        def is_cached(lines: list[str]) -> bool:
-            """Returns whether a catalog has tables in S3, and leaves its cache to the node."""
-            return "!s3" in lines and not any(line.startswith("fs.cache.enabled=") for line in lines)
-
-
-        def shares(catalogs: Iterable[list[str]]) -> int:
-            return sum(map(is_cached, catalogs))
-
-
-        def of_catalog(engine: Engine, name: str, number_of_shares: int, *, is_delta: bool) -> dict[str, str]:
-            config = {"fs.cache.enabled": "true"}
-            if not engine.supports("shared-file-cache"):
-                config["fs.cache.directories"] = str(paths.CACHE / name)
-                config["fs.cache.max-sizes"] = f"${{ENV:CACHE_SHARE_{number_of_shares}}}"
-            if not engine.supports("scheduler-preferred-hosts"):
-                config["fs.cache.preferred-hosts-count"] = PREFERRED_HOSTS
-            if is_delta:
-                # These files are cached by path alone, and a recreated table reuses its paths.
-                config["delta.fs.cache.disable-transaction-log-caching"] = "true"
-            return config
-
-
-        def variables(engine: Engine, size: int) -> dict[str, str]:
-            """Returns the per-catalog cache size for every catalog count, since variables are fixed at startup."""
-            numbers = () if engine.supports("shared-file-cache") else range(1, MOST_SHARES + 1)
-            return {f"CACHE_SHARE_{number}": f"{size * 1024 // number}kB" for number in numbers}
-
-
-        def of_server(engine: Engine, role: str) -> dict[str, str]:
-            """Returns lines of config.properties."""
-            config = {"openmetrics.jmx-object-names": "io.trino.*:type=AlluxioCacheStats,*"}
-            if role == "coordinator" and engine.supports("scheduler-preferred-hosts"):
-                config["node-scheduler.cache-preferred-hosts-count"] = PREFERRED_HOSTS
-            if engine.supports("shared-file-cache"):
-                config["cache-manager.config-files"] = ",".join(str(paths.TRINO_ETC / name) for name in MANAGERS)
-            return config
-
-
-        def managers(engine: Engine, size: int) -> dict[str, str]:
-            """Returns the files of a cache that all catalogs share. The second one is for catalogs that do not use it."""
-            if not engine.supports("shared-file-cache"):
-                return {}
-            shared = {
-                "cache-manager.name": "alluxio",
-                "fs.cache.directories": paths.CACHE / "_all",
-                "fs.cache.max-sizes": f"{size}MB",
-            }
-            return dict(zip(MANAGERS, (properties.write(shared), "cache-manager.name=memory\n")))
-        END_OF_FILE
-        cat >starburst_node/render/unit.py <<'END_OF_FILE'
-        """systemd service units."""
-
-        from __future__ import annotations
-
-        import shlex
-        from collections.abc import Mapping, Sequence
-
-        from starburst_node.paths import LOGS
-        from starburst_node.render.properties import lines
-
-
-        def service(name: str, user: str, command: Sequence[str], environment: Mapping[str, str]) -> str:
-            return lines(
-                [
-                    "[Unit]",
-                    "After=network-online.target",
-                    "[Service]",
-                    f"User={user}",
-                    f"ExecStart={shlex.join(command)}",
-                    # The agent cannot read journald.
-                    f"StandardOutput=append:{LOGS}/{name}.log",
-                    *(f"Environment={variable}={value}" for variable, value in environment.items()),
-                    "Restart=on-failure",
-                    "RestartSec=10",
-                    "LimitNOFILE=131072",
-                    "[Install]",
-                    "WantedBy=multi-user.target",
-                ]
-            )
-        END_OF_FILE
-        cat >starburst_node/render/user_mapping.py <<'END_OF_FILE'
-        """Extends the user's claim-to-user pattern to reject reserved names."""
-
-        from __future__ import annotations
-
-        from collections.abc import Iterable
-
-        END = r"(?![\s\S])"
-        # Characters that Java trims from a mapped name.
-        BLANK = r"[\x00-\x20]"
-
-
-        def pattern(of_folder: str, reserved: Iterable[str]) -> str:
-            """Returns a value for a property file. `of_folder` is one too, and its first group is the name.
-
-            A regex cannot compare a group with a literal. But the group is a substring of the claim, so it is reserved if it
-            matches where a reserved name starts and ends. Leading or trailing whitespace is rejected the same way.
-            """
-            refused = [rf"(?={name})\1(?<={name})" for name in reserved] + [rf"(?={BLANK})\1", rf"\1(?<={BLANK})"]
-            after = rf"){END})(?![\s\S]*?(?:{'|'.join(refused)}))[\s\S]+"
-            return "(?=(?:" + (of_folder.strip() or "(.+)") + after.replace("\\", "\\\\")
-        END_OF_FILE
-        cat >starburst_node/settings.py <<'END_OF_FILE'
-        """Node settings from the launch template, one NAME=VALUE per line. Secrets appear as ARNs."""
-
-        from __future__ import annotations
-
-        import dataclasses
-        import re
-        from dataclasses import dataclass
-        from typing import Any
-
-        from starburst_node.errors import NodeError
-
-        DEFAULT_DISK_PERCENT = 90
-
-
-        @dataclass(frozen=True)
-        class Membership:
-            """The first three lines. The template writes them itself, so no input can change them."""
-
-            role: str
-            resource: str
-            stack: str
-
-
-        @dataclass(frozen=True)
-        class Settings(Membership):
-            """Settings of every role."""
-
-            logs: str = ""
-            metrics: bool = False
-            mirror: str = ""
-            metastore: str = "none"
-            trusted: str = ""
-
-
-        @dataclass(frozen=True)
-        class StorageSettings(Settings):
-            """Settings of the roles that read S3."""
-
-            root_mount: str = ""
-            s3_endpoint: str = ""
-            s3_access_key_secret: str = ""
-            s3_secret_key_secret: str = ""
-            node_secrets: str = ""
-            metastore_host: str = ""
-            metastore_port: int = 0
-
-            @property
-            def root(self) -> str:
-                """The root mount without a trailing slash."""
-                return self.root_mount.removesuffix("/")
-
-            @property
-            def bucket(self) -> str:
-                return self.root.removeprefix("s3://").partition("/")[0]
-
-            @property
-            def folder(self) -> str:
-                """The root mount's folder in its bucket. Empty for a whole bucket."""
-                return self.root.removeprefix("s3://").partition("/")[2]
-
-
-        @dataclass(frozen=True)
-        class TrinoSettings(StorageSettings):
-            """Settings of coordinators and workers."""
-
-            port: int = 0
-            mode: str = "cluster"
-            version: int = 0
-            presto: str = ""
-            presto_sha256: str = ""
-            alluxio: str = ""
-            alluxio_sha256: str = ""
-            properties: str = ""
-            properties_secret: str = ""
-            shared_secret: str = ""
-            license: str = ""
-            license_sha256: str = ""
-            exchange: str = ""
-            script: str = ""
-            script_sha256: str = ""
-            configuration: str = ""
-            configuration_sha256: str = ""
-            catalog_management: str = "static"
-            catalog_secrets: str = ""
-            catalogs: str = ""
-            passwords: str = ""
-            internal_tls: bool = False
-            # Zero on a worker without TLS.
-            https_port: int = 0
-
-            @property
-            def has_alluxio(self) -> bool:
-                """Whether Alluxio's servers run. Otherwise the cache is inside Trino."""
-                return self.mode != "embedded"
-
-            @property
-            def has_live_catalogs(self) -> bool:
-                """Whether `catalogs` names a secret with the list, which can change while Trino runs."""
-                return self.catalogs.startswith("arn:")
-
-
-        @dataclass(frozen=True)
-        class CoordinatorSettings(TrinoSettings):
-            # The secret with the certificate's source, users, groups and grants. Empty without HTTPS.
-            access_list: str = ""
-            login: bool = False
-            # Whether groups and access rules come from that list.
-            rules: bool = False
-            oidc_issuer: str = ""
-            oidc_client: str = ""
-            oidc_principal: str = "sub"
-            oidc_scopes: str = ""
-            oidc_userinfo: bool = True
-            oidc_audiences: str = ""
-            # The log group.
-            query_log: str = ""
-
-            @property
-            def has_https(self) -> bool:
-                return bool(self.access_list)
-
-            @property
-            def relays_metrics(self) -> bool:
-                """Whether Trino could refuse the CloudWatch agent, which cannot log in."""
-                return self.metrics and self.rules
-
-            @property
-            def has_relay(self) -> bool:
-                return bool(self.relays_metrics or self.oidc_issuer or self.query_log)
-
-
-        @dataclass(frozen=True)
-        class WorkerSettings(TrinoSettings):
-            storage: str = "memory"
-            storage_percent: int = 0
-            volume: bool = False
-
-            def share_of_disk(self, free: int) -> int:
-                """Returns how much of a disk's free space the cache takes."""
-                return free * (self.storage_percent or DEFAULT_DISK_PERCENT) // 100
-
-
-        @dataclass(frozen=True)
-        class MetastoreSettings(StorageSettings):
-            user: str = ""
-            database: str = ""
-            password_secret: str = ""
-            driver: str = ""
-            driver_sha256: str = ""
-            tls: str = ""
-
-
-        @dataclass(frozen=True)
-        class SupersetSettings(Settings):
-            port: int = 0
-            superset_sha256: str = ""
-            password_secret: str = ""
-            # If Trino requires a login: the secret with Superset's password, and HOST:PORT. HOST can be empty.
-            login_secret: str = ""
-            https: str = ""
-
-
-        ROLES: dict[str, type[Settings]] = {
-            "coordinator": CoordinatorSettings,
-            "worker": WorkerSettings,
-            "metastore": MetastoreSettings,
-            "superset": SupersetSettings,
-        }
-        # These lines exist only so that a change of their value replaces the node.
-        UNREAD = re.compile(r"session_manager|count|market|(\w+_)?revision")
-
-
-        def membership(text: str) -> Membership:
-            """Reads what a node needs to report that its other settings are wrong."""
-            return Membership(*(line.partition("=")[2] for line in text.split("\n")[:3]))
-
-
-        def parse(text: str) -> Settings:
-            """Reads all settings.
-
-            A line break in a value could inject a setting. The template writes every name, so that shows as a duplicate.
-            """
-            kind = ROLES[membership(text).role]
-            types = {field.name: field.type for field in dataclasses.fields(kind)}
-            lines = [line.partition("=") for line in text.removesuffix("\n").split("\n")]
-            names = [name for name, _, _ in lines if not UNREAD.fullmatch(name)]
-            if sorted(names) != sorted(types) or re.search(r"[\x00-\x09\x0b-\x1f\x7f]", text):
-                raise NodeError("an input contains a line break or another control character")
-            return kind(**{name: _typed(name, types[name], value) for name, _, value in lines if name in types})
-
-
-        def _typed(name: str, kind: object, value: str) -> Any:
-            if kind == "bool":
-                return value == "yes"
-            if kind != "int":
-                return value
-            if not re.fullmatch("[0-9]*", value):
-                raise NodeError(f"the setting {name} is not a number")
-            return int(value or 0)
-        END_OF_FILE
-        mkdir starburst_node/system
-        cat >starburst_node/system/CheckRules.java <<'END_OF_FILE'
-        import io.trino.plugin.base.security.FileBasedSystemAccessControlRules;
-        import io.trino.plugin.base.util.JsonUtils;
-        import java.nio.file.Path;
-
-        /** Prints why Trino refuses a file of access rules, or nothing. */
-        public class CheckRules {
-            public static void main(String[] arguments) {
-                try {
-                    JsonUtils.parseJson(Path.of(arguments[0]), FileBasedSystemAccessControlRules.class).getCatalogRules();
-                } catch (RuntimeException error) {
-                    Throwable cause = error;
-                    while (cause.getCause() != null) {
-                        cause = cause.getCause();
-                    }
-                    String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("no reason");
-                    System.out.println(reason.replaceAll(" \\(class io\\.trino.*", ""));
-                }
-            }
-        }
-        END_OF_FILE
-        cat >starburst_node/system/__init__.py <<'END_OF_FILE'
-        """All side effects: processes, files, network and AWS. Each has a timeout, and raises `NodeError` or `OSError`."""
-        END_OF_FILE
-        cat >starburst_node/system/alluxio.py <<'END_OF_FILE'
-        """Alluxio's commands and HTTP interfaces."""
-
-        from __future__ import annotations
-
-        import json
-        import time
-        from collections.abc import Iterable
-        from pathlib import Path
-        from urllib.parse import quote
-        from xml.etree import ElementTree
-
-        from starburst_node import paths
-        from starburst_node.constants import ALLUXIO_JOURNAL_PORT, CACHE_PORT
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import CacheCounts
-        from starburst_node.render import alluxio, log_excerpt
-        from starburst_node.render.catalogs import CACHE
-        from starburst_node.system import files, machine, process, web
-        from starburst_node.system.log import log
-
-        JAVA = 17
-        # Alluxio 2.9.4 worker log lines.
-        NO_CONNECTION = "Timeout waiting for connection from pool\n"
-        WORKER_STARTED = "Alluxio worker started"
-
-
-        def command(heap: int, *arguments: str) -> list[str]:
-            return alluxio.command(machine.java_home(JAVA), paths.ALLUXIO.glob("assembly/*.jar"), heap, *arguments)
-
-
-        def tool(*arguments: str, timeout: float = 300) -> str:
-            try:
-                # These tools exit before the optimizing JIT pays off.
-                return process.run(*command(256, "-XX:TieredStopAtLevel=1", *arguments), user="presto", timeout=timeout)
-            except process.ProcessError as error:
-                # Alluxio's shells print errors to stdout.
-                raise NodeError(log_excerpt.cause(error.output + error.printed) or str(error)) from None
-
-
-        def leader_info(masters: Iterable[str]) -> str:
-            """Returns the leading master's info, including its workers. Standby masters do not serve HTTP."""
-            return next(filter(None, (web.answer(f"http://{master}:19999/api/v1/master/info") for master in masters)), "")
-
-
-        def mount_points(masters: Iterable[str]) -> list[str]:
-            return list(json.loads(leader_info(masters) or "{}").get("mountPoints", []))
-
-
-        def proxy_answers(port: int = CACHE_PORT) -> bool:
-            """Requests a missing page, which needs a proxy thread but no master, and is not logged."""
-            return web.exchange("127.0.0.1", port, b"GET /alive HTTP/1.0\r\n\r\n", 5) == b"HTTP/"
-
-
-        def master_answers(address: str) -> bool:
-            return web.listens(address, ALLUXIO_JOURNAL_PORT)
-
-
-        def worker_answers(address: str) -> bool:
-            return bool(web.answer(f"http://{address}:30000/api/v1/worker/info"))
-
-
-        def worker_reaches_s3(log_file: Path = paths.LOGS / "alluxio.log") -> bool:
-            """Returns False if the worker ran out of connections since it started. Only its log shows that."""
-            end = files.tail(log_file, 2**20)
-            return end.rfind(NO_CONNECTION) <= end.rfind(WORKER_STARTED)
-
-
-        def cache_counts() -> CacheCounts:
-            """The worker counts remote hits. The local S3 proxy reads cached files directly."""
-            worker, proxy = (_counters(port) for port in (30000, CACHE_PORT))
-            # The metric of the used size can be ten minutes old.
-            info = json.loads(web.request("http://127.0.0.1:30000/api/v1/worker/info", timeout=30))
-            return CacheCounts(
-                _named(worker, "Worker.BytesReadCache") | _named(proxy, "Proxy.Client.BytesReadLocal"),
-                _named(worker, "Worker.BytesReadPerUfs"),
-                info["capacity"]["used"],
-            )
-
-
-        def _counters(port: int) -> dict[str, int]:
-            answer = json.loads(web.request(f"http://127.0.0.1:{port}/metrics/json/", timeout=30))
-            return {name: counter["count"] for name, counter in answer["counters"].items()}
-
-
-        def _named(counters: dict[str, int], name: str) -> dict[str, int]:
-            """A counter's name ends with its node or its under-store."""
-            return {whole: value for whole, value in counters.items() if whole.startswith(f"{name}.")}
-
-
-        def decommission(address: str) -> None:
-            tool("alluxio.cli.fsadmin.FileSystemAdminShell", "decommissionWorker", "-a", address, "-w", "5min", timeout=420)
-
-
-        def abort_uploads(bucket: str, older_than: float, interface: str = CACHE) -> None:
-            """Aborts abandoned uploads. Alluxio's cleaner misses those started by a node that is gone."""
-            user = {"Authorization": "AWS4-HMAC-SHA256 Credential=presto/"}
-            listed = web.request(f"{interface}/{bucket}?uploads", headers=user, timeout=60)
-            for upload in ElementTree.fromstring(listed).iter("Upload"):
-                key, number = quote(upload.findtext("Key", "")), quote(upload.findtext("UploadId", ""))
-                # Alluxio writes local time despite the Z.
-                began = time.mktime(time.strptime(upload.findtext("Initiated", "")[:19], "%Y-%m-%dT%H:%M:%S"))
-                if time.time() - began < older_than:
-                    continue
-                try:
-                    web.request(f"{interface}/{bucket}/{key}?uploadId={number}", "DELETE", headers=user, timeout=60)
-                    log.info("aborted the abandoned upload of %s", key)
-                except NodeError as error:
-                    log.info("the abandoned upload of %s stays: %s", key, error)
-        END_OF_FILE
-        cat >starburst_node/system/aws.py <<'END_OF_FILE'
-        """AWS calls through the `aws` CLI, which handles pagination. Images have no boto3."""
-
-        from __future__ import annotations
-
-        import json
-        from collections.abc import Mapping
-        from dataclasses import dataclass
-        from typing import Any
-
-        from starburst_node.constants import DRAIN_HOOK
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Slot
-        from starburst_node.settings import Membership
-        from starburst_node.system import process
-
-        LONGEST_TAG = 256
-
-
-        @dataclass(frozen=True)
-        class Group:
-            name: str
-            resource: str
-            minimum: int
-            desired: int
-            tags: Mapping[str, str]
-            # The lifecycle state by instance.
-            instances: Mapping[str, str]
-
-
-        @dataclass(frozen=True)
-        class Aws:
-            region: str
-            instance: str
-            member: Membership
-
-            @property
-            def environment(self) -> dict[str, str]:
-                return {
-                    "AWS_DEFAULT_REGION": self.region,
-                    "AWS_RETRY_MODE": "standard",
-                    "AWS_MAX_ATTEMPTS": "10",
-                    # The defaults, one second and one attempt, are too little for a busy machine.
-                    "AWS_METADATA_SERVICE_TIMEOUT": "5",
-                    "AWS_METADATA_SERVICE_NUM_ATTEMPTS": "5",
-                }
-
-            def call(self, service: str, action: str, timeout: float = 300, *options: str, **request: object) -> Any:
-                """Passes the request as JSON, so that no value is read as an option or as the name of a file."""
-                command = ("aws", service, action, "--output", "json", *options, "--cli-input-json", json.dumps(request))
-                return json.loads(process.run(*command, timeout=timeout, environment=self.environment) or "{}")
-
-            def groups(self, timeout: float = 300) -> list[Group]:
-                """Returns the groups of the stack. Auto Scaling's endpoint stays until they are gone, unlike EC2's."""
-                filters = [{"Name": "tag:aws:cloudformation:stack-name", "Values": [self.member.stack]}]
-                answer = self.call("autoscaling", "describe-auto-scaling-groups", timeout, Filters=filters)
-                return [_group(group) for group in answer["AutoScalingGroups"]]
-
-            def own_group(self) -> Group:
-                for group in self.groups():
-                    if self.instance in group.instances:
-                        return group
-                raise NodeError("no group of the stack lists this node")
-
-            def slots(self, groups: list[Group], resource: str) -> list[Slot]:
-                """Returns the slots of a group. Its tag lists interface and volume of each."""
-                tag = next((group.tags.get("starburst:slots", "") for group in groups if group.resource == resource), "")
-                ids = tag.split(",")
-                pairs = [(interface, volume) for interface, volume in zip(ids[::2], ids[1::2]) if interface.startswith("eni-")]
-                if not pairs:
-                    return []
-                answer = self.call("ec2", "describe-network-interfaces", NetworkInterfaceIds=[pair[0] for pair in pairs])
-                found = {interface["NetworkInterfaceId"]: interface for interface in answer["NetworkInterfaces"]}
-                return [_slot(number, found[interface], volume) for number, (interface, volume) in enumerate(pairs)]
-
-            def holder(self, address: str, slots: list[Slot]) -> str:
-                """Returns the slot's interface that holds an address. Other VPCs may have the same address."""
-                filters = [{"Name": "addresses.private-ip-address", "Values": [address]}]
-                answer = self.call("ec2", "describe-network-interfaces", 30, Filters=filters)
-                found = {interface["NetworkInterfaceId"] for interface in answer["NetworkInterfaces"]}
-                return next((slot.interface for slot in slots if slot.interface in found), "")
-
-            def move_address(self, address: str, slot: Slot) -> None:
-                request = {"NetworkInterfaceId": slot.interface, "PrivateIpAddresses": [address], "AllowReassignment": True}
-                self.call("ec2", "assign-private-ip-addresses", 60, **request)
-
-            def attach_interface(self, slot: Slot) -> None:
-                self.call(
-                    "ec2",
-                    "attach-network-interface",
-                    InstanceId=self.instance,
-                    DeviceIndex=1,
-                    NetworkInterfaceId=slot.interface,
-                )
-
-            def attach_volume(self, volume: str, device: str) -> None:
-                self.call("ec2", "attach-volume", InstanceId=self.instance, VolumeId=volume, Device=device)
-
-            def volume_at(self, device: str) -> str:
-                answer = self.call("ec2", "describe-instances", InstanceIds=[self.instance])
-                for mapping in answer["Reservations"][0]["Instances"][0].get("BlockDeviceMappings", []):
-                    if mapping["DeviceName"] == device:
-                        return str(mapping["Ebs"]["VolumeId"])
-                raise NodeError(f"the instance has no volume at {device}")
-
-            def tag(self, key: str, text: str) -> None:
-                self.tags({key: text})
-
-            def tags(self, texts: Mapping[str, str]) -> None:
-                tags = [{"Key": key, "Value": text[:LONGEST_TAG]} for key, text in texts.items()]
-                self.call("ec2", "create-tags", 30, Resources=[self.instance], Tags=tags)
-
-            def signal(self, status: str) -> None:
-                self.call(
-                    "cloudformation",
-                    "signal-resource",
-                    StackName=self.member.stack,
-                    LogicalResourceId=self.member.resource,
-                    UniqueId=self.instance,
-                    Status=status,
-                )
-
-            def set_unhealthy(self) -> None:
-                self.call("autoscaling", "set-instance-health", InstanceId=self.instance, HealthStatus="Unhealthy")
-
-            def publish_missing_workers(self, group: str, number: int) -> None:
-                self._publish(group, {"MissingWorkers": number}, 9, StorageResolution=1)
-
-            def publish_certificate_days(self, group: str, days: int) -> None:
-                self._publish(group, {"CertificateDaysLeft": days}, 30)
-
-            def publish_lost_records(self, group: str, number: int) -> None:
-                self._publish(group, {"LostQueryRecords": number}, 30)
-
-            def publish_bytes(self, group: str, values: Mapping[str, int], timestamp: int) -> None:
-                self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
-
-            def _publish(self, group: str, values: Mapping[str, int], timeout: float, **common: object) -> None:
-                common["Dimensions"] = [{"Name": "AutoScalingGroupName", "Value": group}]
-                data = [{"MetricName": name, "Value": value, **common} for name, value in values.items()]
-                self.call("cloudwatch", "put-metric-data", timeout, Namespace="Starburst", MetricData=data)
-
-            def hook_metadata(self, group: str) -> str:
-                answer = self.call(
-                    "autoscaling", "describe-lifecycle-hooks", AutoScalingGroupName=group, LifecycleHookNames=[DRAIN_HOOK]
-                )
-                return "".join(hook.get("NotificationMetadata", "") for hook in answer["LifecycleHooks"])
-
-            def keep_hook_open(self, group: str) -> None:
-                self._answer_hook("record-lifecycle-action-heartbeat", group)
-
-            def complete_hook(self, group: str) -> None:
-                self._answer_hook("complete-lifecycle-action", group, LifecycleActionResult="CONTINUE")
-
-            def _answer_hook(self, action: str, group: str, **more: str) -> None:
-                hook = {"AutoScalingGroupName": group, "LifecycleHookName": DRAIN_HOOK, "InstanceId": self.instance}
-                self.call("autoscaling", action, 60, **hook, **more)
-
-
-        def _group(group: Any) -> Group:
-            tags = {tag["Key"]: tag.get("Value", "") for tag in group.get("Tags", [])}
-            instances = {instance["InstanceId"]: instance["LifecycleState"] for instance in group.get("Instances", [])}
-            resource = tags.get("aws:cloudformation:logical-id", "")
-            return Group(group["AutoScalingGroupName"], resource, group["MinSize"], group["DesiredCapacity"], tags, instances)
-
-
-        def _slot(number: int, interface: Any, volume: str) -> Slot:
-            others = (one["PrivateIpAddress"] for one in interface.get("PrivateIpAddresses", []) if not one["Primary"])
-            volume = volume if volume.startswith("vol-") else ""
-            return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
-        END_OF_FILE
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/render/query_log.py <<'END_OF_FILE'
+     """The query log: Trino's event listener, and the short record that is kept of each event."""
+
+     from __future__ import annotations
+
+     import json
+     from collections.abc import Mapping
+     from typing import Any
+
+     from starburst_node import paths
+     from starburst_node.render import properties
+     from starburst_node.render.login import RELAY
+
+     FILE = paths.LOGS / "queries/queries.jsonl"
+     LISTENER = f"{paths.OWN_ETC}/query-log.properties"
+     LISTENERS = "event-listener.config-files"
+     DEFAULT_LISTENER = "event-listener.properties"
+     # These limits keep a record below the CloudWatch agent's 256 KB per line.
+     LONGEST_TEXT = 16_000
+     LONGEST_ERROR = 1_000
+     MOST_TABLES = 100
+     KEY_HEADER = "X-Relay-Key"
+     # Trino's backoff doubles from a second to a minute, so it drops a record after five minutes.
+     RETRIES = 10
+     GIVEN_UP_AFTER = 360
+     # A draining coordinator waits this long for the agent.
+     FLUSH_SECONDS = 15
+
+
+     def files(etc: Mapping[str, str], relay_key: str) -> dict[str, str]:
+     	"""Returns the files to add or replace. Listeners of the user's folder stay."""
+     	text = etc["config.properties"]
+     	others = properties.read(text).get(
+     		LISTENERS, str(paths.TRINO_ETC / DEFAULT_LISTENER) if DEFAULT_LISTENER in etc else ""
+     	)
+     	listeners = ",".join(filter(None, [others, str(paths.TRINO_ETC / LISTENER)]))
+     	listener = {
+     		"event-listener.name": "http",
+     		"http-event-listener.log-completed": "true",
+     		"http-event-listener.connect-ingest-uri": f"{RELAY}/queries",
+     		# Not in the URL, which Trino logs with each failure.
+     		"http-event-listener.connect-http-headers": f"{KEY_HEADER}:{relay_key}",
+     		# By default Trino drops an event that it cannot deliver. These retries outlast a restart of the relay.
+     		"http-event-listener.connect-retry-count": RETRIES,
+     	}
+     	return {
+     		"config.properties": properties.replaced(text, {LISTENERS: listeners}),
+     		LISTENER: properties.write(listener),
+     	}
+
+
+     def record(event: Any) -> str:
+     	"""Returns one line of JSON. Source of the names: Trino's `QueryCompletedEvent`."""
+     	about, context, statistics = event["metadata"], event["context"], event["statistics"]
+     	failure, output = event.get("failureInfo") or {}, event["ioMetadata"].get("output")
+     	read = {f"{one['catalog']}.{one['schema']}.{one['table']}" for one in about.get("tables", [])}
+     	error = failure.get("errorCode", {}).get("name")
+     	fields = {
+     		"queryId": about["queryId"],
+     		"user": context["user"],
+     		"principal": context.get("principal"),
+     		"address": context.get("remoteClientAddress"),
+     		"source": context.get("source", "")[:LONGEST_ERROR] or None,
+     		"text": about["query"][:LONGEST_TEXT],
+     		"preparedText": about.get("preparedQuery", "")[:LONGEST_TEXT] or None,
+     		"isCut": max(len(about["query"]), len(about.get("preparedQuery", ""))) > LONGEST_TEXT
+     		or len(read) > MOST_TABLES
+     		or None,
+     		"tables": sorted(read)[:MOST_TABLES],
+     		"writtenTable": output and f"{output['catalogName']}.{output['schema']}.{output['table']}",
+     		"result": "refused" if error == "PERMISSION_DENIED" else about["queryState"].lower(),
+     		"error": error,
+     		"message": failure.get("failureMessage", "")[:LONGEST_ERROR] or None,
+     		"created": event["createTime"],
+     		"ended": event["endTime"],
+     		"queuedSeconds": statistics["queuedTime"],
+     		"cpuSeconds": statistics["cpuTime"],
+     		"readBytes": statistics["physicalInputBytes"],
+     		"returnedBytes": statistics["outputBytes"],
+     		"writtenBytes": statistics["writtenBytes"],
+     	}
+     	kept = {name: value for name, value in fields.items() if value is not None}
+     	return json.dumps(kept, ensure_ascii=False, separators=(",", ":"))
+     END_OF_FILE
+     expand -it4 >starburst_node/render/superset.py <<'END_OF_FILE'
+     """Superset's configuration, and its connection to the cluster."""
+
+     from starburst_node.constants import SUPERSET_USER
+     from starburst_node.paths import DATA
+     from starburst_node.settings import SupersetSettings
+
+     PASSWORD_MASK = "X" * 10
+
+
+     def config() -> str:
+     	"""Returns a configuration whose key and database are on the slot's volume."""
+     	return (
+     		f"SECRET_KEY = open('{DATA}/key').read().strip()\n"
+     		f"SQLALCHEMY_DATABASE_URI = 'sqlite:///{DATA}/superset.db?check_same_thread=false'\n"
+     	)
+
+
+     def connection(settings: SupersetSettings, client_address: str) -> str:
+     	"""Returns the URI as Superset stores it: the password is in a column of its own."""
+     	catalog = "" if settings.metastore == "none" else "/hive"
+     	if not settings.login_secret:
+     		return f"trino://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
+     	name, _, port = settings.https.partition(":")
+     	return f"trino://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
+     END_OF_FILE
+     expand -it4 >starburst_node/render/text.py <<'END_OF_FILE'
+     """Normalizes the encoding of user files, as the plugin does for uploads."""
+
+     from __future__ import annotations
+
+     import codecs
+     import contextlib
+
+
+     def tidy(content: bytes) -> str:
+     	"""Returns a text without a byte order mark and with Unix line ends. Other bytes survive `files.write`."""
+     	if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+     		with contextlib.suppress(UnicodeError):
+     			content = content.decode("utf-16").encode()
+     	if b"\0" not in content:
+     		content = content.removeprefix(codecs.BOM_UTF8).replace(b"\r\n" if b"\n" in content else b"\r", b"\n")
+     	return content.decode(errors="surrogateescape")
+     END_OF_FILE
+     expand -it4 >starburst_node/render/trino.py <<'END_OF_FILE'
+     """Trino's own files, before the user's configuration folder."""
+
+     from __future__ import annotations
+
+     from starburst_node import paths
+     from starburst_node.engines.base import Engine
+     from starburst_node.facts import Place
+     from starburst_node.render import login, properties, trino_cache
+     from starburst_node.render.catalogs import key_variables
+     from starburst_node.settings import CoordinatorSettings, TrinoSettings
+
+     # Not on the slot's volume, where Trino's PID file would outlive the node.
+     DATA = paths.HOME / "data"
+
+
+     def node_properties(settings: TrinoSettings, place: Place) -> str:
+     	# This name in the TLS handshake distinguishes nodes from clients.
+     	address = f"{place.address.replace('.', '-')}.ip" if settings.internal_tls else place.address
+     	return properties.write(
+     		{
+     			"node.environment": "cluster",
+     			"node.id": place.instance,
+     			"node.internal-address": address,
+     			"node.data-dir": DATA,
+     		}
+     	)
+
+
+     def jvm_config(engine: Engine, heap: int) -> str:
+     	"""Returns Trino's recommended options, except the heap dump, which would fill the disk."""
+     	options = [
+     		"-server",
+     		f"-Xmx{heap}M",
+     		"-XX:+UseG1GC",
+     		"-XX:G1HeapRegionSize=32M",
+     		"-XX:+ExplicitGCInvokesConcurrent",
+     		"-XX:+ExitOnOutOfMemoryError",
+     		"-XX:-OmitStackTraceInFastThrow",
+     		"-XX:ReservedCodeCacheSize=512M",
+     		"-XX:PerMethodRecompilationCutoff=10000",
+     		"-XX:PerBytecodeRecompilationCutoff=10000",
+     		"-Djdk.attach.allowAttachSelf=true",
+     		"-Djdk.nio.maxCachedBufferSize=2000000",
+     	]
+     	return properties.lines(options + engine.jvm_options())
+
+
+     def config_properties(settings: TrinoSettings, engine: Engine, place: Place, shared_secret: str) -> str:
+     	is_coordinator = settings.role == "coordinator"
+     	# A coordinator is its own discovery server. Workers announce themselves to the active one.
+     	discovery = place.address if is_coordinator else place.client_address
+     	config: dict[str, object] = {
+     		"coordinator": "true" if is_coordinator else "false",
+     		"http-server.http.port": settings.port,
+     		"discovery.uri": f"http://{discovery}:{settings.port}",
+     		"internal-communication.shared-secret": shared_secret,
+     	}
+     	if settings.catalog_management == "dynamic":
+     		config["catalog.management"] = "dynamic"
+     	config |= (
+     		_of_coordinator(settings, engine) if isinstance(settings, CoordinatorSettings) else engine.worker_properties()
+     	)
+     	if settings.internal_tls:
+     		config |= _internal_tls(settings, discovery)
+     	if settings.has_trino_cache:
+     		config |= trino_cache.of_server(engine, settings.role)
+     	if settings.exchange:
+     		config["retry-policy"] = "TASK"
+     	return properties.write(config)
+
+
+     def _of_coordinator(settings: CoordinatorSettings, engine: Engine) -> dict[str, object]:
+     	config: dict[str, object] = {
+     		"node-scheduler.include-coordinator": "false",
+     		# The default is 20 GB regardless of cluster size. The per-node limit still applies.
+     		"query.max-memory": "100TB",
+     		# The default is five minutes, which the boot of a first worker can take.
+     		"query-manager.required-workers-max-wait": "15m",
+     	}
+     	config |= engine.coordinator_properties()
+     	if settings.has_https:
+     		# HTTP stays for the nodes. The security group keeps clients away from it.
+     		config["http-server.https.enabled"] = "true"
+     		config["http-server.https.port"] = settings.https_port
+     		config["http-server.https.keystore.path"] = paths.TRINO_ETC / "tls.pem"
+     		config["http-server.https.ssl-context.refresh-time"] = f"{login.REFRESH_SECONDS}s"
+     	return config
+
+
+     def _internal_tls(settings: TrinoSettings, discovery: str) -> dict[str, object]:
+     	"""Each node derives its certificate from the shared secret."""
+     	return {
+     		"http-server.https.enabled": "true",
+     		"http-server.https.port": settings.https_port,
+     		"internal-communication.https.required": "true",
+     		"discovery.uri": f"https://{discovery}:{settings.https_port}",
+     	}
+
+
+     def exchange_manager(settings: TrinoSettings, region: str, *, has_keys: bool) -> str:
+     	"""Configures spooling of task results, so Trino can retry a lost worker's tasks."""
+     	config = {
+     		"exchange-manager.name": "filesystem",
+     		"exchange.base-directories": settings.exchange.removesuffix("/"),
+     		"exchange.s3.region": region,
+     		"exchange.s3.path-style-access": "true",
+     	}
+     	if settings.s3_endpoint:
+     		config["exchange.s3.endpoint"] = settings.s3_endpoint
+     	if has_keys:
+     		config |= key_variables("exchange.s3")
+     	return properties.write(config)
+     END_OF_FILE
+     expand -it4 >starburst_node/render/trino_cache.py <<'END_OF_FILE'
+     """The cache inside Trino. Source: Trino's page "File system cache", and its release 484.
+
+     Workers get their catalogs from the coordinator. So each node has the same path, and its own sizes in variables.
+     """
+
+     from __future__ import annotations
+
+     from collections.abc import Iterable
+
+     from starburst_node import paths
+     from starburst_node.engines.base import Engine
+     from starburst_node.render import properties
+
+     # MiB of a coordinator's root volume. It caches the metadata of Iceberg tables.
+     OF_COORDINATOR = 1024
+     # More catalogs than the plugin's list has room for.
+     MOST_SHARES = 128
+     # Trino's default of two workers per file halves the capacity. Busy workers are skipped anyway.
+     PREFERRED_HOSTS = "1"
+     SECURITY_MAPPING = "s3.security-mapping."
+     MANAGERS = ("cache-manager-alluxio.properties", "cache-manager-memory.properties")
+
+
+     def is_cached(lines: list[str]) -> bool:
+     	"""Returns whether a catalog has tables in S3, and leaves its cache to the node.
+
+     	A security mapping gives users different access to S3, and the cache would serve one user's files to all.
+     	"""
+     	return "!s3" in lines and not any(line.startswith(("fs.cache.enabled=", SECURITY_MAPPING)) for line in lines)
+
+
+     def shares(catalogs: Iterable[list[str]]) -> int:
+     	return sum(map(is_cached, catalogs))
+
+
+     def of_catalog(engine: Engine, name: str, number_of_shares: int, *, is_delta: bool) -> dict[str, str]:
+     	config = {"fs.cache.enabled": "true"}
+     	if not engine.supports("shared-file-cache"):
+     		config["fs.cache.directories"] = str(paths.CACHE / name)
+     		config["fs.cache.max-sizes"] = f"${{ENV:CACHE_SHARE_{number_of_shares}}}"
+     	if not engine.supports("scheduler-preferred-hosts"):
+     		config["fs.cache.preferred-hosts-count"] = PREFERRED_HOSTS
+     	if is_delta:
+     		# These files are cached by path alone, and a recreated table reuses its paths.
+     		config["delta.fs.cache.disable-transaction-log-caching"] = "true"
+     	return config
+
+
+     def variables(engine: Engine, size: int) -> dict[str, str]:
+     	"""Returns the per-catalog cache size for every catalog count, since variables are fixed at startup."""
+     	numbers = () if engine.supports("shared-file-cache") else range(1, MOST_SHARES + 1)
+     	return {f"CACHE_SHARE_{number}": f"{size * 1024 // number}kB" for number in numbers}
+
+
+     def of_server(engine: Engine, role: str) -> dict[str, str]:
+     	"""Returns lines of config.properties."""
+     	config = {"openmetrics.jmx-object-names": "io.trino.*:type=AlluxioCacheStats,*"}
+     	if role == "coordinator" and engine.supports("scheduler-preferred-hosts"):
+     		config["node-scheduler.cache-preferred-hosts-count"] = PREFERRED_HOSTS
+     	if engine.supports("shared-file-cache"):
+     		config["cache-manager.config-files"] = ",".join(str(paths.TRINO_ETC / name) for name in MANAGERS)
+     	return config
+
+
+     def managers(engine: Engine, size: int) -> dict[str, str]:
+     	"""Returns the files of a cache that all catalogs share. The second one is for catalogs that do not use it."""
+     	if not engine.supports("shared-file-cache"):
+     		return {}
+     	shared = {
+     		"cache-manager.name": "alluxio",
+     		"fs.cache.directories": paths.CACHE / "_all",
+     		"fs.cache.max-sizes": f"{size}MB",
+     	}
+     	return dict(zip(MANAGERS, (properties.write(shared), "cache-manager.name=memory\n")))
+     END_OF_FILE
+     expand -it4 >starburst_node/render/unit.py <<'END_OF_FILE'
+     """systemd service units."""
+
+     from __future__ import annotations
+
+     import shlex
+     from collections.abc import Mapping, Sequence
+
+     from starburst_node.paths import LOGS
+     from starburst_node.render.properties import lines
+
+
+     def service(name: str, user: str, command: Sequence[str], environment: Mapping[str, str]) -> str:
+     	return lines(
+     		[
+     			"[Unit]",
+     			"After=network-online.target",
+     			"[Service]",
+     			f"User={user}",
+     			f"ExecStart={shlex.join(command)}",
+     			# The agent cannot read journald.
+     			f"StandardOutput=append:{LOGS}/{name}.log",
+     			*(f"Environment={variable}={value}" for variable, value in environment.items()),
+     			"Restart=on-failure",
+     			"RestartSec=10",
+     			"LimitNOFILE=131072",
+     			"[Install]",
+     			"WantedBy=multi-user.target",
+     		]
+     	)
+     END_OF_FILE
+     expand -it4 >starburst_node/render/user_mapping.py <<'END_OF_FILE'
+     """Extends the user's claim-to-user pattern to reject reserved names."""
+
+     from __future__ import annotations
+
+     from collections.abc import Iterable
+
+     END = r"(?![\s\S])"
+     # Characters that Java trims from a mapped name.
+     BLANK = r"[\x00-\x20]"
+
+
+     def pattern(of_folder: str, reserved: Iterable[str]) -> str:
+     	"""Returns a value for a property file. `of_folder` is one too, and its first group is the name.
+
+     	A regex cannot compare a group with a literal. But the group is a substring of the claim, so it is reserved if it
+     	matches where a reserved name starts and ends. Leading or trailing whitespace is rejected the same way.
+     	"""
+     	refused = [rf"(?={name})\1(?<={name})" for name in reserved] + [rf"(?={BLANK})\1", rf"\1(?<={BLANK})"]
+     	after = rf"){END})(?![\s\S]*?(?:{'|'.join(refused)}))[\s\S]+"
+     	return "(?=(?:" + (of_folder.strip() or "(.+)") + after.replace("\\", "\\\\")
+     END_OF_FILE
+     expand -it4 >starburst_node/settings.py <<'END_OF_FILE'
+     """Node settings from the launch template, one NAME=VALUE per line. Secrets appear as ARNs."""
+
+     from __future__ import annotations
+
+     import dataclasses
+     import re
+     from dataclasses import dataclass
+     from typing import Any
+
+     from starburst_node.constants import DEFAULT_DISK_PERCENT, IDLE_ALLUXIO_PERCENT, PRELOAD_ALLUXIO_PERCENT
+     from starburst_node.errors import NodeError
+
+
+     @dataclass(frozen=True)
+     class Membership:
+     	"""The first three lines. The template writes them itself, so no input can change them."""
+
+     	role: str
+     	resource: str
+     	stack: str
+
+
+     @dataclass(frozen=True)
+     class Settings(Membership):
+     	"""Settings of every role."""
+
+     	logs: str = ""
+     	metrics: bool = False
+     	mirror: str = ""
+     	metastore: str = "none"
+     	trusted: str = ""
+
+
+     @dataclass(frozen=True)
+     class StorageSettings(Settings):
+     	"""Settings of the roles that read S3."""
+
+     	root_mount: str = ""
+     	s3_endpoint: str = ""
+     	s3_access_key_secret: str = ""
+     	s3_secret_key_secret: str = ""
+     	node_secrets: str = ""
+     	metastore_host: str = ""
+     	metastore_port: int = 0
+
+     	@property
+     	def root(self) -> str:
+     		"""The root mount without a trailing slash."""
+     		return self.root_mount.removesuffix("/")
+
+     	@property
+     	def bucket(self) -> str:
+     		return self.root.removeprefix("s3://").partition("/")[0]
+
+     	@property
+     	def folder(self) -> str:
+     		"""The root mount's folder in its bucket. Empty for a whole bucket."""
+     		return self.root.removeprefix("s3://").partition("/")[2]
+
+
+     @dataclass(frozen=True)
+     class TrinoSettings(StorageSettings):
+     	"""Settings of coordinators and workers."""
+
+     	port: int = 0
+     	mode: str = "cluster"
+     	version: int = 0
+     	presto: str = ""
+     	presto_sha256: str = ""
+     	alluxio: str = ""
+     	alluxio_sha256: str = ""
+     	properties: str = ""
+     	properties_secret: str = ""
+     	shared_secret: str = ""
+     	license: str = ""
+     	license_sha256: str = ""
+     	exchange: str = ""
+     	script: str = ""
+     	script_sha256: str = ""
+     	configuration: str = ""
+     	configuration_sha256: str = ""
+     	catalog_management: str = "static"
+     	catalog_secrets: str = ""
+     	catalogs: str = ""
+     	passwords: str = ""
+     	internal_tls: bool = False
+     	# Zero on a worker without TLS.
+     	https_port: int = 0
+
+     	@property
+     	def has_alluxio(self) -> bool:
+     		"""Whether Alluxio's servers run."""
+     		return self.mode != "embedded"
+
+     	@property
+     	def has_trino_cache(self) -> bool:
+     		return self.mode != "cluster"
+
+     	@property
+     	def is_tiered(self) -> bool:
+     		return self.mode == "tiered"
+
+     	@property
+     	def has_live_catalogs(self) -> bool:
+     		"""Whether `catalogs` names a secret with the list, which can change while Trino runs."""
+     		return self.catalogs.startswith("arn:")
+
+
+     @dataclass(frozen=True)
+     class CoordinatorSettings(TrinoSettings):
+     	# The secret with the certificate's source, users, groups and grants. Empty without HTTPS.
+     	access_list: str = ""
+     	login: bool = False
+     	# Whether groups and access rules come from that list.
+     	rules: bool = False
+     	oidc_issuer: str = ""
+     	oidc_client: str = ""
+     	oidc_principal: str = "sub"
+     	oidc_scopes: str = ""
+     	oidc_userinfo: bool = True
+     	oidc_audiences: str = ""
+     	# The log group.
+     	query_log: str = ""
+
+     	@property
+     	def has_https(self) -> bool:
+     		return bool(self.access_list)
+
+     	@property
+     	def relays_metrics(self) -> bool:
+     		"""Whether Trino could refuse the CloudWatch agent, which cannot log in."""
+     		return self.metrics and self.rules
+
+     	@property
+     	def has_relay(self) -> bool:
+     		return bool(self.relays_metrics or self.oidc_issuer or self.query_log)
+
+
+     @dataclass(frozen=True)
+     class WorkerSettings(TrinoSettings):
+     	storage: str = "memory"
+     	storage_percent: int = 0
+     	volume: bool = False
+     	# Zero for the default, which depends on `preloads`.
+     	alluxio_percent: int = 0
+     	preloads: bool = False
+
+     	def share_of_alluxio(self, size: int) -> int:
+     		"""Returns how much of a cache of this size Alluxio gets. Trino gets the rest."""
+     		if not self.is_tiered:
+     			return size if self.has_alluxio else 0
+     		default = PRELOAD_ALLUXIO_PERCENT if self.preloads else IDLE_ALLUXIO_PERCENT
+     		return max(1, size * (self.alluxio_percent or default) // 100)
+
+     	def share_of_disk(self, free: int) -> int:
+     		"""Returns how much of a disk's free space the cache takes."""
+     		return free * (self.storage_percent or DEFAULT_DISK_PERCENT) // 100
+
+
+     @dataclass(frozen=True)
+     class MetastoreSettings(StorageSettings):
+     	user: str = ""
+     	database: str = ""
+     	password_secret: str = ""
+     	driver: str = ""
+     	driver_sha256: str = ""
+     	tls: str = ""
+
+
+     @dataclass(frozen=True)
+     class SupersetSettings(Settings):
+     	port: int = 0
+     	superset_sha256: str = ""
+     	password_secret: str = ""
+     	# If Trino requires a login: the secret with Superset's password, and HOST:PORT. HOST can be empty.
+     	login_secret: str = ""
+     	https: str = ""
+
+
+     ROLES: dict[str, type[Settings]] = {
+     	"coordinator": CoordinatorSettings,
+     	"worker": WorkerSettings,
+     	"metastore": MetastoreSettings,
+     	"superset": SupersetSettings,
+     }
+     # These lines exist only so that a change of their value replaces the node.
+     UNREAD = re.compile(r"session_manager|count|market|(\w+_)?revision")
+
+
+     def membership(text: str) -> Membership:
+     	"""Reads what a node needs to report that its other settings are wrong."""
+     	return Membership(*(line.partition("=")[2] for line in text.split("\n")[:3]))
+
+
+     def parse(text: str) -> Settings:
+     	"""Reads all settings.
+
+     	A line break in a value could inject a setting. The template writes every name, so that shows as a duplicate.
+     	"""
+     	kind = ROLES[membership(text).role]
+     	types = {field.name: field.type for field in dataclasses.fields(kind)}
+     	lines = [line.partition("=") for line in text.removesuffix("\n").split("\n")]
+     	names = [name for name, _, _ in lines if not UNREAD.fullmatch(name)]
+     	if sorted(names) != sorted(types) or re.search(r"[\x00-\x09\x0b-\x1f\x7f]", text):
+     		raise NodeError("an input contains a line break or another control character")
+     	return kind(**{name: _typed(name, types[name], value) for name, _, value in lines if name in types})
+
+
+     def _typed(name: str, kind: object, value: str) -> Any:
+     	if kind == "bool":
+     		return value == "yes"
+     	if kind != "int":
+     		return value
+     	if not re.fullmatch("[0-9]*", value):
+     		raise NodeError(f"the setting {name} is not a number")
+     	return int(value or 0)
+     END_OF_FILE
+     mkdir starburst_node/system
+     expand -it4 >starburst_node/system/CheckRules.java <<'END_OF_FILE'
+     import io.trino.plugin.base.security.FileBasedSystemAccessControlRules;
+     import io.trino.plugin.base.util.JsonUtils;
+     import java.nio.file.Path;
+
+     /** Prints why Trino refuses a file of access rules, or nothing. */
+     public class CheckRules {
+     	public static void main(String[] arguments) {
+     		try {
+     			JsonUtils.parseJson(Path.of(arguments[0]), FileBasedSystemAccessControlRules.class).getCatalogRules();
+     		} catch (RuntimeException error) {
+     			Throwable cause = error;
+     			while (cause.getCause() != null) {
+     				cause = cause.getCause();
+     			}
+     			String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("no reason");
+     			System.out.println(reason.replaceAll(" \\(class io\\.trino.*", ""));
+     		}
+     	}
+     }
+     END_OF_FILE
+     expand -it4 >starburst_node/system/__init__.py <<'END_OF_FILE'
+     """All side effects: processes, files, network and AWS. Each has a timeout, and raises `NodeError` or `OSError`."""
+     END_OF_FILE
   NodeScript5J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/system/certificates.py <<'END_OF_FILE'
-        """Certificate handling through `openssl`. Keys are never passed as arguments."""
-
-        from __future__ import annotations
-
-        import re
-        import socket
-        import ssl
-        import tempfile
-        import time
-        from pathlib import Path
-        from secrets import token_hex
-
-        from starburst_node.errors import NodeError
-        from starburst_node.system import process
-        from starburst_node.system.aws import Aws
-
-        CERTIFICATE = re.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
-        KEY = re.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
-        # `openssl` output for keys that Trino's PemReader and Java's TLS both accept. RSA-PSS adds a line on restrictions.
-        KEY_OF_TRINO = re.compile(r"Exponent: .*\s*\Z|NIST CURVE: P-(256|384|521)")
-        DAY = 24 * 3600
-
-
-        def keystore(pem: str, passphrase: str = "") -> str:
-            """Returns the chain and its key in the form that Trino reads."""
-            chain, key = CERTIFICATE.findall(pem), KEY.search(pem)
-            if not chain:
-                raise NodeError("it contains no certificate in PEM format")
-            if not key:
-                raise NodeError("it contains no private key in PEM format")
-            try:
-                plain = _openssl(key[0], "pkey", "-passin", "env:PASSPHRASE", passphrase=passphrase)
-            except process.ProcessError:
-                raise NodeError("its private key is damaged or has a passphrase") from None
-            try:
-                public_keys = [_openssl(certificate, "x509", "-noout", "-pubkey") for certificate in chain]
-            except process.ProcessError:
-                raise NodeError("one of its certificates is damaged") from None
-            own = _openssl(plain, "pkey", "-pubout")
-            if own not in public_keys:
-                raise NodeError("its private key belongs to another certificate")
-            if not KEY_OF_TRINO.search(_openssl(own, "pkey", "-pubin", "-noout", "-text_pub")):
-                raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
-            chain.insert(0, chain.pop(public_keys.index(own)))
-            return "\n".join([*chain, plain])
-
-
-        def flaw(pem: str, name: str) -> str:
-            """Returns why clients would reject a certificate, if they would."""
-            begins, ends = _validity(pem)
-            if ends < time.time():
-                return f"the certificate expired on {time.strftime('%Y-%m-%d', time.gmtime(ends))}"
-            if begins > time.time():
-                return "the certificate is not valid yet"
-            if name and not any(_matches(listed, name.lower().removesuffix(".")) for listed in _names(pem)):
-                return f"the certificate is not for {name}"
-            return ""
-
-
-        def days_left(pem: str) -> int:
-            return int(_validity(pem)[1] - time.time()) // DAY
-
-
-        def served(port: int, name: str) -> str:
-            """Returns the certificate that clients of this name get."""
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-            try:
-                plain = socket.create_connection(("127.0.0.1", port), timeout=10)
-                with plain, context.wrap_socket(plain, server_hostname=name.removesuffix(".") or None) as connection:
-                    return ssl.DER_cert_to_PEM_cert(connection.getpeercert(binary_form=True) or b"")
-            except OSError as error:
-                raise NodeError(f"the port {port} serves no certificate: {error}") from None
-
-
-        def version_in_acm(aws: Aws, arn: str) -> str:
-            """Returns a value that changes on renewal."""
-            about = aws.call("acm", "describe-certificate", 60, CertificateArn=arn)["Certificate"]
-            if about["Status"] != "ISSUED":
-                raise NodeError(f"the certificate has the status {about['Status']}")
-            return f"{arn} {about['Serial']}"
-
-
-        def export(aws: Aws, arn: str) -> str:
-            passphrase = token_hex(32)
-            with tempfile.TemporaryDirectory() as private:
-                # AWS CLI v1 and v2 agree on binary input only for files.
-                Path(private, "passphrase").write_text(passphrase)
-                options = ("--passphrase", f"fileb://{private}/passphrase")
-                answer = aws.call("acm", "export-certificate", 60, *options, CertificateArn=arn)
-            return keystore(
-                "\n".join(answer.get(part, "") for part in ("Certificate", "CertificateChain", "PrivateKey")), passphrase
-            )
-
-
-        def _validity(pem: str) -> tuple[float, float]:
-            dates = dict(line.split("=") for line in _openssl(pem, "x509", "-noout", "-dates").splitlines())
-            return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/system/alluxio.py <<'END_OF_FILE'
+     """Alluxio's commands and HTTP interfaces."""
 
+     from __future__ import annotations
 
-        def _names(pem: str) -> list[str]:
-            """Clients no longer look at the common name."""
-            return re.findall(r"DNS:([^,\s]+)", _openssl(pem, "x509", "-noout", "-ext", "subjectAltName"))
+     import json
+     import time
+     from collections.abc import Iterable
+     from pathlib import Path
+     from urllib.parse import quote
+     from xml.etree import ElementTree
 
+     from starburst_node import paths
+     from starburst_node.constants import ALLUXIO_JOURNAL_PORT, CACHE_PORT
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import CacheCounts
+     from starburst_node.render import alluxio, log_excerpt
+     from starburst_node.render.catalogs import CACHE
+     from starburst_node.system import files, machine, process, web
+     from starburst_node.system.log import log
 
-        def _matches(listed: str, name: str) -> bool:
-            return listed.lower() in (name, f"*.{name.partition('.')[2]}")
+     JAVA = 17
+     SHELL = "alluxio.cli.fs.FileSystemShell"
+     ADMIN_SHELL = "alluxio.cli.fsadmin.FileSystemAdminShell"
+     # Alluxio 2.9.4 worker log lines.
+     NO_CONNECTION = "Timeout waiting for connection from pool\n"
+     WORKER_STARTED = "Alluxio worker started"
 
 
-        def _openssl(stdin: str, *arguments: str, passphrase: str = "") -> str:
-            return process.run("openssl", *arguments, stdin=stdin, environment={"PASSPHRASE": passphrase})
-        END_OF_FILE
-        cat >starburst_node/system/disks.py <<'END_OF_FILE'
-        """EBS volumes and the instance store."""
+     def command(heap: int, *arguments: str) -> list[str]:
+     	return alluxio.command(machine.java_home(JAVA), paths.ALLUXIO.glob("assembly/*.jar"), heap, *arguments)
 
-        from __future__ import annotations
 
-        from pathlib import Path
+     def tool(*arguments: str, timeout: float = 300) -> str:
+     	try:
+     		# These tools exit before the optimizing JIT pays off.
+     		return process.run(*command(256, "-XX:TieredStopAtLevel=1", *arguments), user="presto", timeout=timeout)
+     	except process.ProcessError as error:
+     		# Alluxio's shells print errors to stdout.
+     		raise NodeError(log_excerpt.cause(error.output + error.printed) or str(error)) from None
 
-        from starburst_node.errors import NodeError
-        from starburst_node.system import machine, process, waiting
 
-        BY_ID = Path("/dev/disk/by-id")
-        STRIPED = Path("/dev/md0")
+     def leader_info(masters: Iterable[str]) -> str:
+     	"""Returns the leading master's info, including its workers. Standby masters do not serve HTTP."""
+     	return next(filter(None, (web.answer(f"http://{master}:19999/api/v1/master/info") for master in masters)), "")
 
 
-        def mount_volume(volume: str, attached_as: str, folder: Path) -> None:
-            """Nitro names a volume by its ID, Xen by its device letter."""
-            names = [BY_ID / f"nvme-Amazon_Elastic_Block_Store_{volume.replace('-', '')}", Path(f"/dev/xvd{attached_as[-1]}")]
-            device = waiting.until(lambda: next(filter(Path.exists, names), None), 60, f"the disk {names[0]} does not appear")
-            mount(device, folder)
+     def mount_points(masters: Iterable[str]) -> list[str]:
+     	return list(json.loads(leader_info(masters) or "{}").get("mountPoints", []))
 
 
-        def instance_store() -> list[Path]:
-            return sorted({link.resolve() for link in BY_ID.glob("nvme-Amazon_EC2_NVMe_Instance_Storage_AWS*")})
+     def workers(masters: Iterable[str]) -> dict[str, int] | None:
+     	"""Returns the capacity in bytes of each worker, by address. None if no master leads."""
+     	info = leader_info(masters)
+     	return {one["address"]["host"]: one["capacityBytes"] for one in json.loads(info)["workers"]} if info else None
 
 
-        def stripe(devices: list[Path]) -> Path:
-            """Combines the devices into a RAID 0 array."""
-            machine.install("mdadm")
-            process.run("mdadm", "--create", STRIPED, "--run", "--level=0", f"--raid-devices={len(devices)}", *devices)
-            return STRIPED
-
-
-        def mount(device: Path, folder: Path) -> None:
-            """Formats the disk only if it has no file system."""
-            try:
-                if not process.succeeds("blkid", device):
-                    process.run("mkfs", "-t", "xfs", "-q", device, timeout=1800)
-                _mount(folder, str(device))
-            except NodeError as error:
-                raise NodeError(f"the disk {device} cannot be mounted: {error}") from None
-
-
-        def mount_memory(size_mib: int, folder: Path) -> None:
-            _mount(folder, "-t", "tmpfs", "-o", f"size={size_mib}M", "tmpfs")
-
-
-        def _mount(folder: Path, *source: str) -> None:
-            folder.mkdir(parents=True, exist_ok=True)
-            if not process.succeeds("mountpoint", "-q", folder):
-                process.run("mount", *source, folder)
-        END_OF_FILE
-        cat >starburst_node/system/downloads.py <<'END_OF_FILE'
-        """Downloads files and verifies them before use."""
-
-        from __future__ import annotations
-
-        import hashlib
-        import re
-        import shlex
-        import sys
-        import tempfile
-        from dataclasses import dataclass, replace
-        from functools import partial
-        from pathlib import Path
-
-        from starburst_node.constants import UPLOAD_DIGEST_LENGTH
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Download
-        from starburst_node.render.text import tidy
-        from starburst_node.system import files, process, waiting
-        from starburst_node.system.aws import Aws
-        from starburst_node.system.log import log
-
-        # CloudFormation's maximum wait for a boot.
-        TIMEOUT = 3600
-        # The plugin names an upload by the first half of the SHA-256 of its length, in eight bytes, and its content.
-        UPLOAD = re.compile(rf"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{{{UPLOAD_DIGEST_LENGTH}}})\.(?:zip|sh|json)")
-        GZIP = b"\x1f\x8b"
-        GUNZIP = shlex.join([sys.executable, "-I", str(Path(__file__).with_name("gunzip.py"))])
-        # Six retries take a minute. A download that stalls for a minute restarts.
-        CURL = ("curl", "-sSfL", "--connect-timeout", "20", "--speed-time", "60", "--retry", "6", "--retry-all-errors")
-
-
-        def shown(uri: str) -> str:
-            """Returns a URI without user, password and query."""
-            return re.sub("://[^/]*@", "://", uri).partition("?")[0]
-
-
-        def sha256(file: Path, before: bytes = b"") -> str:
-            digest = hashlib.sha256(before)
-            with file.open("rb") as stream:
-                while block := stream.read(2**20):
-                    digest.update(block)
-            return digest.hexdigest()
-
-
-        @dataclass(frozen=True)
-        class Downloads:
-            aws: Aws
-            mirror: str
-            # For polled files: skips logging and reports errors sooner.
-            is_repeated: bool = False
-
-            def fetch(self, wanted: Download, target: Path) -> None:
-                """Puts a file at `target` once it has passed all checks. A mirror has public files under their names."""
-                # Next to the target: /tmp is in memory.
-                with tempfile.TemporaryDirectory(dir=target.parent) as folder:
-                    file = Path(folder, "download")
-                    if self.mirror and not wanted.uri.startswith("s3://"):
-                        wanted = self._in_mirror(wanted, Path(folder, "sums"))
-                    self._copy(wanted, file)
-                    _compare(wanted, file)
-                    file.replace(target)
-
-            def text(self, wanted: Download, parent: Path) -> str:
-                """Returns a small file that only root may see."""
-                with tempfile.TemporaryDirectory(dir=parent) as folder:
-                    self.fetch(wanted, Path(folder, "file"))
-                    return tidy(Path(folder, "file").read_bytes())
-
-            def unpack(self, wanted: Download, target: Path, top_folders: int = 1) -> None:
-                """Unpacks an archive with root as owner, so services cannot modify it."""
-                archive = target.with_name(f"{target.name}.download")
-                self.fetch(wanted, archive)
-                files.remove(target)
-                target.mkdir()
-                options = [f"--strip-components={top_folders}", "--no-same-owner"]
-                with archive.open("rb") as stream:
-                    if stream.read(len(GZIP)) == GZIP:
-                        options.append(f"--use-compress-program={GUNZIP}")
-                try:
-                    process.run("tar", "-xf", archive, "-C", target, *options, timeout=TIMEOUT)
-                except NodeError as error:
-                    raise _unreadable(wanted, target, error) from None
-                archive.unlink()
-
-            def _in_mirror(self, wanted: Download, sums: Path) -> Download:
-                """Uses the mirror's checksum only if the node has none."""
-                mirror = self.mirror.removesuffix("/")
-                mirrored = replace(wanted, uri=f"{mirror}/{wanted.name}")
-                if wanted.sha256:
-                    return mirrored
-                self._copy(Download("packages.mirrorUri", f"{mirror}/SHA256SUMS"), sums)
-                for words in map(str.split, files.read(sums).splitlines()):
-                    if words[1:] == [wanted.name]:
-                        return replace(mirrored, sha256=words[0])
-                raise NodeError(f"the mirror has no checksum of {wanted.name}")
-
-            def _copy(self, wanted: Download, file: Path) -> None:
-                if not self.is_repeated:
-                    log.info("fetching %s", shown(wanted.uri))
-                try:
-                    if wanted.uri.startswith("s3://"):
-                        # A new IAM role takes time to propagate.
-                        command = ("aws", "s3", "cp", "--only-show-errors", wanted.uri, file)
-                        copy = partial(process.run, *command, timeout=TIMEOUT, environment=self.aws.environment)
-                        waiting.retry(copy, 15 if self.is_repeated else 150)
-                    else:
-                        process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=TIMEOUT)
-                except NodeError as error:
-                    raise _unreadable(wanted, file.parent, error) from None
-
-
-        def _compare(wanted: Download, file: Path) -> None:
-            if wanted.sha256 and sha256(file) != wanted.sha256.lower():
-                raise NodeError(f"{wanted.input}: {wanted.name} has another checksum than {wanted.sha256[:12]}...")
-            upload = UPLOAD.fullmatch(wanted.uri)
-            if upload and not sha256(file, file.stat().st_size.to_bytes(8, "big")).startswith(upload[1]):
-                raise NodeError(f"{wanted.input}: {wanted.name} was changed in the bucket after its upload")
-
-
-        def _unreadable(wanted: Download, folder: Path, cause: NodeError) -> NodeError:
-            if files.free_mib(folder) < 64:
-                return NodeError(f"the disk is full: {wanted.name} does not fit; raise ec2.rootVolume.sizeGiB")
-            return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}")
-        END_OF_FILE
-        cat >starburst_node/system/files.py <<'END_OF_FILE'
-        """File system helpers."""
-
-        from __future__ import annotations
-
-        import os
-        import pwd
-        import shutil
-        import tempfile
-        from pathlib import Path
-
-        from starburst_node.system import process
-
-
-        def read(path: Path) -> str:
-            """Returns the text, or "" for a missing file. Invalid UTF-8 survives a `write`."""
-            try:
-                return path.read_bytes().decode(errors="surrogateescape")
-            except FileNotFoundError:
-                return ""
-
-
-        def tail(path: Path, length: int) -> str:
-            """Returns the last bytes as text, or "" for a missing file."""
-            try:
-                with path.open("rb") as file:
-                    file.seek(max(0, file.seek(0, os.SEEK_END) - length))
-                    return file.read(length).decode(errors="replace")
-            except FileNotFoundError:
-                return ""
-
-
-        def write(path: Path, text: str, *, reader: str = "", executable: bool = False) -> None:
-            """Replaces a file atomically, so a full disk leaves the old one. Does not follow a symlink.
-
-            With a `reader`, only root and that user's group may read it.
-            """
-            path.parent.mkdir(parents=True, exist_ok=True)
-            descriptor, name = tempfile.mkstemp(dir=path.parent, prefix=".")
-            try:
-                with os.fdopen(descriptor, "wb") as file:
-                    file.write(text.encode(errors="surrogateescape"))
-                    if reader:
-                        os.fchown(descriptor, -1, pwd.getpwnam(reader).pw_gid)
-                    os.fchmod(descriptor, (0o755 if executable else 0o644) & (0o770 if reader else 0o777))
-                Path(name).replace(path)
-            finally:
-                Path(name).unlink(missing_ok=True)
-
-
-        def update(path: Path, text: str, *, reader: str) -> None:
-            """Writes a file unless it has this text."""
-            if not path.exists() or read(path) != text:
-                write(path, text, reader=reader)
-
-
-        def write_as(user: str, path: Path, text: str) -> None:
-            """Writes as a service user. Root must not write where that user could have placed a symlink."""
-            process.run("install", "-T", "-m", "600", "/dev/null", path, user=user)
-            process.run("tee", path, stdin=text, user=user)
-
-
-        def remove_as(user: str, path: Path) -> None:
-            process.run("rm", "-rf", path, user=user)
-
-
-        def remove(folder: Path) -> None:
-            if folder.is_symlink():
-                folder.unlink()
-            elif folder.exists():
-                shutil.rmtree(folder)
-
-
-        def link(path: Path, target: Path) -> None:
-            process.run("ln", "-sfn", target, path)
-
-
-        def give(user: str, *folders: Path) -> None:
-            """Creates folders owned by a service user."""
-            for folder in folders:
-                folder.mkdir(parents=True, exist_ok=True)
-            process.run("chown", "-R", user, *folders)
-
-
-        def restrict(reader: str, folder: Path) -> None:
-            """Lets only root and one user read a folder, which stays root's."""
-            process.run("chown", "-R", f"root:{pwd.getpwnam(reader).pw_gid}", folder)
-            process.run("chmod", "-R", "g=rX,o=", folder)
-
-
-        def free_mib(folder: Path) -> int:
-            return shutil.disk_usage(folder).free // 2**20
-
-
-        def used_bytes(folder: Path) -> int:
-            return shutil.disk_usage(folder).used
-        END_OF_FILE
-        cat >starburst_node/system/gunzip.py <<'END_OF_FILE'
-        """A filter for `tar`. Python's zlib needs about 40 % less processor time than the command `gzip`."""
-
-        import gzip
-        import shutil
-        import sys
-
-        with gzip.open(sys.stdin.buffer) as archive:
-            shutil.copyfileobj(archive, sys.stdout.buffer, 2**20)
-        END_OF_FILE
-        cat >starburst_node/system/log.py <<'END_OF_FILE'
-        """The node's log. The CloudWatch agent sends it to the stream `node`."""
-
-        import contextlib
-        import logging
-        import sys
-        import time
-        from pathlib import Path
-
-        from starburst_node.render.log_excerpt import without_credentials
-
-        log = logging.getLogger("starburst")
-        # Shorter values would hide ordinary words.
-        SHORTEST_SECRET = 5
-        _secrets: set[str] = set()
-
-
-        def keep_secret(value: str) -> None:
-            """Makes `redact` hide a value."""
-            if len(value) >= SHORTEST_SECRET:
-                _secrets.add(value)
-
-
-        def redact(text: str) -> str:
-            """Returns the output of another program without the secrets that this one has read."""
-            for value in sorted(_secrets.copy(), key=len, reverse=True):
-                text = text.replace(value, "***")
-            return without_credentials(text)
-
-
-        def start(file: Path) -> None:
-            # A full disk must not end the program.
-            logging.raiseExceptions = False
-            log.addHandler(logging.StreamHandler(sys.stdout))
-            with contextlib.suppress(OSError):
-                log.addHandler(logging.FileHandler(file, errors="replace"))
-            form = logging.Formatter("%(asctime)s %(message)s", "%Y-%m-%dT%H:%M:%SZ")
-            form.converter = time.gmtime
-            for handler in log.handlers:
-                handler.setFormatter(form)
-            log.setLevel(logging.INFO)
-        END_OF_FILE
-        cat >starburst_node/system/login_server.py <<'END_OF_FILE'
-        """Requests to the identity provider. Verifies TLS and does not follow redirects."""
-
-        from __future__ import annotations
-
-        import http.client
-        import json
-        import ssl
-        from collections.abc import Mapping
-        from contextlib import closing
-        from functools import cache
-        from urllib.parse import urlsplit
-
-        from starburst_node import paths
-        from starburst_node.errors import NodeError
-
-        TIMEOUT = 10
-        LARGEST_ANSWER = 2**20
-        REQUIRED = ("authorization_endpoint", "token_endpoint", "jwks_uri")
-
-
-        def metadata(issuer: str) -> dict[str, str]:
-            """Returns the discovery document. Source: OpenID Connect Discovery 1.0, section 4."""
-            status, body = ask(f"{issuer.removesuffix('/')}/.well-known/openid-configuration")
-            try:
-                document = {name: value for name, value in json.loads(body).items() if isinstance(value, str)}
-            except (ValueError, AttributeError):
-                document = {}
-            if status != 200 or not all(document.get(name, "").startswith("https://") for name in REQUIRED):
-                raise NodeError(f"the identity provider has no OpenID Connect metadata at this URL (status {status})")
-            if document.get("issuer") != issuer:
-                raise NodeError(f"the identity provider reports the issuer {document.get('issuer')}")
-            return document
-
-
-        def ask(url: str, form: bytes | None = None, headers: Mapping[str, str] | None = None) -> tuple[int, bytes]:
-            parts = urlsplit(url)
-            try:
-                with closing(http.client.HTTPSConnection(parts.netloc, timeout=TIMEOUT, context=_context())) as connection:
-                    target = f"{parts.path}?{parts.query}".removesuffix("?")
-                    all_headers = {"Accept": "application/json", **(headers or {})}
-                    connection.request("GET" if form is None else "POST", target, form, all_headers)
-                    answer = connection.getresponse()
-                    return answer.status, answer.read(LARGEST_ANSWER)
-            except ssl.SSLCertVerificationError as error:
-                hint = "see network.trustedCertificatesSecretArn"
-                raise NodeError(f"the certificate of {parts.netloc} is refused ({error.verify_message}): {hint}") from None
-            except (OSError, http.client.HTTPException) as error:
-                raise NodeError(f"{parts.netloc} does not answer: {error}") from None
-
-
-        @cache
-        def _context() -> ssl.SSLContext:
-            """Loading the CAs takes longer than a request."""
-            context = ssl.create_default_context()
-            if paths.TRUSTED.exists():
-                context.load_verify_locations(paths.TRUSTED)
-            return context
-        END_OF_FILE
-        cat >starburst_node/system/machine.py <<'END_OF_FILE'
-        """The operating system: packages, users, services and memory."""
-
-        from __future__ import annotations
-
-        from collections.abc import Mapping, Sequence
-        from pathlib import Path
-
-        from starburst_node.errors import NodeError
-        from starburst_node.render import properties, unit
-        from starburst_node.system import files, process, waiting
-
-        # The services that this process has started.
-        started: list[str] = []
-
-
-        def install(*packages: str) -> None:
-            try:
-                waiting.retry(lambda: process.run("dnf", "-y", "-q", "install", *packages, timeout=1800), 150)
-            except NodeError as error:
-                raise NodeError(f"the system packages {' '.join(packages)} cannot be installed: {error}") from None
-
-
-        def java_package(release: int) -> str:
-            return f"java-{release}-amazon-corretto-headless"
-
-
-        def java_home(release: int) -> Path:
-            for java in sorted(Path("/usr/lib/jvm").glob(f"java-{release}-amazon-corretto*/bin/java")):
-                return java.parent.parent
-            raise NodeError(f"Java {release} was not found in /usr/lib/jvm")
+     def exempt_proxy_folder_from_sync() -> None:
+     	"""The S3 proxy looks up its own folder on each request. With `ALWAYS_SYNC`, all reads would queue for that."""
+     	interval = "alluxio.user.file.metadata.sync.interval=1min"
+     	tool(ADMIN_SHELL, "pathConf", "add", "--property", interval, "/.alluxio_s3_api_metadata")
 
 
-        def add_user(name: str, home: Path) -> None:
-            if not process.succeeds("id", name):
-                process.run("useradd", "--system", "--home-dir", home, name)
+     def start_load(path: str) -> None:
+     	"""Starts or resumes a job that fetches the missing blocks of a folder."""
+     	tool(SHELL, "loadMetadata", "-R", "-F", path, timeout=1800)
+     	tool(SHELL, "load", path, "--submit", "--verify")
 
 
-        def memory_mib() -> int:
-            return int(Path("/proc/meminfo").read_text().partition("MemTotal:")[2].split()[0]) // 1024
+     def load_progress(path: str) -> int | None:
+     	"""Returns the bytes that the job has fetched so far, or None once it has succeeded."""
+     	printed = tool(SHELL, "load", path, "--progress", "--format", "JSON")
+     	report = json.loads(next(line for line in printed.splitlines() if line.startswith("{")))
+     	if report["mJobState"] in ("FAILED", "STOPPED"):
+     		raise NodeError(f"Alluxio's load job ended as {report['mJobState']}; see the master's log")
+     	return None if report["mJobState"] == "SUCCEEDED" else int(report.get("mLoadedByteCount", 0))
 
-
-        def start(service: str, user: str, command: Sequence[str], environment: Mapping[str, str] | None = None) -> None:
-            """Starts a service without enabling it: a machine that restarts lacks its volumes, and is replaced."""
-            text = unit.service(service, user, command, environment or {})
-            files.write(Path(f"/etc/systemd/system/{service}.service"), text)
-            process.run("systemctl", "daemon-reload")
-            restart(service)
-            started.append(service)
-
-
-        def enable(service: str) -> None:
-            process.run("systemctl", "enable", service)
-
-
-        def restart(service: str) -> None:
-            process.run("systemctl", "restart", service, timeout=300)
-
 
-        def kill(service: str, signal: str = "KILL") -> None:
-            process.run("systemctl", "kill", "-s", signal, service)
+     def stop_load(path: str) -> None:
+     	tool(SHELL, "load", path, "--stop")
 
 
-        def runs(service: str) -> bool:
-            return process.succeeds("systemctl", "is-active", "-q", service)
+     def proxy_answers(port: int = CACHE_PORT) -> bool:
+     	"""Requests a missing page, which needs a proxy thread but no master, and is not logged."""
+     	return web.exchange("127.0.0.1", port, b"GET /alive HTTP/1.0\r\n\r\n", 5) == b"HTTP/"
 
 
-        def ending(service: str) -> str:
-            """Describes how a service exited, or returns "" if it has not. systemd may have restarted it."""
-            names = "--property=ActiveState,NRestarts,ExecMainCode,ExecMainStatus"
-            shown = properties.read(process.run("systemctl", "show", names, service))
-            if shown["ActiveState"] == "active":
-                return "exited" if shown["NRestarts"] != "0" else ""
-            # The code is that of waitid(2).
-            return (
-                f"{'exited with status' if shown['ExecMainCode'] == '1' else 'was ended by signal'} {shown['ExecMainStatus']}"
-            )
-        END_OF_FILE
-        cat >starburst_node/system/metadata.py <<'END_OF_FILE'
-        """The instance metadata service, version 2."""
+     def master_answers(address: str) -> bool:
+     	return web.listens(address, ALLUXIO_JOURNAL_PORT)
 
-        from __future__ import annotations
 
-        import time
+     def worker_answers(address: str) -> bool:
+     	return bool(web.answer(f"http://{address}:30000/api/v1/worker/info"))
 
-        from starburst_node.system import web
 
-        TOKEN_SECONDS = 900
-
-
-        class Metadata:
-            def __init__(self, address: str) -> None:
-                self._base = f"http://{address}/latest"
-                self._token = ""
-                self._renew_at = 0.0
-
-            def get(self, path: str) -> str:
-                if time.monotonic() >= self._renew_at:
-                    life = {"X-aws-ec2-metadata-token-ttl-seconds": str(TOKEN_SECONDS)}
-                    self._token = web.request(f"{self._base}/api/token", "PUT", headers=life)
-                    self._renew_at = time.monotonic() + TOKEN_SECONDS / 2
-                return web.request(f"{self._base}/meta-data/{path}", headers={"X-aws-ec2-metadata-token": self._token}).strip()
-
-            def is_terminating(self) -> bool:
-                return self.get("autoscaling/target-lifecycle-state") == "Terminated"
-
-            def addresses(self, mac: str) -> list[str]:
-                return self.get(f"network/interfaces/macs/{mac}/local-ipv4s").split()
-        END_OF_FILE
-        cat >starburst_node/system/network.py <<'END_OF_FILE'
-        """Addresses, routes and the packet filter of this node."""
-
-        from __future__ import annotations
-
-        import json
-        from dataclasses import dataclass
-        from typing import Any
-
-        from starburst_node.system import process
-
-        # Any number that the system does not use.
-        ROUTE_TABLE = "77"
-
-
-        @dataclass(frozen=True)
-        class Device:
-            name: str
-            mac: str
-
-
-        def _show(*arguments: str) -> Any:
-            return json.loads(process.run("ip", "-json", *arguments))
-
-
-        def devices() -> dict[str, Device]:
-            """Returns the device of each address of this node."""
-            return {
-                address["local"]: Device(link["ifname"], link.get("address", ""))
-                for link in _show("address")
-                for address in link.get("addr_info", [])
-            }
-
-
-        def add_address(address: str, device: Device) -> None:
-            """Adds an address. Replies must leave through its device, because EC2 drops them on any other."""
-            through = ("dev", device.name, "table", ROUTE_TABLE)
-            for route in _show("-4", "route", "show", "dev", device.name, "scope", "link")[:1]:
-                process.run("ip", "route", "replace", route["dst"], *through)
-            for route in _show("-4", "route", "show", "default")[:1]:
-                process.run("ip", "route", "replace", "default", "via", route["gateway"], *through)
-            if all(rule.get("table") != ROUTE_TABLE for rule in _show("rule", "show")):
-                process.run("ip", "rule", "add", "from", address, "lookup", ROUTE_TABLE)
-            process.run("ip", "address", "replace", f"{address}/32", "dev", device.name)
-
-
-        def remove_address(address: str, device: Device) -> None:
-            process.run("ip", "address", "del", f"{address}/32", "dev", device.name)
-
-
-        def allow_low_ports() -> None:
-            """Lets Trino, which does not run as root, listen below port 1024."""
-            process.run("sysctl", "-qw", "net.ipv4.ip_unprivileged_port_start=0")
-
-
-        def reserve_ports(*ports: int) -> None:
-            """Keeps outgoing connections off these ports, so that services can bind them."""
-            setting = "net.ipv4.ip_local_reserved_ports"
-            reserved = [*process.run("sysctl", "-n", setting).split(), *map(str, ports)]
-            process.run("sysctl", "-qw", f"{setting}={','.join(reserved)}")
-
-
-        def refuse_queries(port: int) -> None:
-            """Resets requests that start a query. Over HTTPS they cannot be identified."""
-            refuse(port, "-m", "string", "--algo", "bm", "--string", "POST /v1/statement ")
-
-
-        def refuse(port: int, *match: str) -> None:
-            """Resets connections. Trino's clients try again."""
-            reset = ("-j", "REJECT", "--reject-with", "tcp-reset")
-            process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *match, *reset)
-        END_OF_FILE
-        cat >starburst_node/system/probes.py <<'END_OF_FILE'
-        """Health probes for the metastore and Superset."""
-
-        from starburst_node.constants import METASTORE_PORT
-        from starburst_node.system import web
-
-        # A Thrift binary call. The first 32 bytes of a successful response end with a list header.
-        GET_ALL_DATABASES = b"\x80\x01\0\x01\0\0\0\x11get_all_databases\0\0\0\x01\0"
-        LIST_FIELD = b"\x0f\0\0"
-        SUPERSET_PORT = 8088
-
-
-        def metastore_answers() -> bool:
-            return (web.exchange("127.0.0.1", METASTORE_PORT, GET_ALL_DATABASES, 32) or b"").endswith(LIST_FIELD)
-
-
-        def superset_answers() -> bool:
-            return "OK" in web.answer(f"http://127.0.0.1:{SUPERSET_PORT}/health")
-        END_OF_FILE
+     def worker_reaches_s3(log_file: Path = paths.LOGS / "alluxio.log") -> bool:
+     	"""Returns False if the worker ran out of connections since it started. Only its log shows that."""
+     	end = files.tail(log_file, 2**20)
+     	return end.rfind(NO_CONNECTION) <= end.rfind(WORKER_STARTED)
+
+
+     def cache_counts() -> CacheCounts:
+     	"""The worker counts remote hits. The local S3 proxy reads cached files directly."""
+     	worker, proxy = (_counters(port) for port in (30000, CACHE_PORT))
+     	# The metric of the used size can be ten minutes old.
+     	info = json.loads(web.request("http://127.0.0.1:30000/api/v1/worker/info", timeout=30))
+     	return CacheCounts(
+     		_named(worker, "Worker.BytesReadCache") | _named(proxy, "Proxy.Client.BytesReadLocal"),
+     		_named(worker, "Worker.BytesReadPerUfs"),
+     		info["capacity"]["used"],
+     	)
+
+
+     def _counters(port: int) -> dict[str, int]:
+     	answer = json.loads(web.request(f"http://127.0.0.1:{port}/metrics/json/", timeout=30))
+     	return {name: counter["count"] for name, counter in answer["counters"].items()}
+
+
+     def _named(counters: dict[str, int], name: str) -> dict[str, int]:
+     	"""A counter's name ends with its node or its under-store."""
+     	return {whole: value for whole, value in counters.items() if whole.startswith(f"{name}.")}
+
+
+     def decommission(address: str) -> None:
+     	tool(ADMIN_SHELL, "decommissionWorker", "-a", address, "-w", "5min", timeout=420)
+
+
+     def abort_uploads(bucket: str, older_than: float, interface: str = CACHE) -> None:
+     	"""Aborts abandoned uploads. Alluxio's cleaner misses those started by a node that is gone."""
+     	user = {"Authorization": "AWS4-HMAC-SHA256 Credential=presto/"}
+     	listed = web.request(f"{interface}/{bucket}?uploads", headers=user, timeout=60)
+     	for upload in ElementTree.fromstring(listed).iter("Upload"):
+     		key, number = quote(upload.findtext("Key", "")), quote(upload.findtext("UploadId", ""))
+     		# Alluxio writes local time despite the Z.
+     		began = time.mktime(time.strptime(upload.findtext("Initiated", "")[:19], "%Y-%m-%dT%H:%M:%S"))
+     		if time.time() - began < older_than:
+     			continue
+     		try:
+     			web.request(f"{interface}/{bucket}/{key}?uploadId={number}", "DELETE", headers=user, timeout=60)
+     			log.info("aborted the abandoned upload of %s", key)
+     		except NodeError as error:
+     			log.info("the abandoned upload of %s stays: %s", key, error)
+     END_OF_FILE
+     expand -it4 >starburst_node/system/aws.py <<'END_OF_FILE'
+     """AWS calls through the `aws` CLI, which handles pagination. Images have no boto3."""
+
+     from __future__ import annotations
+
+     import json
+     from collections.abc import Mapping
+     from dataclasses import dataclass
+     from typing import Any
+
+     from starburst_node.constants import DRAIN_HOOK
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Slot
+     from starburst_node.settings import Membership
+     from starburst_node.system import process
+
+     LONGEST_TAG = 256
+
+
+     @dataclass(frozen=True)
+     class Group:
+     	name: str
+     	resource: str
+     	minimum: int
+     	desired: int
+     	tags: Mapping[str, str]
+     	# The lifecycle state by instance.
+     	instances: Mapping[str, str]
+
+
+     @dataclass(frozen=True)
+     class Aws:
+     	region: str
+     	instance: str
+     	member: Membership
+
+     	@property
+     	def environment(self) -> dict[str, str]:
+     		return {
+     			"AWS_DEFAULT_REGION": self.region,
+     			"AWS_RETRY_MODE": "standard",
+     			"AWS_MAX_ATTEMPTS": "10",
+     			# The defaults, one second and one attempt, are too little for a busy machine.
+     			"AWS_METADATA_SERVICE_TIMEOUT": "5",
+     			"AWS_METADATA_SERVICE_NUM_ATTEMPTS": "5",
+     		}
+
+     	def call(self, service: str, action: str, timeout: float = 300, *options: str, **request: object) -> Any:
+     		"""Passes the request as JSON, so that no value is read as an option or as the name of a file."""
+     		command = ("aws", service, action, "--output", "json", *options, "--cli-input-json", json.dumps(request))
+     		return json.loads(process.run(*command, timeout=timeout, environment=self.environment) or "{}")
+
+     	def groups(self, timeout: float = 300) -> list[Group]:
+     		"""Returns the groups of the stack. Auto Scaling's endpoint stays until they are gone, unlike EC2's."""
+     		filters = [{"Name": "tag:aws:cloudformation:stack-name", "Values": [self.member.stack]}]
+     		answer = self.call("autoscaling", "describe-auto-scaling-groups", timeout, Filters=filters)
+     		return [_group(group) for group in answer["AutoScalingGroups"]]
+
+     	def own_group(self) -> Group:
+     		for group in self.groups():
+     			if self.instance in group.instances:
+     				return group
+     		raise NodeError("no group of the stack lists this node")
+
+     	def slots(self, groups: list[Group], resource: str) -> list[Slot]:
+     		"""Returns the slots of a group. Its tag lists interface and volume of each."""
+     		tag = next((group.tags.get("starburst:slots", "") for group in groups if group.resource == resource), "")
+     		ids = tag.split(",")
+     		pairs = [(interface, volume) for interface, volume in zip(ids[::2], ids[1::2]) if interface.startswith("eni-")]
+     		if not pairs:
+     			return []
+     		answer = self.call("ec2", "describe-network-interfaces", NetworkInterfaceIds=[pair[0] for pair in pairs])
+     		found = {interface["NetworkInterfaceId"]: interface for interface in answer["NetworkInterfaces"]}
+     		return [_slot(number, found[interface], volume) for number, (interface, volume) in enumerate(pairs)]
+
+     	def holder(self, address: str, slots: list[Slot]) -> str:
+     		"""Returns the slot's interface that holds an address. Other VPCs may have the same address."""
+     		filters = [{"Name": "addresses.private-ip-address", "Values": [address]}]
+     		answer = self.call("ec2", "describe-network-interfaces", 30, Filters=filters)
+     		found = {interface["NetworkInterfaceId"] for interface in answer["NetworkInterfaces"]}
+     		return next((slot.interface for slot in slots if slot.interface in found), "")
+
+     	def move_address(self, address: str, slot: Slot) -> None:
+     		request = {"NetworkInterfaceId": slot.interface, "PrivateIpAddresses": [address], "AllowReassignment": True}
+     		self.call("ec2", "assign-private-ip-addresses", 60, **request)
+
+     	def attach_interface(self, slot: Slot) -> None:
+     		self.call(
+     			"ec2",
+     			"attach-network-interface",
+     			InstanceId=self.instance,
+     			DeviceIndex=1,
+     			NetworkInterfaceId=slot.interface,
+     		)
+
+     	def attach_volume(self, volume: str, device: str) -> None:
+     		self.call("ec2", "attach-volume", InstanceId=self.instance, VolumeId=volume, Device=device)
+
+     	def volume_at(self, device: str) -> str:
+     		answer = self.call("ec2", "describe-instances", InstanceIds=[self.instance])
+     		for mapping in answer["Reservations"][0]["Instances"][0].get("BlockDeviceMappings", []):
+     			if mapping["DeviceName"] == device:
+     				return str(mapping["Ebs"]["VolumeId"])
+     		raise NodeError(f"the instance has no volume at {device}")
+
+     	def resource_metadata(self, logical_id: str) -> dict[str, str] | None:
+     		"""Returns the metadata of a stack resource, or None while CloudFormation changes that resource."""
+     		request = {"StackName": self.member.stack, "LogicalResourceId": logical_id}
+     		detail = self.call("cloudformation", "describe-stack-resource", 30, **request)["StackResourceDetail"]
+     		if detail["ResourceStatus"].endswith("_IN_PROGRESS"):
+     			return None
+     		return dict(json.loads(detail.get("Metadata") or "{}") or {})
+
+     	def tag(self, key: str, text: str) -> None:
+     		self.tags({key: text})
+
+     	def tags(self, texts: Mapping[str, str]) -> None:
+     		tags = [{"Key": key, "Value": text[:LONGEST_TAG]} for key, text in texts.items()]
+     		self.call("ec2", "create-tags", 30, Resources=[self.instance], Tags=tags)
+
+     	def signal(self, status: str) -> None:
+     		self.call(
+     			"cloudformation",
+     			"signal-resource",
+     			StackName=self.member.stack,
+     			LogicalResourceId=self.member.resource,
+     			UniqueId=self.instance,
+     			Status=status,
+     		)
+
+     	def set_unhealthy(self) -> None:
+     		self.call("autoscaling", "set-instance-health", InstanceId=self.instance, HealthStatus="Unhealthy")
+
+     	def publish_missing_workers(self, group: str, number: int) -> None:
+     		self._publish(group, {"MissingWorkers": number}, 9, StorageResolution=1)
+
+     	def publish_certificate_days(self, group: str, days: int) -> None:
+     		self._publish(group, {"CertificateDaysLeft": days}, 30)
+
+     	def publish_lost_records(self, group: str, number: int) -> None:
+     		self._publish(group, {"LostQueryRecords": number}, 30)
+
+     	def publish_preloaded_percent(self, group: str, percent: int) -> None:
+     		self._publish(group, {"PreloadedPercent": percent}, 30, Unit="Percent")
+
+     	def publish_bytes(self, group: str, values: Mapping[str, int], timestamp: int) -> None:
+     		self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
+
+     	def _publish(self, group: str, values: Mapping[str, int], timeout: float, **common: object) -> None:
+     		common["Dimensions"] = [{"Name": "AutoScalingGroupName", "Value": group}]
+     		data = [{"MetricName": name, "Value": value, **common} for name, value in values.items()]
+     		self.call("cloudwatch", "put-metric-data", timeout, Namespace="Starburst", MetricData=data)
+
+     	def hook_metadata(self, group: str) -> str:
+     		answer = self.call(
+     			"autoscaling", "describe-lifecycle-hooks", AutoScalingGroupName=group, LifecycleHookNames=[DRAIN_HOOK]
+     		)
+     		return "".join(hook.get("NotificationMetadata", "") for hook in answer["LifecycleHooks"])
+
+     	def keep_hook_open(self, group: str) -> None:
+     		self._answer_hook("record-lifecycle-action-heartbeat", group)
+
+     	def complete_hook(self, group: str) -> None:
+     		self._answer_hook("complete-lifecycle-action", group, LifecycleActionResult="CONTINUE")
+
+     	def _answer_hook(self, action: str, group: str, **more: str) -> None:
+     		hook = {"AutoScalingGroupName": group, "LifecycleHookName": DRAIN_HOOK, "InstanceId": self.instance}
+     		self.call("autoscaling", action, 60, **hook, **more)
+
+
+     def _group(group: Any) -> Group:
+     	tags = {tag["Key"]: tag.get("Value", "") for tag in group.get("Tags", [])}
+     	instances = {instance["InstanceId"]: instance["LifecycleState"] for instance in group.get("Instances", [])}
+     	resource = tags.get("aws:cloudformation:logical-id", "")
+     	return Group(group["AutoScalingGroupName"], resource, group["MinSize"], group["DesiredCapacity"], tags, instances)
+
+
+     def _slot(number: int, interface: Any, volume: str) -> Slot:
+     	others = (one["PrivateIpAddress"] for one in interface.get("PrivateIpAddresses", []) if not one["Primary"])
+     	volume = volume if volume.startswith("vol-") else ""
+     	return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
+     END_OF_FILE
+     expand -it4 >starburst_node/system/certificates.py <<'END_OF_FILE'
+     """Certificate handling through `openssl`. Keys are never passed as arguments."""
+
+     from __future__ import annotations
+
+     import re
+     import socket
+     import ssl
+     import tempfile
+     import time
+     from pathlib import Path
+     from secrets import token_hex
+
+     from starburst_node.errors import NodeError
+     from starburst_node.system import process
+     from starburst_node.system.aws import Aws
+
+     CERTIFICATE = re.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
+     KEY = re.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
+     # `openssl` output for keys that Trino's PemReader and Java's TLS both accept. RSA-PSS adds a line on restrictions.
+     KEY_OF_TRINO = re.compile(r"Exponent: .*\s*\Z|NIST CURVE: P-(256|384|521)")
+     DAY = 24 * 3600
+
+
+     def keystore(pem: str, passphrase: str = "") -> str:
+     	"""Returns the chain and its key in the form that Trino reads."""
+     	chain, key = CERTIFICATE.findall(pem), KEY.search(pem)
+     	if not chain:
+     		raise NodeError("it contains no certificate in PEM format")
+     	if not key:
+     		raise NodeError("it contains no private key in PEM format")
+     	try:
+     		plain = _openssl(key[0], "pkey", "-passin", "env:PASSPHRASE", passphrase=passphrase)
+     	except process.ProcessError:
+     		raise NodeError("its private key is damaged or has a passphrase") from None
+     	try:
+     		public_keys = [_openssl(certificate, "x509", "-noout", "-pubkey") for certificate in chain]
+     	except process.ProcessError:
+     		raise NodeError("one of its certificates is damaged") from None
+     	own = _openssl(plain, "pkey", "-pubout")
+     	if own not in public_keys:
+     		raise NodeError("its private key belongs to another certificate")
+     	if not KEY_OF_TRINO.search(_openssl(own, "pkey", "-pubin", "-noout", "-text_pub")):
+     		raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
+     	chain.insert(0, chain.pop(public_keys.index(own)))
+     	return "\n".join([*chain, plain])
+
+
+     def flaw(pem: str, name: str) -> str:
+     	"""Returns why clients would reject a certificate, if they would."""
+     	begins, ends = _validity(pem)
+     	if ends < time.time():
+     		return f"the certificate expired on {time.strftime('%Y-%m-%d', time.gmtime(ends))}"
+     	if begins > time.time():
+     		return "the certificate is not valid yet"
+     	if name and not any(_matches(listed, name.lower().removesuffix(".")) for listed in _names(pem)):
+     		return f"the certificate is not for {name}"
+     	return ""
+
+
+     def days_left(pem: str) -> int:
+     	return int(_validity(pem)[1] - time.time()) // DAY
+
+
+     def served(port: int, name: str) -> str:
+     	"""Returns the certificate that clients of this name get."""
+     	context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+     	context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+     	try:
+     		plain = socket.create_connection(("127.0.0.1", port), timeout=10)
+     		with plain, context.wrap_socket(plain, server_hostname=name.removesuffix(".") or None) as connection:
+     			return ssl.DER_cert_to_PEM_cert(connection.getpeercert(binary_form=True) or b"")
+     	except OSError as error:
+     		raise NodeError(f"the port {port} serves no certificate: {error}") from None
+
+
+     def version_in_acm(aws: Aws, arn: str) -> str:
+     	"""Returns a value that changes on renewal."""
+     	about = aws.call("acm", "describe-certificate", 60, CertificateArn=arn)["Certificate"]
+     	if about["Status"] != "ISSUED":
+     		raise NodeError(f"the certificate has the status {about['Status']}")
+     	return f"{arn} {about['Serial']}"
+
+
+     def export(aws: Aws, arn: str) -> str:
+     	passphrase = token_hex(32)
+     	with tempfile.TemporaryDirectory() as private:
+     		# AWS CLI v1 and v2 agree on binary input only for files.
+     		Path(private, "passphrase").write_text(passphrase)
+     		options = ("--passphrase", f"fileb://{private}/passphrase")
+     		answer = aws.call("acm", "export-certificate", 60, *options, CertificateArn=arn)
+     	return keystore(
+     		"\n".join(answer.get(part, "") for part in ("Certificate", "CertificateChain", "PrivateKey")), passphrase
+     	)
+
+
+     def _validity(pem: str) -> tuple[float, float]:
+     	dates = dict(line.split("=") for line in _openssl(pem, "x509", "-noout", "-dates").splitlines())
+     	return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
+
+
+     def _names(pem: str) -> list[str]:
+     	"""Clients no longer look at the common name."""
+     	return re.findall(r"DNS:([^,\s]+)", _openssl(pem, "x509", "-noout", "-ext", "subjectAltName"))
+
+
+     def _matches(listed: str, name: str) -> bool:
+     	return listed.lower() in (name, f"*.{name.partition('.')[2]}")
+
+
+     def _openssl(stdin: str, *arguments: str, passphrase: str = "") -> str:
+     	return process.run("openssl", *arguments, stdin=stdin, environment={"PASSPHRASE": passphrase})
+     END_OF_FILE
+     expand -it4 >starburst_node/system/disks.py <<'END_OF_FILE'
+     """EBS volumes and the instance store."""
+
+     from __future__ import annotations
+
+     from pathlib import Path
+
+     from starburst_node.errors import NodeError
+     from starburst_node.system import machine, process, waiting
+
+     BY_ID = Path("/dev/disk/by-id")
+     STRIPED = Path("/dev/md0")
+
+
+     def mount_volume(volume: str, attached_as: str, folder: Path) -> None:
+     	"""Nitro names a volume by its ID, Xen by its device letter."""
+     	names = [BY_ID / f"nvme-Amazon_Elastic_Block_Store_{volume.replace('-', '')}", Path(f"/dev/xvd{attached_as[-1]}")]
+     	device = waiting.until(lambda: next(filter(Path.exists, names), None), 60, f"the disk {names[0]} does not appear")
+     	mount(device, folder)
+
+
+     def instance_store() -> list[Path]:
+     	return sorted({link.resolve() for link in BY_ID.glob("nvme-Amazon_EC2_NVMe_Instance_Storage_AWS*")})
+
+
+     def stripe(devices: list[Path]) -> Path:
+     	"""Combines the devices into a RAID 0 array."""
+     	machine.install("mdadm")
+     	process.run("mdadm", "--create", STRIPED, "--run", "--level=0", f"--raid-devices={len(devices)}", *devices)
+     	return STRIPED
+
+
+     def mount(device: Path, folder: Path) -> None:
+     	"""Formats the disk only if it has no file system."""
+     	try:
+     		if not process.succeeds("blkid", device):
+     			process.run("mkfs", "-t", "xfs", "-q", device, timeout=1800)
+     		_mount(folder, str(device))
+     	except NodeError as error:
+     		raise NodeError(f"the disk {device} cannot be mounted: {error}") from None
+
+
+     def mount_memory(size_mib: int, folder: Path) -> None:
+     	_mount(folder, "-t", "tmpfs", "-o", f"size={size_mib}M", "tmpfs")
+
+
+     def _mount(folder: Path, *source: str) -> None:
+     	folder.mkdir(parents=True, exist_ok=True)
+     	if not process.succeeds("mountpoint", "-q", folder):
+     		process.run("mount", *source, folder)
+     END_OF_FILE
+     expand -it4 >starburst_node/system/downloads.py <<'END_OF_FILE'
+     """Downloads files and verifies them before use."""
+
+     from __future__ import annotations
+
+     import hashlib
+     import re
+     import shlex
+     import sys
+     import tempfile
+     from dataclasses import dataclass, replace
+     from functools import partial
+     from pathlib import Path
+
+     from starburst_node.constants import UPLOAD_DIGEST_LENGTH
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Download
+     from starburst_node.render.text import tidy
+     from starburst_node.system import files, process, waiting
+     from starburst_node.system.aws import Aws
+     from starburst_node.system.log import log
+
+     # CloudFormation's maximum wait for a boot.
+     TIMEOUT = 3600
+     # The plugin names an upload by the first half of the SHA-256 of its length, in eight bytes, and its content.
+     UPLOAD = re.compile(rf"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{{{UPLOAD_DIGEST_LENGTH}}})\.(?:zip|sh|json)")
+     GZIP = b"\x1f\x8b"
+     GUNZIP = shlex.join([sys.executable, "-I", str(Path(__file__).with_name("gunzip.py"))])
+     # Six retries take a minute. A download that stalls for a minute restarts.
+     CURL = ("curl", "-sSfL", "--connect-timeout", "20", "--speed-time", "60", "--retry", "6", "--retry-all-errors")
+
+
+     def shown(uri: str) -> str:
+     	"""Returns a URI without user, password and query."""
+     	return re.sub("://[^/]*@", "://", uri).partition("?")[0]
+
+
+     def sha256(file: Path, before: bytes = b"") -> str:
+     	digest = hashlib.sha256(before)
+     	with file.open("rb") as stream:
+     		while block := stream.read(2**20):
+     			digest.update(block)
+     	return digest.hexdigest()
+
+
+     @dataclass(frozen=True)
+     class Downloads:
+     	aws: Aws
+     	mirror: str
+     	# For polled files: skips logging and reports errors sooner.
+     	is_repeated: bool = False
+
+     	def fetch(self, wanted: Download, target: Path) -> None:
+     		"""Puts a file at `target` once it has passed all checks. A mirror has public files under their names."""
+     		# Next to the target: /tmp is in memory.
+     		with tempfile.TemporaryDirectory(dir=target.parent) as folder:
+     			file = Path(folder, "download")
+     			if self.mirror and not wanted.uri.startswith("s3://"):
+     				wanted = self._in_mirror(wanted, Path(folder, "sums"))
+     			self._copy(wanted, file)
+     			_compare(wanted, file)
+     			file.replace(target)
+
+     	def text(self, wanted: Download, parent: Path) -> str:
+     		"""Returns a small file that only root may see."""
+     		with tempfile.TemporaryDirectory(dir=parent) as folder:
+     			self.fetch(wanted, Path(folder, "file"))
+     			return tidy(Path(folder, "file").read_bytes())
+
+     	def unpack(self, wanted: Download, target: Path, top_folders: int = 1) -> None:
+     		"""Unpacks an archive with root as owner, so services cannot modify it."""
+     		archive = target.with_name(f"{target.name}.download")
+     		self.fetch(wanted, archive)
+     		files.remove(target)
+     		target.mkdir()
+     		options = [f"--strip-components={top_folders}", "--no-same-owner"]
+     		with archive.open("rb") as stream:
+     			if stream.read(len(GZIP)) == GZIP:
+     				options.append(f"--use-compress-program={GUNZIP}")
+     		try:
+     			process.run("tar", "-xf", archive, "-C", target, *options, timeout=TIMEOUT)
+     		except NodeError as error:
+     			raise _unreadable(wanted, target, error) from None
+     		archive.unlink()
+
+     	def _in_mirror(self, wanted: Download, sums: Path) -> Download:
+     		"""Uses the mirror's checksum only if the node has none."""
+     		mirror = self.mirror.removesuffix("/")
+     		mirrored = replace(wanted, uri=f"{mirror}/{wanted.name}")
+     		if wanted.sha256:
+     			return mirrored
+     		self._copy(Download("packages.mirrorUri", f"{mirror}/SHA256SUMS"), sums)
+     		for words in map(str.split, files.read(sums).splitlines()):
+     			if words[1:] == [wanted.name]:
+     				return replace(mirrored, sha256=words[0])
+     		raise NodeError(f"the mirror has no checksum of {wanted.name}")
+
+     	def _copy(self, wanted: Download, file: Path) -> None:
+     		if not self.is_repeated:
+     			log.info("fetching %s", shown(wanted.uri))
+     		try:
+     			if wanted.uri.startswith("s3://"):
+     				# A new IAM role takes time to propagate.
+     				command = ("aws", "s3", "cp", "--only-show-errors", wanted.uri, file)
+     				copy = partial(process.run, *command, timeout=TIMEOUT, environment=self.aws.environment)
+     				waiting.retry(copy, 15 if self.is_repeated else 150)
+     			else:
+     				process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=TIMEOUT)
+     		except NodeError as error:
+     			raise _unreadable(wanted, file.parent, error) from None
+
+
+     def _compare(wanted: Download, file: Path) -> None:
+     	if wanted.sha256 and sha256(file) != wanted.sha256.lower():
+     		raise NodeError(f"{wanted.input}: {wanted.name} has another checksum than {wanted.sha256[:12]}...")
+     	upload = UPLOAD.fullmatch(wanted.uri)
+     	if upload and not sha256(file, file.stat().st_size.to_bytes(8, "big")).startswith(upload[1]):
+     		raise NodeError(f"{wanted.input}: {wanted.name} was changed in the bucket after its upload")
+
+
+     def _unreadable(wanted: Download, folder: Path, cause: NodeError) -> NodeError:
+     	if files.free_mib(folder) < 64:
+     		return NodeError(f"the disk is full: {wanted.name} does not fit; raise ec2.rootVolume.sizeGiB")
+     	return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}")
+     END_OF_FILE
   NodeScript5K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/system/process.py <<'END_OF_FILE'
-        """Subprocesses."""
-
-        from __future__ import annotations
-
-        import contextlib
-        import os
-        import signal
-        import subprocess
-        from collections.abc import Iterator, Mapping
-        from pathlib import Path
-        from typing import IO
-
-        from starburst_node.errors import NodeError
-
-
-        class ProcessError(NodeError):
-            """A program failed. The message is its last error line. Arguments may be secret and are omitted."""
-
-            def __init__(self, program: str, status: int, output: str, printed: str = "") -> None:
-                super().__init__(output.strip().rpartition("\n")[2] or f"{program} ended with status {status}")
-                self.status = status
-                # stderr and stdout. Only the caller knows whether stdout can contain secrets.
-                self.output = output
-                self.printed = printed
-
-
-        def run(
-            *command: str | Path,
-            timeout: float = 120,
-            stdin: str = "",
-            user: str = "",
-            environment: Mapping[str, str] | None = None,
-            output: IO[str] | None = None,
-        ) -> str:
-            """Returns stdout, unless it goes to `output`. A timeout also kills the program's children."""
-            program = Path(command[0]).name
-            with subprocess.Popen(
-                ["runuser", "-u", user, "--", *command] if user else command,
-                stdin=subprocess.PIPE,
-                stdout=output or subprocess.PIPE,
-                stderr=output or subprocess.PIPE,
-                env={**os.environ, **(environment or {})},
-                encoding="utf-8",
-                errors="replace",
-                start_new_session=True,
-            ) as child:
-                try:
-                    printed, errors = child.communicate(stdin, timeout)
-                except subprocess.TimeoutExpired:
-                    os.killpg(child.pid, signal.SIGKILL)
-                    raise NodeError(f"{program} did not end within {timeout:g} seconds") from None
-            if child.returncode:
-                raise ProcessError(program, child.returncode, errors or "", printed or "")
-            return printed or ""
-
-
-        @contextlib.contextmanager
-        def pipe_to(file: Path) -> Iterator[IO[str] | None]:
-            """Yields a pipe that appends to a file. Without it, opening `/dev/stderr` would truncate the file."""
-            tee = subprocess.Popen(["tee", "-a", file], stdin=subprocess.PIPE, text=True)
-            try:
-                yield tee.stdin
-            finally:
-                # tee keeps running for the script's background processes.
-                with contextlib.suppress(subprocess.TimeoutExpired):
-                    tee.communicate(timeout=2)
-
-
-        def succeeds(*command: str | Path) -> bool:
-            try:
-                run(*command)
-            except ProcessError:
-                return False
-            return True
-        END_OF_FILE
-        cat >starburst_node/system/rules_check.py <<'END_OF_FILE'
-        """Validates access rules with Trino's parser. An invalid file would make every query fail."""
-
-        import tempfile
-        from pathlib import Path
-
-        from starburst_node import paths
-        from starburst_node.engines.base import Engine
-        from starburst_node.errors import NodeError
-        from starburst_node.system import files, machine, process
-
-        PROGRAM = Path(__file__).with_name("CheckRules.java")
-
-
-        def refusal(engine: Engine, rules: str, parent: Path) -> str:
-            """Returns Trino's error, if any."""
-            java = (machine.java_home(engine.java) / "bin/java", "-Xmx256m")
-            with tempfile.TemporaryDirectory(dir=parent) as folder:
-                Path(folder).chmod(0o711)
-                file = Path(folder, "rules.json")
-                files.write(file, rules, reader="presto")
-                try:
-                    return process.run(*java, "-cp", f"{paths.TRINO}/lib/*", PROGRAM, file, user="presto").strip()
-                except process.ProcessError as error:
-                    raise NodeError(f"the rules cannot be checked: {error}") from None
-        END_OF_FILE
-        cat >starburst_node/system/sealed.py <<'END_OF_FILE'
-        """An encrypted file on a slot's volume. A snapshot of the volume outlives the stack, and the key does not."""
-
-        from pathlib import Path
-
-        from starburst_node.system import files, process
-
-        CIPHER = ("openssl", "enc", "-aes-256-cbc", "-pbkdf2", "-base64", "-pass", "env:KEY")
-
-
-        def write(path: Path, text: str, key: str) -> None:
-            files.write(path, process.run(*CIPHER, stdin=text, environment={"KEY": key}), reader="root")
-
-
-        def read(path: Path, key: str) -> str:
-            """Returns "" if the file is missing or the key is wrong."""
-            try:
-                text = process.run(*CIPHER, "-d", stdin=files.read(path), environment={"KEY": key})
-            except process.ProcessError:
-                return ""
-            return text if text.isascii() else ""
-        END_OF_FILE
-        cat >starburst_node/system/secrets.py <<'END_OF_FILE'
-        """Secrets Manager. Values are never logged or passed as arguments."""
-
-        from __future__ import annotations
-
-        import contextlib
-        import json
-        import re
-        from collections.abc import Iterable
-
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import S3Secrets
-        from starburst_node.settings import StorageSettings
-        from starburst_node.system.aws import Aws
-        from starburst_node.system.log import keep_secret
-
-        # Parts of a secret's ARN, between colons.
-        ARN_PARTS = 7
-        # Source: Secrets Manager, BatchGetSecretValue.
-        LARGEST_BATCH = 20
-
-
-        class GoneError(NodeError):
-            """A secret does not exist, is being deleted, is empty, or lacks its key."""
-
-
-        def read(aws: Aws, reference: str, default_key: str = "") -> str:
-            """Returns a secret, or "" for an empty reference.
-
-            A reference is an ARN, or ARN:KEY:STAGE:VERSION as in Amazon ECS. Without a key, `default_key` is read from a secret
-            that is a JSON object and has it, as those of Amazon RDS do.
-            """
-            value = _value(read_list(aws, reference), _key(reference), default_key)
-            # The stack's secrets contain several values: as lines, JSON, or NAME=VALUE,NAME=VALUE.
-            for part in (value, *re.findall(r'(?m)(?<=": ")[^"]+|(?<=":")[^"]+|(?<==)[^,\n]+|^.+', value)):
-                keep_secret(part)
-            return value
-
-
-        def read_list(aws: Aws, reference: str) -> str:
-            """Returns the whole text of a secret. Unlike `read`, it leaves that text visible in errors."""
-            if not reference:
-                return ""
-            parts = reference.split(":")
-            _, stage, version, *_ = [*parts[ARN_PARTS:], "", "", ""]
-            request = {"SecretId": ":".join(parts[:ARN_PARTS]), "VersionStage": stage, "VersionId": version}
-            answer = aws.call(
-                "secretsmanager", "get-secret-value", 300, **{name: text for name, text in request.items() if text}
-            )
-            return str(answer.get("SecretString", "")).rstrip("\n")
-
-
-        def reason(error: NodeError) -> str:
-            """Returns why a secret was not read, in a few words."""
-            code = re.search(r"\((\w+)\) when calling", str(error))
-            return f"its secret cannot be read: {code[1] if code else error}"
-
-
-        class Batch:
-            """Reads polled secrets in batches, because each `aws` call starts a Python process."""
-
-            def __init__(self, aws: Aws, references: Iterable[str]) -> None:
-                self._aws = aws
-                self._texts: dict[str, str] = {}
-                arns = sorted({":".join(reference.split(":")[:ARN_PARTS]) for reference in references if reference})
-                for at in range(0, len(arns) if len(arns) > 1 else 0, LARGEST_BATCH):
-                    # On failure, `read` fetches each secret and reports its error.
-                    with contextlib.suppress(NodeError):
-                        wanted = arns[at : at + LARGEST_BATCH]
-                        answer = aws.call("secretsmanager", "batch-get-secret-value", 60, SecretIdList=wanted)
-                        self._texts |= {one["ARN"]: one.get("SecretString", "") for one in answer.get("SecretValues", [])}
-
-            def read(self, reference: str, default_key: str = "") -> str:
-                """Falls back to a single read for missing secrets and pinned versions.
-
-                Removing a key from a JSON secret revokes its value, so the remaining JSON is never used instead.
-                """
-                parts = reference.split(":")
-                arn, versions = ":".join(parts[:ARN_PARTS]), parts[ARN_PARTS + 1 :]
-                try:
-                    text = self._texts[arn] if arn in self._texts and not any(versions) else read_list(self._aws, reference)
-                except NodeError as error:
-                    if re.search("ResourceNotFoundException|marked for deletion", str(error)):
-                        raise GoneError("its secret does not exist") from None
-                    raise NodeError(reason(error)) from None
-                value = _value(text.rstrip("\n"), _key(reference) or (default_key if _members(text) is not None else ""), "")
-                if not value:
-                    raise GoneError("its secret is empty")
-                keep_secret(value)
-                return value
-
-
-        def _key(reference: str) -> str:
-            return "".join(reference.split(":")[ARN_PARTS : ARN_PARTS + 1])
-
-
-        def _members(text: str) -> dict[str, object] | None:
-            with contextlib.suppress(ValueError):
-                if isinstance(members := json.loads(text), dict):
-                    return members
-            return None
-
-
-        def _value(text: str, key: str, default_key: str) -> str:
-            members = _members(text) or {}
-            if not key and default_key not in members:
-                return text
-            value = members.get(key or default_key)
-            if value is None or value is False:
-                raise GoneError(f"the secret has no key {key or default_key}")
-            return value if isinstance(value, str) else json.dumps(value)
-
-
-        def of_s3(aws: Aws, settings: StorageSettings) -> S3Secrets:
-            """The stack's own secret has three lines. Secrets that the user names replace its keys."""
-            access_key, secret_key, properties, *_ = [*read(aws, settings.node_secrets).split("\n"), "", ""]
-            return S3Secrets(
-                read(aws, settings.s3_access_key_secret) or access_key.strip(),
-                read(aws, settings.s3_secret_key_secret) or secret_key.strip(),
-                properties.strip(),
-            )
-        END_OF_FILE
-        cat >starburst_node/system/trino.py <<'END_OF_FILE'
-        """Trino's HTTP interface.
-
-        The user's access rules can hide queries from Trino's list, but not from its counters or the workers' lists of tasks.
-        """
-
-        from __future__ import annotations
-
-        import base64
-        import contextlib
-        import hmac
-        import json
-        import re
-        import time
-        from dataclasses import dataclass, field
-        from functools import partial
-        from typing import Any
-
-        from starburst_node.constants import NODE_USER
-        from starburst_node.decide.scaling import Work
-        from starburst_node.engines.base import Engine
-        from starburst_node.errors import NodeError
-        from starburst_node.render import login
-        from starburst_node.system import waiting, web
-
-        LOCAL = "127.0.0.1"
-        ENDED = ("FINISHED", "FAILED", "CANCELED", "ABORTED")
-        COUNTER = "trino_execution_name_QueryManager_{}Queries"
-        SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86400}
-        SAMPLED_WORKERS = 5
-        STATEMENT_SECONDS = 60
-
-
-        @dataclass(frozen=True)
-        class Counts:
-            submitted: int
-            running: int
-
-
-        @dataclass(frozen=True)
-        class Trino:
-            engine: Engine
-            instance: str
-            address: str
-            port: int
-            shared_secret: str = field(repr=False)
-            https_port: int = 0
-            internal_tls: bool = False
-            has_login: bool = False
-
-            def answers(self, host: str = LOCAL, timeout: float = 5) -> bool:
-                return '"starting":false' in web.answer(f"http://{host}:{self.port}/v1/info", timeout)
-
-            def workers(self, coordinator: str) -> list[str]:
-                """Returns the addresses that announced themselves to a coordinator."""
-                listed = self._internal(coordinator, self.engine.workers_path())
-                return sorted(set(_addresses(listed)) - {coordinator})
-
-            def counts(self) -> Counts:
-                with contextlib.suppress(NodeError, KeyError):
-                    return self._counters(self.address)
-                # Engines without the counters have only the list. An id is DATE_TIME_NUMBER_COORDINATOR.
-                queries = self._list(self.address, "query")
-                submitted = int(max(query["queryId"] for query in queries).split("_")[2]) + 1 if queries else 0
-                return Counts(submitted, len(_running(queries)))
-
-            def oldest_query(self, coordinator: str) -> float | None:
-                """Returns the age of the oldest running query: 0 without one, and None if the list may hide one."""
-                before = self._counters(coordinator)
-                queries = _running(self._list(coordinator, "query"))
-                at_most = before.running + self._counters(coordinator).submitted - before.submitted
-                ages = [_seconds(query["queryStats"]["elapsedTime"]) for query in queries]
-                return max(ages, default=0) if len(ages) >= at_most else None
-
-            def queries_of_tasks(self) -> tuple[set[str], set[str]]:
-                """Returns the queries with a running task on this worker, and all that had one in the last minutes."""
-                tasks = self._list(self.address, "task?summarize")
-                return _queries_of(_running(tasks)), _queries_of(tasks)
-
-            def introduce_workers(self, standby: str) -> None:
-                """Announces this coordinator's workers to another one, as they would themselves."""
-                for worker in self._list(self.address, "announce"):
-                    if _addresses(worker) != [self.address]:
-                        headers = {**self._member(), "Content-Type": "text/plain"}
-                        web.request(f"{self._url(standby)}/v1/announce", "POST", worker, headers)
-
-            def work(self, running: int) -> tuple[dict[str, Work], float]:
-                """Returns the running work and a scale factor. If the list hides queries, samples a few workers."""
-                queries = _running(self._list(self.address, "query"))
-                if len(queries) >= running:
-                    return {query["queryId"]: _work(query["queryStats"]) for query in queries}, 1
-                workers = self.workers(self.address)
-                calls = [
-                    waiting.in_background(partial(self._list, worker, "task?summarize")) for worker in workers[:SAMPLED_WORKERS]
-                ]
-                lists = [tasks.result() for tasks in calls if not tasks.exception()]
-                work = {task["taskStatus"]["taskId"]: _work(task["stats"]) for tasks in lists for task in _running(tasks)}
-                return work, len(workers) / max(1, len(lists))
-
-            def metrics(self) -> str:
-                return self._internal(self.address, "/metrics")
-
-            def cache_bytes(self, source: str) -> dict[str, int]:
-                """Returns for each catalog how much its file system cache has read from `Cache` or `External`."""
-                pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
-                found = re.findall(pattern, self.metrics(), re.MULTILINE)
-                return {name: int(float(value)) for name, value in found}
-
-            def shut_down(self, user: str) -> None:
-                headers = {"Content-Type": "application/json", f"{self.engine.header}-User": user}
-                web.request(f"http://{LOCAL}:{self.port}/v1/info/state", "PUT", '"SHUTTING_DOWN"', headers, 10)
-
-            def execute(self, user: str, statement: str, host: str = LOCAL) -> str:
-                """Returns Trino's error, or "" on success. With authentication, runs as the node user."""
-                url, headers = self._url(host), {f"{self.engine.header}-User": user}
-                if self.has_login:
-                    pair = f"{NODE_USER}:{login.key(self.shared_secret, NODE_USER)}"
-                    url = f"https://{host}:{self.https_port}"
-                    headers = {"Authorization": f"Basic {base64.b64encode(pair.encode()).decode()}"}
-                ask = partial(web.request, headers=headers, timeout=99)
-                began = time.monotonic()
-                answer = json.loads(ask(f"{url}/v1/statement", "POST", statement))
-                while "nextUri" in answer and "error" not in answer:
-                    spent = time.monotonic() - began
-                    if spent > STATEMENT_SECONDS:
-                        ask(answer["nextUri"], "DELETE")
-                        return "no answer within a minute"
-                    time.sleep(spent / 20)
-                    answer = json.loads(ask(answer["nextUri"]))
-                return str(answer["error"].get("message", "failed")) if "error" in answer else ""
-
-            def _counters(self, host: str) -> Counts:
-                names = [COUNTER.format(kind) for kind in ("Submitted", "Completed")]
-                text = self._internal(host, "/metrics?" + "&".join(f"name%5B%5D={name}" for name in names))
-                values = dict(re.findall(r"^trino\w*_(Submitted|Completed)Queries.* (\S+)$", text, re.MULTILINE))
-                submitted, completed = int(float(values["Submitted"])), int(float(values["Completed"]))
-                return Counts(submitted, max(0, submitted - completed))
-
-            def _list(self, host: str, resource: str) -> Any:
-                return json.loads(self._internal(host, f"/v1/{resource}"))
-
-            def _internal(self, host: str, path: str) -> str:
-                return web.request(f"{self._url(host)}{path}", headers=self._member(), timeout=10)
-
-            def _url(self, host: str) -> str:
-                is_encrypted = self.internal_tls and host not in (LOCAL, self.address)
-                return f"https://{host}:{self.https_port}" if is_encrypted else f"http://{host}:{self.port}"
-
-            def _member(self) -> dict[str, str]:
-                """Returns the internal authentication header. Adding a user would be rejected as impersonation."""
-                return {f"{self.engine.header}-Internal-Bearer": self._token()}
-
-            def _token(self) -> str:
-                key = self.engine.token_key(self.shared_secret.encode())
-                claims = {"sub": self.instance, "exp": int(time.time()) + 60}
-                signed = ".".join(_base64(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
-                return f"{signed}.{_base64(hmac.digest(key, signed.encode(), 'sha256'))}"
-
-
-        def _addresses(uris: str) -> list[str]:
-            """With TLS between nodes, the host of 10.0.0.5 is 10-0-0-5.ip."""
-            return [host.replace("-", ".") for host in re.findall(r"//(\d+(?:[.-]\d+){3})", uris)]
-
-
-        def _base64(data: bytes) -> str:
-            return base64.urlsafe_b64encode(data).decode().rstrip("=")
-
-
-        def _running(queries_or_tasks: Any) -> list[Any]:
-            return [one for one in queries_or_tasks if one.get("taskStatus", one)["state"] not in ENDED]
-
-
-        def _queries_of(tasks: list[Any]) -> set[str]:
-            return {task["taskStatus"]["taskId"].partition(".")[0] for task in tasks}
-
-
-        def _work(statistics: Any) -> Work:
-            age = statistics.get("executionTime") or statistics["elapsedTime"]
-            waits = "WAITING_FOR_MEMORY" in statistics.get("blockedReasons", ())
-            return Work(_seconds(statistics["totalScheduledTime"]), _seconds(age), waits)
-
-
-        def _seconds(duration: str) -> float:
-            unit = duration.lstrip(".0123456789")
-            return float(duration.removesuffix(unit)) * SECONDS[unit]
-        END_OF_FILE
-        cat >starburst_node/system/trust.py <<'END_OF_FILE'
-        """CAs that a node trusts in addition to the public ones."""
-
-        from __future__ import annotations
-
-        import shutil
-
-        from starburst_node import paths
-        from starburst_node.errors import NodeError
-        from starburst_node.render import properties
-        from starburst_node.settings import Settings
-        from starburst_node.system import certificates, files, machine, process, secrets, waiting
-        from starburst_node.system.aws import Aws
-
-        INPUT = "network.trustedCertificatesSecretArn"
-        STORE = paths.HOME / "trusted.jks"
-        # Java's default. The store has no secrets.
-        STORE_PASSWORD = "changeit"
-
-
-        def fetch(aws: Aws, settings: Settings) -> list[str]:
-            """Returns the certificates, and writes them to `paths.TRUSTED`."""
-            if not settings.trusted:
-                return []
-            found = certificates.CERTIFICATE.findall(waiting.retry(lambda: secrets.read(aws, settings.trusted), 30))
-            if not found:
-                raise NodeError(f"{INPUT}: it contains no certificate in PEM format")
-            files.write(paths.TRUSTED, properties.lines(found))
-            return found
-
-
-        def java_options(aws: Aws, settings: Settings, java: int) -> list[str]:
-            """Returns the options with which Java trusts them too."""
-            if not (found := fetch(aws, settings)):
-                return []
-            home = machine.java_home(java)
-            shutil.copyfile(home / "lib/security/cacerts", STORE)
-            for number, certificate in enumerate(found, 1):
-                store = ("-keystore", str(STORE), "-storepass", STORE_PASSWORD, "-alias", f"of-input-{number}")
-                try:
-                    process.run(home / "bin/keytool", "-importcert", "-noprompt", *store, stdin=certificate)
-                except process.ProcessError:
-                    raise NodeError(f"{INPUT}: certificate {number} is damaged") from None
-            return [f"-Djavax.net.ssl.trustStore={STORE}", f"-Djavax.net.ssl.trustStorePassword={STORE_PASSWORD}"]
-        END_OF_FILE
-        cat >starburst_node/system/waiting.py <<'END_OF_FILE'
-        """Polling, retries and background work."""
-
-        from __future__ import annotations
-
-        import random
-        import threading
-        import time
-        from collections.abc import Callable
-        from concurrent.futures import Future
-        from typing import TypeVar
-
-        from starburst_node.errors import NodeError
-        from starburst_node.system.log import log, redact
-
-        Result = TypeVar("Result")
-        LONGEST_PAUSE = 15
-
-
-        def until(poll: Callable[[], Result | None], seconds: float, otherwise: str, pause: float = 0.5) -> Result:
-            """Returns the first truthy result."""
-            deadline = time.monotonic() + seconds
-            while not (answer := poll()):
-                if time.monotonic() >= deadline:
-                    raise NodeError(otherwise)
-                time.sleep(pause)
-            return answer
-
-
-        def retry(step: Callable[[], Result], seconds: float) -> Result:
-            """Retries a step until the pauses add up to `seconds`. Adds jitter, since nodes boot together."""
-            pause, logged = 1.0, ""
-            while seconds > 0:
-                try:
-                    return step()
-                except NodeError as error:
-                    if str(error) != logged:
-                        logged = str(error)
-                        log.info("trying again after: %s", redact(logged))
-                time.sleep(pause * random.uniform(0.5, 1.5))
-                seconds -= pause
-                pause = min(2 * pause, LONGEST_PAUSE)
-            return step()
-
-
-        def in_background(step: Callable[[], Result]) -> Future[Result]:
-            """Runs a step in a daemon thread. A thread pool would delay the exit after a failed boot."""
-            future: Future[Result] = Future()
-
-            def run() -> None:
-                try:
-                    future.set_result(step())
-                except Exception as error:
-                    future.set_exception(error)
-
-            threading.Thread(target=run, daemon=True).start()
-            return future
-        END_OF_FILE
-        cat >starburst_node/system/web.py <<'END_OF_FILE'
-        """Requests to cluster nodes, including this one."""
-
-        from __future__ import annotations
-
-        import http.client
-        import socket
-        import ssl
-        from collections.abc import Mapping
-        from contextlib import closing
-        from urllib.parse import urlsplit
-
-        from starburst_node.errors import NodeError
-
-
-        def request(
-            url: str, method: str = "GET", body: str | None = None, headers: Mapping[str, str] | None = None, timeout: float = 5
-        ) -> str:
-            """Returns the response body. Ignores proxies and redirects, because headers can contain tokens."""
-            parts = urlsplit(url)
-            try:
-                with closing(_connection(parts.scheme, parts.netloc, timeout)) as connection:
-                    target = f"{parts.path}?{parts.query}".removesuffix("?")
-                    connection.request(method, target, None if body is None else body.encode(), dict(headers or {}))
-                    answer = connection.getresponse()
-                    if not 200 <= answer.status < 300:
-                        raise NodeError(f"{parts.netloc} answers with status {answer.status}")
-                    return answer.read().decode(errors="replace")
-            except (OSError, http.client.HTTPException) as error:
-                raise NodeError(f"{parts.netloc} does not answer: {error}") from None
-
-
-        def _connection(scheme: str, place: str, timeout: float) -> http.client.HTTPConnection:
-            if scheme == "http":
-                return http.client.HTTPConnection(place, timeout=timeout)
-            # No certificate names the address of a node. A VPC delivers packets only to the holder of an address.
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-            return http.client.HTTPSConnection(place, timeout=timeout, context=context)
-
-
-        def answer(url: str, timeout: float = 5) -> str:
-            """Returns the response body, or "" on failure."""
-            try:
-                return request(url, timeout=timeout)
-            except NodeError:
-                return ""
-
-
-        def exchange(host: str, port: int, question: bytes = b"", length: int = 0) -> bytes | None:
-            """Returns the first bytes of a TCP response, or None on failure."""
-            try:
-                with socket.create_connection((host, port), timeout=5) as connection, connection.makefile("rb") as stream:
-                    connection.sendall(question)
-                    return stream.read(length)
-            except OSError:
-                return None
-
-
-        def listens(host: str, port: int) -> bool:
-            return exchange(host, port) is not None
-        END_OF_FILE
-        cat >starburst_node/tables.py <<'END_OF_FILE'
-        """The tables in `packages`. The plugin reads the same files."""
-
-        from __future__ import annotations
-
-        from functools import cache
-        from pathlib import Path
-
-
-        @cache
-        def rows(name: str) -> list[list[str]]:
-            lines = (Path(__file__).parent / "packages" / f"{name}.txt").read_text().splitlines()
-            return [line.split() for line in lines if line and not line.startswith("#")]
-        END_OF_FILE
-        mkdir starburst_node/watch
-        cat >starburst_node/watch/__init__.py <<'END_OF_FILE'
-        """The watch: the daemon that supervises a node. Start at `run`."""
-        END_OF_FILE
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/system/files.py <<'END_OF_FILE'
+     """File system helpers."""
+
+     from __future__ import annotations
+
+     import os
+     import pwd
+     import shutil
+     import tempfile
+     from pathlib import Path
+
+     from starburst_node.system import process
+
+
+     def read(path: Path) -> str:
+     	"""Returns the text, or "" for a missing file. Invalid UTF-8 survives a `write`."""
+     	try:
+     		return path.read_bytes().decode(errors="surrogateescape")
+     	except FileNotFoundError:
+     		return ""
+
+
+     def tail(path: Path, length: int) -> str:
+     	"""Returns the last bytes as text, or "" for a missing file."""
+     	try:
+     		with path.open("rb") as file:
+     			file.seek(max(0, file.seek(0, os.SEEK_END) - length))
+     			return file.read(length).decode(errors="replace")
+     	except FileNotFoundError:
+     		return ""
+
+
+     def write(path: Path, text: str, *, reader: str = "", executable: bool = False) -> None:
+     	"""Replaces a file atomically, so a full disk leaves the old one. Does not follow a symlink.
+
+     	With a `reader`, only root and that user's group may read it.
+     	"""
+     	path.parent.mkdir(parents=True, exist_ok=True)
+     	descriptor, name = tempfile.mkstemp(dir=path.parent, prefix=".")
+     	try:
+     		with os.fdopen(descriptor, "wb") as file:
+     			file.write(text.encode(errors="surrogateescape"))
+     			if reader:
+     				os.fchown(descriptor, -1, pwd.getpwnam(reader).pw_gid)
+     			os.fchmod(descriptor, (0o755 if executable else 0o644) & (0o770 if reader else 0o777))
+     		Path(name).replace(path)
+     	finally:
+     		Path(name).unlink(missing_ok=True)
+
+
+     def update(path: Path, text: str, *, reader: str) -> None:
+     	"""Writes a file unless it has this text."""
+     	if not path.exists() or read(path) != text:
+     		write(path, text, reader=reader)
+
+
+     def read_as(user: str, path: Path) -> str:
+     	return process.run("cat", path, user=user)
+
+
+     def write_as(user: str, path: Path, text: str) -> None:
+     	"""Writes as a service user. Root must not write where that user could have placed a symlink."""
+     	process.run("install", "-T", "-m", "600", "/dev/null", path, user=user)
+     	process.run("tee", path, stdin=text, user=user)
+
+
+     def remove_as(user: str, path: Path) -> None:
+     	process.run("rm", "-rf", path, user=user)
+
+
+     def remove(folder: Path) -> None:
+     	if folder.is_symlink():
+     		folder.unlink()
+     	elif folder.exists():
+     		shutil.rmtree(folder)
+
+
+     def link(path: Path, target: Path) -> None:
+     	process.run("ln", "-sfn", target, path)
+
+
+     def give(user: str, *folders: Path) -> None:
+     	"""Creates folders owned by a service user."""
+     	for folder in folders:
+     		folder.mkdir(parents=True, exist_ok=True)
+     	process.run("chown", "-R", user, *folders)
+
+
+     def restrict(reader: str, folder: Path) -> None:
+     	"""Lets only root and one user read a folder, which stays root's."""
+     	process.run("chown", "-R", f"root:{pwd.getpwnam(reader).pw_gid}", folder)
+     	process.run("chmod", "-R", "g=rX,o=", folder)
+
+
+     def free_mib(folder: Path) -> int:
+     	return shutil.disk_usage(folder).free // 2**20
+
+
+     def used_bytes(folder: Path) -> int:
+     	return shutil.disk_usage(folder).used
+     END_OF_FILE
+     expand -it4 >starburst_node/system/gunzip.py <<'END_OF_FILE'
+     """A filter for `tar`. Python's zlib needs about 40 % less processor time than the command `gzip`."""
+
+     import gzip
+     import shutil
+     import sys
+
+     with gzip.open(sys.stdin.buffer) as archive:
+     	shutil.copyfileobj(archive, sys.stdout.buffer, 2**20)
+     END_OF_FILE
+     expand -it4 >starburst_node/system/log.py <<'END_OF_FILE'
+     """The node's log. The CloudWatch agent sends it to the stream `node`."""
+
+     import contextlib
+     import logging
+     import sys
+     import time
+     from pathlib import Path
+
+     from starburst_node.render.log_excerpt import without_credentials
+
+     log = logging.getLogger("starburst")
+     # Shorter values would hide ordinary words.
+     SHORTEST_SECRET = 5
+     _secrets: set[str] = set()
+
+
+     def keep_secret(value: str) -> None:
+     	"""Makes `redact` hide a value."""
+     	if len(value) >= SHORTEST_SECRET:
+     		_secrets.add(value)
+
+
+     def redact(text: str) -> str:
+     	"""Returns the output of another program without the secrets that this one has read."""
+     	for value in sorted(_secrets.copy(), key=len, reverse=True):
+     		text = text.replace(value, "***")
+     	return without_credentials(text)
+
+
+     def start(file: Path) -> None:
+     	# A full disk must not end the program.
+     	logging.raiseExceptions = False
+     	log.addHandler(logging.StreamHandler(sys.stdout))
+     	with contextlib.suppress(OSError):
+     		log.addHandler(logging.FileHandler(file, errors="replace"))
+     	form = logging.Formatter("%(asctime)s %(message)s", "%Y-%m-%dT%H:%M:%SZ")
+     	form.converter = time.gmtime
+     	for handler in log.handlers:
+     		handler.setFormatter(form)
+     	log.setLevel(logging.INFO)
+     END_OF_FILE
+     expand -it4 >starburst_node/system/login_server.py <<'END_OF_FILE'
+     """Requests to the identity provider. Verifies TLS and does not follow redirects."""
+
+     from __future__ import annotations
+
+     import http.client
+     import json
+     import ssl
+     from collections.abc import Mapping
+     from contextlib import closing
+     from functools import cache
+     from urllib.parse import urlsplit
+
+     from starburst_node import paths
+     from starburst_node.errors import NodeError
+
+     TIMEOUT = 10
+     LARGEST_ANSWER = 2**20
+     REQUIRED = ("authorization_endpoint", "token_endpoint", "jwks_uri")
+
+
+     def metadata(issuer: str) -> dict[str, str]:
+     	"""Returns the discovery document. Source: OpenID Connect Discovery 1.0, section 4."""
+     	status, body = ask(f"{issuer.removesuffix('/')}/.well-known/openid-configuration")
+     	try:
+     		document = {name: value for name, value in json.loads(body).items() if isinstance(value, str)}
+     	except (ValueError, AttributeError):
+     		document = {}
+     	if status != 200 or not all(document.get(name, "").startswith("https://") for name in REQUIRED):
+     		raise NodeError(f"the identity provider has no OpenID Connect metadata at this URL (status {status})")
+     	if document.get("issuer") != issuer:
+     		raise NodeError(f"the identity provider reports the issuer {document.get('issuer')}")
+     	return document
+
+
+     def ask(url: str, form: bytes | None = None, headers: Mapping[str, str] | None = None) -> tuple[int, bytes]:
+     	parts = urlsplit(url)
+     	try:
+     		with closing(http.client.HTTPSConnection(parts.netloc, timeout=TIMEOUT, context=_context())) as connection:
+     			target = f"{parts.path}?{parts.query}".removesuffix("?")
+     			all_headers = {"Accept": "application/json", **(headers or {})}
+     			connection.request("GET" if form is None else "POST", target, form, all_headers)
+     			answer = connection.getresponse()
+     			return answer.status, answer.read(LARGEST_ANSWER)
+     	except ssl.SSLCertVerificationError as error:
+     		hint = "see network.trustedCertificatesSecretArn"
+     		raise NodeError(f"the certificate of {parts.netloc} is refused ({error.verify_message}): {hint}") from None
+     	except (OSError, http.client.HTTPException) as error:
+     		raise NodeError(f"{parts.netloc} does not answer: {error}") from None
+
+
+     @cache
+     def _context() -> ssl.SSLContext:
+     	"""Loading the CAs takes longer than a request."""
+     	context = ssl.create_default_context()
+     	if paths.TRUSTED.exists():
+     		context.load_verify_locations(paths.TRUSTED)
+     	return context
+     END_OF_FILE
+     expand -it4 >starburst_node/system/machine.py <<'END_OF_FILE'
+     """The operating system: packages, users, services and memory."""
+
+     from __future__ import annotations
+
+     from collections.abc import Mapping, Sequence
+     from pathlib import Path
+
+     from starburst_node.errors import NodeError
+     from starburst_node.render import properties, unit
+     from starburst_node.system import files, process, waiting
+
+     # The services that this process has started.
+     started: list[str] = []
+
+
+     def install(*packages: str) -> None:
+     	try:
+     		waiting.retry(lambda: process.run("dnf", "-y", "-q", "install", *packages, timeout=1800), 150)
+     	except NodeError as error:
+     		raise NodeError(f"the system packages {' '.join(packages)} cannot be installed: {error}") from None
+
+
+     def java_package(release: int) -> str:
+     	return f"java-{release}-amazon-corretto-headless"
+
+
+     def java_home(release: int) -> Path:
+     	for java in sorted(Path("/usr/lib/jvm").glob(f"java-{release}-amazon-corretto*/bin/java")):
+     		return java.parent.parent
+     	raise NodeError(f"Java {release} was not found in /usr/lib/jvm")
+
+
+     def add_user(name: str, home: Path) -> None:
+     	if not process.succeeds("id", name):
+     		process.run("useradd", "--system", "--home-dir", home, name)
+
+
+     def memory_mib() -> int:
+     	return int(Path("/proc/meminfo").read_text().partition("MemTotal:")[2].split()[0]) // 1024
+
+
+     def start(service: str, user: str, command: Sequence[str], environment: Mapping[str, str] | None = None) -> None:
+     	"""Starts a service without enabling it: a machine that restarts lacks its volumes, and is replaced."""
+     	text = unit.service(service, user, command, environment or {})
+     	files.write(Path(f"/etc/systemd/system/{service}.service"), text)
+     	process.run("systemctl", "daemon-reload")
+     	restart(service)
+     	started.append(service)
+
+
+     def enable(service: str) -> None:
+     	process.run("systemctl", "enable", service)
+
+
+     def restart(service: str) -> None:
+     	process.run("systemctl", "restart", service, timeout=300)
+
+
+     def kill(service: str, signal: str = "KILL") -> None:
+     	process.run("systemctl", "kill", "-s", signal, service)
+
+
+     def runs(service: str) -> bool:
+     	return process.succeeds("systemctl", "is-active", "-q", service)
+
+
+     def ending(service: str) -> str:
+     	"""Describes how a service exited, or returns "" if it has not. systemd may have restarted it."""
+     	names = "--property=ActiveState,NRestarts,ExecMainCode,ExecMainStatus"
+     	shown = properties.read(process.run("systemctl", "show", names, service))
+     	if shown["ActiveState"] == "active":
+     		return "exited" if shown["NRestarts"] != "0" else ""
+     	# The code is that of waitid(2).
+     	return (
+     		f"{'exited with status' if shown['ExecMainCode'] == '1' else 'was ended by signal'} {shown['ExecMainStatus']}"
+     	)
+     END_OF_FILE
+     expand -it4 >starburst_node/system/metadata.py <<'END_OF_FILE'
+     """The instance metadata service, version 2."""
+
+     from __future__ import annotations
+
+     import time
+
+     from starburst_node.system import web
+
+     TOKEN_SECONDS = 900
+
+
+     class Metadata:
+     	def __init__(self, address: str) -> None:
+     		self._base = f"http://{address}/latest"
+     		self._token = ""
+     		self._renew_at = 0.0
+
+     	def get(self, path: str) -> str:
+     		if time.monotonic() >= self._renew_at:
+     			life = {"X-aws-ec2-metadata-token-ttl-seconds": str(TOKEN_SECONDS)}
+     			self._token = web.request(f"{self._base}/api/token", "PUT", headers=life)
+     			self._renew_at = time.monotonic() + TOKEN_SECONDS / 2
+     		return web.request(f"{self._base}/meta-data/{path}", headers={"X-aws-ec2-metadata-token": self._token}).strip()
+
+     	def is_terminating(self) -> bool:
+     		return self.get("autoscaling/target-lifecycle-state") == "Terminated"
+
+     	def addresses(self, mac: str) -> list[str]:
+     		return self.get(f"network/interfaces/macs/{mac}/local-ipv4s").split()
+     END_OF_FILE
+     expand -it4 >starburst_node/system/network.py <<'END_OF_FILE'
+     """Addresses, routes and the packet filter of this node."""
+
+     from __future__ import annotations
+
+     import json
+     from dataclasses import dataclass
+     from typing import Any
+
+     from starburst_node.system import process
+
+     # Any number that the system does not use.
+     ROUTE_TABLE = "77"
+
+
+     @dataclass(frozen=True)
+     class Device:
+     	name: str
+     	mac: str
+
+
+     def _show(*arguments: str) -> Any:
+     	return json.loads(process.run("ip", "-json", *arguments))
+
+
+     def devices() -> dict[str, Device]:
+     	"""Returns the device of each address of this node."""
+     	return {
+     		address["local"]: Device(link["ifname"], link.get("address", ""))
+     		for link in _show("address")
+     		for address in link.get("addr_info", [])
+     	}
+
+
+     def add_address(address: str, device: Device) -> None:
+     	"""Adds an address. Replies must leave through its device, because EC2 drops them on any other."""
+     	through = ("dev", device.name, "table", ROUTE_TABLE)
+     	for route in _show("-4", "route", "show", "dev", device.name, "scope", "link")[:1]:
+     		process.run("ip", "route", "replace", route["dst"], *through)
+     	for route in _show("-4", "route", "show", "default")[:1]:
+     		process.run("ip", "route", "replace", "default", "via", route["gateway"], *through)
+     	if all(rule.get("table") != ROUTE_TABLE for rule in _show("rule", "show")):
+     		process.run("ip", "rule", "add", "from", address, "lookup", ROUTE_TABLE)
+     	process.run("ip", "address", "replace", f"{address}/32", "dev", device.name)
+
+
+     def remove_address(address: str, device: Device) -> None:
+     	process.run("ip", "address", "del", f"{address}/32", "dev", device.name)
+
+
+     def allow_low_ports() -> None:
+     	"""Lets Trino, which does not run as root, listen below port 1024."""
+     	process.run("sysctl", "-qw", "net.ipv4.ip_unprivileged_port_start=0")
+
+
+     def reserve_ports(*ports: int) -> None:
+     	"""Keeps outgoing connections off these ports, so that services can bind them."""
+     	setting = "net.ipv4.ip_local_reserved_ports"
+     	reserved = [*process.run("sysctl", "-n", setting).split(), *map(str, ports)]
+     	process.run("sysctl", "-qw", f"{setting}={','.join(reserved)}")
+
+
+     def refuse_queries(port: int) -> None:
+     	"""Resets requests that start a query. Over HTTPS they cannot be identified."""
+     	refuse(port, "-m", "string", "--algo", "bm", "--string", "POST /v1/statement ")
+
+
+     def refuse(port: int, *match: str) -> None:
+     	"""Resets connections. Trino's clients try again."""
+     	reset = ("-j", "REJECT", "--reject-with", "tcp-reset")
+     	process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *match, *reset)
+     END_OF_FILE
+     expand -it4 >starburst_node/system/probes.py <<'END_OF_FILE'
+     """Health probes for the metastore and Superset."""
+
+     from starburst_node.constants import METASTORE_PORT
+     from starburst_node.system import web
+
+     # A Thrift binary call. The first 32 bytes of a successful response end with a list header.
+     GET_ALL_DATABASES = b"\x80\x01\0\x01\0\0\0\x11get_all_databases\0\0\0\x01\0"
+     LIST_FIELD = b"\x0f\0\0"
+     SUPERSET_PORT = 8088
+
+
+     def metastore_answers() -> bool:
+     	return (web.exchange("127.0.0.1", METASTORE_PORT, GET_ALL_DATABASES, 32) or b"").endswith(LIST_FIELD)
+
+
+     def superset_answers() -> bool:
+     	return "OK" in web.answer(f"http://127.0.0.1:{SUPERSET_PORT}/health")
+     END_OF_FILE
+     expand -it4 >starburst_node/system/process.py <<'END_OF_FILE'
+     """Subprocesses."""
+
+     from __future__ import annotations
+
+     import contextlib
+     import os
+     import signal
+     import subprocess
+     from collections.abc import Iterator, Mapping
+     from pathlib import Path
+     from typing import IO
+
+     from starburst_node.errors import NodeError
+
+
+     class ProcessError(NodeError):
+     	"""A program failed. The message is its last error line. Arguments may be secret and are omitted."""
+
+     	def __init__(self, program: str, status: int, output: str, printed: str = "") -> None:
+     		super().__init__(output.strip().rpartition("\n")[2] or f"{program} ended with status {status}")
+     		self.status = status
+     		# stderr and stdout. Only the caller knows whether stdout can contain secrets.
+     		self.output = output
+     		self.printed = printed
+
+
+     def run(
+     	*command: str | Path,
+     	timeout: float = 120,
+     	stdin: str = "",
+     	user: str = "",
+     	environment: Mapping[str, str] | None = None,
+     	output: IO[str] | None = None,
+     ) -> str:
+     	"""Returns stdout, unless it goes to `output`. A timeout also kills the program's children."""
+     	program = Path(command[0]).name
+     	with subprocess.Popen(
+     		["runuser", "-u", user, "--", *command] if user else command,
+     		stdin=subprocess.PIPE,
+     		stdout=output or subprocess.PIPE,
+     		stderr=output or subprocess.PIPE,
+     		env={**os.environ, **(environment or {})},
+     		encoding="utf-8",
+     		errors="replace",
+     		start_new_session=True,
+     	) as child:
+     		try:
+     			printed, errors = child.communicate(stdin, timeout)
+     		except subprocess.TimeoutExpired:
+     			os.killpg(child.pid, signal.SIGKILL)
+     			raise NodeError(f"{program} did not end within {timeout:g} seconds") from None
+     	if child.returncode:
+     		raise ProcessError(program, child.returncode, errors or "", printed or "")
+     	return printed or ""
+
+
+     @contextlib.contextmanager
+     def pipe_to(file: Path) -> Iterator[IO[str] | None]:
+     	"""Yields a pipe that appends to a file. Without it, opening `/dev/stderr` would truncate the file."""
+     	tee = subprocess.Popen(["tee", "-a", file], stdin=subprocess.PIPE, text=True)
+     	try:
+     		yield tee.stdin
+     	finally:
+     		# tee keeps running for the script's background processes.
+     		with contextlib.suppress(subprocess.TimeoutExpired):
+     			tee.communicate(timeout=2)
+
+
+     def succeeds(*command: str | Path) -> bool:
+     	try:
+     		run(*command)
+     	except ProcessError:
+     		return False
+     	return True
+     END_OF_FILE
+     expand -it4 >starburst_node/system/rules_check.py <<'END_OF_FILE'
+     """Validates access rules with Trino's parser. An invalid file would make every query fail."""
+
+     import tempfile
+     from pathlib import Path
+
+     from starburst_node import paths
+     from starburst_node.engines.base import Engine
+     from starburst_node.errors import NodeError
+     from starburst_node.system import files, machine, process
+
+     PROGRAM = Path(__file__).with_name("CheckRules.java")
+
+
+     def refusal(engine: Engine, rules: str, parent: Path) -> str:
+     	"""Returns Trino's error, if any."""
+     	java = (machine.java_home(engine.java) / "bin/java", "-Xmx256m")
+     	with tempfile.TemporaryDirectory(dir=parent) as folder:
+     		Path(folder).chmod(0o711)
+     		file = Path(folder, "rules.json")
+     		files.write(file, rules, reader="presto")
+     		try:
+     			return process.run(*java, "-cp", f"{paths.TRINO}/lib/*", PROGRAM, file, user="presto").strip()
+     		except process.ProcessError as error:
+     			raise NodeError(f"the rules cannot be checked: {error}") from None
+     END_OF_FILE
+     expand -it4 >starburst_node/system/s3.py <<'END_OF_FILE'
+     """S3 calls with the cluster's endpoint and keys."""
+
+     from __future__ import annotations
+
+     import json
+     from typing import NamedTuple
+
+     from starburst_node.facts import S3Secrets
+     from starburst_node.settings import StorageSettings
+     from starburst_node.system import process
+     from starburst_node.system.aws import Aws
+
+
+     class S3File(NamedTuple):
+     	key: str
+     	size: int
+     	modified: str
+
+
+     def run(aws: Aws, settings: StorageSettings, keys: S3Secrets, timeout: float, *arguments: str) -> str:
+     	environment = aws.environment
+     	if keys.access_key:
+     		environment |= {"AWS_ACCESS_KEY_ID": keys.access_key, "AWS_SECRET_ACCESS_KEY": keys.secret_key}
+     	endpoint = ["--endpoint-url", settings.s3_endpoint] if settings.s3_endpoint else []
+     	return process.run("aws", *arguments, *endpoint, timeout=timeout, environment=environment)
+
+
+     def list_folder(aws: Aws, settings: StorageSettings, keys: S3Secrets, folder: str, limit: int) -> list[S3File]:
+     	"""Returns the first objects in a folder below the root mount, folder markers included."""
+     	request = json.dumps({"Bucket": settings.bucket, "Prefix": f"{settings.folder}/{folder}/".removeprefix("/")})
+     	options = (f"--max-items={limit}", "--query=Contents[].[Key,Size,LastModified]", "--output=json")
+     	printed = run(aws, settings, keys, 600, "s3api", "list-objects-v2", "--cli-input-json", request, *options)
+     	return [S3File(*row) for row in json.loads(printed or "null") or []]
+     END_OF_FILE
+     expand -it4 >starburst_node/system/sealed.py <<'END_OF_FILE'
+     """An encrypted file on a slot's volume. A snapshot of the volume outlives the stack, and the key does not."""
+
+     from pathlib import Path
+
+     from starburst_node.system import files, process
+
+     CIPHER = ("openssl", "enc", "-aes-256-cbc", "-pbkdf2", "-base64", "-pass", "env:KEY")
+
+
+     def write(path: Path, text: str, key: str) -> None:
+     	files.write(path, process.run(*CIPHER, stdin=text, environment={"KEY": key}), reader="root")
+
+
+     def read(path: Path, key: str) -> str:
+     	"""Returns "" if the file is missing or the key is wrong."""
+     	try:
+     		text = process.run(*CIPHER, "-d", stdin=files.read(path), environment={"KEY": key})
+     	except process.ProcessError:
+     		return ""
+     	return text if text.isascii() else ""
+     END_OF_FILE
+     expand -it4 >starburst_node/system/secrets.py <<'END_OF_FILE'
+     """Secrets Manager. Values are never logged or passed as arguments."""
+
+     from __future__ import annotations
+
+     import contextlib
+     import json
+     import re
+     from collections.abc import Iterable
+
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import S3Secrets
+     from starburst_node.settings import StorageSettings
+     from starburst_node.system.aws import Aws
+     from starburst_node.system.log import keep_secret
+
+     # Parts of a secret's ARN, between colons.
+     ARN_PARTS = 7
+     # Source: Secrets Manager, BatchGetSecretValue.
+     LARGEST_BATCH = 20
+
+
+     class GoneError(NodeError):
+     	"""A secret does not exist, is being deleted, is empty, or lacks its key."""
+
+
+     def read(aws: Aws, reference: str, default_key: str = "") -> str:
+     	"""Returns a secret, or "" for an empty reference.
+
+     	A reference is an ARN, or ARN:KEY:STAGE:VERSION as in Amazon ECS. Without a key, `default_key` is read from a secret
+     	that is a JSON object and has it, as those of Amazon RDS do.
+     	"""
+     	value = _value(read_list(aws, reference), _key(reference), default_key)
+     	# The stack's secrets contain several values: as lines, JSON, or NAME=VALUE,NAME=VALUE.
+     	for part in (value, *re.findall(r'(?m)(?<=": ")[^"]+|(?<=":")[^"]+|(?<==)[^,\n]+|^.+', value)):
+     		keep_secret(part)
+     	return value
+
+
+     def read_list(aws: Aws, reference: str) -> str:
+     	"""Returns the whole text of a secret. Unlike `read`, it leaves that text visible in errors."""
+     	if not reference:
+     		return ""
+     	parts = reference.split(":")
+     	_, stage, version, *_ = [*parts[ARN_PARTS:], "", "", ""]
+     	request = {"SecretId": ":".join(parts[:ARN_PARTS]), "VersionStage": stage, "VersionId": version}
+     	answer = aws.call(
+     		"secretsmanager", "get-secret-value", 300, **{name: text for name, text in request.items() if text}
+     	)
+     	return str(answer.get("SecretString", "")).rstrip("\n")
+
+
+     def reason(error: NodeError) -> str:
+     	"""Returns why a secret was not read, in a few words."""
+     	code = re.search(r"\((\w+)\) when calling", str(error))
+     	return f"its secret cannot be read: {code[1] if code else error}"
+
+
+     class Batch:
+     	"""Reads polled secrets in batches, because each `aws` call starts a Python process."""
+
+     	def __init__(self, aws: Aws, references: Iterable[str]) -> None:
+     		self._aws = aws
+     		self._texts: dict[str, str] = {}
+     		arns = sorted({":".join(reference.split(":")[:ARN_PARTS]) for reference in references if reference})
+     		for at in range(0, len(arns) if len(arns) > 1 else 0, LARGEST_BATCH):
+     			# On failure, `read` fetches each secret and reports its error.
+     			with contextlib.suppress(NodeError):
+     				wanted = arns[at : at + LARGEST_BATCH]
+     				answer = aws.call("secretsmanager", "batch-get-secret-value", 60, SecretIdList=wanted)
+     				self._texts |= {one["ARN"]: one.get("SecretString", "") for one in answer.get("SecretValues", [])}
+
+     	def read(self, reference: str, default_key: str = "") -> str:
+     		"""Falls back to a single read for missing secrets and pinned versions.
+
+     		Removing a key from a JSON secret revokes its value, so the remaining JSON is never used instead.
+     		"""
+     		parts = reference.split(":")
+     		arn, versions = ":".join(parts[:ARN_PARTS]), parts[ARN_PARTS + 1 :]
+     		try:
+     			text = self._texts[arn] if arn in self._texts and not any(versions) else read_list(self._aws, reference)
+     		except NodeError as error:
+     			if re.search("ResourceNotFoundException|marked for deletion", str(error)):
+     				raise GoneError("its secret does not exist") from None
+     			raise NodeError(reason(error)) from None
+     		value = _value(text.rstrip("\n"), _key(reference) or (default_key if _members(text) is not None else ""), "")
+     		if not value:
+     			raise GoneError("its secret is empty")
+     		keep_secret(value)
+     		return value
+
+
+     def _key(reference: str) -> str:
+     	return "".join(reference.split(":")[ARN_PARTS : ARN_PARTS + 1])
+
+
+     def _members(text: str) -> dict[str, object] | None:
+     	with contextlib.suppress(ValueError):
+     		if isinstance(members := json.loads(text), dict):
+     			return members
+     	return None
+
+
+     def _value(text: str, key: str, default_key: str) -> str:
+     	members = _members(text) or {}
+     	if not key and default_key not in members:
+     		return text
+     	value = members.get(key or default_key)
+     	if value is None or value is False:
+     		raise GoneError(f"the secret has no key {key or default_key}")
+     	return value if isinstance(value, str) else json.dumps(value)
+
+
+     def of_s3(aws: Aws, settings: StorageSettings) -> S3Secrets:
+     	"""The stack's own secret has three lines. Secrets that the user names replace its keys."""
+     	access_key, secret_key, properties, *_ = [*read(aws, settings.node_secrets).split("\n"), "", ""]
+     	return S3Secrets(
+     		read(aws, settings.s3_access_key_secret) or access_key.strip(),
+     		read(aws, settings.s3_secret_key_secret) or secret_key.strip(),
+     		properties.strip(),
+     	)
+     END_OF_FILE
   NodeScript5L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/watch/access.py <<'END_OF_FILE'
-        """Applies changed and rotated access settings at runtime, on coordinators with HTTPS."""
-
-        from __future__ import annotations
-
-        import time
-        from collections.abc import Callable
-
-        from starburst_node.access_files import OIDC, AccessFiles
-        from starburst_node.access_list import AccessList
-        from starburst_node.constants import ACCESS_TAG
-        from starburst_node.errors import NodeError
-        from starburst_node.node import Node
-        from starburst_node.paths import TRINO_ETC
-        from starburst_node.relay import service as relay
-        from starburst_node.render import login, properties
-        from starburst_node.settings import CoordinatorSettings
-        from starburst_node.system import certificates, files, machine
-        from starburst_node.system.log import redact
-        from starburst_node.system.trino import Trino
-        from starburst_node.watch.duty import PollResult
-
-        READ_SECONDS = 15
-        # The role's permissions change together with the list, and take seconds to propagate.
-        PERMISSION_SECONDS = 30
-        PUBLISH_SECONDS = 300
-        CONFIG = TRINO_ETC / "config.properties"
-
-
-        class Access:
-            def __init__(self, node: Node, settings: CoordinatorSettings, trino: Trino) -> None:
-                self._node = node
-                self._settings = settings
-                self._trino = trino
-                self._files = AccessFiles(node, settings, trino.engine, trino.shared_secret)
-                self._listed: AccessList | None = None
-                self._changed_at = 0.0
-                self._revision = ""
-                self._reported: str | None = None
-                self._group = ""
-                # The reason OIDC is not enabled yet. None before the first discovery.
-                self._without_oidc: str | None = None if self._awaits_oidc() else ""
-
-            def duties(self) -> dict[str, Callable[[], PollResult]]:
-                duties = {"access": self.take_list, "certificate": self.publish_days_left}
-                if self._settings.internal_tls:
-                    duties["addresses"] = self.follow_addresses
-                if self._awaits_oidc():
-                    duties["login"] = self.switch_oidc_on
-                return duties
-
-            def take_list(self) -> PollResult:
-                listed, problems = None, []
-                try:
-                    listed = self._files.read_list()
-                except NodeError as error:
-                    problems.append(str(error))
-                if listed != self._listed or not self._changed_at:
-                    self._listed, self._changed_at = listed, time.monotonic()
-                if listed:
-                    self._revision = listed.revision
-                    problems += self._files.take(listed)
-                problems += [self._without_oidc] if self._without_oidc else []
-                is_new = time.monotonic() - self._changed_at < PERMISSION_SECONDS
-                if is_new and (problems or self._without_oidc is None):
-                    return PollResult(problems, "try again before a problem is reported", 5)
-                summary = ";".join(problem.replace(";", ",") for problem in problems)
-                report = f"{self._revision}: {redact(summary)}".removesuffix(": ")
-                if report != self._reported:
-                    # The plugin takes the tag to mean that Trino has read the files.
-                    time.sleep(login.REFRESH_SECONDS + 1)
-                    self._node.aws.tag(ACCESS_TAG, report)
-                    self._reported = report
-                return PollResult(
-                    f"revision {self._revision}", redact(summary) or "Trino has all access settings", READ_SECONDS
-                )
-
-            def follow_addresses(self) -> PollResult:
-                self._files.write_keystore()
-                return PollResult("the addresses of this node", "keep the certificate for other nodes valid for all of them", 1)
-
-            def publish_days_left(self) -> PollResult:
-                if not self._listed or self._listed.publishes != "yes":
-                    return PollResult("no metrics and no alarms", "publish nothing", READ_SECONDS)
-                self._group = self._group or self._node.aws.own_group().name
-                days = certificates.days_left(certificates.served(self._settings.https_port, self._listed.name))
-                self._node.aws.publish_certificate_days(self._group, days)
-                return PollResult(f"{days} days left", "publish them", PUBLISH_SECONDS)
-
-            def switch_oidc_on(self) -> PollResult:
-                """Trino reads the identity provider's URLs only at startup."""
-                if not self._awaits_oidc():
-                    return PollResult("the login server's metadata", "people can log in", 3600)
-                try:
-                    self._files.discover()
-                except NodeError as error:
-                    self._without_oidc = f"{OIDC}.issuer: {error}"
-                    return PollResult(self._without_oidc, "only passwords work", READ_SECONDS)
-                if self._trino.counts().running:
-                    self._without_oidc = f"{OIDC}.issuer: login will be enabled once no query is running"
-                    return PollResult("running queries", "wait with the restart", 1)
-                self._files.tell_relay()
-                of_folder = files.read(TRINO_ETC / login.OF_FOLDER)
-                oauth = login.oauth(self._settings, self._trino.shared_secret, self._files.metadata, of_folder, relay.prepare())
-                files.write(CONFIG, login.with_oidc(files.read(CONFIG), oauth), reader="presto")
-                machine.restart("presto")
-                self._without_oidc = ""
-                return PollResult("the login server answers", "restart Trino with its addresses", 1)
-
-            def _awaits_oidc(self) -> bool:
-                return bool(self._settings.oidc_issuer) and f"{login.OAUTH}.issuer" not in properties.read(files.read(CONFIG))
-        END_OF_FILE
-        cat >starburst_node/watch/cache.py <<'END_OF_FILE'
-        """Publishes a worker's cache metrics, under the same names in both modes."""
-
-        from __future__ import annotations
-
-        import time
-        from collections.abc import Callable, Mapping
-
-        from starburst_node import paths
-        from starburst_node.facts import CacheCounts
-        from starburst_node.system import files
-        from starburst_node.system.aws import Aws
-        from starburst_node.system.trino import Trino
-        from starburst_node.watch.duty import PollResult
-
-        # The dashboard adds up the workers' values of each minute, so each worker sends one.
-        PERIOD = 60
-
-
-        class CacheMetrics:
-            def __init__(self, aws: Aws, count: Callable[[], CacheCounts]) -> None:
-                self._aws = aws
-                self._count = count
-                self._group = ""
-                self._published = CacheCounts({}, {}, 0)
-                self._minute = 0
-
-            def poll(self) -> PollResult:
-                minute = int(time.time()) // PERIOD
-                if minute == self._minute:
-                    return PollResult(self._published, "publish once a minute", _until_next_minute())
-                self._group = self._group or self._aws.own_group().name
-                counts = self._count()
-                values = {
-                    "CacheHitBytes": _growth(self._published.hit, counts.hit),
-                    "CacheFetchedBytes": _growth(self._published.fetched, counts.fetched),
-                    "CacheUsedBytes": counts.used,
-                }
-                self._aws.publish_bytes(self._group, values, minute * PERIOD)
-                self._published, self._minute = counts, minute
-                return PollResult(counts, "publish once a minute", _until_next_minute())
-
-
-        def of_trino(trino: Trino) -> CacheCounts:
-            """The cache has a dedicated file system."""
-            return CacheCounts(trino.cache_bytes("Cache"), trino.cache_bytes("External"), files.used_bytes(paths.CACHE))
-
-
-        def _until_next_minute() -> float:
-            return PERIOD - time.time() % PERIOD
-
-
-        def _growth(before: Mapping[str, int], now: Mapping[str, int]) -> int:
-            """A counter resets when its service or catalog restarts."""
-            return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
-        END_OF_FILE
-        cat >starburst_node/watch/catalogs.py <<'END_OF_FILE'
-        """Applies catalog changes while Trino runs."""
-
-        from __future__ import annotations
-
-        import time
-        from collections.abc import Callable
-        from concurrent.futures import ThreadPoolExecutor
-        from secrets import token_hex
-
-        from starburst_node import catalog_files, node_rules
-        from starburst_node.constants import CATALOGS_TAG, NODE_USER
-        from starburst_node.decide.catalogs import Action, Seen, changed, decide, is_unreachable
-        from starburst_node.node import Cluster, Node
-        from starburst_node.render import access, catalogs
-        from starburst_node.settings import TrinoSettings
-        from starburst_node.system import files, machine, secrets, web
-        from starburst_node.system.log import log, redact
-        from starburst_node.system.trino import Trino
-        from starburst_node.watch.duty import PollResult
-
-        # Workers must have the logins before a coordinator sends them a catalog.
-        WORKERS_HEAD_START = 10
-        # Interval for reading the list. The first worker is polled more often, because the plugin waits for it.
-        READ_SECONDS = 10
-
-
-        class Catalogs:
-            def __init__(
-                self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino, is_active: Callable[[], bool]
-            ) -> None:
-                self._node = node
-                self._settings = settings
-                self._context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
-                self._trino = trino
-                self._is_active = is_active
-                self._loaded = catalog_files.Loaded.load(node.home)
-                self._listed = self._loaded.listed
-                self._read_at = self._retry_at = 0.0
-
-            def poll(self) -> PollResult:
-                is_worker = self._settings.role == "worker"
-                if self._is_other_list_offered() if is_worker else time.monotonic() >= self._read_at:
-                    self._listed = secrets.read_list(self._node.aws, self._settings.catalogs)
-                    self._read_at = time.monotonic() + READ_SECONDS
-                listed = self._listed
-                self._retry_secrets(listed)
-                if not is_worker:
-                    catalog_files.offer(self._node.home, listed)
-                is_active = not is_worker and self._is_active()
-                has_workers = is_active and bool(self._trino.workers(self._trino.address))
-                seen = Seen(listed != self._loaded.listed, self._loaded.has_reported, is_active, has_workers)
-                decision = decide(self._settings.role, seen)
-                if decision.action is not Action.NOTHING:
-                    self._take(listed, decision.action)
-                if self._loaded.unsent_report:
-                    self._node.aws.tag(CATALOGS_TAG, self._loaded.unsent_report)
-                    self._loaded.unsent_report = ""
-                    self._loaded.save(self._node.home)
-                return PollResult(seen, decision.reason, 3 if is_worker else 1)
-
-            def _retry_secrets(self, listed: str) -> None:
-                """Reapplies the list once an unreadable secret becomes readable."""
-                if self._loaded.unreadable and listed == self._loaded.listed and time.monotonic() >= self._retry_at:
-                    _, unreadable = catalog_files.prepare(self._node.aws, self._context, listed)
-                    self._retry_at = time.monotonic() + READ_SECONDS
-                    if unreadable.keys() != self._loaded.unreadable.keys():
-                        self._loaded.listed = ""
-
-            def _is_other_list_offered(self) -> bool:
-                hosts = self._context.place.coordinators
-                offered = (web.answer(f"http://{host}:{catalog_files.LIST_PORT}/list", 3).strip() for host in hosts)
-                return any(digest not in ("", catalogs.digest(self._loaded.listed)) for digest in offered)
-
-            def _take(self, listed: str, action: Action) -> None:
-                wanted, self._loaded.unreadable = catalog_files.prepare(self._node.aws, self._context, listed)
-                for name in changed(self._loaded.texts, wanted):
-                    self._loaded.refused.pop(name, None)
-                silent = {}
-                if action is Action.RUN_STATEMENTS:
-                    if listed != self._loaded.listed and "!login " in listed:
-                        time.sleep(WORKERS_HEAD_START)
-                    silent = self._change(wanted) | self._try_all()
-                elif action is Action.RESTART:
-                    self._restart_with(wanted)
-                if self._context.divides_cache:
-                    catalog_files.remove_caches_of_others(wanted)
-                if action is not Action.WRITE_LOGINS:
-                    self._loaded.unsent_report = redact(catalogs.report(listed, self._loaded.left_out, silent))
-                    log.info("catalogs: %s", self._loaded.unsent_report.partition(": ")[2] or "all answer")
-                self._loaded.listed, self._loaded.has_reported = listed, True
-                self._loaded.save(self._node.home)
-
-            def _change(self, wanted: dict[str, str]) -> dict[str, str]:
-                """Drops and creates changed catalogs as a temporarily authorized user. Returns the unreachable ones."""
-                names = changed(self._loaded.texts, wanted)
-                if not names:
-                    return {}
-                # The next poll retries a partial change, even if the old list is restored.
-                self._loaded.listed = ""
-                self._loaded.texts |= dict.fromkeys(names, "")
-                self._loaded.save(self._node.home)
-                user = self._hidden_user()
-                try:
-                    node_rules.let_manage_catalogs(user)
-                    time.sleep(node_rules.DELAY)
-                    errors = {name: self._replace(user, name, wanted.get(name)) for name in names}
-                finally:
-                    node_rules.let_manage_catalogs(access.NOBODY)
-                return {name: catalogs.short_cause(error) for name, error in errors.items() if is_unreachable(error)}
-
-            def _replace(self, user: str, name: str, text: str | None) -> str:
-                error = self._trino.execute(user, f"DROP CATALOG IF EXISTS {catalogs.quoted(name)}")
-                if text and not error:
-                    error = self._trino.execute(user, catalogs.create_statement(name, text))
-                if text and not is_unreachable(error):
-                    self._loaded.texts[name] = text
-                    if error:
-                        self._loaded.refused[name] = catalogs.short_cause(error)
-                else:
-                    del self._loaded.texts[name]
-                return error
-
-            def _try_all(self) -> dict[str, str]:
-                user, names = self._hidden_user(), sorted(self._loaded.texts.keys() - self._loaded.refused.keys())
-                with ThreadPoolExecutor(64) as pool:
-                    errors = pool.map(
-                        lambda name: self._trino.execute(user, f"SHOW SCHEMAS FROM {catalogs.quoted(name)}"), names
-                    )
-                return {name: catalogs.short_cause(error) for name, error in zip(names, errors) if error}
-
-            def _restart_with(self, wanted: dict[str, str]) -> None:
-                names = changed(self._loaded.texts, wanted)
-                for name in names:
-                    if name in wanted:
-                        files.write_as("presto", catalog_files.path(name), wanted[name])
-                    else:
-                        files.remove_as("presto", catalog_files.path(name))
-                if names:
-                    machine.restart("presto")
-                self._loaded.texts = wanted
-
-            def _hidden_user(self) -> str:
-                """Returns a name whose queries the rules hide. Without a login anybody could use it, so it is random."""
-                return NODE_USER if self._trino.has_login else f"catalogs-{token_hex(16)}"
-        END_OF_FILE
-        cat >starburst_node/watch/drain.py <<'END_OF_FILE'
-        """The drain: refuse new work, let queries finish, leave the cluster, and complete the lifecycle hook."""
-
-        from __future__ import annotations
-
-        import contextlib
-        import threading
-        import time
-        from pathlib import Path
-
-        from starburst_node.decide import drain
-        from starburst_node.errors import NodeError
-        from starburst_node.node import Cluster, Node, tolerated
-        from starburst_node.settings import CoordinatorSettings, TrinoSettings
-        from starburst_node.system import files, waiting
-        from starburst_node.system.trino import Trino
-        from starburst_node.watch import status
-        from starburst_node.watch.duty import Duty, PollResult
-        from starburst_node.watch.leaving import Coordinator, Worker
-        from starburst_node.watch.query_log import QueryLog
-
-        HEARTBEAT_SECONDS = 60
-        # The tag is informational, and each change costs an EC2 call.
-        REPORT_SECONDS = 5
-
-
-        def leave_group(node: Node, group: str = "") -> None:
-            with tolerated("the lifecycle hook was not answered"):
-                waiting.retry(lambda: node.aws.complete_hook(group or node.aws.own_group().name), 600)
-
-
-        class Drain:
-            def __init__(self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino, folder: Path) -> None:
-                self._node = node
-                self._role = node.aws.member.role
-                self._steps: Coordinator | Worker = (
-                    Coordinator(node, settings, cluster, trino, folder)
-                    if isinstance(settings, CoordinatorSettings)
-                    else Worker(node, settings, cluster, trino)
-                )
-                self._folder = folder
-                # Both are fetched from AWS in the background. Until then there is no deadline.
-                self._group = ""
-                self._terms: drain.Terms | None = None
-                self._progress = "draining"
-                self._reported = ""
-                self._reporting = threading.Lock()
-
-            def run(self, query_log: QueryLog | None = None) -> None:
-                began = self._beginning()
-                done = threading.Event()
-                Duty("hook", self.keep_hook_open, self._folder).start(done)
-                Duty("report", self._report, self._folder).start(done)
-                self._steps.refuse_work()
-                decision = self._wait(began)
-                if decision.action is drain.Action.FAIL_AND_LEAVE:
-                    self._report()
-                    self._node.signal("FAILURE")
-                self._steps.leave()
-                if query_log:
-                    with tolerated("lost records were not counted"):
-                        query_log.end()
-                self._report()
-                done.set()
-                leave_group(self._node, self._group)
-
-            def _beginning(self) -> float:
-                """Returns the drain's start time, which survives a watch restart. The clock counts from boot."""
-                file = self._folder / "drain-began"
-                began = float(files.read(file) or time.monotonic())
-                with tolerated("the deadline was not saved"):
-                    files.write(file, str(began))
-                return began
-
-            def _wait(self, began: float) -> drain.Decision:
-                while True:
-                    seen = self._steps.see()
-                    decision = drain.decide(self._role, self._terms, seen, time.monotonic() - began)
-                    self._progress = decision.reason
-                    status.note(self._folder, "drain", seen, decision.reason)
-                    if decision.action is not drain.Action.WAIT:
-                        return decision
-                    time.sleep(self._steps.pause)
-
-            def keep_hook_open(self) -> PollResult:
-                aws = self._node.aws
-                self._group = self._group or aws.own_group().name
-                with contextlib.suppress(NodeError):
-                    self._terms = self._terms or drain.Terms.parse(aws.hook_metadata(self._group))
-                aws.keep_hook_open(self._group)
-                if not self._terms:
-                    return PollResult("no answer about the hook", "keep it open, without a deadline", HEARTBEAT_SECONDS)
-                return PollResult(self._terms, "keep the lifecycle hook open", HEARTBEAT_SECONDS)
-
-            def _report(self) -> PollResult:
-                with self._reporting:
-                    if self._progress != self._reported:
-                        self._reported = self._progress
-                        self._node.report(self._reported)
-                return PollResult(self._reported, "show the progress in the status tag", REPORT_SECONDS)
-        END_OF_FILE
-        cat >starburst_node/watch/duty.py <<'END_OF_FILE'
-        """A duty is a periodic task with its own thread, so a hang or error cannot stop the others."""
-
-        from __future__ import annotations
-
-        import re
-        import threading
-        from collections.abc import Callable
-        from dataclasses import dataclass
-        from pathlib import Path
-
-        from starburst_node.errors import NodeError
-        from starburst_node.system.log import log
-        from starburst_node.watch import status
-
-        PAUSE_AFTER_FAILURE = 5
-
-
-        @dataclass(frozen=True)
-        class PollResult:
-            """The result of one poll. World-readable, so it must not contain secrets."""
-
-            seen: object
-            decided: str
-            # Seconds until the next poll.
-            pause: float
-
-
-        class Duty:
-            def __init__(self, name: str, poll: Callable[[], PollResult], status_folder: Path) -> None:
-                self._name = name
-                self._poll = poll
-                self._status_folder = status_folder
-                self._logged = ""
-
-            def turn(self) -> float:
-                """Polls once and returns the pause. Logs a decision or failure only when it changes."""
-                try:
-                    poll = self._poll()
-                    kind = poll.decided
-                except Exception as error:
-                    cause = str(error) if isinstance(error, NodeError) else f"{type(error).__name__}: {error}"
-                    poll = PollResult("nothing", f"nothing, because the look failed: {cause}", PAUSE_AFTER_FAILURE)
-                    # Request ids and names of temporary files differ each time.
-                    kind = re.sub(r"\S*[0-9/]\S*", "", poll.decided)
-                if kind != self._logged:
-                    self._logged = kind
-                    log.info("%s: %s", self._name, poll.decided)
-                status.note(self._status_folder, self._name, poll.seen, poll.decided)
-                return poll.pause
-
-            def start(self, stop: threading.Event) -> None:
-                def repeat() -> None:
-                    while not stop.wait(self.turn()):
-                        pass
-
-                threading.Thread(target=repeat, name=self._name, daemon=True).start()
-        END_OF_FILE
-        cat >starburst_node/watch/failover.py <<'END_OF_FILE'
-        """Keeps one coordinator serving the client address."""
-
-        from __future__ import annotations
-
-        import time
-        from dataclasses import replace
-
-        from starburst_node.decide import failover
-        from starburst_node.decide.failover import Action
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Slot
-        from starburst_node.node import Cluster, Node
-        from starburst_node.system import machine, network
-        from starburst_node.system.trino import Trino
-        from starburst_node.watch.duty import PollResult
-
-
-        class Failover:
-            def __init__(self, node: Node, cluster: Cluster, slot: Slot, trino: Trino) -> None:
-                self._node = node
-                self._slots = cluster.slots
-                self._address = cluster.place.client_address
-                self._slot = slot
-                self._trino = trino
-                self._state = failover.State()
-
-            def poll(self) -> PollResult:
-                devices = network.devices()
-                device = devices.get(self._slot.address)
-                if device is None:
-                    raise NodeError(f"the address {self._slot.address} of the slot does not appear")
-                seen = self._see(device, on_interface=self._address in devices)
-                decision = failover.decide(self._state, seen, self._slot, time.monotonic())
-                if decision.action is Action.ASK_EC2:
-                    seen = replace(seen, holder=self._node.aws.holder(self._address, self._slots))
-                    decision = failover.decide(self._state, seen, self._slot, time.monotonic())
-                # Save first: if the response is lost, the wait restarts and EC2 reports the holder.
-                self._state = decision.state
-                if decision.action is Action.TAKE:
-                    self._node.aws.move_address(self._address, self._slot)
-                if decision.action in (Action.TAKE, Action.ANSWER):
-                    network.add_address(self._address, device)
-                elif decision.action is Action.LEAVE:
-                    network.remove_address(self._address, device)
-                    # Its queries were cut off from their clients.
-                    machine.restart("presto")
-                return PollResult(seen, decision.reason, 2 if seen.on_interface else 0.5)
-
-            def _see(self, device: network.Device, *, on_interface: bool) -> failover.Seen:
-                listed = self._node.metadata.addresses(device.mac)
-                in_metadata = self._address in listed if self._slot.address in listed else None
-                # The first miss only triggers an EC2 lookup. After it, a busy coordinator gets more time.
-                timeout = 0.5 if self._state.silent_since is None else 2
-                active_answers = bool(in_metadata) or on_interface or self._trino.answers(self._address, timeout)
-                return failover.Seen(in_metadata, on_interface, active_answers, self._trino.answers())
-        END_OF_FILE
-        cat >starburst_node/watch/health.py <<'END_OF_FILE'
-        """Kills hung services, and has the node replaced if it stays unhealthy."""
-
-        from __future__ import annotations
-
-        import time
-        from collections.abc import Callable, Mapping
-
-        from starburst_node.decide import health
-        from starburst_node.node import Node, tolerated
-        from starburst_node.relay import service as relay
-        from starburst_node.settings import CoordinatorSettings, TrinoSettings
-        from starburst_node.system import alluxio, machine, probes
-        from starburst_node.system.log import log
-        from starburst_node.system.trino import Trino
-        from starburst_node.watch.duty import PollResult
-
-
-        def of_trino(settings: TrinoSettings, trino: Trino) -> dict[str, Callable[[], bool]]:
-            services: dict[str, Callable[[], bool]] = {"presto": trino.answers}
-            if isinstance(settings, CoordinatorSettings) and settings.has_relay:
-                services["relay"] = relay.answers
-            if not settings.has_alluxio:
-                return services
-
-            def alluxio_answers() -> bool:
-                if settings.role == "coordinator":
-                    return alluxio.master_answers(trino.address)
-                return alluxio.worker_answers(trino.address) and alluxio.worker_reaches_s3()
-
-            return services | {"alluxio": alluxio_answers, "alluxio-proxy": alluxio.proxy_answers}
-
-
-        def of_service(role: str) -> dict[str, Callable[[], bool]]:
-            return {role: probes.metastore_answers if role == "metastore" else probes.superset_answers}
-
-
-        class Health:
-            def __init__(self, node: Node, answers: Mapping[str, Callable[[], bool]]) -> None:
-                self._node = node
-                self._answers = answers
-                self._state = health.State(time.monotonic(), time.monotonic())
-
-            def poll(self) -> PollResult:
-                silent = [service for service, answers in self._answers.items() if not answers()]
-                decision = health.decide(self._state, self._node.aws.member.role, silent, time.monotonic())
-                self._state = decision.state
-                for service in decision.kill:
-                    log.info("%s hangs: ending it", service)
-                    with tolerated(f"{service} was not ended"):
-                        machine.kill(service)
-                if decision.replace_node:
-                    self._node.report("unhealthy for five minutes")
-                    self._node.ask_for_replacement()
-                return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
-        END_OF_FILE
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/system/trino.py <<'END_OF_FILE'
+     """Trino's HTTP interface.
+
+     The user's access rules can hide queries from Trino's list, but not from its counters or the workers' lists of tasks.
+     """
+
+     from __future__ import annotations
+
+     import base64
+     import contextlib
+     import hmac
+     import json
+     import re
+     import time
+     from collections.abc import Generator
+     from dataclasses import dataclass, field
+     from functools import partial
+     from typing import Any
+
+     from starburst_node.constants import NODE_USER
+     from starburst_node.decide.scaling import Work
+     from starburst_node.engines.base import Engine
+     from starburst_node.errors import NodeError
+     from starburst_node.render import login
+     from starburst_node.system import waiting, web
+
+     LOCAL = "127.0.0.1"
+     ENDED = ("FINISHED", "FAILED", "CANCELED", "ABORTED")
+     COUNTER = "trino_execution_name_QueryManager_{}Queries"
+     SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86400}
+     SAMPLED_WORKERS = 5
+     STATEMENT_SECONDS = 60
+
+
+     @dataclass(frozen=True)
+     class Counts:
+     	submitted: int
+     	running: int
+
+
+     @dataclass(frozen=True)
+     class Trino:
+     	engine: Engine
+     	instance: str
+     	address: str
+     	port: int
+     	shared_secret: str = field(repr=False)
+     	https_port: int = 0
+     	internal_tls: bool = False
+     	has_login: bool = False
+
+     	def answers(self, host: str = LOCAL, timeout: float = 5) -> bool:
+     		return '"starting":false' in web.answer(f"http://{host}:{self.port}/v1/info", timeout)
+
+     	def workers(self, coordinator: str) -> list[str]:
+     		"""Returns the addresses that announced themselves to a coordinator."""
+     		listed = self._internal(coordinator, self.engine.workers_path())
+     		return sorted(set(_addresses(listed)) - {coordinator})
+
+     	def counts(self) -> Counts:
+     		with contextlib.suppress(NodeError, KeyError):
+     			return self._counters(self.address)
+     		# Engines without the counters have only the list. An id is DATE_TIME_NUMBER_COORDINATOR.
+     		queries = self._list(self.address, "query")
+     		submitted = int(max(query["queryId"] for query in queries).split("_")[2]) + 1 if queries else 0
+     		return Counts(submitted, len(_running(queries)))
+
+     	def oldest_query(self, coordinator: str) -> float | None:
+     		"""Returns the age of the oldest running query: 0 without one, and None if the list may hide one."""
+     		before = self._counters(coordinator)
+     		queries = _running(self._list(coordinator, "query"))
+     		at_most = before.running + self._counters(coordinator).submitted - before.submitted
+     		ages = [_seconds(query["queryStats"]["elapsedTime"]) for query in queries]
+     		return max(ages, default=0) if len(ages) >= at_most else None
+
+     	def queries_of_tasks(self) -> tuple[set[str], set[str]]:
+     		"""Returns the queries with a running task on this worker, and all that had one in the last minutes."""
+     		tasks = self._list(self.address, "task?summarize")
+     		return _queries_of(_running(tasks)), _queries_of(tasks)
+
+     	def introduce_workers(self, standby: str) -> None:
+     		"""Announces this coordinator's workers to another one, as they would themselves."""
+     		for worker in self._list(self.address, "announce"):
+     			if _addresses(worker) != [self.address]:
+     				headers = {**self._member(), "Content-Type": "text/plain"}
+     				web.request(f"{self._url(standby)}/v1/announce", "POST", worker, headers)
+
+     	def work(self, running: int) -> tuple[dict[str, Work], float]:
+     		"""Returns the running work and a scale factor. If the list hides queries, samples a few workers."""
+     		queries = _running(self._list(self.address, "query"))
+     		if len(queries) >= running:
+     			return {query["queryId"]: _work(query["queryStats"]) for query in queries}, 1
+     		workers = self.workers(self.address)
+     		calls = [
+     			waiting.in_background(partial(self._list, worker, "task?summarize")) for worker in workers[:SAMPLED_WORKERS]
+     		]
+     		lists = [tasks.result() for tasks in calls if not tasks.exception()]
+     		work = {task["taskStatus"]["taskId"]: _work(task["stats"]) for tasks in lists for task in _running(tasks)}
+     		return work, len(workers) / max(1, len(lists))
+
+     	def metrics(self) -> str:
+     		return self._internal(self.address, "/metrics")
+
+     	def cache_bytes(self, source: str) -> dict[str, int]:
+     		"""Returns for each catalog how much its file system cache has read from `Cache` or `External`."""
+     		pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
+     		found = re.findall(pattern, self.metrics(), re.MULTILINE)
+     		return {name: int(float(value)) for name, value in found}
+
+     	def shut_down(self, user: str) -> None:
+     		headers = {"Content-Type": "application/json", f"{self.engine.header}-User": user}
+     		web.request(f"http://{LOCAL}:{self.port}/v1/info/state", "PUT", '"SHUTTING_DOWN"', headers, 10)
+
+     	def execute(self, user: str, statement: str, host: str = LOCAL) -> str:
+     		"""Returns Trino's error, or "" on success."""
+     		deadline = time.monotonic() + STATEMENT_SECONDS
+     		with contextlib.closing(self.responses(user, statement, host)) as responses:
+     			for response in responses:
+     				if "error" in response:
+     					return str(response["error"].get("message", "failed"))
+     				if "nextUri" in response and time.monotonic() > deadline:
+     					return "no answer within a minute"
+     		return ""
+
+     	def responses(self, user: str, statement: str, host: str = LOCAL) -> Generator[Any, None, None]:
+     		"""Yields the responses to a statement. Closing cancels it. With authentication, runs as the node user."""
+     		url, headers = self._url(host), {f"{self.engine.header}-User": user}
+     		if self.has_login:
+     			pair = f"{NODE_USER}:{login.key(self.shared_secret, NODE_USER)}"
+     			url = f"https://{host}:{self.https_port}"
+     			headers = {"Authorization": f"Basic {base64.b64encode(pair.encode()).decode()}"}
+     		ask = partial(web.request, headers=headers, timeout=99)
+     		began = time.monotonic()
+     		response = json.loads(ask(f"{url}/v1/statement", "POST", statement))
+     		while "nextUri" in response and "error" not in response:
+     			try:
+     				yield response
+     			except GeneratorExit:
+     				ask(response["nextUri"], "DELETE")
+     				raise
+     			time.sleep(min(1, (time.monotonic() - began) / 20))
+     			response = json.loads(ask(response["nextUri"]))
+     		yield response
+
+     	def _counters(self, host: str) -> Counts:
+     		names = [COUNTER.format(kind) for kind in ("Submitted", "Completed")]
+     		text = self._internal(host, "/metrics?" + "&".join(f"name%5B%5D={name}" for name in names))
+     		values = dict(re.findall(r"^trino\w*_(Submitted|Completed)Queries.* (\S+)$", text, re.MULTILINE))
+     		submitted, completed = int(float(values["Submitted"])), int(float(values["Completed"]))
+     		return Counts(submitted, max(0, submitted - completed))
+
+     	def _list(self, host: str, resource: str) -> Any:
+     		return json.loads(self._internal(host, f"/v1/{resource}"))
+
+     	def _internal(self, host: str, path: str) -> str:
+     		return web.request(f"{self._url(host)}{path}", headers=self._member(), timeout=10)
+
+     	def _url(self, host: str) -> str:
+     		is_encrypted = self.internal_tls and host not in (LOCAL, self.address)
+     		return f"https://{host}:{self.https_port}" if is_encrypted else f"http://{host}:{self.port}"
+
+     	def _member(self) -> dict[str, str]:
+     		"""Returns the internal authentication header. Adding a user would be rejected as impersonation."""
+     		return {f"{self.engine.header}-Internal-Bearer": self._token()}
+
+     	def _token(self) -> str:
+     		key = self.engine.token_key(self.shared_secret.encode())
+     		claims = {"sub": self.instance, "exp": int(time.time()) + 60}
+     		signed = ".".join(_base64(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
+     		return f"{signed}.{_base64(hmac.digest(key, signed.encode(), 'sha256'))}"
+
+
+     def _addresses(uris: str) -> list[str]:
+     	"""With TLS between nodes, the host of 10.0.0.5 is 10-0-0-5.ip."""
+     	return [host.replace("-", ".") for host in re.findall(r"//(\d+(?:[.-]\d+){3})", uris)]
+
+
+     def _base64(data: bytes) -> str:
+     	return base64.urlsafe_b64encode(data).decode().rstrip("=")
+
+
+     def _running(queries_or_tasks: Any) -> list[Any]:
+     	return [one for one in queries_or_tasks if one.get("taskStatus", one)["state"] not in ENDED]
+
+
+     def _queries_of(tasks: list[Any]) -> set[str]:
+     	return {task["taskStatus"]["taskId"].partition(".")[0] for task in tasks}
+
+
+     def _work(statistics: Any) -> Work:
+     	age = statistics.get("executionTime") or statistics["elapsedTime"]
+     	waits = "WAITING_FOR_MEMORY" in statistics.get("blockedReasons", ())
+     	return Work(_seconds(statistics["totalScheduledTime"]), _seconds(age), waits)
+
+
+     def _seconds(duration: str) -> float:
+     	unit = duration.lstrip(".0123456789")
+     	return float(duration.removesuffix(unit)) * SECONDS[unit]
+     END_OF_FILE
+     expand -it4 >starburst_node/system/trust.py <<'END_OF_FILE'
+     """CAs that a node trusts in addition to the public ones."""
+
+     from __future__ import annotations
+
+     import shutil
+
+     from starburst_node import paths
+     from starburst_node.errors import NodeError
+     from starburst_node.render import properties
+     from starburst_node.settings import Settings
+     from starburst_node.system import certificates, files, machine, process, secrets, waiting
+     from starburst_node.system.aws import Aws
+
+     INPUT = "network.trustedCertificatesSecretArn"
+     STORE = paths.HOME / "trusted.jks"
+     # Java's default. The store has no secrets.
+     STORE_PASSWORD = "changeit"
+
+
+     def fetch(aws: Aws, settings: Settings) -> list[str]:
+     	"""Returns the certificates, and writes them to `paths.TRUSTED`."""
+     	if not settings.trusted:
+     		return []
+     	found = certificates.CERTIFICATE.findall(waiting.retry(lambda: secrets.read(aws, settings.trusted), 30))
+     	if not found:
+     		raise NodeError(f"{INPUT}: it contains no certificate in PEM format")
+     	files.write(paths.TRUSTED, properties.lines(found))
+     	return found
+
+
+     def java_options(aws: Aws, settings: Settings, java: int) -> list[str]:
+     	"""Returns the options with which Java trusts them too."""
+     	if not (found := fetch(aws, settings)):
+     		return []
+     	home = machine.java_home(java)
+     	shutil.copyfile(home / "lib/security/cacerts", STORE)
+     	for number, certificate in enumerate(found, 1):
+     		store = ("-keystore", str(STORE), "-storepass", STORE_PASSWORD, "-alias", f"of-input-{number}")
+     		try:
+     			process.run(home / "bin/keytool", "-importcert", "-noprompt", *store, stdin=certificate)
+     		except process.ProcessError:
+     			raise NodeError(f"{INPUT}: certificate {number} is damaged") from None
+     	return [f"-Djavax.net.ssl.trustStore={STORE}", f"-Djavax.net.ssl.trustStorePassword={STORE_PASSWORD}"]
+     END_OF_FILE
+     expand -it4 >starburst_node/system/waiting.py <<'END_OF_FILE'
+     """Polling, retries and background work."""
+
+     from __future__ import annotations
+
+     import random
+     import threading
+     import time
+     from collections.abc import Callable
+     from concurrent.futures import Future
+     from typing import TypeVar
+
+     from starburst_node.errors import NodeError
+     from starburst_node.system.log import log, redact
+
+     Result = TypeVar("Result")
+     LONGEST_PAUSE = 15
+
+
+     def until(poll: Callable[[], Result | None], seconds: float, otherwise: str, pause: float = 0.5) -> Result:
+     	"""Returns the first truthy result."""
+     	deadline = time.monotonic() + seconds
+     	while not (answer := poll()):
+     		if time.monotonic() >= deadline:
+     			raise NodeError(otherwise)
+     		time.sleep(pause)
+     	return answer
+
+
+     def retry(step: Callable[[], Result], seconds: float) -> Result:
+     	"""Retries a step until the pauses add up to `seconds`. Adds jitter, since nodes boot together."""
+     	pause, logged = 1.0, ""
+     	while seconds > 0:
+     		try:
+     			return step()
+     		except NodeError as error:
+     			if str(error) != logged:
+     				logged = str(error)
+     				log.info("trying again after: %s", redact(logged))
+     		time.sleep(pause * random.uniform(0.5, 1.5))
+     		seconds -= pause
+     		pause = min(2 * pause, LONGEST_PAUSE)
+     	return step()
+
+
+     def in_background(step: Callable[[], Result]) -> Future[Result]:
+     	"""Runs a step in a daemon thread. A thread pool would delay the exit after a failed boot."""
+     	future: Future[Result] = Future()
+
+     	def run() -> None:
+     		try:
+     			future.set_result(step())
+     		except Exception as error:
+     			future.set_exception(error)
+
+     	threading.Thread(target=run, daemon=True).start()
+     	return future
+     END_OF_FILE
+     expand -it4 >starburst_node/system/web.py <<'END_OF_FILE'
+     """Requests to cluster nodes, including this one."""
+
+     from __future__ import annotations
+
+     import http.client
+     import socket
+     import ssl
+     from collections.abc import Mapping
+     from contextlib import closing
+     from urllib.parse import urlsplit
+
+     from starburst_node.errors import NodeError
+
+
+     def request(
+     	url: str, method: str = "GET", body: str | None = None, headers: Mapping[str, str] | None = None, timeout: float = 5
+     ) -> str:
+     	"""Returns the response body. Ignores proxies and redirects, because headers can contain tokens."""
+     	parts = urlsplit(url)
+     	try:
+     		with closing(_connection(parts.scheme, parts.netloc, timeout)) as connection:
+     			target = f"{parts.path}?{parts.query}".removesuffix("?")
+     			connection.request(method, target, None if body is None else body.encode(), dict(headers or {}))
+     			answer = connection.getresponse()
+     			if not 200 <= answer.status < 300:
+     				raise NodeError(f"{parts.netloc} answers with status {answer.status}")
+     			return answer.read().decode(errors="replace")
+     	except (OSError, http.client.HTTPException) as error:
+     		raise NodeError(f"{parts.netloc} does not answer: {error}") from None
+
+
+     def _connection(scheme: str, place: str, timeout: float) -> http.client.HTTPConnection:
+     	if scheme == "http":
+     		return http.client.HTTPConnection(place, timeout=timeout)
+     	# No certificate names the address of a node. A VPC delivers packets only to the holder of an address.
+     	context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+     	context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+     	return http.client.HTTPSConnection(place, timeout=timeout, context=context)
+
+
+     def answer(url: str, timeout: float = 5) -> str:
+     	"""Returns the response body, or "" on failure."""
+     	try:
+     		return request(url, timeout=timeout)
+     	except NodeError:
+     		return ""
+
+
+     def exchange(host: str, port: int, question: bytes = b"", length: int = 0) -> bytes | None:
+     	"""Returns the first bytes of a TCP response, or None on failure."""
+     	try:
+     		with socket.create_connection((host, port), timeout=5) as connection, connection.makefile("rb") as stream:
+     			connection.sendall(question)
+     			return stream.read(length)
+     	except OSError:
+     		return None
+
+
+     def listens(host: str, port: int) -> bool:
+     	return exchange(host, port) is not None
+     END_OF_FILE
+     expand -it4 >starburst_node/tables.py <<'END_OF_FILE'
+     """The tables in `packages`. The plugin reads the same files."""
+
+     from __future__ import annotations
+
+     from functools import cache
+     from pathlib import Path
+
+
+     @cache
+     def rows(name: str) -> list[list[str]]:
+     	lines = (Path(__file__).parent / "packages" / f"{name}.txt").read_text().splitlines()
+     	return [line.split() for line in lines if line and not line.startswith("#")]
+     END_OF_FILE
+     mkdir starburst_node/watch
+     expand -it4 >starburst_node/watch/__init__.py <<'END_OF_FILE'
+     """The watch: the daemon that supervises a node. Start at `run`."""
+     END_OF_FILE
+     expand -it4 >starburst_node/watch/access.py <<'END_OF_FILE'
+     """Applies changed and rotated access settings at runtime, on coordinators with HTTPS."""
+
+     from __future__ import annotations
+
+     import contextlib
+     import time
+     from collections.abc import Callable
+
+     from starburst_node.access_files import OIDC, AccessFiles
+     from starburst_node.access_list import AccessList
+     from starburst_node.constants import ACCESS_TAG
+     from starburst_node.errors import NodeError
+     from starburst_node.node import Node
+     from starburst_node.paths import TRINO_ETC
+     from starburst_node.relay import service as relay
+     from starburst_node.render import login, properties
+     from starburst_node.settings import CoordinatorSettings
+     from starburst_node.system import certificates, files, machine
+     from starburst_node.system.log import redact
+     from starburst_node.system.trino import Trino
+     from starburst_node.watch.duty import PollResult
+
+     READ_SECONDS = 15
+     # CloudFormation updates the role after the list. The wait is short, because the list can also revoke access.
+     ROLE_SECONDS = 60
+     # New permissions take seconds to propagate.
+     PERMISSION_SECONDS = 30
+     PUBLISH_SECONDS = 300
+     CONFIG = TRINO_ETC / "config.properties"
+
+
+     class Access:
+     	def __init__(self, node: Node, settings: CoordinatorSettings, trino: Trino) -> None:
+     		self._node = node
+     		self._settings = settings
+     		self._trino = trino
+     		self._files = AccessFiles(node, settings, trino.engine, trino.shared_secret)
+     		self._listed: AccessList | None = None
+     		self._changed_at = 0.0
+     		self._permissions: set[str] = set()
+     		self._revision = ""
+     		self._reported: str | None = None
+     		self._group = ""
+     		# The reason OIDC is not enabled yet. None before the first discovery.
+     		self._without_oidc: str | None = None if self._awaits_oidc() else ""
+
+     	def duties(self) -> dict[str, Callable[[], PollResult]]:
+     		duties = {"access": self.take_list, "certificate": self.publish_days_left}
+     		if self._settings.internal_tls:
+     			duties["addresses"] = self.follow_addresses
+     		if self._awaits_oidc():
+     			duties["login"] = self.switch_oidc_on
+     		return duties
+
+     	def take_list(self) -> PollResult:
+     		listed, problems = None, []
+     		try:
+     			listed = self._files.read_list()
+     		except NodeError as error:
+     			problems.append(str(error))
+     		if listed != self._listed or not self._changed_at:
+     			self._listed, self._changed_at = listed, time.monotonic()
+     		if listed and self._waits_for_role(listed):
+     			return PollResult(f"revision {listed.revision}", "wait until the role may read the new secrets", 3)
+     		if listed:
+     			self._revision = listed.revision
+     			problems += self._files.take(listed)
+     		problems += [self._without_oidc] if self._without_oidc else []
+     		is_new = time.monotonic() - self._changed_at < PERMISSION_SECONDS
+     		if is_new and (problems or self._without_oidc is None):
+     			return PollResult(problems, "try again before a problem is reported", 5)
+     		summary = ";".join(problem.replace(";", ",") for problem in problems)
+     		report = f"{self._revision}: {redact(summary)}".removesuffix(": ")
+     		if report != self._reported:
+     			# The plugin takes the tag to mean that Trino has read the files.
+     			time.sleep(login.REFRESH_SECONDS + 1)
+     			self._node.aws.tag(ACCESS_TAG, report)
+     			self._reported = report
+     		return PollResult(
+     			f"revision {self._revision}", redact(summary) or "Trino has all access settings", READ_SECONDS
+     		)
+
+     	def follow_addresses(self) -> PollResult:
+     		self._files.write_keystore()
+     		return PollResult("the addresses of this node", "keep the certificate for other nodes valid for all of them", 1)
+
+     	def publish_days_left(self) -> PollResult:
+     		if not self._listed or self._listed.publishes != "yes":
+     			return PollResult("no metrics and no alarms", "publish nothing", READ_SECONDS)
+     		self._group = self._group or self._node.aws.own_group().name
+     		days = certificates.days_left(certificates.served(self._settings.https_port, self._listed.name))
+     		self._node.aws.publish_certificate_days(self._group, days)
+     		return PollResult(f"{days} days left", "publish them", PUBLISH_SECONDS)
+
+     	def switch_oidc_on(self) -> PollResult:
+     		"""Trino reads the identity provider's URLs only at startup."""
+     		if not self._awaits_oidc():
+     			return PollResult("the login server's metadata", "people can log in", 3600)
+     		try:
+     			self._files.discover()
+     		except NodeError as error:
+     			self._without_oidc = f"{OIDC}.issuer: {error}"
+     			return PollResult(self._without_oidc, "only passwords work", READ_SECONDS)
+     		if self._trino.counts().running:
+     			self._without_oidc = f"{OIDC}.issuer: login will be enabled once no query is running"
+     			return PollResult("running queries", "wait with the restart", 1)
+     		self._files.tell_relay()
+     		of_folder = files.read(TRINO_ETC / login.OF_FOLDER)
+     		oauth = login.oauth(self._settings, self._trino.shared_secret, self._files.metadata, of_folder, relay.prepare())
+     		files.write(CONFIG, login.with_oidc(files.read(CONFIG), oauth), reader="presto")
+     		machine.restart("presto")
+     		self._without_oidc = ""
+     		return PollResult("the login server answers", "restart Trino with its addresses", 1)
+
+     	def _waits_for_role(self, listed: AccessList) -> bool:
+     		needed = set(filter(None, listed.permissions.split(",")))
+     		if not needed <= self._permissions:
+     			# With the user's instance profile, the stack has no role.
+     			with contextlib.suppress(NodeError):
+     				metadata = self._node.aws.resource_metadata("Role") or {}
+     				if metadata.get("Reads") != listed.permissions and time.monotonic() - self._changed_at < ROLE_SECONDS:
+     					return True
+     			self._changed_at = time.monotonic()
+     		self._permissions = needed
+     		return False
+
+     	def _awaits_oidc(self) -> bool:
+     		return bool(self._settings.oidc_issuer) and f"{login.OAUTH}.issuer" not in properties.read(files.read(CONFIG))
+     END_OF_FILE
+     expand -it4 >starburst_node/watch/cache.py <<'END_OF_FILE'
+     """Publishes a worker's cache metrics, under the same names in all modes."""
+
+     from __future__ import annotations
+
+     import time
+     from collections.abc import Callable, Mapping
+
+     from starburst_node import paths
+     from starburst_node.facts import CacheCounts
+     from starburst_node.system import files
+     from starburst_node.system.aws import Aws
+     from starburst_node.system.trino import Trino
+     from starburst_node.watch.duty import PollResult
+
+     # The dashboard adds up the workers' values of each minute, so each worker sends one.
+     PERIOD = 60
+
+
+     class CacheMetrics:
+     	def __init__(self, aws: Aws, count: Callable[[], CacheCounts]) -> None:
+     		self._aws = aws
+     		self._count = count
+     		self._group = ""
+     		self._published = CacheCounts({}, {}, 0)
+     		self._minute = 0
+
+     	def poll(self) -> PollResult:
+     		minute = int(time.time()) // PERIOD
+     		if minute == self._minute:
+     			return PollResult(self._published, "publish once a minute", _until_next_minute())
+     		self._group = self._group or self._aws.own_group().name
+     		counts = self._count()
+     		values = {
+     			"CacheHitBytes": _growth(self._published.hit, counts.hit),
+     			"CacheFetchedBytes": _growth(self._published.fetched, counts.fetched),
+     			"CacheUsedBytes": counts.used,
+     		}
+     		self._aws.publish_bytes(self._group, values, minute * PERIOD)
+     		self._published, self._minute = counts, minute
+     		return PollResult(counts, "publish once a minute", _until_next_minute())
+
+
+     def of_trino(trino: Trino) -> CacheCounts:
+     	"""The cache has a dedicated file system, which both tiers share."""
+     	return CacheCounts(trino.cache_bytes("Cache"), trino.cache_bytes("External"), files.used_bytes(paths.CACHE))
+
+
+     def _until_next_minute() -> float:
+     	return PERIOD - time.time() % PERIOD
+
+
+     def _growth(before: Mapping[str, int], now: Mapping[str, int]) -> int:
+     	"""A counter resets when its service or catalog restarts."""
+     	return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
+     END_OF_FILE
   NodeScript5M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/watch/leaving.py <<'END_OF_FILE'
-        """The steps of a drain that differ between coordinators and workers."""
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/watch/catalogs.py <<'END_OF_FILE'
+     """Applies catalog changes while Trino runs."""
 
-        from __future__ import annotations
+     from __future__ import annotations
 
-        import contextlib
-        import threading
-        import time
-        from concurrent.futures import Future
-        from pathlib import Path
+     import time
+     from collections.abc import Callable
+     from concurrent.futures import ThreadPoolExecutor
+     from secrets import token_hex
 
-        from starburst_node import node_rules
-        from starburst_node.decide.drain import NOTICE, Seen
-        from starburst_node.errors import NodeError
-        from starburst_node.facts import Slot
-        from starburst_node.node import Cluster, Node, tolerated
-        from starburst_node.render import query_log
-        from starburst_node.settings import CoordinatorSettings, TrinoSettings
-        from starburst_node.system import alluxio, files, machine, network, waiting
-        from starburst_node.system.log import log
-        from starburst_node.system.trino import Counts, Trino
-        from starburst_node.watch.duty import Duty, PollResult
+     from starburst_node import catalog_files, node_rules
+     from starburst_node.constants import CATALOGS_TAG, NODE_USER
+     from starburst_node.decide.catalogs import Action, Seen, changed, decide, is_unreachable
+     from starburst_node.node import Cluster, Node
+     from starburst_node.render import access, catalogs
+     from starburst_node.settings import TrinoSettings
+     from starburst_node.system import files, machine, secrets, web
+     from starburst_node.system.log import log, redact
+     from starburst_node.system.trino import Trino
+     from starburst_node.watch.duty import PollResult
 
-        # Trino's response is missing or malformed.
-        NO_ANSWER = (NodeError, ValueError, LookupError, TypeError, AttributeError)
-        # A coordinator polls announced workers every five seconds, and uses the results in the next round.
-        # The remaining time is for a warm-up query. Clients are still served meanwhile.
-        INTRODUCTION_SECONDS = 20
-        # Over HTTPS only Trino can reject a query, and clients do not retry that. So a coordinator first waits this long for
-        # an idle moment.
-        PATIENCE = 30
-        WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
+     # Workers must have the logins before a coordinator sends them a catalog.
+     WORKERS_HEAD_START = 10
+     # Interval for reading the list. The first worker is polled more often, because the plugin waits for it.
+     READ_SECONDS = 10
 
 
-        class Worker:
-            pause = 2.0
+     class Catalogs:
+     	def __init__(
+     		self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino, is_active: Callable[[], bool]
+     	) -> None:
+     		self._node = node
+     		self._settings = settings
+     		self._context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
+     		self._trino = trino
+     		self._is_active = is_active
+     		self._loaded = catalog_files.Loaded.load(node.home)
+     		self._listed = self._loaded.listed
+     		self._read_at = self._retry_at = 0.0
 
-            def __init__(self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino) -> None:
-                self._home = node.home
-                self._coordinator = cluster.place.client_address
-                self._trino = trino
-                self._masters = cluster.place.coordinators if settings.has_alluxio else ()
-                self._shuts_down = False
-                self._known_queries: set[str] = set()
-                self._used_at = time.monotonic()
+     	def poll(self) -> PollResult:
+     		is_worker = self._settings.role == "worker"
+     		if self._is_other_list_offered() if is_worker else time.monotonic() >= self._read_at:
+     			self._listed = secrets.read_list(self._node.aws, self._settings.catalogs)
+     			self._read_at = time.monotonic() + READ_SECONDS
+     		listed = self._listed
+     		self._retry_secrets(listed)
+     		if not is_worker:
+     			catalog_files.offer(self._node.home, listed)
+     		is_active = not is_worker and self._is_active()
+     		has_workers = is_active and bool(self._trino.workers(self._trino.address))
+     		seen = Seen(listed != self._loaded.listed, self._loaded.has_reported, is_active, has_workers)
+     		decision = decide(self._settings.role, seen)
+     		if decision.action is not Action.NOTHING:
+     			self._take(listed, decision.action)
+     		if self._loaded.unsent_report:
+     			self._node.aws.tag(CATALOGS_TAG, self._loaded.unsent_report)
+     			self._loaded.unsent_report = ""
+     			self._loaded.save(self._node.home)
+     		return PollResult(seen, decision.reason, 3 if is_worker else 1)
 
-            def refuse_work(self) -> None:
-                with tolerated("the server did not accept the shutdown request"):
-                    self._order_shutdown()
+     	def _retry_secrets(self, listed: str) -> None:
+     		"""Reapplies the list once an unreadable secret becomes readable."""
+     		if self._loaded.unreadable and listed == self._loaded.listed and time.monotonic() >= self._retry_at:
+     			_, unreadable = catalog_files.prepare(self._node.aws, self._context, listed)
+     			self._retry_at = time.monotonic() + READ_SECONDS
+     			if unreadable.keys() != self._loaded.unreadable.keys():
+     				self._loaded.listed = ""
 
-            def see(self) -> Seen:
-                runs, queries = machine.runs("presto"), None
-                try:
-                    running, recent = self._trino.queries_of_tasks()
-                    queries = len(running)
-                    if not self._shuts_down:
-                        self._order_shutdown()
-                    if recent - self._known_queries:
-                        self._known_queries, self._used_at = recent, time.monotonic()
-                    unused_for = int(time.monotonic() - self._used_at)
-                    may_leave = not running and unused_for >= NOTICE
-                    return Seen(runs, queries, unused_for, self._trino.oldest_query(self._coordinator) if may_leave else None)
-                except NO_ANSWER:
-                    # An unresponsive coordinator may also have missed the shutdown.
-                    self._used_at = time.monotonic()
-                    return Seen(runs, queries)
+     	def _is_other_list_offered(self) -> bool:
+     		hosts = self._context.place.coordinators
+     		offered = (web.answer(f"http://{host}:{catalog_files.LIST_PORT}/list", 3).strip() for host in hosts)
+     		return any(digest not in ("", catalogs.digest(self._loaded.listed)) for digest in offered)
 
-            def leave(self) -> None:
-                # After a change of `alluxio.mode`, the new coordinators have no masters.
-                if alluxio.leader_info(self._masters):
-                    with tolerated("Alluxio was not left in order"):
-                        alluxio.decommission(self._trino.address)
+     	def _take(self, listed: str, action: Action) -> None:
+     		wanted, self._loaded.unreadable = catalog_files.prepare(self._node.aws, self._context, listed)
+     		for name in changed(self._loaded.texts, wanted):
+     			self._loaded.refused.pop(name, None)
+     		silent = {}
+     		if action is Action.RUN_STATEMENTS:
+     			if listed != self._loaded.listed and "!login " in listed:
+     				time.sleep(WORKERS_HEAD_START)
+     			silent = self._change(wanted) | self._try_all()
+     		elif action is Action.RESTART:
+     			self._restart_with(wanted)
+     		if self._context.divides_cache:
+     			catalog_files.remove_caches_of_others(wanted)
+     		if action is not Action.WRITE_LOGINS:
+     			self._loaded.unsent_report = redact(catalogs.report(listed, self._loaded.left_out, silent))
+     			log.info("catalogs: %s", self._loaded.unsent_report.partition(": ")[2] or "all answer")
+     		self._loaded.listed, self._loaded.has_reported = listed, True
+     		self._loaded.save(self._node.home)
 
-            def _order_shutdown(self) -> None:
-                self._trino.shut_down(files.read(self._home / "drain-user") or "drain")
-                self._shuts_down, self._used_at = True, time.monotonic()
+     	def _change(self, wanted: dict[str, str]) -> dict[str, str]:
+     		"""Drops and creates changed catalogs as a temporarily authorized user. Returns the unreachable ones."""
+     		names = changed(self._loaded.texts, wanted)
+     		if not names:
+     			return {}
+     		edited = self._with_edits(names, wanted)
+     		# The next poll retries a partial change, even if the old list is restored.
+     		self._loaded.listed = ""
+     		self._loaded.texts |= dict.fromkeys(names, "")
+     		self._loaded.save(self._node.home)
+     		user = self._hidden_user()
+     		try:
+     			node_rules.let_manage_catalogs(user)
+     			time.sleep(node_rules.DELAY)
+     			errors = {name: self._replace(user, name, wanted.get(name), edited.get(name, "")) for name in names}
+     		finally:
+     			node_rules.let_manage_catalogs(access.NOBODY)
+     		return {name: catalogs.short_cause(error) for name, error in errors.items() if is_unreachable(error)}
 
+     	def _with_edits(self, names: list[str], wanted: dict[str, str]) -> dict[str, str]:
+     		loaded = self._loaded.texts
+     		return {one: catalog_files.with_edits(one, loaded.get(one, ""), wanted[one]) for one in names if one in wanted}
 
-        class Coordinator:
-            # Clients wait meanwhile.
-            pause = 0.25
+     	def _replace(self, user: str, name: str, text: str | None, edited: str) -> str:
+     		error = self._trino.execute(user, f"DROP CATALOG IF EXISTS {catalogs.quoted(name)}")
+     		if text and not error:
+     			error = self._trino.execute(user, catalogs.create_statement(name, edited))
+     		if text and not is_unreachable(error):
+     			self._loaded.texts[name] = text
+     			if error:
+     				self._loaded.refused[name] = catalogs.short_cause(error)
+     		else:
+     			del self._loaded.texts[name]
+     		return error
 
-            def __init__(
-                self, node: Node, settings: CoordinatorSettings, cluster: Cluster, trino: Trino, status_folder: Path
-            ) -> None:
-                self._settings = settings
-                self._aws = node.aws
-                self._cluster = cluster
-                self._address = cluster.place.client_address
-                self._trino = trino
-                self._status_folder = status_folder
-                self._left = threading.Event()
-                self._others = [slot for slot in cluster.slots if slot != cluster.own_slot]
-                self._can_introduce = cluster.engine.supports("announce")
-                self._is_replaced = False
-                self._warm_up: Future[str] | None = None
-                self._refused_at = self._used_at = time.monotonic()
-                self._refuses_https = False
-                self._counts: Counts | None = None
+     	def _try_all(self) -> dict[str, str]:
+     		user, names = self._hidden_user(), sorted(self._loaded.texts.keys() - self._loaded.refused.keys())
+     		with ThreadPoolExecutor(64) as pool:
+     			errors = pool.map(
+     				lambda name: self._trino.execute(user, f"SHOW SCHEMAS FROM {catalogs.quoted(name)}"), names
+     			)
+     		return {name: catalogs.short_cause(error) for name, error in zip(names, errors) if error}
 
-            def refuse_work(self) -> None:
-                """Prepares the successor, then filters packets: Trino has no graceful shutdown for coordinators."""
-                if self._successor():
-                    Duty("successor", self.prepare_successor, self._status_folder).start(self._left)
-                    time.sleep(INTRODUCTION_SECONDS)
-                with tolerated("new queries cannot be refused"):
-                    network.refuse_queries(self._trino.port)
-                self._refused_at = self._used_at = time.monotonic()
+     	def _restart_with(self, wanted: dict[str, str]) -> None:
+     		names = changed(self._loaded.texts, wanted)
+     		edited = self._with_edits(names, wanted)
+     		for name in names:
+     			if name in wanted:
+     				files.write_as("presto", catalog_files.path(name), edited[name])
+     			else:
+     				files.remove_as("presto", catalog_files.path(name))
+     		if names:
+     			machine.restart("presto")
+     		self._loaded.texts = wanted
 
-            def see(self) -> Seen:
-                with contextlib.suppress(*NO_ANSWER):
-                    counts = self._trino.counts()
-                    if self._settings.has_https and not self._refuses_https:
-                        self._wait_for_quiet(counts)
-                    unused_for = round(max(0, time.monotonic() - self._used_at), 1)
-                    return Seen(trino_runs=True, queries=counts.running, unused_for=unused_for)
-                return Seen(machine.runs("presto"), None)
+     	def _hidden_user(self) -> str:
+     		"""Returns a name whose queries the rules hide. Without a login anybody could use it, so it is random."""
+     		return NODE_USER if self._trino.has_login else f"catalogs-{token_hex(16)}"
+     END_OF_FILE
+     expand -it4 >starburst_node/watch/drain.py <<'END_OF_FILE'
+     """The drain: refuse new work, let queries finish, leave the cluster, and complete the lifecycle hook."""
 
-            def _wait_for_quiet(self, counts: Counts) -> None:
-                now = time.monotonic()
-                if counts != self._counts:
-                    self._counts, self._used_at = counts, now
-                if now - self._refused_at >= PATIENCE:
-                    self._refuses_https, self._used_at = True, now + node_rules.DELAY
-                    with tolerated("new queries over HTTPS cannot be refused"):
-                        node_rules.refuse_queries()
+     from __future__ import annotations
 
-            def leave(self) -> None:
-                """Hands the client address to a healthy standby, which would otherwise wait 30 seconds."""
-                if self._settings.has_https:
-                    with tolerated("clients were not sent away"):
-                        network.refuse(self._settings.https_port)
-                with tolerated("the clients' address was not handed over"):
-                    if successor := self._successor():
-                        self._aws.move_address(self._address, successor)
-                        log.info("handed the clients' address over to slot %s", successor.interface)
-                        if device := network.devices().get(self._address):
-                            network.remove_address(self._address, device)
-                self._left.set()
-                if self._settings.query_log:
-                    time.sleep(query_log.FLUSH_SECONDS)
+     import contextlib
+     import threading
+     import time
+     from pathlib import Path
 
-            def _successor(self) -> Slot | None:
-                if self._is_replaced or self._address not in network.devices():
-                    return None
-                return next((slot for slot in self._others if self._trino.answers(slot.address, 2)), None)
+     from starburst_node.decide import drain
+     from starburst_node.errors import NodeError
+     from starburst_node.node import Cluster, Node, tolerated
+     from starburst_node.settings import CoordinatorSettings, TrinoSettings
+     from starburst_node.system import files, waiting
+     from starburst_node.system.trino import Trino
+     from starburst_node.watch import status
+     from starburst_node.watch.duty import Duty, PollResult
+     from starburst_node.watch.leaving import Coordinator, Worker
+     from starburst_node.watch.query_log import QueryLog
 
-            def prepare_successor(self) -> PollResult:
-                """Warms up the standby, so its first queries need not wait for workers or class loading."""
-                # A standby may have taken the address meanwhile.
-                holder = self._aws.holder(self._address, self._cluster.slots)
-                self._is_replaced = any(slot.interface == holder for slot in self._others)
-                successor = self._successor()
-                if successor and self._can_introduce:
-                    self._trino.introduce_workers(successor.address)
-                    if self._warm_up is None:
-                        self._warm_up = waiting.in_background(
-                            lambda: self._trino.execute("handover", WARM_UP, successor.address)
-                        )
-                return PollResult(successor, "prepare the standby that takes over", 5)
-        END_OF_FILE
-        cat >starburst_node/watch/query_log.py <<'END_OF_FILE'
-        """Compares Trino's completed query count with the query log's record count."""
-
-        from __future__ import annotations
-
-        import time
-
-        from starburst_node.decide import query_log
-        from starburst_node.node import Node
-        from starburst_node.relay import records
-        from starburst_node.relay.service import COUNT
-        from starburst_node.render import agent
-        from starburst_node.system import machine
-        from starburst_node.system.log import log
-        from starburst_node.system.trino import Trino
-        from starburst_node.watch.duty import PollResult
-
-        PERIOD = 10
-
-
-        class QueryLog:
-            def __init__(self, node: Node, trino: Trino) -> None:
-                self._aws = node.aws
-                self._trino = trino
-                self._state = query_log.State()
-                self._unpublished = 0
-
-            def poll(self) -> PollResult:
-                if not machine.runs(agent.SERVICE):
-                    log.info("the CloudWatch agent does not run: starting it")
-                    machine.restart(agent.SERVICE)
-                self._count()
-                self._publish()
-                seen = f"{self._state.completed} queries, {self._state.waiting} records on their way"
-                lost = self._state.counted
-                return PollResult(seen, f"{lost} records are lost" if lost else "no record is lost", PERIOD)
-
-            def end(self) -> None:
-                """Counts all missing records as lost, at the end of a drain."""
-                self._count()
-                time.sleep(1)
-                self._count()
-                self._unpublished += self._state.waiting
-                self._publish()
-
-            def _count(self) -> None:
-                counts = self._trino.counts()
-                completed, (_, written) = counts.submitted - counts.running, records.count(COUNT)
-                self._state, lost = query_log.decide(self._state, completed, written, time.monotonic())
-                self._unpublished += lost
-
-            def _publish(self) -> None:
-                if self._unpublished:
-                    log.info("the query log has lost %d records", self._unpublished)
-                    self._aws.publish_lost_records(self._aws.own_group().name, self._unpublished)
-                    self._unpublished = 0
-        END_OF_FILE
-        cat >starburst_node/watch/run.py <<'END_OF_FILE'
-        """Runs the duties until the node is terminating, then drains. systemd restarts it if it dies."""
-
-        from __future__ import annotations
-
-        import os
-        import threading
-        from collections.abc import Callable
-
-        from starburst_node import paths, settings
-        from starburst_node.node import Cluster, Node
-        from starburst_node.system import alluxio, network
-        from starburst_node.watch import cache, health
-        from starburst_node.watch.access import Access
-        from starburst_node.watch.catalogs import Catalogs
-        from starburst_node.watch.drain import Drain, leave_group
-        from starburst_node.watch.duty import Duty, PollResult
-        from starburst_node.watch.failover import Failover
-        from starburst_node.watch.query_log import QueryLog
-        from starburst_node.watch.scaling import Scaling
-
-        LARGEST_LOG = 256 * 2**20
-        ABANDONED_AFTER = 24 * 3600
+     HEARTBEAT_SECONDS = 60
+     # The tag is informational, and each change costs an EC2 call.
+     REPORT_SECONDS = 5
 
 
-        def run(node: Node, text: str) -> int:
-            # User data runs once, so only the watch can report a boot interrupted by a reboot.
-            if not node.is_booted and not paths.RUN.exists():
-                paths.RUN.mkdir()
-                node.report("boot failed: the machine restarted")
-                if not node.signal("FAILURE"):
-                    node.ask_for_replacement()
-            leaving = threading.Event()
-            lifecycle = Duty("lifecycle", lambda: _poll_lifecycle(node, leaving), paths.RUN)
-            # After a restart during a drain, no other duty may start.
-            lifecycle.turn()
-            lifecycle.start(leaving)
-            Duty("logs", _shorten_logs, paths.RUN).start(leaving)
-            while not node.is_booted:
-                if leaving.wait(0.5):
-                    leave_group(node)
-                    return 0
-            own = settings.parse(text)
-            query_log = None
-            if isinstance(own, settings.CoordinatorSettings) and own.query_log:
-                query_log = QueryLog(node, Cluster.load(node.home).trino(own))
-            if not leaving.is_set():
-                for name, poll in (_duties(node, own) | ({"query log": query_log.poll} if query_log else {})).items():
-                    Duty(name, poll, paths.RUN).start(leaving)
-            leaving.wait()
-            if isinstance(own, settings.TrinoSettings):
-                cluster = Cluster.load(node.home)
-                Drain(node, own, cluster, cluster.trino(own), paths.RUN).run(query_log)
-            else:
-                leave_group(node)
-            return 0
+     def leave_group(node: Node, group: str = "") -> None:
+     	with tolerated("the lifecycle hook was not answered"):
+     		waiting.retry(lambda: node.aws.complete_hook(group or node.aws.own_group().name), 600)
 
 
-        def _duties(node: Node, own: settings.Settings) -> dict[str, Callable[[], PollResult]]:
-            if not isinstance(own, settings.TrinoSettings):
-                return {"health": health.Health(node, health.of_service(own.role)).poll}
-            cluster = Cluster.load(node.home)
-            trino = cluster.trino(own)
+     class Drain:
+     	def __init__(self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino, folder: Path) -> None:
+     		self._node = node
+     		self._role = node.aws.member.role
+     		self._steps: Coordinator | Worker = (
+     			Coordinator(node, settings, cluster, trino, folder)
+     			if isinstance(settings, CoordinatorSettings)
+     			else Worker(node, settings, cluster, trino)
+     		)
+     		self._folder = folder
+     		# Both are fetched from AWS in the background. Until then there is no deadline.
+     		self._group = ""
+     		self._terms: drain.Terms | None = None
+     		self._progress = "draining"
+     		self._reported = ""
+     		self._reporting = threading.Lock()
 
-            def is_active() -> bool:
-                return cluster.place.client_address in network.devices()
+     	def run(self, query_log: QueryLog | None = None) -> None:
+     		began = self._beginning()
+     		done = threading.Event()
+     		Duty("hook", self.keep_hook_open, self._folder).start(done)
+     		Duty("report", self._report, self._folder).start(done)
+     		self._steps.refuse_work()
+     		decision = self._wait(began)
+     		if decision.action is drain.Action.FAIL_AND_LEAVE:
+     			self._report()
+     			self._node.signal("FAILURE")
+     		self._steps.leave()
+     		if query_log:
+     			with tolerated("lost records were not counted"):
+     				query_log.end()
+     		self._report()
+     		done.set()
+     		leave_group(self._node, self._group)
 
-            duties: dict[str, Callable[[], PollResult]] = {"health": health.Health(node, health.of_trino(own, trino)).poll}
-            if own.has_live_catalogs:
-                duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).poll
-            if isinstance(own, settings.CoordinatorSettings):
-                if own.has_https:
-                    duties |= Access(node, own, trino).duties()
-                duties["scaling"] = Scaling(node.aws, trino, is_active).poll
-                if own.has_alluxio:
-                    duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
-                if cluster.own_slot and cluster.place.client_address != cluster.place.address:
-                    duties["failover"] = Failover(node, cluster, cluster.own_slot, trino).poll
-            elif own.metrics:
-                count = alluxio.cache_counts if own.has_alluxio else lambda: cache.of_trino(trino)
-                duties["cache"] = cache.CacheMetrics(node.aws, count).poll
-            return duties
+     	def _beginning(self) -> float:
+     		"""Returns the drain's start time, which survives a watch restart. The clock counts from boot."""
+     		file = self._folder / "drain-began"
+     		began = float(files.read(file) or time.monotonic())
+     		with tolerated("the deadline was not saved"):
+     			files.write(file, str(began))
+     		return began
 
+     	def _wait(self, began: float) -> drain.Decision:
+     		while True:
+     			seen = self._steps.see()
+     			decision = drain.decide(self._role, self._terms, seen, time.monotonic() - began)
+     			self._progress = decision.reason
+     			status.note(self._folder, "drain", seen, decision.reason)
+     			if decision.action is not drain.Action.WAIT:
+     				return decision
+     			time.sleep(self._steps.pause)
 
-        def _poll_lifecycle(node: Node, leaving: threading.Event) -> PollResult:
-            if not node.metadata.is_terminating():
-                return PollResult("the group keeps this node", "stay", 1)
-            leaving.set()
-            return PollResult("the group lets this node go", "drain", 0)
+     	def keep_hook_open(self) -> PollResult:
+     		aws = self._node.aws
+     		self._group = self._group or aws.own_group().name
+     		with contextlib.suppress(NodeError):
+     			self._terms = self._terms or drain.Terms.parse(aws.hook_metadata(self._group))
+     		aws.keep_hook_open(self._group)
+     		if not self._terms:
+     			return PollResult("no answer about the hook", "keep it open, without a deadline", HEARTBEAT_SECONDS)
+     		return PollResult(self._terms, "keep the lifecycle hook open", HEARTBEAT_SECONDS)
 
+     	def _report(self) -> PollResult:
+     		with self._reporting:
+     			if self._progress != self._reported:
+     				self._reported = self._progress
+     				self._node.report(self._reported)
+     		return PollResult(self._reported, "show the progress in the status tag", REPORT_SECONDS)
+     END_OF_FILE
+     expand -it4 >starburst_node/watch/duty.py <<'END_OF_FILE'
+     """A duty is a periodic task with its own thread, so a hang or error cannot stop the others."""
 
-        def _shorten_logs() -> PollResult:
-            """Truncating is safe: services append, and the agent rereads a shorter file."""
-            large = [file for file in paths.LOGS.glob("*.log") if file.stat().st_size > LARGEST_LOG]
-            for file in large:
-                os.truncate(file, 0)
-            return PollResult(f"{len(large)} large logs", "emptied the large logs" if large else "keep the logs", 2)
+     from __future__ import annotations
 
+     import re
+     import threading
+     from collections.abc import Callable
+     from dataclasses import dataclass
+     from pathlib import Path
 
-        def _abort_uploads(bucket: str, *, is_active: bool) -> PollResult:
-            if not is_active:
-                return PollResult("a standby", "the active coordinator aborts abandoned uploads", 60)
-            alluxio.abort_uploads(bucket, ABANDONED_AFTER)
-            return PollResult("the open uploads", "abort those that are older than a day", 3600)
-        END_OF_FILE
-        cat >starburst_node/watch/scaling.py <<'END_OF_FILE'
-        """Publishes the number of missing workers from the active coordinator."""
+     from starburst_node.errors import NodeError
+     from starburst_node.system.log import log
+     from starburst_node.watch import status
 
-        from __future__ import annotations
-
-        import time
-        from collections import deque
-        from collections.abc import Callable
-
-        from starburst_node.decide import scaling
-        from starburst_node.system.aws import Aws
-        from starburst_node.system.trino import Counts, Trino
-        from starburst_node.watch.duty import PollResult
-
-        # The alarms read periods of ten seconds, and each needs a value.
-        PERIOD = 8
-
-
-        class Scaling:
-            def __init__(self, aws: Aws, trino: Trino, is_active: Callable[[], bool]) -> None:
-                self._aws = aws
-                self._trino = trino
-                self._is_active = is_active
-                self._submitted = 0
-                self._looks: deque[dict[str, scaling.Work]] = deque(maxlen=scaling.POLLS)
-                self._busy_at = time.monotonic()
-
-            def poll(self) -> PollResult:
-                now = time.monotonic()
-                if not self._is_active():
-                    self._busy_at = now
-                    return PollResult("a standby", "the active coordinator measures", 2)
-                group = next((group for group in self._aws.groups(timeout=9) if group.resource == "Workers"), None)
-                rule = scaling.Rule.parse(group.tags.get("starburst:threads", "")) if group else None
-                if group is None or rule is None:
-                    return PollResult("no rule on the worker group", "the workers do not follow the queries", 60)
-                counts = self._trino.counts()
-                if counts != Counts(self._submitted, running=0):
-                    self._submitted, self._busy_at = counts.submitted, now
-                work, factor = self._trino.work(counts.running)
-                self._looks.append(work)
-                load = scaling.Load(
-                    workers=group.desired,
-                    queries=counts.running,
-                    busy_threads=factor * scaling.busy_threads(list(self._looks)),
-                    idle_for=round(now - self._busy_at),
-                    minimum=group.minimum,
-                    waits_for_memory=any(one.waits_for_memory for one in work.values()),
-                )
-                decision = scaling.decide(rule, load)
-                self._aws.publish_missing_workers(group.name, decision.missing_workers)
-                return PollResult(load, decision.reason, max(1, now + PERIOD - time.monotonic()))
-        END_OF_FILE
-        cat >starburst_node/watch/status.py <<'END_OF_FILE'
-        """The output of `starburst-node status`. The files are on tmpfs, so they work with a full disk."""
-
-        import contextlib
-        import dataclasses
-        import time
-        from pathlib import Path
-
-        from starburst_node.system import files
+     PAUSE_AFTER_FAILURE = 5
 
 
-        def note(folder: Path, duty: str, seen: object, decided: str) -> None:
-            if dataclasses.is_dataclass(seen):
-                seen = ", ".join(f"{name.replace('_', ' ')}: {value}" for name, value in vars(seen).items())
-            with contextlib.suppress(OSError):
-                files.write(folder / f"{duty}.status", f"  sees     {seen}\n  decided  {decided}\n")
+     @dataclass(frozen=True)
+     class PollResult:
+     	"""The result of one poll. World-readable, so it must not contain secrets."""
+
+     	seen: object
+     	decided: str
+     	# Seconds until the next poll.
+     	pause: float
 
 
-        def describe(folder: Path) -> str:
-            duties = (
-                f"{file.stem}, {time.time() - file.stat().st_mtime:.0f} s ago\n{files.read(file)}"
-                for file in sorted(folder.glob("*.status"))
-            )
-            return "".join(duties) or "No status yet. See `systemctl status starburst-watch`.\n"
-        END_OF_FILE
-        exec python3 -m starburst_node "$@"
+     class Duty:
+     	def __init__(self, name: str, poll: Callable[[], PollResult], status_folder: Path) -> None:
+     		self._name = name
+     		self._poll = poll
+     		self._status_folder = status_folder
+     		self._logged = ""
+
+     	def turn(self) -> float:
+     		"""Polls once and returns the pause. Logs a decision or failure only when it changes."""
+     		try:
+     			poll = self._poll()
+     			kind = poll.decided
+     		except Exception as error:
+     			cause = str(error) if isinstance(error, NodeError) else f"{type(error).__name__}: {error}"
+     			poll = PollResult("nothing", f"nothing, because the look failed: {cause}", PAUSE_AFTER_FAILURE)
+     			# Request ids and names of temporary files differ each time.
+     			kind = re.sub(r"\S*[0-9/]\S*", "", poll.decided)
+     		if kind != self._logged:
+     			self._logged = kind
+     			log.info("%s: %s", self._name, poll.decided)
+     		status.note(self._status_folder, self._name, poll.seen, poll.decided)
+     		return poll.pause
+
+     	def start(self, stop: threading.Event) -> None:
+     		def repeat() -> None:
+     			while not stop.wait(self.turn()):
+     				pass
+
+     		threading.Thread(target=repeat, name=self._name, daemon=True).start()
+     END_OF_FILE
+     expand -it4 >starburst_node/watch/failover.py <<'END_OF_FILE'
+     """Keeps one coordinator serving the client address."""
+
+     from __future__ import annotations
+
+     import time
+     from dataclasses import replace
+
+     from starburst_node.decide import failover
+     from starburst_node.decide.failover import Action
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Slot
+     from starburst_node.node import Cluster, Node
+     from starburst_node.system import machine, network
+     from starburst_node.system.trino import Trino
+     from starburst_node.watch.duty import PollResult
+
+
+     class Failover:
+     	def __init__(self, node: Node, cluster: Cluster, slot: Slot, trino: Trino) -> None:
+     		self._node = node
+     		self._slots = cluster.slots
+     		self._address = cluster.place.client_address
+     		self._slot = slot
+     		self._trino = trino
+     		self._state = failover.State()
+
+     	def poll(self) -> PollResult:
+     		devices = network.devices()
+     		device = devices.get(self._slot.address)
+     		if device is None:
+     			raise NodeError(f"the address {self._slot.address} of the slot does not appear")
+     		seen = self._see(device, on_interface=self._address in devices)
+     		decision = failover.decide(self._state, seen, self._slot, time.monotonic())
+     		if decision.action is Action.ASK_EC2:
+     			seen = replace(seen, holder=self._node.aws.holder(self._address, self._slots))
+     			decision = failover.decide(self._state, seen, self._slot, time.monotonic())
+     		# Save first: if the response is lost, the wait restarts and EC2 reports the holder.
+     		self._state = decision.state
+     		if decision.action is Action.TAKE:
+     			self._node.aws.move_address(self._address, self._slot)
+     		if decision.action in (Action.TAKE, Action.ANSWER):
+     			network.add_address(self._address, device)
+     		elif decision.action is Action.LEAVE:
+     			network.remove_address(self._address, device)
+     			# Its queries were cut off from their clients.
+     			machine.restart("presto")
+     		return PollResult(seen, decision.reason, 2 if seen.on_interface else 0.5)
+
+     	def _see(self, device: network.Device, *, on_interface: bool) -> failover.Seen:
+     		listed = self._node.metadata.addresses(device.mac)
+     		in_metadata = self._address in listed if self._slot.address in listed else None
+     		# The first miss only triggers an EC2 lookup. After it, a busy coordinator gets more time.
+     		timeout = 0.5 if self._state.silent_since is None else 2
+     		active_answers = bool(in_metadata) or on_interface or self._trino.answers(self._address, timeout)
+     		return failover.Seen(in_metadata, on_interface, active_answers, self._trino.answers())
+     END_OF_FILE
+     expand -it4 >starburst_node/watch/health.py <<'END_OF_FILE'
+     """Kills hung services, and has the node replaced if it stays unhealthy."""
+
+     from __future__ import annotations
+
+     import time
+     from collections.abc import Callable, Mapping
+
+     from starburst_node.decide import health
+     from starburst_node.node import Node, tolerated
+     from starburst_node.relay import service as relay
+     from starburst_node.settings import CoordinatorSettings, TrinoSettings
+     from starburst_node.system import alluxio, machine, probes
+     from starburst_node.system.log import log
+     from starburst_node.system.trino import Trino
+     from starburst_node.watch.duty import PollResult
+
+
+     def of_trino(settings: TrinoSettings, trino: Trino) -> dict[str, Callable[[], bool]]:
+     	services: dict[str, Callable[[], bool]] = {"presto": trino.answers}
+     	if isinstance(settings, CoordinatorSettings) and settings.has_relay:
+     		services["relay"] = relay.answers
+     	if not settings.has_alluxio:
+     		return services
+
+     	def alluxio_answers() -> bool:
+     		if settings.role == "coordinator":
+     			return alluxio.master_answers(trino.address)
+     		return alluxio.worker_answers(trino.address) and alluxio.worker_reaches_s3()
+
+     	return services | {"alluxio": alluxio_answers, "alluxio-proxy": alluxio.proxy_answers}
+
+
+     def of_service(role: str) -> dict[str, Callable[[], bool]]:
+     	return {role: probes.metastore_answers if role == "metastore" else probes.superset_answers}
+
+
+     class Health:
+     	def __init__(self, node: Node, answers: Mapping[str, Callable[[], bool]]) -> None:
+     		self._node = node
+     		self._answers = answers
+     		self._state = health.State(time.monotonic(), time.monotonic())
+
+     	def poll(self) -> PollResult:
+     		silent = [service for service, answers in self._answers.items() if not answers()]
+     		decision = health.decide(self._state, self._node.aws.member.role, silent, time.monotonic())
+     		self._state = decision.state
+     		for service in decision.kill:
+     			log.info("%s hangs: ending it", service)
+     			with tolerated(f"{service} was not ended"):
+     				machine.kill(service)
+     		if decision.replace_node:
+     			self._node.report("unhealthy for five minutes")
+     			self._node.ask_for_replacement()
+     		return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
+     END_OF_FILE
+     expand -it4 >starburst_node/watch/leaving.py <<'END_OF_FILE'
+     """The steps of a drain that differ between coordinators and workers."""
+
+     from __future__ import annotations
+
+     import contextlib
+     import threading
+     import time
+     from concurrent.futures import Future
+     from pathlib import Path
+
+     from starburst_node import node_rules
+     from starburst_node.decide.drain import NOTICE, Seen
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Slot
+     from starburst_node.node import Cluster, Node, tolerated
+     from starburst_node.render import query_log
+     from starburst_node.settings import CoordinatorSettings, TrinoSettings
+     from starburst_node.system import alluxio, files, machine, network, waiting
+     from starburst_node.system.log import log
+     from starburst_node.system.trino import Counts, Trino
+     from starburst_node.watch.duty import Duty, PollResult
+
+     # Trino's response is missing or malformed.
+     NO_ANSWER = (NodeError, ValueError, LookupError, TypeError, AttributeError)
+     # A coordinator polls announced workers every five seconds, and uses the results in the next round.
+     # The remaining time is for a warm-up query. Clients are still served meanwhile.
+     INTRODUCTION_SECONDS = 20
+     # Over HTTPS only Trino can reject a query, and clients do not retry that. So a coordinator first waits this long for
+     # an idle moment.
+     PATIENCE = 30
+     WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
+
+
+     class Worker:
+     	pause = 2.0
+
+     	def __init__(self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino) -> None:
+     		self._home = node.home
+     		self._coordinator = cluster.place.client_address
+     		self._trino = trino
+     		self._masters = cluster.place.coordinators if settings.has_alluxio else ()
+     		self._shuts_down = False
+     		self._known_queries: set[str] = set()
+     		self._used_at = time.monotonic()
+
+     	def refuse_work(self) -> None:
+     		with tolerated("the server did not accept the shutdown request"):
+     			self._order_shutdown()
+
+     	def see(self) -> Seen:
+     		runs, queries = machine.runs("presto"), None
+     		try:
+     			running, recent = self._trino.queries_of_tasks()
+     			queries = len(running)
+     			if not self._shuts_down:
+     				self._order_shutdown()
+     			if recent - self._known_queries:
+     				self._known_queries, self._used_at = recent, time.monotonic()
+     			unused_for = int(time.monotonic() - self._used_at)
+     			may_leave = not running and unused_for >= NOTICE
+     			return Seen(runs, queries, unused_for, self._trino.oldest_query(self._coordinator) if may_leave else None)
+     		except NO_ANSWER:
+     			# An unresponsive coordinator may also have missed the shutdown.
+     			self._used_at = time.monotonic()
+     			return Seen(runs, queries)
+
+     	def leave(self) -> None:
+     		# After a change of `alluxio.mode`, the new coordinators have no masters.
+     		if alluxio.leader_info(self._masters):
+     			with tolerated("Alluxio was not left in order"):
+     				alluxio.decommission(self._trino.address)
+
+     	def _order_shutdown(self) -> None:
+     		self._trino.shut_down(files.read(self._home / "drain-user") or "drain")
+     		self._shuts_down, self._used_at = True, time.monotonic()
+
+
+     class Coordinator:
+     	# Clients wait meanwhile.
+     	pause = 0.25
+
+     	def __init__(
+     		self, node: Node, settings: CoordinatorSettings, cluster: Cluster, trino: Trino, status_folder: Path
+     	) -> None:
+     		self._settings = settings
+     		self._aws = node.aws
+     		self._cluster = cluster
+     		self._address = cluster.place.client_address
+     		self._trino = trino
+     		self._status_folder = status_folder
+     		self._left = threading.Event()
+     		self._others = [slot for slot in cluster.slots if slot != cluster.own_slot]
+     		self._can_introduce = cluster.engine.supports("announce")
+     		self._is_replaced = False
+     		self._warm_up: Future[str] | None = None
+     		self._refused_at = self._used_at = time.monotonic()
+     		self._refuses_https = False
+     		self._counts: Counts | None = None
+
+     	def refuse_work(self) -> None:
+     		"""Prepares the successor, then filters packets: Trino has no graceful shutdown for coordinators."""
+     		if self._successor():
+     			Duty("successor", self.prepare_successor, self._status_folder).start(self._left)
+     			time.sleep(INTRODUCTION_SECONDS)
+     		with tolerated("new queries cannot be refused"):
+     			network.refuse_queries(self._trino.port)
+     		self._refused_at = self._used_at = time.monotonic()
+
+     	def see(self) -> Seen:
+     		with contextlib.suppress(*NO_ANSWER):
+     			counts = self._trino.counts()
+     			if self._settings.has_https and not self._refuses_https:
+     				self._wait_for_quiet(counts)
+     			unused_for = round(max(0, time.monotonic() - self._used_at), 1)
+     			return Seen(trino_runs=True, queries=counts.running, unused_for=unused_for)
+     		return Seen(machine.runs("presto"), None)
+
+     	def _wait_for_quiet(self, counts: Counts) -> None:
+     		now = time.monotonic()
+     		if counts != self._counts:
+     			self._counts, self._used_at = counts, now
+     		if now - self._refused_at >= PATIENCE:
+     			self._refuses_https, self._used_at = True, now + node_rules.DELAY
+     			with tolerated("new queries over HTTPS cannot be refused"):
+     				node_rules.refuse_queries()
+
+     	def leave(self) -> None:
+     		"""Hands the client address to a healthy standby, which would otherwise wait 30 seconds."""
+     		if self._settings.has_https:
+     			with tolerated("clients were not sent away"):
+     				network.refuse(self._settings.https_port)
+     		with tolerated("the clients' address was not handed over"):
+     			if successor := self._successor():
+     				self._aws.move_address(self._address, successor)
+     				log.info("handed the clients' address over to slot %s", successor.interface)
+     				if device := network.devices().get(self._address):
+     					network.remove_address(self._address, device)
+     		self._left.set()
+     		if self._settings.query_log:
+     			time.sleep(query_log.FLUSH_SECONDS)
+
+     	def _successor(self) -> Slot | None:
+     		if self._is_replaced or self._address not in network.devices():
+     			return None
+     		return next((slot for slot in self._others if self._trino.answers(slot.address, 2)), None)
+
+     	def prepare_successor(self) -> PollResult:
+     		"""Warms up the standby, so its first queries need not wait for workers or class loading."""
+     		# A standby may have taken the address meanwhile.
+     		holder = self._aws.holder(self._address, self._cluster.slots)
+     		self._is_replaced = any(slot.interface == holder for slot in self._others)
+     		successor = self._successor()
+     		if successor and self._can_introduce:
+     			self._trino.introduce_workers(successor.address)
+     			if self._warm_up is None:
+     				self._warm_up = waiting.in_background(
+     					lambda: self._trino.execute("handover", WARM_UP, successor.address)
+     				)
+     		return PollResult(successor, "prepare the standby that takes over", 5)
+     END_OF_FILE
+  NodeScript5N:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/watch/preload.py <<'END_OF_FILE'
+     """Follows `alluxio.preload` and the workers on the active coordinator, and reports what is loaded."""
+
+     from __future__ import annotations
+
+     import time
+     from collections.abc import Callable, Mapping
+     from dataclasses import dataclass, field
+
+     from starburst_node import catalog_files
+     from starburst_node.constants import PRELOAD_ALLUXIO_PERCENT, PRELOAD_FILL_PERCENT, PRELOAD_TAG
+     from starburst_node.node import Cluster, Node
+     from starburst_node.preload import progress, routes
+     from starburst_node.preload.loader import Loader
+     from starburst_node.preload.progress import Folder
+     from starburst_node.preload.queries import OutdatedError, OwnQueries
+     from starburst_node.render import catalogs, trino_cache
+     from starburst_node.settings import TrinoSettings
+     from starburst_node.system import alluxio, s3, secrets
+     from starburst_node.system.log import redact
+     from starburst_node.watch.duty import PollResult
+
+     READ_SECONDS = 20
+     PUBLISH_SECONDS = 60
+     # Workers come and go in batches. Trino also needs ten seconds until it schedules work on a new one.
+     SETTLE_SECONDS = 15
+
+
+     @dataclass(frozen=True)
+     class Target:
+     	"""The folders to load and the workers to load them on. It is replaced when either changes."""
+
+     	listed: str = ""
+     	# Alluxio's capacity on each node that is a worker of both Alluxio and Trino.
+     	workers: Mapping[str, int] = field(default_factory=dict)
+     	folders: Mapping[str, Folder] = field(default_factory=dict)
+     	starts_at: float = 0
+
+     	def changed_to(self, listed: str, workers: Mapping[str, int]) -> Target:
+     		if (listed, workers) == (self.listed, self.workers):
+     			return self
+     		is_same = workers == self.workers
+     		names = [name.strip().strip("/") for name in listed.split(",")]
+     		folders = {name: (self.folders if is_same else {}).get(name, Folder()) for name in names if name}
+     		for folder in folders.values():
+     			# Another list leaves each folder more or less room.
+     			folder.is_done, folder.list_at, folder.warm_at = False, 0, 0
+     		return Target(listed, workers, folders, self.starts_at if is_same else time.monotonic() + SETTLE_SECONDS)
+
+
+     class Preload:
+     	def __init__(
+     		self, node: Node, settings: TrinoSettings, cluster: Cluster, queries: OwnQueries, is_active: Callable[[], bool]
+     	) -> None:
+     		self._node = node
+     		self._settings = settings
+     		self._context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
+     		self._trino = cluster.trino(settings)
+     		self._queries = queries
+     		self._is_active = is_active
+     		self._listed = self._reported = self._group = ""
+     		self._alluxio_percent = PRELOAD_ALLUXIO_PERCENT
+     		self._target = Target()
+     		self._publish_at = 0.0
+
+     	def duties(self) -> dict[str, Callable[[], PollResult]]:
+     		return {
+     			"preload list": self.read_list,
+     			"preload workers": self.watch_workers,
+     			"preload": self.load,
+     			"preload report": self.report,
+     		}
+
+     	def read_list(self) -> PollResult:
+     		if not self._is_active():
+     			return PollResult("a standby", "the active coordinator preloads", 2)
+     		if metadata := self._node.aws.resource_metadata("LogGroup"):
+     			percent, _, self._listed = metadata.get("Preload", "").partition("/")
+     			self._alluxio_percent = int(percent or PRELOAD_ALLUXIO_PERCENT)
+     		return PollResult(self._listed or "no folders", "follow the stack's list", READ_SECONDS)
+
+     	def watch_workers(self) -> PollResult:
+     		loaded = []
+     		try:
+     			if not self._listed or not self._is_active():
+     				self._target = Target()
+     				return PollResult("no folders, or a standby", "offer no folder", routes.POLL_SECONDS)
+     			capacities = alluxio.workers(self._context.place.coordinators)
+     			if capacities is None:
+     				return PollResult("no leading master", "offer no folder until Alluxio is back", routes.POLL_SECONDS)
+     			workers = {one: capacities[one] for one in self._trino.workers(self._trino.address) if one in capacities}
+     			self._target = self._target.changed_to(self._listed, workers)
+     			loaded = [name for name, folder in self._target.folders.items() if folder.is_loaded]
+     			return PollResult(loaded, f"offer {len(loaded)} folders to {len(workers)} workers", routes.POLL_SECONDS)
+     		finally:
+     			routes.offer(self._node.home, loaded)
+
+     	def load(self) -> PollResult:
+     		target = self._target
+     		if not target.workers or time.monotonic() < target.starts_at:
+     			return PollResult(f"{len(target.workers)} workers", "wait for folders and a stable set of workers", 1)
+
+     		def check_current() -> None:
+     			if self._target is not target:
+     				raise OutdatedError
+
+     		shares = self._shares_of_catalogs(sum(target.workers.values()))
+     		try:
+     			Loader(
+     				self._settings, target.folders, target.workers, shares, self._list, self._queries, check_current
+     			).run()
+     		except OutdatedError:
+     			return PollResult("other workers or folders", "start again", 0)
+     		problems = "; ".join(f"{name} {one.problem}" for name, one in target.folders.items() if one.problem)
+     		return PollResult(list(target.folders), redact(problems) or "all folders are loaded", 1)
+
+     	def report(self) -> PollResult:
+     		target, aws = self._target, self._node.aws
+     		report = (
+     			redact(f"{catalogs.digest(target.listed)}: {progress.summary(target.folders)}") if target.listed else ""
+     		)
+     		if report != self._reported:
+     			aws.tag(PRELOAD_TAG, report)
+     			self._reported = report
+     		if self._settings.metrics and target.listed and time.monotonic() >= self._publish_at:
+     			self._group = self._group or aws.own_group().name
+     			aws.publish_preloaded_percent(self._group, progress.percent(target.folders))
+     			self._publish_at = time.monotonic() + PUBLISH_SECONDS
+     		return PollResult(report or "no folders", "show the progress in a tag", 2)
+
+     	def _list(self, folder: str, limit: int) -> list[s3.S3File]:
+     		keys = secrets.of_s3(self._node.aws, self._settings)
+     		return s3.list_folder(self._node.aws, self._settings, keys, folder, limit)
+
+     	def _shares_of_catalogs(self, of_alluxio: int) -> dict[str, int]:
+     		"""Returns how many bytes of Trino's cache each catalog may fill with preloaded files."""
+     		if not self._settings.is_tiered:
+     			return {}
+     		lines = catalogs.own(self._context) | catalogs.parse(catalog_files.Loaded.load(self._node.home).listed)
+     		names = [name for name in lines if trino_cache.is_cached(lines[name])]
+     		size = of_alluxio * (100 - self._alluxio_percent) // self._alluxio_percent * PRELOAD_FILL_PERCENT // 100
+     		return {name: size // (len(names) if self._context.divides_cache else 1) for name in names}
+     END_OF_FILE
+     expand -it4 >starburst_node/watch/query_log.py <<'END_OF_FILE'
+     """Compares Trino's completed query count with the query log's record count."""
+
+     from __future__ import annotations
+
+     import time
+
+     from starburst_node.decide import query_log
+     from starburst_node.node import Node
+     from starburst_node.relay import records
+     from starburst_node.relay.service import COUNT
+     from starburst_node.render import agent
+     from starburst_node.system import machine
+     from starburst_node.system.log import log
+     from starburst_node.system.trino import Trino
+     from starburst_node.watch.duty import PollResult
+
+     PERIOD = 10
+
+
+     class QueryLog:
+     	def __init__(self, node: Node, trino: Trino) -> None:
+     		self._aws = node.aws
+     		self._trino = trino
+     		self._state = query_log.State()
+     		self._unpublished = 0
+
+     	def poll(self) -> PollResult:
+     		if not machine.runs(agent.SERVICE):
+     			log.info("the CloudWatch agent does not run: starting it")
+     			machine.restart(agent.SERVICE)
+     		self._count()
+     		self._publish()
+     		seen = f"{self._state.completed} queries, {self._state.waiting} records on their way"
+     		lost = self._state.counted
+     		return PollResult(seen, f"{lost} records are lost" if lost else "no record is lost", PERIOD)
+
+     	def end(self) -> None:
+     		"""Counts all missing records as lost, at the end of a drain."""
+     		self._count()
+     		time.sleep(1)
+     		self._count()
+     		self._unpublished += self._state.waiting
+     		self._publish()
+
+     	def _count(self) -> None:
+     		counts = self._trino.counts()
+     		completed, (_, written) = counts.submitted - counts.running, records.count(COUNT)
+     		self._state, lost = query_log.decide(self._state, completed, written, time.monotonic())
+     		self._unpublished += lost
+
+     	def _publish(self) -> None:
+     		if self._unpublished:
+     			log.info("the query log has lost %d records", self._unpublished)
+     			self._aws.publish_lost_records(self._aws.own_group().name, self._unpublished)
+     			self._unpublished = 0
+     END_OF_FILE
+     expand -it4 >starburst_node/watch/run.py <<'END_OF_FILE'
+     """Runs the duties until the node is terminating, then drains. systemd restarts it if it dies."""
+
+     from __future__ import annotations
+
+     import os
+     import threading
+     from collections.abc import Callable
+
+     from starburst_node import paths, settings
+     from starburst_node.node import Cluster, Node
+     from starburst_node.preload import routes
+     from starburst_node.preload.queries import OwnQueries
+     from starburst_node.system import alluxio, network
+     from starburst_node.watch import cache, health
+     from starburst_node.watch.access import Access
+     from starburst_node.watch.catalogs import Catalogs
+     from starburst_node.watch.drain import Drain, leave_group
+     from starburst_node.watch.duty import Duty, PollResult
+     from starburst_node.watch.failover import Failover
+     from starburst_node.watch.preload import Preload
+     from starburst_node.watch.query_log import QueryLog
+     from starburst_node.watch.scaling import Scaling
+
+     LARGEST_LOG = 256 * 2**20
+     ABANDONED_AFTER = 24 * 3600
+
+
+     def run(node: Node, text: str) -> int:
+     	# User data runs once, so only the watch can report a boot interrupted by a reboot.
+     	if not node.is_booted and not paths.RUN.exists():
+     		paths.RUN.mkdir()
+     		node.report("boot failed: the machine restarted")
+     		if not node.signal("FAILURE"):
+     			node.ask_for_replacement()
+     	leaving = threading.Event()
+     	lifecycle = Duty("lifecycle", lambda: _poll_lifecycle(node, leaving), paths.RUN)
+     	# After a restart during a drain, no other duty may start.
+     	lifecycle.turn()
+     	lifecycle.start(leaving)
+     	Duty("logs", _shorten_logs, paths.RUN).start(leaving)
+     	while not node.is_booted:
+     		if leaving.wait(0.5):
+     			leave_group(node)
+     			return 0
+     	own = settings.parse(text)
+     	query_log = None
+     	if isinstance(own, settings.CoordinatorSettings) and own.query_log:
+     		query_log = QueryLog(node, Cluster.load(node.home).trino(own))
+     	queries = _start_preload(node, own, leaving) if isinstance(own, settings.TrinoSettings) else None
+     	if not leaving.is_set():
+     		for name, poll in (_duties(node, own, queries) | ({"query log": query_log.poll} if query_log else {})).items():
+     			Duty(name, poll, paths.RUN).start(leaving)
+     	leaving.wait()
+     	if isinstance(own, settings.TrinoSettings):
+     		cluster = Cluster.load(node.home)
+     		Drain(node, own, cluster, cluster.trino(own), paths.RUN).run(query_log)
+     	else:
+     		leave_group(node)
+     	return 0
+
+
+     def _start_preload(node: Node, own: settings.TrinoSettings, leaving: threading.Event) -> OwnQueries:
+     	"""These duties go on during a drain: a coordinator withdraws its folders, and a worker still reads them."""
+     	cluster = Cluster.load(node.home)
+     	queries = OwnQueries(cluster.trino(own))
+
+     	def is_active() -> bool:
+     		return not leaving.is_set() and cluster.place.client_address in network.devices()
+
+     	duties: dict[str, Callable[[], PollResult]] = {}
+     	if own.role == "coordinator" and own.has_alluxio:
+     		duties = Preload(node, own, cluster, queries, is_active).duties()
+     	elif own.is_tiered:
+     		duties = {"preload": lambda: routes.follow(own.root, cluster.place)}
+     	for name, poll in duties.items():
+     		Duty(name, poll, paths.RUN).start(threading.Event())
+     	return queries
+
+
+     def _duties(node: Node, own: settings.Settings, queries: OwnQueries | None) -> dict[str, Callable[[], PollResult]]:
+     	if not isinstance(own, settings.TrinoSettings) or queries is None:
+     		return {"health": health.Health(node, health.of_service(own.role)).poll}
+     	cluster = Cluster.load(node.home)
+     	trino = cluster.trino(own)
+
+     	def is_active() -> bool:
+     		return cluster.place.client_address in network.devices()
+
+     	duties: dict[str, Callable[[], PollResult]] = {"health": health.Health(node, health.of_trino(own, trino)).poll}
+     	if own.has_live_catalogs:
+     		duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).poll
+     	if isinstance(own, settings.CoordinatorSettings):
+     		if own.has_https:
+     			duties |= Access(node, own, trino).duties()
+     		duties["scaling"] = Scaling(node.aws, trino, is_active, queries).poll
+     		if own.has_alluxio:
+     			duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
+     		if cluster.own_slot and cluster.place.client_address != cluster.place.address:
+     			duties["failover"] = Failover(node, cluster, cluster.own_slot, trino).poll
+     	elif own.metrics:
+     		count = (lambda: cache.of_trino(trino)) if own.has_trino_cache else alluxio.cache_counts
+     		duties["cache"] = cache.CacheMetrics(node.aws, count).poll
+     	return duties
+
+
+     def _poll_lifecycle(node: Node, leaving: threading.Event) -> PollResult:
+     	if not node.metadata.is_terminating():
+     		return PollResult("the group keeps this node", "stay", 1)
+     	leaving.set()
+     	return PollResult("the group lets this node go", "drain", 0)
+
+
+     def _shorten_logs() -> PollResult:
+     	"""Truncating is safe: services append, and the agent rereads a shorter file."""
+     	large = [file for file in paths.LOGS.glob("*.log") if file.stat().st_size > LARGEST_LOG]
+     	for file in large:
+     		os.truncate(file, 0)
+     	return PollResult(f"{len(large)} large logs", "emptied the large logs" if large else "keep the logs", 2)
+
+
+     def _abort_uploads(bucket: str, *, is_active: bool) -> PollResult:
+     	if not is_active:
+     		return PollResult("a standby", "the active coordinator aborts abandoned uploads", 60)
+     	alluxio.abort_uploads(bucket, ABANDONED_AFTER)
+     	return PollResult("the open uploads", "abort those that are older than a day", 3600)
+     END_OF_FILE
+     expand -it4 >starburst_node/watch/scaling.py <<'END_OF_FILE'
+     """Publishes the number of missing workers from the active coordinator."""
+
+     from __future__ import annotations
+
+     import time
+     from collections import deque
+     from collections.abc import Callable
+
+     from starburst_node.decide import scaling
+     from starburst_node.preload.queries import OwnQueries
+     from starburst_node.system.aws import Aws
+     from starburst_node.system.trino import Trino
+     from starburst_node.watch.duty import PollResult
+
+     # The alarms read periods of ten seconds, and each needs a value.
+     PERIOD = 8
+
+
+     class Scaling:
+     	def __init__(self, aws: Aws, trino: Trino, is_active: Callable[[], bool], own: OwnQueries) -> None:
+     		self._aws = aws
+     		self._trino = trino
+     		self._is_active = is_active
+     		self._own = own
+     		self._submitted = self._submitted_by_users = 0
+     		self._looks: deque[dict[str, scaling.Work]] = deque(maxlen=scaling.POLLS)
+     		self._busy_at = time.monotonic()
+
+     	def poll(self) -> PollResult:
+     		now = time.monotonic()
+     		if not self._is_active():
+     			self._busy_at = now
+     			return PollResult("a standby", "the active coordinator measures", 2)
+     		group = next((group for group in self._aws.groups(timeout=9) if group.resource == "Workers"), None)
+     		rule = scaling.Rule.parse(group.tags.get("starburst:threads", "")) if group else None
+     		if group is None or rule is None:
+     			return PollResult("no rule on the worker group", "the workers do not follow the queries", 60)
+     		# Preloading must neither add workers nor keep an idle cluster running. An own query that starts or ends
+     		# during the call counts as both submitted and running.
+     		own_completed, counts = self._own.completed, self._trino.counts()
+     		running = max(0, counts.running - (self._own.submitted - own_completed))
+     		by_users, has_restarted = counts.submitted - self._own.submitted, counts.submitted < self._submitted
+     		if running or by_users > self._submitted_by_users or has_restarted:
+     			self._submitted_by_users, self._busy_at = by_users, now
+     		self._submitted = counts.submitted
+     		work, factor = self._trino.work(counts.running)
+     		work = {name: one for name, one in work.items() if name.partition(".")[0] != self._own.latest_id}
+     		self._looks.append(work)
+     		load = scaling.Load(
+     			workers=group.desired,
+     			queries=running,
+     			busy_threads=factor * scaling.busy_threads(list(self._looks)),
+     			idle_for=round(now - self._busy_at),
+     			minimum=group.minimum,
+     			waits_for_memory=any(one.waits_for_memory for one in work.values()),
+     		)
+     		decision = scaling.decide(rule, load)
+     		self._aws.publish_missing_workers(group.name, decision.missing_workers)
+     		return PollResult(load, decision.reason, max(1, now + PERIOD - time.monotonic()))
+     END_OF_FILE
+     expand -it4 >starburst_node/watch/status.py <<'END_OF_FILE'
+     """The output of `starburst-node status`. The files are on tmpfs, so they work with a full disk."""
+
+     import contextlib
+     import dataclasses
+     import time
+     from pathlib import Path
+
+     from starburst_node.system import files
+
+
+     def note(folder: Path, duty: str, seen: object, decided: str) -> None:
+     	if dataclasses.is_dataclass(seen):
+     		seen = ", ".join(f"{name.replace('_', ' ')}: {value}" for name, value in vars(seen).items())
+     	with contextlib.suppress(OSError):
+     		files.write(folder / f"{duty}.status", f"  sees     {seen}\n  decided  {decided}\n")
+
+
+     def describe(folder: Path) -> str:
+     	duties = (
+     		f"{file.stem}, {time.time() - file.stat().st_mtime:.0f} s ago\n{files.read(file)}"
+     		for file in sorted(folder.glob("*.status"))
+     	)
+     	return "".join(duties) or "No status yet. See `systemctl status starburst-watch`.\n"
+     END_OF_FILE
+     exec python3 -m starburst_node "$@"
 
 Outputs:
   # Outputs, with the keys that starburst_schema::OUTPUTS looks up. None exposes a NoEcho parameter.

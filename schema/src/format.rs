@@ -31,6 +31,8 @@ pub enum Format {
     S3Uri,
     /// An `s3://bucket/directory` URI that may end in a slash. A whole bucket gets the slash.
     S3Mount,
+    /// The relative path of a folder in S3.
+    Subfolder,
     /// An `s3://`, `http://` or `https://` URI.
     Uri,
     /// An `http://` or `https://` URL.
@@ -115,6 +117,10 @@ impl Format {
             Self::KmsKey => "the id or the ARN of a KMS key, or an alias such as `alias/analytics`",
             Self::S3Uri => "a URI such as `s3://bucket/key`",
             Self::S3Mount => "a URI such as `s3://bucket/directory`",
+            Self::Subfolder => {
+                "a relative path such as `sales/orders`: at most 256 ASCII characters, without commas, semicolons, \
+                 braces, backslashes and wildcards"
+            }
             Self::Uri => "a URI that begins with `s3://`, `https://` or `http://`",
             Self::HttpUrl => "a URL that begins with `https://` or `http://`",
             Self::S3UriOrPath => "a URI such as `s3://bucket/key`, or a local path",
@@ -165,6 +171,12 @@ impl Format {
             Self::S3Uri => s3_parts(text).is_some_and(|(bucket, key)| forms::is_bucket(bucket) && !key.is_empty()),
             Self::S3Mount => s3_parts(text)
                 .is_some_and(|(bucket, _)| forms::is_bucket(bucket) && text.len() > bucket.len() + "s3://".len()),
+            // Alluxio's commands interpret `*` and `?`, and CloudFormation returns only ASCII in metadata.
+            Self::Subfolder => {
+                let fits = |c: char| (c == ' ' || c.is_ascii_graphic()) && !",;{}\\*?".contains(c);
+                let is_name = |part: &str| !["", ".", ".."].contains(&part) && part == part.trim();
+                text.len() <= 256 && text.chars().all(fits) && text.split('/').all(is_name)
+            }
             Self::Uri => Self::S3Uri.is_valid(text) || forms::is_http_url(text),
             Self::HttpUrl => forms::is_http_url(text),
             Self::S3UriOrPath => match text.split_once("://") {

@@ -124,7 +124,7 @@ pub static PLUGIN: &[Permission] = &[
     need("Prices", "prices in a preview; without it the preview shows node-hours", &["pricing:GetProducts"]),
     Permission {
         resource: BUCKETS,
-        ..need("Buckets", "checking that the configured buckets exist", &["s3:ListBucket"])
+        ..need("Buckets", "checking that the configured buckets and preloaded folders exist", &["s3:ListBucket"])
     },
     Permission {
         resource: UPLOADS,

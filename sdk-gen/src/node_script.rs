@@ -15,12 +15,13 @@ use crate::artifact::root;
 const SOURCES: &str = "provider/node";
 const PACKAGE: &str = "starburst_node";
 const END: &str = "END_OF_FILE";
+const TAB_WIDTH: usize = 4;
 
 /// The part of the node script that is stored in one resource's metadata.
 pub struct Piece {
     /// Logical ID of the resource.
     pub logical_id: String,
-    /// Whole files, unchanged.
+    /// Whole files, uncompressed.
     pub text: String,
     /// A chunk of the compressed script. Python's `lzma.decompress(base64.b85decode(text))` unpacks the joined chunks.
     pub packed: String,
@@ -96,11 +97,20 @@ fn commands() -> Result<Vec<String>> {
                 text.ends_with('\n') && !text.contains(END),
                 "{name} must end with a line break and must not contain {END}"
             );
-            commands.push(format!("cat >{name} <<'{END}'\n{text}{END}\n"));
+            commands.push(format!("expand -it{TAB_WIDTH} >{name} <<'{END}'\n{}{END}\n", with_tabs(&text)));
         }
     }
     commands.push(format!("exec python3 -m {PACKAGE} \"$@\"\n"));
     Ok(commands)
+}
+
+/// Indents with tabs, which makes the template smaller. `expand` restores the spaces on the node.
+fn with_tabs(text: &str) -> String {
+    let line = |line: &str| {
+        let tabs = (line.len() - line.trim_start_matches(' ').len()) / TAB_WIDTH;
+        "\t".repeat(tabs) + &line[tabs * TAB_WIDTH..]
+    };
+    text.split_inclusive('\n').map(line).collect()
 }
 
 fn source(name: &str) -> Result<String> {

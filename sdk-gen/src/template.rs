@@ -113,7 +113,8 @@ pub fn readable(template: &Value, script: &NodeScript) -> Result<String> {
     text.push_str(&format!("\nConditions:\n{}\nResources:\n", indented(&source("conditions")?, 2)));
     let resources = RESOURCES.iter().map(|name| source(name)).collect::<Result<Vec<_>>>()?;
     let pieces = script.pieces.iter().map(|piece| {
-        format!("{}:\n  Type: {HANDLE}\n  Metadata:\n    Node: |\n{}", piece.logical_id, indented(&piece.text, 6))
+        // The script has most of the template's lines, so it gets the least indentation.
+        format!("{}:\n Type: {HANDLE}\n Metadata:\n  Node: |\n{}", piece.logical_id, indented(&piece.text, 3))
     });
     let resources = indented(&format!("{}\n{ABOUT_SCRIPT}{}", resources.join("\n"), pieces.collect::<String>()), 2);
     text.push_str(&format!("{resources}\nOutputs:\n{}", indented(&source("outputs")?, 2)));
@@ -252,6 +253,8 @@ fn of_field(field: &Field, parameter: Parameter) -> Value {
     if !field.required {
         declared["Default"] = match parameter.name {
             "ImageId" | "WorkerImageId" => json!(NEWEST_IMAGE),
+            // The only mode that works with every engine. The plugin always sends the mode.
+            "AlluxioMode" => json!("cluster"),
             _ => as_default(kind, &default.unwrap_or_default()),
         };
     }
@@ -322,7 +325,9 @@ fn allowed_values(field: &Field, parameter: Parameter) -> Option<Value> {
         (ParameterEncoding::Literal(literals), _) => literals.iter().map(|(_, literal)| *literal).collect(),
         (ParameterEncoding::YesNo, _) if field.default.is_none() => return None,
         (ParameterEncoding::YesNo, _) => vec!["yes", "no"],
-        (_, Kind::Choice(choices)) if field.default.is_none() && !field.required => [&[""], choices].concat(),
+        (_, Kind::Choice(choices)) if field.default.is_none() && !field.required && !field.computed => {
+            [&[""], choices].concat()
+        }
         (_, Kind::Choice(choices)) => choices.to_vec(),
         _ => return None,
     };

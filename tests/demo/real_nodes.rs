@@ -1,5 +1,5 @@
-//! The demo on real servers: a cluster boots, reads an existing table, scales up, gets a rolling update under load and
-//! is destroyed. The `real` module runs the nodes.
+//! The demo on real servers: a cluster boots, reads an existing table, scales up, gets a rolling update under load,
+//! preloads the table and is destroyed. The `real` module runs the nodes.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -63,6 +63,7 @@ impl Story {
         self.read()?;
         self.grow()?;
         self.roll()?;
+        self.read_preloaded()?;
         self.destroy()?;
         self.screen.summary("Summary (real servers)");
         Ok(())
@@ -86,7 +87,7 @@ impl Story {
         table::register(&self.cluster)?;
         for which in ["cold read", "warm read"] {
             let read = table::read(&self.cluster, FILES, LINES)?;
-            let fact = format!("{:.1} MB came from S3, the rest from Alluxio's cache", read.bytes as f64 / 1e6);
+            let fact = format!("{:.1} MB came from S3, the rest from the cache", read.bytes as f64 / 1e6);
             self.screen.found(which, &fact, read.took);
         }
         table::unaltered(&self.cluster)
@@ -104,11 +105,12 @@ impl Story {
     }
 
     fn roll(&mut self) -> Result<()> {
-        let command = format!("pulumi config set percent 11 && {}", typed(UP));
-        self.screen.step("Increase the cache memory: every worker is replaced while queries run", &command);
+        let title =
+            "Add the table to alluxio.preload: Alluxio's share grows, so workers are replaced while queries run";
+        self.screen.step(title, &typed(UP));
         self.cluster.query(SLOW)?;
         let before = self.cluster.nodes("worker");
-        self.cluster.project.config_set("percent", "11")?;
+        self.cluster.set_preload(&["sales/orders"])?;
         self.act(PREVIEW)?;
         let started = Instant::now();
         let over = AtomicBool::new(false);
@@ -125,6 +127,15 @@ impl Story {
         ensure!(kept == 0, "{kept} workers were not replaced");
         let fact = format!("3 workers drained and replaced during {queries} queries of 20 s or more, none failed");
         self.screen.found("rolling update", &fact, started.elapsed());
+        Ok(())
+    }
+
+    fn read_preloaded(&mut self) -> Result<()> {
+        self.screen.step("Read the table for the first time on the new workers", "");
+        self.cluster.until_preloaded()?;
+        let read = table::read(&self.cluster, FILES, LINES)?;
+        ensure!(read.bytes == 0, "{} bytes of a preloaded table came from S3", read.bytes);
+        self.screen.found("preloaded read", "nothing came from S3", read.took);
         Ok(())
     }
 

@@ -60,6 +60,10 @@ pub struct Settings {
     pub left_out_with_values: Vec<String>,
     /// The problem that coordinators report about unavailable catalogs.
     pub catalog_problem: String,
+    /// The time to preload one folder.
+    pub preload_millis: i64,
+    /// The problems that the coordinator reports about preloaded folders, each after a semicolon.
+    pub preload_problems: String,
     /// The problem that coordinators report about access settings that they reject.
     pub access_problem: String,
     /// Properties that a drift-aware change set leaves as they are, as JSON pointers.
@@ -122,6 +126,8 @@ impl Default for Settings {
             validations: Vec::new(),
             left_out_with_values: Vec::new(),
             catalog_problem: String::new(),
+            preload_millis: 20_000,
+            preload_problems: String::new(),
             access_problem: String::new(),
             not_reverted: Vec::new(),
             drift_failure: None,

@@ -131,6 +131,33 @@ impl Cluster {
         query::query(&self.coordinator()?, sql, QUERY).map_err(|error| self.with_logs(&error))
     }
 
+    /// Sets `alluxio.preload` in the program, without deploying it.
+    pub fn set_preload(&self, folders: &[&str]) -> Result<()> {
+        let file = self.project.folder().join("Pulumi.yaml");
+        let text = std::fs::read_to_string(&file)?;
+        let others: String = text.split_inclusive('\n').filter(|line| !line.starts_with("        preload:")).collect();
+        let lines = format!("        preload: {}\n        s3RootMount:", json!(folders));
+        Ok(std::fs::write(file, others.replace("        s3RootMount:", &lines))?)
+    }
+
+    /// Waits until the coordinator has preloaded all folders on exactly the running workers, without a problem.
+    pub fn until_preloaded(&self) -> Result<()> {
+        self.until_drained()?;
+        let coordinator = self.nodes("coordinator").pop().context("a coordinator")?;
+        let workers = format!("folders to {} workers", self.nodes("worker").len());
+        let mut wait = Wait::new(&self.world);
+        loop {
+            let status = self.world.on(&coordinator, "/usr/local/bin/starburst-node", &["status"])?;
+            if status.contains(&workers)
+                && !status.contains("offer 0 folders")
+                && status.contains("all folders are loaded")
+            {
+                return Ok(());
+            }
+            wait.pause(&format!("the folders are not loaded:\n{status}"))?;
+        }
+    }
+
     /// Runs `pulumi up`, then checks that a query succeeds and that `workers` workers are running.
     pub fn up_and_query(&self, workers: usize) -> Result<()> {
         self.act(UP)?;

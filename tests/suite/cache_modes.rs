@@ -80,3 +80,74 @@ async fn a_new_catalog_names_those_whose_share_shrinks() -> Result<()> {
     }
     Ok(())
 }
+
+fn with_package(file: &str) -> Json {
+    with(named_cluster(), "/presto", json!({ "packageUri": format!("s3://analytics-data/{file}.tar.gz") }))
+}
+
+fn on_template(version: &str) -> Json {
+    with(named_cluster(), "/stack/templateVersion", json!(version))
+}
+
+#[tokio::test]
+async fn a_new_cluster_is_tiered_if_its_engine_and_template_allow_it() -> Result<()> {
+    for (program, mode) in [
+        (named_cluster(), "tiered"),
+        (with_package("trino-server-464"), "tiered"),
+        (with_package("trino-server-463"), "cluster"),
+        (with_package("renamed"), "cluster"),
+        (on_template("4"), "cluster"),
+    ] {
+        let mut both = Both::instant().await?;
+        both.apply(&program).await?;
+        assert_eq!([&both.parameter("AlluxioMode"), &both.state()?["alluxio"]["mode"]], [mode; 2], "{program}");
+        for same in [with(program.clone(), "/alluxio/mode", json!(mode)), program] {
+            assert_eq!(both.apply(&same).await?, Outcome::Done(Action::NoOp), "{same}");
+        }
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_cluster_keeps_its_mode_without_the_input() -> Result<()> {
+    let in_mode = |mode| with(named_cluster(), "/alluxio/mode", json!(mode));
+    for (first, mode) in [
+        (on_template("3"), "cluster"),
+        (on_template("4"), "cluster"),
+        (in_mode("cluster"), "cluster"),
+        (in_mode("tiered"), "tiered"),
+    ] {
+        let mut both = Both::instant().await?;
+        both.apply(&first).await?;
+        let next = with(on_template("5"), "/ec2/workerCount", json!(4));
+        let preview = both.previewed(&next).await?;
+        ensure!(!preview.contains("restarts"), "{preview}");
+        assert_eq!(both.apply(&next).await?, Outcome::Done(Action::Update));
+        assert_eq!(both.parameter("AlluxioMode"), mode, "{first}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn an_older_engine_or_template_ends_the_tiers_and_the_preview_says_so() -> Result<()> {
+    for (next, code) in [(with_package("trino-server-463"), "1180"), (on_template("4"), "1161")] {
+        let mut both = Both::instant().await?;
+        both.apply(&named_cluster()).await?;
+        says(&format!("{:?}", both.apply(&with(next.clone(), "/alluxio/mode", json!("tiered"))).await?), &[code])?;
+        says(&both.previewed(&next).await?, &["the whole cluster restarts", "Trino's own cache is turned off"])?;
+        both.apply(&next).await?;
+        assert_eq!(both.parameter("AlluxioMode"), "cluster");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_removed_mode_and_release_also_stay_in_later_updates() -> Result<()> {
+    let mut both = Both::instant().await?;
+    both.apply(&with(with(named_cluster(), "/alluxio/mode", json!("tiered")), "/presto", json!({ "version": 480 })))
+        .await?;
+    assert_eq!(both.apply(&named_cluster()).await?, Outcome::Done(Action::NoOp));
+    both.apply(&with(named_cluster(), "/ec2/workerCount", json!(4))).await?;
+    assert_eq!([both.parameter("AlluxioMode"), both.parameter("PrestoVersion")], ["tiered", "480"]);
+    Ok(())
+}

@@ -24,6 +24,7 @@ mod parity;
 mod parsers;
 mod permissions;
 mod polling;
+mod preload;
 mod preview_warnings;
 mod prices;
 mod progress;

@@ -27,7 +27,7 @@ use crate::parity::both::{Both, named_cluster};
 
 /// A fake Pulumi engine that collects log messages.
 #[derive(Clone, Default)]
-struct Diagnostic(Arc<Mutex<Vec<String>>>);
+pub struct Diagnostic(Arc<Mutex<Vec<String>>>);
 
 #[tonic::async_trait]
 impl Engine for Diagnostic {
@@ -38,7 +38,7 @@ impl Engine for Diagnostic {
 }
 
 impl Diagnostic {
-    async fn listen(&self) -> Result<String> {
+    pub async fn listen(&self) -> Result<String> {
         let listener = TcpListener::bind(("127.0.0.1", 0)).await?;
         let address = listener.local_addr()?.to_string();
         let server = tonic::transport::Server::builder().add_service(EngineServer::new(self.clone()));
@@ -46,7 +46,7 @@ impl Diagnostic {
         Ok(address)
     }
 
-    fn take(&self) -> Vec<String> {
+    pub fn take(&self) -> Vec<String> {
         std::mem::take(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }

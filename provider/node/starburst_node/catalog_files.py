@@ -11,11 +11,11 @@ from pathlib import Path
 
 from starburst_node.errors import NodeError
 from starburst_node.paths import CACHE, TRINO_ETC
-from starburst_node.render import catalogs, trino_cache
+from starburst_node.render import catalogs, properties, trino_cache
 from starburst_node.system import files, secrets, waiting
 from starburst_node.system.aws import Aws
 
-# Coordinators serve their list's digest here. Workers poll it, because Secrets Manager charges per call.
+# Coordinators serve their list's digest and the preloaded folders here. Workers poll it, because AWS charges per call.
 LIST_PORT = 39998
 
 
@@ -78,6 +78,17 @@ def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str,
         else:
             texts[name] = catalogs.file(context, name, lines, shares)
     return texts, unreadable
+
+
+def with_edits(name: str, loaded: str, wanted: str) -> str:
+    """Returns the text to load. If only the share of the cache changes, a bootstrap script's edits stay."""
+    size = "fs.cache.max-sizes"
+    before, after = properties.read(loaded), properties.read(wanted)
+    if size not in before or size not in after or before | {size: after[size]} != after or not path(name).exists():
+        return wanted
+    current = properties.read(files.read_as("presto", path(name)))
+    has_generated_size = properties.unescape(current.get(size, "")) == before[size]
+    return properties.write(current | {size: after[size]} if has_generated_size else current)
 
 
 def remove_caches_of_others(catalogs_in_use: Iterable[str]) -> None:

@@ -6,6 +6,7 @@ The plugin reads this file when it is compiled, so each value is a plain integer
 STATUS_TAG = "starburst:status"
 CATALOGS_TAG = "starburst:catalogs"
 ACCESS_TAG = "starburst:access"
+PRELOAD_TAG = "starburst:preload"
 LOG_TAG_PREFIX = "starburst:log"
 LOG_TAG_COUNT = 10
 DRAIN_HOOK = "drain"
@@ -22,6 +23,13 @@ CACHE_PORT = 39999
 
 MIN_HEAP_MIB = 1024
 DEFAULT_CACHE_PERCENT = 33
+DEFAULT_DISK_PERCENT = 90
+# Alluxio's default share of a tiered cache, without and with preloaded folders.
+IDLE_ALLUXIO_PERCENT = 1
+PRELOAD_ALLUXIO_PERCENT = 50
+# Preloaded folders may fill this much of a cache. Data is never spread evenly over the workers.
+PRELOAD_FILL_PERCENT = 80
+MAX_PRELOAD_FILES = 100000
 
 # Hexadecimal digits of the digest that identifies a list or a secret, and of the one in an uploaded file's key.
 SHORT_DIGEST_LENGTH = 8

@@ -5,6 +5,7 @@ from pathlib import Path
 HOME = Path("/opt/starburst")
 TRINO = HOME / "presto"
 TRINO_ETC = TRINO / "etc"
+S3_MAPPING = TRINO_ETC / "s3.json"
 # The folder in `etc` with the files of login, rules and query log. No configuration folder can write to it.
 OWN_ETC = "starburst-node"
 ALLUXIO = HOME / "alluxio"

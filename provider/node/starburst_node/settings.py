@@ -7,9 +7,8 @@ import re
 from dataclasses import dataclass
 from typing import Any
 
+from starburst_node.constants import DEFAULT_DISK_PERCENT, IDLE_ALLUXIO_PERCENT, PRELOAD_ALLUXIO_PERCENT
 from starburst_node.errors import NodeError
-
-DEFAULT_DISK_PERCENT = 90
 
 
 @dataclass(frozen=True)
@@ -90,8 +89,16 @@ class TrinoSettings(StorageSettings):
 
     @property
     def has_alluxio(self) -> bool:
-        """Whether Alluxio's servers run. Otherwise the cache is inside Trino."""
+        """Whether Alluxio's servers run."""
         return self.mode != "embedded"
+
+    @property
+    def has_trino_cache(self) -> bool:
+        return self.mode != "cluster"
+
+    @property
+    def is_tiered(self) -> bool:
+        return self.mode == "tiered"
 
     @property
     def has_live_catalogs(self) -> bool:
@@ -134,6 +141,16 @@ class WorkerSettings(TrinoSettings):
     storage: str = "memory"
     storage_percent: int = 0
     volume: bool = False
+    # Zero for the default, which depends on `preloads`.
+    alluxio_percent: int = 0
+    preloads: bool = False
+
+    def share_of_alluxio(self, size: int) -> int:
+        """Returns how much of a cache of this size Alluxio gets. Trino gets the rest."""
+        if not self.is_tiered:
+            return size if self.has_alluxio else 0
+        default = PRELOAD_ALLUXIO_PERCENT if self.preloads else IDLE_ALLUXIO_PERCENT
+        return max(1, size * (self.alluxio_percent or default) // 100)
 
     def share_of_disk(self, free: int) -> int:
         """Returns how much of a disk's free space the cache takes."""

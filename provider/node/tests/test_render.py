@@ -75,7 +75,9 @@ class Trino(unittest.TestCase):
             name, gib, *cells = (cell.strip() for cell in row.strip("|").split("|"))
             worker, coordinator = (memory.share(role, int(gib) * 1024) for role in (WORKER, COORDINATOR))
             self.assertEqual(coordinator, replace(worker, cache=0, trino=coordinator.trino))
-            sizes = (worker.cache, worker.alluxio, worker.proxy, worker.trino, coordinator.trino)
+            tiered = (replace(WORKER, mode="tiered", preloads=preloads) for preloads in (False, True))
+            idle, preloading = (memory.share(settings, int(gib) * 1024) for settings in tiered)
+            sizes = (idle.cache, idle.alluxio + idle.proxy, idle.trino, preloading.trino, coordinator.trino)
             self.assertEqual(cells, [f"{mib / 1024:.1f}" for mib in sizes], name)
 
     def test_a_small_node_names_the_input_to_change(self) -> None:
@@ -119,7 +121,9 @@ class Alluxio(unittest.TestCase):
 
     def test_each_disk_of_the_cache_has_a_size(self) -> None:
         free = {Path("/data/alluxio"): 1000, Path("/data1/alluxio"): 2000}
-        self.assertIn("quota=900MB,1800MB\n", alluxio.storage(replace(WORKER, storage="instanceStore"), "", 0, free))
+        worker = replace(WORKER, storage="instanceStore")
+        sizes = {folder: worker.share_of_disk(size) for folder, size in free.items()}
+        self.assertIn("quota=900MB,1800MB\n", alluxio.storage(worker, "", sizes))
 
 
 class Texts(unittest.TestCase):

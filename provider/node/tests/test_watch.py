@@ -11,6 +11,7 @@ from starburst_node import catalog_files, releases
 from starburst_node.errors import NodeError
 from starburst_node.facts import Slot
 from starburst_node.node import Cluster
+from starburst_node.preload.queries import OwnQueries
 from starburst_node.render.access import NOBODY
 from starburst_node.system import files
 from starburst_node.system.trino import COUNTER, Trino
@@ -53,7 +54,7 @@ class Measuring(OnNode):
     def published(self, answers: dict[str, object]) -> list[int]:
         self.aws.answers["describe-auto-scaling-groups"] = workers_group(threads="32")
         trino = Trino(CLUSTER.engine, "i-1", "localhost", self.serve(answers), "secret")
-        Duty("scaling", Scaling(self.aws, trino, lambda: True).poll, self.home).turn()
+        Duty("scaling", Scaling(self.aws, trino, lambda: True, OwnQueries(trino)).poll, self.home).turn()
         return [request["MetricData"][0]["Value"] for request in self.aws.requests("put-metric-data")]
 
     def test_queries_that_wait_for_memory_get_more_workers(self) -> None:

@@ -155,4 +155,18 @@ impl ObjectStore for S3Client {
         }
         Ok(keys)
     }
+
+    async fn sizes(&self, bucket: &str, prefix: &str, limit: usize) -> CallResult<Vec<u64>> {
+        let region = self.bucket(bucket).await?.unwrap_or_else(|| self.region.clone());
+        let client = Client::from_conf(self.client.config().to_builder().region(Region::new(region)).build());
+        let mut pages = client.list_objects_v2().bucket(bucket).prefix(prefix).into_paginator().send();
+        let mut sizes = Vec::new();
+        while sizes.len() < limit
+            && let Some(page) = pages.next().await
+        {
+            let page = page.map_err(|error| self.failures.call("ListBucket", &error))?;
+            sizes.extend(page.contents().iter().map(|object| object.size.unwrap_or_default().unsigned_abs()));
+        }
+        Ok(sizes)
+    }
 }

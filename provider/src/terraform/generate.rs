@@ -2,9 +2,10 @@
 //! outputs and secrets.
 
 use starburst_core::cluster::inputs::effective::default_of;
-use starburst_core::cluster::{Inputs, same};
+use starburst_core::cluster::{CacheMode, Inputs, same};
 use starburst_core::path::Path;
 use starburst_core::value::Value;
+use starburst_schema::fields::alluxio::MODE;
 use starburst_schema::terraform::{Attribute, Mode, Part};
 
 use super::values::encode::encode;
@@ -35,6 +36,10 @@ fn minimal_config(attributes: &[Attribute], state: &Value, custom_template: bool
             Part::Input(field) if field.is_secret() => Value::Null,
             // Keep the parameters of a custom template: the plugin would not choose the same values by itself.
             Part::Input(field) if custom_template && field.parameter.is_some() => value.clone(),
+            // Without the input, this cluster would change its mode.
+            Part::Input(field) if field.path == MODE.path && value.as_text() == Some(CacheMode::Embedded.name()) => {
+                value.clone()
+            }
             Part::Input(field) if field.computed && attribute.mode != Mode::Required => Value::Null,
             Part::Input(field) if same(field, value, &default_of(field)) => Value::Null,
             Part::Input(_) | Part::Timeouts | Part::Timeout => value.clone(),

@@ -4,8 +4,8 @@
 use starburst_core::cluster::{Inputs, Plan, may_change, same};
 use starburst_core::path::Path;
 use starburst_core::value::Value;
-use starburst_schema::fields::presto;
 use starburst_schema::fields::stack::TEMPLATE_PREFIX;
+use starburst_schema::fields::{alluxio, presto};
 use starburst_schema::terraform::{Attribute, Part};
 use starburst_schema::{AffectedBy, Field, Output};
 
@@ -71,7 +71,7 @@ impl StatePlanner<'_> {
         if !config.is_null() {
             return if !prior.is_null() && same(field, prior, config) { prior.clone() } else { config.clone() };
         }
-        let default = self.inputs.default_for(field);
+        let default = self.default_for(field);
         if !default.is_null() {
             // State from an older plugin lacks newer inputs. Their defaults alone must not cause a diff.
             let is_new_input = prior.is_null() && self.prior.is_some() && self.plan.is_empty();
@@ -86,6 +86,14 @@ impl StatePlanner<'_> {
         let is_resolved = !prior.is_null() || self.keeps_custom_template() || self.keeps_release(field);
         let kept = is_resolved && !changes && !may_change(self.plan, field);
         if kept { prior.clone() } else { Value::Unknown }
+    }
+
+    /// Returns the value of an unset input, if the plan can tell it without AWS.
+    fn default_for(&self, field: &Field) -> Value {
+        match self.plan.cache_mode {
+            Some(mode) if field.path == alluxio::MODE.path => Value::text(mode.name()),
+            _ => self.inputs.default_for(field),
+        }
     }
 
     /// Returns whether the cluster keeps its custom template, in which case no additional values are computed.

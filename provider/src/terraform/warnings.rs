@@ -27,6 +27,7 @@ fn summary(topic: NoteTopic, plan: &Plan, is_update: bool) -> Option<&'static st
         NoteTopic::Effects if is_disruptive(plan) => "This plan takes nodes of the cluster out of service",
         NoteTopic::Effects if depends_on_template(plan, is_update) => "How the template affects this plan",
         NoteTopic::Effects => return None,
+        NoteTopic::Cache => "How the cache changes",
         NoteTopic::Access => "Who gains and loses access",
         NoteTopic::Cost => "What the cluster costs",
         NoteTopic::NoCatalog => "The cluster has no catalog",

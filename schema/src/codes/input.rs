@@ -2,6 +2,7 @@
 
 mod access;
 mod aws;
+mod cache;
 mod cluster;
 mod stack;
 mod values;
@@ -10,6 +11,7 @@ use super::Code;
 
 pub use access::*;
 pub use aws::*;
+pub use cache::*;
 pub use cluster::*;
 pub use stack::*;
 pub use values::*;
@@ -160,4 +162,7 @@ pub static CODES: &[&Code] = &[
     &NOT_ISOLATED,
     &LIST_EDITED,
     &LINE_IGNORED,
+    &NOT_PRELOADED,
+    &PRELOAD_OVERLAPS,
+    &NEEDS_TIERS,
 ];

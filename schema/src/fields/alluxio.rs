@@ -7,17 +7,17 @@ use crate::field::{
 use crate::format::Format;
 
 /// `alluxio.mode`.
-pub static MODE: Field = Field::new("alluxio.mode", Kind::Choice(&["cluster", "embedded"]))
-    .default_text("cluster")
+pub static MODE: Field = Field::new("alluxio.mode", Kind::Choice(&["tiered", "cluster", "embedded"]))
+    .computed()
     .node_setting("mode", QUERY_NODES)
     .effect(Effect::Restart)
     .parameter(Parameter::text("AlluxioMode"))
     .doc(
-        "Where the cache runs. `cluster`: Alluxio servers on all nodes cache the root mount. `embedded`: Trino's \
-         built-in file system cache covers tables in all buckets, writes go directly to S3, and no Alluxio server \
-         runs. `embedded` requires Trino 464 or later.",
+        "Where the cache runs: `embedded` in Trino 464 or later, `cluster` in Alluxio's servers, and `tiered` in \
+         both, with Alluxio holding the folders of `alluxio.preload`. If unset, a new cluster gets `tiered` if its \
+         engine supports it and otherwise `cluster`, and then keeps that mode.",
     )
-    .example("\"cluster\"");
+    .example("\"tiered\"");
 
 /// `alluxio.s3RootMount`.
 pub static S3_ROOT_MOUNT: Field = Field::new("alluxio.s3RootMount", Kind::Text)
@@ -31,6 +31,16 @@ pub static S3_ROOT_MOUNT: Field = Field::new("alluxio.s3RootMount", Kind::Text)
          `s3://bucket`. The nodes read and write there.",
     )
     .example("\"s3://my-bucket/alluxio\"");
+
+/// `alluxio.preload`.
+pub static PRELOAD: Field = Field::new("alluxio.preload", Kind::List)
+    .constraints(&[Constraint::Items(0, 50), Constraint::Form(Format::Subfolder)])
+    .parameter(Parameter::text("AlluxioPreload").encoding(ParameterEncoding::CommaList))
+    .doc(
+        "Folders below `alluxio.s3RootMount` that the cluster keeps loaded, the most important first. The first \
+         folder raises the default of `alluxio.workerStorage.alluxioPercent`, which replaces the workers. Default: none.",
+    )
+    .example("[\"sales/orders\", \"sales/customers\"]");
 
 /// `alluxio.properties`.
 pub static PROPERTIES: Field = Field::new("alluxio.properties", Kind::Map)
@@ -120,10 +130,22 @@ pub static WORKER_STORAGE_PERCENT: Field = Field::new("alluxio.workerStorage.per
     .doc("Percentage of the storage medium to use for the cache, 1 to 95. Default: 33 for memory, 90 for disks.")
     .example("40");
 
+/// `alluxio.workerStorage.alluxioPercent`.
+pub static WORKER_STORAGE_ALLUXIO_PERCENT: Field = Field::new("alluxio.workerStorage.alluxioPercent", Kind::Integer)
+    .constraints(&[Constraint::Range(1, 90)])
+    .node_setting("alluxio_percent", WORKERS)
+    .parameter(Parameter::text("AlluxioPercent"))
+    .doc(
+        "Percentage of a `tiered` cache that Alluxio gets, 1 to 90; Trino's cache gets the rest. Default: 50 with \
+         `alluxio.preload`, otherwise 1.",
+    )
+    .example("50");
+
 /// All fields of this section, in order.
 pub static FIELDS: &[&Field] = &[
     &MODE,
     &S3_ROOT_MOUNT,
+    &PRELOAD,
     &PROPERTIES,
     &SECRET_PROPERTIES,
     &SECRET_PROPERTIES_SECRET_ARN,
@@ -132,4 +154,5 @@ pub static FIELDS: &[&Field] = &[
     &PACKAGE_SHA256,
     &WORKER_STORAGE_MEDIUM,
     &WORKER_STORAGE_PERCENT,
+    &WORKER_STORAGE_ALLUXIO_PERCENT,
 ];

@@ -21,6 +21,7 @@ impl Format {
             .trim_matches(|c: char| c != '\n' && c != '\r' && (c.is_whitespace() || "\u{feff}\u{200b}".contains(c)));
         match self {
             Self::InstanceType | Self::Region => text.to_ascii_lowercase(),
+            Self::Subfolder => text.trim_matches('/').to_owned(),
             Self::BatchSize => text.replace(' ', ""),
             // Outputs of other resources can have a trailing dot or a path prefix.
             Self::DnsName => text.trim_end_matches('.').to_ascii_lowercase(),

@@ -1,8 +1,9 @@
-//! Both cache modes return correct results while files change, space runs out and workers are lost. Uses Trino 476,
+//! All cache modes return correct results while files change, space runs out and workers are lost. Uses Trino 476,
 //! which has all three connectors for tables in S3.
 
 mod files;
 mod of_alluxio;
+mod preloaded;
 mod writers;
 
 use std::time::Duration;
@@ -34,6 +35,11 @@ fn inside_trino() -> Result<()> {
     never_wrong("inside_trino", Mode::Embedded, Mode::Cluster)
 }
 
+#[test(slow)]
+fn in_two_tiers() -> Result<()> {
+    never_wrong("in_two_tiers", Mode::Tiered, Mode::Cluster)
+}
+
 fn never_wrong(name: &str, mode: Mode, other: Mode) -> Result<()> {
     super::on_real_nodes(&format!("cache_faults::{name}"), MEMORY, |base| {
         let wanted = Wanted { coordinators: 1, workers: 2, metastore: "standalone" };
@@ -63,6 +69,9 @@ fn never_wrong(name: &str, mode: Mode, other: Mode) -> Result<()> {
         cluster.project.config_set("workerCount", "1")?;
         switch(&cluster, other, &first)?;
         step(servers_run(&cluster, other).and_then(|()| table.check()));
+        if other == Mode::Cluster {
+            step(preloaded::first_query_needs_no_s3(&cluster));
+        }
         ensure!(failures.is_empty(), "{failures:#?}");
         cluster.world.end().map(drop)
     })
@@ -81,7 +90,7 @@ fn switch(cluster: &Cluster, mode: Mode, usual: &str) -> Result<()> {
 fn servers_run(cluster: &Cluster, mode: Mode) -> Result<()> {
     for node in [cluster.nodes("coordinator"), cluster.nodes("worker")].concat() {
         let commands = cluster.world.on(&node, "bash", &["-c", "cat /proc/[0-9]*/cmdline 2>/dev/null; true"])?;
-        ensure!(commands.contains("AlluxioProxy") == (mode == Mode::Cluster), "{mode:?}, and {node} runs {commands}");
+        ensure!(commands.contains("AlluxioProxy") == (mode != Mode::Embedded), "{mode:?}, and {node} runs {commands}");
     }
     Ok(())
 }
@@ -144,7 +153,7 @@ fn catalogs_come(cluster: &Cluster, mode: Mode, usual: &str) -> Result<()> {
         let check = || read().and_then(|rows| (rows == [json!([50_005_000, 36])]).then_some(()).context("other rows"));
         check()?;
         let fetched = files::fetched_by(cluster, check)?;
-        let is_cached = catalog == "lake" || mode == Mode::Embedded;
+        let is_cached = catalog == "lake" || mode != Mode::Cluster;
         ensure!((fetched < 50_000) == is_cached, "the second read of {table} fetched {fetched} bytes");
     }
     // The files of its log get the same names again.

@@ -1,4 +1,4 @@
-//! Switches the test program between the two cache modes.
+//! Switches the test program between the cache modes.
 
 use anyhow::{Context, Result};
 use real_clients::pulumi::UP;
@@ -7,6 +7,7 @@ use starburst_tests::real::cluster::Cluster;
 /// The values of `alluxio.mode`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mode {
+    Tiered,
     Cluster,
     Embedded,
 }
@@ -14,8 +15,9 @@ pub enum Mode {
 impl Mode {
     /// Returns the usual program in this mode.
     pub fn program(self, usual: &str) -> Result<String> {
-        if self == Self::Cluster {
-            return Ok(usual.to_owned());
+        if self != Self::Embedded {
+            let name = format!("{self:?}").to_lowercase();
+            return Ok(usual.replace("      alluxio:\n", &format!("      alluxio:\n        mode: {name}\n")));
         }
         let (before, rest) = usual.split_once("      alluxio:\n").context("the program has a cache")?;
         let (alluxio, after) = rest.split_at(rest.find("      catalogs:").context("the program has catalogs")?);

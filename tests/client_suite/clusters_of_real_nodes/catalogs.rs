@@ -16,6 +16,8 @@ use starburst_tests::real::databases::{self, Database, Kind};
 use starburst_tests::real::network::HOST_ADDRESS;
 use starburst_tests::real::{self, RealWorld};
 
+use super::cache_mode::Mode;
+
 /// A coordinator, a worker, a metastore, and two databases.
 const MEMORY: u64 = 10;
 /// Contains characters that are special in Java properties, SQL and the shell.
@@ -208,7 +210,8 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
     super::on_real_nodes_with("catalogs::catalogs_change_while_the_cluster_runs", MEMORY, needs, |base| {
         let wanted = Wanted { coordinators: 1, workers: 1, metastore: "standalone" };
         let key = format!("properties: {{ fs.azure.account.key.lake.dfs.core.windows.net: {}, ", safety::CANARY);
-        let text = of_release(base, wanted, 476)?
+        let text = Mode::Cluster
+            .program(&of_release(base, wanted, 476)?)?
             .replace("catalogs: {}", &format!("catalogs: {}", json!({ "by_url": by_url() })))
             .replace("properties: { ", &key);
         let world = RealWorld::start(base, &real::Options::default())?;

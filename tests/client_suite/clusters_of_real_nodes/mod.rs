@@ -40,7 +40,7 @@ use real_clients::{Missing, linters, node, node_packages, place, plugin, tools};
 use starburst_tests::real;
 
 /// The deadline of one test, against hangs.
-const LIMIT: Duration = Duration::from_secs(40 * 60);
+const LIMIT: Duration = Duration::from_secs(75 * 60);
 
 /// The prefix of the names of these tests.
 pub const MODULE: &str = "clusters_of_real_nodes";

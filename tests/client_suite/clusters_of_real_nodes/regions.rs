@@ -54,6 +54,11 @@ fn with_the_alluxio_cluster() -> Result<()> {
 }
 
 #[test(slow)]
+fn with_the_tiered_cache() -> Result<()> {
+    tables_work("with_the_tiered_cache", 483, Mode::Tiered, FAR_BUCKETS[0])
+}
+
+#[test(slow)]
 fn with_the_embedded_cache() -> Result<()> {
     tables_work("with_the_embedded_cache", 483, Mode::Embedded, FAR_BUCKETS[0])
 }

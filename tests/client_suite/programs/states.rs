@@ -40,11 +40,23 @@ pub fn about(state: &str, arn: &str) -> Result<String> {
     Ok(state.replace(recorded, arn))
 }
 
+/// Returns the program that creates a stack as the recorded states describe it. Their default cache mode was `cluster`.
+/// The plans run with the unchanged program.
+fn in_recorded_mode(program: &str) -> String {
+    program
+        .replace("s3RootMount: ${s3RootMount}", "s3RootMount: ${s3RootMount}\n        mode: cluster")
+        .replace("= var.s3_root_mount", "= var.s3_root_mount\n    mode = \"cluster\"")
+}
+
 fn of_pulumi() -> Result<()> {
     let backend = Backend::start(Aws::Model, SPEED)?;
     let project = project(&backend, programs::yaml(), &[])?;
     backend.configure(&project)?;
+    let file = project.folder().join("Pulumi.yaml");
+    let program = fs::read_to_string(&file)?;
+    fs::write(&file, in_recorded_mode(&program))?;
     project.up()?.success()?;
+    fs::write(&file, program)?;
     let present = project.stack_export()?;
     let name = project.outputs()?["stackName"].as_str().context("no stackName")?.to_owned();
     let arn = backend.stack(&name)?.context("there is no stack")?.id;
@@ -75,7 +87,9 @@ pub fn no_change(project: &TerraformProject) -> Result<()> {
 
 fn of_terraform() -> Result<()> {
     let backend = Backend::start(Aws::Model, SPEED)?;
-    let first = programs::terraform(Client::Tofu, &backend, |_| {})?;
+    let first = programs::terraform(Client::Tofu, &backend, |options| {
+        options.files.iter_mut().for_each(|(_, text)| *text = in_recorded_mode(text))
+    })?;
     first.apply(&[])?.success()?;
     let arn = backend.stack("joint-dev")?.context("there is no stack")?.id;
     for file in recorded("terraform.tfstate", &first.state_file())? {

@@ -6,6 +6,7 @@ pub mod catalogs;
 pub mod demand;
 pub mod drain;
 pub mod nodes;
+pub mod preload;
 pub mod queries;
 mod scaling_rule;
 pub mod watch;

@@ -104,6 +104,7 @@ fn join(w: &mut State, place: &AccountRegion, name: &str, id: &str, tries: u32) 
             w.after(RETRY, move |w| {
                 catalogs::take(w, &p, &s, &i);
                 super::access::take(w, &p, &s, &i);
+                super::preload::start(w, &p, &s);
             });
         }
         watch::measure(w, &stack);

@@ -229,6 +229,9 @@ fn modify(w: &mut State, arn: &str, logical: &str, run: u64) {
         resource.tags = tags;
     }
     events::resource(w, arn, logical, "UPDATE_IN_PROGRESS", reason);
+    if logical == crate::cluster::preload::LIST {
+        crate::cluster::preload::start(w, &AccountRegion::of_arn(arn), arn);
+    }
     if replaces {
         if let Some(op) = w.stack(arn).and_then(|s| s.operation.as_mut()) {
             op.cleanup.push(old);

@@ -190,6 +190,7 @@ pub static ROWS: &[Row] = &[
     .with(r#"{"presto": {"packageUri": "s3://analytics-data/a.tar.gz"}}"#),
     Row::new("alluxio.mode", r#""embedded""#, r#""cluster""#),
     Row::new("alluxio.s3RootMount", r#""s3://analytics-data/alluxio""#, r#""s3://analytics-data/other""#),
+    Row::new("alluxio.preload", r#"["sales/orders"]"#, r#"["sales/orders", "sales/customers"]"#),
     Row::new(
         "alluxio.properties",
         r#"{"alluxio.user.file.readtype.default": "CACHE"}"#,
@@ -211,6 +212,7 @@ pub static ROWS: &[Row] = &[
     Row::new("alluxio.workerStorage.medium", r#""volume""#, r#""memory""#)
         .with(r#"{"ec2": {"workerVolume": {"sizeGiB": 200}}}"#),
     Row::new("alluxio.workerStorage.percent", "40", "50"),
+    Row::new("alluxio.workerStorage.alluxioPercent", "30", "60"),
     Row::new("hiveMetastore.type", r#""glue""#, r#""standalone""#),
     Row::new("hiveMetastore.host", r#""one.example.com""#, r#""two.example.com""#).with(DATABASE),
     Row::new("hiveMetastore.port", "9084", "9085")

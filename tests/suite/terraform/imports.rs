@@ -111,6 +111,20 @@ async fn a_configuration_that_is_written_for_an_import_is_valid_and_changes_noth
 }
 
 #[tokio::test]
+async fn a_generated_configuration_keeps_the_cache_mode() -> Result<()> {
+    for mode in ["tiered", "cluster", "embedded"] {
+        let (mut bench, mut program) = (TerraformBench::instant().await?, three_workers());
+        program["alluxio"]["mode"] = json!(mode);
+        bench.apply(&program).await?;
+        bench.store(None);
+        let imported = bench.import(STACK).await?;
+        let planned = bench.plan(&generated(&bench, &imported.state).await?).await?;
+        assert_eq!(planned.action, Action::NoOp, "{mode}: {:?}", planned.changes);
+    }
+    Ok(())
+}
+
+#[tokio::test]
 async fn a_state_of_an_older_shape_is_read_with_what_is_known_of_it() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     bench.apply(&three_workers()).await?;

@@ -28,6 +28,7 @@ pub use apply::diagnosis::fields_of_resources;
 pub use apply::first_steps::next_step;
 pub use apply::preview::preview;
 pub use apply::{create, delete, update};
+pub use inputs::cache::CacheMode;
 pub use inputs::effective::Inputs;
 pub use inputs::equality::same;
 pub use inputs::properties::{escape as escape_property, parse_alluxio_properties, stack_name_from_arn};

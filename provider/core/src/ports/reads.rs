@@ -314,6 +314,10 @@ pub trait ObjectStore: Send + Sync {
     async fn delete(&self, bucket: &str, key: &str) -> CallResult<()>;
     /// Returns keys that begin with a prefix.
     async fn keys(&self, bucket: &str, prefix: &str) -> CallResult<Vec<String>>;
+    /// Returns the sizes of the objects whose keys begin with a prefix. Stops after the page that reaches `limit`.
+    async fn sizes(&self, _bucket: &str, _prefix: &str, _limit: usize) -> CallResult<Vec<u64>> {
+        unsupported("s3:ListBucket")
+    }
 }
 
 /// Secrets Manager.

@@ -33,6 +33,8 @@ pub enum Feature {
     CrossRegionBuckets,
     /// A request omits unused parameters, and moves text into parameters. Requests of older versions never change.
     CompactRequests,
+    /// Trino's cache and the Alluxio cluster can run together.
+    TieredCache,
 }
 
 impl Feature {
@@ -52,7 +54,8 @@ impl Feature {
             | Self::FailsClosed
             | Self::TerminatesNewest
             | Self::CrossRegionBuckets
-            | Self::CompactRequests => 5,
+            | Self::CompactRequests
+            | Self::TieredCache => 5,
         }
     }
 

@@ -46,15 +46,20 @@ const ACCESS_PREFIXES: [&str; 12] = [
     "UserGroups",
 ];
 
-/// Prefixes of the parameters for scaling and Spot Instances, and version 5's additions to the two lists above.
-const OPTION_PREFIXES: [&str; 8] = [
+/// Prefixes of the parameters for scaling, Spot Instances and preloading, and version 5's additions to the lists above.
+const OPTION_PREFIXES: [&str; 13] = [
     "AccessRulesSha256",
+    "AlluxioPercent",
+    "AlluxioPreload",
     "AutoScaling",
+    "CatalogManagement",
     "ClientAddress",
+    "MetastoreReads",
     "MoreVpcCidrs",
     "NodeIsolation",
     "OnDemandPercentage",
     "SpotInstanceTypes",
+    "SupersetReads",
     "WorkerThreads",
 ];
 

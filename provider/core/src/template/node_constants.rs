@@ -9,6 +9,8 @@ pub const STATUS_TAG: &str = string("STATUS_TAG");
 pub const CATALOGS_TAG: &str = string("CATALOGS_TAG");
 /// Tag in which a coordinator reports its access settings, and those that it rejected.
 pub const ACCESS_TAG: &str = string("ACCESS_TAG");
+/// Tag in which the active coordinator reports the progress of `alluxio.preload`.
+pub const PRELOAD_TAG: &str = string("PRELOAD_TAG");
 /// Prefix and number of the tags with the last log lines of a failed boot, numbered from 0.
 pub const LOG_TAGS: (&str, usize) = (string("LOG_TAG_PREFIX"), integer("LOG_TAG_COUNT") as usize);
 /// The lifecycle hook that holds a terminating coordinator or worker until it has drained.
@@ -29,6 +31,16 @@ pub const CACHE_PORT: i64 = integer("CACHE_PORT");
 pub const MIN_HEAP_MIB: u64 = integer("MIN_HEAP_MIB") as u64;
 /// The default share of a worker's memory for the cache.
 pub const DEFAULT_CACHE_PERCENT: u64 = integer("DEFAULT_CACHE_PERCENT") as u64;
+/// The default share of a worker's disks for the cache.
+pub const DEFAULT_DISK_PERCENT: u64 = integer("DEFAULT_DISK_PERCENT") as u64;
+/// Alluxio's default share of a tiered cache without preloaded folders.
+pub const IDLE_ALLUXIO_PERCENT: u64 = integer("IDLE_ALLUXIO_PERCENT") as u64;
+/// Alluxio's default share of a tiered cache with preloaded folders.
+pub const PRELOAD_ALLUXIO_PERCENT: u64 = integer("PRELOAD_ALLUXIO_PERCENT") as u64;
+/// The share of Alluxio's storage that preloaded folders may fill.
+pub const PRELOAD_FILL_PERCENT: u64 = integer("PRELOAD_FILL_PERCENT") as u64;
+/// The number of files above which a folder is not preloaded.
+pub const MAX_PRELOAD_FILES: usize = integer("MAX_PRELOAD_FILES") as usize;
 /// Hexadecimal digits of the digest that identifies a list or a secret.
 pub const SHORT_DIGEST_LENGTH: usize = integer("SHORT_DIGEST_LENGTH") as usize;
 /// Hexadecimal digits of the digest in an uploaded file's key.

@@ -6,7 +6,6 @@ import json
 from pathlib import Path
 
 from starburst_node import paths
-from starburst_node.boot import storage
 from starburst_node.boot.services import wait_for
 from starburst_node.errors import NodeError
 from starburst_node.facts import Place, S3Secrets
@@ -15,17 +14,18 @@ from starburst_node.render import alluxio as render
 from starburst_node.render import properties
 from starburst_node.render.memory import Shares
 from starburst_node.settings import TrinoSettings, WorkerSettings
-from starburst_node.system import alluxio, disks, files, machine, secrets, waiting
+from starburst_node.system import alluxio, files, machine, secrets, waiting
+from starburst_node.system.alluxio import SHELL
 
 CONF = paths.ALLUXIO / "conf"
-SHELL = "alluxio.cli.fs.FileSystemShell"
 
 
-def configure(node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, cache: int, passwords: str) -> None:
+def configure(
+    node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, sizes: dict[Path, int], passwords: str
+) -> None:
     text = render.site(settings, place, keys)
     if isinstance(settings, WorkerSettings):
-        free = {folder: files.free_mib(folder) for folder in storage.cache_folders(node.aws, settings)}
-        text += render.storage(settings, place.address, cache, free)
+        text += render.storage(settings, place.address, sizes)
     # The user's properties come last, so they win.
     text += render.from_pairs(keys.properties)
     text += properties.write(json.loads(secrets.read(node.aws, settings.properties_secret) or "{}"))
@@ -40,7 +40,8 @@ def configure(node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets
 
 def start(settings: TrinoSettings, place: Place, shares: Shares) -> None:
     files.give("presto", render.JOURNAL, *(paths.HOME / name for name in ("logs", "tmp", "work")))
-    proxy = alluxio.command(shares.proxy, "alluxio.proxy.AlluxioProxy")
+    options = render.ALWAYS_SYNC if settings.is_tiered else ()
+    proxy = alluxio.command(shares.proxy, *options, "alluxio.proxy.AlluxioProxy")
     if settings.role == "coordinator":
         _format_journal(settings.root_mount)
         machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.master.AlluxioMaster"))
@@ -50,12 +51,11 @@ def start(settings: TrinoSettings, place: Place, shares: Shares) -> None:
             300,
             "the Alluxio masters have no leader, or this one is not among them",
         )
+        if settings.is_tiered:
+            waiting.retry(alluxio.exempt_proxy_folder_from_sync, 50)
         machine.start("alluxio-proxy", "presto", proxy)
         waiting.retry(lambda: _mount_by_name(settings, place), 50)
     else:
-        # Alluxio counts bytes, but the file system counts pages. Unused pages take no memory.
-        disks.mount_memory(shares.cache + shares.cache // 16, paths.RAMDISK)
-        files.give("presto", paths.RAMDISK)
         machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.worker.AlluxioWorker"))
         machine.start("alluxio-proxy", "presto", proxy)
         wait_for("alluxio", lambda: alluxio.worker_answers(place.address), 600, "the Alluxio worker does not answer")

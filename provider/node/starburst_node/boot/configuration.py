@@ -15,7 +15,7 @@ from starburst_node.boot import access as access_settings
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
-from starburst_node.paths import TRINO_ETC
+from starburst_node.paths import S3_MAPPING, TRINO_ETC
 from starburst_node.render import access, catalogs, folder, properties, trino, trino_cache
 from starburst_node.render.memory import Shares
 from starburst_node.render.text import tidy
@@ -38,10 +38,9 @@ def write(
     texts, unreadable = catalog_files.prepare(node.aws, context, listed)
     own = {name: catalogs.file(context, name, lines) for name, lines in catalogs.own(context).items()}
     variables = _variables(node, settings, keys) | json.loads(passwords.strip() or "{}")
-    if settings.has_alluxio:
-        of_cache = {"s3.json": catalogs.s3_mapping(context)}
-    else:
-        of_cache = trino_cache.managers(cluster.engine, shares.cache)
+    of_cache = {S3_MAPPING.name: catalogs.s3_mapping(context)} if settings.has_alluxio else {}
+    if settings.has_trino_cache:
+        of_cache |= trino_cache.managers(cluster.engine, shares.cache)
         variables |= trino_cache.variables(cluster.engine, shares.cache)
     etc = {
         **present,

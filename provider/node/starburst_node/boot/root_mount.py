@@ -8,7 +8,7 @@ from starburst_node.errors import NodeError
 from starburst_node.facts import S3Secrets
 from starburst_node.node import tolerated
 from starburst_node.settings import TrinoSettings
-from starburst_node.system import process
+from starburst_node.system import s3
 from starburst_node.system.aws import Aws
 
 
@@ -18,7 +18,7 @@ def region(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> str:
         return ""
     for call, name in (("head-bucket", "BucketRegion"), ("get-bucket-location", "LocationConstraint")):
         with tolerated(f"{call} did not name the region of the root mount"):
-            printed = _run(aws, keys, 60, "s3api", call, f"--bucket={settings.bucket}", "--output=json")
+            printed = s3.run(aws, settings, keys, 60, "s3api", call, f"--bucket={settings.bucket}", "--output=json")
             if name in (answer := json.loads(printed or "{}")):
                 # Source: Amazon S3, GetBucketLocation.
                 return str({None: "us-east-1", "EU": "eu-west-1"}.get(answer[name], answer[name]))
@@ -27,7 +27,6 @@ def region(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> str:
 
 def prepare(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> None:
     """Tests write access. Alluxio would start without it, then fail on the first table."""
-    endpoint = ["--endpoint-url", settings.s3_endpoint] if settings.s3_endpoint else []
     probe = f"{settings.root}/.starburst-{aws.instance}"
     commands = [["s3", "cp", "-", probe], ["s3", "ls", probe], ["s3", "rm", probe]]
     if settings.folder:
@@ -35,14 +34,7 @@ def prepare(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> None:
         commands.append(["s3api", "put-object", f"--bucket={settings.bucket}", f"--key={settings.folder}/"])
     try:
         for command in commands:
-            _run(aws, keys, 300, *command, *endpoint)
+            s3.run(aws, settings, keys, 300, *command)
     except NodeError as error:
         cause = str(error).rpartition(": ")[2]
         raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None
-
-
-def _run(aws: Aws, keys: S3Secrets, timeout: float, *arguments: str) -> str:
-    environment = aws.environment
-    if keys.access_key:
-        environment |= {"AWS_ACCESS_KEY_ID": keys.access_key, "AWS_SECRET_ACCESS_KEY": keys.secret_key}
-    return process.run("aws", *arguments, timeout=timeout, environment=environment)

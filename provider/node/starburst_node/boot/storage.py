@@ -61,6 +61,17 @@ def mount_slot_volume(aws: Aws, volume: str) -> None:
     disks.mount_volume(volume, SLOT_DEVICE, paths.DATA)
 
 
+def mount_cache(aws: Aws, settings: WorkerSettings, memory: int) -> dict[Path, int]:
+    """Mounts a worker's cache storage, and returns the cache's size in each folder. Sizes are MiB."""
+    folders = cache_folders(aws, settings)
+    if settings.storage != "memory":
+        return {folder: settings.share_of_disk(files.free_mib(folder)) for folder in folders}
+    # Alluxio counts bytes, but the file system counts pages. Unused pages take no memory.
+    disks.mount_memory(memory + settings.share_of_alluxio(memory) // 16, paths.RAMDISK)
+    files.give("presto", paths.RAMDISK)
+    return {paths.RAMDISK: memory}
+
+
 def cache_folders(aws: Aws, settings: WorkerSettings) -> list[Path]:
     """Mounts the worker's volume at /data, or the instance store at /data, /data1 and so on."""
     mounts = []
@@ -69,7 +80,7 @@ def cache_folders(aws: Aws, settings: WorkerSettings) -> list[Path]:
         disks.mount_volume(aws.volume_at(WORKER_DEVICE), WORKER_DEVICE, mounts[0])
     elif settings.storage == "instanceStore":
         devices = disks.instance_store()
-        if len(devices) > 1 and not settings.has_alluxio:
+        if len(devices) > 1 and settings.has_trino_cache:
             # A catalog sets the same folders for all workers, but disk counts vary by instance type.
             devices = [disks.stripe(devices)]
         for number, device in enumerate(devices):

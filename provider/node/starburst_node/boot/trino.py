@@ -18,7 +18,7 @@ from starburst_node.facts import Place, S3Secrets, Slot
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.relay import service as relay
 from starburst_node.render import catalogs, log_excerpt, memory, trino
-from starburst_node.settings import CoordinatorSettings, TrinoSettings
+from starburst_node.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
 from starburst_node.system import files, machine, network, secrets, waiting, web
 from starburst_node.system.alluxio import leader_info
 from starburst_node.system.log import redact
@@ -41,13 +41,14 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key))
     # The first line is for the catalogs, the rest for Alluxio.
     of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
+    sizes = storage.mount_cache(node.aws, settings, shares.cache) if isinstance(settings, WorkerSettings) else {}
     if settings.has_alluxio:
-        alluxio.configure(node, settings, place, keys, shares.cache, of_alluxio)
-    else:
-        shares = replace(shares, cache=trino_cache.prepare(node.aws, settings, shares.cache))
+        alluxio.configure(node, settings, place, keys, sizes, of_alluxio)
+    if settings.has_trino_cache:
+        shares = replace(shares, cache=trino_cache.prepare(settings, sizes))
     loaded = configuration.write(node, settings, cluster, keys, shares, of_catalogs)
     # Before Trino starts, so that workers have the catalog credentials.
-    if settings.role == "coordinator" and settings.catalog_management == "dynamic":
+    if settings.role == "coordinator" and (settings.catalog_management == "dynamic" or settings.is_tiered):
         _offer_list(node, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
     node.begin("running the bootstrap script")
     configuration.run_script(node, settings)
@@ -143,7 +144,7 @@ def _start(engine: Engine) -> None:
 def _leave_out_refused(loaded: catalog_files.Loaded) -> bool:
     """With static catalogs, Trino exits if a connector refuses one. Returns whether one of `catalogs` was the cause."""
     log = services.log_of("presto")
-    names = refused(log) & (loaded.texts.keys() - loaded.refused.keys())
+    names = refused(log) & (catalogs.parse(loaded.listed).keys() - loaded.left_out.keys())
     for name in names:
         files.remove_as("presto", catalog_files.path(name))
         loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(log) if len(names) == 1 else "it does not load")

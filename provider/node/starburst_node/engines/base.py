@@ -66,7 +66,7 @@ class Engine:
     def check(self, settings: TrinoSettings) -> None:
         """Rejects inputs that this engine does not support. The preview cannot if the archive was renamed."""
         needs = [
-            ("alluxio.mode embedded", not settings.has_alluxio, "file-cache"),
+            (f"alluxio.mode {settings.mode}", settings.has_trino_cache, "file-cache"),
             ("presto.exchangeUri", bool(settings.exchange), "exchange"),
             ("presto.internalTls", settings.internal_tls, "internal-tls"),
         ]

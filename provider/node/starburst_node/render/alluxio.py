@@ -29,6 +29,12 @@ READS = {
     "alluxio.user.ufs.block.read.location.policy": "alluxio.client.block.policy.DeterministicHashPolicy",
     "alluxio.user.file.passive.cache.enabled": "false",
 }
+# In a tiered cache, Trino lists files in S3 and caches them under their modification time. Old content from Alluxio
+# would stay in that cache for good, so the S3 proxy compares the ETag on each request. These options override the
+# user's properties.
+ALWAYS_SYNC = ("-Dalluxio.user.file.metadata.sync.interval=0", "-Dalluxio.user.metadata.cache.enabled=false")
+# Listing a preloaded folder must not write folder markers into it.
+TIERED = {"alluxio.underfs.object.store.breadcrumbs.enabled": "false"}
 
 
 def class_path(jars: Iterable[Path]) -> str:
@@ -92,6 +98,7 @@ def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
         "alluxio.proxy.web.hostname": "127.0.0.1",
         "alluxio.proxy.web.bind.host": "127.0.0.1",
         **READS,
+        **(TIERED if settings.is_tiered else {}),
         **_under_store(settings.s3_endpoint, place.root_region or place.region),
     }
     if secrets.access_key:
@@ -110,11 +117,9 @@ def _under_store(endpoint: str, region: str) -> dict[str, str]:
     return config | {"alluxio.underfs.s3.endpoint": endpoint}
 
 
-def storage(settings: WorkerSettings, address: str, memory: int, free_by_disk: Mapping[Path, int]) -> str:
-    """Returns a worker's cache properties. Sizes are MiB."""
-    quotas = {paths.RAMDISK: memory}
-    if settings.storage != "memory":
-        quotas = {folder: settings.share_of_disk(free) for folder, free in free_by_disk.items()}
+def storage(settings: WorkerSettings, address: str, sizes: Mapping[Path, int]) -> str:
+    """Returns a worker's cache properties. `sizes` are the MiB of the whole cache, by folder."""
+    quotas = {folder: settings.share_of_alluxio(size) for folder, size in sizes.items()}
     return properties.write(
         {
             "alluxio.worker.tieredstore.level0.alias": "MEM" if settings.storage == "memory" else "SSD",

@@ -9,13 +9,13 @@ import hashlib
 import json
 import re
 import shlex
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from starburst_node.constants import CACHE_PORT, METASTORE_PORT, SHORT_DIGEST_LENGTH
 from starburst_node.engines.base import Engine
 from starburst_node.facts import Place
-from starburst_node.paths import TRINO_ETC
+from starburst_node.paths import S3_MAPPING, TRINO_ETC
 from starburst_node.render import properties, trino_cache
 from starburst_node.settings import TrinoSettings
 
@@ -24,6 +24,7 @@ CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
 SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
 # Twice Trino's default. Each core has a writer that buffers two parts. More would not fit in 2 GiB per core.
 PART_SIZE = "64MB"
+MAPPING_SECONDS = 1
 
 
 @dataclass(frozen=True)
@@ -48,7 +49,7 @@ class Context:
     @property
     def divides_cache(self) -> bool:
         """Whether each catalog has a share of the cache, which depends on the number of catalogs."""
-        return not self.settings.has_alluxio and not self.engine.supports("shared-file-cache")
+        return self.settings.has_trino_cache and not self.engine.supports("shared-file-cache")
 
 
 def digest(text: str) -> str:
@@ -99,7 +100,7 @@ def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
     # Trino rejects a property set under both names.
     if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
         file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
-    if not context.settings.has_alluxio and trino_cache.is_cached(lines):
+    if context.settings.has_trino_cache and trino_cache.is_cached(lines):
         file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
     filled = {
         "!s3": file_systems,
@@ -150,7 +151,9 @@ def _file_systems(context: Context, *, is_direct: bool) -> dict[str, str]:
         # A file that fits one part is written once. Parts are written, read and written again, and then copied.
         config["s3.streaming.part-size"] = PART_SIZE
         config["s3.security-mapping.enabled"] = "true"
-        config["s3.security-mapping.config-file"] = str(TRINO_ETC / "s3.json")
+        config["s3.security-mapping.config-file"] = str(S3_MAPPING)
+        if context.settings.is_tiered:
+            config["s3.security-mapping.refresh-period"] = f"{MAPPING_SECONDS}s"
     return config
 
 
@@ -159,15 +162,15 @@ def key_variables(prefix: str) -> dict[str, str]:
 
 
 def s3_mapping(context: Context) -> str:
-    """Routes the root mount to the cache and the rest to S3. The cache needs only a user name."""
-    cached = {
-        "prefix": f"{context.settings.root}/",
-        "endpoint": CACHE,
-        "region": context.place.region,
-        "accessKey": "presto",
-        "secretKey": "presto",
-    }
-    return json.dumps({"mappings": [cached, {"useClusterDefault": True}]}) + "\n"
+    """Returns the mapping at boot. In a tiered cache, workers add the preloaded folders later."""
+    return mapping_of([] if context.settings.is_tiered else [f"{context.settings.root}/"], context.place.region)
+
+
+def mapping_of(prefixes: Iterable[str], region: str) -> str:
+    """Routes these locations to Alluxio and the rest to S3. Alluxio needs only a user name."""
+    alluxio = {"endpoint": CACHE, "region": region, "accessKey": "presto", "secretKey": "presto"}
+    cached = [{"prefix": prefix, **alluxio} for prefix in prefixes]
+    return json.dumps({"mappings": [*cached, {"useClusterDefault": True}]}) + "\n"
 
 
 def environment(variables: Mapping[str, str]) -> str:

@@ -8,8 +8,10 @@ from fnmatch import fnmatchcase
 
 from starburst_node import tables
 from starburst_node.errors import NodeError
+from starburst_node.paths import S3_MAPPING
 from starburst_node.render import properties
 from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
+from starburst_node.render.trino_cache import SECURITY_MAPPING
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
 # Trino's server property files.
@@ -35,6 +37,10 @@ def merge(settings: TrinoSettings, own: Mapping[str, str], folder: Mapping[str, 
     left_out = ignored(settings, folder)
     kept = {name: text for name, text in folder.items() if f"etc/{name}" not in left_out}
     kept |= {name: properties.without(kept[name], left_out) for name in OF_SERVER if name in kept}
+    own = {
+        name: _without_conflicting_cache(text, kept.get(name, ""), has_own_mapping=S3_MAPPING.name in kept)
+        for name, text in own.items()
+    }
     merged = {**own, **{name: _merge_file(name, own.get(name, ""), text) for name, text in kept.items()}}
     config = properties.read(merged["config.properties"])
     name = f"presto.{settings.role}Configuration"
@@ -55,6 +61,20 @@ def _merge_file(name: str, own: str, text: str) -> str:
     if not name.endswith(".properties"):
         return text
     return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
+
+
+def _without_conflicting_cache(own: str, of_user: str, *, has_own_mapping: bool) -> str:
+    """Removes a catalog's cache settings if the folder has its own, or gives users different access to S3."""
+    written, settings = properties.read(of_user), [name for name in properties.read(own) if "fs.cache." in name]
+    enabled = written.get("fs.cache.enabled", "").strip()
+    is_mapped = (has_own_mapping and SECURITY_MAPPING in own) or any(
+        key.startswith(SECURITY_MAPPING) for key in written
+    )
+    if settings and (enabled == "false" or (is_mapped and not enabled)):
+        return properties.without(own, settings)
+    if "fs.cache.max-disk-usage-percentages" in written:
+        return properties.without(own, ["fs.cache.max-sizes"])
+    return own
 
 
 def agent(option: str) -> str | None:

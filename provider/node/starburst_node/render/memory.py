@@ -24,6 +24,9 @@ def share(settings: TrinoSettings, total: int) -> Shares:
     if isinstance(settings, WorkerSettings) and settings.storage == "memory":
         cache = total * (settings.storage_percent or DEFAULT_CACHE_PERCENT) // 100
     alluxio, proxy = (total // 16 + 512, total // 32 + 128) if settings.has_alluxio else (0, 0)
+    if isinstance(settings, WorkerSettings) and settings.is_tiered:
+        alluxio = min(alluxio, 1024 + settings.share_of_alluxio(total // 16))
+        proxy = min(proxy, 512 + settings.share_of_alluxio(total // 32))
     trino = min(total - total // 8 - 1024 - cache - alluxio - proxy, total * LARGEST_HEAP_PERCENT // 100)
     if trino < MIN_HEAP_MIB:
         raise NodeError(

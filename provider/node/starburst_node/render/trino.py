@@ -62,7 +62,7 @@ def config_properties(settings: TrinoSettings, engine: Engine, place: Place, sha
     )
     if settings.internal_tls:
         config |= _internal_tls(settings, discovery)
-    if not settings.has_alluxio:
+    if settings.has_trino_cache:
         config |= trino_cache.of_server(engine, settings.role)
     if settings.exchange:
         config["retry-policy"] = "TASK"

@@ -1,4 +1,4 @@
-"""The cache inside Trino, for `alluxio.mode: embedded`. Source: Trino's page "File system cache", and its release 484.
+"""The cache inside Trino. Source: Trino's page "File system cache", and its release 484.
 
 Workers get their catalogs from the coordinator. So each node has the same path, and its own sizes in variables.
 """
@@ -17,12 +17,16 @@ OF_COORDINATOR = 1024
 MOST_SHARES = 128
 # Trino's default of two workers per file halves the capacity. Busy workers are skipped anyway.
 PREFERRED_HOSTS = "1"
+SECURITY_MAPPING = "s3.security-mapping."
 MANAGERS = ("cache-manager-alluxio.properties", "cache-manager-memory.properties")
 
 
 def is_cached(lines: list[str]) -> bool:
-    """Returns whether a catalog has tables in S3, and leaves its cache to the node."""
-    return "!s3" in lines and not any(line.startswith("fs.cache.enabled=") for line in lines)
+    """Returns whether a catalog has tables in S3, and leaves its cache to the node.
+
+    A security mapping gives users different access to S3, and the cache would serve one user's files to all.
+    """
+    return "!s3" in lines and not any(line.startswith(("fs.cache.enabled=", SECURITY_MAPPING)) for line in lines)
 
 
 def shares(catalogs: Iterable[list[str]]) -> int:

@@ -19,6 +19,8 @@ from starburst_node.system import files, machine, process, web
 from starburst_node.system.log import log
 
 JAVA = 17
+SHELL = "alluxio.cli.fs.FileSystemShell"
+ADMIN_SHELL = "alluxio.cli.fsadmin.FileSystemAdminShell"
 # Alluxio 2.9.4 worker log lines.
 NO_CONNECTION = "Timeout waiting for connection from pool\n"
 WORKER_STARTED = "Alluxio worker started"
@@ -44,6 +46,37 @@ def leader_info(masters: Iterable[str]) -> str:
 
 def mount_points(masters: Iterable[str]) -> list[str]:
     return list(json.loads(leader_info(masters) or "{}").get("mountPoints", []))
+
+
+def workers(masters: Iterable[str]) -> dict[str, int] | None:
+    """Returns the capacity in bytes of each worker, by address. None if no master leads."""
+    info = leader_info(masters)
+    return {one["address"]["host"]: one["capacityBytes"] for one in json.loads(info)["workers"]} if info else None
+
+
+def exempt_proxy_folder_from_sync() -> None:
+    """The S3 proxy looks up its own folder on each request. With `ALWAYS_SYNC`, all reads would queue for that."""
+    interval = "alluxio.user.file.metadata.sync.interval=1min"
+    tool(ADMIN_SHELL, "pathConf", "add", "--property", interval, "/.alluxio_s3_api_metadata")
+
+
+def start_load(path: str) -> None:
+    """Starts or resumes a job that fetches the missing blocks of a folder."""
+    tool(SHELL, "loadMetadata", "-R", "-F", path, timeout=1800)
+    tool(SHELL, "load", path, "--submit", "--verify")
+
+
+def load_progress(path: str) -> int | None:
+    """Returns the bytes that the job has fetched so far, or None once it has succeeded."""
+    printed = tool(SHELL, "load", path, "--progress", "--format", "JSON")
+    report = json.loads(next(line for line in printed.splitlines() if line.startswith("{")))
+    if report["mJobState"] in ("FAILED", "STOPPED"):
+        raise NodeError(f"Alluxio's load job ended as {report['mJobState']}; see the master's log")
+    return None if report["mJobState"] == "SUCCEEDED" else int(report.get("mLoadedByteCount", 0))
+
+
+def stop_load(path: str) -> None:
+    tool(SHELL, "load", path, "--stop")
 
 
 def proxy_answers(port: int = CACHE_PORT) -> bool:
@@ -88,7 +121,7 @@ def _named(counters: dict[str, int], name: str) -> dict[str, int]:
 
 
 def decommission(address: str) -> None:
-    tool("alluxio.cli.fsadmin.FileSystemAdminShell", "decommissionWorker", "-a", address, "-w", "5min", timeout=420)
+    tool(ADMIN_SHELL, "decommissionWorker", "-a", address, "-w", "5min", timeout=420)
 
 
 def abort_uploads(bucket: str, older_than: float, interface: str = CACHE) -> None:

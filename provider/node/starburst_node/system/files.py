@@ -53,6 +53,10 @@ def update(path: Path, text: str, *, reader: str) -> None:
         write(path, text, reader=reader)
 
 
+def read_as(user: str, path: Path) -> str:
+    return process.run("cat", path, user=user)
+
+
 def write_as(user: str, path: Path, text: str) -> None:
     """Writes as a service user. Root must not write where that user could have placed a symlink."""
     process.run("install", "-T", "-m", "600", "/dev/null", path, user=user)

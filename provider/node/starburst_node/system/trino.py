@@ -11,6 +11,7 @@ import hmac
 import json
 import re
 import time
+from collections.abc import Generator
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
@@ -110,7 +111,18 @@ class Trino:
         web.request(f"http://{LOCAL}:{self.port}/v1/info/state", "PUT", '"SHUTTING_DOWN"', headers, 10)
 
     def execute(self, user: str, statement: str, host: str = LOCAL) -> str:
-        """Returns Trino's error, or "" on success. With authentication, runs as the node user."""
+        """Returns Trino's error, or "" on success."""
+        deadline = time.monotonic() + STATEMENT_SECONDS
+        with contextlib.closing(self.responses(user, statement, host)) as responses:
+            for response in responses:
+                if "error" in response:
+                    return str(response["error"].get("message", "failed"))
+                if "nextUri" in response and time.monotonic() > deadline:
+                    return "no answer within a minute"
+        return ""
+
+    def responses(self, user: str, statement: str, host: str = LOCAL) -> Generator[Any, None, None]:
+        """Yields the responses to a statement. Closing cancels it. With authentication, runs as the node user."""
         url, headers = self._url(host), {f"{self.engine.header}-User": user}
         if self.has_login:
             pair = f"{NODE_USER}:{login.key(self.shared_secret, NODE_USER)}"
@@ -118,15 +130,16 @@ class Trino:
             headers = {"Authorization": f"Basic {base64.b64encode(pair.encode()).decode()}"}
         ask = partial(web.request, headers=headers, timeout=99)
         began = time.monotonic()
-        answer = json.loads(ask(f"{url}/v1/statement", "POST", statement))
-        while "nextUri" in answer and "error" not in answer:
-            spent = time.monotonic() - began
-            if spent > STATEMENT_SECONDS:
-                ask(answer["nextUri"], "DELETE")
-                return "no answer within a minute"
-            time.sleep(spent / 20)
-            answer = json.loads(ask(answer["nextUri"]))
-        return str(answer["error"].get("message", "failed")) if "error" in answer else ""
+        response = json.loads(ask(f"{url}/v1/statement", "POST", statement))
+        while "nextUri" in response and "error" not in response:
+            try:
+                yield response
+            except GeneratorExit:
+                ask(response["nextUri"], "DELETE")
+                raise
+            time.sleep(min(1, (time.monotonic() - began) / 20))
+            response = json.loads(ask(response["nextUri"]))
+        yield response
 
     def _counters(self, host: str) -> Counts:
         names = [COUNTER.format(kind) for kind in ("Submitted", "Completed")]

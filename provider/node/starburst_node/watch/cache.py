@@ -1,4 +1,4 @@
-"""Publishes a worker's cache metrics, under the same names in both modes."""
+"""Publishes a worker's cache metrics, under the same names in all modes."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ class CacheMetrics:
 
 
 def of_trino(trino: Trino) -> CacheCounts:
-    """The cache has a dedicated file system."""
+    """The cache has a dedicated file system, which both tiers share."""
     return CacheCounts(trino.cache_bytes("Cache"), trino.cache_bytes("External"), files.used_bytes(paths.CACHE))
 
 

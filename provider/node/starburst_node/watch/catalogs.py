@@ -95,6 +95,7 @@ class Catalogs:
         names = changed(self._loaded.texts, wanted)
         if not names:
             return {}
+        edited = self._with_edits(names, wanted)
         # The next poll retries a partial change, even if the old list is restored.
         self._loaded.listed = ""
         self._loaded.texts |= dict.fromkeys(names, "")
@@ -103,15 +104,19 @@ class Catalogs:
         try:
             node_rules.let_manage_catalogs(user)
             time.sleep(node_rules.DELAY)
-            errors = {name: self._replace(user, name, wanted.get(name)) for name in names}
+            errors = {name: self._replace(user, name, wanted.get(name), edited.get(name, "")) for name in names}
         finally:
             node_rules.let_manage_catalogs(access.NOBODY)
         return {name: catalogs.short_cause(error) for name, error in errors.items() if is_unreachable(error)}
 
-    def _replace(self, user: str, name: str, text: str | None) -> str:
+    def _with_edits(self, names: list[str], wanted: dict[str, str]) -> dict[str, str]:
+        loaded = self._loaded.texts
+        return {one: catalog_files.with_edits(one, loaded.get(one, ""), wanted[one]) for one in names if one in wanted}
+
+    def _replace(self, user: str, name: str, text: str | None, edited: str) -> str:
         error = self._trino.execute(user, f"DROP CATALOG IF EXISTS {catalogs.quoted(name)}")
         if text and not error:
-            error = self._trino.execute(user, catalogs.create_statement(name, text))
+            error = self._trino.execute(user, catalogs.create_statement(name, edited))
         if text and not is_unreachable(error):
             self._loaded.texts[name] = text
             if error:
@@ -130,9 +135,10 @@ class Catalogs:
 
     def _restart_with(self, wanted: dict[str, str]) -> None:
         names = changed(self._loaded.texts, wanted)
+        edited = self._with_edits(names, wanted)
         for name in names:
             if name in wanted:
-                files.write_as("presto", catalog_files.path(name), wanted[name])
+                files.write_as("presto", catalog_files.path(name), edited[name])
             else:
                 files.remove_as("presto", catalog_files.path(name))
         if names:

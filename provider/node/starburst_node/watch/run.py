@@ -8,6 +8,8 @@ from collections.abc import Callable
 
 from starburst_node import paths, settings
 from starburst_node.node import Cluster, Node
+from starburst_node.preload import routes
+from starburst_node.preload.queries import OwnQueries
 from starburst_node.system import alluxio, network
 from starburst_node.watch import cache, health
 from starburst_node.watch.access import Access
@@ -15,6 +17,7 @@ from starburst_node.watch.catalogs import Catalogs
 from starburst_node.watch.drain import Drain, leave_group
 from starburst_node.watch.duty import Duty, PollResult
 from starburst_node.watch.failover import Failover
+from starburst_node.watch.preload import Preload
 from starburst_node.watch.query_log import QueryLog
 from starburst_node.watch.scaling import Scaling
 
@@ -43,8 +46,9 @@ def run(node: Node, text: str) -> int:
     query_log = None
     if isinstance(own, settings.CoordinatorSettings) and own.query_log:
         query_log = QueryLog(node, Cluster.load(node.home).trino(own))
+    queries = _start_preload(node, own, leaving) if isinstance(own, settings.TrinoSettings) else None
     if not leaving.is_set():
-        for name, poll in (_duties(node, own) | ({"query log": query_log.poll} if query_log else {})).items():
+        for name, poll in (_duties(node, own, queries) | ({"query log": query_log.poll} if query_log else {})).items():
             Duty(name, poll, paths.RUN).start(leaving)
     leaving.wait()
     if isinstance(own, settings.TrinoSettings):
@@ -55,8 +59,26 @@ def run(node: Node, text: str) -> int:
     return 0
 
 
-def _duties(node: Node, own: settings.Settings) -> dict[str, Callable[[], PollResult]]:
-    if not isinstance(own, settings.TrinoSettings):
+def _start_preload(node: Node, own: settings.TrinoSettings, leaving: threading.Event) -> OwnQueries:
+    """These duties go on during a drain: a coordinator withdraws its folders, and a worker still reads them."""
+    cluster = Cluster.load(node.home)
+    queries = OwnQueries(cluster.trino(own))
+
+    def is_active() -> bool:
+        return not leaving.is_set() and cluster.place.client_address in network.devices()
+
+    duties: dict[str, Callable[[], PollResult]] = {}
+    if own.role == "coordinator" and own.has_alluxio:
+        duties = Preload(node, own, cluster, queries, is_active).duties()
+    elif own.is_tiered:
+        duties = {"preload": lambda: routes.follow(own.root, cluster.place)}
+    for name, poll in duties.items():
+        Duty(name, poll, paths.RUN).start(threading.Event())
+    return queries
+
+
+def _duties(node: Node, own: settings.Settings, queries: OwnQueries | None) -> dict[str, Callable[[], PollResult]]:
+    if not isinstance(own, settings.TrinoSettings) or queries is None:
         return {"health": health.Health(node, health.of_service(own.role)).poll}
     cluster = Cluster.load(node.home)
     trino = cluster.trino(own)
@@ -70,13 +92,13 @@ def _duties(node: Node, own: settings.Settings) -> dict[str, Callable[[], PollRe
     if isinstance(own, settings.CoordinatorSettings):
         if own.has_https:
             duties |= Access(node, own, trino).duties()
-        duties["scaling"] = Scaling(node.aws, trino, is_active).poll
+        duties["scaling"] = Scaling(node.aws, trino, is_active, queries).poll
         if own.has_alluxio:
             duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
         if cluster.own_slot and cluster.place.client_address != cluster.place.address:
             duties["failover"] = Failover(node, cluster, cluster.own_slot, trino).poll
     elif own.metrics:
-        count = alluxio.cache_counts if own.has_alluxio else lambda: cache.of_trino(trino)
+        count = (lambda: cache.of_trino(trino)) if own.has_trino_cache else alluxio.cache_counts
         duties["cache"] = cache.CacheMetrics(node.aws, count).poll
     return duties
 

@@ -7,8 +7,9 @@ from collections import deque
 from collections.abc import Callable
 
 from starburst_node.decide import scaling
+from starburst_node.preload.queries import OwnQueries
 from starburst_node.system.aws import Aws
-from starburst_node.system.trino import Counts, Trino
+from starburst_node.system.trino import Trino
 from starburst_node.watch.duty import PollResult
 
 # The alarms read periods of ten seconds, and each needs a value.
@@ -16,11 +17,12 @@ PERIOD = 8
 
 
 class Scaling:
-    def __init__(self, aws: Aws, trino: Trino, is_active: Callable[[], bool]) -> None:
+    def __init__(self, aws: Aws, trino: Trino, is_active: Callable[[], bool], own: OwnQueries) -> None:
         self._aws = aws
         self._trino = trino
         self._is_active = is_active
-        self._submitted = 0
+        self._own = own
+        self._submitted = self._submitted_by_users = 0
         self._looks: deque[dict[str, scaling.Work]] = deque(maxlen=scaling.POLLS)
         self._busy_at = time.monotonic()
 
@@ -33,14 +35,20 @@ class Scaling:
         rule = scaling.Rule.parse(group.tags.get("starburst:threads", "")) if group else None
         if group is None or rule is None:
             return PollResult("no rule on the worker group", "the workers do not follow the queries", 60)
-        counts = self._trino.counts()
-        if counts != Counts(self._submitted, running=0):
-            self._submitted, self._busy_at = counts.submitted, now
+        # Preloading must neither add workers nor keep an idle cluster running. An own query that starts or ends
+        # during the call counts as both submitted and running.
+        own_completed, counts = self._own.completed, self._trino.counts()
+        running = max(0, counts.running - (self._own.submitted - own_completed))
+        by_users, has_restarted = counts.submitted - self._own.submitted, counts.submitted < self._submitted
+        if running or by_users > self._submitted_by_users or has_restarted:
+            self._submitted_by_users, self._busy_at = by_users, now
+        self._submitted = counts.submitted
         work, factor = self._trino.work(counts.running)
+        work = {name: one for name, one in work.items() if name.partition(".")[0] != self._own.latest_id}
         self._looks.append(work)
         load = scaling.Load(
             workers=group.desired,
-            queries=counts.running,
+            queries=running,
             busy_threads=factor * scaling.busy_threads(list(self._looks)),
             idle_for=round(now - self._busy_at),
             minimum=group.minimum,

@@ -545,32 +545,6 @@ pub static LONG_COORDINATOR_DRAIN: Code = Code::new(
     "Run the update while no long query runs, or use a shorter drain timeout for it.",
 );
 
-/// Something needs Alluxio's servers, and the cache is inside Trino.
-pub static NEEDS_ALLUXIO_SERVERS: Code = Code::new(
-    1179,
-    "an input needs Alluxio's servers",
-    "With `alluxio.mode: embedded` no Alluxio server runs. Nothing reads Alluxio's properties, installs its package, \
-     or listens on its ports.",
-    "Remove the input or the property, or set `alluxio.mode` to `cluster`.",
-);
-
-/// The engine has no cache of its own.
-pub static ENGINE_WITHOUT_CACHE: Code = Code::new(
-    1180,
-    "the engine does not support the embedded cache",
-    "`alluxio.mode: embedded` uses the file system cache of Trino or Starburst 464 and later.",
-    "Use a later release, or set `alluxio.mode` to `cluster`.",
-);
-
-/// A change of `catalogs` loads other catalogs again.
-pub static CACHE_SHARES_CHANGE: Code = Code::new(
-    1181,
-    "other catalogs pause for a few seconds",
-    "Before Trino 484, each catalog has an equal share of the cache inside Trino. When the number of shares changes, \
-     the coordinator reloads these catalogs. Running queries continue.",
-    "Apply the change at a quiet time.",
-);
-
 /// A known bug in the Trino release can affect a catalog.
 pub static TRINO_FAULT: Code = Code::new(
     1191,

@@ -10,6 +10,7 @@ use starburst_tests::real::query::query_as;
 use starburst_tests::real::{self, RealWorld};
 
 use super::super::{catalogs, on_real_nodes_with};
+use super::Mode;
 
 const WRITERS: usize = 8;
 /// A worker of eight cores has 5 GiB or more, and queries may take as much of it as of this heap.
@@ -23,7 +24,7 @@ fn eight_files_of_a_gigabyte_fit_a_heap_of_two() -> Result<()> {
     let name = "cache_faults::writers::eight_files_of_a_gigabyte_fit_a_heap_of_two";
     let body = |base: &std::path::Path| {
         let wanted = Wanted { coordinators: 1, workers: 1, metastore: "standalone" };
-        let program = catalogs::with_script(base, wanted, 483, SCRIPT)?;
+        let program = Mode::Cluster.program(&catalogs::with_script(base, wanted, 483, SCRIPT)?)?;
         let world = RealWorld::start(base, &real::Options { usual_java: true, ..real::Options::default() })?;
         let cluster = Cluster::of(world, wanted, program)?;
         cluster.act(UP)?;

@@ -11,6 +11,8 @@ pub enum NoteTopic {
     StackStatus,
     /// The effects of the change: rolling updates, outages and losses.
     Effects,
+    /// Preloaded folders, and the share of the cache that they take.
+    Cache,
     /// Access that is granted or revoked, and unencrypted connections.
     Access,
     /// The cost of a new cluster, or the cost difference of an update.

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use starburst_schema::{Effect, Field, Role};
 
 use super::notes::Notes;
+use crate::cluster::inputs::cache::CacheMode;
 use crate::failure::Violation;
 use crate::path::Path;
 use crate::template::{self, Engine, Feature};
@@ -77,6 +78,8 @@ pub struct Plan {
     pub engine: Option<Engine>,
     /// Whether an update installs another engine or release.
     pub changes_engine: bool,
+    /// The cache mode after the change; `None` if it depends on an unknown input, or a custom template decides it.
+    pub cache_mode: Option<CacheMode>,
 }
 
 /// A difference between the program and the cluster that no input shows.

@@ -9,6 +9,7 @@ mod leftover_versions;
 mod live_settings;
 mod live_size;
 mod old_nodes;
+mod preload;
 pub(crate) mod preview;
 pub(crate) mod revert;
 mod undo_log;
@@ -53,6 +54,7 @@ const SNAPSHOTS_KEPT: &str = "a snapshot of each of the cluster's volumes is kep
 /// leaves partial state so that the next run can resume it.
 pub async fn create(context: Context<'_>, inputs: &Inputs) -> Result<Applied, FailedApply> {
     let Context { ports, requester, timeout, .. } = context;
+    let deadline = timeout.map(|limit| ports.clock.now() + limit);
     let plan = plan(None, inputs);
     refuse_errors(&plan)?;
     let (request, state, unconfirmed) = unless_cancelled(ports, first_request(context, inputs, &plan)).await?;
@@ -67,6 +69,10 @@ pub async fn create(context: Context<'_>, inputs: &Inputs) -> Result<Applied, Fa
     let (applied, stack) = conclude(ports, inputs, state, outcome).await?;
     let applied = groups::record_template_versions(ports, applied, &stack).await;
     let mut result = live_settings::wait(ports, inputs, &plan, applied, &stack).await;
+    // A cancellation during this wait would fail the takeover below.
+    if result.is_ok() && unconfirmed.is_none() {
+        preload::follow(ports, inputs, &plan, &stack, deadline).await;
+    }
     // Confirm last, so that a run killed at any earlier point leaves a stack that the next run takes over.
     if unconfirmed.is_some_and(|found| found.id == stack.id) {
         pending::claim(ports, inputs, &stack.id).await?;
@@ -100,7 +106,7 @@ async fn first_request(
 ///    it may still be running, so the private state keeps the worker group's sizes for the next run.
 /// 5. Sizes set by operators are restored before drift is reverted, because the revert keeps the sizes that it finds.
 /// 6. If all ports are still open between nodes, a second update closes them once the old nodes are gone.
-/// 7. Catalogs and access settings are waited for last, because the steps before can replace the coordinators.
+/// 7. Catalogs, access settings and preloading are waited for last, because the steps before can replace nodes.
 ///
 /// # Errors
 /// See [`FailedApply`]. An update that AWS rolled back keeps the old values in the client's state.
@@ -131,7 +137,9 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Res
         let keep_first = |failed: FailedApply| FailedApply { partial: failed.partial.or(Some(applied)), ..failed };
         (applied, stack, _) = update_stack(context, &updated, inputs, second, deadline).await.map_err(keep_first)?;
     }
-    live_settings::wait(ports, inputs, &plan, applied, &stack).await
+    let applied = live_settings::wait(ports, inputs, &plan, applied, &stack).await?;
+    preload::follow(ports, inputs, &plan, &stack, deadline).await;
+    Ok(applied)
 }
 
 /// Runs steps 1 to 5 of [`update`]. Also returns the plan, recomputed for the live worker count.

@@ -133,3 +133,13 @@ pub fn grants(inputs: &Inputs) -> impl Iterator<Item = Grant<'_>> {
 fn text<'a>(object: &'a Value, key: &str) -> Option<&'a str> {
     object.as_map()?.get(key)?.as_text()
 }
+
+/// Returns whether a grant names this user, or one of its groups.
+#[must_use]
+pub fn has_grant(inputs: &Inputs, user: &str) -> bool {
+    let groups = groups(inputs);
+    grants(inputs).filter_map(|grant| grant.grantee()).any(|grantee| match grantee {
+        Grantee::User(name) => name == user,
+        Grantee::Group(name) => groups.get(name).is_some_and(|members| members.contains(user)),
+    })
+}

@@ -13,7 +13,7 @@ use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::{CallResult, Group, Ports, Stack};
 use crate::stack::token;
-use crate::template::{ACCESS_TAG, CATALOGS_TAG, COORDINATORS, Feature, SHORT_DIGEST_LENGTH, WORKERS};
+use crate::template::{ACCESS_TAG, CATALOGS_TAG, COORDINATORS, Feature, PRELOAD_TAG, SHORT_DIGEST_LENGTH, WORKERS};
 
 /// One tag, and the version of the settings that the coordinators should report in it.
 pub struct Topic {
@@ -36,6 +36,14 @@ impl Topic {
         // The template appends `|`, so that the secret with the list is never empty.
         let version = token::sha256(format!("{files}|").as_bytes())[..SHORT_DIGEST_LENGTH].to_owned();
         reports.then_some(Self { tag: CATALOGS_TAG, version })
+    }
+
+    /// Returns the topic for a list of preloaded folders. Only the active coordinator reports it.
+    pub fn preload(folders: &[String]) -> Self {
+        Self {
+            tag: PRELOAD_TAG,
+            version: token::sha256(folders.join(",").as_bytes())[..SHORT_DIGEST_LENGTH].to_owned(),
+        }
     }
 }
 
@@ -64,7 +72,8 @@ impl Reports {
         let Some(group) = groups.get(COORDINATORS).filter(|group| !group.instances.is_empty()) else { return Ok(None) };
         let nodes = group.instances.iter().filter(|node| node.lifecycle_state == "InService");
         let nodes: Vec<String> = nodes.map(|node| node.id.clone()).collect();
-        let mut tags = ports.compute.tags_of(&nodes, &[ACCESS_TAG, CATALOGS_TAG].map(str::to_owned)).await?;
+        let mut tags =
+            ports.compute.tags_of(&nodes, &[ACCESS_TAG, CATALOGS_TAG, PRELOAD_TAG].map(str::to_owned)).await?;
         Ok(Some(Self {
             tags: nodes.iter().map(|id| tags.remove(id).unwrap_or_default()).collect(),
             without_workers: groups.get(WORKERS).is_some_and(|workers| workers.desired == 0),
@@ -75,6 +84,12 @@ impl Reports {
     fn parsed_tags(&self, topic: &Topic) -> impl Iterator<Item = (&str, &str)> {
         let tags = self.tags.iter().filter_map(|tags| tags.get(topic.tag));
         tags.map(|tag| tag.split_once(": ").unwrap_or((tag, "")))
+    }
+
+    /// Returns the text after the version from the first coordinator that reports it, without control characters.
+    pub fn text(&self, topic: &Topic) -> Option<String> {
+        let (_, text) = self.parsed_tags(topic).find(|(version, _)| *version == topic.version)?;
+        Some(text.replace(char::is_control, " "))
     }
 
     /// Returns whether all coordinators report the version.

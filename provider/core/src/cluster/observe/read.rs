@@ -1,16 +1,18 @@
 //! Refresh, import and list. A read starts from the prior inputs and overwrites those whose live values differ.
 
-use starburst_schema::fields::{stack as stack_fields, superset};
+use starburst_schema::fields::{alluxio, stack as stack_fields, superset};
 use starburst_schema::{FIELDS, Field, ParameterEncoding, codes};
 
 use super::{drift, guard, newer_image, provisioned_product, status_notice};
 use crate::cluster::api::state::{ClusterState, STATE_KEY, STATE_VERSION};
 use crate::cluster::api::{Listed, Prior, ReadCluster, Settings};
 use crate::cluster::apply::interruption::unless_cancelled;
+use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::parameters::{self, NO_ECHO};
 use crate::cluster::inputs::passwords;
 use crate::cluster::observe::named_secrets;
+use crate::cluster::plan::computed_values::stored_text;
 use crate::cluster::plan::tags;
 use crate::cluster::request::ownership::{CLUSTER_TAG, is_plugin_tag};
 use crate::cluster::workers::drift::is_kept_size;
@@ -82,6 +84,7 @@ async fn read_cluster(
         // After a killed update the recorded derived parameters are stale. The stack's values match the live inputs.
         let recorded: Vec<String> = state.derived.keys().cloned().collect();
         adopt_derived(&stack, &mut state, |name| recorded.iter().any(|known| known == name));
+        adopt_mode(&stack, &mut state);
     }
     let drift = drift::detect(ports, &stack, &mut state, &before, &mut inputs).await?;
     let unfinished = if prior.is_some() { unfinished(&stack, &inputs, &mut state) } else { None };
@@ -175,6 +178,14 @@ fn adopt_derived(stack: &Stack, state: &mut ClusterState, wanted: impl Fn(&str) 
     }
 }
 
+/// Stores a cache mode that changed without this state, so that a program without the input keeps it.
+fn adopt_mode(stack: &Stack, state: &mut ClusterState) {
+    let live = alluxio::MODE.parameter.and_then(|parameter| stack.parameters.get_key_value(parameter.name));
+    if let Some((name, mode)) = live.filter(|(_, mode)| stored_text(&alluxio::MODE, state) != Some(mode)) {
+        state.derived.insert(name.clone(), mode.clone());
+    }
+}
+
 /// Builds the initial inputs and private state of an imported stack. Inputs that have their default stay unset.
 async fn imported(ports: Ports<'_>, stack: &mut Stack, state: &mut ClusterState) -> Result<Inputs, Failure> {
     let mut inputs = Inputs::default();
@@ -203,7 +214,8 @@ async fn imported(ports: Ports<'_>, stack: &mut Stack, state: &mut ClusterState)
     add_left_out(stack, state);
     adopt_derived(stack, state, |_| true);
     for parameter in FIELDS.iter().filter(|field| field.computed).filter_map(|field| field.parameter) {
-        if let Some(text) = stack.parameters.get(parameter.name) {
+        // Only a program chooses the embedded cache, so that value is imported as an input.
+        if let Some(text) = stack.parameters.get(parameter.name).filter(|text| *text != CacheMode::Embedded.name()) {
             state.derived.insert(parameter.name.to_owned(), text.clone());
         }
     }
@@ -241,7 +253,7 @@ fn overwrite_parameter(inputs: &mut Inputs, field: &'static Field, stack: &Stack
     let Some(parameter) = field.parameter else { return };
     let Some(live) = stack.parameters.get(parameter.name).filter(|live| live.as_str() != NO_ECHO) else { return };
     let path = Path::from(field);
-    let filled_in = || state.derived.get(parameter.name).filter(|_| inputs.at(&path).is_null()).cloned();
+    let filled_in = || stored_text(field, state).filter(|_| inputs.at(&path).is_null()).map(str::to_owned);
     let described = state
         .uploaded
         .get(field.path)

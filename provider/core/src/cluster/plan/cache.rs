@@ -1,43 +1,69 @@
 //! Notes and warnings about the effect of a change on the cache.
 
 use starburst_schema::Effect;
-use starburst_schema::codes::input::CACHE_SHARES_CHANGE;
+use starburst_schema::codes::input::{CACHE_SHARES_CHANGE, NEEDS_TIERS};
 use starburst_schema::fields::{alluxio, catalogs::CATALOGS};
 
+use super::cache_mode;
 use crate::cluster::api::{Plan, Prior};
-use crate::cluster::inputs::cache::{cached_catalogs, is_embedded};
+use crate::cluster::inputs::cache::CacheMode::{self, Cluster, Embedded, Tiered};
+use crate::cluster::inputs::cache::cached_catalogs;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
-use crate::template::Capability;
+use crate::template::{Capability, Feature};
 
 /// Returns notes on what a change of the cache mode or root mount replaces and loses.
 #[must_use]
-pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
-    let (was_embedded, is_embedded) = (is_embedded(&prior.inputs), is_embedded(inputs));
-    let lines: &[&str] = match (was_embedded, is_embedded) {
-        (false, true) => &[
+pub fn notes(prior: &Prior, plan: &Plan) -> Vec<Message> {
+    let lines: &[&str] = match (cache_mode::current(prior), plan.cache_mode) {
+        (Cluster | Tiered, Some(Embedded)) => &[
             "the cache moves into Trino: coordinators and workers are replaced by nodes without Alluxio's servers",
             "lost: the cached data, and Alluxio's mounts, pins and TTLs; data in S3 stays",
             "tables at alluxio:// can no longer be read, and other clients of Alluxio find no server",
         ],
-        (true, false) if !inputs.value(&alluxio::MODE).has_unknown() => &[
+        (Embedded, Some(Cluster)) => &[
             "the cache moves to an Alluxio cluster: coordinators and workers are replaced by nodes with its servers",
             "lost: the cached data; data in S3 stays",
             "Trino gets less memory; Delta Lake tables and tables outside the root mount are no longer cached",
         ],
-        (false, false) if plan.touches(&alluxio::S3_ROOT_MOUNT) => {
-            &["the Alluxio journal is formatted: mounts, pins, TTLs and the cache are lost; data in S3 stays"]
-        }
+        (Embedded, Some(Tiered)) => &[
+            "an Alluxio cluster joins Trino's cache: coordinators and workers are replaced by nodes with its servers",
+            "lost: the cached data; data in S3 stays",
+        ],
+        (Cluster, Some(Tiered)) => &[
+            "Trino gets its own cache, and reads only preloaded folders through Alluxio",
+            "lost: the cached data; Alluxio's other clients have only its share of the storage",
+        ],
+        (Tiered, Some(Cluster)) => &[
+            "Trino's own cache is turned off, and everything below the root mount goes through Alluxio",
+            "lost: the cached data; Delta Lake tables and tables outside the root mount are no longer cached",
+        ],
         _ => &[],
     };
-    lines.iter().copied().map(Message::new).collect()
+    let keeps_masters = cache_mode::current(prior) != Embedded && plan.cache_mode != Some(Embedded);
+    let journal = (keeps_masters && plan.touches(&alluxio::S3_ROOT_MOUNT))
+        .then_some("the Alluxio journal is formatted: mounts, pins, TTLs and the cache are lost; data in S3 stays");
+    lines.iter().copied().chain(journal).map(Message::new).collect()
+}
+
+/// Rejects a share for Alluxio if Alluxio has the whole cache.
+#[must_use]
+pub fn share_without_tiers(inputs: &Inputs, plan: &Plan) -> Option<Violation> {
+    let field = &alluxio::WORKER_STORAGE_ALLUXIO_PERCENT;
+    // With an older template, the input already has an error.
+    let is_single = plan.cache_mode == Some(Cluster) && plan.template.supports(Feature::TieredCache);
+    (is_single && inputs.integer(field).is_some()).then(|| {
+        let message = Message::new("Alluxio has the whole cache, because the mode of this cluster is `cluster`");
+        let instead = Message::new("remove the input, or use `tiered` for ").field(&alluxio::MODE);
+        Violation::error(&NEEDS_TIERS, Path::from(field), message, instead)
+    })
 }
 
 /// Warns about catalogs that the coordinators reload because their share of the cache changes.
 #[must_use]
 pub fn new_shares(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Violation> {
-    if !is_embedded(inputs) || !plan.replace.is_empty() || !plan.restart.is_empty() {
+    if !plan.cache_mode.is_some_and(CacheMode::uses_trino) || !plan.replace.is_empty() || !plan.restart.is_empty() {
         return None;
     }
     let is_live = plan.changes.iter().any(|one| one.path.is_within(CATALOGS.path) && one.effect == Effect::InPlace);

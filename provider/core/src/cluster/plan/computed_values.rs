@@ -1,9 +1,11 @@
 //! The values that the plugin chose for computed fields that the program does not set, and when they may change.
 
+use starburst_schema::fields::alluxio;
 use starburst_schema::{FIELDS, Field, NODE_GROUPS, outputs as names};
 
 use crate::cluster::api::Plan;
 use crate::cluster::api::state::ClusterState;
+use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters;
 use crate::path::Path;
@@ -14,12 +16,19 @@ use crate::value::Value;
 pub fn computed_values(inputs: &Inputs, private_state: &ClusterState) -> Value {
     let mut filled = Value::Map(std::collections::BTreeMap::new());
     for field in FIELDS.iter().filter(|field| field.computed && !inputs.is_written(field)) {
-        let stored = field.parameter.and_then(|parameter| private_state.derived.get(parameter.name));
-        if let Some(text) = stored {
+        if let Some(text) = stored_text(field, private_state) {
             filled.put(&Path::from(*field), parameters::decode(field, text));
         }
     }
     filled
+}
+
+/// Returns the parameter value that the plugin chose for a field. States from before the tiered cache have no mode.
+#[must_use]
+pub fn stored_text<'a>(field: &Field, private_state: &'a ClusterState) -> Option<&'a str> {
+    let is_mode = field.path == alluxio::MODE.path && private_state.template_version > 0;
+    let stored = private_state.derived.get(field.parameter?.name);
+    stored.map(String::as_str).or(is_mode.then_some(CacheMode::Cluster.name()))
 }
 
 /// Returns whether the plan may change the computed value of this field.

@@ -7,7 +7,7 @@ use starburst_schema::{Effect, FIELDS, Field, outputs};
 
 use super::computed_values::computed_values;
 use super::imported::Imported;
-use super::template_version;
+use super::{cache_mode, template_version};
 use crate::cluster::api::{Change, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::equality::same;
@@ -53,6 +53,13 @@ fn change(prior: &Prior, inputs: &Inputs, field: &'static Field, imported: &Impo
         && let Some(versions) = template_version::template_change(Some(prior), inputs).versions()
     {
         return version_change(prior, inputs, field, versions);
+    }
+    if field.path == fields::alluxio::MODE.path
+        && !template_version::template_change(Some(prior), inputs).involves_custom()
+    {
+        let before = Value::text(cache_mode::current(prior).name());
+        let after = cache_mode::resolve(Some(prior), inputs).map_or(Value::Unknown, |mode| Value::text(mode.name()));
+        return (before != after).then_some(Change { path, before, after, effect: field.effect });
     }
     // An input that stays unset is not a change, even if a different template has a different default.
     let is_unwritten = prior.inputs.at(&path).is_null()

@@ -3,6 +3,7 @@
 pub(crate) mod access;
 mod access_lines;
 mod cache;
+mod cache_mode;
 mod catalog_names;
 pub(crate) mod catalogs;
 pub(crate) mod computed_values;
@@ -15,6 +16,7 @@ pub(crate) mod notes;
 mod pending;
 #[cfg(test)]
 mod plan_tests;
+mod preload;
 mod replacement;
 pub(crate) mod rolling_update;
 pub(crate) mod rolls;
@@ -88,11 +90,14 @@ fn creation(inputs: &Inputs) -> Plan {
     let mut plan = Plan { changes, unknown_outputs, stable_outputs, ..Plan::default() };
     plan.template = template_version::template_change(None, inputs);
     plan.engine = engine::resolve(None, inputs, &plan.template, None);
+    plan.cache_mode = cache_mode::resolve(None, inputs);
     plan.violations = template_version::unsupported_inputs(&plan.template, inputs);
+    plan.violations.extend(cache::share_without_tiers(inputs, &plan));
     plan.violations.extend(secrets::violations(None, inputs, plan.template.next_version()));
     plan.violations.extend(template_version::known_bugs(&plan.template));
     plan.violations.extend(isolation::warning(inputs, &plan));
     plan.notes.add(NoteTopic::Effects, notes::of_creation(&plan.template));
+    plan.notes.add(NoteTopic::Cache, preload::notes(None, inputs, &plan));
     plan.notes.add(NoteTopic::Access, access_lines::lines(None, inputs));
     plan
 }
@@ -106,6 +111,7 @@ fn maybe_scaled(inputs: &Inputs) -> Inputs {
 fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Option<u32>) -> Plan {
     catalogs::set_effects(prior, inputs, &mut changes);
     access::set_effects(prior, inputs, &mut changes);
+    preload::set_effect(prior, inputs, &mut changes);
     let paths = |wanted: &dyn Fn(Effect) -> bool| -> Vec<Path> {
         changes.iter().filter(|change| wanted(change.effect)).map(|change| change.path.clone()).collect()
     };
@@ -152,6 +158,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
     plan.engine = engine::resolve(Some(prior), inputs, &template, None);
     let unchanged = template_version::template_change(Some(prior), &prior.inputs);
     plan.changes_engine = plan.engine != engine::resolve(Some(prior), &prior.inputs, &unchanged, None);
+    plan.cache_mode = cache_mode::resolve(plan.replace.is_empty().then_some(prior), inputs);
     plan.replacement_conflict = replacement::conflict(prior, inputs, &plan);
     plan.violations = violations(inputs, &plan);
     if plan.touches_stack() {
@@ -163,6 +170,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
     plan.violations.extend(isolation::warning(inputs, &plan));
     plan.violations.extend(pending::warnings(&prior.private_state).into_iter().filter(|_| keeps_stack));
     plan.notes.add(NoteTopic::Effects, notes::of_change(from, to, &plan));
+    plan.notes.add(NoteTopic::Cache, preload::notes(Some(prior), inputs, &plan));
     plan.notes.add(NoteTopic::Access, access_lines::lines(Some(&prior.inputs), inputs));
     plan.notes.add(NoteTopic::DefaultTags, tags::of_settings(prior, inputs, &plan.changes));
     plan.notes.add(NoteTopic::LaunchTags, tags::launch_tags_note(inputs, &plan));
@@ -194,6 +202,7 @@ fn reaches(reach: AffectedBy, changes: &[Change], replaced: bool) -> bool {
 /// Checks the rules that apply to the change, rather than to the inputs alone.
 fn violations(inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     let mut violations = template_version::unsupported_inputs(&plan.template, inputs);
+    violations.extend(cache::share_without_tiers(inputs, plan));
     let prevented = inputs.is_on(&stack::PREVENT_REPLACEMENT);
     if prevented && plan.template.switches_kind() {
         let message = Message::new("switching templates replaces all nodes and most other resources, and ")

@@ -180,7 +180,7 @@ fn order(plan: &Plan) -> Option<Message> {
 
 /// Returns notes on what an in-place update or a restart loses.
 fn losses(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
-    let mut notes = cache::notes(prior, inputs, plan);
+    let mut notes = cache::notes(prior, plan);
     if plan.touches(&hive::TYPE) && is_standalone(&prior.inputs) && !is_standalone(inputs) {
         notes.push(Message::new(
             "the standalone metastore and its database are deleted: table definitions are lost, except for a snapshot \

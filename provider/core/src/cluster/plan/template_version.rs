@@ -6,13 +6,14 @@ use std::ops::RangeInclusive;
 use serde_json::Value as Json;
 use starburst_schema::codes::input::{INPUT_NEEDS_VERSION, TEMPLATE_BUGS};
 use starburst_schema::fields::catalogs::CATALOGS;
-use starburst_schema::fields::{ec2, stack as fields};
+use starburst_schema::fields::{alluxio, ec2, stack as fields};
 use starburst_schema::outputs::REGION;
 use starburst_schema::{FIELDS, NODE_GROUPS, Role};
 
 use super::catalog_names;
 use crate::cluster::api::{Prior, StackTemplate, TemplateChange};
 use crate::cluster::custom_template::{Source, source};
+use crate::cluster::inputs::cache::{CacheMode, is_embedded};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::equality::same;
 use crate::cluster::inputs::{catalogs, parameters};
@@ -72,6 +73,14 @@ pub fn unsupported_inputs(template: &TemplateChange, inputs: &Inputs) -> Vec<Vio
             "use 1 or more",
         ));
     }
+    if !Feature::TieredCache.is_in(number) && inputs.is(&alluxio::MODE, CacheMode::Tiered.name()) {
+        violations.push(needs_version(
+            Path::from(&alluxio::MODE),
+            Feature::TieredCache.since(),
+            number,
+            "use `cluster`",
+        ));
+    }
     if Feature::Catalogs.is_in(number) && !Feature::AnyCatalogName.is_in(number) {
         let names = catalog_names::unusual(inputs).into_iter();
         violations.extend(
@@ -97,7 +106,9 @@ fn lacking_among(versions: &[Version], number: u32, inputs: &Inputs) -> Vec<Viol
     for field in FIELDS {
         let Some(parameter) = field.parameter.filter(|parameter| !declared.contains(parameter.name)) else { continue };
         let nothing = Inputs::default();
-        if !inputs.is_written(field) || same(field, &nothing.value(field), &inputs.value(field)) {
+        // Versions without a mode run `cluster`, and `tiered` has its own error.
+        let is_other_mode = field.path == alluxio::MODE.path && !is_embedded(inputs);
+        if !inputs.is_written(field) || is_other_mode || same(field, &nothing.value(field), &inputs.value(field)) {
             continue;
         }
         let first = later.iter().find(|version| version.parameters().contains(parameter.name));

@@ -3,8 +3,8 @@
 use starburst_schema::codes::input::{COMMITS_UNSAFE, CONFIGURATION_NEEDED, NEEDS_ALLUXIO_SERVERS, NOT_CACHED};
 use starburst_schema::fields::{alluxio, catalogs::CATALOGS, presto};
 
-use crate::cluster::inputs::cache::{SWITCH, is_embedded};
-use crate::cluster::inputs::effective::Inputs;
+use super::Case;
+use crate::cluster::inputs::cache::{CacheMode, SWITCH, is_embedded};
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
@@ -24,7 +24,8 @@ fn cache_address() -> String {
 const MAPPING: &str = "/opt/starburst/presto/etc/s3.json";
 
 /// Applies the rules of one folder.
-pub fn rules(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut Violations) {
+pub fn rules(path: &Path, case: &Case<'_>, entries: &[LocalEntry], found: &mut Violations) {
+    let (inputs, is_tiered) = (case.inputs, case.plan.cache_mode == Some(CacheMode::Tiered));
     let worker = *path == Path::from(&presto::WORKER_CONFIGURATION);
     let port = inputs.written(&presto::HTTP_PORT).as_integer().unwrap_or(8080).to_string();
     for entry in entries {
@@ -50,12 +51,18 @@ pub fn rules(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut V
                     found,
                 );
             }
+            "etc/s3.json" if is_tiered && !worker => {
+                let message =
+                    Message::new("`etc/s3.json` can give users different access to S3, so Trino's cache is off");
+                let instead = Message::new("remove the file, or use `cluster` for ").field(&alluxio::MODE);
+                found.warn_at(&NOT_CACHED, path.clone(), message, instead);
+            }
             // Both folders contain the same catalogs, so one warning is enough.
             name if !worker && name.starts_with("etc/catalog/") && is_embedded(inputs) => {
                 embedded_cache(path, name, &text, found)
             }
             name if !worker && name.starts_with("etc/catalog/") && name != GENERATED_CATALOG => {
-                cache_bypass(path, name, &text, found)
+                cache_bypass(path, name, &text, is_tiered, found)
             }
             _ => {}
         }
@@ -74,7 +81,7 @@ fn reject_setting(path: &Path, file: &str, what: &str, why: &str, found: &mut Vi
     found.error_at(&CONFIGURATION_NEEDED, path.clone(), message, instead);
 }
 
-fn cache_bypass(path: &Path, name: &str, text: &str, found: &mut Violations) {
+fn cache_bypass(path: &Path, name: &str, text: &str, is_tiered: bool, found: &mut Violations) {
     let reads_files = properties(text).any(|(key, value)| key == "connector.name" && FILE_CONNECTORS.contains(&value));
     // Newer releases of Trino find the interface in a file that the node writes.
     let is_cached = text.contains(&cache_address()) || text.contains("s3.security-mapping.config-file");
@@ -84,7 +91,11 @@ fn cache_bypass(path: &Path, name: &str, text: &str, found: &mut Violations) {
             Message::new(format!("`{name}` writes Delta tables through Alluxio, which loses one of two commits"));
         found.warn_at(&COMMITS_UNSAFE, path.clone(), message, Message::new("let the catalog use S3 directly"));
     }
-    if reads_files && !is_cached {
+    if is_tiered && (reads_files || is_delta) && properties(text).all(|(key, _)| key != SWITCH) {
+        let message = Message::new(format!("`{name}` does not use Trino's cache, the first tier of this cluster"));
+        let instead = Message::new("move the catalog to ").field(&CATALOGS).text(", which gives it the cache");
+        found.warn_at(&NOT_CACHED, path.clone(), message, instead);
+    } else if !is_tiered && reads_files && !is_cached {
         let message = Message::new(format!("`{name}` reads S3 directly, so its data is not cached"));
         let instead =
             Message::new(format!("give it the endpoint http://{}/api/v1/s3 to read through Alluxio", cache_address()));

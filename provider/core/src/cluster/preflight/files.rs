@@ -43,7 +43,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
             Ok(None) => {}
             Ok(Some(entries)) if matches!(field.kind, Kind::Folder) => {
                 folder(&path, &entries, found);
-                configuration::rules(&path, inputs, &entries, found);
+                configuration::rules(&path, case, &entries, found);
                 let refused = access::folder(&path, inputs, &entries, found);
                 access::ports_of_folder(case, &path, &entries, found);
                 ignored_lines::rules(case, &path, &entries, &[refused, computed.clone()].concat(), found);

@@ -18,6 +18,7 @@ mod network;
 mod nodes;
 mod objects;
 mod policy_size;
+mod preload;
 mod reads;
 mod removed;
 mod scope;
@@ -134,7 +135,11 @@ pub async fn preflight(
     // Switching from a custom template to the bundled one needs the same reads as a new cluster.
     let scope = Scope { name: prior.is_none(), ..Scope::of(plan, prior.is_none() || plan.template.leaves_custom()) };
     let has_other_endpoints = plan.template.other_version().is_some() && shared_endpoints::differ_by_version(inputs);
-    let scope = Scope { network: scope.network || has_other_endpoints, ..scope };
+    let scope = Scope {
+        network: scope.network || has_other_endpoints,
+        types: scope.types || preload::is_due(inputs, plan),
+        ..scope
+    };
     let scope = if is_custom { scope.for_custom_template() } else { scope };
     let mut read = reads::read(ports, inputs, scope).await?;
     read.facts.account = account;
@@ -170,6 +175,7 @@ pub async fn preflight(
         catalog_permissions::rules(&case, &mut found);
         known_bugs::rules(&case, &mut found);
         objects::rules(ports, &case, &mut found).await;
+        preload::rules(ports, &case, &mut found).await;
         tags::of_services(settings, inputs, &mut found);
     }
     storage::rules(&case, &mut found);

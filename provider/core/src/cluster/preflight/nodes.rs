@@ -8,7 +8,7 @@ use starburst_schema::fields::{alluxio, ec2};
 
 use super::Case;
 use super::reads::{types_in_use, types_of_workers};
-use crate::cluster::inputs::cache::is_embedded;
+use crate::cluster::inputs::cache::{CacheMode, is_embedded};
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::template::{DEFAULT_CACHE_PERCENT, MIN_HEAP_MIB};
@@ -58,7 +58,8 @@ fn memory(case: &Case<'_>, found: &mut Violations) {
             _ => 0,
         };
         let cache = worker.memory_mib * share / 100;
-        let heap = heap(worker.memory_mib, cache, is_embedded(case.inputs));
+        let mode = case.plan.cache_mode.unwrap_or(CacheMode::Tiered);
+        let heap = heap(worker.memory_mib, cache, mode.alluxio_percent(case.inputs));
         if heap < MIN_HEAP_MIB {
             let message = Message::new(format!(
                 "{} has {} MiB; with a cache of {cache} MiB, {heap} MiB are left for Trino, which needs {MIN_HEAP_MIB}",
@@ -83,9 +84,10 @@ fn memory(case: &Case<'_>, found: &mut Violations) {
 
 /// Returns an upper bound on a worker's Trino heap, in MiB. `render/memory.py` applies the same formula to the
 /// slightly smaller total that Linux reports.
-const fn heap(total: u64, cache: u64, is_embedded: bool) -> u64 {
-    let (system, alluxio, proxy) = (total / 8 + 1024, total / 16 + 512, total / 32 + 128);
-    total.saturating_sub(system + cache + if is_embedded { 0 } else { alluxio + proxy })
+fn heap(total: u64, cache: u64, alluxio_percent: u64) -> u64 {
+    let alluxio = (total / 16 + 512).min(1024 + total / 16 * alluxio_percent / 100);
+    let proxy = (total / 32 + 128).min(512 + total / 32 * alluxio_percent / 100);
+    total.saturating_sub(total / 8 + 1024 + cache + if alluxio_percent == 0 { 0 } else { alluxio + proxy })
 }
 
 fn disks(case: &Case<'_>, found: &mut Violations) {

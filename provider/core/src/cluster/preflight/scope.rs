@@ -74,6 +74,7 @@ impl Scope {
             &alluxio::MODE,
             &alluxio::WORKER_STORAGE_MEDIUM,
             &alluxio::WORKER_STORAGE_PERCENT,
+            &alluxio::WORKER_STORAGE_ALLUXIO_PERCENT,
         ]);
         let images = types || any(&[&ec2::IMAGE_ID, &ec2::WORKER_IMAGE_ID, &ec2::IMAGE_REFRESH]);
         Self {

@@ -350,9 +350,16 @@ fn a_configuration_that_leaves_the_node_its_own_is_sound() {
         ("etc/catalog/tpch.properties", "connector.name=tpch"),
     ];
     world.files.insert("conf".into(), files.map(|(name, text)| (name.into(), text.into())).to_vec());
-    let inputs =
-        inputs(&[("presto.coordinatorConfiguration", json!("conf")), ("stack.assetBucket", json!("my-bucket"))]);
-    assert_eq!(violations(run(&world, None, &inputs)), []);
+    // A catalog that only uses Alluxio's endpoint misses the first tier.
+    for (mode, expected) in [("cluster", &[][..]), ("tiered", &[1152])] {
+        let inputs = inputs(&[
+            ("presto.coordinatorConfiguration", json!("conf")),
+            ("stack.assetBucket", json!("my-bucket")),
+            ("alluxio.mode", json!(mode)),
+        ]);
+        let codes: Vec<_> = violations(run(&world, None, &inputs)).into_iter().map(|(code, _)| code).collect();
+        assert_eq!(codes, expected, "{mode}");
+    }
 }
 
 #[test]
@@ -538,8 +545,8 @@ fn every_rule_with_reads_has_a_row() {
     let codes = starburst_schema::codes::input::CODES.iter().map(|code| code.number);
     let codes = codes.filter(|number| *number >= 1130 && *number != 1161);
     // Scenarios of `tests/suite`: `canaries/properties.rs`, `preview_warnings.rs`, `cache_modes.rs`, `endpoints.rs`,
-    // `access.rs`, `isolation.rs`, `roles.rs` and `mirror.rs`.
-    let on_the_simulator = (1168..=1194).collect::<Vec<_>>();
+    // `access.rs`, `isolation.rs`, `roles.rs`, `preload.rs` and `mirror.rs`.
+    let on_the_simulator = (1168..=1197).collect::<Vec<_>>();
     assert_eq!(
         codes.collect::<Vec<_>>(),
         [&here[..], of_custom_templates, &[1164, 1165, 1166, 1167], &on_the_simulator].concat()

@@ -10,7 +10,7 @@ use starburst_schema::{DERIVED, Derived, DerivedParameter as Parameter, FIELDS, 
 
 use crate::cluster::api::{Pending, Plan, Prior};
 use crate::cluster::inputs::effective::{Inputs, default_of};
-use crate::cluster::inputs::parameters::{Uploaded, canonical_network, plain_json};
+use crate::cluster::inputs::parameters::{Uploaded, canonical_network, encode, plain_json};
 use crate::cluster::inputs::{access, catalog_permissions, catalogs, passwords, web_ports};
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::shared_endpoints::{self, is_called};
@@ -93,6 +93,10 @@ pub fn derive(from: &DeriveContext<'_>) -> BTreeMap<String, String> {
     });
     if !from.inputs.is_written(&presto::PACKAGE_URI) {
         from.fill_in(&presto::VERSION, &mut all, |facts| from.release(facts).map(|release| release.to_string()));
+    }
+    let mode = from.plan.cache_mode.filter(|_| !from.plan.template.is_custom());
+    if let Some((mode, parameter)) = mode.zip(alluxio::MODE.parameter) {
+        all.insert(parameter.name.to_owned(), mode.name().to_owned());
     }
     from.fill_in_image(&ec2::IMAGE_ID, &ec2::COORDINATOR_INSTANCE_TYPE, &mut all);
     from.fill_in_image(&ec2::WORKER_IMAGE_ID, &ec2::WORKER_INSTANCE_TYPE, &mut all);
@@ -460,10 +464,13 @@ impl<'a> DeriveContext<'a> {
         token::digest(&[written.as_bytes()]).chars().take(REVISION_LENGTH).collect()
     }
 
-    /// Fills in the parameter of a computed field that the program does not set.
+    /// Fills in the parameter of a computed field. A value from the program is stored too: removing the input keeps it,
+    /// and Pulumi then forgets the old input without an update.
     fn fill_in(&self, field: &Field, all: &mut BTreeMap<String, String>, compute: impl Fn(&Facts) -> Option<String>) {
         let Some(parameter) = field.parameter else { return };
         if self.inputs.is_written(field) {
+            let written = encode(field, self.inputs.written(field)).filter(|_| !self.plan.template.is_custom());
+            all.extend(written.map(|text| (parameter.name.to_owned(), text)));
             return;
         }
         let stored = self.stored.get(parameter.name).cloned();

@@ -345,11 +345,13 @@ fn a_new_cluster_gets_the_current_release_of_trino_and_keeps_it() {
     for (path, value) in [
         ("packages.mirrorUri", json!("s3://bucket/mirror")),
         ("presto.packageUri", json!("s3://bucket/trino-server-479.tar.gz")),
-        ("presto.version", json!(479)),
     ] {
         let program = inputs(&[(path, value)]);
         assert_eq!(release(&created(&program, &facts())), None, "{path}");
     }
+    // The program's release is stored, so that it stays when the input is removed.
+    let pinned = created(&inputs(&[("presto.version", json!(479))]), &facts());
+    assert_eq!(release(&run(&program, &facts(), &pinned, &["stack.tags"])).as_deref(), Some("479"));
     assert_eq!(release(&run(&program, &facts(), &earlier, &["presto.packageUri"])), current);
 }
 

@@ -7,12 +7,12 @@ use starburst_schema::fields::{alluxio, monitoring, presto};
 
 use super::{Rule, View, Violations};
 use crate::cluster::inputs::access::{CERTIFICATES, CONTROLS, LOGINS};
-use crate::cluster::inputs::cache::is_embedded;
+use crate::cluster::inputs::cache::CacheMode;
 use crate::failure::Message;
 use crate::template::{Capability, Engine};
 
 /// The rules.
-pub static RULES: &[Rule] = &[inputs, embedded_cache];
+pub static RULES: &[Rule] = &[inputs, file_cache];
 
 /// The inputs that need a capability. Of each row, only the first one that is set is reported.
 static NEEDS: [(&[&Field], Capability); 6] = [
@@ -45,11 +45,13 @@ fn inputs(view: &View<'_>, found: &mut Violations) {
     }
 }
 
-fn embedded_cache(view: &View<'_>, found: &mut Violations) {
-    if is_embedded(view) && engine(view).is_some_and(|engine| !engine.supports(Capability::FileCache)) {
+fn file_cache(view: &View<'_>, found: &mut Violations) {
+    let Some(mode) = CacheMode::parse(&view.value(&alluxio::MODE)) else { return };
+    if mode.uses_trino() && engine(view).is_some_and(|engine| !engine.supports(Capability::FileCache)) {
         let field = &presto::PACKAGE_URI;
-        let message =
-            Message::new("`embedded` needs Trino 464 or later, and ").field(field).text(" points to another engine");
+        let message = Message::new(format!("`{}` needs Trino 464 or later, and ", mode.name()))
+            .field(field)
+            .text(" points to another engine");
         let instead = Message::new("use `cluster`, or set a later Trino release in ").field(field);
         found.error(&ENGINE_WITHOUT_CACHE, &alluxio::MODE, message, instead);
     }

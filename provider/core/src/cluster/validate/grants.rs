@@ -8,11 +8,12 @@ use starburst_schema::fields::{access, catalogs::CATALOGS, hive_metastore, prest
 use starburst_schema::format::parse_tables;
 
 use super::{Rule, View, Violations};
-use crate::cluster::inputs::access::{Grantee, grants, groups, has_login, password_users};
+use crate::cluster::inputs::access::{grants, groups, has_grant, has_login, password_users};
+use crate::cluster::inputs::cache::preloads;
 use crate::failure::Message;
 use crate::nearest::nearest;
 use crate::path::Path;
-use crate::template::SUPERSET_USER;
+use crate::template::{NODE_USER, SUPERSET_USER};
 
 pub static RULES: &[Rule] = &[one_grantee, groups_exist, users_exist, catalogs_exist, superset_has_grant];
 
@@ -63,6 +64,7 @@ fn users_exist(view: &View<'_>, found: &mut Violations) {
     }
     let mut users: BTreeSet<&str> = password_users(view).into_keys().collect();
     users.extend((view.flag(&superset::ENABLED) != Some(false)).then_some(SUPERSET_USER));
+    users.extend(preloads(view).then_some(NODE_USER));
     let of_grants = grants(view).filter_map(|grant| Some((grant.path("user"), grant.text("user")?)));
     let members = groups(view).into_iter().flat_map(|(group, members)| {
         members.into_iter().map(move |member| (Path::from(&access::GROUPS).key(group), member))
@@ -105,12 +107,7 @@ fn superset_has_grant(view: &View<'_>, found: &mut Violations) {
     if !is_known || !has_login(view) || !view.is_on(&superset::ENABLED) {
         return;
     }
-    let groups = groups(view);
-    let includes_superset = |grantee| match grantee {
-        Grantee::User(name) => name == SUPERSET_USER,
-        Grantee::Group(name) => groups.get(name).is_some_and(|members| members.contains(SUPERSET_USER)),
-    };
-    if !grants(view).filter_map(|grant| grant.grantee()).any(includes_superset) {
+    if !has_grant(view, SUPERSET_USER) {
         let instead = Message::new(format!("add a grant for the user `{SUPERSET_USER}`"));
         found.warn(&SUPERSET_WITHOUT_GRANT, &access::GRANTS, Message::new("Superset will not see any tables"), instead);
     }

@@ -16,6 +16,7 @@ mod leaf;
 mod metastore;
 mod names;
 mod parameter_size;
+mod preload;
 mod presto;
 mod required;
 mod rolling;
@@ -63,6 +64,7 @@ pub static RULES: &[&[Rule]] = &[
     checksums::RULES,
     alluxio::RULES,
     embedded_cache::RULES,
+    preload::RULES,
     metastore::RULES,
     endpoints::RULES,
     s3::RULES,

@@ -8,6 +8,12 @@ Full: {Fn::Equals: [{Ref: ResourceTypes}, full]}
 HasKeyName: {Fn::Not: [{Fn::Equals: [{Ref: KeyName}, ""]}]}
 HasKmsKey: {Fn::Not: [{Fn::And: [{Fn::Equals: [{Ref: VolumeKmsKey}, alias/aws/ebs]}, {Fn::Equals: [{Ref: LastingKey}, alias/aws/ebs]}]}]}
 HasWorkerVolume: {Fn::Equals: [{Ref: WorkerMountVolume}, "yes"]}
+# Only the first and the last preloaded folder replace the workers, and only if they change Alluxio's share
+PreloadSetsShare:
+  Fn::And:
+    - {Fn::Equals: [{Ref: AlluxioMode}, tiered]}
+    - {Fn::Equals: [{Ref: AlluxioPercent}, ""]}
+    - {Fn::Not: [{Fn::Equals: [{Ref: AlluxioPreload}, ""]}]}
 # Workers scale with the query load
 Scales:
   Fn::And:
@@ -107,7 +113,7 @@ KeepsNodeSecrets:
 
 # Access. The client address comes from the first slot during creation, and from a parameter afterward.
 KnowsAddress: {Fn::Not: [{Fn::Equals: [{Ref: ClientAddress}, ""]}]}
-HasAlluxioAddress: {Fn::And: [{Condition: Full}, {Fn::Equals: [{Ref: AlluxioMode}, cluster]}]}
+HasAlluxioAddress: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: AlluxioMode}, embedded]}]}]}
 ShowsAlluxio: {Fn::Equals: [{Ref: AlluxioWebPorts}, open]}
 # Either each role has its own security group, or all ports are open between nodes. `pending` enables both.
 Isolates: {Fn::And: [{Condition: Full}, {Fn::Not: [{Fn::Equals: [{Ref: NodeIsolation}, "no"]}]}]}

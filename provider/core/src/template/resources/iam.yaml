@@ -34,7 +34,7 @@ Role:
                 StringEquals:
                   "aws:ResourceTag/aws:cloudformation:stack-id": {Ref: AWS::StackId}
                   "aws:ResourceTag/aws:cloudformation:logical-id": {Fn::If: [SharesPorts, [Coordinators, Workers], Coordinators]}
-                ForAllValues:StringLike: {aws:TagKeys: ["starburst:status", "starburst:log*", "starburst:catalogs", "starburst:access"]}
+                ForAllValues:StringLike: {aws:TagKeys: ["starburst:status", "starburst:log*", "starburst:catalogs", "starburst:access", "starburst:preload"]}
             # Attach a coordinator slot and move the client address to it. CloudFormation does not always tag
             # interfaces and volumes
             - Effect: Allow

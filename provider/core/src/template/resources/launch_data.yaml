@@ -20,6 +20,7 @@ settings:
   - {name: query_log, roles: [coordinator], ref: Queries, value: {Fn::If: [HasQueryLog, {Ref: QueryLog}, ""]}}
 
   - {name: catalogs, roles: [worker], ref: List, value: {Fn::If: [IsDynamic, {Ref: CatalogList}, {Ref: CatalogFiles}]}}
+  - {name: preloads, roles: [worker], ref: Preloads, value: {Fn::If: [PreloadSetsShare, "yes", ""]}}
   - {name: https_port, roles: [worker], ref: TlsPort, value: {Fn::If: [HasInternalTls, {Ref: PrestoHttpsPort}, ""]}}
 
   - name: password_secret

@@ -1,0 +1,1 @@
+"""`alluxio.preload`: the active coordinator keeps folders loaded, and workers read them through Alluxio."""
