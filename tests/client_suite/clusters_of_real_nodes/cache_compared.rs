@@ -8,76 +8,77 @@ mod tables;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
+use real_clients::pulumi::UP;
 use starburst_tests::real::cluster::{Cluster, Wanted};
-use starburst_tests::real::s3::Link;
 use starburst_tests::real::{self, RealWorld};
 
-use super::cache_mode::Mode;
 use super::catalogs::{SHORT_GRACE, needs_of, with_script};
-use rounds::{Bench, Costs, Run, Work};
-use tables::{Tables, Way};
+use rounds::{Bench, Costs, ROUNDS, Run, Work};
+use tables::{REMOTE, Tables, Way};
 
 const RELEASE: u32 = 483;
 /// Four workers with full caches.
-const MEMORY: u64 = 17;
-const S3: Link = Link { latency: Duration::from_millis(30), bytes_per_second: Some(100_000_000) };
+const MEMORY: u64 = 20;
 /// Time until Alluxio's clients have refreshed their worker list. Trino's coordinator is faster.
 const NEW_WORKER_IS_KNOWN: Duration = Duration::from_secs(25);
 
 #[test(slow)]
-fn of_the_alluxio_cluster() -> Result<()> {
-    compare("of_the_alluxio_cluster", Mode::Cluster)
-}
-
-#[test(slow)]
-fn inside_trino() -> Result<()> {
-    compare("inside_trino", Mode::Embedded)
-}
-
-fn compare(name: &str, mode: Mode) -> Result<()> {
+fn all_modes() -> Result<()> {
     let body = |base: &std::path::Path| {
         let wanted = Wanted { coordinators: 1, workers: 1, metastore: "standalone" };
-        let script = format!("{SHORT_GRACE}[[ $1 == coordinator ]] || exit 0\n{}", tables::PLAIN_CATALOGS);
-        let usual = with_script(base, wanted, RELEASE, &script)?
-            .replace("catalogs: {}", "catalogs: { lake: { iceberg: {} }, gen: { tpch: {} } }");
+        let program = with_script(base, wanted, RELEASE, &format!("{SHORT_GRACE}{}", tables::OTHER_CATALOGS))?
+            .replace("catalogs: {}", "catalogs: { lake: { iceberg: {} }, gen: { tpch: {} } }")
+            .replace("workerStorage: {", "workerStorage: { alluxioPercent: 50,")
+            .replace("minInService: 1, ", "");
         let world = RealWorld::start(base, &real::Options { usual_java: true, ..real::Options::default() })?;
-        let cluster = Cluster::of(world, wanted, usual.clone())?;
-        let grow = |workers: &str| {
-            cluster.project.config_set("workerCount", workers)?;
-            mode.apply(&cluster, &usual).map(|_| std::thread::sleep(NEW_WORKER_IS_KNOWN))
-        };
-        mode.apply(&cluster, &usual)?;
+        let cluster = Cluster::of(world, wanted, program)?;
+        grow(&cluster, "1")?;
         let bench = Bench::new(&cluster, Tables::new(&cluster, base)?)?;
-        cluster.world.s3.store().set_link(S3);
-        let of_one = measure(&cluster, &bench, "one worker", 3)?;
-        grow("3")?;
-        // They share the cores of one machine, so more rounds would say little more about their times.
-        let of_three = measure(&cluster, &bench, "three workers", 1)?;
-        let copies = copies(&cluster, &bench)?;
-        let kept = still_cached(&bench, || grow("4"))?;
-        println!("measured: {copies:.2} copies on three workers; {:.0} % still cached with a fourth", kept * 100.0);
-        [of_one, of_three].iter().try_for_each(|costs| check_bytes(mode, costs))?;
-        // Trino gives a split to another worker if the preferred one is busy, and chance decides where a file belongs.
-        let (most_copies, least_kept) = if mode == Mode::Cluster { (1.05, 0.95) } else { (1.5, 0.6) };
-        ensure!(copies <= most_copies && kept >= least_kept, "{copies} copies, {kept} still cached");
+        // The checks come last, so that one failure does not hide the other figures.
+        let mut checks = vec![check_bytes(&measure(&cluster, &bench, "one worker")?)];
+        grow(&cluster, "3")?;
+        checks.push(check_bytes(&measure(&cluster, &bench, "three workers")?));
+        checks.extend(Way::CACHED.map(|way| one_copy(&cluster, &bench, way)));
+        checks.push(still_cached_with_a_fourth_worker(&cluster, &bench));
+        checks.push(preloaded(&cluster, &bench));
+        let failures: Vec<_> = checks.into_iter().filter_map(Result::err).collect();
+        ensure!(failures.is_empty(), "{failures:#?}");
         cluster.world.end().map(drop)
     };
-    super::on_real_nodes_with(&format!("cache_compared::{name}"), MEMORY, || needs_of(RELEASE), body)
+    super::on_real_nodes_with("cache_compared::all_modes", MEMORY, || needs_of(RELEASE), body)
 }
 
-fn measure(cluster: &Cluster, bench: &Bench<'_>, title: &str, rounds: usize) -> Result<Costs> {
-    bench.warm_up()?;
+fn resize(cluster: &Cluster, workers: &str) -> Result<()> {
+    cluster.project.config_set("workerCount", workers)?;
+    cluster.act(UP)?;
+    cluster.until_drained()
+}
+
+fn grow(cluster: &Cluster, workers: &str) -> Result<()> {
+    resize(cluster, workers)?;
+    for node in [cluster.nodes("coordinator"), cluster.nodes("worker")].concat() {
+        cluster.world.on(&node, "python3", &["-c", tables::START_CLUSTER_PROXY])?;
+    }
+    std::thread::sleep(NEW_WORKER_IS_KNOWN);
+    Ok(())
+}
+
+fn measure(cluster: &Cluster, bench: &Bench<'_>, title: &str) -> Result<Costs> {
+    // Warms up the JIT compilers.
+    bench.round(0, &mut Costs::new())?;
     let mut costs = Costs::new();
-    (1..=rounds).try_for_each(|number| bench.round(number, &mut costs))?;
-    cluster.say(&format!("measured with {title}: seconds (processor seconds), requests / MB"));
-    rounds::print(&costs);
+    for number in 1..=ROUNDS {
+        bench.round(number, &mut costs)?;
+        cluster.say(&format!("round {number}"));
+    }
+    rounds::print(title, &costs);
     Ok(costs)
 }
 
-/// Returns how many copies of a table the workers store after three reads.
-fn copies(cluster: &Cluster, bench: &Bench<'_>) -> Result<f64> {
+/// Checks how many copies of a table the workers store after three reads.
+fn one_copy(cluster: &Cluster, bench: &Bench<'_>, way: Way) -> Result<()> {
     let files = &bench.large;
-    let table = bench.tables.with(files, "hive", Way::Cached)?;
+    let table = way.table("hive", &bench.tables.with(files, "hive", REMOTE)?);
     let marker = "/run/before-the-table";
     let on_workers = |program: &str, arguments: &[&str]| -> Result<String> {
         cluster.nodes("worker").iter().map(|id| cluster.world.on(id, program, arguments)).collect()
@@ -86,33 +87,78 @@ fn copies(cluster: &Cluster, bench: &Bench<'_>) -> Result<f64> {
     for _ in 0..3 {
         bench.run(Work::Full, &rounds::read(Work::Full, &table))?;
     }
-    let sizes = on_workers("find", &["/mnt/ramdisk", "-type", "f", "-newer", marker, "-printf", "%s\n"])?;
-    Ok(sizes.lines().filter_map(|size| size.parse::<f64>().ok()).sum::<f64>() / files.bytes() as f64)
+    let sizes =
+        on_workers("find", &["/mnt/ramdisk", "/mnt/embedded", "-type", "f", "-newer", marker, "-printf", "%s\n"])?;
+    let copies = sizes.lines().filter_map(|size| size.parse::<f64>().ok()).sum::<f64>() / files.bytes() as f64;
+    println!("measured: {way:?} has {copies:.2} copies on three workers");
+    // Trino gives a split to another worker if the preferred one is busy.
+    ensure!(copies <= if way == Way::Cluster { 1.05 } else { 1.5 }, "{way:?} has {copies} copies");
+    Ok(())
 }
 
-/// Returns the part of a cached table that is not fetched again after a change. Many files make chance matter less.
-fn still_cached(bench: &Bench<'_>, change: impl FnOnce() -> Result<()>) -> Result<f64> {
-    let sql = rounds::read(Work::Small, &bench.tables.with(&bench.small, "hive", Way::Cached)?);
-    let cold = bench.run(Work::Small, &sql)?;
-    bench.run(Work::Small, &sql)?;
-    change()?;
-    Ok(1.0 - bench.run(Work::Small, &sql)?.megabytes / cold.megabytes)
+/// Checks the part of a cached table that is not fetched again. Many files make chance matter less.
+fn still_cached_with_a_fourth_worker(cluster: &Cluster, bench: &Bench<'_>) -> Result<()> {
+    let name = bench.tables.with(&bench.small, "hive", REMOTE)?;
+    let read = |way: &Way| bench.run(Work::Small, &rounds::read(Work::Small, &way.table("hive", &name)));
+    let read_all = || Way::CACHED.iter().map(read).collect::<Result<Vec<_>>>();
+    let (cold, _) = (read_all()?, read_all()?);
+    grow(cluster, "4")?;
+    for ((way, cold), after) in Way::CACHED.into_iter().zip(cold).zip(read_all()?) {
+        let kept = 1.0 - after.megabytes / cold.megabytes;
+        println!("measured: {way:?} has {:.0} % still cached with a fourth worker", kept * 100.0);
+        ensure!(kept >= if way == Way::Cluster { 0.95 } else { 0.6 }, "{way:?} has {kept} still cached");
+    }
+    Ok(())
+}
+
+/// Measures the first query of preloaded tables, and again after all workers were replaced. Each round has its own
+/// tables, so they are smaller than the others.
+fn preloaded(cluster: &Cluster, bench: &Bench<'_>) -> Result<()> {
+    let mut tables = Vec::new();
+    for _ in 0..ROUNDS {
+        for (work, format, files) in [(Work::Small, "hive", &bench.small), (Work::Full, "lake", &bench.large.times(1))]
+        {
+            tables.push((work, format, bench.tables.with(files, format, "alluxio/hot")?));
+        }
+    }
+    cluster.set_preload(&["hot"])?;
+    let url = cluster.coordinator()?;
+    for (title, sizes) in [("preloaded", &["3"][..]), ("preloaded on new workers", &["0", "3"])] {
+        sizes.iter().try_for_each(|workers| resize(cluster, workers))?;
+        cluster.until_preloaded()?;
+        let mut costs = Costs::new();
+        for (work, format, name) in &tables {
+            let mut answers = Vec::new();
+            for way in rounds::shuffled(name, [Way::Tiered, Way::Plain]) {
+                let (rows, cost) = cost::of(cluster, &url, &rounds::read(*work, &way.table(format, name)))?;
+                let run = if way == Way::Plain { Run::Cold } else { Run::Preloaded };
+                costs.entry((*work, *format, way, run)).or_default().push(cost);
+                answers.push(rows);
+            }
+            ensure!(answers[0] == answers[1], "{name} gives {answers:?}");
+        }
+        rounds::print(title, &costs);
+        check_bytes(&costs)?;
+    }
+    Ok(())
 }
 
 /// Compares the bytes that each statement transfers with and without the cache.
-fn check_bytes(mode: Mode, costs: &Costs) -> Result<()> {
-    for ((work, format, run), all) in costs {
-        let most = match (run, work, mode) {
-            (Run::Local, ..) => 0.0,
-            (Run::Warm, _, Mode::Cluster) => 0.02,
-            (Run::Warm, _, Mode::Embedded) => 0.3,
-            (Run::Cold, Work::Selective, Mode::Cluster) => 12.0,
-            (Run::Cold, Work::Selective, Mode::Embedded) => 2.5,
-            (Run::Cold, Work::Full, Mode::Cluster) => 2.5,
+fn check_bytes(costs: &Costs) -> Result<()> {
+    for ((work, format, way, run), all) in costs {
+        let most = match (way, run, work) {
+            (Way::Local, ..) => 0.0,
+            (_, Run::Preloaded, _) => 0.05,
+            (Way::Cluster, Run::Warm, _) => 0.02,
+            (_, Run::Warm, _) => 0.3,
+            (Way::Cluster, _, Work::Selective) => 12.0,
+            (Way::Cluster, _, Work::Full) => 2.5,
+            (_, _, Work::Selective) => 2.0,
             _ => 1.2,
         };
-        let ratio = cost::median(all).megabytes / cost::median(&costs[&(*work, *format, Run::Plain)]).megabytes;
-        ensure!(ratio <= most, "{work:?}, {format}, {run:?}: {ratio:.2} times the bytes of no cache");
+        let plain = cost::median(&costs[&(*work, *format, Way::Plain, Run::Cold)]);
+        let ratio = cost::median(all).megabytes / plain.megabytes;
+        ensure!(ratio <= most, "{work:?}, {format}, {way:?}, {run:?}: {ratio:.2} times the bytes of no cache");
     }
     Ok(())
 }

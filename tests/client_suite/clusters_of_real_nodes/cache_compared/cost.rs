@@ -13,11 +13,12 @@ pub const CLIENT: [&str; 4] = [
     "-H",
     "X-Trino-User: test",
     "-H",
-    "X-Trino-Session: task_scale_writers_enabled=false,hive.compression_codec=SNAPPY,plain_hive.compression_codec=SNAPPY",
+    "X-Trino-Session: task_scale_writers_enabled=false,hive.compression_codec=SNAPPY,plain_hive.compression_codec=SNAPPY,\
+     cluster_hive.compression_codec=SNAPPY,embedded_hive.compression_codec=SNAPPY",
 ];
 const LIMIT: Duration = Duration::from_secs(300);
 /// S3 counts as idle after this long without traffic.
-const QUIET: Duration = Duration::from_millis(200);
+const QUIET: Duration = Duration::from_millis(100);
 /// The time unit of `/proc/PID/stat` on Linux.
 const TICKS_PER_SECOND: f64 = 100.0;
 

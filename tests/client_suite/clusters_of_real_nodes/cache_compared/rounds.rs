@@ -1,14 +1,14 @@
 //! Rounds of the same statements through the cache, from S3 and from local files, in shuffled order.
 
 use std::collections::BTreeMap;
-use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher, Hash};
 
 use anyhow::{Result, ensure};
-use serde_json::Value;
+use serde_json::{Value, json};
 use starburst_tests::real::cluster::Cluster;
 
 use super::cost::{self, Cost};
-use super::tables::{Files, Tables, Way};
+use super::tables::{Files, LOCAL, REMOTE, Tables, Way};
 
 /// The catalogs of Hive and Iceberg tables.
 const FORMATS: [&str; 2] = ["hive", "lake"];
@@ -28,16 +28,20 @@ pub enum Work {
     Write,
 }
 
-/// The columns of the report.
+/// Which read of a table this is. Without a cache, all count as cold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Run {
-    Local,
-    Plain,
     Cold,
     Warm,
+    /// The first query of a preloaded table.
+    Preloaded,
 }
 
-pub type Costs = BTreeMap<(Work, &'static str, Run), Vec<Cost>>;
+pub type Costs = BTreeMap<(Work, &'static str, Way, Run), Vec<Cost>>;
+
+pub const ROUNDS: usize = 5;
+const LARGE_ROWS: u32 = 1_500_000;
+const WRITTEN_ROWS: u32 = 500_000;
 
 /// The tables that all rounds share, and the expected results.
 pub struct Bench<'a> {
@@ -46,64 +50,49 @@ pub struct Bench<'a> {
     pub tables: Tables<'a>,
     pub large: Files,
     pub small: Files,
-    /// The table that write statements copy. It has one large file.
+    /// The table that write statements copy.
     source: String,
-    uncached: BTreeMap<(Work, &'static str, Way), String>,
+    local: BTreeMap<(Work, &'static str), String>,
     answers: BTreeMap<Work, Vec<Value>>,
 }
 
 impl<'a> Bench<'a> {
     pub fn new(cluster: &'a Cluster, tables: Tables<'a>) -> Result<Self> {
-        let (large, small) = (tables.file_of(1_500_000)?, tables.file_of(3_500)?.times(200));
-        let source = tables.with(&large, "hive", Way::Local)?;
-        let (large, mut uncached) = (large.times(4), BTreeMap::new());
-        for (format, way) in FORMATS.into_iter().flat_map(|format| [(format, Way::Local), (format, Way::Plain)]) {
-            let table = tables.with(&large, format, way)?;
-            uncached.insert((Work::Full, format, way), table.clone());
-            uncached.insert((Work::Selective, format, way), table);
-            uncached.insert((Work::Small, format, way), tables.with(&small, format, way)?);
+        let (large, small) = (tables.file_of(LARGE_ROWS)?.times(3), tables.file_of(3_500)?.times(150));
+        let source = Way::Local.table("hive", &tables.with(&tables.file_of(WRITTEN_ROWS)?, "hive", LOCAL)?);
+        let (mut local, mut answers) = (BTreeMap::new(), BTreeMap::from([(Work::Write, vec![json!([WRITTEN_ROWS])])]));
+        for (work, files) in [(Work::Full, &large), (Work::Selective, &large), (Work::Small, &small)] {
+            for format in FORMATS {
+                local
+                    .insert((work, format), read(work, &Way::Local.table(format, &tables.with(files, format, LOCAL)?)));
+            }
+            answers.insert(work, cluster.query(&local[&(work, "hive")])?);
         }
-        let mut answers = BTreeMap::from([(Work::Write, vec![serde_json::json!([1_500_000])])]);
-        for work in [Work::Full, Work::Selective, Work::Small] {
-            answers.insert(work, cluster.query(&read(work, &uncached[&(work, "hive", Way::Local)]))?);
-        }
-        ensure!(answers[&Work::Full][0][0] == 6_000_000 && answers[&Work::Small][0][0] == 700_000, "{answers:?}");
+        ensure!(answers[&Work::Full][0][0] == 3 * LARGE_ROWS && answers[&Work::Small][0][0] == 525_000, "{answers:?}");
         cluster.say(&format!("tables of {} and {} MB", large.bytes() / 1_000_000, small.bytes() / 1_000_000));
-        Ok(Self { cluster, url: cluster.coordinator()?, tables, large, small, source, uncached, answers })
+        Ok(Self { cluster, url: cluster.coordinator()?, tables, large, small, source, local, answers })
     }
 
-    /// Warms up the JIT compiler. Per-request code needs the most repetitions.
-    pub fn warm_up(&self) -> Result<()> {
-        for format in FORMATS {
-            let small = self.statement(Work::Small, format, Way::Cached)?;
-            (0..6).try_for_each(|_| self.run(Work::Small, &small).map(drop))?;
-            self.run(Work::Full, &self.statement(Work::Full, format, Way::Cached)?)?;
-            self.run(Work::Write, &self.statement(Work::Write, format, Way::Cached)?)?;
-        }
-        Ok(())
-    }
-
-    /// Runs each statement once in each way, and adds what it cost.
+    /// Runs each statement once in each way, and adds what it cost. The ways of a statement run next to each other, so
+    /// that they meet the same load of the machine.
     pub fn round(&self, number: usize, costs: &mut Costs) -> Result<()> {
-        let mut steps = Vec::new();
         let works = [Work::Full, Work::Selective, Work::Small, Work::Write];
-        for (work, format) in works.into_iter().flat_map(|work| FORMATS.map(|format| (work, format))) {
-            // A write to local files says nothing about a cache.
-            let ways = [Way::Cached, Way::Plain, Way::Local].into_iter().take(if work == Work::Write { 2 } else { 3 });
-            steps.extend(ways.map(|way| (work, format, way)));
-        }
-        let shuffled = BuildHasherDefault::<DefaultHasher>::default();
-        steps.sort_by_key(|(work, format, way)| shuffled.hash_one((number, work, format, *way as u8)));
-        for (work, format, way) in steps {
-            let sql = self.statement(work, format, way)?;
-            let runs: &[Run] = match way {
-                Way::Local => &[Run::Local],
-                Way::Plain => &[Run::Plain],
-                Way::Cached if work == Work::Write => &[Run::Cold],
-                Way::Cached => &[Run::Cold, Run::Warm, Run::Warm],
-            };
-            for run in runs {
-                costs.entry((work, format, *run)).or_default().push(self.run(work, &sql)?);
+        for (work, format) in shuffled(number, works.into_iter().flat_map(|work| FORMATS.map(|format| (work, format))))
+        {
+            let files = if work == Work::Small { &self.small } else { &self.large };
+            let table = (work != Work::Write).then(|| self.tables.with(files, format, REMOTE)).transpose()?;
+            for way in shuffled((number, work, format), Way::CACHED.into_iter().chain([Way::Plain, Way::Local])) {
+                let (sql, runs): (String, &[Run]) = match (&table, way) {
+                    // A write to local files says nothing about a cache.
+                    (None, Way::Local) => continue,
+                    (None, _) => (self.tables.copy_of(&self.source, format, way), &[Run::Cold]),
+                    (Some(_), Way::Local) => (self.local[&(work, format)].clone(), &[Run::Cold]),
+                    (Some(name), Way::Plain) => (read(work, &way.table(format, name)), &[Run::Cold]),
+                    (Some(name), _) => (read(work, &way.table(format, name)), &[Run::Cold, Run::Warm]),
+                };
+                for run in runs {
+                    costs.entry((work, format, way, *run)).or_default().push(self.run(work, &sql)?);
+                }
             }
         }
         Ok(())
@@ -115,15 +104,13 @@ impl<'a> Bench<'a> {
         ensure!(rows == self.answers[&work], "{sql} gives {rows:?}, and local files give {:?}", self.answers[&work]);
         Ok(cost)
     }
+}
 
-    fn statement(&self, work: Work, format: &'static str, way: Way) -> Result<String> {
-        Ok(match (work, way) {
-            (Work::Write, _) => self.tables.copy_of(&self.source, format, way),
-            (Work::Small, Way::Cached) => read(work, &self.tables.with(&self.small, format, way)?),
-            (_, Way::Cached) => read(work, &self.tables.with(&self.large, format, way)?),
-            _ => read(work, &self.uncached[&(work, format, way)]),
-        })
-    }
+/// Returns the items in an order that depends only on the seed.
+pub fn shuffled<T: Hash>(seed: impl Hash, items: impl IntoIterator<Item = T>) -> Vec<T> {
+    let mut items: Vec<T> = items.into_iter().collect();
+    items.sort_by_key(|item| BuildHasherDefault::<DefaultHasher>::default().hash_one((&seed, item)));
+    items
 }
 
 /// Returns the query of a read workload.
@@ -131,28 +118,22 @@ pub fn read(work: Work, table: &str) -> String {
     if work == Work::Selective { ONE_MONTH } else { ALL_COLUMNS }.replace("{}", table)
 }
 
-/// Prints the medians, each as seconds (processor seconds), requests / MB.
-pub fn print(costs: &Costs) {
-    for (work, format, _) in costs.keys().filter(|(.., run)| *run == Run::Plain) {
-        let of = |run| costs.get(&(*work, *format, run)).map(|all| cost::median(all));
-        let cells = [Run::Local, Run::Plain, Run::Cold, Run::Warm].map(|run| {
-            let cell = |cost: Cost| {
-                let Cost { seconds, processor_seconds, requests, megabytes } = cost;
-                format!("{run:?} {seconds:.2} s ({processor_seconds:.1}), {requests} / {megabytes:.0} MB")
-            };
-            format!("{:36}", of(run).map(cell).unwrap_or_default())
-        });
-        let ratio = |one, other, figure: fn(Cost) -> f64| {
-            of(one).zip(of(other)).map_or("-".to_owned(), |(one, other)| format!("{:.2}", figure(one) / figure(other)))
+/// Prints the medians. A ratio compares statements of the same round, and has its lowest and highest value in brackets.
+pub fn print(title: &str, costs: &Costs) {
+    println!("{title:34} seconds  CPU s  requests     MB  time / no cache     time / local files");
+    for ((work, format, way, run), all) in costs {
+        let against = |other| {
+            let others = costs.get(&(*work, *format, other, Run::Cold)).filter(|_| other != *way)?;
+            let mut ratios: Vec<f64> = all.iter().zip(others).map(|(one, other)| one.seconds / other.seconds).collect();
+            ratios.sort_by(f64::total_cmp);
+            Some(format!("{:.2} [{:.2}, {:.2}]", ratios[ratios.len() / 2], ratios.first()?, ratios.last()?))
         };
-        println!("{:18} {}", format!("{work:?}, {format}"), cells.join(" "));
+        let Cost { seconds, processor_seconds, requests, megabytes } = cost::median(all);
         println!(
-            "{:18} cold / plain {}, in bytes {}; warm / local {}; warm / plain {}",
-            "",
-            ratio(Run::Cold, Run::Plain, |cost| cost.seconds),
-            ratio(Run::Cold, Run::Plain, |cost| cost.megabytes),
-            ratio(Run::Warm, Run::Local, |cost| cost.seconds),
-            ratio(Run::Warm, Run::Plain, |cost| cost.seconds),
+            "{:34} {seconds:7.2} {processor_seconds:6.2} {requests:9} {megabytes:6.1}  {:19} {}",
+            format!("{work:?} {format} {way:?} {run:?}"),
+            against(Way::Plain).unwrap_or_default(),
+            against(Way::Local).filter(|_| *run == Run::Warm).unwrap_or_default(),
         );
     }
 }

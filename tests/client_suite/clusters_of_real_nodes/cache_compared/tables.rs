@@ -8,28 +8,67 @@ use anyhow::{Context, Result, ensure};
 use fake_aws::seed::BUCKET;
 use starburst_tests::real::cluster::Cluster;
 use starburst_tests::real::query::query_as;
-use starburst_tests::real::s3::Object;
+use starburst_tests::real::s3::{Link, Object};
 
 /// Mount point of the shared `volumes` folder on the nodes.
 const ON_NODES: &str = "/run/volumes";
+/// The parent folders of tables: in that shared folder, and in the bucket.
+pub const LOCAL: &str = "local";
+pub const REMOTE: &str = "alluxio/bench";
+const S3: Link = Link { latency: Duration::from_millis(30), bytes_per_second: Some(100_000_000) };
 
-/// Lines of a bootstrap script. They copy both catalogs without the cache; the copies read local files too.
-/// Hive tables of local files need `local:` as their location, which only Trino's own metastore takes.
-pub const PLAIN_CATALOGS: &str = "for name in hive lake; do
-  grep -v -e security-mapping -e fs.cache -e part-size catalog/$name.properties >catalog/plain_$name.properties
-  printf 'fs.local.enabled=true\\nlocal.location=/\\n' >>catalog/plain_$name.properties
+/// Lines of a bootstrap script. They copy both catalogs of the tiered cluster: without a cache, and with the settings of
+/// each other mode. So all modes run in the same JVMs, in shuffled order. Hive tables of local files need `local:` as
+/// their location, which only Trino's own metastore takes.
+pub const OTHER_CATALOGS: &str = r#"mkdir /mnt/embedded && mount -t tmpfs -o size=420M tmpfs /mnt/embedded && chown presto /mnt/embedded
+echo '{"mappings": [{"endpoint": "http://127.0.0.1:29990/api/v1/s3", "region": "us-east-1", "accessKey": "presto", "secretKey": "presto"}]}' >cluster.json
+[[ $1 == coordinator ]] || exit 0
+cd catalog
+for name in hive lake; do
+  grep -v -e fs.cache -e refresh-period $name.properties | sed s/s3.json/cluster.json/ >cluster_$name.properties
+  grep -v -e security-mapping -e part-size $name.properties | sed -e s,/opt/starburst/cache,/mnt/embedded, -e 's/max-sizes=.*/max-sizes=205MB/' >embedded_$name.properties
+  grep -v fs.cache embedded_$name.properties >plain_$name.properties
+  printf 'fs.local.enabled=true\nlocal.location=/\n' >>plain_$name.properties
 done
-grep -v hive.metastore catalog/plain_hive.properties >catalog/local_hive.properties
-printf 'hive.metastore=file\\nhive.metastore.catalog.dir=local:///run/volumes/local/\\n' >>catalog/local_hive.properties
-echo iceberg.add-files-procedure.enabled=true >>catalog/plain_lake.properties
+grep -v hive.metastore plain_hive.properties >local_hive.properties
+printf 'hive.metastore=file\nhive.metastore.catalog.dir=local:///run/volumes/local/\n' >>local_hive.properties
+echo iceberg.add-files-procedure.enabled=true >>plain_lake.properties
+"#;
+
+/// Starts the S3 proxy of `cluster.json` on a node. The node's own proxy checks S3 on each request, and that of the mode
+/// `cluster` does not.
+pub const START_CLUSTER_PROXY: &str = "import sys
+sys.path.append('/opt/starburst')
+from starburst_node.system import alluxio, machine, waiting
+if not alluxio.proxy_answers(29990):
+    machine.start('cluster-proxy', 'presto', alluxio.command(384, '-Dalluxio.proxy.web.port=29990', 'alluxio.proxy.AlluxioProxy'))
+    waiting.until(lambda: alluxio.proxy_answers(29990), 120, 'the second proxy does not answer')
 ";
 
 /// The route by which Trino reads the files.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Way {
     Local,
     Plain,
-    Cached,
+    Tiered,
+    Cluster,
+    Embedded,
+}
+
+impl Way {
+    pub const CACHED: [Self; 3] = [Self::Tiered, Self::Cluster, Self::Embedded];
+
+    /// Returns the full name of a table in the catalog of this way.
+    pub fn table(self, format: &str, name: &str) -> String {
+        let prefix = match (self, format) {
+            (Self::Tiered, _) => "",
+            (Self::Cluster, _) => "cluster_",
+            (Self::Embedded, _) => "embedded_",
+            (Self::Local, "hive") => "local_",
+            (Self::Local | Self::Plain, _) => "plain_",
+        };
+        format!("{prefix}{format}.bench.{name}")
+    }
 }
 
 /// `count` copies of one file.
@@ -80,22 +119,18 @@ impl<'a> Tables<'a> {
         Ok(Files { object: written.pop().context("a file")?.1, count: 1 })
     }
 
-    /// Returns the name of a table that does not exist, in the catalog of this way, and its folder.
-    fn next(&self, format: &str, way: Way) -> (String, String) {
+    /// Returns the name and the folder of a table that does not exist.
+    fn next(&self, parent: &str) -> (String, String) {
         self.number.set(self.number.get() + 1);
         let name = format!("t{}", self.number.get());
-        let prefix = match (way, format) {
-            (Way::Cached, _) => "",
-            (Way::Local, "hive") => "local_",
-            _ => "plain_",
-        };
-        let folder = if way == Way::Local { "local" } else { "alluxio/bench" };
-        (format!("{prefix}{format}.bench.{name}"), format!("{folder}/{name}"))
+        let folder = format!("{parent}/{name}");
+        (name, folder)
     }
 
-    /// Creates a table with these files, bypassing the cache.
-    pub fn with(&self, files: &Files, format: &str, way: Way) -> Result<String> {
-        let (table, folder) = self.next(format, way);
+    /// Creates a table with these files in [`LOCAL`] or a folder of the bucket, bypassing the caches. Returns its name.
+    pub fn with(&self, files: &Files, format: &str, parent: &str) -> Result<String> {
+        let (table, folder) = self.next(parent);
+        let way = if parent == LOCAL { Way::Local } else { Way::Plain };
         for number in 0..files.count {
             let key = format!("{folder}/files/{number}.parquet");
             if way == Way::Local {
@@ -106,7 +141,9 @@ impl<'a> Tables<'a> {
                 self.cluster.world.s3.store().insert(BUCKET, &key, files.object.clone());
             }
         }
-        let plain = if way == Way::Cached { format!("plain_{table}") } else { table.clone() };
+        let plain = way.table(format, &table);
+        // Only the measured statements wait for S3.
+        self.cluster.world.s3.store().set_link(Link::default());
         let location = location(&folder, way);
         let create = |with: String| self.cluster.query(&format!("CREATE TABLE {plain} ({COLUMNS}) WITH ({with})"));
         if format == "hive" {
@@ -115,12 +152,14 @@ impl<'a> Tables<'a> {
             create(format!("location = '{}_table'", location.replace("local:", "file:")))?;
             self.cluster.query(&format!("ALTER TABLE {plain} EXECUTE add_files('{location}/files', 'PARQUET')"))?;
         }
+        self.cluster.world.s3.store().set_link(S3);
         Ok(table)
     }
 
     /// Returns a statement that writes the rows of `source` into a new table.
     pub fn copy_of(&self, source: &str, format: &str, way: Way) -> String {
-        let (table, folder) = self.next(format, way);
+        let (name, folder) = self.next(REMOTE);
+        let table = way.table(format, &name);
         let with = match format {
             "hive" => "format = 'PARQUET'".to_owned(),
             _ => format!("location = '{}', compression_codec = 'SNAPPY'", location(&folder, way)),
