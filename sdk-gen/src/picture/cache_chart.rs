@@ -4,18 +4,18 @@ use anyhow::{Context, Result, ensure};
 
 use super::svg::{Anchor, Canvas, Style};
 
-/// The table's columns after the first, each with the CSS classes of its bars.
+/// The table's first four columns of figures, each with the CSS classes of its bars.
 const SERIES: [(&str, &str); 4] = [
-    ("cluster, cold", "first pale"),
-    ("cluster, warm", "first"),
-    ("embedded, cold", "second pale"),
-    ("embedded, warm", "second"),
+    ("tiered, cold", "first pale"),
+    ("tiered, warm", "first"),
+    ("cluster, cold", "second pale"),
+    ("cluster, warm", "second"),
 ];
 const WIDTH: u32 = 720;
 const LEFT: u32 = 250;
 const TOP: u32 = 84;
 /// Bar length in pixels for the uncached time.
-const UNIT: f64 = 130.0;
+const UNIT: f64 = 170.0;
 const BAR: u32 = 18;
 const GAP: u32 = 16;
 
