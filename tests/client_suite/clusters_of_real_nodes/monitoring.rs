@@ -38,7 +38,7 @@ fn place() -> AccountRegion {
     AccountRegion { account: ACCOUNT.to_owned(), region: REGION.to_owned() }
 }
 
-/// Starts creating a stack with one coordinator, one worker, metrics and an alarm topic.
+/// Starts creating a stack with one coordinator, one worker, a preloaded folder, metrics and an alarm topic.
 fn create(model: &World, body: &str) -> Result<()> {
     let values = [
         ("VPC", seed::VPC),
@@ -46,6 +46,7 @@ fn create(model: &World, body: &str) -> Result<()> {
         ("SecurityGroups", seed::SECURITY_GROUP),
         ("WorkersCount", "1"),
         ("AlluxioS3RootMount", "s3://analytics-data/alluxio"),
+        ("AlluxioPreload", "sales"),
         ("EnableCloudWatchMetrics", "yes"),
         ("AlarmTopic", TOPIC),
     ];
@@ -194,7 +195,7 @@ fn values_are_those_of_the_servers(model: &World) -> Result<()> {
 /// CloudWatch charges per metric, so each group publishes a fixed number, however many nodes it has.
 fn no_more_than_the_documented_metrics(model: &World) -> Result<()> {
     let own = model.with(|w| w.region(&place()).metrics.data.keys().filter(|m| m.namespace == "Starburst").count());
-    ensure!(own == 16, "a coordinators' group publishes 10 metrics and a workers' group 6, and these are {own}");
+    ensure!(own == 17, "a coordinators' group publishes 11 metrics and a workers' group 6, and these are {own}");
     Ok(())
 }
 

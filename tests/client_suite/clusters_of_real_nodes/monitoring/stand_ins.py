@@ -10,6 +10,7 @@ from starburst_node.paths import HOME
 from starburst_node.settings import TrinoSettings
 from starburst_node.system import alluxio, machine, process, waiting
 from starburst_node.watch.cache import CacheMetrics
+from starburst_node.watch.preload import Preload
 
 
 class Recorded(BaseHTTPRequestHandler):
@@ -37,6 +38,10 @@ def boot(node: Node, settings: TrinoSettings, _preparation: object) -> None:
     start("presto", settings.role, settings.port)
     if settings.role == "coordinator":
         start("alluxio", "alluxio", 19999)
+        preload = Preload(node, settings, mock.MagicMock(), mock.Mock(), lambda: True)
+        with mock.patch.object(alluxio, "workers", return_value={}):
+            for poll in preload.duties().values():
+                waiting.retry(poll, 60)
     else:
         start("alluxio", "alluxio_worker", 30000)
         start("alluxio-proxy", "alluxio_proxy", 39999)
