@@ -19,12 +19,21 @@ pub fn changed(w: &mut State, place: &AccountRegion, stack: &str) {
 
 /// Has every coordinator report its current catalog list and access list.
 pub fn report_all(w: &mut State, place: &AccountRegion, stack: &str) {
-    let groups = w.region(place).groups.values().filter(|g| g.stack == stack && g.logical == "Coordinators");
-    let nodes: Vec<String> = groups.flat_map(|g| g.instances.iter().map(|one| one.id.clone())).collect();
-    for id in &nodes {
+    for id in &coordinators(w, place, stack) {
         take(w, place, stack, id);
         super::access::take(w, place, stack, id);
     }
+}
+
+/// Returns the instance IDs of a stack's coordinators.
+pub(super) fn coordinators(w: &mut State, place: &AccountRegion, stack: &str) -> Vec<String> {
+    let groups = w.region(place).groups.values().filter(|g| g.stack == stack && g.logical == "Coordinators");
+    groups.flat_map(|g| g.instances.iter().map(|one| one.id.clone())).collect()
+}
+
+/// Returns the short digest by which a coordinator's tag names a list.
+pub(super) fn digest(list: &str) -> String {
+    Sha256::digest(list.as_bytes()).iter().take(4).map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// Returns a stack's catalog list. Without the secret, the list is in the user data, and only nodes of template version
@@ -44,7 +53,7 @@ pub fn take(w: &mut State, place: &AccountRegion, stack: &str, id: &str) {
         return;
     }
     let Some(list) = list(w, place, stack) else { return };
-    let digest: String = Sha256::digest(list.as_bytes()).iter().take(4).map(|byte| format!("{byte:02x}")).collect();
+    let digest = digest(&list);
     // Trino starts no statement without a worker, so retry until there is one.
     let workers = |group: &&crate::groups::Group| group.stack == stack && group.logical == "Workers";
     if w.region(place).groups.values().find(workers).is_some_and(|group| group.desired == 0) {

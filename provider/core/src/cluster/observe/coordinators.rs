@@ -34,16 +34,17 @@ impl Topic {
         let reports = catalogs::are_live(state, inputs)
             || Feature::FailsClosed.is_in(state.template_version) && !files.is_empty();
         // The template appends `|`, so that the secret with the list is never empty.
-        let version = token::sha256(format!("{files}|").as_bytes())[..SHORT_DIGEST_LENGTH].to_owned();
-        reports.then_some(Self { tag: CATALOGS_TAG, version })
+        reports.then(|| Self::of_list(CATALOGS_TAG, &format!("{files}|")))
     }
 
     /// Returns the topic for a list of preloaded folders. Only the active coordinator reports it.
     pub fn preload(folders: &[String]) -> Self {
-        Self {
-            tag: PRELOAD_TAG,
-            version: token::sha256(folders.join(",").as_bytes())[..SHORT_DIGEST_LENGTH].to_owned(),
-        }
+        Self::of_list(PRELOAD_TAG, &folders.join(","))
+    }
+
+    /// The version of a list is its short digest.
+    fn of_list(tag: &'static str, list: &str) -> Self {
+        Self { tag, version: token::sha256(list.as_bytes())[..SHORT_DIGEST_LENGTH].to_owned() }
     }
 }
 
