@@ -65,6 +65,8 @@ Metadata:
           - LicenseURI
           - LicenseSha256
           - ExchangeURI
+          - PrestoDistribution
+          - PrestoRelease
           - PrestoVersion
           - PrestoPackageURI
           - PrestoPackageSha256
@@ -603,6 +605,19 @@ Parameters:
     AllowedPattern: "s3://[^/\\s]+/.*|"
     Default: ""
     Type: "String"
+  PrestoDistribution:
+    Description: >-
+      The query engine: `trino`, `prestodb`, or `prestosql`, which needs `PrestoPackageURI`. A node fails its boot if
+      the package contains another one. If unset, nodes run Trino, or whatever that package contains.
+    AllowedValues: ["","trino","prestodb","prestosql"]
+    Default: ""
+    Type: "String"
+  PrestoRelease:
+    Description: >-
+      PrestoDB release to install, if `PrestoDistribution` is `prestodb`. If unset, nodes install 0.287.
+    AllowedPattern: ".*"
+    Default: ""
+    Type: "String"
   PrestoVersion:
     Description: >-
       Trino release to install, such as 483. For other distributions and builds, use `PrestoPackageURI` instead.
@@ -620,8 +635,8 @@ Parameters:
     Type: "String"
   PrestoPackageSha256:
     Description: >-
-      SHA-256 of the package in `PrestoPackageURI` or of `PrestoVersion`, in hexadecimal. Nodes check it before they
-      install the package. If unset, nodes check only Trino 476, 483 and 484.
+      SHA-256 of the engine's archive, in hexadecimal. Nodes check it before they install the archive. If unset, nodes
+      check only Trino 476, 483 and 484, and PrestoDB 0.287.
     AllowedPattern: "([0-9a-fA-F]{64})?"
     Default: ""
     Type: "String"
@@ -1286,7 +1301,7 @@ Mappings:
           python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-          echo '991217dd55dea79de6499dc975b54bc412e479d278e24b89eb372d1d97772562  node.sh' | sha256sum -c --status && exec bash node.sh boot
+          echo '5794794e9524f89934804a41d19a34cd843b9ff4af05af18832fb5dbbb2f0cf8  node.sh' | sha256sum -c --status && exec bash node.sh boot
         }
         for _ in {1..60}; do
           start PackedNodeScript5{A..D}
@@ -1623,6 +1638,11 @@ Resources:
             - {IpProtocol: tcp, FromPort: 19998, ToPort: 19999, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
             - {IpProtocol: tcp, FromPort: 29999, ToPort: 29999, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
             - {IpProtocol: tcp, FromPort: 29999, ToPort: 29999, SourceSecurityGroupId: {Ref: WorkerPorts}}
+            # The metastore creates and deletes the folders of tables at alluxio://
+            - Fn::If:
+                - HasMetastoreSlot
+                - {IpProtocol: tcp, FromPort: 19998, ToPort: 19998, SourceSecurityGroupId: {Ref: MetastorePorts}}
+                - {Ref: AWS::NoValue}
           - {Ref: AWS::NoValue}
   NodeToNode:
     Type: AWS::EC2::SecurityGroupIngress
@@ -2241,6 +2261,8 @@ Resources:
                     license=${LicenseURI}
                     license_sha256=${LicenseSha256}
                     exchange=${ExchangeURI}
+                    distribution=${PrestoDistribution}
+                    release=${PrestoRelease}
                     version=${PrestoVersion}
                     presto=${PrestoPackageURI}
                     presto_sha256=${PrestoPackageSha256}
@@ -2398,6 +2420,8 @@ Resources:
                     license=${LicenseURI}
                     license_sha256=${LicenseSha256}
                     exchange=${ExchangeURI}
+                    distribution=${PrestoDistribution}
+                    release=${PrestoRelease}
                     version=${PrestoVersion}
                     presto=${PrestoPackageURI}
                     presto_sha256=${PrestoPackageSha256}
@@ -2465,6 +2489,7 @@ Resources:
                     trusted=${TrustedCertificates}
                     session_manager=${SessionManager}
                     port=${PrestoHttpPort}
+                    distribution=${PrestoDistribution}
                     metastore=${MetastoreType}
                     metrics=${EnableCloudWatchMetrics}
                     superset_sha256=${SupersetPackageSha256}
@@ -3129,7 +3154,7 @@ Resources:
      from starburst_node.system.downloads import UPLOAD, Downloads
 
      KEYSTORE = paths.TRINO_ETC / "tls.pem"
-     # On the slot's volume, so the next coordinator boots even if an input is invalid or the identity provider is down.
+
      SAVED = paths.DATA / "access"
      OIDC = "presto.authentication.oidc"
      CONTROL = "presto.accessControl"
@@ -3141,7 +3166,7 @@ Resources:
 
      	certificate: str = field(default="", repr=False)
      	certificate_source: str = ""
-     	# The secret's ARN and the hash, by user.
+
      	passwords: dict[str, list[str]] = field(default_factory=dict, repr=False)
      	client_secret: str = field(default="", repr=False)
      	client_secret_source: str = ""
@@ -3160,7 +3185,7 @@ Resources:
      		self._saved = sealed.read(SAVED, shared_secret)
      		known = json.loads(self._saved or "{}")
      		self.good = Good(**{name: known[name] for name in vars(Good()) if name in known})
-     		# Template version 4 saved "allow all".
+
      		if self.good.rules == _text(grants.OPEN):
      			self.good.rules = self.good.rules_source = ""
      		self._refused_rules = ("", "")
@@ -3196,7 +3221,11 @@ Resources:
      		client_secret = listed.client_secret if has_client else ""
      		values = secrets.Batch(self._node.aws, [listed.certificate_secret, client_secret, *users.values()])
      		passwords = self._read_passwords(users, values, problems) if self._settings.login else {}
-     		# Revocations come before the rules, whose download and check take a while.
+     		has_rules = self._settings.rules and self._engine.supports("access-control")
+     		if not has_rules and self._settings.login and listed.unrestricted != "yes":
+     			problems.append(f"{CONTROL}: {self._engine.title} cannot enforce it, so nobody can log in")
+     			passwords = {}
+
      		self._write_passwords({user: hashed for user, hashed in passwords.items() if user in self.good.passwords})
      		part(listed.certificate_input, lambda: self._take_certificate(listed, values))
      		self.write_keystore()
@@ -3204,7 +3233,7 @@ Resources:
      			part(f"{OIDC}.clientSecretArn", lambda: self._take_client_secret(listed, values))
      		self.tell_relay()
      		rules_before, rules_hold = files.read(login.RULES), True
-     		if self._settings.rules:
+     		if has_rules:
      			part(f"{CONTROL}.groups", lambda: _take_groups(listed))
      			rules_hold = part(f"{CONTROL}.{'rules' if listed.rules else 'grants'}", lambda: self._take_rules(listed))
      		if rules_hold and passwords != self.good.passwords:
@@ -3216,7 +3245,7 @@ Resources:
 
      	def write_last_good(self) -> None:
      		"""For a boot without a usable list. No table is open unless grants or rules were saved."""
-     		self._write_passwords(self.good.passwords)
+     		self._write_passwords(self.good.passwords if self._engine.supports("access-control") else {})
      		self.write_keystore()
      		self.tell_relay()
      		if self._settings.rules:
@@ -3234,7 +3263,7 @@ Resources:
 
      	def tell_relay(self) -> None:
      		if self._settings.oidc_issuer:
-     			# Never send the old identity provider's secret to a new one.
+
      			secret = self.good.client_secret if self.good.client_secret_source == self._client() else ""
      			of_folder = files.read(paths.TRINO_ETC / login.OF_FOLDER)
      			relay.set_provider(login.provider(self._settings, self.metadata, of_folder, secret))
@@ -3256,7 +3285,7 @@ Resources:
      				read[user] = [reference, login.password_hash(self._shared_secret, user, password)]
      			except NodeError as error:
      				problems.append(f"presto.authentication.passwords.{user}: {error}")
-     				# Deleting a secret or its key revokes the password.
+
      				if user in self.good.passwords and not isinstance(error, secrets.GoneError):
      					read[user] = self.good.passwords[user]
      		return read
@@ -3279,7 +3308,7 @@ Resources:
      		else:
      			pem = certificates.keystore(values.read(listed.certificate_secret))
      		flaw = certificates.flaw(pem, listed.name)
-     		# A flawed certificate is better than none: clients can choose to accept it.
+
      		if not flaw or not good.certificate:
      			good.certificate, good.certificate_source = pem, source
      		if flaw:
@@ -3314,7 +3343,7 @@ Resources:
 
      	def _open(self, listed: AccessList) -> None:
      		if not listed.is_for(self._settings):
-     			# The new coordinators may have rules in their folder, or other authentication.
+
      			if not login.RULES.exists():
      				self._write_rules(self.good.rules)
      			raise NodeError("this coordinator keeps its rules and users until it is replaced")
@@ -3362,7 +3391,7 @@ Resources:
      	try:
      		text = grants.group_file(json.loads(listed.groups or "{}"))
      	except (ValueError, TypeError, AttributeError):
-     		# Trino does not start without the file.
+
      		files.update(login.GROUPS, files.read(login.GROUPS), reader="presto")
      		raise
      	files.update(login.GROUPS, text, reader="presto")
@@ -3401,13 +3430,13 @@ Resources:
      	rules: str = ""
      	rules_sha256: str = ""
      	publishes: str = "no"
-     	# `yes` if the program has neither grants nor rules. Nothing else opens all tables.
+
      	unrestricted: str = "no"
-     	# Identifies the intended coordinators by folder, script, issuer and client. An update changes the list before it
-     	# replaces them.
+
+
      	configuration: str = ""
      	client: str = ""
-     	# The certificate, secrets and objects that the coordinators' role may read once the same update has reached it.
+
      	permissions: str = ""
 
      	@staticmethod
@@ -3449,7 +3478,7 @@ Resources:
      from starburst_node.settings import CoordinatorSettings
      from starburst_node.system import waiting
 
-     # New IAM permissions take time to propagate.
+
      PERMISSION_SECONDS = 60
 
 
@@ -3521,15 +3550,15 @@ Resources:
      	text = render.site(settings, place, keys)
      	if isinstance(settings, WorkerSettings):
      		text += render.storage(settings, place.address, sizes)
-     	# The user's properties come last, so they win.
+
      	text += render.from_pairs(keys.properties)
      	text += properties.write(json.loads(secrets.read(node.aws, settings.properties_secret) or "{}"))
      	text += render.from_pairs(settings.properties) + render.from_pairs(passwords)
      	files.write(CONF / "alluxio-site.properties", text, reader="presto")
-     	# The S3 proxy logs every request, thousands per second.
+
      	quiet = "log4j.logger.alluxio.web.ProxyWebServer=WARN\n"
      	files.write(CONF / "log4j.properties", files.read(CONF / "log4j.properties") + quiet)
-     	# Trino's Alluxio client reads this path.
+
      	files.link(Path("/etc/alluxio"), CONF)
 
 
@@ -3578,7 +3607,7 @@ Resources:
      		if path in alluxio.mount_points(place.coordinators):
      			return
      		if settings.folder:
-     			# The parent folder exists only in Alluxio, not in S3. Another coordinator may have created it.
+
      			with tolerated("the folder above the mount was not made"):
      				alluxio.tool("-Dalluxio.user.file.writetype.default=MUST_CACHE", SHELL, "mkdir", str(Path(path).parent))
      		alluxio.tool(SHELL, "mount", "--shared", path, f"s3a:/{path}/")
@@ -3607,8 +3636,8 @@ Resources:
      from starburst_node.errors import NodeError
      from starburst_node.facts import Download, S3Secrets
      from starburst_node.node import Cluster, Node, tolerated
-     from starburst_node.paths import S3_MAPPING, TRINO_ETC
-     from starburst_node.render import access, catalogs, folder, properties, trino, trino_cache
+     from starburst_node.paths import S3_MAPPING, TRINO_DATA, TRINO_ETC, TRINO_UPLOADS
+     from starburst_node.render import access, catalogs, folder, prestodb_login, properties, trino, trino_cache
      from starburst_node.render.memory import Shares
      from starburst_node.render.text import tidy
      from starburst_node.settings import CoordinatorSettings, TrinoSettings
@@ -3617,6 +3646,7 @@ Resources:
      from starburst_node.system.log import log
 
      SERVICE_USER = "presto"
+     LOGGERS = ("Bootstrap", "io.trino.bootstrap", "com.facebook.airlift.bootstrap")
 
 
      def write(
@@ -3642,25 +3672,30 @@ Resources:
      		"secrets.sh": catalogs.environment(variables),
      	}
      	has_relay = isinstance(settings, CoordinatorSettings) and settings.has_relay
-     	if settings.catalog_secrets or settings.passwords or has_relay:
-     		# Trino would log all properties, including these variables, the relay key and the OAuth state key.
-     		etc["log.properties"] = etc.get("log.properties", "") + "Bootstrap=WARN\nio.trino.bootstrap=WARN\n"
+     	if settings.catalog_secrets or settings.passwords or has_relay or not cluster.engine.resolves_secrets:
+
+     		etc["log.properties"] = etc.get("log.properties", "") + properties.write(dict.fromkeys(LOGGERS, "WARN"))
      	of_user, executables = read_folder(node, settings)
      	etc = folder.merge(settings, etc, of_user)
      	if ignored := folder.ignored(settings, of_user):
      		log.info("ignored in presto.%sConfiguration: %s", settings.role, ", ".join(ignored))
+     	if not cluster.engine.resolves_secrets:
+     		etc |= {name: catalog_files.with_secrets(etc[name], variables) for name in etc if name.startswith("catalog/")}
      	taken = None
      	if isinstance(settings, CoordinatorSettings):
      		shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
      		taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
-     		etc = access_settings.etc_files(settings, etc, taken, shared_secret)
+     		if cluster.engine.distribution != "prestodb":
+     			etc = access_settings.etc_files(settings, etc, taken, shared_secret)
+     		elif settings.login:
+     			etc |= prestodb_login.files(etc)
      	for name, text in etc.items():
      		files.write(TRINO_ETC / name, text, reader=SERVICE_USER, executable=name in executables)
      	if taken:
      		access_settings.take_list(node, taken)
      	files.restrict(SERVICE_USER, TRINO_ETC)
-     	# Trino stores the catalogs that it creates while it runs.
-     	files.give(SERVICE_USER, TRINO_ETC / "catalog", trino.DATA)
+
+     	files.give(SERVICE_USER, TRINO_ETC / "catalog", TRINO_DATA, TRINO_UPLOADS)
      	loaded = catalog_files.Loaded(listed, texts, unreadable=unreadable)
      	loaded.save(node.home)
      	return loaded
@@ -3670,7 +3705,7 @@ Resources:
      	if not settings.has_live_catalogs:
      		return settings.catalogs
      	with tolerated("the catalogs are left to the watch"):
-     		# New IAM permissions take time to propagate.
+
      		return waiting.retry(lambda: secrets.read_list(node.aws, settings.catalogs), 30)
      	return ""
 
@@ -3724,12 +3759,12 @@ Resources:
      		with zipfile.ZipFile(file) as archive:
      			entries = _below_etc(archive, wanted)
      			texts = {name: tidy(archive.read(entry)) for name, entry in entries.items()}
-     	# The upper half of the attributes is the file's mode.
+
      	return texts, {name for name, entry in entries.items() if entry.external_attr >> 16 & 0o100}
 
 
      def _below_etc(archive: zipfile.ZipFile, wanted: Download) -> dict[str, zipfile.ZipInfo]:
-     	# Some programs on Windows write backslashes.
+
      	names = {entry.filename.replace("\\", "/"): entry for entry in archive.infolist()}
      	parts = {name: PurePosixPath(name).parts for name in names}
      	inside = [name for name in names if parts[name][:1] == ("etc",) and ".." not in parts[name]]
@@ -3779,9 +3814,9 @@ Resources:
      from starburst_node.constants import METASTORE_PORT
      from starburst_node.errors import NodeError
      from starburst_node.facts import Download
-     from starburst_node.node import Node
+     from starburst_node.node import Node, tolerated
      from starburst_node.paths import METASTORE
-     from starburst_node.render import metastore, properties
+     from starburst_node.render import java, metastore, properties
      from starburst_node.settings import MetastoreSettings
      from starburst_node.system import files, machine, probes, process, secrets, trust, waiting, web
      from starburst_node.system.downloads import Downloads
@@ -3789,6 +3824,8 @@ Resources:
 
      USER = "metastore"
      JAVA = 17
+
+     ALLUXIO_CLIENT = METASTORE / "alluxio-client.jar"
      OPTIONS = METASTORE / "conf/java-options"
 
 
@@ -3822,6 +3859,12 @@ Resources:
      		for jar in jars:
      			downloads.fetch(jar, new / "lib" / jar.name)
      		new.rename(METASTORE)
+     	if not ALLUXIO_CLIENT.exists():
+     		[client] = releases.pinned("alluxio-client", "packages.mirrorUri")
+
+     		with tolerated("tables at alluxio:// cannot be created"):
+     			downloads.ensure_listed(client, METASTORE)
+     			downloads.fetch(client, ALLUXIO_CLIENT)
      	if settings.metastore == "mysql" and settings.driver:
      		for old in METASTORE.glob("lib/mysql*"):
      			old.unlink()
@@ -3837,8 +3880,9 @@ Resources:
      		"-Dlog4j2.level=WARN",
      		"-Dderby.stream.error.field=java.lang.System.err",
      		"-cp",
-     		f"{METASTORE}/conf:{METASTORE}/lib/*",
-     		*(f"--add-opens=java.base/java.{package}=ALL-UNNAMED" for package in ("lang", "net", "util")),
+     		f"{METASTORE}/conf:{METASTORE}/lib/*:{ALLUXIO_CLIENT}",
+     		*java.OPENS,
+     		*java.opens("java.net"),
      		*arguments,
      	]
 
@@ -3896,9 +3940,8 @@ Resources:
      		unpack = partial(_unpack, Downloads(aws, settings.mirror))
      		trino, alluxio = releases.trino_package(settings), releases.alluxio_package(settings)
      		self._settings = settings
-     		self._packages = [
-     			in_background(lambda: unpack(trino, paths.TRINO, is_chosen=bool(settings.version or settings.presto)))
-     		]
+     		is_chosen = bool(settings.version or settings.presto or settings.distribution == "prestodb")
+     		self._packages = [in_background(lambda: unpack(trino, paths.TRINO, is_chosen=is_chosen))]
      		if settings.has_alluxio:
      			self._packages.append(
      				in_background(lambda: unpack(alluxio, paths.ALLUXIO, is_chosen=bool(settings.alluxio)))
@@ -3910,7 +3953,7 @@ Resources:
      		javas = {JAVA} if self._settings.has_alluxio else set()
      		if self._settings.version:
      			javas.add(releases.trino(self._settings.version).java)
-     		# Bootstrap scripts may use unzip. A draining coordinator rejects new queries with iptables.
+
      		machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl")
      		machine.add_user("presto", paths.HOME)
      		network.allow_low_ports()
@@ -3960,7 +4003,7 @@ Resources:
      		with tolerated(f"{call} did not name the region of the root mount"):
      			printed = s3.run(aws, settings, keys, 60, "s3api", call, f"--bucket={settings.bucket}", "--output=json")
      			if name in (answer := json.loads(printed or "{}")):
-     				# Source: Amazon S3, GetBucketLocation.
+
      				return str({None: "us-east-1", "EU": "eu-west-1"}.get(answer[name], answer[name]))
      	return ""
 
@@ -3970,7 +4013,7 @@ Resources:
      	probe = f"{settings.root}/.starburst-{aws.instance}"
      	commands = [["s3", "cp", "-", probe], ["s3", "ls", probe], ["s3", "rm", probe]]
      	if settings.folder:
-     		# Alluxio cannot mount an empty folder twice, so create a folder marker as the S3 console does.
+
      		commands.append(["s3api", "put-object", f"--bucket={settings.bucket}", f"--key={settings.folder}/"])
      	try:
      		for command in commands:
@@ -3996,9 +4039,9 @@ Resources:
      from starburst_node.system.log import log
 
      AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
-     # Without it, a group would launch one failing node after another.
+
      PAUSE_BEFORE_REPLACEMENT = 120
-     # Service ports in Linux's ephemeral port range.
+
      HIGH_PORTS = (login.RELAY_PORT, catalog_files.LIST_PORT, CACHE_PORT)
 
 
@@ -4026,7 +4069,7 @@ Resources:
      	node.report("booting")
      	for folder in (paths.RUN, paths.LOGS):
      		folder.mkdir(parents=True, exist_ok=True)
-     	# Start the watch first: it completes the lifecycle hook even if the boot fails.
+
      	_start_watch()
      	node.begin("reading the configuration")
      	own = settings.parse(text)
@@ -4058,6 +4101,65 @@ Resources:
      	for name, text in agent.files(own, node.aws.instance, group).items():
      		files.write(node.home / name, text)
      	process.run(AGENT, "-a", "fetch-config", "-m", "ec2", "-s", "-c", f"file:{node.home}/agent.json")
+     END_OF_FILE
+     expand -it4 >starburst_node/boot/s3_routes.py <<'END_OF_FILE'
+     """Adds `AlluxioRoutes.java` to engines that have one S3 endpoint for each catalog.
+
+     With Alluxio as that endpoint, a table outside the root mount would appear empty.
+     """
+
+     from __future__ import annotations
+
+     import re
+     import tempfile
+     import zipfile
+     from pathlib import Path
+
+     from starburst_node import paths
+     from starburst_node.engines.base import Engine
+     from starburst_node.preload import routes
+     from starburst_node.render import properties
+     from starburst_node.system import files, machine, process
+     from starburst_node.system.log import log
+
+     SOURCE = Path(process.__file__).with_name("AlluxioRoutes.java")
+     JAR = "starburst-alluxio-routes.jar"
+     PLUGINS = ("hive", "hive-hadoop2", "iceberg")
+
+     OWN_ACCESS = re.compile(
+     	r"(?m)^\s*(hive\.s3\.(?:iam-role|security-mapping|kms-key-id|sse\.enabled|encryption-materials-provider))"
+     )
+
+
+     def remove() -> None:
+     	"""A custom image can have the handler of another cluster."""
+     	for jar in paths.TRINO.glob(f"plugin/**/{JAR}"):
+     		jar.unlink()
+
+
+     def install(engine: Engine, region: str, access_key: str) -> None:
+     	folders = [jar.parent for name in PLUGINS for jar in paths.TRINO.glob(f"plugin/{name}/**/*aws-java-sdk-s3-*.jar")]
+     	if obstacle := _obstacle(region, access_key) if folders else "no connector has version 1 of the AWS SDK":
+     		log.info("nothing is read through Alluxio: %s", obstacle)
+     		return
+     	with tempfile.TemporaryDirectory() as classes:
+     		javac = (machine.java_home(engine.java) / "bin/java", "com.sun.tools.javac.Main", "-proc:none")
+     		libraries = ":".join(map(str, [*folders[0].glob("*.jar"), *paths.TRINO.glob("lib/*jackson*.jar")]))
+     		process.run(*javac, "-cp", libraries, "-d", classes, SOURCE, timeout=300)
+     		for folder in folders:
+     			with zipfile.ZipFile(folder / JAR, "w") as jar:
+     				jar.write(Path(classes, f"{SOURCE.stem}.class"), f"{SOURCE.stem}.class")
+     				jar.writestr("com/amazonaws/global/handlers/request.handler2s", f"{SOURCE.stem}\n")
+
+
+     def _obstacle(region: str, access_key: str) -> str:
+     	for file in paths.TRINO_ETC.glob("catalog/*.properties"):
+     		if found := OWN_ACCESS.search(files.read(file)):
+     			return f"the catalog {file.stem} sets {found[1]}"
+     		key = properties.unescape(properties.read(files.read(file)).get("hive.s3.aws-access-key", ""))
+     		if key not in ("", "${ENV:S3_ACCESS}", "presto", access_key):
+     			return f"the catalog {file.stem} has its own access key"
+     	return "" if routes.is_generated(files.read(paths.S3_MAPPING), region) else "s3.json was replaced"
      END_OF_FILE
      expand -it4 >starburst_node/boot/services.py <<'END_OF_FILE'
      """Waits for services at boot, failing fast if one exits."""
@@ -4111,7 +4213,7 @@ Resources:
 
      	def check(self) -> None:
      		self._check_at = time.monotonic() + CHECK_SECONDS
-     		# The watch exits normally when the node is terminating.
+
      		for service in [one for one in machine.started if one != WATCH]:
      			if not (ending := machine.ending(service)):
      				continue
@@ -4119,6 +4221,10 @@ Resources:
      				raise ServiceError(service, f"{service} {ending}: {log_excerpt.cause(log_of(service))}")
      			machine.restart(service)
      END_OF_FILE
+  NodeScript5C:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/boot/storage.py <<'END_OF_FILE'
      """The slot of a node, and the disks of a worker."""
 
@@ -4139,7 +4245,7 @@ Resources:
 
      SLOT_DEVICE = "/dev/sdj"
      WORKER_DEVICE = "/dev/sdf"
-     # New IAM permissions take time to propagate.
+
      ERROR_SECONDS = 30
 
 
@@ -4150,7 +4256,7 @@ Resources:
      		errors = []
      		for slot in slots:
      			try:
-     				# An earlier response may have been lost.
+
      				if slot.address not in network.devices():
      					aws.attach_interface(slot)
      				return slot
@@ -4188,7 +4294,7 @@ Resources:
      	folders = cache_folders(aws, settings)
      	if settings.storage != "memory":
      		return {folder: settings.share_of_disk(files.free_mib(folder)) for folder in folders}
-     	# Alluxio counts bytes, but the file system counts pages. Unused pages take no memory.
+
      	disks.mount_memory(memory + settings.share_of_alluxio(memory) // 16, paths.RAMDISK)
      	files.give("presto", paths.RAMDISK)
      	return {paths.RAMDISK: memory}
@@ -4203,7 +4309,7 @@ Resources:
      	elif settings.storage == "instanceStore":
      		devices = disks.instance_store()
      		if len(devices) > 1 and settings.has_trino_cache:
-     			# A catalog sets the same folders for all workers, but disk counts vary by instance type.
+
      			devices = [disks.stripe(devices)]
      		for number, device in enumerate(devices):
      			mounts.append(Path(f"/data{number or ''}"))
@@ -4218,10 +4324,6 @@ Resources:
      		shutil.chown(mounts[0], "presto")
      	return folders
      END_OF_FILE
-  NodeScript5C:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/boot/superset.py <<'END_OF_FILE'
      """Boots Apache Superset, with its database on the slot's volume."""
 
@@ -4234,6 +4336,7 @@ Resources:
      from pathlib import Path
      from secrets import token_urlsafe
 
+     from starburst_node import releases
      from starburst_node.boot import storage
      from starburst_node.boot.services import Services
      from starburst_node.constants import SUPERSET_ARCHIVE
@@ -4249,11 +4352,11 @@ Resources:
 
      USER = "superset"
      WANTED = ("apache-superset==6.1.0", "trino[sqlalchemy]==0.337.0", "rich", "cachetools")
-     # PyPI has no lock file, so resolve dependencies as of the day after the release.
+
      DAY = "2026-05-14"
-     # Checksum of the resulting, tested requirements list, including file hashes.
+
      LIST_SHA256 = "504f9234f28ec5a72bad6daf8e4207b8a8dcd74157c6755638ef45a04b07398b"
-     # With the hashes of its wheels for both architectures.
+
      RESOLVER = (
      	"uv==0.13.9"
      	" --hash=sha256:d7f459fe4fd247d830351c75686d3996ace3c6f3f728eb0e85a30b7ada0cef19"
@@ -4273,6 +4376,8 @@ Resources:
      		_install(Downloads(node.aws, settings.mirror), settings)
      	except process.ProcessError as error:
      		raise _failed("the packages of Superset cannot be installed", error) from None
+     	if not settings.is_for_trino:
+     		_install_presto_driver(Downloads(node.aws, settings.mirror))
      	storage.take_only_slot(node)
      	node.begin("preparing Superset")
      	try:
@@ -4315,6 +4420,15 @@ Resources:
      	files.write(SUPERSET / ".package", "")
 
 
+     def _install_presto_driver(downloads: Downloads) -> None:
+     	"""PyHive has no wheel, and building one needs PyPI. It is pure Python, so its source goes on the path."""
+     	source, wheel = releases.pinned("pyhive", "packages.mirrorUri")
+     	downloads.unpack(source, SUPERSET / "pyhive")
+     	downloads.fetch(wheel, SUPERSET / wheel.name)
+     	_pip_install("--no-index", "--no-deps", SUPERSET / wheel.name)
+     	files.write(SUPERSET / "lib/python3.11/site-packages/pyhive.pth", f"{SUPERSET}/pyhive\n")
+
+
      def _install_from_pypi() -> None:
      	file = SUPERSET / "list"
      	files.write(file, RESOLVER)
@@ -4332,7 +4446,7 @@ Resources:
      	address = next((slot.second_address for slot in slots if slot.second_address), "")
      	uri = superset.connection(settings, address)
      	if name := settings.https.partition(":")[0]:
-     		# The user's DNS record may not exist yet, or may point to the public address.
+
      		with Path("/etc/hosts").open("a") as hosts:
      			hosts.write(f"{address} {name}\n")
      	files.give(USER, DATA)
@@ -4343,7 +4457,7 @@ Resources:
      	run(SUPERSET / "bin/superset", "db", "upgrade")
      	run(SUPERSET / "bin/superset", "init")
      	passwords = json.dumps([secrets.read(node.aws, one) for one in (settings.password_secret, settings.login_secret)])
-     	# -P keeps this file from shadowing the `superset` package.
+
      	script = ("-P", Path(__file__).with_name("superset_admin.py"))
      	run(SUPERSET / "bin/python", *script, uri, _read(DATA / "connection"), stdin=passwords)
      	files.write_as(USER, DATA / "connection", f"{uri}\n")
@@ -4371,7 +4485,7 @@ Resources:
      password, trino_password = json.load(sys.stdin)
 
      with create_app().app_context():
-     	# These need the app context.
+
      	from superset import db, security_manager
      	from superset.models.core import Database
 
@@ -4381,14 +4495,17 @@ Resources:
      		role = security_manager.find_role("Admin")
      		security_manager.add_user("admin", "Admin", "Admin", "admin@localhost", role, password)
      	database = db.session.query(Database).filter_by(database_name="Presto").first()
-     	# Keep a connection that a user edited.
+
      	if not database or database.sqlalchemy_uri == former_connection:
      		database = database or Database(database_name="Presto")
      		database.set_sqlalchemy_uri(connection)
      		database.password = trino_password or None
      		extra = json.loads(database.extra or "{}")
      		arguments = extra.setdefault("engine_params", {}).setdefault("connect_args", {})
-     		arguments["http_scheme"] = "https" if trino_password else "http"
+
+     		used, other = ("http_scheme", "protocol") if connection.startswith("trino:") else ("protocol", "http_scheme")
+     		arguments[used] = "https" if trino_password else "http"
+     		arguments.pop(other, None)
      		database.extra = json.dumps(extra)
      		db.session.add(database)
      	db.session.commit()
@@ -4399,12 +4516,14 @@ Resources:
      from __future__ import annotations
 
      import contextlib
+     import sys
      from concurrent.futures import Future
      from dataclasses import replace
      from functools import partial
+     from pathlib import Path
 
      from starburst_node import catalog_files, paths
-     from starburst_node.boot import alluxio, configuration, root_mount, services, storage, trino_cache
+     from starburst_node.boot import alluxio, configuration, root_mount, s3_routes, services, storage, trino_cache
      from starburst_node.boot.preparation import Preparation
      from starburst_node.constants import CATALOGS_TAG
      from starburst_node.decide.catalogs import disabled, refused
@@ -4413,19 +4532,19 @@ Resources:
      from starburst_node.facts import Place, S3Secrets, Slot
      from starburst_node.node import Cluster, Node, tolerated
      from starburst_node.relay import service as relay
-     from starburst_node.render import catalogs, log_excerpt, memory, trino
+     from starburst_node.render import catalogs, log_excerpt, memory
      from starburst_node.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
      from starburst_node.system import files, machine, network, secrets, waiting, web
      from starburst_node.system.alluxio import leader_info
      from starburst_node.system.log import redact
 
-     # The old coordinator may drain for a long time. CloudFormation waits an hour at most.
+
      SLOT_SECONDS = 3600
      START_SECONDS = 600
 
 
      def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
-     	# Install first: the slot's current node may still be draining.
+
      	node.begin("installing packages")
      	keys = waiting.retry(lambda: secrets.of_s3(node.aws, settings), 30)
      	root_region = waiting.in_background(lambda: root_mount.region(node.aws, settings, keys))
@@ -4435,7 +4554,7 @@ Resources:
      	node.begin("configuring")
      	shares = memory.share(settings, machine.memory_mib())
      	cluster = Cluster(place, engine, slots, has_keys=bool(keys.access_key))
-     	# The first line is for the catalogs, the rest for Alluxio.
+
      	of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
      	sizes = storage.mount_cache(node.aws, settings, shares.cache) if isinstance(settings, WorkerSettings) else {}
      	if settings.has_alluxio:
@@ -4443,12 +4562,15 @@ Resources:
      	if settings.has_trino_cache:
      		shares = replace(shares, cache=trino_cache.prepare(settings, sizes))
      	loaded = configuration.write(node, settings, cluster, keys, shares, of_catalogs)
-     	# Before Trino starts, so that workers have the catalog credentials.
+
      	if settings.role == "coordinator" and (settings.catalog_management == "dynamic" or settings.is_tiered):
      		_offer_list(node, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
      	node.begin("running the bootstrap script")
      	configuration.run_script(node, settings)
      	configuration.leave_out_missing_agents()
+     	s3_routes.remove()
+     	if settings.has_alluxio and "native-s3" not in engine.file_systems:
+     		s3_routes.install(engine, place.region, keys.access_key)
      	if isinstance(settings, CoordinatorSettings) and settings.has_relay:
      		relay.start(cluster.trino(settings))
      	storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares))
@@ -4456,7 +4578,7 @@ Resources:
      	started = services.Services(lambda service: service == "presto" and _leave_out_refused(loaded))
      	hold_until(started, storage_answers, settings.port)
      	node.begin(f"starting {engine.title}")
-     	started.wait_for("presto", cluster.trino(settings).answers, START_SECONDS, f"{engine.title} does not answer")
+     	started.wait_for("presto", cluster.trino(settings).is_ready, START_SECONDS, f"{engine.title} does not answer")
      	_report_catalogs(node, settings, loaded)
      	cluster.save(node.home)
      	if settings.role == "worker":
@@ -4520,7 +4642,7 @@ Resources:
      	if settings.metastore in ("none", "glue"):
      		return
      	host, port = catalogs.metastore(settings, place)
-     	# The stack's own metastore boots at the same time.
+
      	seconds = 60 if settings.metastore == "external" else START_SECONDS
      	waiting.until(lambda: web.listens(host, port), seconds, f"hiveMetastore: nothing answers at {host}:{port}")
 
@@ -4528,12 +4650,16 @@ Resources:
      def _start(engine: Engine) -> None:
      	java = machine.java_home(engine.java)
      	steps = (
-     		# After a crash, this PID may belong to another process.
-     		f"rm -f {trino.DATA}/var/run/launcher.pid",
+
+     		f"rm -f {paths.TRINO_DATA}/var/run/launcher.pid",
      		f". {paths.TRINO_ETC}/secrets.sh",
      		f"exec {paths.TRINO}/bin/launcher run",
      	)
-     	environment = {"JAVA_HOME": str(java), "PATH": f"{java}/bin:/usr/bin:/bin", "LANG": "C.UTF-8"}
+
+     	commands = paths.HOME / "bin"
+     	commands.mkdir(exist_ok=True)
+     	files.link(commands / "python", Path(sys.executable))
+     	environment = {"JAVA_HOME": str(java), "PATH": f"{java}/bin:{commands}:/usr/bin:/bin", "LANG": "C.UTF-8"}
      	machine.start("presto", "presto", ["/bin/bash", "-c", "; ".join(steps)], environment)
 
 
@@ -4565,7 +4691,7 @@ Resources:
      	place, server = cluster.place, cluster.trino(settings)
 
      	def lists_this_worker() -> bool:
-     		# A coordinator is briefly unreachable while it is replaced.
+
      		with contextlib.suppress(NodeError):
      			return place.address in server.workers(place.client_address)
      		return False
@@ -4604,14 +4730,14 @@ Resources:
      def prepare(settings: TrinoSettings, sizes: dict[Path, int]) -> int:
      	"""Creates `paths.CACHE` and returns its size. `sizes` has a worker's whole cache. Sizes are MiB."""
      	size = _of_worker(settings, sizes) if isinstance(settings, WorkerSettings) else _of_coordinator(settings)
-     	# Trino's cache files are world-readable.
+
      	paths.CACHE.chmod(0o700)
      	return size
 
 
      def _of_coordinator(settings: TrinoSettings) -> int:
      	if not settings.has_alluxio:
-     		# If Alluxio is enabled again, its masters must not find a stale journal.
+
      		files.remove(alluxio.JOURNAL)
      	files.give("presto", paths.CACHE)
      	return trino_cache.OF_COORDINATOR
@@ -4631,7 +4757,7 @@ Resources:
      from __future__ import annotations
 
      import json
-     from collections.abc import Iterable
+     from collections.abc import Iterable, Mapping
      from dataclasses import asdict, dataclass, field
      from functools import partial
      from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
@@ -4639,11 +4765,11 @@ Resources:
 
      from starburst_node.errors import NodeError
      from starburst_node.paths import CACHE, TRINO_ETC
-     from starburst_node.render import catalogs, properties, trino_cache
+     from starburst_node.render import catalogs, properties
      from starburst_node.system import files, secrets, waiting
      from starburst_node.system.aws import Aws
 
-     # Coordinators serve their list's digest and the preloaded folders here. Workers poll it, because AWS charges per call.
+
      LIST_PORT = 39998
 
 
@@ -4654,9 +4780,9 @@ Resources:
      	listed: str
      	texts: dict[str, str]
      	has_reported: bool = False
-     	# The tag value that the plugin waits for, kept until EC2 accepts it.
+
      	unsent_report: str = ""
-     	# Reasons for skipped catalogs, by name: Trino rejects the file, or the secret is unreadable.
+
      	refused: dict[str, str] = field(default_factory=dict)
      	unreadable: dict[str, str] = field(default_factory=dict)
 
@@ -4677,9 +4803,7 @@ Resources:
 
 
      def offer(home: Path, listed: str) -> None:
-     	text = catalogs.digest(listed) + "\n"
-     	if files.read(home / "public/list") != text:
-     		files.write(home / "public/list", text)
+     	files.update(home / "public/list", catalogs.digest(listed) + "\n", reader="")
 
 
      class _QuietHandler(SimpleHTTPRequestHandler):
@@ -4696,7 +4820,7 @@ Resources:
      	"""Writes the logins. Returns the text of each catalog, and the reason for each one that is left out."""
      	texts, unreadable = {}, {}
      	wanted = (catalogs.own(context) if context.divides_cache else {}) | catalogs.parse(listed)
-     	shares = trino_cache.shares(wanted.values())
+     	shares = len(set(context.caches(wanted).values()))
      	for name, lines in wanted.items():
      		try:
      			if login := catalogs.login(name, lines):
@@ -4706,6 +4830,14 @@ Resources:
      		else:
      			texts[name] = catalogs.file(context, name, lines, shares)
      	return texts, unreadable
+
+
+     def with_secrets(text: str, variables: Mapping[str, str]) -> str:
+     	"""Puts the variables and the login into a catalog, for an engine that reads neither."""
+     	login = Path(properties.read(text).get("connection-credential-file", ""))
+     	if login.parent == TRINO_ETC and login.suffix == ".login":
+     		text = files.read(login) + properties.without(text, ["credential-provider.type", "connection-credential-file"])
+     	return catalogs.with_values(text, variables)
 
 
      def with_edits(name: str, loaded: str, wanted: str) -> str:
@@ -4727,7 +4859,7 @@ Resources:
 
      def _write_login(aws: Aws, login: catalogs.Login) -> None:
      	if not (TRINO_ETC / login.file).exists():
-     		# New IAM permissions take time to propagate.
+
      		password = waiting.retry(lambda: secrets.read(aws, login.secret, "password"), 30)
      		files.write(TRINO_ETC / login.file, login.text(password), reader="presto")
      END_OF_FILE
@@ -4745,34 +4877,39 @@ Resources:
      LOG_TAG_COUNT = 10
      DRAIN_HOOK = "drain"
 
-     # The Trino users for catalog changes and for Superset.
+
      NODE_USER = "starburst-node"
      SUPERSET_USER = "superset"
 
      METASTORE_PORT = 9083
      ALLUXIO_JOURNAL_PORT = 19200
      ALLUXIO_RPC_PORT = 19998
-     # Alluxio's S3 proxy.
+
      CACHE_PORT = 39999
 
      MIN_HEAP_MIB = 1024
      DEFAULT_CACHE_PERCENT = 33
      DEFAULT_DISK_PERCENT = 90
-     # Alluxio's default share of a tiered cache, without and with preloaded folders.
+
      IDLE_ALLUXIO_PERCENT = 1
      PRELOAD_ALLUXIO_PERCENT = 50
-     # Preloaded folders may fill this much of a cache. Data is never spread evenly over the workers.
+
      PRELOAD_FILL_PERCENT = 80
      MAX_PRELOAD_FILES = 100000
 
-     # Hexadecimal digits of the digest that identifies a list or a secret, and of the one in an uploaded file's key.
+
      SHORT_DIGEST_LENGTH = 8
      UPLOAD_DIGEST_LENGTH = 32
 
      TRINO_DOWNLOADS = "https://github.com/trinodb/trino/releases/download"
+     PRESTODB_DOWNLOADS = "https://repo1.maven.org/maven2/com/facebook/presto/presto-server"
      SUPERSET_ARCHIVE = "superset-6.1.0-wheels.tar"
      END_OF_FILE
      mkdir starburst_node/decide
+  NodeScript5D:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/decide/__init__.py <<'END_OF_FILE'
      """Pure functions from observations to an action and its reason. Times are in seconds."""
      END_OF_FILE
@@ -4789,7 +4926,7 @@ Resources:
 
      class Action(Enum):
      	NOTHING = auto()
-     	# Workers need only the credentials. Trino sends the rest.
+
      	WRITE_LOGINS = auto()
      	RUN_STATEMENTS = auto()
      	RESTART = auto()
@@ -4799,7 +4936,7 @@ Resources:
      @dataclass(frozen=True)
      class Seen:
      	list_changed: bool
-     	# A coordinator reports unavailable catalogs once after boot.
+
      	has_reported: bool
      	is_active: bool
      	has_workers: bool
@@ -4835,7 +4972,7 @@ Resources:
      	failed: set[str] = set()
      	loading: set[str] = set()
      	for line in log.splitlines():
-     		if found := re.search(r"-- Loading catalog (\S+)", line):
+     		if found := re.search(r"-- Loading catalog (?!properties \S+ --)(?:\S*/)?([\w-]+)", line):
      			loading.add(found[1])
      		elif found := re.search(r"-- Added catalog (\S+)", line):
      			loading.discard(found[1])
@@ -4854,10 +4991,6 @@ Resources:
      	"""Returns whether a catalog failed because its server is down, not because of its properties."""
      	return bool(re.search(r"(?i)connection refused|connect timed out|unknownhost|no route|no answer within", error))
      END_OF_FILE
-  NodeScript5D:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/decide/drain.py <<'END_OF_FILE'
      """Decides when a draining node may terminate."""
 
@@ -4867,9 +5000,9 @@ Resources:
      from dataclasses import dataclass
      from enum import Enum, auto
 
-     # A coordinator polls worker state every five seconds, and a query caches its worker list for five more.
+
      NOTICE = 20
-     # Trino counts a query only when its client asks for the first result.
+
      FIRST_REQUEST = 0.5
 
 
@@ -4895,24 +5028,24 @@ Resources:
      @dataclass(frozen=True)
      class Seen:
      	trino_runs: bool
-     	# None if unknown.
+
      	queries: int | None
-     	# Time since the node started refusing work, or since a worker last got a task for a new query.
+
      	unused_for: float = 0
-     	# The age of the cluster's oldest running query. None unless the coordinator shows all of them.
+
      	oldest_query: float | None = None
 
 
      @dataclass(frozen=True)
      class Decision:
      	action: Action
-     	# The node's status tag. The plugin shows it during a rolling update.
+
      	reason: str
 
 
      def decide(role: str, terms: Terms | None, seen: Seen, elapsed: float) -> Decision:
      	no_more_work = seen.unused_for >= FIRST_REQUEST if role == "coordinator" else _is_forgotten(seen)
-     	# Trino exits on a worker once the coordinator has fetched all its results.
+
      	if not seen.trino_runs or (seen.queries == 0 and no_more_work):
      		return Decision(Action.LEAVE, "drained")
      	if terms and elapsed >= terms.limit:
@@ -4944,44 +5077,44 @@ Resources:
 
      from starburst_node.facts import Slot
 
-     # GC pauses on a large heap can last many seconds.
+
      SILENCE = 30
-     # Higher slots wait longer, so that one standby comes first.
+
      SILENCE_PER_SLOT = 5
-     # An outage may be a handover, so a standby polls EC2 this long. The first response may be stale.
+
      HANDOVER = 10
-     # EC2 may report the old holder this long after a move.
+
      SETTLING = 120
 
 
      class Action(Enum):
      	NOTHING = auto()
-     	# Decide again, with the holder from EC2.
+
      	ASK_EC2 = auto()
-     	# Put the address on the slot's interface.
+
      	ANSWER = auto()
-     	# Move the address in EC2, then ANSWER.
+
      	TAKE = auto()
-     	# Remove the address from the interface, and restart Trino.
+
      	LEAVE = auto()
 
 
      @dataclass(frozen=True)
      class State:
      	silent_since: float | None = None
-     	# The holder when the outage started. Empty if unknown.
+
      	former_holder: str = ""
      	settled_at: float = 0
 
 
      @dataclass(frozen=True)
      class Seen:
-     	# None if instance metadata is inconclusive.
+
      	in_metadata: bool | None
      	on_interface: bool
      	active_answers: bool
      	own_answers: bool
-     	# The interface with the address; None until EC2 is queried.
+
      	holder: str | None = None
 
 
@@ -5027,7 +5160,7 @@ Resources:
      	taken = State(None, "" if state.silent_since is None else state.former_holder, now + SETTLING)
      	if holder == slot.interface:
      		return Decision(taken, Action.ANSWER, "the address was handed over to this coordinator")
-     	# A new holder means that another standby was faster. Restart the wait.
+
      	if state.silent_since is None or holder != state.former_holder:
      		return Decision(State(now, holder, state.settled_at), Action.NOTHING, reason)
      	if not is_due:
@@ -5041,9 +5174,9 @@ Resources:
 
      from dataclasses import dataclass
 
-     # GC pauses on a large heap can last many seconds, and startup takes minutes on a small node.
+
      KILL_AFTER = 180
-     # Alluxio's S3 proxy has a small heap and no state, and every read on its node depends on it.
+
      KILL_PROXY_AFTER = 60
      REPLACE_AFTER = 300
 
@@ -5060,7 +5193,7 @@ Resources:
      class Decision:
      	state: State
      	reason: str
-     	# systemd restarts killed services.
+
      	kill: tuple[str, ...] = ()
      	replace_node: bool = False
 
@@ -5079,7 +5212,7 @@ Resources:
 
 
      def _may_kill(role: str, service: str) -> bool:
-     	# Superset restarts its own workers, and an Alluxio master may be reading its journal.
+
      	return (role, service) not in {("superset", "superset"), ("coordinator", "alluxio")}
      END_OF_FILE
      expand -it4 >starburst_node/decide/query_log.py <<'END_OF_FILE'
@@ -5094,10 +5227,10 @@ Resources:
 
      @dataclass(frozen=True)
      class State:
-     	# Time and number of missing records for each recent poll, oldest first.
+
      	looks: tuple[tuple[float, int], ...] = ()
      	completed: int = 0
-     	# Missing records already counted as lost.
+
      	counted: int = 0
 
      	@property
@@ -5111,7 +5244,7 @@ Resources:
      	lost_by_restart = 0
      	if completed < state.completed:
      		state, lost_by_restart = State(), state.waiting
-     	# Nothing is missing before the first poll of a new Trino.
+
      	looks = (*(state.looks or [(now - 1, 0)]), (now, max(0, completed - written)))
      	while looks[1][0] <= now - GIVEN_UP_AFTER:
      		looks = looks[1:]
@@ -5128,13 +5261,13 @@ Resources:
      from collections.abc import Mapping, Sequence
      from dataclasses import dataclass
 
-     # Share of a worker's threads that should be busy.
+
      TARGET = 0.8
-     # Above this utilization, the real demand is unknown.
+
      SATURATED = 0.9
-     # The scale-in alarm's window, which counts toward the idle time.
+
      ALARM_WINDOW = 300
-     # Polls to average busy threads over, about a minute. Workers report task times only every few seconds.
+
      POLLS = 8
 
 
@@ -5143,7 +5276,7 @@ Resources:
      	"""The tag `starburst:threads` of the worker group."""
 
      	threads_per_worker: int
-     	# Both are 0 unless the cluster scales to zero.
+
      	usual_minimum: int = 0
      	idle_stop: int = 0
 
@@ -5166,19 +5299,19 @@ Resources:
 
      @dataclass(frozen=True)
      class Load:
-     	# The desired capacity, which includes booting workers.
+
      	workers: int
      	queries: int
      	busy_threads: float
      	idle_for: float
-     	# The group's minimum size, which the schedule changes.
+
      	minimum: int = 0
      	waits_for_memory: bool = False
 
 
      @dataclass(frozen=True)
      class Decision:
-     	# Negative for workers that are not needed.
+
      	missing_workers: int
      	reason: str
 
@@ -5204,9 +5337,9 @@ Resources:
      		if load.waits_for_memory:
      			needs.append((max(one_each, load.workers), "queries that wait for memory"))
      	elif load.idle_for < rule.idle_stop - ALARM_WINDOW:
-     		# Never add workers without a query: a new coordinator has no query history.
+
      		needs.append((min(rule.usual_minimum, load.workers), "the time until the idle stop"))
-     	# Otherwise an idle cluster's alarm would never clear.
+
      	needs.append((min(load.minimum, load.workers), "the minimum"))
      	needed, cause = max(needs, key=lambda need: need[0])
      	return Decision(needed - load.workers, f"{needed} workers are needed for {cause}, and {load.workers} are there")
@@ -5238,7 +5371,7 @@ Resources:
      	"""Recognizes the engine of a package by the names of the files in its `lib`."""
      	names = "\n".join(sorted(libraries))
      	for _, distribution, _, pattern in (row for row in tables.rows("engines") if row[0] == "engine"):
-     		# Newer releases put the Maven group before the name.
+
      		if found := re.search(re.escape(pattern.replace("*", "main")) + r"(\d+).*\.jar$", names, re.MULTILINE):
      			return create(distribution, int(found[1]))
      	raise NodeError("presto.packageUri is not a package of Trino, Starburst, PrestoSQL or PrestoDB")
@@ -5249,6 +5382,7 @@ Resources:
      from __future__ import annotations
 
      import hashlib
+     from collections.abc import Mapping
      from dataclasses import dataclass
      from typing import ClassVar
 
@@ -5256,20 +5390,34 @@ Resources:
      from starburst_node.errors import NodeError
      from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
+     HIVE_CHANGES = ("drop-table", "rename-table", "add-column", "drop-column", "rename-column")
+
+     MYSQL_TLS = {
+     	"DISABLED": "&useSSL=false",
+     	"REQUIRED": "&useSSL=true&requireSSL=true&enabledTLSProtocols=TLSv1.2&verifyServerCertificate=false",
+     	"VERIFY_IDENTITY": "&useSSL=true&requireSSL=true&enabledTLSProtocols=TLSv1.2&verifyServerCertificate=true",
+     }
+
 
      @dataclass(frozen=True)
      class Engine:
      	"""One release of an engine. The defaults are those of Presto before it was forked."""
 
      	distribution: str
-     	# 287 for PrestoDB 0.287.
+
      	release: int
 
-     	# The prefix of the engine's own HTTP headers.
+
      	header: ClassVar[str] = "X-Presto"
-     	hive_connector: ClassVar[str] = "hive-hadoop2"
-     	# Whether a worker asks its access control before it shuts down.
+
+     	queries_bean: ClassVar[str] = "presto.execution:name=QueryManager"
+     	memory_bean: ClassVar[str] = "presto.memory:type=MemoryPool,name=general"
+
      	authorizes_shutdown: ClassVar[bool] = True
+
+     	hides_queries: ClassVar[bool] = True
+
+     	resolves_secrets: ClassVar[bool] = True
 
      	def jvm_options(self) -> list[str]:
      		"""Returns the options that only this engine needs."""
@@ -5279,7 +5427,25 @@ Resources:
      		return {"discovery-server.enabled": "true"}
 
      	def worker_properties(self) -> dict[str, object]:
-     		return {}
+
+     		return {
+     			"discovery.http-client.connect-timeout": "2s",
+     			"discovery.http-client.idle-timeout": "4s",
+     			"discovery.http-client.request-timeout": "4s",
+     		}
+
+     	def catalog(self, config: Mapping[str, str]) -> dict[str, str]:
+     		"""Translates a catalog from Trino's terms, and allows what Trino allows by default."""
+     		connector, translated = config.get("connector.name"), dict(config)
+     		if connector == "hive":
+     			translated["connector.name"] = "hive-hadoop2"
+     			if config.get("hive.security", "legacy") == "legacy":
+     				return {f"hive.allow-{change}": "true" for change in HIVE_CHANGES} | translated
+     		if connector == "mysql":
+     			mode = config.get("connection-url", "").partition("?sslMode=")[2]
+     			if mode in MYSQL_TLS:
+     				translated["connection-url"] += MYSQL_TLS[mode]
+     		return ({"allow-drop-table": "true"} if connector in ("mysql", "postgresql") else {}) | translated
 
      	def workers_path(self) -> str:
      		"""Returns the REST resource that lists a coordinator's workers."""
@@ -5311,6 +5477,8 @@ Resources:
 
      	def check(self, settings: TrinoSettings) -> None:
      		"""Rejects inputs that this engine does not support. The preview cannot if the archive was renamed."""
+     		if settings.distribution not in ("", self.distribution):
+     			raise NodeError(f"presto.distribution is {settings.distribution}, but the package contains {self.title}")
      		needs = [
      			(f"alluxio.mode {settings.mode}", settings.has_trino_cache, "file-cache"),
      			("presto.exchangeUri", bool(settings.exchange), "exchange"),
@@ -5318,12 +5486,13 @@ Resources:
      		]
      		if isinstance(settings, CoordinatorSettings):
      			needs += [
-     				("presto.https", settings.has_https, "https"),
-     				("presto.authentication, presto.accessControl", settings.rules, "access-control"),
+     				("presto.authentication", settings.login, "passwords"),
+     				("presto.authentication.oidc", bool(settings.oidc_issuer), "oidc"),
+     				("presto.accessControl", settings.rules and not settings.login, "access-control"),
      				("monitoring.queryLog", bool(settings.query_log), "query-log"),
      			]
      		if refused := [name for name, is_used, capability in needs if is_used and not self.supports(capability)]:
-     			raise NodeError(f"{', '.join(refused)}: not supported with this release of {self.title}; use a newer Trino")
+     			raise NodeError(f"{', '.join(refused)}: not supported with this release of {self.title}")
 
      	def _values(self, kind: str) -> list[str]:
      		return [row[1] for row in tables.rows("engines") if row[0] == kind and any(map(self._is_in, row[2:]))]
@@ -5336,11 +5505,51 @@ Resources:
      expand -it4 >starburst_node/engines/prestodb.py <<'END_OF_FILE'
      """PrestoDB, whose releases are numbered 0.N."""
 
+     from __future__ import annotations
+
+     from collections.abc import Mapping
+
      from starburst_node.engines.base import Engine
+     from starburst_node.render.java import OPENS, opens
+
+
+     JWT = {"internal-communication.jwt.enabled": "true"}
+
+     MORE_OPENS = (
+     	"java.io java.lang.ref java.lang.reflect java.net java.security java.text java.util.concurrent "
+     	"java.util.concurrent.atomic java.util.regex javax.security.auth javax.security.auth.login jdk.internal.loader "
+     	"sun.security.action"
+     )
+     KERBEROS = "--add-opens=java.security.jgss/sun.security.krb5=ALL-UNNAMED"
 
 
      class PrestoDbEngine(Engine):
+     	queries_bean = "com.facebook.presto.dispatcher:name=DispatchManager"
+     	memory_bean = "com.facebook.presto.memory:type=MemoryPool,name=general"
      	authorizes_shutdown = False
+     	hides_queries = False
+     	resolves_secrets = False
+
+     	def jvm_options(self) -> list[str]:
+     		return [*OPENS, *opens(MORE_OPENS), KERBEROS] if self.java >= 17 else []
+
+     	def coordinator_properties(self) -> dict[str, object]:
+
+     		hashing = {"node-scheduler.node-selection-hash-strategy": "CONSISTENT_HASHING"}
+     		return {**super().coordinator_properties(), **JWT, **hashing}
+
+     	def worker_properties(self) -> dict[str, object]:
+     		return {**super().worker_properties(), **JWT}
+
+     	def catalog(self, config: Mapping[str, str]) -> dict[str, str]:
+     		translated = super().catalog(config)
+     		if config.get("connector.name") == "delta_lake":
+     			translated["connector.name"] = "delta"
+     		if config.get("iceberg.catalog.type") == "glue":
+     			translated |= {"iceberg.catalog.type": "hive", "hive.metastore": "glue"}
+     		if uri := translated.pop("iceberg.rest-catalog.uri", ""):
+     			translated["iceberg.rest.uri"] = uri
+     		return translated
      END_OF_FILE
      expand -it4 >starburst_node/engines/prestosql.py <<'END_OF_FILE'
      """PrestoSQL, and Starburst before its release 354."""
@@ -5361,13 +5570,13 @@ Resources:
      from __future__ import annotations
 
      import hmac
+     from collections.abc import Mapping
 
      from starburst_node.engines.base import Engine
 
 
      class TrinoEngine(Engine):
      	header = "X-Trino"
-     	hive_connector = "hive"
 
      	def jvm_options(self) -> list[str]:
      		return ["--add-modules=jdk.incubator.vector"] if self.java >= 25 else []
@@ -5376,14 +5585,11 @@ Resources:
      		return {}
 
      	def worker_properties(self) -> dict[str, object]:
-     		if self.supports("announce"):
-     			return {}
-     		# An announcement to a lost coordinator must not hang for a minute. Newer releases wait three seconds.
-     		return {
-     			"discovery.http-client.connect-timeout": "2s",
-     			"discovery.http-client.idle-timeout": "4s",
-     			"discovery.http-client.request-timeout": "4s",
-     		}
+
+     		return {} if self.supports("announce") else super().worker_properties()
+
+     	def catalog(self, config: Mapping[str, str]) -> dict[str, str]:
+     		return dict(config)
 
      	def workers_path(self) -> str:
      		return "/v1/announce" if self.supports("announce") else super().workers_path()
@@ -5425,7 +5631,7 @@ Resources:
      	interface: str
      	volume: str
      	address: str
-     	# The client address, if assigned to this slot.
+
      	second_address: str = ""
 
 
@@ -5439,7 +5645,7 @@ Resources:
      	coordinators: tuple[str, ...]
      	client_address: str
      	metastore_address: str = ""
-     	# The region of the root mount's bucket, if it is known.
+
      	root_region: str = ""
 
 
@@ -5467,7 +5673,7 @@ Resources:
 
      	client: str
      	secret: str = field(repr=False)
-     	# The client, and other applications whose tokens are accepted.
+
      	audiences: list[str]
      	issuer: str = ""
      	token_url: str = ""
@@ -5492,6 +5698,10 @@ Resources:
      		"""The file name, without the query string, which may contain a token."""
      		return self.uri.partition("?")[0].rpartition("/")[2]
      END_OF_FILE
+  NodeScript5E:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/node.py <<'END_OF_FILE'
      """Status reporting, and the state that the boot saves for the watch."""
 
@@ -5534,7 +5744,7 @@ Resources:
      	metadata: Metadata
      	home: Path = paths.HOME
      	console: Path = Path("/dev/console")
-     	# The current boot step, for error messages.
+
      	step: str = "start"
 
      	@property
@@ -5550,7 +5760,7 @@ Resources:
      		status = redact(status)
      		log.info("status: %s", status)
      		self._write_to_console([status])
-     		# Stack deletion removes the EC2 endpoint while nodes still drain.
+
      		with tolerated("the status tag was not set"):
      			self.aws.tag(STATUS_TAG, status)
 
@@ -5558,7 +5768,7 @@ Resources:
      		"""Copies a log's tail to the console and tags, which outlive the log group. The plugin shows the tags."""
      		lines = log_excerpt.last_lines(redact(text), CONSOLE_LINES)
      		self._write_to_console(lines)
-     		# An instance allows 50 tags, and user tags may leave room for only one.
+
      		for count in (LOG_TAG_COUNT, 1):
      			with tolerated("the end of the log was not put into tags"):
      				self.aws.tags({f"{LOG_TAG_PREFIX}{at}": line for at, line in enumerate(lines[-count:])})
@@ -5586,7 +5796,7 @@ Resources:
 
      	place: Place
      	engine: Engine
-     	# Coordinator slots, if the stack has any.
+
      	slots: list[Slot]
      	has_keys: bool
 
@@ -5618,13 +5828,14 @@ Resources:
      import threading
 
      from starburst_node import paths
-     from starburst_node.render import access
+     from starburst_node.engines.base import Engine
+     from starburst_node.render import access, prestodb_login
      from starburst_node.system import files
 
      FILE = paths.TRINO_ETC / access.NODE_RULES
-     # Survives a restart of the watch.
+
      REFUSING = paths.RUN / "refuses-queries"
-     # Trino reads these rules every second.
+
      DELAY = 2
      _writing = threading.Lock()
 
@@ -5634,20 +5845,23 @@ Resources:
      		files.write(FILE, access.catalog_rules(user, takes_queries=not REFUSING.exists()), reader="presto")
 
 
-     def refuse_queries() -> None:
+     def refuse_queries(engine: Engine) -> None:
      	"""Trino checks this only when a query starts, so running queries continue."""
      	files.write(REFUSING, "")
-     	let_manage_catalogs(access.NOBODY)
+     	if engine.distribution == "prestodb":
+     		files.write(FILE, prestodb_login.rules(takes_queries=False), reader="presto")
+     	else:
+     		let_manage_catalogs(access.NOBODY)
      END_OF_FILE
      mkdir starburst_node/packages
+     expand -it4 >starburst_node/packages/alluxio-client.txt <<'END_OF_FILE'
+     # The metastore's client for tables at alluxio://. Maven Central has none of 2.9.4.
+     https://repo1.maven.org/maven2/org/alluxio/alluxio-shaded-client/2.9.3/alluxio-shaded-client-2.9.3.jar adaff4fb8daf23d542719e6974e4146af686657cf4172b08fc6500a8037be754
+     END_OF_FILE
      expand -it4 >starburst_node/packages/alluxio.txt <<'END_OF_FILE'
      # Default Alluxio package: URI and SHA-256. Upstream publishes no checksum; this one is from Homebrew's formula.
      https://downloads.alluxio.io/downloads/files/2.9.4/alluxio-2.9.4-bin.tar.gz 21ec1fbe838a998d3bfd1072b07fbcac0919052c810df49d006f89b52d471b4b
      END_OF_FILE
-  NodeScript5E:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/packages/engines.txt <<'END_OF_FILE'
      # The query engines, and what each of their releases needs and supports. The plugin and the nodes both read this table.
      # Sources: the engines' release notes and source code.
@@ -5661,8 +5875,8 @@ Resources:
      engine prestosql PrestoSQL presto-*-
 
      # All other rows are KIND VALUE RELEASES..., where releases are ENGINE, ENGINE:FIRST- or ENGINE:FIRST-LAST.
-     java 11 prestodb
-     java 17 prestosql trino:0-425
+     java 11 prestodb:0-294
+     java 17 prestodb:295- prestosql trino:0-425
      java 21 trino:426-446
      java 25 trino:447-
 
@@ -5675,15 +5889,26 @@ Resources:
      file-system alluxio trino:464-481
      file-system native-s3 trino:464-
 
-     # Capabilities that inputs need. PrestoDB reads no PEM. Workers of Trino 477 and 478 cannot register over TLS.
-     capability https trino prestosql
+     # Capabilities that inputs need. Workers of Trino 477 and 478 cannot register over TLS.
+     capability passwords trino prestodb
+     capability oidc trino
      capability access-control trino
      capability query-log trino
      capability internal-tls trino:0-476 trino:479-
      capability exchange trino
-     capability file-cache trino:464-
+     # Older releases of PrestoDB cache a file by its path alone, so an overwritten file stays stale.
+     capability file-cache trino:464- prestodb:288-
+     capability delta trino prestodb
+     capability iceberg-glue trino prestodb
+     capability iceberg-rest trino prestodb:288-
+     # MySQL Connector/J 5.1 does not check the server's name.
+     capability mysql-verify trino
 
      # Capabilities that change the configuration or the calls of a node.
+     capability openmetrics trino
+     capability certificate-reload trino prestosql
+     capability live-catalogs trino:476-
+     capability alluxio-client trino:0-481 prestosql
      capability s3-cross-region-access trino:476-
      capability s3-socket-timeout trino:477-
      capability s3-auth-type trino:483-
@@ -5715,6 +5940,15 @@ Resources:
      https://repo1.maven.org/maven2/com/lmax/disruptor/3.3.7/disruptor-3.3.7.jar d5135e76ee238c2f3a5da905115de15ca4c1f1338a3c8869d6947cf108acdb9c
      https://repo1.maven.org/maven2/commons-collections/commons-collections/3.2.2/commons-collections-3.2.2.jar eeeae917917144a68a741d4c0dff66aa5c5c5fd85593ff217bced3fc8ca783b8
      END_OF_FILE
+     expand -it4 >starburst_node/packages/prestodb.txt <<'END_OF_FILE'
+     # PrestoDB without `presto.release`: URI and SHA-256.
+     https://repo1.maven.org/maven2/com/facebook/presto/presto-server/0.287/presto-server-0.287.tar.gz c16ef78d56820a16fec6918a439b26121a78eb3cc50fdcd7bee93a1211347f8f
+     END_OF_FILE
+     expand -it4 >starburst_node/packages/pyhive.txt <<'END_OF_FILE'
+     # Superset's driver for PrestoDB and PrestoSQL, and its one missing dependency: URI and SHA-256.
+     https://files.pythonhosted.org/packages/f6/ec/5c658b3a4d99a6d9145030cc8e003c3f7efc668d866e88544812ab0af310/PyHive-0.7.0.tar.gz 585beff9578a61b99aed47140fec97e26323e8c685a5b5d0c8550a8ebf8a24e0
+     https://files.pythonhosted.org/packages/da/71/ae30dadffc90b9006d77af76b393cb9dfbfc9629f339fc1574a1c52e6806/future-1.0.0-py3-none-any.whl 929292d34f5872e70396626ef385ec22355a1fae8ad29e1a734c3e43f9fbc216
+     END_OF_FILE
      expand -it4 >starburst_node/packages/reserved.txt <<'END_OF_FILE'
      # Properties and files that a configuration folder cannot override. The preview lists those that a folder sets.
      # All its other lines take effect.
@@ -5744,21 +5978,24 @@ Resources:
      HOME = Path("/opt/starburst")
      TRINO = HOME / "presto"
      TRINO_ETC = TRINO / "etc"
+
+     TRINO_DATA = HOME / "data"
+     TRINO_UPLOADS = TRINO_DATA / "uploads"
      S3_MAPPING = TRINO_ETC / "s3.json"
-     # The folder in `etc` with the files of login, rules and query log. No configuration folder can write to it.
+
      OWN_ETC = "starburst-node"
      ALLUXIO = HOME / "alluxio"
      METASTORE = HOME / "metastore"
      SUPERSET = HOME / "superset"
-     # The volume of the node's slot, which outlives the node.
+
      DATA = Path("/var/lib/starburst")
      LOGS = Path("/var/log/starburst")
-     # Cleared on reboot.
+
      RUN = Path("/run/starburst")
      RAMDISK = Path("/mnt/ramdisk")
-     # Trino's embedded cache. On a worker, a link to the RAM disk or disk.
+
      CACHE = HOME / "cache"
-     # The user's CA certificates, as PEM.
+
      TRUSTED = HOME / "trusted.pem"
      COMMAND = Path("/usr/local/bin/starburst-node")
      END_OF_FILE
@@ -5789,11 +6026,11 @@ Resources:
      from starburst_node.system.s3 import S3File
 
      LIST_SECONDS = 60
-     # S3 charges for each 1,000 listed files, so large folders are listed less often.
+
      LISTED_FILES_PER_SECOND = 100
-     # Other reads and writes can evict loaded blocks.
+
      RELOAD_SECONDS = 900
-     # Alluxio repeats a load forever if a block keeps failing. A slower job is stopped.
+
      SLOWEST_BYTES_PER_SECOND = 5 * 2**20
      LONGEST_WARM_PAUSE = 3600
 
@@ -5804,13 +6041,13 @@ Resources:
 
      	settings: TrinoSettings
      	folders: Mapping[str, Folder]
-     	# Alluxio's capacity in bytes, by worker.
+
      	workers: Mapping[str, int]
-     	# The bytes of Trino's cache that each catalog can use, on all workers together.
+
      	catalogs: Mapping[str, int]
      	list_folder: Callable[[str, int], list[S3File]]
      	queries: OwnQueries
-     	# Raises `OutdatedError` when this pass should end.
+
      	check_current: Callable[[], None]
 
      	def run(self) -> None:
@@ -5845,7 +6082,7 @@ Resources:
      		try:
      			files = frozenset(self.list_folder(name, MAX_PRELOAD_FILES + 1))
      		except NodeError:
-     			# The load after the next listing clears the problem.
+
      			folder.load_at = 0
      			raise
      		if not files <= folder.files:
@@ -5865,7 +6102,7 @@ Resources:
      				folder.loaded_bytes, spent = min(folder.size, before + fetched), time.monotonic() - began
      				if spent > RELOAD_SECONDS + folder.size / SLOWEST_BYTES_PER_SECOND:
      					raise NodeError("Alluxio's load job does not end")
-     				# Each poll starts a JVM.
+
      				time.sleep(min(15, spent / 4))
      				self.check_current()
      		except Exception:
@@ -5877,7 +6114,7 @@ Resources:
      		if folder.problem:
      			folder.problem, folder.warm_at = "", 0
      		if self.catalogs and not was_loaded:
-     			# Otherwise Trino would fetch the files from S3 a second time.
+
      			time.sleep(routes.DELAY)
 
      	def _warm(self, folder: Folder) -> None:
@@ -5894,7 +6131,7 @@ Resources:
 
      	def _read_new_files(self, folder: Folder) -> None:
      		query = partial(self.queries.rows, check_current=self.check_current)
-     		# A catalog can be dropped while Trino runs.
+
      		folder.tables = {prefix: table for prefix, table in folder.tables.items() if table.catalog in self.catalogs}
      		folder.warm = {file: catalog for file, catalog in folder.warm.items() if catalog in self.catalogs}
      		files = sorted(filter(warming.is_data, folder.files - folder.warm.keys()))
@@ -5965,16 +6202,16 @@ Resources:
      	files: frozenset[S3File] = frozenset()
      	size: int = 0
      	list_at: float = 0
-     	# Whether the first attempt has ended.
+
      	is_done: bool = False
      	problem: str = ""
 
-     	# Whether Alluxio has loaded the folder, so that Trino may read it there.
+
      	is_loaded: bool = False
      	loaded_bytes: int = 0
      	load_at: float = 0
 
-     	# The tables that were found, by the key of their folder, and the catalog of each file that Trino has read.
+
      	tables: dict[str, Table] = field(default_factory=dict)
      	warm: dict[S3File, str] = field(default_factory=dict)
      	warm_at: float = 0
@@ -5992,11 +6229,14 @@ Resources:
      	return 100 * sum(one.loaded_bytes for one in folders.values()) // max(1, sum(one.size for one in folders.values()))
 
 
+     def problems(folders: Mapping[str, Folder]) -> list[str]:
+     	return [f"{name} {one.problem}".replace(";", ",") for name, one in folders.items() if one.problem]
+
+
      def summary(folders: Mapping[str, Folder]) -> str:
      	"""Returns `DONE/ALL PERCENT;PROBLEM;PROBLEM`, which the plugin parses."""
-     	problems = [f"{name} {one.problem}".replace(";", ",") for name, one in folders.items() if one.problem]
      	done = sum(one.is_done for one in folders.values())
-     	return ";".join([f"{done}/{len(folders)} {percent(folders)}", *problems])
+     	return ";".join([f"{done}/{len(folders)} {percent(folders)}", *problems(folders)])
      END_OF_FILE
      expand -it4 >starburst_node/preload/queries.py <<'END_OF_FILE'
      """Runs the queries that warm Trino's cache, and counts them, so that autoscaling can ignore them."""
@@ -6012,7 +6252,7 @@ Resources:
      from starburst_node.errors import NodeError
      from starburst_node.system.trino import Trino
 
-     # A query can stay queued in a resource group, and later folders wait for it.
+
      QUERY_SECONDS = 600
 
 
@@ -6037,7 +6277,7 @@ Resources:
      		"""Cancels the query if `check_current` raises."""
      		check_current()
      		with closing(self._trino.responses(NODE_USER, sql)) as responses:
-     			# Trino submits a query only with the client's second request.
+
      			self.latest_id = next(responses)["id"]
      			self.submitted += 1
      			rows, deadline = [], time.monotonic() + QUERY_SECONDS
@@ -6074,7 +6314,7 @@ Resources:
      from starburst_node.watch.duty import PollResult
 
      POLL_SECONDS = 2
-     # From the end of a load until every worker reads the folder through Alluxio.
+
      DELAY = 2 * POLL_SECONDS + catalogs.MAPPING_SECONDS
 
 
@@ -6085,7 +6325,7 @@ Resources:
 
      def follow(root: str, place: Place) -> PollResult:
      	"""Routes the active coordinator's loaded folders to Alluxio. Without an answer, everything is read from S3."""
-     	if not _is_generated(files.read(paths.S3_MAPPING), place.region):
+     	if not is_generated(files.read(paths.S3_MAPPING), place.region):
      		return PollResult("a custom s3.json", "keep the custom s3.json, so no folder is read through Alluxio", 60)
      	offered = web.answer(f"http://{place.client_address}:{LIST_PORT}/preloaded", 3)
      	folders = offered.split(",") if offered and alluxio.proxy_answers() else []
@@ -6094,12 +6334,16 @@ Resources:
      	return PollResult(folders, f"read {len(folders)} folders through Alluxio", POLL_SECONDS)
 
 
-     def _is_generated(text: str, region: str) -> bool:
+     def is_generated(text: str, region: str) -> bool:
      	"""A mapping from the user's folder or script can restrict access, so it is never replaced."""
      	with contextlib.suppress(ValueError, LookupError, TypeError):
      		return text == catalogs.mapping_of([one["prefix"] for one in json.loads(text)["mappings"][:-1]], region)
      	return False
      END_OF_FILE
+  NodeScript5F:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/preload/warming.py <<'END_OF_FILE'
      """Fills Trino's cache by reading the tables in a folder."""
 
@@ -6114,9 +6358,9 @@ Resources:
      from starburst_node.render.catalogs import quoted
      from starburst_node.system.s3 import S3File
 
-     # Longer lists exceed Trino's limit of a million characters, or are not pushed down to the connector.
+
      MAX_LIST = 800
-     # A draining worker waits for the query, so it must be short.
+
      BYTES_PER_WORKER = 2**30
      NOT_DATA = re.compile(r"/[._][^/]*$|/_delta_log/|/metadata/[^/]*$")
 
@@ -6126,9 +6370,9 @@ Resources:
      @dataclass(frozen=True)
      class Table:
      	catalog: str
-     	# Qualified and quoted.
+
      	name: str
-     	# The scheme and bucket as the table's paths spell them, and the key of its folder. Both end with a slash.
+
      	bucket_uri: str
      	prefix: str
 
@@ -6157,7 +6401,7 @@ Resources:
      		try:
      			sample = query(f'SELECT "$path" FROM {name} LIMIT 1')
      		except QueryError:
-     			# Catalogs that share a metastore list each other's tables.
+
      			continue
      		parts = sample[0][0].split("/")[:-1] if sample else []
      		depths = [depth for depth in range(3, len(parts)) if table_name(parts[depth]) == table]
@@ -6198,10 +6442,6 @@ Resources:
      agent. Trino sends a key with each record and token request, so other processes cannot forge them.
      """
      END_OF_FILE
-  NodeScript5F:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/relay/jwt.py <<'END_OF_FILE'
      """Access tokens that are JSON Web Tokens. `openssl` checks their signatures. Source: RFC 7515, 7518 and 7519."""
 
@@ -6218,9 +6458,9 @@ Resources:
 
      from starburst_node.system import process
 
-     # The algorithms that Trino accepts.
+
      ALGORITHM = re.compile("(RS|PS|ES)(256|384|512)")
-     # The DER of each kind of public key's AlgorithmIdentifier. Source: RFC 3279 and RFC 5480.
+
      RSA = bytes.fromhex("300d06092a864886f70d0101010500")
      CURVES = {
      	"P-256": bytes.fromhex("301306072a8648ce3d020106082a8648ce3d030107"),
@@ -6318,7 +6558,7 @@ Resources:
 
      LARGEST_FILE = 64 * 2**20
      OLDER_FILES = 3
-     # Trino resends an event if it misses the response.
+
      REMEMBERED_QUERIES = 10_000
 
 
@@ -6341,7 +6581,7 @@ Resources:
      		with self._lock:
      			if query in self._written:
      				return
-     			# A query ID ends with the ID of its Trino process, which counts from zero.
+
      			trino, (counted, number) = query.rpartition("_")[2], count(self._count_file)
      			number = number if trino == counted else 0
      			try:
@@ -6360,7 +6600,7 @@ Resources:
      		with self._file.open("ab", buffering=0) as file:
      			size = file.tell()
      			if os.write(file.fileno(), line) < len(line):
-     				# A partial line would corrupt the next record.
+
      				file.truncate(size)
      				raise OSError("the disk is full")
 
@@ -6402,7 +6642,7 @@ Resources:
 
 
      class Relay(ThreadingHTTPServer):
-     	# Many queries can end at once.
+
      	request_queue_size = 1024
 
      	def __init__(self, port: int, folder: Path, records: Records) -> None:
@@ -6417,7 +6657,8 @@ Resources:
 
      	def metrics(self) -> bytes:
      		saved = json.loads(files.read(self._folder / "trino.json"))
-     		return Trino(**{**saved, "engine": engines.create(**saved["engine"])}).metrics().encode()
+     		trino = Trino(**{**saved, "engine": engines.create(**saved["engine"])})
+     		return trino.metrics().encode() if trino.engine.supports("openmetrics") else b"# EOF\n"
 
 
      class _Request(BaseHTTPRequestHandler):
@@ -6454,7 +6695,7 @@ Resources:
      		except NodeError as error:
      			self._fail(502, str(error))
      		except OSError as error:
-     			# Trino sends the record again.
+
      			self._fail(503, f"a record was not written: {error}")
 
      	def log_request(self, code: object = "", size: object = "") -> None:
@@ -6479,7 +6720,7 @@ Resources:
      		return b"".join(chunks)
 
      	def _fail(self, status: int, reason: str) -> None:
-     		# Respond first: the log may be on the same full disk.
+
      		self._answer(status)
      		self.log_error("%s", reason)
 
@@ -6510,7 +6751,7 @@ Resources:
 
      USER = "relay"
      FOLDER = paths.HOME / "relay"
-     # The number of records written. On tmpfs, so it works with a full disk.
+
      COUNT = paths.RUN / "relay/count"
 
 
@@ -6527,6 +6768,7 @@ Resources:
 
 
      def start(trino: Trino) -> None:
+     	prepare()
      	files.write(FOLDER / "trino.json", json.dumps(asdict(trino)), reader=USER)
      	files.give(USER, query_log.FILE.parent, COUNT.parent)
      	query_log.FILE.parent.chmod(0o700)
@@ -6558,13 +6800,13 @@ Resources:
 
      Value = TypeVar("Value")
      FORM = {"Content-Type": "application/x-www-form-urlencoded"}
-     # Claims that name the client of a token: by RFC 9068 and Cognito, OpenID Connect, Okta, and Entra ID.
+
      CLIENT_CLAIMS = ("client_id", "azp", "cid", "appid")
      REMEMBERED_TOKENS = 50_000
-     # Cache lifetime: Trino checks every client request. A revoked token works this much longer.
+
      IDENTITY_SECONDS = 10
      KEYS_SECONDS = 300
-     # Tokens with unknown keys must not make the relay flood the identity provider.
+
      NEW_KEYS_SECONDS = 10
 
 
@@ -6635,7 +6877,7 @@ Resources:
      		is_own = self._own.get(token) or _is_for(provider, claims)
      		if not (_is_for(provider, {"aud": claims["aud"]}) if claims.get("aud") else is_own):
      			raise RefusedError("it was not issued for this cluster's client")
-     		# Trino requires a subject, even if another claim names the user.
+
      		return json.dumps({"sub": "unknown", **claims}).encode()
 
      	def _keys_for(self, provider: Provider, jwt: Jwt) -> list[Any]:
@@ -6682,7 +6924,7 @@ Resources:
      from __future__ import annotations
 
      from starburst_node import engines, tables
-     from starburst_node.constants import TRINO_DOWNLOADS
+     from starburst_node.constants import PRESTODB_DOWNLOADS, TRINO_DOWNLOADS
      from starburst_node.engines.base import Engine
      from starburst_node.facts import Download
      from starburst_node.settings import TrinoSettings
@@ -6700,6 +6942,8 @@ Resources:
 
 
      def trino_package(settings: TrinoSettings) -> Download:
+     	if settings.distribution == "prestodb" and not settings.presto:
+     		return _prestodb_package(settings.release, settings.presto_sha256)
      	version = settings.version
      	[default] = pinned("trino", "presto.version" if version else "presto.packageUri")
      	if not version:
@@ -6708,6 +6952,13 @@ Resources:
      		uri = f"{TRINO_DOWNLOADS}/{version}/trino-server-{version}.tar.gz"
      		default = Download(default.input, uri, trino(version).sha256)
      	return _chosen(default, default.uri, settings.presto_sha256)
+
+
+     def _prestodb_package(release: str, sha256: str) -> Download:
+     	[default] = pinned("prestodb", "presto.release")
+     	name = f"presto-server-{release}.tar.gz"
+     	is_pinned = not release or name == default.name
+     	return _chosen(default, default.uri if is_pinned else f"{PRESTODB_DOWNLOADS}/{release}/{name}", sha256)
 
 
      def alluxio_package(settings: TrinoSettings) -> Download:
@@ -6741,22 +6992,22 @@ Resources:
      OF_INPUTS = f"{OWN_ETC}/rules.properties"
      OF_NODE = f"{OWN_ETC}/node-rules.properties"
      NODE_RULES = f"{OWN_ETC}/node-rules.json"
-     # A regular expression that no name matches.
+
      NOBODY = "(?!)"
 
 
      def of_worker(drain_user: str) -> dict[str, str]:
      	"""Lets one user shut the worker down. Only this node knows the name. All may read, as by default."""
      	rules = {"system_information": [{"user": drain_user, "allow": ["read", "write"]}, {"allow": ["read"]}]}
-     	return {"drain.json": json.dumps(rules) + "\n", ACCESS_CONTROL: _file_rules(str(TRINO_ETC / "drain.json"))}
+     	return {"drain.json": json.dumps(rules) + "\n", ACCESS_CONTROL: file_rules(str(TRINO_ETC / "drain.json"))}
 
 
      def of_coordinator(settings: CoordinatorSettings, etc: Mapping[str, str]) -> dict[str, str]:
      	"""Returns the files to add or replace, once the user's folder is in `etc`. The folder's rules and groups stay."""
      	text = etc["config.properties"]
      	config = properties.read(text)
-     	# With authentication, Trino rejects metrics requests without a user. Custom rules might deny that user, which
-     	# would also block the workers' registration checks.
+
+
      	has_own_login = settings.has_https and "http-server.authentication.type" in config
      	has_own_rules = ACCESS_CONTROL in etc or CONFIG_FILES in config
      	asks_for_user = settings.metrics and has_own_login and not settings.relays_metrics
@@ -6764,11 +7015,11 @@ Resources:
      		text += "management.user=metrics\n"
      	if settings.catalog_management != "dynamic" and not settings.rules:
      		return {"config.properties": text}
-     	files = {OF_NODE: _file_rules(str(TRINO_ETC / NODE_RULES), 1), NODE_RULES: catalog_rules(NOBODY)}
+     	files = {OF_NODE: file_rules(str(TRINO_ETC / NODE_RULES), 1), NODE_RULES: catalog_rules(NOBODY)}
      	others = config.get(CONFIG_FILES, TRINO_ETC / ACCESS_CONTROL)
      	if settings.rules and not has_own_rules:
      		others = TRINO_ETC / OF_INPUTS
-     		files[OF_INPUTS] = _file_rules(str(login.RULES), login.REFRESH_SECONDS)
+     		files[OF_INPUTS] = file_rules(str(login.RULES), login.REFRESH_SECONDS)
      	elif not has_own_rules:
      		files[ACCESS_CONTROL] = "access-control.name=default\n"
      	if settings.rules and GROUP_PROVIDER not in etc:
@@ -6784,7 +7035,7 @@ Resources:
      	hidden = {"queryOwner": f"catalogs-[0-9a-f]{{32}}|{NODE_USER}", "allow": []}
      	rules = {
      		"catalogs": [{"user": owner, "allow": "owner"}, {"allow": "all"}],
-     		# /v1/resourceGroupState names the users of running queries, and the owner's name is a secret.
+
      		"system_information": [{"allow": ["read", "write"] if owner == NOBODY else []}],
      		"functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
      		"procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
@@ -6795,7 +7046,7 @@ Resources:
      	return json.dumps(rules) + "\n"
 
 
-     def _file_rules(path: str, refresh_seconds: int = 0) -> str:
+     def file_rules(path: str, refresh_seconds: int = 0) -> str:
      	refresh = {"security.refresh-period": f"{refresh_seconds}s"} if refresh_seconds else {}
      	return properties.write({"access-control.name": "file", "security.config-file": path, **refresh})
      END_OF_FILE
@@ -6821,7 +7072,7 @@ Resources:
      LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay")
      SERVICE = "amazon-cloudwatch-agent"
      DIMENSION = "AutoScalingGroupName"
-     # Out of about 4,000 metrics. The rest would be billed as logs.
+
      KEPT = (
      	"trino_execution_name_QueryManager_(Running|Queued|Failed)Queries",
      	"trino_memory_type_MemoryPool_name_general_ReservedBytes",
@@ -6842,7 +7093,7 @@ Resources:
      	if isinstance(settings, CoordinatorSettings) and settings.query_log:
      		file = str(query_log.FILE)
      		streams.append({"file_path": file, "log_group_name": settings.query_log, "log_stream_name": instance})
-     		# Unsent records are lost if the instance fails.
+
      		logs["force_flush_interval"] = 1
      	agent: dict[str, object] = {"agent": {"omit_hostname": True}, "logs": logs}
      	documents = {"agent.json": agent}
@@ -6850,14 +7101,14 @@ Resources:
      		agent["metrics"] = _of_machine(group)
      	if settings.metrics and isinstance(settings, TrinoSettings):
      		logs["metrics_collected"] = {"prometheus": _of_services(settings)}
-     		# JSON is YAML too.
+
      		documents["scrape.yaml"] = {"scrape_configs": [_scrape(settings, instance, group)]}
      	return {name: json.dumps(document, indent=2) for name, document in documents.items()}
 
 
      def _of_machine(group: str) -> dict[str, object]:
      	used = {"append_dimensions": {DIMENSION: group}, "measurement": ["used_percent"]}
-     	# Only the aggregate of the disks is kept. Its maximum is the fullest one.
+
      	disks = {"resources": ["/", "/data", str(paths.DATA)], "drop_original_metrics": ["disk_used_percent"]}
      	return {
      		"namespace": "Starburst",
@@ -6876,7 +7127,7 @@ Resources:
      	return {
      		"prometheus_config_path": f"{paths.HOME}/scrape.yaml",
      		"log_group_name": settings.logs,
-     		# Without a name, the agent queries EC2 and crashes when that is denied.
+
      		"cluster_name": settings.stack,
      		"emf_processor": {"metric_namespace": "Starburst", "metric_declaration": [declaration]},
      	}
@@ -6891,7 +7142,7 @@ Resources:
      	return {
      		"job_name": f"metrics-{settings.role}-{instance}",
      		"scrape_interval": "1m",
-     		# Trino needs a user but no password.
+
      		"basic_auth": {"username": "metrics"},
      		"metric_relabel_configs": [{"source_labels": ["__name__"], "action": "keep", "regex": "|".join(KEPT)}],
      		"static_configs": targets,
@@ -6913,27 +7164,27 @@ Resources:
      from starburst_node.settings import TrinoSettings, WorkerSettings
 
      JOURNAL = paths.DATA / "journal"
-     # Alluxio caches whole blocks. With the default 64 MB, a query of two columns fetches the entire table.
+
      BLOCK = "4MB"
      READS = {
      	"alluxio.user.block.size.bytes.default": BLOCK,
-     	# Read each block in one step. If a client disconnects while a block is being cached, Alluxio 2.9.4 leaks the S3
-     	# connection. Once the pool is empty, all reads hang (github.com/Alluxio/alluxio/issues/18723).
+
+
      	"alluxio.user.streaming.reader.chunk.size.bytes": BLOCK,
      	"alluxio.worker.network.reader.max.chunk.size.bytes": BLOCK,
-     	# The size of that pool. Files first seen with larger blocks still leak connections.
+
      	"alluxio.underfs.s3.threads.max": 256,
-     	# Read short ranges exactly, not to the end of the block.
+
      	"alluxio.proxy.s3.use.position.read.range.size": BLOCK,
-     	# One worker caches each block. The others read it remotely without copying it.
+
      	"alluxio.user.ufs.block.read.location.policy": "alluxio.client.block.policy.DeterministicHashPolicy",
      	"alluxio.user.file.passive.cache.enabled": "false",
      }
-     # In a tiered cache, Trino lists files in S3 and caches them under their modification time. Old content from Alluxio
-     # would stay in that cache for good, so the S3 proxy compares the ETag on each request. These options override the
-     # user's properties.
+
+
+
      ALWAYS_SYNC = ("-Dalluxio.user.file.metadata.sync.interval=0", "-Dalluxio.user.metadata.cache.enabled=false")
-     # Listing a preloaded folder must not write folder markers into it.
+
      TIERED = {"alluxio.underfs.object.store.breadcrumbs.enabled": "false"}
 
 
@@ -6950,7 +7201,7 @@ Resources:
      		f"-Xmx{heap}m",
      		f"-Dalluxio.home={paths.ALLUXIO}",
      		f"-Dalluxio.conf.dir={paths.ALLUXIO}/conf",
-     		# The install folder is owned by root.
+
      		f"-Dalluxio.logs.dir={paths.HOME}/logs",
      		f"-Dalluxio.work.dir={paths.HOME}/work",
      		"-Dalluxio.logger.type=Console",
@@ -6967,21 +7218,21 @@ Resources:
      		"alluxio.master.hostname": place.address if settings.role == "coordinator" else place.coordinators[0],
      		"alluxio.master.mount.table.root.ufs": settings.root_mount,
      		"alluxio.underfs.s3.inherit.acl": "false",
-     		# Upload each file in one request. Alluxio 2.9.4 can shut down its multipart threads, which stops all writes
-     		# (github.com/Alluxio/alluxio/issues/18643).
+
+
      		"alluxio.underfs.s3.streaming.upload.enabled": "true",
      		"alluxio.underfs.s3.streaming.upload.partition.size": "5GB",
      		"alluxio.user.file.writetype.default": "CACHE_THROUGH",
      		"alluxio.security.authorization.permission.enabled": "false",
-     		# A draining worker waits this long for clients to notice. The default is two minutes.
+
      		"alluxio.user.worker.list.refresh.interval": "20s",
-     		# Every table has blocks on a lost worker, so reads wait for this timeout. The default is five minutes.
+
      		"alluxio.master.worker.timeout": "30s",
-     		# The check sends cluster details to Alluxio's vendor.
+
      		"alluxio.master.update.check.enabled": "false",
-     		# Nothing uses Alluxio's own catalog of tables.
+
      		"alluxio.table.enabled": "false",
-     		# The web ports have no authentication, and would expose every file.
+
      		"alluxio.web.file.info.enabled": "false",
      		"alluxio.master.journal.folder": JOURNAL,
      		"alluxio.master.embedded.journal.addresses": ",".join(
@@ -6989,11 +7240,11 @@ Resources:
      		),
      		"alluxio.master.rpc.addresses": ",".join(f"{host}:{ALLUXIO_RPC_PORT}" for host in place.coordinators),
      		"alluxio.master.daily.backup.enabled": "true",
-     		# A path in the bucket. Nodes may write only below the root mount.
+
      		"alluxio.master.backup.directory": Path("/", settings.folder, "alluxio_backups"),
-     		# Uploads are buffered here in full, and /tmp is in memory.
+
      		"alluxio.tmp.dirs": paths.HOME / "tmp",
-     		# Files that other programs write are seen after this time.
+
      		"alluxio.user.file.metadata.sync.interval": "1min",
      		"alluxio.proxy.web.hostname": "127.0.0.1",
      		"alluxio.proxy.web.bind.host": "127.0.0.1",
@@ -7007,10 +7258,10 @@ Resources:
 
 
      def _under_store(endpoint: str, region: str) -> dict[str, str]:
-     	# By default Alluxio reads S3 over plain HTTP.
+
      	config = {} if endpoint.startswith("http://") else {"alluxio.underfs.s3.secure.http.enabled": "true"}
      	if not endpoint:
-     		# By default it calls another region first, which a private subnet cannot reach.
+
      		return config | {"alluxio.underfs.s3.region": region}
      	if ".amazonaws.com" not in endpoint:
      		config["alluxio.underfs.s3.disable.dns.buckets"] = "true"
@@ -7026,7 +7277,7 @@ Resources:
      			"alluxio.worker.tieredstore.level0.dirs.path": ",".join(map(str, quotas)),
      			"alluxio.worker.tieredstore.level0.dirs.quota": ",".join(f"{quota}MB" for quota in quotas.values()),
      			"alluxio.worker.hostname": address,
-     			# Otherwise the S3 proxy compares host names, and misses that this worker is local.
+
      			"alluxio.locality.node": address,
      		}
      	)
@@ -7054,14 +7305,14 @@ Resources:
      from starburst_node.constants import CACHE_PORT, METASTORE_PORT, SHORT_DIGEST_LENGTH
      from starburst_node.engines.base import Engine
      from starburst_node.facts import Place
-     from starburst_node.paths import S3_MAPPING, TRINO_ETC
-     from starburst_node.render import properties, trino_cache
+     from starburst_node.paths import S3_MAPPING, TRINO_ETC, TRINO_UPLOADS
+     from starburst_node.render import prestodb_cache, properties, trino_cache
      from starburst_node.settings import TrinoSettings
 
-     # The local Alluxio S3 proxy, which lets tables keep their s3:// locations.
+
      CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
      SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
-     # Twice Trino's default. Each core has a writer that buffers two parts. More would not fit in 2 GiB per core.
+
      PART_SIZE = "64MB"
      MAPPING_SECONDS = 1
 
@@ -7090,6 +7341,13 @@ Resources:
      		"""Whether each catalog has a share of the cache, which depends on the number of catalogs."""
      		return self.settings.has_trino_cache and not self.engine.supports("shared-file-cache")
 
+     	def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
+     		"""Returns the name of the cache that each cached catalog uses inside the engine."""
+     		if self.engine.distribution == "prestodb":
+     			return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}
+     		cached = [name for name, lines in catalogs.items() if trino_cache.is_cached(lines)]
+     		return {name: name if self.divides_cache else "" for name in cached}
+
 
      def digest(text: str) -> str:
      	"""Returns the short digest of a list or secret, as the plugin computes it."""
@@ -7113,33 +7371,35 @@ Resources:
      	if context.settings.metastore == "none":
      		return {}
      	metastore = ["hive.metastore=glue", "!glue"] if context.settings.metastore == "glue" else ["!metastore"]
-     	return {"hive": [f"connector.name={context.engine.hive_connector}", "!s3", *metastore]}
+     	return {"hive": ["connector.name=hive", "!s3", *metastore]}
 
 
      def login(name: str, lines: list[str]) -> Login | None:
      	for line in lines:
      		if line.startswith("!login "):
      			secret, _, user = line.removeprefix("!login ").partition(" ")
-     			# The name changes with the user or secret, because Trino reads a file once. Nodes of all template
-     			# versions must agree on the name.
+
+
      			version = digest(line + "\n")
      			return Login(f"{name}.{version}.login", secret, user)
      	return None
 
 
      def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
-     	"""Returns the text of a catalog. `shares` is the number of catalogs that use the cache inside Trino."""
+     	"""Returns the text of a catalog. `shares` is the number of caches inside the engine."""
      	is_delta = "connector.name=delta_lake" in lines
      	has_role = any(line.startswith("s3.iam-role=") for line in lines)
-     	# Alluxio ignores the conditional writes that Delta Lake commits rely on. And Trino would assume a catalog's role
-     	# with the dummy keys for Alluxio.
+
+
      	file_systems = _file_systems(context, is_direct=is_delta or has_role)
      	if has_role and context.engine.supports("s3-auth-type"):
      		file_systems["s3.auth-type"] = "IAM_ROLE"
-     	# Trino rejects a property set under both names.
+
      	if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
      		file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
-     	if context.settings.has_trino_cache and trino_cache.is_cached(lines):
+     	if context.engine.distribution == "prestodb":
+     		file_systems |= prestodb_cache.of_catalog(name, lines, shares if context.settings.has_trino_cache else 0)
+     	elif context.settings.has_trino_cache and trino_cache.is_cached(lines):
      		file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
      	filled = {
      		"!s3": file_systems,
@@ -7152,7 +7412,8 @@ Resources:
      	if found := login(name, lines):
      		path = str(TRINO_ETC / found.file)
      		filled["!login"] = {"credential-provider.type": "FILE", "connection-credential-file": path}
-     	return "".join(properties.write(filled[line.split()[0]]) if line[0] == "!" else f"{line}\n" for line in lines)
+     	text = "".join(properties.write(filled[line.split()[0]]) if line[0] == "!" else f"{line}\n" for line in lines)
+     	return properties.write(context.engine.catalog(dict(line.split("=", 1) for line in text.splitlines())))
 
 
      def metastore(settings: TrinoSettings, place: Place) -> tuple[str, int]:
@@ -7165,35 +7426,39 @@ Resources:
      	has_alluxio = context.settings.has_alluxio
      	config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
      	is_native = "native-s3" in context.engine.file_systems
-     	if not is_native and not is_direct:
-     		# Hadoop's file system has one endpoint, so the whole catalog goes through the cache.
-     		return config | {
-     			"hive.s3.endpoint": CACHE,
-     			"hive.s3.path-style-access": "true",
-     			"hive.s3.ssl.enabled": "false",
-     			"hive.s3.aws-access-key": "presto",
-     			"hive.s3.aws-secret-key": "presto",
-     		}
      	prefix = "s3" if is_native else "hive.s3"
      	config[f"{prefix}.path-style-access"] = "true"
      	if is_native and context.engine.supports("s3-cross-region-access") and not context.settings.s3_endpoint:
      		config |= {"s3.region": context.place.region, "s3.cross-region-access": "true"}
      	elif is_native:
      		config["s3.region"] = context.place.root_region or context.place.region
+     	elif not (is_direct and context.engine.distribution == "trino"):
+     		config |= _hadoop_s3(context.place.root_region or context.place.region, has_alluxio=has_alluxio)
      	if context.settings.s3_endpoint:
      		config[f"{prefix}.endpoint"] = context.settings.s3_endpoint
      	if context.has_keys:
      		config |= key_variables(prefix)
-     	if has_alluxio and not is_direct:
-     		# Alluxio responds only after writing the whole file. A retry would write it again.
+     	if has_alluxio and is_native and not is_direct:
+
      		config[SOCKET_TIMEOUTS[context.engine.supports("s3-socket-timeout")]] = "10m"
-     		# A file that fits one part is written once. Parts are written, read and written again, and then copied.
+
      		config["s3.streaming.part-size"] = PART_SIZE
      		config["s3.security-mapping.enabled"] = "true"
      		config["s3.security-mapping.config-file"] = str(S3_MAPPING)
      		if context.settings.is_tiered:
      			config["s3.security-mapping.refresh-period"] = f"{MAPPING_SECONDS}s"
      	return config
+
+
+     def _hadoop_s3(region: str, *, has_alluxio: bool) -> dict[str, str]:
+     	"""Configures the older S3 file system, which has one endpoint. `AlluxioRoutes.java` applies the mapping to it."""
+     	config = {
+
+     		"hive.s3.endpoint": f"https://s3.{region}.amazonaws.com{'.cn' if region.startswith('cn-') else ''}",
+
+     		"hive.s3.staging-directory": str(TRINO_UPLOADS),
+     	}
+     	return config | ({"hive.s3.socket-timeout": "10m", "hive.s3.multipart.min-file-size": "5GB"} if has_alluxio else {})
 
 
      def key_variables(prefix: str) -> dict[str, str]:
@@ -7215,6 +7480,15 @@ Resources:
      def environment(variables: Mapping[str, str]) -> str:
      	"""Returns the file that the shell reads before it starts Trino."""
      	return properties.lines("export " + shlex.quote(f"{name}={value}") for name, value in variables.items())
+
+
+     def with_values(text: str, variables: Mapping[str, str]) -> str:
+     	"""Replaces references to these variables, for an engine that does not."""
+
+     	def value(reference: re.Match[str]) -> str:
+     		return properties.escape(variables[reference[1]]) if reference[1] in variables else reference[0]
+
+     	return re.sub(r"\$\{ENV:(\w+)\}", value, text)
 
 
      def quoted(text: str, quote: str = '"') -> str:
@@ -7254,12 +7528,12 @@ Resources:
      from starburst_node import tables
      from starburst_node.errors import NodeError
      from starburst_node.paths import S3_MAPPING
-     from starburst_node.render import properties
+     from starburst_node.render import prestodb_cache, properties
      from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
      from starburst_node.render.trino_cache import SECURITY_MAPPING
      from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
-     # Trino's server property files.
+
      OF_SERVER = ("config.properties", "node.properties")
 
 
@@ -7270,7 +7544,7 @@ Resources:
      		applies |= {"https": settings.has_https, "login": settings.login, "oidc": bool(settings.oidc_issuer)}
      	reserved = [name for when, _, *names in tables.rows("reserved") if applies.get(when) for name in names]
      	written = {name: value for file in OF_SERVER for name, value in properties.read(folder.get(file, "")).items()}
-     	# A discovery URI with HTTPS stays: it is part of TLS between nodes.
+
      	if "https:" in written.get("discovery.uri", ""):
      		del written["discovery.uri"]
      	names = [*written, *(f"etc/{file}" for file in folder)]
@@ -7305,6 +7579,9 @@ Resources:
      		return own + text
      	if not name.endswith(".properties"):
      		return text
+     	if properties.read(text).get("hive.security", "legacy").strip().lower() != "legacy":
+
+     		own = properties.without(own, [key for key in properties.read(own) if key.startswith("hive.allow-")])
      	return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
 
 
@@ -7317,6 +7594,8 @@ Resources:
      	)
      	if settings and (enabled == "false" or (is_mapped and not enabled)):
      		return properties.without(own, settings)
+     	if "cache.type" in properties.read(own) and any(key.startswith(prestodb_cache.OWN_ACCESS) for key in written):
+     		return properties.replaced(own, {"cache.enabled": "false"})
      	if "fs.cache.max-disk-usage-percentages" in written:
      		return properties.without(own, ["fs.cache.max-sizes"])
      	return own
@@ -7352,18 +7631,18 @@ Resources:
      WRITE = ["SELECT", "INSERT", "UPDATE", "DELETE", "OWNERSHIP", "GRANT_SELECT"]
      PART = r'("(?:[^"]|"")+"|[^."]+)'
      ANY = ".*"
-     # A name such as orders$snapshots belongs to its table. Source: Trino's connectors Hive, Iceberg, Delta Lake and Hudi.
+
      METADATA_TABLES = (
      	*("all_entries", "all_manifests", "data", "entries", "files", "history", "manifests", "materialized_view_storage"),
      	*("metadata_log_entries", "partitions", "properties", "refs", "snapshots", "timeline", "transactions"),
      )
-     # Trino's defaults without rules.
+
      OPEN: Rules = {
      	"system_information": [{"allow": ["read"]}],
      	"functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
      	"procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
      }
-     # Clients browse metadata through these. Trino filters the rows by user.
+
      FOR_EVERYBODY: Rules = {
      	"tables": [
      		{"catalog": "system", "schema": "jdbc|metadata", "privileges": ["SELECT"]},
@@ -7395,12 +7674,12 @@ Resources:
      def rules(grants: Iterable[Mapping[str, str]]) -> Rules:
      	"""Denies all that the grants do not allow."""
      	made: Rules = {"catalogs": [], "schemas": [], "tables": [], "procedures": [], "queries": [{"allow": ["execute"]}]}
-     	# Write grants come first, so that read grants cannot shadow them.
+
      	for grant in sorted(grants, key=lambda grant: grant["allow"] != "write"):
      		_add(made, grant)
      	for section, more in FOR_EVERYBODY.items():
      		made[section] += more
-     	# Trino allows this catalog last. A grant to read it would otherwise come first.
+
      	made["catalogs"].insert(0, {"catalog": "system", "allow": "all"})
      	return made
 
@@ -7412,7 +7691,7 @@ Resources:
      	tables = {**who, "schema": schema, "table": rf"{table}(\$({'|'.join(METADATA_TABLES)}))?"}
      	if grant["allow"] != "write":
      		made["catalogs"].append({**who, "allow": "read-only"})
-     		# These rules let every reader run ALTER TABLE EXECUTE, which can roll a table back. A row filter forbids it.
+
      		made["tables"].append({**tables, "privileges": ["SELECT"], "filter": "true"})
      		return
      	made["catalogs"].append({**who, "allow": "all"})
@@ -7442,8 +7721,13 @@ Resources:
      expand -it4 >starburst_node/render/java.py <<'END_OF_FILE'
      """JVM options that several services need."""
 
-     # Java 17 denies reflective access to these packages by default.
-     OPENS = [f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in ("java.lang", "java.nio", "java.util", "sun.nio.ch")]
+
+     def opens(packages: str) -> list[str]:
+     	"""Allows reflective access to packages, which Java 17 denies by default."""
+     	return [f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in packages.split()]
+
+
+     OPENS = opens("java.lang java.nio java.util sun.nio.ch")
      END_OF_FILE
      expand -it4 >starburst_node/render/log_excerpt.py <<'END_OF_FILE'
      """The cause of a failure and the last lines of a log, short enough for tags."""
@@ -7453,14 +7737,14 @@ Resources:
      import re
 
      STACK_FRAME = re.compile(r"\s+(at |\.\.\. \d+ |File \")|\s*[=-]*$")
-     # The first line of an error, as Trino, Alluxio, Hive, Java and Python write it.
+
      ERROR = re.compile(r"\b(ERROR|FATAL)\b|^Exception in thread|^Error:|^Traceback ")
-     # The error with which Alluxio or another Java program stops. Later errors are only effects of the shutdown.
+
      FATAL = re.compile(r'Uncaught exception while running|Fatal error:|^Exception in thread "main"')
      TIME = re.compile(r"^\[?\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\s*")
-     # Java prints these after the real startup error.
+
      JAVA_GIVES_UP = ("Error: Could not create the Java Virtual Machine", "Error: A fatal exception has occurred")
-     # Most informative first: Trino's numbered configuration errors, then exceptions.
+
      CAUSES = (re.compile(r"^1\) (?:Error: )?(.+)"), re.compile(r"^(?:Caused by: )?([\w.$]+(?:Exception|Error)\b.*)"))
      JAVA_PACKAGE = re.compile(r"\b(?:[a-z]\w*\.)+(?=[A-Z]\w*(?:Exception|Error)\b)")
      CREDENTIALS = re.compile(r"(?i)(://)[^/\s]*(?=@)|((?:password|passwd|secret|token|key)[\w.-]*=)[^\s&;,]+")
@@ -7515,16 +7799,16 @@ Resources:
      GROUPS = TRINO_ETC / OWN_ETC / "groups"
      RULES = TRINO_ETC / OWN_ETC / "rules.json"
      AUTHENTICATOR = f"{OWN_ETC}/passwords.properties"
-     # OAuth properties from the user's folder. Trino rejects them until OAuth is enabled.
+
      OF_FOLDER = f"{OWN_ETC}/oauth2.properties"
      RELAY_PORT = 39997
      RELAY = f"http://127.0.0.1:{RELAY_PORT}"
-     # Trino's reload interval for these files and the certificate.
+
      REFRESH_SECONDS = 2
-     # Trino keeps the result of each check until it reads the file again.
+
      ITERATIONS = 20_000
      OAUTH = "http-server.authentication.oauth2"
-     # Trino's property for each address in an identity provider's metadata.
+
      ADDRESSES = {
      	"authorization_endpoint": "auth-url",
      	"token_endpoint": "token-url",
@@ -7533,7 +7817,7 @@ Resources:
      	"end_session_endpoint": "end-session-url",
      	"access_token_issuer": "access-token-issuer",
      }
-     # Google's substitute for RFC 7662 introspection. Source: Google Identity, token types.
+
      TOKEN_INFO = {"https://accounts.google.com": "https://oauth2.googleapis.com/tokeninfo"}
      SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400}
      SCOPE_OF_CLAIM = {"email": "email", "preferred_username": "profile"}
@@ -7588,9 +7872,9 @@ Resources:
 
      def with_oidc(text: str, oauth: Mapping[str, str]) -> str:
      	"""Adds OpenID Connect to the result of `with_passwords`."""
-     	# A password is tried first, so that it never waits for the identity provider.
+
      	types = {"http-server.authentication.type": "PASSWORD,oauth2", "web-ui.authentication.type": "oauth2"}
-     	# With OAuth, Trino rejects the key for the web UI's login form.
+
      	rest = properties.without(text, ["web-ui.shared-secret"])
      	return properties.replaced(rest, types | {f"{OAUTH}.{name}": value for name, value in oauth.items()})
 
@@ -7616,12 +7900,12 @@ Resources:
      	return {
      		**chosen,
      		**{name: properties.escape(text) for name, text in of_inputs.items()},
-     		# Trino would not start while the identity provider is down.
+
      		"oidc.discovery": "false",
-     		# Trino reads the client secret only once, so the relay swaps its key for the current secret.
+
      		"token-url": f"{RELAY}/token",
      		"client-secret": relay_key,
-     		# Trino by itself accepts the tokens of other applications: all with userinfo, else those without an audience.
+
      		"userinfo-url": f"{RELAY}/userinfo",
      		"user-mapping.pattern": mapping,
      	}
@@ -7662,7 +7946,7 @@ Resources:
      from starburst_node.errors import NodeError
      from starburst_node.settings import TrinoSettings, WorkerSettings
 
-     # Trino's deployment page recommends 70 to 85.
+
      LARGEST_HEAP_PERCENT = 85
 
 
@@ -7710,7 +7994,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Dialect:
-     	# As in the names of Hive's scripts.
+
      	name: str
      	driver: str
      	default_port: int
@@ -7732,7 +8016,7 @@ Resources:
      	),
      }
 
-     # Parameters of the URL for each value of `hiveMetastore.tls`. With `verify`, both drivers use Java's trust store.
+
      TLS = {
      	"postgresql": {
      		"verify": "sslmode=verify-full&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory",
@@ -7765,11 +8049,13 @@ Resources:
      		"javax.jdo.option.ConnectionUserName": connection["user"],
      		"javax.jdo.option.ConnectionPassword": password,
      		"metastore.warehouse.dir": f"{settings.root}/warehouse",
-     		# The defaults are classes of Hive itself, which is not installed.
+
      		"metastore.expression.proxy": "org.apache.hadoop.hive.metastore.DefaultPartitionExpressionProxy",
      		"metastore.task.threads.always": "org.apache.hadoop.hive.metastore.events.EventCleanerTask",
      		"fs.s3.impl": "org.apache.hadoop.fs.s3a.S3AFileSystem",
      		"fs.s3a.endpoint.region": region,
+     		"fs.alluxio.impl": "alluxio.hadoop.FileSystem",
+     		"alluxio.security.login.impersonation.username": "_NONE_",
      	}
      	if settings.s3_endpoint:
      		config["fs.s3a.endpoint"] = settings.s3_endpoint
@@ -7820,6 +8106,90 @@ Resources:
      	error = next((line for line in answer.splitlines() if "Error" in line), "no answer")
      	return f"{host}: {error[:120]}"
      END_OF_FILE
+     expand -it4 >starburst_node/render/prestodb_cache.py <<'END_OF_FILE'
+     """The caches inside PrestoDB. Source: its page "Alluxio SDK Cache".
+
+     Listings, metastore entries and ORC footers are not cached, because changes by other programs would be missed.
+     """
+
+     from __future__ import annotations
+
+     from starburst_node import paths
+
+     CONNECTORS = ("hive", "iceberg")
+
+     OWN_ACCESS = ("hive.s3.iam-role", "hive.s3.aws-access-key", "hive.s3.security-mapping", "hive.aws.security-mapping")
+
+
+     def name_for(lines: list[str]) -> str:
+     	"""Returns the cache of a catalog, if any. All catalogs of one connector share it."""
+     	if "!s3" not in lines or any(line.startswith(("cache.enabled=", *OWN_ACCESS)) for line in lines):
+     		return ""
+     	return next((name for name in CONNECTORS if f"connector.name={name}" in lines), "")
+
+
+     def of_catalog(catalog: str, lines: list[str], shares: int) -> dict[str, str]:
+     	"""Without `shares`, only Parquet footers are cached. They are checked against the file's modification time."""
+     	if not (name := name_for(lines)):
+     		return {}
+     	footers = {
+     		"hive.node-selection-strategy": "SOFT_AFFINITY",
+     		f"{catalog}.parquet.metadata-cache-enabled": "true",
+     		f"{catalog}.parquet.metadata-cache-size": "16MB",
+     		f"{catalog}.parquet.metadata-cache-ttl-since-last-access": "6h",
+     	}
+     	data = {
+     		"cache.enabled": "true",
+     		"cache.type": "ALLUXIO",
+     		"cache.base-directory": f"file://{paths.CACHE / name}",
+     		"cache.alluxio.max-cache-size": f"${{ENV:CACHE_SHARE_{shares}}}",
+     		"cache.last-modified-time-check-enabled": "true",
+     	}
+     	return footers | (data if shares else {})
+     END_OF_FILE
+     expand -it4 >starburst_node/render/prestodb_login.py <<'END_OF_FILE'
+     """Passwords in PrestoDB. By itself it checks none over HTTP, and lets a user claim any other name."""
+
+     from __future__ import annotations
+
+     import json
+     from collections.abc import Mapping
+
+     from starburst_node.errors import NodeError
+     from starburst_node.paths import TRINO_ETC
+     from starburst_node.render import access, login, properties
+
+     AUTHENTICATOR = "password-authenticator.properties"
+
+
+     def files(etc: Mapping[str, str]) -> dict[str, str]:
+     	"""PrestoDB has one authenticator and one access control, so the user's folder can have neither."""
+     	if taken := [name for name in (AUTHENTICATOR, access.ACCESS_CONTROL) if name in etc and not _is_own(etc[name])]:
+     		raise NodeError(f"presto.authentication needs etc/{taken[0]}: remove it from presto.coordinatorConfiguration")
+     	return {
+     		"config.properties": properties.replaced(
+     			etc["config.properties"], {"http-server.authentication.type": "PASSWORD"}
+     		),
+     		AUTHENTICATOR: login.authenticator(),
+     		access.ACCESS_CONTROL: _access_control(),
+     		access.NODE_RULES: rules(takes_queries=True),
+     	}
+
+
+     def rules(*, takes_queries: bool) -> str:
+     	"""A query needs a principal, which only a password gives, and runs under that name."""
+     	own_name = {"principal": "(.+)", "principal_to_user": "$1", "allow": takes_queries}
+     	return json.dumps({"catalogs": [{"allow": "all"}], "principals": [own_name]}) + "\n"
+
+
+     def _access_control() -> str:
+     	return access.file_rules(str(TRINO_ETC / access.NODE_RULES), 1)
+
+
+     def _is_own(text: str) -> bool:
+     	"""An image that was taken from a coordinator has these files."""
+     	return text in (login.authenticator(), _access_control())
+     END_OF_FILE
      expand -it4 >starburst_node/render/properties.py <<'END_OF_FILE'
      """Java's property files."""
 
@@ -7846,7 +8216,7 @@ Resources:
      def without(text: str, names: Iterable[str]) -> str:
      	"""Returns the text without the lines that set these names."""
      	unwanted = set(names)
-     	# A backslash at the end of a line continues its value.
+
      	entries = re.split(r"(?<!\\)\n", text.removesuffix("\n"))
      	return lines(entry for entry in entries if unwanted.isdisjoint(read(entry)))
 
@@ -7885,15 +8255,15 @@ Resources:
      LISTENER = f"{paths.OWN_ETC}/query-log.properties"
      LISTENERS = "event-listener.config-files"
      DEFAULT_LISTENER = "event-listener.properties"
-     # These limits keep a record below the CloudWatch agent's 256 KB per line.
+
      LONGEST_TEXT = 16_000
      LONGEST_ERROR = 1_000
      MOST_TABLES = 100
      KEY_HEADER = "X-Relay-Key"
-     # Trino's backoff doubles from a second to a minute, so it drops a record after five minutes.
+
      RETRIES = 10
      GIVEN_UP_AFTER = 360
-     # A draining coordinator waits this long for the agent.
+
      FLUSH_SECONDS = 15
 
 
@@ -7908,9 +8278,9 @@ Resources:
      		"event-listener.name": "http",
      		"http-event-listener.log-completed": "true",
      		"http-event-listener.connect-ingest-uri": f"{RELAY}/queries",
-     		# Not in the URL, which Trino logs with each failure.
+
      		"http-event-listener.connect-http-headers": f"{KEY_HEADER}:{relay_key}",
-     		# By default Trino drops an event that it cannot deliver. These retries outlast a restart of the relay.
+
      		"http-event-listener.connect-retry-count": RETRIES,
      	}
      	return {
@@ -7973,10 +8343,11 @@ Resources:
      def connection(settings: SupersetSettings, client_address: str) -> str:
      	"""Returns the URI as Superset stores it: the password is in a column of its own."""
      	catalog = "" if settings.metastore == "none" else "/hive"
+     	driver = "trino" if settings.is_for_trino else "presto"
      	if not settings.login_secret:
-     		return f"trino://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
+     		return f"{driver}://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
      	name, _, port = settings.https.partition(":")
-     	return f"trino://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
+     	return f"{driver}://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
      END_OF_FILE
      expand -it4 >starburst_node/render/text.py <<'END_OF_FILE'
      """Normalizes the encoding of user files, as the plugin does for uploads."""
@@ -8008,19 +8379,16 @@ Resources:
      from starburst_node.render.catalogs import key_variables
      from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
-     # Not on the slot's volume, where Trino's PID file would outlive the node.
-     DATA = paths.HOME / "data"
-
 
      def node_properties(settings: TrinoSettings, place: Place) -> str:
-     	# This name in the TLS handshake distinguishes nodes from clients.
+
      	address = f"{place.address.replace('.', '-')}.ip" if settings.internal_tls else place.address
      	return properties.write(
      		{
      			"node.environment": "cluster",
      			"node.id": place.instance,
      			"node.internal-address": address,
-     			"node.data-dir": DATA,
+     			"node.data-dir": paths.TRINO_DATA,
      		}
      	)
 
@@ -8046,7 +8414,7 @@ Resources:
 
      def config_properties(settings: TrinoSettings, engine: Engine, place: Place, shared_secret: str) -> str:
      	is_coordinator = settings.role == "coordinator"
-     	# A coordinator is its own discovery server. Workers announce themselves to the active one.
+
      	discovery = place.address if is_coordinator else place.client_address
      	config: dict[str, object] = {
      		"coordinator": "true" if is_coordinator else "false",
@@ -8061,7 +8429,7 @@ Resources:
      	)
      	if settings.internal_tls:
      		config |= _internal_tls(settings, discovery)
-     	if settings.has_trino_cache:
+     	if settings.has_trino_cache and engine.distribution == "trino":
      		config |= trino_cache.of_server(engine, settings.role)
      	if settings.exchange:
      		config["retry-policy"] = "TASK"
@@ -8071,17 +8439,18 @@ Resources:
      def _of_coordinator(settings: CoordinatorSettings, engine: Engine) -> dict[str, object]:
      	config: dict[str, object] = {
      		"node-scheduler.include-coordinator": "false",
-     		# The default is 20 GB regardless of cluster size. The per-node limit still applies.
+
      		"query.max-memory": "100TB",
-     		# The default is five minutes, which the boot of a first worker can take.
+
      		"query-manager.required-workers-max-wait": "15m",
      	}
      	config |= engine.coordinator_properties()
      	if settings.has_https:
-     		# HTTP stays for the nodes. The security group keeps clients away from it.
+
      		config["http-server.https.enabled"] = "true"
      		config["http-server.https.port"] = settings.https_port
      		config["http-server.https.keystore.path"] = paths.TRINO_ETC / "tls.pem"
+     	if settings.has_https and engine.supports("certificate-reload"):
      		config["http-server.https.ssl-context.refresh-time"] = f"{login.REFRESH_SECONDS}s"
      	return config
 
@@ -8118,17 +8487,15 @@ Resources:
 
      from __future__ import annotations
 
-     from collections.abc import Iterable
-
      from starburst_node import paths
      from starburst_node.engines.base import Engine
      from starburst_node.render import properties
 
-     # MiB of a coordinator's root volume. It caches the metadata of Iceberg tables.
+
      OF_COORDINATOR = 1024
-     # More catalogs than the plugin's list has room for.
+
      MOST_SHARES = 128
-     # Trino's default of two workers per file halves the capacity. Busy workers are skipped anyway.
+
      PREFERRED_HOSTS = "1"
      SECURITY_MAPPING = "s3.security-mapping."
      MANAGERS = ("cache-manager-alluxio.properties", "cache-manager-memory.properties")
@@ -8142,10 +8509,6 @@ Resources:
      	return "!s3" in lines and not any(line.startswith(("fs.cache.enabled=", SECURITY_MAPPING)) for line in lines)
 
 
-     def shares(catalogs: Iterable[list[str]]) -> int:
-     	return sum(map(is_cached, catalogs))
-
-
      def of_catalog(engine: Engine, name: str, number_of_shares: int, *, is_delta: bool) -> dict[str, str]:
      	config = {"fs.cache.enabled": "true"}
      	if not engine.supports("shared-file-cache"):
@@ -8154,7 +8517,7 @@ Resources:
      	if not engine.supports("scheduler-preferred-hosts"):
      		config["fs.cache.preferred-hosts-count"] = PREFERRED_HOSTS
      	if is_delta:
-     		# These files are cached by path alone, and a recreated table reuses its paths.
+
      		config["delta.fs.cache.disable-transaction-log-caching"] = "true"
      	return config
 
@@ -8206,7 +8569,7 @@ Resources:
      			"[Service]",
      			f"User={user}",
      			f"ExecStart={shlex.join(command)}",
-     			# The agent cannot read journald.
+
      			f"StandardOutput=append:{LOGS}/{name}.log",
      			*(f"Environment={variable}={value}" for variable, value in environment.items()),
      			"Restart=on-failure",
@@ -8225,7 +8588,7 @@ Resources:
      from collections.abc import Iterable
 
      END = r"(?![\s\S])"
-     # Characters that Java trims from a mapped name.
+
      BLANK = r"[\x00-\x20]"
 
 
@@ -8306,6 +8669,9 @@ Resources:
 
      	port: int = 0
      	mode: str = "cluster"
+
+     	distribution: str = ""
+     	release: str = ""
      	version: int = 0
      	presto: str = ""
      	presto_sha256: str = ""
@@ -8326,7 +8692,7 @@ Resources:
      	catalogs: str = ""
      	passwords: str = ""
      	internal_tls: bool = False
-     	# Zero on a worker without TLS.
+
      	https_port: int = 0
 
      	@property
@@ -8350,10 +8716,10 @@ Resources:
 
      @dataclass(frozen=True)
      class CoordinatorSettings(TrinoSettings):
-     	# The secret with the certificate's source, users, groups and grants. Empty without HTTPS.
+
      	access_list: str = ""
      	login: bool = False
-     	# Whether groups and access rules come from that list.
+
      	rules: bool = False
      	oidc_issuer: str = ""
      	oidc_client: str = ""
@@ -8361,7 +8727,7 @@ Resources:
      	oidc_scopes: str = ""
      	oidc_userinfo: bool = True
      	oidc_audiences: str = ""
-     	# The log group.
+
      	query_log: str = ""
 
      	@property
@@ -8383,7 +8749,7 @@ Resources:
      	storage: str = "memory"
      	storage_percent: int = 0
      	volume: bool = False
-     	# Zero for the default, which depends on `preloads`.
+
      	alluxio_percent: int = 0
      	preloads: bool = False
 
@@ -8412,11 +8778,16 @@ Resources:
      @dataclass(frozen=True)
      class SupersetSettings(Settings):
      	port: int = 0
+     	distribution: str = ""
      	superset_sha256: str = ""
      	password_secret: str = ""
-     	# If Trino requires a login: the secret with Superset's password, and HOST:PORT. HOST can be empty.
+
      	login_secret: str = ""
      	https: str = ""
+
+     	@property
+     	def is_for_trino(self) -> bool:
+     		return self.distribution in ("", "trino")
 
 
      ROLES: dict[str, type[Settings]] = {
@@ -8425,7 +8796,7 @@ Resources:
      	"metastore": MetastoreSettings,
      	"superset": SupersetSettings,
      }
-     # These lines exist only so that a change of their value replaces the node.
+
      UNREAD = re.compile(r"session_manager|count|market|(\w+_)?revision")
 
 
@@ -8458,6 +8829,109 @@ Resources:
      	return int(value or 0)
      END_OF_FILE
      mkdir starburst_node/system
+     expand -it4 >starburst_node/system/AlluxioRoutes.java <<'END_OF_FILE'
+     import com.amazonaws.AmazonWebServiceRequest;
+     import com.amazonaws.Request;
+     import com.amazonaws.Response;
+     import com.amazonaws.auth.AWSStaticCredentialsProvider;
+     import com.amazonaws.auth.BasicAWSCredentials;
+     import com.amazonaws.handlers.HandlerContextKey;
+     import com.amazonaws.handlers.RequestHandler2;
+     import com.amazonaws.services.s3.model.CopyObjectRequest;
+     import com.amazonaws.services.s3.model.DeleteObjectsRequest;
+     import com.amazonaws.services.s3.model.ObjectListing;
+     import com.amazonaws.util.json.Jackson;
+     import com.fasterxml.jackson.databind.JsonNode;
+     import java.io.File;
+     import java.io.IOException;
+     import java.io.UncheckedIOException;
+     import java.net.URI;
+     import java.util.stream.Stream;
+
+     /** A request handler for version 1 of the AWS SDK. It sends the locations in s3.json to Alluxio's S3 proxy. */
+     public class AlluxioRoutes extends RequestHandler2 {
+     	private static final File MAPPING = new File("/opt/starburst/presto/etc/s3.json");
+     	private static final HandlerContextKey<URI> ENDPOINT = new HandlerContextKey<>("AlluxioEndpoint");
+     	private static JsonNode mappings;
+     	private static long readAt;
+
+     	// The SDK chooses the credentials after this call, and the endpoint before the next one.
+     	@Override
+     	public AmazonWebServiceRequest beforeExecution(AmazonWebServiceRequest request) {
+     		if (!request.getClass().getName().startsWith("com.amazonaws.services.s3.")) {
+     			return request;
+     		}
+     		String location = "s3://" + bucket(request) + "/" + key(request);
+     		for (JsonNode mapping : mappings()) {
+     			if (mapping.has("prefix") && location.startsWith(mapping.get("prefix").asText())) {
+     				var keys = new BasicAWSCredentials(mapping.get("accessKey").asText(), mapping.get("secretKey").asText());
+     				request.setRequestCredentialsProvider(new AWSStaticCredentialsProvider(keys));
+     				request.addHandlerContext(ENDPOINT, URI.create(mapping.get("endpoint").asText()));
+     			}
+     		}
+     		return request;
+     	}
+
+     	@Override
+     	public void beforeRequest(Request<?> request) {
+     		URI endpoint = request.getOriginalRequest().getHandlerContext(ENDPOINT);
+     		if (endpoint == null) {
+     			return;
+     		}
+     		String bucket = bucket(request.getOriginalRequest());
+     		String path = request.getResourcePath() == null ? "" : request.getResourcePath();
+     		if (request.getEndpoint().getAuthority().startsWith(bucket + ".")) {
+     			request.setResourcePath(bucket + "/" + path);
+     		}
+     		request.setEndpoint(endpoint);
+     	}
+
+     	// Alluxio URL-encodes the keys but not the marker, and the SDK decodes both. The next page would skip files.
+     	@Override
+     	public void afterResponse(Request<?> request, Response<?> response) {
+     		boolean isRouted = request.getOriginalRequest().getHandlerContext(ENDPOINT) != null;
+     		if (isRouted && response.getAwsResponse() instanceof ObjectListing) {
+     			var listing = (ObjectListing) response.getAwsResponse();
+     			var keys = listing.getObjectSummaries().stream().map(summary -> summary.getKey());
+     			Stream.concat(keys, listing.getCommonPrefixes().stream()).max(String::compareTo).ifPresent(listing::setNextMarker);
+     		}
+     	}
+
+     	private static synchronized JsonNode mappings() {
+     		if (mappings == null || System.nanoTime() - readAt > 1_000_000_000) {
+     			try {
+     				mappings = Jackson.getObjectMapper().readTree(MAPPING).get("mappings");
+     			} catch (IOException error) {
+     				throw new UncheckedIOException(error);
+     			}
+     			readAt = System.nanoTime();
+     		}
+     		return mappings;
+     	}
+
+     	private static String bucket(Object request) {
+     		return get(request, request instanceof CopyObjectRequest ? "DestinationBucketName" : "BucketName");
+     	}
+
+     	private static String key(Object request) {
+     		if (request instanceof DeleteObjectsRequest) {
+     			return ((DeleteObjectsRequest) request).getKeys().stream().map(AlluxioRoutes::key).findFirst().orElse("");
+     		}
+     		boolean lists = request.getClass().getSimpleName().startsWith("ListObjects");
+     		return get(request, request instanceof CopyObjectRequest ? "DestinationKey" : lists ? "Prefix" : "Key");
+     	}
+
+     	// The request classes have no common interface.
+     	private static String get(Object request, String property) {
+     		try {
+     			Object value = request.getClass().getMethod("get" + property).invoke(request);
+     			return value == null ? "" : value.toString();
+     		} catch (ReflectiveOperationException absent) {
+     			return "";
+     		}
+     	}
+     }
+     END_OF_FILE
      expand -it4 >starburst_node/system/CheckRules.java <<'END_OF_FILE'
      import io.trino.plugin.base.security.FileBasedSystemAccessControlRules;
      import io.trino.plugin.base.util.JsonUtils;
@@ -8510,7 +8984,7 @@ Resources:
      JAVA = 17
      SHELL = "alluxio.cli.fs.FileSystemShell"
      ADMIN_SHELL = "alluxio.cli.fsadmin.FileSystemAdminShell"
-     # Alluxio 2.9.4 worker log lines.
+
      NO_CONNECTION = "Timeout waiting for connection from pool\n"
      WORKER_STARTED = "Alluxio worker started"
 
@@ -8521,10 +8995,10 @@ Resources:
 
      def tool(*arguments: str, timeout: float = 300) -> str:
      	try:
-     		# These tools exit before the optimizing JIT pays off.
+
      		return process.run(*command(256, "-XX:TieredStopAtLevel=1", *arguments), user="presto", timeout=timeout)
      	except process.ProcessError as error:
-     		# Alluxio's shells print errors to stdout.
+
      		raise NodeError(log_excerpt.cause(error.output + error.printed) or str(error)) from None
 
 
@@ -8590,7 +9064,7 @@ Resources:
      def cache_counts() -> CacheCounts:
      	"""The worker counts remote hits. The local S3 proxy reads cached files directly."""
      	worker, proxy = (_counters(port) for port in (30000, CACHE_PORT))
-     	# The metric of the used size can be ten minutes old.
+
      	info = json.loads(web.request("http://127.0.0.1:30000/api/v1/worker/info", timeout=30))
      	return CacheCounts(
      		_named(worker, "Worker.BytesReadCache") | _named(proxy, "Proxy.Client.BytesReadLocal"),
@@ -8619,7 +9093,7 @@ Resources:
      	listed = web.request(f"{interface}/{bucket}?uploads", headers=user, timeout=60)
      	for upload in ElementTree.fromstring(listed).iter("Upload"):
      		key, number = quote(upload.findtext("Key", "")), quote(upload.findtext("UploadId", ""))
-     		# Alluxio writes local time despite the Z.
+
      		began = time.mktime(time.strptime(upload.findtext("Initiated", "")[:19], "%Y-%m-%dT%H:%M:%S"))
      		if time.time() - began < older_than:
      			continue
@@ -8655,7 +9129,7 @@ Resources:
      	minimum: int
      	desired: int
      	tags: Mapping[str, str]
-     	# The lifecycle state by instance.
+
      	instances: Mapping[str, str]
 
 
@@ -8671,7 +9145,7 @@ Resources:
      			"AWS_DEFAULT_REGION": self.region,
      			"AWS_RETRY_MODE": "standard",
      			"AWS_MAX_ATTEMPTS": "10",
-     			# The defaults, one second and one attempt, are too little for a busy machine.
+
      			"AWS_METADATA_SERVICE_TIMEOUT": "5",
      			"AWS_METADATA_SERVICE_NUM_ATTEMPTS": "5",
      		}
@@ -8774,6 +9248,9 @@ Resources:
      	def publish_preloaded_percent(self, group: str, percent: int) -> None:
      		self._publish(group, {"PreloadedPercent": percent}, 30, Unit="Percent")
 
+     	def publish_engine_metrics(self, group: str, values: Mapping[str, int]) -> None:
+     		self._publish(group, values, 30)
+
      	def publish_bytes(self, group: str, values: Mapping[str, int], timestamp: int) -> None:
      		self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
 
@@ -8830,7 +9307,7 @@ Resources:
 
      CERTIFICATE = re.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
      KEY = re.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
-     # `openssl` output for keys that Trino's PemReader and Java's TLS both accept. RSA-PSS adds a line on restrictions.
+
      KEY_OF_TRINO = re.compile(r"Exponent: .*\s*\Z|NIST CURVE: P-(256|384|521)")
      DAY = 24 * 3600
 
@@ -8898,7 +9375,7 @@ Resources:
      def export(aws: Aws, arn: str) -> str:
      	passphrase = token_hex(32)
      	with tempfile.TemporaryDirectory() as private:
-     		# AWS CLI v1 and v2 agree on binary input only for files.
+
      		Path(private, "passphrase").write_text(passphrase)
      		options = ("--passphrase", f"fileb://{private}/passphrase")
      		answer = aws.call("acm", "export-certificate", 60, *options, CertificateArn=arn)
@@ -8997,13 +9474,13 @@ Resources:
      from starburst_node.system.aws import Aws
      from starburst_node.system.log import log
 
-     # CloudFormation's maximum wait for a boot.
+
      TIMEOUT = 3600
-     # The plugin names an upload by the first half of the SHA-256 of its length, in eight bytes, and its content.
+
      UPLOAD = re.compile(rf"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{{{UPLOAD_DIGEST_LENGTH}}})\.(?:zip|sh|json)")
      GZIP = b"\x1f\x8b"
      GUNZIP = shlex.join([sys.executable, "-I", str(Path(__file__).with_name("gunzip.py"))])
-     # Six retries take a minute. A download that stalls for a minute restarts.
+
      CURL = ("curl", "-sSfL", "--connect-timeout", "20", "--speed-time", "60", "--retry", "6", "--retry-all-errors")
 
 
@@ -9024,12 +9501,12 @@ Resources:
      class Downloads:
      	aws: Aws
      	mirror: str
-     	# For polled files: skips logging and reports errors sooner.
+
      	is_repeated: bool = False
 
      	def fetch(self, wanted: Download, target: Path) -> None:
      		"""Puts a file at `target` once it has passed all checks. A mirror has public files under their names."""
-     		# Next to the target: /tmp is in memory.
+
      		with tempfile.TemporaryDirectory(dir=target.parent) as folder:
      			file = Path(folder, "download")
      			if self.mirror and not wanted.uri.startswith("s3://"):
@@ -9060,6 +9537,12 @@ Resources:
      			raise _unreadable(wanted, target, error) from None
      		archive.unlink()
 
+     	def ensure_listed(self, wanted: Download, parent: Path) -> None:
+     		"""Fails at once if the mirror lacks a file. A download would be retried for minutes."""
+     		if self.mirror:
+     			with tempfile.TemporaryDirectory(dir=parent) as folder:
+     				self._in_mirror(replace(wanted, sha256=""), Path(folder, "sums"))
+
      	def _in_mirror(self, wanted: Download, sums: Path) -> Download:
      		"""Uses the mirror's checksum only if the node has none."""
      		mirror = self.mirror.removesuffix("/")
@@ -9077,7 +9560,7 @@ Resources:
      			log.info("fetching %s", shown(wanted.uri))
      		try:
      			if wanted.uri.startswith("s3://"):
-     				# A new IAM role takes time to propagate.
+
      				command = ("aws", "s3", "cp", "--only-show-errors", wanted.uri, file)
      				copy = partial(process.run, *command, timeout=TIMEOUT, environment=self.aws.environment)
      				waiting.retry(copy, 15 if self.is_repeated else 150)
@@ -9227,7 +9710,7 @@ Resources:
      from starburst_node.render.log_excerpt import without_credentials
 
      log = logging.getLogger("starburst")
-     # Shorter values would hide ordinary words.
+
      SHORTEST_SECRET = 5
      _secrets: set[str] = set()
 
@@ -9246,7 +9729,7 @@ Resources:
 
 
      def start(file: Path) -> None:
-     	# A full disk must not end the program.
+
      	logging.raiseExceptions = False
      	log.addHandler(logging.StreamHandler(sys.stdout))
      	with contextlib.suppress(OSError):
@@ -9328,7 +9811,7 @@ Resources:
      from starburst_node.render import properties, unit
      from starburst_node.system import files, process, waiting
 
-     # The services that this process has started.
+
      started: list[str] = []
 
 
@@ -9389,7 +9872,7 @@ Resources:
      	shown = properties.read(process.run("systemctl", "show", names, service))
      	if shown["ActiveState"] == "active":
      		return "exited" if shown["NRestarts"] != "0" else ""
-     	# The code is that of waitid(2).
+
      	return (
      		f"{'exited with status' if shown['ExecMainCode'] == '1' else 'was ended by signal'} {shown['ExecMainStatus']}"
      	)
@@ -9436,7 +9919,7 @@ Resources:
 
      from starburst_node.system import process
 
-     # Any number that the system does not use.
+
      ROUTE_TABLE = "77"
 
 
@@ -9503,7 +9986,7 @@ Resources:
      from starburst_node.constants import METASTORE_PORT
      from starburst_node.system import web
 
-     # A Thrift binary call. The first 32 bytes of a successful response end with a list header.
+
      GET_ALL_DATABASES = b"\x80\x01\0\x01\0\0\0\x11get_all_databases\0\0\0\x01\0"
      LIST_FIELD = b"\x0f\0\0"
      SUPERSET_PORT = 8088
@@ -9538,7 +10021,7 @@ Resources:
      	def __init__(self, program: str, status: int, output: str, printed: str = "") -> None:
      		super().__init__(output.strip().rpartition("\n")[2] or f"{program} ended with status {status}")
      		self.status = status
-     		# stderr and stdout. Only the caller knows whether stdout can contain secrets.
+
      		self.output = output
      		self.printed = printed
 
@@ -9580,7 +10063,7 @@ Resources:
      	try:
      		yield tee.stdin
      	finally:
-     		# tee keeps running for the script's background processes.
+
      		with contextlib.suppress(subprocess.TimeoutExpired):
      			tee.communicate(timeout=2)
 
@@ -9691,9 +10174,9 @@ Resources:
      from starburst_node.system.aws import Aws
      from starburst_node.system.log import keep_secret
 
-     # Parts of a secret's ARN, between colons.
+
      ARN_PARTS = 7
-     # Source: Secrets Manager, BatchGetSecretValue.
+
      LARGEST_BATCH = 20
 
 
@@ -9708,7 +10191,7 @@ Resources:
      	that is a JSON object and has it, as those of Amazon RDS do.
      	"""
      	value = _value(read_list(aws, reference), _key(reference), default_key)
-     	# The stack's secrets contain several values: as lines, JSON, or NAME=VALUE,NAME=VALUE.
+
      	for part in (value, *re.findall(r'(?m)(?<=": ")[^"]+|(?<=":")[^"]+|(?<==)[^,\n]+|^.+', value)):
      		keep_secret(part)
      	return value
@@ -9741,7 +10224,7 @@ Resources:
      		self._texts: dict[str, str] = {}
      		arns = sorted({":".join(reference.split(":")[:ARN_PARTS]) for reference in references if reference})
      		for at in range(0, len(arns) if len(arns) > 1 else 0, LARGEST_BATCH):
-     			# On failure, `read` fetches each secret and reports its error.
+
      			with contextlib.suppress(NodeError):
      				wanted = arns[at : at + LARGEST_BATCH]
      				answer = aws.call("secretsmanager", "batch-get-secret-value", 60, SecretIdList=wanted)
@@ -9830,6 +10313,7 @@ Resources:
      LOCAL = "127.0.0.1"
      ENDED = ("FINISHED", "FAILED", "CANCELED", "ABORTED")
      COUNTER = "trino_execution_name_QueryManager_{}Queries"
+     PRESTODB_CACHE_BEAN = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
      SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86400}
      SAMPLED_WORKERS = 5
      STATEMENT_SECONDS = 60
@@ -9855,24 +10339,35 @@ Resources:
      	def answers(self, host: str = LOCAL, timeout: float = 5) -> bool:
      		return '"starting":false' in web.answer(f"http://{host}:{self.port}/v1/info", timeout)
 
+     	def is_ready(self) -> bool:
+     		"""PrestoDB answers before it has loaded its passwords."""
+     		if self.has_login and self.engine.distribution == "prestodb":
+     			url, headers = self._client(NODE_USER, LOCAL)
+     			try:
+     				web.request(f"{url}/v1/info", headers=headers)
+     			except NodeError:
+     				return False
+     		return self.answers()
+
      	def workers(self, coordinator: str) -> list[str]:
      		"""Returns the addresses that announced themselves to a coordinator."""
      		listed = self._internal(coordinator, self.engine.workers_path())
      		return sorted(set(_addresses(listed)) - {coordinator})
 
      	def counts(self) -> Counts:
-     		with contextlib.suppress(NodeError, KeyError):
-     			return self._counters(self.address)
-     		# Engines without the counters have only the list. An id is DATE_TIME_NUMBER_COORDINATOR.
+     		if self.engine.hides_queries:
+     			with contextlib.suppress(NodeError, KeyError):
+     				return self._counters(self.address)
+
      		queries = self._list(self.address, "query")
      		submitted = int(max(query["queryId"] for query in queries).split("_")[2]) + 1 if queries else 0
      		return Counts(submitted, len(_running(queries)))
 
      	def oldest_query(self, coordinator: str) -> float | None:
      		"""Returns the age of the oldest running query: 0 without one, and None if the list may hide one."""
-     		before = self._counters(coordinator)
+     		before = self._counters(coordinator) if self.engine.hides_queries else None
      		queries = _running(self._list(coordinator, "query"))
-     		at_most = before.running + self._counters(coordinator).submitted - before.submitted
+     		at_most = before.running + self._counters(coordinator).submitted - before.submitted if before else 0
      		ages = [_seconds(query["queryStats"]["elapsedTime"]) for query in queries]
      		return max(ages, default=0) if len(ages) >= at_most else None
 
@@ -9891,14 +10386,14 @@ Resources:
      	def work(self, running: int) -> tuple[dict[str, Work], float]:
      		"""Returns the running work and a scale factor. If the list hides queries, samples a few workers."""
      		queries = _running(self._list(self.address, "query"))
-     		if len(queries) >= running:
+     		if len(queries) >= running or not self.engine.hides_queries:
      			return {query["queryId"]: _work(query["queryStats"]) for query in queries}, 1
      		workers = self.workers(self.address)
      		calls = [
      			waiting.in_background(partial(self._list, worker, "task?summarize")) for worker in workers[:SAMPLED_WORKERS]
      		]
      		lists = [tasks.result() for tasks in calls if not tasks.exception()]
-     		work = {task["taskStatus"]["taskId"]: _work(task["stats"]) for tasks in lists for task in _running(tasks)}
+     		work = {_task_id(task): _work(task["stats"]) for tasks in lists for task in _running(tasks)}
      		return work, len(workers) / max(1, len(lists))
 
      	def metrics(self) -> str:
@@ -9906,6 +10401,11 @@ Resources:
 
      	def cache_bytes(self, source: str) -> dict[str, int]:
      		"""Returns for each catalog how much its file system cache has read from `Cache` or `External`."""
+     		if self.engine.distribution == "prestodb":
+
+     			with contextlib.suppress(NodeError):
+     				return {source: self.mbean(PRESTODB_CACHE_BEAN.format(source))["Count"]}
+     			return {}
      		pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
      		found = re.findall(pattern, self.metrics(), re.MULTILINE)
      		return {name: int(float(value)) for name, value in found}
@@ -9927,11 +10427,7 @@ Resources:
 
      	def responses(self, user: str, statement: str, host: str = LOCAL) -> Generator[Any, None, None]:
      		"""Yields the responses to a statement. Closing cancels it. With authentication, runs as the node user."""
-     		url, headers = self._url(host), {f"{self.engine.header}-User": user}
-     		if self.has_login:
-     			pair = f"{NODE_USER}:{login.key(self.shared_secret, NODE_USER)}"
-     			url = f"https://{host}:{self.https_port}"
-     			headers = {"Authorization": f"Basic {base64.b64encode(pair.encode()).decode()}"}
+     		url, headers = self._client(user, host)
      		ask = partial(web.request, headers=headers, timeout=99)
      		began = time.monotonic()
      		response = json.loads(ask(f"{url}/v1/statement", "POST", statement))
@@ -9945,7 +10441,25 @@ Resources:
      			response = json.loads(ask(response["nextUri"]))
      		yield response
 
+     	def mbean(self, name: str, host: str = LOCAL) -> dict[str, Any]:
+     		"""Returns the attributes of a JMX bean."""
+     		return {one["name"]: one.get("value") for one in self._list(host, f"jmx/mbean/{name}")["attributes"]}
+
+     	def _client(self, user: str, host: str) -> tuple[str, dict[str, str]]:
+     		"""Returns the URL and the headers for statements."""
+     		if not self.has_login:
+     			return self._url(host), {f"{self.engine.header}-User": user}
+     		pair = base64.b64encode(f"{NODE_USER}:{login.key(self.shared_secret, NODE_USER)}".encode()).decode()
+     		headers = {"Authorization": f"Basic {pair}"}
+     		if self.engine.distribution == "prestodb":
+     			headers[f"{self.engine.header}-User"] = NODE_USER
+     		return f"https://{host}:{self.https_port}", headers
+
      	def _counters(self, host: str) -> Counts:
+     		if self.engine.distribution == "prestosql":
+     			bean = self.mbean(self.engine.queries_bean, host)
+     			submitted, completed = bean["SubmittedQueries.TotalCount"], bean["CompletedQueries.TotalCount"]
+     			return Counts(submitted, max(0, submitted - completed))
      		names = [COUNTER.format(kind) for kind in ("Submitted", "Completed")]
      		text = self._internal(host, "/metrics?" + "&".join(f"name%5B%5D={name}" for name in names))
      		values = dict(re.findall(r"^trino\w*_(Submitted|Completed)Queries.* (\S+)$", text, re.MULTILINE))
@@ -9986,8 +10500,13 @@ Resources:
      	return [one for one in queries_or_tasks if one.get("taskStatus", one)["state"] not in ENDED]
 
 
+     def _task_id(task: Any) -> str:
+     	"""PrestoDB has the ID beside the status."""
+     	return str(task.get("taskId") or task["taskStatus"]["taskId"])
+
+
      def _queries_of(tasks: list[Any]) -> set[str]:
-     	return {task["taskStatus"]["taskId"].partition(".")[0] for task in tasks}
+     	return {_task_id(task).partition(".")[0] for task in tasks}
 
 
      def _work(statistics: Any) -> Work:
@@ -10016,7 +10535,7 @@ Resources:
 
      INPUT = "network.trustedCertificatesSecretArn"
      STORE = paths.HOME / "trusted.jks"
-     # Java's default. The store has no secrets.
+
      STORE_PASSWORD = "changeit"
 
 
@@ -10138,7 +10657,7 @@ Resources:
      def _connection(scheme: str, place: str, timeout: float) -> http.client.HTTPConnection:
      	if scheme == "http":
      		return http.client.HTTPConnection(place, timeout=timeout)
-     	# No certificate names the address of a node. A VPC delivers packets only to the holder of an address.
+
      	context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
      	context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
      	return http.client.HTTPSConnection(place, timeout=timeout, context=context)
@@ -10192,7 +10711,7 @@ Resources:
      import time
      from collections.abc import Callable
 
-     from starburst_node.access_files import OIDC, AccessFiles
+     from starburst_node.access_files import KEYSTORE, OIDC, AccessFiles
      from starburst_node.access_list import AccessList
      from starburst_node.constants import ACCESS_TAG
      from starburst_node.errors import NodeError
@@ -10207,9 +10726,9 @@ Resources:
      from starburst_node.watch.duty import PollResult
 
      READ_SECONDS = 15
-     # CloudFormation updates the role after the list. The wait is short, because the list can also revoke access.
+
      ROLE_SECONDS = 60
-     # New permissions take seconds to propagate.
+
      PERMISSION_SECONDS = 30
      PUBLISH_SECONDS = 300
      CONFIG = TRINO_ETC / "config.properties"
@@ -10227,13 +10746,15 @@ Resources:
      		self._revision = ""
      		self._reported: str | None = None
      		self._group = ""
-     		# The reason OIDC is not enabled yet. None before the first discovery.
+
      		self._without_oidc: str | None = None if self._awaits_oidc() else ""
 
      	def duties(self) -> dict[str, Callable[[], PollResult]]:
      		duties = {"access": self.take_list, "certificate": self.publish_days_left}
      		if self._settings.internal_tls:
      			duties["addresses"] = self.follow_addresses
+     		if not self._trino.engine.supports("certificate-reload"):
+     			duties["new certificate"] = self.restart_for_certificate
      		if self._awaits_oidc():
      			duties["login"] = self.switch_oidc_on
      		return duties
@@ -10258,7 +10779,7 @@ Resources:
      		summary = ";".join(problem.replace(";", ",") for problem in problems)
      		report = f"{self._revision}: {redact(summary)}".removesuffix(": ")
      		if report != self._reported:
-     			# The plugin takes the tag to mean that Trino has read the files.
+
      			time.sleep(login.REFRESH_SECONDS + 1)
      			self._node.aws.tag(ACCESS_TAG, report)
      			self._reported = report
@@ -10277,6 +10798,15 @@ Resources:
      		days = certificates.days_left(certificates.served(self._settings.https_port, self._listed.name))
      		self._node.aws.publish_certificate_days(self._group, days)
      		return PollResult(f"{days} days left", "publish them", PUBLISH_SECONDS)
+
+     	def restart_for_certificate(self) -> PollResult:
+     		served = certificates.served(self._settings.https_port, self._listed.name if self._listed else "")
+     		if "".join(served.split()) in "".join(files.read(KEYSTORE).split()):
+     			return PollResult("the current certificate", "keep running", READ_SECONDS)
+     		if self._trino.counts().running:
+     			return PollResult("a new certificate", "restart the engine once no query is running", 1)
+     		machine.restart("presto")
+     		return PollResult("a new certificate", "restart the engine, which reads it only at startup", PUBLISH_SECONDS)
 
      	def switch_oidc_on(self) -> PollResult:
      		"""Trino reads the identity provider's URLs only at startup."""
@@ -10301,7 +10831,7 @@ Resources:
      	def _waits_for_role(self, listed: AccessList) -> bool:
      		needed = set(filter(None, listed.permissions.split(",")))
      		if not needed <= self._permissions:
-     			# With the user's instance profile, the stack has no role.
+
      			with contextlib.suppress(NodeError):
      				metadata = self._node.aws.resource_metadata("Role") or {}
      				if metadata.get("Reads") != listed.permissions and time.monotonic() - self._changed_at < ROLE_SECONDS:
@@ -10328,7 +10858,7 @@ Resources:
      from starburst_node.system.trino import Trino
      from starburst_node.watch.duty import PollResult
 
-     # The dashboard adds up the workers' values of each minute, so each worker sends one.
+
      PERIOD = 60
 
 
@@ -10394,9 +10924,9 @@ Resources:
      from starburst_node.system.trino import Trino
      from starburst_node.watch.duty import PollResult
 
-     # Workers must have the logins before a coordinator sends them a catalog.
+
      WORKERS_HEAD_START = 10
-     # Interval for reading the list. The first worker is polled more often, because the plugin waits for it.
+
      READ_SECONDS = 10
 
 
@@ -10472,7 +11002,7 @@ Resources:
      		if not names:
      			return {}
      		edited = self._with_edits(names, wanted)
-     		# The next poll retries a partial change, even if the old list is restored.
+
      		self._loaded.listed = ""
      		self._loaded.texts |= dict.fromkeys(names, "")
      		self._loaded.save(self._node.home)
@@ -10547,7 +11077,7 @@ Resources:
      from starburst_node.watch.query_log import QueryLog
 
      HEARTBEAT_SECONDS = 60
-     # The tag is informational, and each change costs an EC2 call.
+
      REPORT_SECONDS = 5
 
 
@@ -10566,7 +11096,7 @@ Resources:
      			else Worker(node, settings, cluster, trino)
      		)
      		self._folder = folder
-     		# Both are fetched from AWS in the background. Until then there is no deadline.
+
      		self._group = ""
      		self._terms: drain.Terms | None = None
      		self._progress = "draining"
@@ -10650,7 +11180,7 @@ Resources:
 
      	seen: object
      	decided: str
-     	# Seconds until the next poll.
+
      	pause: float
 
 
@@ -10669,7 +11199,7 @@ Resources:
      		except Exception as error:
      			cause = str(error) if isinstance(error, NodeError) else f"{type(error).__name__}: {error}"
      			poll = PollResult("nothing", f"nothing, because the look failed: {cause}", PAUSE_AFTER_FAILURE)
-     			# Request ids and names of temporary files differ each time.
+
      			kind = re.sub(r"\S*[0-9/]\S*", "", poll.decided)
      		if kind != self._logged:
      			self._logged = kind
@@ -10683,6 +11213,39 @@ Resources:
      				pass
 
      		threading.Thread(target=repeat, name=self._name, daemon=True).start()
+     END_OF_FILE
+     expand -it4 >starburst_node/watch/engine_metrics.py <<'END_OF_FILE'
+     """Publishes the metrics of an engine that the CloudWatch agent cannot read, under the dashboard's names."""
+
+     from __future__ import annotations
+
+     from starburst_node.system.aws import Aws
+     from starburst_node.system.trino import COUNTER, Trino
+     from starburst_node.watch.duty import PollResult
+
+     MEMORY = "trino_memory_type_MemoryPool_name_general_ReservedBytes"
+
+
+     class EngineMetrics:
+     	def __init__(self, aws: Aws, trino: Trino) -> None:
+     		self._aws = aws
+     		self._trino = trino
+     		self._group = ""
+     		self._failed = 0
+
+     	def poll(self) -> PollResult:
+     		self._group = self._group or self._aws.own_group().name
+     		engine, failed = self._trino.engine, 0
+     		values = {MEMORY: self._trino.mbean(engine.memory_bean)["ReservedBytes"]}
+     		if self._aws.member.role == "coordinator":
+     			queries = self._trino.mbean(engine.queries_bean)
+     			values |= {COUNTER.format(state): queries[f"{state}Queries"] for state in ("Running", "Queued")}
+     			failed = queries["FailedQueries.TotalCount"]
+
+     			values[COUNTER.format("Failed")] = failed - self._failed if failed >= self._failed else failed
+     		self._aws.publish_engine_metrics(self._group, values)
+     		self._failed = failed
+     		return PollResult(values, "publish once a minute", 60)
      END_OF_FILE
      expand -it4 >starburst_node/watch/failover.py <<'END_OF_FILE'
      """Keeps one coordinator serving the client address."""
@@ -10721,7 +11284,7 @@ Resources:
      		if decision.action is Action.ASK_EC2:
      			seen = replace(seen, holder=self._node.aws.holder(self._address, self._slots))
      			decision = failover.decide(self._state, seen, self._slot, time.monotonic())
-     		# Save first: if the response is lost, the wait restarts and EC2 reports the holder.
+
      		self._state = decision.state
      		if decision.action is Action.TAKE:
      			self._node.aws.move_address(self._address, self._slot)
@@ -10729,14 +11292,14 @@ Resources:
      			network.add_address(self._address, device)
      		elif decision.action is Action.LEAVE:
      			network.remove_address(self._address, device)
-     			# Its queries were cut off from their clients.
+
      			machine.restart("presto")
      		return PollResult(seen, decision.reason, 2 if seen.on_interface else 0.5)
 
      	def _see(self, device: network.Device, *, on_interface: bool) -> failover.Seen:
      		listed = self._node.metadata.addresses(device.mac)
      		in_metadata = self._address in listed if self._slot.address in listed else None
-     		# The first miss only triggers an EC2 lookup. After it, a busy coordinator gets more time.
+
      		timeout = 0.5 if self._state.silent_since is None else 2
      		active_answers = bool(in_metadata) or on_interface or self._trino.answers(self._address, timeout)
      		return failover.Seen(in_metadata, on_interface, active_answers, self._trino.answers())
@@ -10820,13 +11383,13 @@ Resources:
      from starburst_node.system.trino import Counts, Trino
      from starburst_node.watch.duty import Duty, PollResult
 
-     # Trino's response is missing or malformed.
+
      NO_ANSWER = (NodeError, ValueError, LookupError, TypeError, AttributeError)
-     # A coordinator polls announced workers every five seconds, and uses the results in the next round.
-     # The remaining time is for a warm-up query. Clients are still served meanwhile.
+
+
      INTRODUCTION_SECONDS = 20
-     # Over HTTPS only Trino can reject a query, and clients do not retry that. So a coordinator first waits this long for
-     # an idle moment.
+
+
      PATIENCE = 30
      WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
 
@@ -10860,12 +11423,12 @@ Resources:
      			may_leave = not running and unused_for >= NOTICE
      			return Seen(runs, queries, unused_for, self._trino.oldest_query(self._coordinator) if may_leave else None)
      		except NO_ANSWER:
-     			# An unresponsive coordinator may also have missed the shutdown.
+
      			self._used_at = time.monotonic()
      			return Seen(runs, queries)
 
      	def leave(self) -> None:
-     		# After a change of `alluxio.mode`, the new coordinators have no masters.
+
      		if alluxio.leader_info(self._masters):
      			with tolerated("Alluxio was not left in order"):
      				alluxio.decommission(self._trino.address)
@@ -10876,7 +11439,7 @@ Resources:
 
 
      class Coordinator:
-     	# Clients wait meanwhile.
+
      	pause = 0.25
 
      	def __init__(
@@ -10922,7 +11485,7 @@ Resources:
      		if now - self._refused_at >= PATIENCE:
      			self._refuses_https, self._used_at = True, now + node_rules.DELAY
      			with tolerated("new queries over HTTPS cannot be refused"):
-     				node_rules.refuse_queries()
+     				node_rules.refuse_queries(self._cluster.engine)
 
      	def leave(self) -> None:
      		"""Hands the client address to a healthy standby, which would otherwise wait 30 seconds."""
@@ -10946,7 +11509,7 @@ Resources:
 
      	def prepare_successor(self) -> PollResult:
      		"""Warms up the standby, so its first queries need not wait for workers or class loading."""
-     		# A standby may have taken the address meanwhile.
+
      		holder = self._aws.holder(self._address, self._cluster.slots)
      		self._is_replaced = any(slot.interface == holder for slot in self._others)
      		successor = self._successor()
@@ -10978,7 +11541,7 @@ Resources:
      from starburst_node.preload.loader import Loader
      from starburst_node.preload.progress import Folder
      from starburst_node.preload.queries import OutdatedError, OwnQueries
-     from starburst_node.render import catalogs, trino_cache
+     from starburst_node.render import catalogs
      from starburst_node.settings import TrinoSettings
      from starburst_node.system import alluxio, s3, secrets
      from starburst_node.system.log import redact
@@ -10986,7 +11549,7 @@ Resources:
 
      READ_SECONDS = 20
      PUBLISH_SECONDS = 60
-     # Workers come and go in batches. Trino also needs ten seconds until it schedules work on a new one.
+
      SETTLE_SECONDS = 15
 
 
@@ -10995,7 +11558,7 @@ Resources:
      	"""The folders to load and the workers to load them on. It is replaced when either changes."""
 
      	listed: str = ""
-     	# Alluxio's capacity on each node that is a worker of both Alluxio and Trino.
+
      	workers: Mapping[str, int] = field(default_factory=dict)
      	folders: Mapping[str, Folder] = field(default_factory=dict)
      	starts_at: float = 0
@@ -11007,7 +11570,7 @@ Resources:
      		names = [name.strip().strip("/") for name in listed.split(",")]
      		folders = {name: (self.folders if is_same else {}).get(name, Folder()) for name in names if name}
      		for folder in folders.values():
-     			# Another list leaves each folder more or less room.
+
      			folder.is_done, folder.list_at, folder.warm_at = False, 0, 0
      		return Target(listed, workers, folders, self.starts_at if is_same else time.monotonic() + SETTLE_SECONDS)
 
@@ -11075,7 +11638,7 @@ Resources:
      			).run()
      		except OutdatedError:
      			return PollResult("other workers or folders", "start again", 0)
-     		problems = "; ".join(f"{name} {one.problem}" for name, one in target.folders.items() if one.problem)
+     		problems = "; ".join(progress.problems(target.folders))
      		return PollResult(list(target.folders), redact(problems) or "all folders are loaded", 1)
 
      	def report(self) -> PollResult:
@@ -11101,9 +11664,9 @@ Resources:
      		if not self._settings.is_tiered:
      			return {}
      		lines = catalogs.own(self._context) | catalogs.parse(catalog_files.Loaded.load(self._node.home).listed)
-     		names = [name for name in lines if trino_cache.is_cached(lines[name])]
+     		caches = self._context.caches(lines)
      		size = of_alluxio * (100 - self._alluxio_percent) // self._alluxio_percent * PRELOAD_FILL_PERCENT // 100
-     		return {name: size // (len(names) if self._context.divides_cache else 1) for name in names}
+     		return {name: size // len(set(caches.values())) for name in caches}
      END_OF_FILE
      expand -it4 >starburst_node/watch/query_log.py <<'END_OF_FILE'
      """Compares Trino's completed query count with the query log's record count."""
@@ -11181,6 +11744,7 @@ Resources:
      from starburst_node.watch.catalogs import Catalogs
      from starburst_node.watch.drain import Drain, leave_group
      from starburst_node.watch.duty import Duty, PollResult
+     from starburst_node.watch.engine_metrics import EngineMetrics
      from starburst_node.watch.failover import Failover
      from starburst_node.watch.preload import Preload
      from starburst_node.watch.query_log import QueryLog
@@ -11189,9 +11753,11 @@ Resources:
      LARGEST_LOG = 256 * 2**20
      ABANDONED_AFTER = 24 * 3600
 
+     Duties = dict[str, Callable[[], PollResult]]
+
 
      def run(node: Node, text: str) -> int:
-     	# User data runs once, so only the watch can report a boot interrupted by a reboot.
+
      	if not node.is_booted and not paths.RUN.exists():
      		paths.RUN.mkdir()
      		node.report("boot failed: the machine restarted")
@@ -11199,7 +11765,7 @@ Resources:
      			node.ask_for_replacement()
      	leaving = threading.Event()
      	lifecycle = Duty("lifecycle", lambda: _poll_lifecycle(node, leaving), paths.RUN)
-     	# After a restart during a drain, no other duty may start.
+
      	lifecycle.turn()
      	lifecycle.start(leaving)
      	Duty("logs", _shorten_logs, paths.RUN).start(leaving)
@@ -11208,50 +11774,50 @@ Resources:
      			leave_group(node)
      			return 0
      	own = settings.parse(text)
-     	query_log = None
-     	if isinstance(own, settings.CoordinatorSettings) and own.query_log:
-     		query_log = QueryLog(node, Cluster.load(node.home).trino(own))
-     	queries = _start_preload(node, own, leaving) if isinstance(own, settings.TrinoSettings) else None
-     	if not leaving.is_set():
-     		for name, poll in (_duties(node, own, queries) | ({"query log": query_log.poll} if query_log else {})).items():
-     			Duty(name, poll, paths.RUN).start(leaving)
-     	leaving.wait()
      	if isinstance(own, settings.TrinoSettings):
-     		cluster = Cluster.load(node.home)
-     		Drain(node, own, cluster, cluster.trino(own), paths.RUN).run(query_log)
+     		_run_with_engine(node, own, leaving)
      	else:
+     		_start({"health": health.Health(node, health.of_service(own.role)).poll}, leaving)
+     		leaving.wait()
      		leave_group(node)
      	return 0
 
 
-     def _start_preload(node: Node, own: settings.TrinoSettings, leaving: threading.Event) -> OwnQueries:
-     	"""These duties go on during a drain: a coordinator withdraws its folders, and a worker still reads them."""
+     def _run_with_engine(node: Node, own: settings.TrinoSettings, leaving: threading.Event) -> None:
      	cluster = Cluster.load(node.home)
-     	queries = OwnQueries(cluster.trino(own))
+     	trino = cluster.trino(own)
+     	queries = OwnQueries(trino)
+     	query_log = QueryLog(node, trino) if isinstance(own, settings.CoordinatorSettings) and own.query_log else None
 
      	def is_active() -> bool:
      		return not leaving.is_set() and cluster.place.client_address in network.devices()
 
-     	duties: dict[str, Callable[[], PollResult]] = {}
+
      	if own.role == "coordinator" and own.has_alluxio:
-     		duties = Preload(node, own, cluster, queries, is_active).duties()
+     		_start(Preload(node, own, cluster, queries, is_active).duties(), threading.Event())
      	elif own.is_tiered:
-     		duties = {"preload": lambda: routes.follow(own.root, cluster.place)}
+     		_start({"preload": lambda: routes.follow(own.root, cluster.place)}, threading.Event())
+     	if not leaving.is_set():
+     		_start(_duties(node, own, cluster, queries) | ({"query log": query_log.poll} if query_log else {}), leaving)
+     	leaving.wait()
+     	Drain(node, own, cluster, trino, paths.RUN).run(query_log)
+
+
+     def _start(duties: Duties, stop: threading.Event) -> None:
      	for name, poll in duties.items():
-     		Duty(name, poll, paths.RUN).start(threading.Event())
-     	return queries
+     		if not stop.is_set():
+     			Duty(name, poll, paths.RUN).start(stop)
 
 
-     def _duties(node: Node, own: settings.Settings, queries: OwnQueries | None) -> dict[str, Callable[[], PollResult]]:
-     	if not isinstance(own, settings.TrinoSettings) or queries is None:
-     		return {"health": health.Health(node, health.of_service(own.role)).poll}
-     	cluster = Cluster.load(node.home)
+     def _duties(node: Node, own: settings.TrinoSettings, cluster: Cluster, queries: OwnQueries) -> Duties:
      	trino = cluster.trino(own)
 
      	def is_active() -> bool:
      		return cluster.place.client_address in network.devices()
 
-     	duties: dict[str, Callable[[], PollResult]] = {"health": health.Health(node, health.of_trino(own, trino)).poll}
+     	duties: Duties = {"health": health.Health(node, health.of_trino(own, trino)).poll}
+     	if own.metrics and not cluster.engine.supports("openmetrics"):
+     		duties["metrics"] = EngineMetrics(node.aws, trino).poll
      	if own.has_live_catalogs:
      		duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).poll
      	if isinstance(own, settings.CoordinatorSettings):
@@ -11304,7 +11870,7 @@ Resources:
      from starburst_node.system.trino import Trino
      from starburst_node.watch.duty import PollResult
 
-     # The alarms read periods of ten seconds, and each needs a value.
+
      PERIOD = 8
 
 
@@ -11327,8 +11893,8 @@ Resources:
      		rule = scaling.Rule.parse(group.tags.get("starburst:threads", "")) if group else None
      		if group is None or rule is None:
      			return PollResult("no rule on the worker group", "the workers do not follow the queries", 60)
-     		# Preloading must neither add workers nor keep an idle cluster running. An own query that starts or ends
-     		# during the call counts as both submitted and running.
+
+
      		own_completed, counts = self._own.completed, self._trino.counts()
      		running = max(0, counts.running - (self._own.submitted - own_completed))
      		by_users, has_restarted = counts.submitted - self._own.submitted, counts.submitted < self._submitted

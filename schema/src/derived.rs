@@ -269,7 +269,7 @@ derived_parameters! {
     AlluxioWebPorts(String, "open", &[&alluxio::PROPERTIES, &alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN, &alluxio::EXTERNAL_ACCESS_CIDRS, &access::OIDC_ISSUER, &access::PASSWORDS, &access::GROUPS, &access::GRANTS, &access::RULES],
         "`open`, or `closed` to everything but the nodes. The ports have no authentication and show every property \
          that Alluxio does not recognize as a credential."),
-    CatalogManagement(String, "static", &[&presto::VERSION, &presto::PACKAGE_URI],
+    CatalogManagement(String, "static", &[&presto::DISTRIBUTION, &presto::VERSION, &presto::PACKAGE_URI],
         "With `dynamic`, Trino applies changes to CatalogFiles while running. With `static`, they replace the \
          coordinators and workers."),
     CatalogsUseGlue(String, "no", &[&catalogs::CATALOGS, &hive_metastore::TYPE],

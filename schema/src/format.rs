@@ -89,6 +89,8 @@ pub enum Format {
     DnsName,
     /// The id of a hosted zone of Route 53.
     HostedZone,
+    /// A release of PrestoDB, from 0.287 on.
+    PrestoDbRelease,
     /// The path of an IAM role or instance profile.
     IamPath,
     /// One of these strings.
@@ -153,6 +155,9 @@ impl Format {
             Self::LoginName => "a name of at most 255 characters, without commas, colons and `{{`",
             Self::Tables => "catalog, schema and table, such as `lake.sales.*`",
             Self::DnsName => "a DNS name such as `trino.corp.example`, without scheme and port",
+            Self::PrestoDbRelease => {
+                "a release of PrestoDB from 0.287 on, as text, such as `\"0.290\"` or `\"0.298.1\"`"
+            }
             Self::HostedZone => "the id of a hosted zone, such as `Z0123456789ABCDEFGHIJ`",
             Self::IamPath => "a path such as `/analytics/`: at most 512 letters, digits, slashes and the signs _+=,.@-",
             Self::TagKey => "a tag key of 1 to 128 characters that does not begin with `aws:`",
@@ -218,6 +223,7 @@ impl Format {
             Self::LoginName => forms::is_user_name(text) && !text.contains(':'),
             Self::Tables => parse_tables(text).is_some() && !text.contains(forms::DYNAMIC_REFERENCE),
             Self::DnsName => forms::is_host(text) && text.contains('.') && text.parse::<std::net::Ipv4Addr>().is_err(),
+            Self::PrestoDbRelease => forms::is_prestodb_release(text),
             Self::HostedZone => {
                 (2..=32).contains(&text.len()) && text.chars().all(|c| c.is_ascii_uppercase() || c.is_ascii_digit())
             }

@@ -31,6 +31,7 @@ impl Field {
             ) => Some(URI),
             Constraint::Form(Format::Arn("secretsmanager")) => Some(ARN),
             Constraint::Form(Format::Sha256) => Some(64),
+            Constraint::Form(Format::PrestoDbRelease) => Some("0.999.99".len()),
             Constraint::Form(Format::Host | Format::DnsName | Format::Scope | Format::Audience) => Some(255),
             _ => None,
         });

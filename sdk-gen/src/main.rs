@@ -5,6 +5,7 @@
 mod artifact;
 #[cfg(test)]
 mod compatible_tests;
+mod engine_table;
 mod node_script;
 mod permissions;
 mod picture;
@@ -137,6 +138,7 @@ fn artifacts(target: Target) -> anyhow::Result<Vec<Artifact>> {
     if wanted(Target::Reference) {
         artifacts.extend(reference::pages());
         artifacts.push(statuses::page());
+        artifacts.push(engine_table::page()?);
         let figures = std::fs::read_to_string(artifact::root().join("docs/cache.md"))?;
         artifacts.push(Artifact::new("docs/cache.svg", picture::cache_chart::of_page(&figures)?));
     }

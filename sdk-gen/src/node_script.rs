@@ -97,11 +97,25 @@ fn commands() -> Result<Vec<String>> {
                 text.ends_with('\n') && !text.contains(END),
                 "{name} must end with a line break and must not contain {END}"
             );
+            let text = if name.ends_with(".py") { with_blank_comments(&text) } else { text };
             commands.push(format!("expand -it{TAB_WIDTH} >{name} <<'{END}'\n{}{END}\n", with_tabs(&text)));
         }
     }
     commands.push(format!("exec python3 -m {PACKAGE} \"$@\"\n"));
     Ok(commands)
+}
+
+/// Empties Python's comment lines, which makes the template smaller. Docstrings and line numbers stay.
+fn with_blank_comments(text: &str) -> String {
+    let mut is_in_string = false;
+    let lines = text.split_inclusive('\n').map(|line| {
+        if !is_in_string && line.trim_start().starts_with('#') {
+            return "\n";
+        }
+        is_in_string ^= line.matches(r#"""""#).count() % 2 == 1;
+        line
+    });
+    lines.collect()
 }
 
 /// Indents with tabs, which makes the template smaller. `expand` restores the spaces on the node.
@@ -156,7 +170,13 @@ fn strip_comments(script: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::strip_comments;
+    use super::{strip_comments, with_blank_comments};
+
+    #[test]
+    fn python_keeps_its_strings_and_line_numbers() {
+        let code = "a = \"\"\"\n# text\n\"\"\"\n";
+        assert_eq!(with_blank_comments(&format!("# why\n{code}    # why\n")), format!("\n{code}\n"));
+    }
 
     #[test]
     fn user_data_has_no_comments_or_empty_lines() {

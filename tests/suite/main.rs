@@ -25,6 +25,7 @@ mod parsers;
 mod permissions;
 mod polling;
 mod preload;
+mod presto;
 mod preview_warnings;
 mod prices;
 mod progress;

@@ -94,6 +94,10 @@ class AccessFiles:
         client_secret = listed.client_secret if has_client else ""
         values = secrets.Batch(self._node.aws, [listed.certificate_secret, client_secret, *users.values()])
         passwords = self._read_passwords(users, values, problems) if self._settings.login else {}
+        has_rules = self._settings.rules and self._engine.supports("access-control")
+        if not has_rules and self._settings.login and listed.unrestricted != "yes":
+            problems.append(f"{CONTROL}: {self._engine.title} cannot enforce it, so nobody can log in")
+            passwords = {}
         # Revocations come before the rules, whose download and check take a while.
         self._write_passwords({user: hashed for user, hashed in passwords.items() if user in self.good.passwords})
         part(listed.certificate_input, lambda: self._take_certificate(listed, values))
@@ -102,7 +106,7 @@ class AccessFiles:
             part(f"{OIDC}.clientSecretArn", lambda: self._take_client_secret(listed, values))
         self.tell_relay()
         rules_before, rules_hold = files.read(login.RULES), True
-        if self._settings.rules:
+        if has_rules:
             part(f"{CONTROL}.groups", lambda: _take_groups(listed))
             rules_hold = part(f"{CONTROL}.{'rules' if listed.rules else 'grants'}", lambda: self._take_rules(listed))
         if rules_hold and passwords != self.good.passwords:
@@ -114,7 +118,7 @@ class AccessFiles:
 
     def write_last_good(self) -> None:
         """For a boot without a usable list. No table is open unless grants or rules were saved."""
-        self._write_passwords(self.good.passwords)
+        self._write_passwords(self.good.passwords if self._engine.supports("access-control") else {})
         self.write_keystore()
         self.tell_relay()
         if self._settings.rules:

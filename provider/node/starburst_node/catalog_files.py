@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, field
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
@@ -11,7 +11,7 @@ from pathlib import Path
 
 from starburst_node.errors import NodeError
 from starburst_node.paths import CACHE, TRINO_ETC
-from starburst_node.render import catalogs, properties, trino_cache
+from starburst_node.render import catalogs, properties
 from starburst_node.system import files, secrets, waiting
 from starburst_node.system.aws import Aws
 
@@ -49,9 +49,7 @@ def path(name: str) -> Path:
 
 
 def offer(home: Path, listed: str) -> None:
-    text = catalogs.digest(listed) + "\n"
-    if files.read(home / "public/list") != text:
-        files.write(home / "public/list", text)
+    files.update(home / "public/list", catalogs.digest(listed) + "\n", reader="")
 
 
 class _QuietHandler(SimpleHTTPRequestHandler):
@@ -68,7 +66,7 @@ def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str,
     """Writes the logins. Returns the text of each catalog, and the reason for each one that is left out."""
     texts, unreadable = {}, {}
     wanted = (catalogs.own(context) if context.divides_cache else {}) | catalogs.parse(listed)
-    shares = trino_cache.shares(wanted.values())
+    shares = len(set(context.caches(wanted).values()))
     for name, lines in wanted.items():
         try:
             if login := catalogs.login(name, lines):
@@ -78,6 +76,14 @@ def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str,
         else:
             texts[name] = catalogs.file(context, name, lines, shares)
     return texts, unreadable
+
+
+def with_secrets(text: str, variables: Mapping[str, str]) -> str:
+    """Puts the variables and the login into a catalog, for an engine that reads neither."""
+    login = Path(properties.read(text).get("connection-credential-file", ""))
+    if login.parent == TRINO_ETC and login.suffix == ".login":
+        text = files.read(login) + properties.without(text, ["credential-provider.type", "connection-credential-file"])
+    return catalogs.with_values(text, variables)
 
 
 def with_edits(name: str, loaded: str, wanted: str) -> str:

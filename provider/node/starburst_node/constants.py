@@ -36,4 +36,5 @@ SHORT_DIGEST_LENGTH = 8
 UPLOAD_DIGEST_LENGTH = 32
 
 TRINO_DOWNLOADS = "https://github.com/trinodb/trino/releases/download"
+PRESTODB_DOWNLOADS = "https://repo1.maven.org/maven2/com/facebook/presto/presto-server"
 SUPERSET_ARCHIVE = "superset-6.1.0-wheels.tar"

@@ -3,7 +3,8 @@
 import threading
 
 from starburst_node import paths
-from starburst_node.render import access
+from starburst_node.engines.base import Engine
+from starburst_node.render import access, prestodb_login
 from starburst_node.system import files
 
 FILE = paths.TRINO_ETC / access.NODE_RULES
@@ -19,7 +20,10 @@ def let_manage_catalogs(user: str) -> None:
         files.write(FILE, access.catalog_rules(user, takes_queries=not REFUSING.exists()), reader="presto")
 
 
-def refuse_queries() -> None:
+def refuse_queries(engine: Engine) -> None:
     """Trino checks this only when a query starts, so running queries continue."""
     files.write(REFUSING, "")
-    let_manage_catalogs(access.NOBODY)
+    if engine.distribution == "prestodb":
+        files.write(FILE, prestodb_login.rules(takes_queries=False), reader="presto")
+    else:
+        let_manage_catalogs(access.NOBODY)

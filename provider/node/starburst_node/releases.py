@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from starburst_node import engines, tables
-from starburst_node.constants import TRINO_DOWNLOADS
+from starburst_node.constants import PRESTODB_DOWNLOADS, TRINO_DOWNLOADS
 from starburst_node.engines.base import Engine
 from starburst_node.facts import Download
 from starburst_node.settings import TrinoSettings
@@ -21,6 +21,8 @@ def _chosen(default: Download, uri: str, sha256: str) -> Download:
 
 
 def trino_package(settings: TrinoSettings) -> Download:
+    if settings.distribution == "prestodb" and not settings.presto:
+        return _prestodb_package(settings.release, settings.presto_sha256)
     version = settings.version
     [default] = pinned("trino", "presto.version" if version else "presto.packageUri")
     if not version:
@@ -29,6 +31,13 @@ def trino_package(settings: TrinoSettings) -> Download:
         uri = f"{TRINO_DOWNLOADS}/{version}/trino-server-{version}.tar.gz"
         default = Download(default.input, uri, trino(version).sha256)
     return _chosen(default, default.uri, settings.presto_sha256)
+
+
+def _prestodb_package(release: str, sha256: str) -> Download:
+    [default] = pinned("prestodb", "presto.release")
+    name = f"presto-server-{release}.tar.gz"
+    is_pinned = not release or name == default.name
+    return _chosen(default, default.uri if is_pinned else f"{PRESTODB_DOWNLOADS}/{release}/{name}", sha256)
 
 
 def alluxio_package(settings: TrinoSettings) -> Download:

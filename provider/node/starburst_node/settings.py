@@ -64,6 +64,9 @@ class TrinoSettings(StorageSettings):
 
     port: int = 0
     mode: str = "cluster"
+    # Empty for Trino, or for whatever the package contains.
+    distribution: str = ""
+    release: str = ""
     version: int = 0
     presto: str = ""
     presto_sha256: str = ""
@@ -170,11 +173,16 @@ class MetastoreSettings(StorageSettings):
 @dataclass(frozen=True)
 class SupersetSettings(Settings):
     port: int = 0
+    distribution: str = ""
     superset_sha256: str = ""
     password_secret: str = ""
     # If Trino requires a login: the secret with Superset's password, and HOST:PORT. HOST can be empty.
     login_secret: str = ""
     https: str = ""
+
+    @property
+    def is_for_trino(self) -> bool:
+        return self.distribution in ("", "trino")
 
 
 ROLES: dict[str, type[Settings]] = {

@@ -42,7 +42,7 @@ class Engines(unittest.TestCase):
         for engine, inputs in [
             (releases.trino(478), "presto.internalTls"),
             (engines.create("prestosql", 350), "presto.exchangeUri, presto.internalTls"),
-            (engines.create("prestodb", 287), "presto.exchangeUri, presto.internalTls, presto.https"),
+            (engines.create("prestodb", 287), "presto.exchangeUri, presto.internalTls"),
         ]:
             self.assertRaisesRegex(NodeError, f"^{inputs}: .*{engine.title}", engine.check, settings)
 

@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from starburst_node import releases
+from starburst_node.boot import s3_routes
 from starburst_node.errors import NodeError
 from starburst_node.facts import S3Secrets
 from starburst_node.render import access, alluxio, catalogs, folder, memory, properties, trino
@@ -51,8 +52,9 @@ class Trino(unittest.TestCase):
             self.assertEqual(("s3.auth-type=IAM_ROLE" in text, "security-mapping" in text), (has_type, False))
 
     def test_delta_lake_goes_past_the_cache(self) -> None:
+        self.assertIn("security-mapping", catalog(483, "iceberg"))
+        self.assertEqual([name for name in s3_routes.PLUGINS if name.startswith(("delta", "iceberg"))], ["iceberg"])
         for release in (460, 483):
-            self.assertRegex(catalog(release, "iceberg"), "39999|security-mapping")
             self.assertNotRegex(catalog(release, "delta_lake"), "39999|security-mapping")
 
     def test_requests_for_metrics_have_a_user_where_trino_asks_for_passwords_and_nobody_wrote_rules(self) -> None:

@@ -10,7 +10,8 @@ use std::process::ExitCode;
 
 use clap::{Args, Subcommand};
 use starburst_core::failure::Client;
-use starburst_core::template::{SUPERSET_ARCHIVE, packages, releases};
+use starburst_core::template::{SUPERSET_ARCHIVE, packages, prestodb, releases};
+use starburst_schema::format::Format;
 
 use super::aws_options::AwsOptions;
 use super::watch::report_failure;
@@ -39,9 +40,10 @@ pub struct MirrorArguments {
     /// the package is checked.
     #[arg(long = "package", value_name = "URI")]
     packages: Vec<String>,
-    /// Release of Trino to copy; can be given several times. By default those that new and older clusters install.
-    #[arg(long = "release", value_name = "NUMBER", conflicts_with = "without_defaults")]
-    releases: Vec<u32>,
+    /// Release to copy, such as 483 for Trino or 0.287 for PrestoDB; can be given several times. By default the releases
+    /// of Trino that new and older clusters install.
+    #[arg(long = "release", value_name = "NUMBER", conflicts_with = "without_defaults", value_parser = parse_release)]
+    releases: Vec<MirrorFile>,
     /// Leave out the packages that nodes install by default.
     #[arg(long, requires = "packages")]
     without_defaults: bool,
@@ -72,7 +74,7 @@ Example:
 );
 
 /// A file to include in the mirror.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct MirrorFile {
     /// Download URI, or `None` for a file that exists only in the local folder.
     pub uri: Option<String>,
@@ -127,9 +129,13 @@ async fn mirror(arguments: &MirrorArguments, objects: &crate::aws::s3::S3Client)
 fn wanted(arguments: &MirrorArguments) -> Result<Vec<MirrorFile>, String> {
     let mut all = Vec::new();
     if !arguments.without_defaults {
-        all.extend(trino(arguments));
+        all.extend(engines(arguments));
         let others = packages::defaults().into_iter().filter(|package| releases::of_package(package.uri).is_none());
-        all.extend(others.map(|package| MirrorFile {
+        // An offline folder from an older plugin lacks these.
+        let optional = packages::optional()
+            .into_iter()
+            .filter(|package| !arguments.offline || arguments.folder.join(package.file()).is_file());
+        all.extend(others.chain(optional).map(|package| MirrorFile {
             uri: Some(package.uri.to_owned()),
             file: package.file().to_owned(),
             sha256: Some(package.sha256.to_owned()),
@@ -156,18 +162,13 @@ fn wanted(arguments: &MirrorArguments) -> Result<Vec<MirrorFile>, String> {
     if wrong.is_empty() { Ok(all) } else { Err(wrong.join("\nerror: ")) }
 }
 
-/// Returns the Trino releases to mirror. Without `--release` there are two: an offline folder needs only one of them,
+/// Returns the engines to mirror. Without `--release` there are two: an offline folder needs only one of them,
 /// and a `--package` with the same file name replaces the newer one.
-fn trino(arguments: &MirrorArguments) -> Vec<MirrorFile> {
-    let of = |release: u32| MirrorFile {
-        uri: Some(releases::uri(release)),
-        file: releases::file(release),
-        sha256: releases::checksum(release).map(str::to_owned),
-    };
+fn engines(arguments: &MirrorArguments) -> Vec<MirrorFile> {
     if !arguments.releases.is_empty() {
-        return BTreeSet::from_iter(&arguments.releases).into_iter().copied().map(of).collect();
+        return BTreeSet::from_iter(&arguments.releases).into_iter().cloned().collect();
     }
-    let (current, pinned) = (of(releases::CURRENT), of(releases::DEFAULT));
+    let (current, pinned) = (trino(releases::CURRENT), trino(releases::DEFAULT));
     let is_overridden =
         arguments.packages.iter().any(|text| parse_package(text).is_ok_and(|package| package.file == current.file));
     let mut both = if is_overridden { vec![pinned] } else { vec![current, pinned] };
@@ -176,6 +177,20 @@ fn trino(arguments: &MirrorArguments) -> Vec<MirrorFile> {
         both.retain(is_present);
     }
     both
+}
+
+fn trino(release: u32) -> MirrorFile {
+    let sha256 = releases::checksum(release).map(str::to_owned);
+    MirrorFile { uri: Some(releases::uri(release)), file: releases::file(release), sha256 }
+}
+
+/// Parses a `--release` value.
+fn parse_release(text: &str) -> Result<MirrorFile, String> {
+    if Format::PrestoDbRelease.check(text).is_ok() {
+        let sha256 = prestodb::checksum(text).map(str::to_owned);
+        return Ok(MirrorFile { uri: Some(prestodb::uri(text)), file: prestodb::file(text), sha256 });
+    }
+    text.parse().map(trino).map_err(|_| "use a release of Trino, such as 483, or of PrestoDB from 0.287 on".to_owned())
 }
 
 /// Parses a `--package` value: `URI` or `URI#sha256=HEX`.
@@ -229,6 +244,17 @@ mod tests {
         assert_eq!(copied(&["--package", &releases::uri(483)]), [476, 483]);
         std::fs::write(folder.path().join(releases::file(476)), "").expect("a file");
         assert_eq!(copied(&["--offline"]), [476]);
+    }
+
+    #[test]
+    fn only_the_pinned_release_of_prestodb_has_a_checksum() {
+        assert!(parse_release(prestodb::DEFAULT).is_ok_and(|file| file.sha256.is_some()));
+        let newer = parse_release("0.298.1").expect("a release");
+        assert!(
+            newer.sha256.is_none()
+                && newer.uri.is_some_and(|uri| uri.ends_with("/0.298.1/presto-server-0.298.1.tar.gz"))
+        );
+        assert!(["0.29", "0.286", "0.298.", "0.298/..", "latest"].iter().all(|wrong| parse_release(wrong).is_err()));
     }
 
     #[test]

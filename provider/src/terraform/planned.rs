@@ -104,8 +104,8 @@ impl StatePlanner<'_> {
 
     /// Returns whether `field` is the Trino version and the cluster keeps the version set by its package or template.
     fn keeps_release(&self, field: &Field) -> bool {
-        let package = Path::from(&presto::PACKAGE_URI);
-        let can_change = self.resumes || self.plan.changes.iter().any(|change| change.path == package);
+        let sources = [&presto::PACKAGE_URI, &presto::DISTRIBUTION].map(Path::from);
+        let can_change = self.resumes || self.plan.changes.iter().any(|change| sources.contains(&change.path));
         field.path == presto::VERSION.path && self.prior.is_some() && !can_change
     }
 

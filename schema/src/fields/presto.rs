@@ -202,6 +202,26 @@ pub static EXCHANGE_URI: Field = Field::new("presto.exchangeUri", Kind::Text)
     )
     .example("\"s3://my-bucket/exchange\"");
 
+/// `presto.distribution`.
+pub static DISTRIBUTION: Field = Field::new("presto.distribution", Kind::Choice(&["trino", "prestodb", "prestosql"]))
+    .node_setting("distribution", &[Role::Worker, Role::Coordinator, Role::Superset])
+    .effect(Effect::Restart)
+    .parameter(Parameter::text("PrestoDistribution"))
+    .doc(
+        "The query engine: `trino`, `prestodb`, or `prestosql`, which needs `presto.packageUri`. A node fails its \
+         boot if the package contains another one. If unset, nodes run Trino, or whatever that package contains.",
+    )
+    .example("\"prestodb\"");
+
+/// `presto.release`.
+pub static RELEASE: Field = Field::new("presto.release", Kind::Text)
+    .constraints(&[Constraint::Form(Format::PrestoDbRelease)])
+    .node_setting("release", QUERY_NODES)
+    .effect(Effect::Restart)
+    .parameter(Parameter::text("PrestoRelease"))
+    .doc("PrestoDB release to install, if `presto.distribution` is `prestodb`. If unset, nodes install 0.287.")
+    .example("\"0.296\"");
+
 /// `presto.version`.
 pub static VERSION: Field = Field::new("presto.version", Kind::Integer)
     .constraints(&[Constraint::Range(476, 999)])
@@ -210,7 +230,7 @@ pub static VERSION: Field = Field::new("presto.version", Kind::Integer)
     .parameter(Parameter::text("PrestoVersion"))
     .computed()
     .doc(
-        "Trino release to install. For other distributions and builds, use `presto.packageUri` instead. If unset, a \
+        "Trino release to install. For other engines, see `presto.distribution` and `presto.packageUri`. If unset, a \
          new cluster gets 483, or a release available in `packages.mirrorUri`, and then keeps that release.",
     )
     .example("483");
@@ -234,8 +254,8 @@ pub static PACKAGE_SHA256: Field = Field::new("presto.packageSha256", Kind::Text
     .effect(Effect::Restart)
     .parameter(Parameter::text("PrestoPackageSha256"))
     .doc(
-        "SHA-256 of the package in `presto.packageUri` or of `presto.version`, in hexadecimal. Nodes check it before \
-         they install the package. If unset, nodes check only Trino 476, 483 and 484.",
+        "SHA-256 of the engine's archive, in hexadecimal. Nodes check it before they install the archive. If unset, \
+         nodes check only Trino 476, 483 and 484, and PrestoDB 0.287.",
     )
     .example("\"0000000000000000000000000000000000000000000000000000000000000000\"");
 
@@ -271,6 +291,8 @@ pub static FIELDS: &[&Field] = &[
     &LICENSE_URI,
     &LICENSE_SHA256,
     &EXCHANGE_URI,
+    &DISTRIBUTION,
+    &RELEASE,
     &VERSION,
     &PACKAGE_URI,
     &PACKAGE_SHA256,

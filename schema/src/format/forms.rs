@@ -149,3 +149,11 @@ pub fn host_and_port(text: &str) -> (&str, Option<u16>) {
     let both = text.split_once(':').and_then(|(host, port)| Some((host, port.parse().ok().filter(|port| *port > 0)?)));
     both.map_or((text, None), |(host, port)| (host, Some(port)))
 }
+
+/// Returns whether the text is `0.N` or `0.N.PATCH`, from 0.287 on.
+pub fn is_prestodb_release(text: &str) -> bool {
+    let Some(rest) = text.strip_prefix("0.") else { return false };
+    let (release, patch) = rest.split_once('.').unwrap_or((rest, "0"));
+    let are_digits = release.chars().chain(patch.chars()).all(|c| c.is_ascii_digit());
+    are_digits && release.len() == 3 && release >= "287" && (1..=2).contains(&patch.len())
+}

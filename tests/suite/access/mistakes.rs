@@ -76,14 +76,14 @@ async fn tls_between_nodes_needs_a_release_that_has_it() -> Result<()> {
         assert_eq!(Both::instant().await?.apply(&program).await?, outcome);
     }
     let presto = with(secured(), "/presto/packageUri", json!("s3://analytics-data/presto-server-0.287.tar.gz"));
-    says(&Both::instant().await?.previewed(&presto).await?, &["SB1185", "points to another engine"])
+    says(&Both::instant().await?.previewed(&presto).await?, &["SB1185", "not supported with PrestoDB 0.287"])
 }
 
 #[tokio::test]
 async fn the_preview_refuses_each_input_that_the_nodes_of_another_engine_would() -> Result<()> {
     let https = secured()["presto"]["https"].clone();
     for (input, value, release, refused) in [
-        ("https", &https, "0.287", Some("presto.https.certificateSecretArn")),
+        ("https", &https, "0.287", None),
         ("https", &https, "350", None),
         ("exchangeUri", &json!("s3://analytics-data/exchange"), "0.287", Some("presto.exchangeUri")),
         ("exchangeUri", &json!("s3://analytics-data/exchange"), "350", Some("presto.exchangeUri")),

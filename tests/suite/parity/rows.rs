@@ -180,6 +180,8 @@ pub static ROWS: &[Row] = &[
     Row::new("presto.licenseSha256", SUM, OTHER_SUM)
         .with(r#"{"presto": {"licenseUri": "s3://analytics-data/a.license"}}"#),
     Row::new("presto.exchangeUri", r#""s3://analytics-data/exchange""#, r#""s3://analytics-data/other""#),
+    Row::new("presto.distribution", r#""prestodb""#, r#""trino""#),
+    Row::new("presto.release", r#""0.296""#, r#""0.298.1""#).with(r#"{"presto": {"distribution": "prestodb"}}"#),
     Row::new("presto.version", "483", "484"),
     Row::new("presto.packageUri", r#""s3://analytics-data/a.tar.gz""#, r#""s3://analytics-data/b.tar.gz""#),
     Row::new(

@@ -2,22 +2,39 @@
 
 const TABLE: &str = include_str!("../../../node/starburst_node/packages/engines.txt");
 const TRINO: &str = "trino";
+const PRESTODB: &str = "prestodb";
 
 /// One release of a query engine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Engine {
     /// The engine's name in the table.
     distribution: &'static str,
-    /// 287 for PrestoDB 0.287.
+    /// 287 for PrestoDB 0.287, and 0 if unknown.
     release: u32,
 }
 
-/// The capabilities in the table that the plugin's checks depend on.
+/// The capabilities in the table that the plugin's checks and the manual depend on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Capability {
-    /// HTTPS with a certificate in PEM format.
-    Https,
-    /// The inputs for authentication and access control.
+    /// Password authentication from the inputs.
+    Passwords,
+    /// OpenID Connect.
+    Oidc,
+    /// A connector for Delta Lake.
+    Delta,
+    /// Iceberg tables in AWS Glue.
+    IcebergGlue,
+    /// Iceberg REST catalogs.
+    IcebergRest,
+    /// A MySQL driver that checks the server's name.
+    MysqlVerify,
+    /// A new certificate applies without a restart.
+    CertificateReload,
+    /// Catalogs change without a restart.
+    LiveCatalogs,
+    /// Tables at `alluxio://`.
+    AlluxioClient,
+    /// The inputs for access control.
     AccessControl,
     /// An event listener for the query log.
     QueryLog,
@@ -39,7 +56,15 @@ impl Capability {
     /// Returns the first two columns of its row.
     const fn row(self) -> (&'static str, &'static str) {
         match self {
-            Self::Https => ("capability", "https"),
+            Self::Passwords => ("capability", "passwords"),
+            Self::Oidc => ("capability", "oidc"),
+            Self::Delta => ("capability", "delta"),
+            Self::IcebergGlue => ("capability", "iceberg-glue"),
+            Self::IcebergRest => ("capability", "iceberg-rest"),
+            Self::MysqlVerify => ("capability", "mysql-verify"),
+            Self::CertificateReload => ("capability", "certificate-reload"),
+            Self::LiveCatalogs => ("capability", "live-catalogs"),
+            Self::AlluxioClient => ("capability", "alluxio-client"),
             Self::AccessControl => ("capability", "access-control"),
             Self::QueryLog => ("capability", "query-log"),
             Self::InternalTls => ("capability", "internal-tls"),
@@ -66,10 +91,51 @@ impl Engine {
         rows("engine").find_map(|(distribution, rest)| {
             let (_title, pattern) = rest.split_once(' ')?;
             let number = file.strip_prefix(&pattern.replace('*', "server"))?.split(['.', '-']).next()?;
-            // Only Trino's capabilities depend on the release.
+            // Trino's checks need the release.
             let release = number.parse().ok().or((distribution != TRINO).then_some(0))?;
             Some(Self { distribution, release })
         })
+    }
+
+    /// Returns every engine, without a release.
+    pub fn all() -> impl Iterator<Item = Self> {
+        rows("engine").map(|(distribution, _)| Self { distribution, release: 0 })
+    }
+
+    /// Returns another release of this engine.
+    #[must_use]
+    pub const fn at(self, release: u32) -> Self {
+        Self { release, ..self }
+    }
+
+    /// Returns its value of `presto.distribution`.
+    #[must_use]
+    pub const fn distribution(self) -> &'static str {
+        self.distribution
+    }
+
+    /// Returns whether the engine is PrestoDB.
+    #[must_use]
+    pub fn is_prestodb(self) -> bool {
+        self.distribution == PRESTODB
+    }
+
+    /// Returns the release as the engine spells it, if it is known.
+    #[must_use]
+    pub fn release_name(self) -> Option<String> {
+        (self.release > 0).then(|| format!("{}{}", if self.is_prestodb() { "0." } else { "" }, self.release))
+    }
+
+    /// Returns whether the engine is known to lack a capability. If its release is unknown, the nodes decide.
+    #[must_use]
+    pub fn lacks(self, capability: Capability) -> bool {
+        !self.supports(capability) && (self.release > 0 || !self.at(u32::MAX).supports(capability))
+    }
+
+    /// Returns the release of Java that nodes run it on.
+    #[must_use]
+    pub fn java(self) -> &'static str {
+        self.values("java").next().unwrap_or_default()
     }
 
     /// Returns the release number if the engine is Trino.
@@ -99,6 +165,14 @@ impl Engine {
         let (first, last) = bounds.split_once('-').unwrap_or_default();
         let range = first.parse().unwrap_or(0)..=last.parse().unwrap_or(u32::MAX);
         distribution == self.distribution && range.contains(&self.release)
+    }
+}
+
+impl std::fmt::Display for Engine {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let row = rows("engine").find(|(name, _)| *name == self.distribution);
+        formatter.write_str(row.and_then(|(_, rest)| rest.split(' ').next()).unwrap_or(self.distribution))?;
+        self.release_name().map_or(Ok(()), |release| write!(formatter, " {release}"))
     }
 }
 
@@ -158,7 +232,7 @@ mod tests {
             let supported = [first - 1, first, 999].map(|release| Engine::trino(release).supports(capability));
             assert_eq!(supported, [false, true, true], "{capability:?}");
         }
-        for capability in [Https, AccessControl, QueryLog, InternalTls, Exchange] {
+        for capability in [Passwords, Oidc, AccessControl, QueryLog, InternalTls, Exchange] {
             assert!(Engine::trino(476).supports(capability), "{capability:?}");
         }
     }

@@ -35,6 +35,8 @@ pub enum Feature {
     CompactRequests,
     /// Trino's cache and the Alluxio cluster can run together.
     TieredCache,
+    /// PrestoDB and PrestoSQL boot, and every engine reads tables outside the root mount.
+    Presto,
 }
 
 impl Feature {
@@ -55,7 +57,8 @@ impl Feature {
             | Self::TerminatesNewest
             | Self::CrossRegionBuckets
             | Self::CompactRequests
-            | Self::TieredCache => 5,
+            | Self::TieredCache
+            | Self::Presto => 5,
         }
     }
 

@@ -46,8 +46,8 @@ const ACCESS_PREFIXES: [&str; 12] = [
     "UserGroups",
 ];
 
-/// Prefixes of the parameters for scaling, Spot Instances and preloading, and version 5's additions to the lists above.
-const OPTION_PREFIXES: [&str; 13] = [
+/// Prefixes of the parameters for scaling, Spot, preloading and PrestoDB, and version 5's additions to the lists above.
+const OPTION_PREFIXES: [&str; 15] = [
     "AccessRulesSha256",
     "AlluxioPercent",
     "AlluxioPreload",
@@ -58,6 +58,8 @@ const OPTION_PREFIXES: [&str; 13] = [
     "MoreVpcCidrs",
     "NodeIsolation",
     "OnDemandPercentage",
+    "PrestoDistribution",
+    "PrestoRelease",
     "SpotInstanceTypes",
     "SupersetReads",
     "WorkerThreads",

@@ -12,6 +12,7 @@ pub(crate) mod joint_template;
 pub mod launch_tags;
 mod node_constants;
 pub mod packages;
+pub mod prestodb;
 pub mod releases;
 pub mod reserved;
 mod settings;

@@ -47,6 +47,8 @@ pub const SHORT_DIGEST_LENGTH: usize = integer("SHORT_DIGEST_LENGTH") as usize;
 pub const UPLOAD_DIGEST_LENGTH: usize = integer("UPLOAD_DIGEST_LENGTH") as usize;
 /// The base URL of Trino's release archives.
 pub const TRINO_DOWNLOADS: &str = string("TRINO_DOWNLOADS");
+/// The base URL of PrestoDB's release archives.
+pub const PRESTODB_DOWNLOADS: &str = string("PRESTODB_DOWNLOADS");
 /// The archive of Python packages that Superset's node reads from a mirror. `docs/nodes.md` explains how to build it.
 pub const SUPERSET_ARCHIVE: &str = string("SUPERSET_ARCHIVE");
 

@@ -27,7 +27,23 @@ impl Package {
 /// Returns all default packages: Trino, Alluxio, and the metastore with its dependencies.
 #[must_use]
 pub fn defaults() -> Vec<Package> {
-    let lines = PINNED.iter().flat_map(|text| text.lines()).filter(|line| !line.starts_with('#'));
+    parse(&PINNED)
+}
+
+/// Returns the packages that most clusters boot without: the metastore's Alluxio client, and Superset's Presto driver.
+#[must_use]
+pub fn optional() -> Vec<Package> {
+    [parse(&[include_str!("../../../node/starburst_node/packages/alluxio-client.txt")]), presto_driver()].concat()
+}
+
+/// Returns the packages with which Superset connects to PrestoDB and PrestoSQL.
+#[must_use]
+pub fn presto_driver() -> Vec<Package> {
+    parse(&[include_str!("../../../node/starburst_node/packages/pyhive.txt")])
+}
+
+pub(super) fn parse(lists: &[&'static str]) -> Vec<Package> {
+    let lines = lists.iter().flat_map(|text| text.lines()).filter(|line| !line.starts_with('#'));
     lines.filter_map(|line| line.split_once(' ')).map(|(uri, sha256)| Package { uri, sha256 }).collect()
 }
 

@@ -15,8 +15,8 @@ from starburst_node.boot import access as access_settings
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
-from starburst_node.paths import S3_MAPPING, TRINO_ETC
-from starburst_node.render import access, catalogs, folder, properties, trino, trino_cache
+from starburst_node.paths import S3_MAPPING, TRINO_DATA, TRINO_ETC, TRINO_UPLOADS
+from starburst_node.render import access, catalogs, folder, prestodb_login, properties, trino, trino_cache
 from starburst_node.render.memory import Shares
 from starburst_node.render.text import tidy
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
@@ -25,6 +25,7 @@ from starburst_node.system.downloads import TIMEOUT, Downloads, shown
 from starburst_node.system.log import log
 
 SERVICE_USER = "presto"
+LOGGERS = ("Bootstrap", "io.trino.bootstrap", "com.facebook.airlift.bootstrap")
 
 
 def write(
@@ -50,25 +51,30 @@ def write(
         "secrets.sh": catalogs.environment(variables),
     }
     has_relay = isinstance(settings, CoordinatorSettings) and settings.has_relay
-    if settings.catalog_secrets or settings.passwords or has_relay:
+    if settings.catalog_secrets or settings.passwords or has_relay or not cluster.engine.resolves_secrets:
         # Trino would log all properties, including these variables, the relay key and the OAuth state key.
-        etc["log.properties"] = etc.get("log.properties", "") + "Bootstrap=WARN\nio.trino.bootstrap=WARN\n"
+        etc["log.properties"] = etc.get("log.properties", "") + properties.write(dict.fromkeys(LOGGERS, "WARN"))
     of_user, executables = read_folder(node, settings)
     etc = folder.merge(settings, etc, of_user)
     if ignored := folder.ignored(settings, of_user):
         log.info("ignored in presto.%sConfiguration: %s", settings.role, ", ".join(ignored))
+    if not cluster.engine.resolves_secrets:
+        etc |= {name: catalog_files.with_secrets(etc[name], variables) for name in etc if name.startswith("catalog/")}
     taken = None
     if isinstance(settings, CoordinatorSettings):
         shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
         taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
-        etc = access_settings.etc_files(settings, etc, taken, shared_secret)
+        if cluster.engine.distribution != "prestodb":
+            etc = access_settings.etc_files(settings, etc, taken, shared_secret)
+        elif settings.login:
+            etc |= prestodb_login.files(etc)
     for name, text in etc.items():
         files.write(TRINO_ETC / name, text, reader=SERVICE_USER, executable=name in executables)
     if taken:
         access_settings.take_list(node, taken)
     files.restrict(SERVICE_USER, TRINO_ETC)
     # Trino stores the catalogs that it creates while it runs.
-    files.give(SERVICE_USER, TRINO_ETC / "catalog", trino.DATA)
+    files.give(SERVICE_USER, TRINO_ETC / "catalog", TRINO_DATA, TRINO_UPLOADS)
     loaded = catalog_files.Loaded(listed, texts, unreadable=unreadable)
     loaded.save(node.home)
     return loaded

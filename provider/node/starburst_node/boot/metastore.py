@@ -11,9 +11,9 @@ from starburst_node.boot.services import Services
 from starburst_node.constants import METASTORE_PORT
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download
-from starburst_node.node import Node
+from starburst_node.node import Node, tolerated
 from starburst_node.paths import METASTORE
-from starburst_node.render import metastore, properties
+from starburst_node.render import java, metastore, properties
 from starburst_node.settings import MetastoreSettings
 from starburst_node.system import files, machine, probes, process, secrets, trust, waiting, web
 from starburst_node.system.downloads import Downloads
@@ -21,6 +21,8 @@ from starburst_node.system.log import log
 
 USER = "metastore"
 JAVA = 17
+# Last on the class path, because it contains its own logging classes.
+ALLUXIO_CLIENT = METASTORE / "alluxio-client.jar"
 OPTIONS = METASTORE / "conf/java-options"
 
 
@@ -54,6 +56,12 @@ def _install(downloads: Downloads, settings: MetastoreSettings) -> None:
         for jar in jars:
             downloads.fetch(jar, new / "lib" / jar.name)
         new.rename(METASTORE)
+    if not ALLUXIO_CLIENT.exists():
+        [client] = releases.pinned("alluxio-client", "packages.mirrorUri")
+        # Mirrors and images from older plugins lack it.
+        with tolerated("tables at alluxio:// cannot be created"):
+            downloads.ensure_listed(client, METASTORE)
+            downloads.fetch(client, ALLUXIO_CLIENT)
     if settings.metastore == "mysql" and settings.driver:
         for old in METASTORE.glob("lib/mysql*"):
             old.unlink()
@@ -69,8 +77,9 @@ def _java(*arguments: str) -> list[str]:
         "-Dlog4j2.level=WARN",
         "-Dderby.stream.error.field=java.lang.System.err",
         "-cp",
-        f"{METASTORE}/conf:{METASTORE}/lib/*",
-        *(f"--add-opens=java.base/java.{package}=ALL-UNNAMED" for package in ("lang", "net", "util")),
+        f"{METASTORE}/conf:{METASTORE}/lib/*:{ALLUXIO_CLIENT}",
+        *java.OPENS,
+        *java.opens("java.net"),
         *arguments,
     ]
 

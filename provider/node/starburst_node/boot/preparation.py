@@ -22,9 +22,8 @@ class Preparation:
         unpack = partial(_unpack, Downloads(aws, settings.mirror))
         trino, alluxio = releases.trino_package(settings), releases.alluxio_package(settings)
         self._settings = settings
-        self._packages = [
-            in_background(lambda: unpack(trino, paths.TRINO, is_chosen=bool(settings.version or settings.presto)))
-        ]
+        is_chosen = bool(settings.version or settings.presto or settings.distribution == "prestodb")
+        self._packages = [in_background(lambda: unpack(trino, paths.TRINO, is_chosen=is_chosen))]
         if settings.has_alluxio:
             self._packages.append(
                 in_background(lambda: unpack(alluxio, paths.ALLUXIO, is_chosen=bool(settings.alluxio)))

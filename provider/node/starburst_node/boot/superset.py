@@ -9,6 +9,7 @@ from functools import partial
 from pathlib import Path
 from secrets import token_urlsafe
 
+from starburst_node import releases
 from starburst_node.boot import storage
 from starburst_node.boot.services import Services
 from starburst_node.constants import SUPERSET_ARCHIVE
@@ -48,6 +49,8 @@ def boot(node: Node, settings: SupersetSettings) -> None:
         _install(Downloads(node.aws, settings.mirror), settings)
     except process.ProcessError as error:
         raise _failed("the packages of Superset cannot be installed", error) from None
+    if not settings.is_for_trino:
+        _install_presto_driver(Downloads(node.aws, settings.mirror))
     storage.take_only_slot(node)
     node.begin("preparing Superset")
     try:
@@ -88,6 +91,15 @@ def _install(downloads: Downloads, settings: SupersetSettings) -> None:
     else:
         waiting.retry(_install_from_pypi, 30)
     files.write(SUPERSET / ".package", "")
+
+
+def _install_presto_driver(downloads: Downloads) -> None:
+    """PyHive has no wheel, and building one needs PyPI. It is pure Python, so its source goes on the path."""
+    source, wheel = releases.pinned("pyhive", "packages.mirrorUri")
+    downloads.unpack(source, SUPERSET / "pyhive")
+    downloads.fetch(wheel, SUPERSET / wheel.name)
+    _pip_install("--no-index", "--no-deps", SUPERSET / wheel.name)
+    files.write(SUPERSET / "lib/python3.11/site-packages/pyhive.pth", f"{SUPERSET}/pyhive\n")
 
 
 def _install_from_pypi() -> None:

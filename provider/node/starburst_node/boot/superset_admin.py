@@ -30,7 +30,10 @@ with create_app().app_context():
         database.password = trino_password or None
         extra = json.loads(database.extra or "{}")
         arguments = extra.setdefault("engine_params", {}).setdefault("connect_args", {})
-        arguments["http_scheme"] = "https" if trino_password else "http"
+        # Each driver rejects the other one's argument.
+        used, other = ("http_scheme", "protocol") if connection.startswith("trino:") else ("protocol", "http_scheme")
+        arguments[used] = "https" if trino_password else "http"
+        arguments.pop(other, None)
         database.extra = json.dumps(extra)
         db.session.add(database)
     db.session.commit()

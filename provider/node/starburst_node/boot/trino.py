@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import contextlib
+import sys
 from concurrent.futures import Future
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 
 from starburst_node import catalog_files, paths
-from starburst_node.boot import alluxio, configuration, root_mount, services, storage, trino_cache
+from starburst_node.boot import alluxio, configuration, root_mount, s3_routes, services, storage, trino_cache
 from starburst_node.boot.preparation import Preparation
 from starburst_node.constants import CATALOGS_TAG
 from starburst_node.decide.catalogs import disabled, refused
@@ -17,7 +19,7 @@ from starburst_node.errors import NodeError
 from starburst_node.facts import Place, S3Secrets, Slot
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.relay import service as relay
-from starburst_node.render import catalogs, log_excerpt, memory, trino
+from starburst_node.render import catalogs, log_excerpt, memory
 from starburst_node.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
 from starburst_node.system import files, machine, network, secrets, waiting, web
 from starburst_node.system.alluxio import leader_info
@@ -53,6 +55,9 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     node.begin("running the bootstrap script")
     configuration.run_script(node, settings)
     configuration.leave_out_missing_agents()
+    s3_routes.remove()
+    if settings.has_alluxio and "native-s3" not in engine.file_systems:
+        s3_routes.install(engine, place.region, keys.access_key)
     if isinstance(settings, CoordinatorSettings) and settings.has_relay:
         relay.start(cluster.trino(settings))
     storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares))
@@ -60,7 +65,7 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     started = services.Services(lambda service: service == "presto" and _leave_out_refused(loaded))
     hold_until(started, storage_answers, settings.port)
     node.begin(f"starting {engine.title}")
-    started.wait_for("presto", cluster.trino(settings).answers, START_SECONDS, f"{engine.title} does not answer")
+    started.wait_for("presto", cluster.trino(settings).is_ready, START_SECONDS, f"{engine.title} does not answer")
     _report_catalogs(node, settings, loaded)
     cluster.save(node.home)
     if settings.role == "worker":
@@ -133,11 +138,15 @@ def _start(engine: Engine) -> None:
     java = machine.java_home(engine.java)
     steps = (
         # After a crash, this PID may belong to another process.
-        f"rm -f {trino.DATA}/var/run/launcher.pid",
+        f"rm -f {paths.TRINO_DATA}/var/run/launcher.pid",
         f". {paths.TRINO_ETC}/secrets.sh",
         f"exec {paths.TRINO}/bin/launcher run",
     )
-    environment = {"JAVA_HOME": str(java), "PATH": f"{java}/bin:/usr/bin:/bin", "LANG": "C.UTF-8"}
+    # Older launchers run `python`, and Amazon Linux has only `python3`.
+    commands = paths.HOME / "bin"
+    commands.mkdir(exist_ok=True)
+    files.link(commands / "python", Path(sys.executable))
+    environment = {"JAVA_HOME": str(java), "PATH": f"{java}/bin:{commands}:/usr/bin:/bin", "LANG": "C.UTF-8"}
     machine.start("presto", "presto", ["/bin/bash", "-c", "; ".join(steps)], environment)
 
 

@@ -56,7 +56,7 @@ def refused(log: str) -> set[str]:
     failed: set[str] = set()
     loading: set[str] = set()
     for line in log.splitlines():
-        if found := re.search(r"-- Loading catalog (\S+)", line):
+        if found := re.search(r"-- Loading catalog (?!properties \S+ --)(?:\S*/)?([\w-]+)", line):
             loading.add(found[1])
         elif found := re.search(r"-- Added catalog (\S+)", line):
             loading.discard(found[1])

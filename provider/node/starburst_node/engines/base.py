@@ -3,12 +3,21 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import ClassVar
 
 from starburst_node import tables
 from starburst_node.errors import NodeError
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
+
+HIVE_CHANGES = ("drop-table", "rename-table", "add-column", "drop-column", "rename-column")
+# MySQL Connector/J 5.1 ignores `sslMode`, and would connect without TLS.
+MYSQL_TLS = {
+    "DISABLED": "&useSSL=false",
+    "REQUIRED": "&useSSL=true&requireSSL=true&enabledTLSProtocols=TLSv1.2&verifyServerCertificate=false",
+    "VERIFY_IDENTITY": "&useSSL=true&requireSSL=true&enabledTLSProtocols=TLSv1.2&verifyServerCertificate=true",
+}
 
 
 @dataclass(frozen=True)
@@ -21,9 +30,15 @@ class Engine:
 
     # The prefix of the engine's own HTTP headers.
     header: ClassVar[str] = "X-Presto"
-    hive_connector: ClassVar[str] = "hive-hadoop2"
+    # JMX beans with the query counters and the memory pool, for engines without OpenMetrics.
+    queries_bean: ClassVar[str] = "presto.execution:name=QueryManager"
+    memory_bean: ClassVar[str] = "presto.memory:type=MemoryPool,name=general"
     # Whether a worker asks its access control before it shuts down.
     authorizes_shutdown: ClassVar[bool] = True
+    # Whether access rules can hide queries from the coordinator's list.
+    hides_queries: ClassVar[bool] = True
+    # Whether property files can refer to credential files, and to environment variables inside a value.
+    resolves_secrets: ClassVar[bool] = True
 
     def jvm_options(self) -> list[str]:
         """Returns the options that only this engine needs."""
@@ -33,7 +48,25 @@ class Engine:
         return {"discovery-server.enabled": "true"}
 
     def worker_properties(self) -> dict[str, object]:
-        return {}
+        # An announcement to a lost coordinator must not hang for a minute.
+        return {
+            "discovery.http-client.connect-timeout": "2s",
+            "discovery.http-client.idle-timeout": "4s",
+            "discovery.http-client.request-timeout": "4s",
+        }
+
+    def catalog(self, config: Mapping[str, str]) -> dict[str, str]:
+        """Translates a catalog from Trino's terms, and allows what Trino allows by default."""
+        connector, translated = config.get("connector.name"), dict(config)
+        if connector == "hive":
+            translated["connector.name"] = "hive-hadoop2"
+            if config.get("hive.security", "legacy") == "legacy":
+                return {f"hive.allow-{change}": "true" for change in HIVE_CHANGES} | translated
+        if connector == "mysql":
+            mode = config.get("connection-url", "").partition("?sslMode=")[2]
+            if mode in MYSQL_TLS:
+                translated["connection-url"] += MYSQL_TLS[mode]
+        return ({"allow-drop-table": "true"} if connector in ("mysql", "postgresql") else {}) | translated
 
     def workers_path(self) -> str:
         """Returns the REST resource that lists a coordinator's workers."""
@@ -65,6 +98,8 @@ class Engine:
 
     def check(self, settings: TrinoSettings) -> None:
         """Rejects inputs that this engine does not support. The preview cannot if the archive was renamed."""
+        if settings.distribution not in ("", self.distribution):
+            raise NodeError(f"presto.distribution is {settings.distribution}, but the package contains {self.title}")
         needs = [
             (f"alluxio.mode {settings.mode}", settings.has_trino_cache, "file-cache"),
             ("presto.exchangeUri", bool(settings.exchange), "exchange"),
@@ -72,12 +107,13 @@ class Engine:
         ]
         if isinstance(settings, CoordinatorSettings):
             needs += [
-                ("presto.https", settings.has_https, "https"),
-                ("presto.authentication, presto.accessControl", settings.rules, "access-control"),
+                ("presto.authentication", settings.login, "passwords"),
+                ("presto.authentication.oidc", bool(settings.oidc_issuer), "oidc"),
+                ("presto.accessControl", settings.rules and not settings.login, "access-control"),
                 ("monitoring.queryLog", bool(settings.query_log), "query-log"),
             ]
         if refused := [name for name, is_used, capability in needs if is_used and not self.supports(capability)]:
-            raise NodeError(f"{', '.join(refused)}: not supported with this release of {self.title}; use a newer Trino")
+            raise NodeError(f"{', '.join(refused)}: not supported with this release of {self.title}")
 
     def _values(self, kind: str) -> list[str]:
         return [row[1] for row in tables.rows("engines") if row[0] == kind and any(map(self._is_in, row[2:]))]

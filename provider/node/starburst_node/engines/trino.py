@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import hmac
+from collections.abc import Mapping
 
 from starburst_node.engines.base import Engine
 
 
 class TrinoEngine(Engine):
     header = "X-Trino"
-    hive_connector = "hive"
 
     def jvm_options(self) -> list[str]:
         return ["--add-modules=jdk.incubator.vector"] if self.java >= 25 else []
@@ -18,14 +18,11 @@ class TrinoEngine(Engine):
         return {}
 
     def worker_properties(self) -> dict[str, object]:
-        if self.supports("announce"):
-            return {}
-        # An announcement to a lost coordinator must not hang for a minute. Newer releases wait three seconds.
-        return {
-            "discovery.http-client.connect-timeout": "2s",
-            "discovery.http-client.idle-timeout": "4s",
-            "discovery.http-client.request-timeout": "4s",
-        }
+        # These releases wait only three seconds.
+        return {} if self.supports("announce") else super().worker_properties()
+
+    def catalog(self, config: Mapping[str, str]) -> dict[str, str]:
+        return dict(config)
 
     def workers_path(self) -> str:
         return "/v1/announce" if self.supports("announce") else super().workers_path()

@@ -44,8 +44,11 @@ def percent(folders: Mapping[str, Folder]) -> int:
     return 100 * sum(one.loaded_bytes for one in folders.values()) // max(1, sum(one.size for one in folders.values()))
 
 
+def problems(folders: Mapping[str, Folder]) -> list[str]:
+    return [f"{name} {one.problem}".replace(";", ",") for name, one in folders.items() if one.problem]
+
+
 def summary(folders: Mapping[str, Folder]) -> str:
     """Returns `DONE/ALL PERCENT;PROBLEM;PROBLEM`, which the plugin parses."""
-    problems = [f"{name} {one.problem}".replace(";", ",") for name, one in folders.items() if one.problem]
     done = sum(one.is_done for one in folders.values())
-    return ";".join([f"{done}/{len(folders)} {percent(folders)}", *problems])
+    return ";".join([f"{done}/{len(folders)} {percent(folders)}", *problems(folders)])

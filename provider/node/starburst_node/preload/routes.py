@@ -29,7 +29,7 @@ def offer(home: Path, folders: Iterable[str]) -> None:
 
 def follow(root: str, place: Place) -> PollResult:
     """Routes the active coordinator's loaded folders to Alluxio. Without an answer, everything is read from S3."""
-    if not _is_generated(files.read(paths.S3_MAPPING), place.region):
+    if not is_generated(files.read(paths.S3_MAPPING), place.region):
         return PollResult("a custom s3.json", "keep the custom s3.json, so no folder is read through Alluxio", 60)
     offered = web.answer(f"http://{place.client_address}:{LIST_PORT}/preloaded", 3)
     folders = offered.split(",") if offered and alluxio.proxy_answers() else []
@@ -38,7 +38,7 @@ def follow(root: str, place: Place) -> PollResult:
     return PollResult(folders, f"read {len(folders)} folders through Alluxio", POLL_SECONDS)
 
 
-def _is_generated(text: str, region: str) -> bool:
+def is_generated(text: str, region: str) -> bool:
     """A mapping from the user's folder or script can restrict access, so it is never replaced."""
     with contextlib.suppress(ValueError, LookupError, TypeError):
         return text == catalogs.mapping_of([one["prefix"] for one in json.loads(text)["mappings"][:-1]], region)

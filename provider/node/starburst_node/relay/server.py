@@ -44,7 +44,8 @@ class Relay(ThreadingHTTPServer):
 
     def metrics(self) -> bytes:
         saved = json.loads(files.read(self._folder / "trino.json"))
-        return Trino(**{**saved, "engine": engines.create(**saved["engine"])}).metrics().encode()
+        trino = Trino(**{**saved, "engine": engines.create(**saved["engine"])})
+        return trino.metrics().encode() if trino.engine.supports("openmetrics") else b"# EOF\n"
 
 
 class _Request(BaseHTTPRequestHandler):

@@ -32,6 +32,7 @@ def set_provider(provider: Provider) -> None:
 
 
 def start(trino: Trino) -> None:
+    prepare()
     files.write(FOLDER / "trino.json", json.dumps(asdict(trino)), reader=USER)
     files.give(USER, query_log.FILE.parent, COUNT.parent)
     query_log.FILE.parent.chmod(0o700)

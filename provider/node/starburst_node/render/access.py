@@ -23,7 +23,7 @@ NOBODY = "(?!)"
 def of_worker(drain_user: str) -> dict[str, str]:
     """Lets one user shut the worker down. Only this node knows the name. All may read, as by default."""
     rules = {"system_information": [{"user": drain_user, "allow": ["read", "write"]}, {"allow": ["read"]}]}
-    return {"drain.json": json.dumps(rules) + "\n", ACCESS_CONTROL: _file_rules(str(TRINO_ETC / "drain.json"))}
+    return {"drain.json": json.dumps(rules) + "\n", ACCESS_CONTROL: file_rules(str(TRINO_ETC / "drain.json"))}
 
 
 def of_coordinator(settings: CoordinatorSettings, etc: Mapping[str, str]) -> dict[str, str]:
@@ -39,11 +39,11 @@ def of_coordinator(settings: CoordinatorSettings, etc: Mapping[str, str]) -> dic
         text += "management.user=metrics\n"
     if settings.catalog_management != "dynamic" and not settings.rules:
         return {"config.properties": text}
-    files = {OF_NODE: _file_rules(str(TRINO_ETC / NODE_RULES), 1), NODE_RULES: catalog_rules(NOBODY)}
+    files = {OF_NODE: file_rules(str(TRINO_ETC / NODE_RULES), 1), NODE_RULES: catalog_rules(NOBODY)}
     others = config.get(CONFIG_FILES, TRINO_ETC / ACCESS_CONTROL)
     if settings.rules and not has_own_rules:
         others = TRINO_ETC / OF_INPUTS
-        files[OF_INPUTS] = _file_rules(str(login.RULES), login.REFRESH_SECONDS)
+        files[OF_INPUTS] = file_rules(str(login.RULES), login.REFRESH_SECONDS)
     elif not has_own_rules:
         files[ACCESS_CONTROL] = "access-control.name=default\n"
     if settings.rules and GROUP_PROVIDER not in etc:
@@ -70,6 +70,6 @@ def catalog_rules(owner: str, *, takes_queries: bool = True) -> str:
     return json.dumps(rules) + "\n"
 
 
-def _file_rules(path: str, refresh_seconds: int = 0) -> str:
+def file_rules(path: str, refresh_seconds: int = 0) -> str:
     refresh = {"security.refresh-period": f"{refresh_seconds}s"} if refresh_seconds else {}
     return properties.write({"access-control.name": "file", "security.config-file": path, **refresh})

@@ -15,8 +15,8 @@ from dataclasses import dataclass
 from starburst_node.constants import CACHE_PORT, METASTORE_PORT, SHORT_DIGEST_LENGTH
 from starburst_node.engines.base import Engine
 from starburst_node.facts import Place
-from starburst_node.paths import S3_MAPPING, TRINO_ETC
-from starburst_node.render import properties, trino_cache
+from starburst_node.paths import S3_MAPPING, TRINO_ETC, TRINO_UPLOADS
+from starburst_node.render import prestodb_cache, properties, trino_cache
 from starburst_node.settings import TrinoSettings
 
 # The local Alluxio S3 proxy, which lets tables keep their s3:// locations.
@@ -51,6 +51,13 @@ class Context:
         """Whether each catalog has a share of the cache, which depends on the number of catalogs."""
         return self.settings.has_trino_cache and not self.engine.supports("shared-file-cache")
 
+    def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
+        """Returns the name of the cache that each cached catalog uses inside the engine."""
+        if self.engine.distribution == "prestodb":
+            return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}
+        cached = [name for name, lines in catalogs.items() if trino_cache.is_cached(lines)]
+        return {name: name if self.divides_cache else "" for name in cached}
+
 
 def digest(text: str) -> str:
     """Returns the short digest of a list or secret, as the plugin computes it."""
@@ -74,7 +81,7 @@ def own(context: Context) -> dict[str, list[str]]:
     if context.settings.metastore == "none":
         return {}
     metastore = ["hive.metastore=glue", "!glue"] if context.settings.metastore == "glue" else ["!metastore"]
-    return {"hive": [f"connector.name={context.engine.hive_connector}", "!s3", *metastore]}
+    return {"hive": ["connector.name=hive", "!s3", *metastore]}
 
 
 def login(name: str, lines: list[str]) -> Login | None:
@@ -89,7 +96,7 @@ def login(name: str, lines: list[str]) -> Login | None:
 
 
 def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
-    """Returns the text of a catalog. `shares` is the number of catalogs that use the cache inside Trino."""
+    """Returns the text of a catalog. `shares` is the number of caches inside the engine."""
     is_delta = "connector.name=delta_lake" in lines
     has_role = any(line.startswith("s3.iam-role=") for line in lines)
     # Alluxio ignores the conditional writes that Delta Lake commits rely on. And Trino would assume a catalog's role
@@ -100,7 +107,9 @@ def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
     # Trino rejects a property set under both names.
     if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
         file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
-    if context.settings.has_trino_cache and trino_cache.is_cached(lines):
+    if context.engine.distribution == "prestodb":
+        file_systems |= prestodb_cache.of_catalog(name, lines, shares if context.settings.has_trino_cache else 0)
+    elif context.settings.has_trino_cache and trino_cache.is_cached(lines):
         file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
     filled = {
         "!s3": file_systems,
@@ -113,7 +122,8 @@ def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
     if found := login(name, lines):
         path = str(TRINO_ETC / found.file)
         filled["!login"] = {"credential-provider.type": "FILE", "connection-credential-file": path}
-    return "".join(properties.write(filled[line.split()[0]]) if line[0] == "!" else f"{line}\n" for line in lines)
+    text = "".join(properties.write(filled[line.split()[0]]) if line[0] == "!" else f"{line}\n" for line in lines)
+    return properties.write(context.engine.catalog(dict(line.split("=", 1) for line in text.splitlines())))
 
 
 def metastore(settings: TrinoSettings, place: Place) -> tuple[str, int]:
@@ -126,26 +136,19 @@ def _file_systems(context: Context, *, is_direct: bool) -> dict[str, str]:
     has_alluxio = context.settings.has_alluxio
     config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
     is_native = "native-s3" in context.engine.file_systems
-    if not is_native and not is_direct:
-        # Hadoop's file system has one endpoint, so the whole catalog goes through the cache.
-        return config | {
-            "hive.s3.endpoint": CACHE,
-            "hive.s3.path-style-access": "true",
-            "hive.s3.ssl.enabled": "false",
-            "hive.s3.aws-access-key": "presto",
-            "hive.s3.aws-secret-key": "presto",
-        }
     prefix = "s3" if is_native else "hive.s3"
     config[f"{prefix}.path-style-access"] = "true"
     if is_native and context.engine.supports("s3-cross-region-access") and not context.settings.s3_endpoint:
         config |= {"s3.region": context.place.region, "s3.cross-region-access": "true"}
     elif is_native:
         config["s3.region"] = context.place.root_region or context.place.region
+    elif not (is_direct and context.engine.distribution == "trino"):
+        config |= _hadoop_s3(context.place.root_region or context.place.region, has_alluxio=has_alluxio)
     if context.settings.s3_endpoint:
         config[f"{prefix}.endpoint"] = context.settings.s3_endpoint
     if context.has_keys:
         config |= key_variables(prefix)
-    if has_alluxio and not is_direct:
+    if has_alluxio and is_native and not is_direct:
         # Alluxio responds only after writing the whole file. A retry would write it again.
         config[SOCKET_TIMEOUTS[context.engine.supports("s3-socket-timeout")]] = "10m"
         # A file that fits one part is written once. Parts are written, read and written again, and then copied.
@@ -155,6 +158,17 @@ def _file_systems(context: Context, *, is_direct: bool) -> dict[str, str]:
         if context.settings.is_tiered:
             config["s3.security-mapping.refresh-period"] = f"{MAPPING_SECONDS}s"
     return config
+
+
+def _hadoop_s3(region: str, *, has_alluxio: bool) -> dict[str, str]:
+    """Configures the older S3 file system, which has one endpoint. `AlluxioRoutes.java` applies the mapping to it."""
+    config = {
+        # The default is in us-east-1, which a private subnet cannot reach.
+        "hive.s3.endpoint": f"https://s3.{region}.amazonaws.com{'.cn' if region.startswith('cn-') else ''}",
+        # Whole files are buffered here, and /tmp is in memory.
+        "hive.s3.staging-directory": str(TRINO_UPLOADS),
+    }
+    return config | ({"hive.s3.socket-timeout": "10m", "hive.s3.multipart.min-file-size": "5GB"} if has_alluxio else {})
 
 
 def key_variables(prefix: str) -> dict[str, str]:
@@ -176,6 +190,15 @@ def mapping_of(prefixes: Iterable[str], region: str) -> str:
 def environment(variables: Mapping[str, str]) -> str:
     """Returns the file that the shell reads before it starts Trino."""
     return properties.lines("export " + shlex.quote(f"{name}={value}") for name, value in variables.items())
+
+
+def with_values(text: str, variables: Mapping[str, str]) -> str:
+    """Replaces references to these variables, for an engine that does not."""
+
+    def value(reference: re.Match[str]) -> str:
+        return properties.escape(variables[reference[1]]) if reference[1] in variables else reference[0]
+
+    return re.sub(r"\$\{ENV:(\w+)\}", value, text)
 
 
 def quoted(text: str, quote: str = '"') -> str:

@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 from starburst_node import tables
 from starburst_node.errors import NodeError
 from starburst_node.paths import S3_MAPPING
-from starburst_node.render import properties
+from starburst_node.render import prestodb_cache, properties
 from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
 from starburst_node.render.trino_cache import SECURITY_MAPPING
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
@@ -60,6 +60,9 @@ def _merge_file(name: str, own: str, text: str) -> str:
         return own + text
     if not name.endswith(".properties"):
         return text
+    if properties.read(text).get("hive.security", "legacy").strip().lower() != "legacy":
+        # Presto refuses these with any other access control.
+        own = properties.without(own, [key for key in properties.read(own) if key.startswith("hive.allow-")])
     return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
 
 
@@ -72,6 +75,8 @@ def _without_conflicting_cache(own: str, of_user: str, *, has_own_mapping: bool)
     )
     if settings and (enabled == "false" or (is_mapped and not enabled)):
         return properties.without(own, settings)
+    if "cache.type" in properties.read(own) and any(key.startswith(prestodb_cache.OWN_ACCESS) for key in written):
+        return properties.replaced(own, {"cache.enabled": "false"})
     if "fs.cache.max-disk-usage-percentages" in written:
         return properties.without(own, ["fs.cache.max-sizes"])
     return own

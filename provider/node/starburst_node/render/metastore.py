@@ -76,6 +76,8 @@ def site(settings: MetastoreSettings, region: str, password: str, secrets: S3Sec
         "metastore.task.threads.always": "org.apache.hadoop.hive.metastore.events.EventCleanerTask",
         "fs.s3.impl": "org.apache.hadoop.fs.s3a.S3AFileSystem",
         "fs.s3a.endpoint.region": region,
+        "fs.alluxio.impl": "alluxio.hadoop.FileSystem",
+        "alluxio.security.login.impersonation.username": "_NONE_",
     }
     if settings.s3_endpoint:
         config["fs.s3a.endpoint"] = settings.s3_endpoint

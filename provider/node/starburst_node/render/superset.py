@@ -18,7 +18,8 @@ def config() -> str:
 def connection(settings: SupersetSettings, client_address: str) -> str:
     """Returns the URI as Superset stores it: the password is in a column of its own."""
     catalog = "" if settings.metastore == "none" else "/hive"
+    driver = "trino" if settings.is_for_trino else "presto"
     if not settings.login_secret:
-        return f"trino://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
+        return f"{driver}://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
     name, _, port = settings.https.partition(":")
-    return f"trino://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
+    return f"{driver}://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"

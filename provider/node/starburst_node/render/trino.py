@@ -9,9 +9,6 @@ from starburst_node.render import login, properties, trino_cache
 from starburst_node.render.catalogs import key_variables
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
-# Not on the slot's volume, where Trino's PID file would outlive the node.
-DATA = paths.HOME / "data"
-
 
 def node_properties(settings: TrinoSettings, place: Place) -> str:
     # This name in the TLS handshake distinguishes nodes from clients.
@@ -21,7 +18,7 @@ def node_properties(settings: TrinoSettings, place: Place) -> str:
             "node.environment": "cluster",
             "node.id": place.instance,
             "node.internal-address": address,
-            "node.data-dir": DATA,
+            "node.data-dir": paths.TRINO_DATA,
         }
     )
 
@@ -62,7 +59,7 @@ def config_properties(settings: TrinoSettings, engine: Engine, place: Place, sha
     )
     if settings.internal_tls:
         config |= _internal_tls(settings, discovery)
-    if settings.has_trino_cache:
+    if settings.has_trino_cache and engine.distribution == "trino":
         config |= trino_cache.of_server(engine, settings.role)
     if settings.exchange:
         config["retry-policy"] = "TASK"
@@ -83,6 +80,7 @@ def _of_coordinator(settings: CoordinatorSettings, engine: Engine) -> dict[str, 
         config["http-server.https.enabled"] = "true"
         config["http-server.https.port"] = settings.https_port
         config["http-server.https.keystore.path"] = paths.TRINO_ETC / "tls.pem"
+    if settings.has_https and engine.supports("certificate-reload"):
         config["http-server.https.ssl-context.refresh-time"] = f"{login.REFRESH_SECONDS}s"
     return config
 

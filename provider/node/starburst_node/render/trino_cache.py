@@ -5,8 +5,6 @@ Workers get their catalogs from the coordinator. So each node has the same path,
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
 from starburst_node import paths
 from starburst_node.engines.base import Engine
 from starburst_node.render import properties
@@ -27,10 +25,6 @@ def is_cached(lines: list[str]) -> bool:
     A security mapping gives users different access to S3, and the cache would serve one user's files to all.
     """
     return "!s3" in lines and not any(line.startswith(("fs.cache.enabled=", SECURITY_MAPPING)) for line in lines)
-
-
-def shares(catalogs: Iterable[list[str]]) -> int:
-    return sum(map(is_cached, catalogs))
 
 
 def of_catalog(engine: Engine, name: str, number_of_shares: int, *, is_delta: bool) -> dict[str, str]:

@@ -142,6 +142,9 @@ class Aws:
     def publish_preloaded_percent(self, group: str, percent: int) -> None:
         self._publish(group, {"PreloadedPercent": percent}, 30, Unit="Percent")
 
+    def publish_engine_metrics(self, group: str, values: Mapping[str, int]) -> None:
+        self._publish(group, values, 30)
+
     def publish_bytes(self, group: str, values: Mapping[str, int], timestamp: int) -> None:
         self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
 

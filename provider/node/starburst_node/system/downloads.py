@@ -82,6 +82,12 @@ class Downloads:
             raise _unreadable(wanted, target, error) from None
         archive.unlink()
 
+    def ensure_listed(self, wanted: Download, parent: Path) -> None:
+        """Fails at once if the mirror lacks a file. A download would be retried for minutes."""
+        if self.mirror:
+            with tempfile.TemporaryDirectory(dir=parent) as folder:
+                self._in_mirror(replace(wanted, sha256=""), Path(folder, "sums"))
+
     def _in_mirror(self, wanted: Download, sums: Path) -> Download:
         """Uses the mirror's checksum only if the node has none."""
         mirror = self.mirror.removesuffix("/")

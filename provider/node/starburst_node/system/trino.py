@@ -26,6 +26,7 @@ from starburst_node.system import waiting, web
 LOCAL = "127.0.0.1"
 ENDED = ("FINISHED", "FAILED", "CANCELED", "ABORTED")
 COUNTER = "trino_execution_name_QueryManager_{}Queries"
+PRESTODB_CACHE_BEAN = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
 SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86400}
 SAMPLED_WORKERS = 5
 STATEMENT_SECONDS = 60
@@ -51,14 +52,25 @@ class Trino:
     def answers(self, host: str = LOCAL, timeout: float = 5) -> bool:
         return '"starting":false' in web.answer(f"http://{host}:{self.port}/v1/info", timeout)
 
+    def is_ready(self) -> bool:
+        """PrestoDB answers before it has loaded its passwords."""
+        if self.has_login and self.engine.distribution == "prestodb":
+            url, headers = self._client(NODE_USER, LOCAL)
+            try:
+                web.request(f"{url}/v1/info", headers=headers)
+            except NodeError:
+                return False
+        return self.answers()
+
     def workers(self, coordinator: str) -> list[str]:
         """Returns the addresses that announced themselves to a coordinator."""
         listed = self._internal(coordinator, self.engine.workers_path())
         return sorted(set(_addresses(listed)) - {coordinator})
 
     def counts(self) -> Counts:
-        with contextlib.suppress(NodeError, KeyError):
-            return self._counters(self.address)
+        if self.engine.hides_queries:
+            with contextlib.suppress(NodeError, KeyError):
+                return self._counters(self.address)
         # Engines without the counters have only the list. An id is DATE_TIME_NUMBER_COORDINATOR.
         queries = self._list(self.address, "query")
         submitted = int(max(query["queryId"] for query in queries).split("_")[2]) + 1 if queries else 0
@@ -66,9 +78,9 @@ class Trino:
 
     def oldest_query(self, coordinator: str) -> float | None:
         """Returns the age of the oldest running query: 0 without one, and None if the list may hide one."""
-        before = self._counters(coordinator)
+        before = self._counters(coordinator) if self.engine.hides_queries else None
         queries = _running(self._list(coordinator, "query"))
-        at_most = before.running + self._counters(coordinator).submitted - before.submitted
+        at_most = before.running + self._counters(coordinator).submitted - before.submitted if before else 0
         ages = [_seconds(query["queryStats"]["elapsedTime"]) for query in queries]
         return max(ages, default=0) if len(ages) >= at_most else None
 
@@ -87,14 +99,14 @@ class Trino:
     def work(self, running: int) -> tuple[dict[str, Work], float]:
         """Returns the running work and a scale factor. If the list hides queries, samples a few workers."""
         queries = _running(self._list(self.address, "query"))
-        if len(queries) >= running:
+        if len(queries) >= running or not self.engine.hides_queries:
             return {query["queryId"]: _work(query["queryStats"]) for query in queries}, 1
         workers = self.workers(self.address)
         calls = [
             waiting.in_background(partial(self._list, worker, "task?summarize")) for worker in workers[:SAMPLED_WORKERS]
         ]
         lists = [tasks.result() for tasks in calls if not tasks.exception()]
-        work = {task["taskStatus"]["taskId"]: _work(task["stats"]) for tasks in lists for task in _running(tasks)}
+        work = {_task_id(task): _work(task["stats"]) for tasks in lists for task in _running(tasks)}
         return work, len(workers) / max(1, len(lists))
 
     def metrics(self) -> str:
@@ -102,6 +114,11 @@ class Trino:
 
     def cache_bytes(self, source: str) -> dict[str, int]:
         """Returns for each catalog how much its file system cache has read from `Cache` or `External`."""
+        if self.engine.distribution == "prestodb":
+            # The bean appears with the first read.
+            with contextlib.suppress(NodeError):
+                return {source: self.mbean(PRESTODB_CACHE_BEAN.format(source))["Count"]}
+            return {}
         pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
         found = re.findall(pattern, self.metrics(), re.MULTILINE)
         return {name: int(float(value)) for name, value in found}
@@ -123,11 +140,7 @@ class Trino:
 
     def responses(self, user: str, statement: str, host: str = LOCAL) -> Generator[Any, None, None]:
         """Yields the responses to a statement. Closing cancels it. With authentication, runs as the node user."""
-        url, headers = self._url(host), {f"{self.engine.header}-User": user}
-        if self.has_login:
-            pair = f"{NODE_USER}:{login.key(self.shared_secret, NODE_USER)}"
-            url = f"https://{host}:{self.https_port}"
-            headers = {"Authorization": f"Basic {base64.b64encode(pair.encode()).decode()}"}
+        url, headers = self._client(user, host)
         ask = partial(web.request, headers=headers, timeout=99)
         began = time.monotonic()
         response = json.loads(ask(f"{url}/v1/statement", "POST", statement))
@@ -141,7 +154,25 @@ class Trino:
             response = json.loads(ask(response["nextUri"]))
         yield response
 
+    def mbean(self, name: str, host: str = LOCAL) -> dict[str, Any]:
+        """Returns the attributes of a JMX bean."""
+        return {one["name"]: one.get("value") for one in self._list(host, f"jmx/mbean/{name}")["attributes"]}
+
+    def _client(self, user: str, host: str) -> tuple[str, dict[str, str]]:
+        """Returns the URL and the headers for statements."""
+        if not self.has_login:
+            return self._url(host), {f"{self.engine.header}-User": user}
+        pair = base64.b64encode(f"{NODE_USER}:{login.key(self.shared_secret, NODE_USER)}".encode()).decode()
+        headers = {"Authorization": f"Basic {pair}"}
+        if self.engine.distribution == "prestodb":
+            headers[f"{self.engine.header}-User"] = NODE_USER
+        return f"https://{host}:{self.https_port}", headers
+
     def _counters(self, host: str) -> Counts:
+        if self.engine.distribution == "prestosql":
+            bean = self.mbean(self.engine.queries_bean, host)
+            submitted, completed = bean["SubmittedQueries.TotalCount"], bean["CompletedQueries.TotalCount"]
+            return Counts(submitted, max(0, submitted - completed))
         names = [COUNTER.format(kind) for kind in ("Submitted", "Completed")]
         text = self._internal(host, "/metrics?" + "&".join(f"name%5B%5D={name}" for name in names))
         values = dict(re.findall(r"^trino\w*_(Submitted|Completed)Queries.* (\S+)$", text, re.MULTILINE))
@@ -182,8 +213,13 @@ def _running(queries_or_tasks: Any) -> list[Any]:
     return [one for one in queries_or_tasks if one.get("taskStatus", one)["state"] not in ENDED]
 
 
+def _task_id(task: Any) -> str:
+    """PrestoDB has the ID beside the status."""
+    return str(task.get("taskId") or task["taskStatus"]["taskId"])
+
+
 def _queries_of(tasks: list[Any]) -> set[str]:
-    return {task["taskStatus"]["taskId"].partition(".")[0] for task in tasks}
+    return {_task_id(task).partition(".")[0] for task in tasks}
 
 
 def _work(statistics: Any) -> Work:

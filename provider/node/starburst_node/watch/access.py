@@ -6,7 +6,7 @@ import contextlib
 import time
 from collections.abc import Callable
 
-from starburst_node.access_files import OIDC, AccessFiles
+from starburst_node.access_files import KEYSTORE, OIDC, AccessFiles
 from starburst_node.access_list import AccessList
 from starburst_node.constants import ACCESS_TAG
 from starburst_node.errors import NodeError
@@ -48,6 +48,8 @@ class Access:
         duties = {"access": self.take_list, "certificate": self.publish_days_left}
         if self._settings.internal_tls:
             duties["addresses"] = self.follow_addresses
+        if not self._trino.engine.supports("certificate-reload"):
+            duties["new certificate"] = self.restart_for_certificate
         if self._awaits_oidc():
             duties["login"] = self.switch_oidc_on
         return duties
@@ -91,6 +93,15 @@ class Access:
         days = certificates.days_left(certificates.served(self._settings.https_port, self._listed.name))
         self._node.aws.publish_certificate_days(self._group, days)
         return PollResult(f"{days} days left", "publish them", PUBLISH_SECONDS)
+
+    def restart_for_certificate(self) -> PollResult:
+        served = certificates.served(self._settings.https_port, self._listed.name if self._listed else "")
+        if "".join(served.split()) in "".join(files.read(KEYSTORE).split()):
+            return PollResult("the current certificate", "keep running", READ_SECONDS)
+        if self._trino.counts().running:
+            return PollResult("a new certificate", "restart the engine once no query is running", 1)
+        machine.restart("presto")
+        return PollResult("a new certificate", "restart the engine, which reads it only at startup", PUBLISH_SECONDS)
 
     def switch_oidc_on(self) -> PollResult:
         """Trino reads the identity provider's URLs only at startup."""

@@ -122,7 +122,7 @@ class Coordinator:
         if now - self._refused_at >= PATIENCE:
             self._refuses_https, self._used_at = True, now + node_rules.DELAY
             with tolerated("new queries over HTTPS cannot be refused"):
-                node_rules.refuse_queries()
+                node_rules.refuse_queries(self._cluster.engine)
 
     def leave(self) -> None:
         """Hands the client address to a healthy standby, which would otherwise wait 30 seconds."""

@@ -13,7 +13,7 @@ from starburst_node.preload import progress, routes
 from starburst_node.preload.loader import Loader
 from starburst_node.preload.progress import Folder
 from starburst_node.preload.queries import OutdatedError, OwnQueries
-from starburst_node.render import catalogs, trino_cache
+from starburst_node.render import catalogs
 from starburst_node.settings import TrinoSettings
 from starburst_node.system import alluxio, s3, secrets
 from starburst_node.system.log import redact
@@ -110,7 +110,7 @@ class Preload:
             ).run()
         except OutdatedError:
             return PollResult("other workers or folders", "start again", 0)
-        problems = "; ".join(f"{name} {one.problem}" for name, one in target.folders.items() if one.problem)
+        problems = "; ".join(progress.problems(target.folders))
         return PollResult(list(target.folders), redact(problems) or "all folders are loaded", 1)
 
     def report(self) -> PollResult:
@@ -136,6 +136,6 @@ class Preload:
         if not self._settings.is_tiered:
             return {}
         lines = catalogs.own(self._context) | catalogs.parse(catalog_files.Loaded.load(self._node.home).listed)
-        names = [name for name in lines if trino_cache.is_cached(lines[name])]
+        caches = self._context.caches(lines)
         size = of_alluxio * (100 - self._alluxio_percent) // self._alluxio_percent * PRELOAD_FILL_PERCENT // 100
-        return {name: size // (len(names) if self._context.divides_cache else 1) for name in names}
+        return {name: size // len(set(caches.values())) for name in caches}

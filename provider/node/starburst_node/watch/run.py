@@ -16,6 +16,7 @@ from starburst_node.watch.access import Access
 from starburst_node.watch.catalogs import Catalogs
 from starburst_node.watch.drain import Drain, leave_group
 from starburst_node.watch.duty import Duty, PollResult
+from starburst_node.watch.engine_metrics import EngineMetrics
 from starburst_node.watch.failover import Failover
 from starburst_node.watch.preload import Preload
 from starburst_node.watch.query_log import QueryLog
@@ -23,6 +24,8 @@ from starburst_node.watch.scaling import Scaling
 
 LARGEST_LOG = 256 * 2**20
 ABANDONED_AFTER = 24 * 3600
+
+Duties = dict[str, Callable[[], PollResult]]
 
 
 def run(node: Node, text: str) -> int:
@@ -43,50 +46,50 @@ def run(node: Node, text: str) -> int:
             leave_group(node)
             return 0
     own = settings.parse(text)
-    query_log = None
-    if isinstance(own, settings.CoordinatorSettings) and own.query_log:
-        query_log = QueryLog(node, Cluster.load(node.home).trino(own))
-    queries = _start_preload(node, own, leaving) if isinstance(own, settings.TrinoSettings) else None
-    if not leaving.is_set():
-        for name, poll in (_duties(node, own, queries) | ({"query log": query_log.poll} if query_log else {})).items():
-            Duty(name, poll, paths.RUN).start(leaving)
-    leaving.wait()
     if isinstance(own, settings.TrinoSettings):
-        cluster = Cluster.load(node.home)
-        Drain(node, own, cluster, cluster.trino(own), paths.RUN).run(query_log)
+        _run_with_engine(node, own, leaving)
     else:
+        _start({"health": health.Health(node, health.of_service(own.role)).poll}, leaving)
+        leaving.wait()
         leave_group(node)
     return 0
 
 
-def _start_preload(node: Node, own: settings.TrinoSettings, leaving: threading.Event) -> OwnQueries:
-    """These duties go on during a drain: a coordinator withdraws its folders, and a worker still reads them."""
+def _run_with_engine(node: Node, own: settings.TrinoSettings, leaving: threading.Event) -> None:
     cluster = Cluster.load(node.home)
-    queries = OwnQueries(cluster.trino(own))
+    trino = cluster.trino(own)
+    queries = OwnQueries(trino)
+    query_log = QueryLog(node, trino) if isinstance(own, settings.CoordinatorSettings) and own.query_log else None
 
     def is_active() -> bool:
         return not leaving.is_set() and cluster.place.client_address in network.devices()
 
-    duties: dict[str, Callable[[], PollResult]] = {}
+    # These go on during a drain: a coordinator withdraws its folders, and a worker still reads them.
     if own.role == "coordinator" and own.has_alluxio:
-        duties = Preload(node, own, cluster, queries, is_active).duties()
+        _start(Preload(node, own, cluster, queries, is_active).duties(), threading.Event())
     elif own.is_tiered:
-        duties = {"preload": lambda: routes.follow(own.root, cluster.place)}
+        _start({"preload": lambda: routes.follow(own.root, cluster.place)}, threading.Event())
+    if not leaving.is_set():
+        _start(_duties(node, own, cluster, queries) | ({"query log": query_log.poll} if query_log else {}), leaving)
+    leaving.wait()
+    Drain(node, own, cluster, trino, paths.RUN).run(query_log)
+
+
+def _start(duties: Duties, stop: threading.Event) -> None:
     for name, poll in duties.items():
-        Duty(name, poll, paths.RUN).start(threading.Event())
-    return queries
+        if not stop.is_set():
+            Duty(name, poll, paths.RUN).start(stop)
 
 
-def _duties(node: Node, own: settings.Settings, queries: OwnQueries | None) -> dict[str, Callable[[], PollResult]]:
-    if not isinstance(own, settings.TrinoSettings) or queries is None:
-        return {"health": health.Health(node, health.of_service(own.role)).poll}
-    cluster = Cluster.load(node.home)
+def _duties(node: Node, own: settings.TrinoSettings, cluster: Cluster, queries: OwnQueries) -> Duties:
     trino = cluster.trino(own)
 
     def is_active() -> bool:
         return cluster.place.client_address in network.devices()
 
-    duties: dict[str, Callable[[], PollResult]] = {"health": health.Health(node, health.of_trino(own, trino)).poll}
+    duties: Duties = {"health": health.Health(node, health.of_trino(own, trino)).poll}
+    if own.metrics and not cluster.engine.supports("openmetrics"):
+        duties["metrics"] = EngineMetrics(node.aws, trino).poll
     if own.has_live_catalogs:
         duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).poll
     if isinstance(own, settings.CoordinatorSettings):

@@ -8,6 +8,7 @@ use reqwest::{RequestBuilder, Url};
 
 /// Environment variable for the password, as in the Trino CLI.
 pub const PASSWORD: &str = "TRINO_PASSWORD";
+const SOURCE: &str = "starburst-connect";
 
 /// The identity that runs a statement.
 #[derive(Clone)]
@@ -15,6 +16,7 @@ pub struct Login {
     user: String,
     /// A password or a token. Either one identifies the user.
     authorization: Option<HeaderValue>,
+    is_presto: bool,
 }
 
 impl Login {
@@ -25,12 +27,17 @@ impl Login {
             let pair = pair.map_err(|_| "Trino accepts only ISO-8859-1 characters in the user name and password")?;
             secret(&format!("Basic {}", base64::engine::general_purpose::STANDARD.encode(pair)))
         };
-        Ok(Self { authorization: password.map(basic).transpose()?, user })
+        Ok(Self { authorization: password.map(basic).transpose()?, user, is_presto: false })
     }
 
     /// Creates a login from a token issued by the identity provider.
     pub fn of_token(token: &str) -> Result<Self, String> {
-        Ok(Self { user: String::new(), authorization: Some(secret(&format!("Bearer {token}"))?) })
+        Ok(Self { user: String::new(), authorization: Some(secret(&format!("Bearer {token}"))?), is_presto: false })
+    }
+
+    /// Returns the same login with the headers of PrestoDB and PrestoSQL.
+    pub fn for_presto(self) -> Self {
+        Self { is_presto: true, ..self }
     }
 
     /// Returns whether requests carry a password or a token.
@@ -39,7 +46,11 @@ impl Login {
     }
 
     pub fn sign(&self, request: RequestBuilder) -> RequestBuilder {
-        let request = request.header("X-Trino-Source", "starburst-connect");
+        if self.is_presto {
+            let request = request.header("X-Presto-Source", SOURCE).header("X-Presto-User", &self.user);
+            return self.authorization.iter().fold(request, |request, value| request.header(AUTHORIZATION, value));
+        }
+        let request = request.header("X-Trino-Source", SOURCE);
         match &self.authorization {
             Some(authorization) => request.header(AUTHORIZATION, authorization),
             None => request.header("X-Trino-User", &self.user),

@@ -24,6 +24,8 @@ const BUSY: [u16; 4] = [429, 502, 503, 504];
 const PAUSE_WHILE_BUSY: Duration = Duration::from_millis(100);
 /// Matches the time for which Trino keeps a login open.
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(15 * 60);
+/// The first release with `X-Trino` headers.
+const FIRST_TRINO: u32 = 351;
 const REPORT_INTERVAL: Duration = Duration::from_secs(10);
 
 /// A client for one coordinator.
@@ -111,7 +113,10 @@ impl Trino {
                 let connected = tokio::net::TcpStream::connect(addresses.as_slice()).await;
                 return connected.map(|_| None).map_err(|error| error.to_string());
             }
-            let status = fetch_body(self.http.get(self.at("/v1/status"))).await?;
+            let status = match fetch_body(self.http.get(self.at("/v1/status"))).await {
+                Ok(status) => status,
+                Err(why) => return self.prestodb_node_id().await.map(Some).ok_or(why),
+            };
             let status: Json = serde_json::from_slice(&status).unwrap_or_default();
             status["nodeId"].as_str().map(|id| Some(id.to_owned())).ok_or_else(|| "it is not Trino".to_owned())
         };
@@ -122,9 +127,17 @@ impl Trino {
             .map_err(|why| format!("{url}: {why}"))
     }
 
+    /// PrestoDB shows its status only to other nodes.
+    async fn prestodb_node_id(&self) -> Option<String> {
+        let url = self.at("/v1/jmx/mbean/com.facebook.airlift.node:name=NodeInfo/NodeId");
+        let id = String::from_utf8(fetch_body(self.http.get(url)).await.ok()?).ok()?;
+        Some(id.trim().trim_matches('"').to_owned())
+    }
+
     /// Runs a statement. Call [`Self::cancel`] afterwards, in case it was interrupted or its result was truncated.
     pub async fn run(&mut self, login: Login, statement: &str) -> Result<QueryResult, String> {
         let login = if self.is_encrypted() && !login.has_credentials() { self.log_in(login).await? } else { login };
+        let login = if self.is_presto(&login).await { login.for_presto() } else { login };
         // The server rejects the trailing semicolon that the Trino CLI requires.
         let statement = statement.trim_end().trim_end_matches(';').to_owned();
         let mut request = self.http.post(self.at("/v1/statement")).body(statement);
@@ -137,7 +150,12 @@ impl Trino {
                 .map(Url::parse)
                 .transpose()
                 .map_err(|_| "Trino returned an invalid URL for the next page")?;
-            self.running = next.map(|next| (self.at(next.path()), login.clone()));
+            self.running = next.map(|next| {
+                // PrestoDB puts the query's secret into the query string.
+                let mut url = self.at(next.path());
+                url.set_query(next.query());
+                (url, login.clone())
+            });
             if let Some(error) = page.error {
                 return Err(format!(
                     "the statement failed: {}",
@@ -159,6 +177,16 @@ impl Trino {
             }
             request = self.http.get(next.clone());
         }
+    }
+
+    /// Returns whether the server is PrestoDB or PrestoSQL. Sending both kinds of headers is no option, because a Trino
+    /// that accepts Presto's clients rejects that.
+    async fn is_presto(&self, login: &Login) -> bool {
+        let info = fetch_body(login.sign(self.http.get(self.at("/v1/info")))).await.unwrap_or_default();
+        let info: Json = serde_json::from_slice(&info).unwrap_or_default();
+        let version = info["nodeVersion"]["version"].as_str().unwrap_or_default();
+        let major = version.split(['.', '-']).next().and_then(|number| number.parse::<u32>().ok());
+        major.is_some_and(|major| major < FIRST_TRINO)
     }
 
     /// Logs in through the browser if Trino requires authentication. Otherwise returns `user` unchanged.

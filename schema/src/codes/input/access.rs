@@ -32,9 +32,9 @@ pub static GRANT_UNKNOWN: Code = Code::new(
 pub static UNSUPPORTED_BY_ENGINE: Code = Code::new(
     1185,
     "the engine does not support an input",
-    "Authentication, access control, the query log, TLS between nodes and `presto.exchangeUri` need Trino or \
-     Starburst. `presto.https` does not work with PrestoDB, and TLS between nodes does not work in Trino 477 and 478.",
-    "Use another release, or remove the input.",
+    "PrestoDB and PrestoSQL lack some of Trino's features, and TLS between nodes does not work in Trino 477 and 478. \
+     The manual's page on versions has a table of features by engine.",
+    "Use another engine or release, or remove the input.",
 );
 
 /// Coordinators cannot reach the identity provider or ACM.

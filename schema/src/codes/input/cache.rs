@@ -15,7 +15,8 @@ pub static NEEDS_ALLUXIO_SERVERS: Code = Code::new(
 pub static ENGINE_WITHOUT_CACHE: Code = Code::new(
     1180,
     "the engine does not support this cache mode",
-    "The modes `tiered` and `embedded` use the file system cache of Trino or Starburst 464 and later.",
+    "The modes `tiered` and `embedded` use the cache inside Trino or Starburst 464 and later, or inside PrestoDB \
+     0.288 and later. In older releases of PrestoDB, that cache keeps serving a file that was overwritten.",
     "Use a later release, or set `alluxio.mode` to `cluster`.",
 );
 

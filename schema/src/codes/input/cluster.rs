@@ -357,9 +357,9 @@ pub static LICENCE_UNUSED: Code = Code::new(
 pub static ONE_ENDPOINT: Code = Code::new(
     1069,
     "the catalog `hive` finds only tables in the root mount",
-    "In Trino before release 464, and in PrestoSQL and PrestoDB, the catalog `hive` reads everything through Alluxio, \
-     which contains only the root mount. Later releases of Trino read other tables directly from S3.",
-    "Use Trino 464 or later, or add a catalog for the other tables.",
+    "With template versions 1 to 4, the catalog `hive` of PrestoSQL, PrestoDB and Trino before 464 reads everything \
+     through Alluxio, which contains only the root mount. Any other table appears empty, without an error.",
+    "Set `stack.templateVersion` to `5`, which reads those tables directly from S3.",
 );
 
 /// The metastore lacks an input.
@@ -378,12 +378,13 @@ pub static METASTORE_REFUSES: Code = Code::new(
     "Remove the input, or use the type that it belongs to.",
 );
 
-/// Both `presto.version` and `presto.packageUri` are set.
+/// The inputs that select the engine do not fit together.
 pub static VERSION_AND_PACKAGE: Code = Code::new(
     1072,
-    "both a Trino version and a package are set",
-    "The version already determines the package.",
-    "Remove one of the two.",
+    "the inputs that select the engine do not fit together",
+    "`presto.version` selects a release of Trino, `presto.release` one of PrestoDB, and `presto.packageUri` any \
+     archive. Only one of them can be set, and it must match `presto.distribution`.",
+    "Remove one of the inputs, or correct `presto.distribution`.",
 );
 
 /// A catalog name is invalid or reserved.

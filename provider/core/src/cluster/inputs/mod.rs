@@ -6,6 +6,7 @@ pub(crate) mod catalog_permissions;
 pub(crate) mod catalogs;
 pub(crate) mod connectors;
 pub mod effective;
+pub(crate) mod engine;
 pub(crate) mod equality;
 pub(crate) mod instance_types;
 pub mod local_files;

@@ -7,9 +7,10 @@ use super::template_version::template_change;
 use crate::cluster::api::{Prior, TemplateChange};
 use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::engine::{installs_trino, selected};
 use crate::cluster::inputs::equality::same;
 use crate::path::Path;
-use crate::template::{Capability, Engine, Feature};
+use crate::template::{Capability, Feature};
 
 /// Returns the mode in which a cluster runs.
 #[must_use]
@@ -33,14 +34,15 @@ pub fn resolve(prior: Option<&Prior>, inputs: &Inputs) -> Option<CacheMode> {
 }
 
 fn allows_tiers(prior: Option<&Prior>, inputs: &Inputs, template: &TemplateChange) -> Option<bool> {
-    let (field, package) = (&presto::PACKAGE_URI, inputs.written(&presto::PACKAGE_URI));
-    if package.has_unknown() || inputs.written(&stack::TEMPLATE_VERSION).has_unknown() {
+    let sources = [&presto::DISTRIBUTION, &presto::RELEASE, &presto::PACKAGE_URI, &stack::TEMPLATE_VERSION];
+    if sources.iter().any(|field| inputs.written(field).has_unknown()) {
         return None;
     }
+    let field = &presto::PACKAGE_URI;
+    let keeps_package = prior.is_some_and(|prior| same(field, prior.inputs.written(field), inputs.written(field)));
     // Every release that `presto.version` accepts has the cache. A renamed archive has it if it already runs with it.
-    let has_cache = package.as_text().is_none_or(|uri| match Engine::of_package(uri) {
-        Some(engine) => engine.supports(Capability::FileCache),
-        None => prior.is_some_and(|prior| same(field, prior.inputs.written(field), package)),
-    });
+    let named = selected(inputs).filter(|engine| engine.release_name().is_some());
+    let has_cache =
+        installs_trino(inputs) || named.map_or(keeps_package, |engine| engine.supports(Capability::FileCache));
     Some(has_cache && template.supports(Feature::TieredCache))
 }

@@ -1,6 +1,6 @@
 //! The values that the plugin chose for computed fields that the program does not set, and when they may change.
 
-use starburst_schema::fields::alluxio;
+use starburst_schema::fields::{alluxio, presto};
 use starburst_schema::{FIELDS, Field, NODE_GROUPS, outputs as names};
 
 use crate::cluster::api::Plan;
@@ -34,7 +34,8 @@ pub fn stored_text<'a>(field: &Field, private_state: &'a ClusterState) -> Option
 /// Returns whether the plan may change the computed value of this field.
 #[must_use]
 pub fn may_change(plan: &Plan, field: &Field) -> bool {
-    !plan.replace.is_empty() || is_image(field) && plan.unknown_outputs.contains(names::IMAGE_IDS)
+    let is_release = field.path == presto::VERSION.path && plan.changes_engine;
+    !plan.replace.is_empty() || is_release || is_image(field) && plan.unknown_outputs.contains(names::IMAGE_IDS)
 }
 
 fn is_image(field: &Field) -> bool {

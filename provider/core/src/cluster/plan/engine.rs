@@ -1,12 +1,19 @@
-//! Resolves the query engine that nodes install.
+//! Resolves the query engine that nodes install, and describes a change of it.
 
-use starburst_schema::fields::{packages, presto};
+use starburst_schema::codes::input::ONE_ENDPOINT;
+use starburst_schema::fields::catalogs::{ANY, CATALOGS};
+use starburst_schema::fields::{alluxio, hive_metastore, packages, presto, stack};
 
 use super::computed_values::computed_values;
-use crate::cluster::api::{Prior, TemplateChange};
+use super::template_version::template_change;
+use crate::cluster::api::{Plan, Prior, TemplateChange};
+use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::engine::{installs_trino, selected};
 use crate::cluster::observe::mirror::Mirror;
-use crate::template::{Engine, Feature, releases};
+use crate::failure::{Message, Violation};
+use crate::path::Path;
+use crate::template::{Capability, Engine, Feature, releases};
 
 /// Returns the Trino release of a new cluster whose program sets none, or `None` for the one that the template pins. A
 /// mirror that cannot be read may contain only the pinned release.
@@ -16,7 +23,7 @@ pub fn default_release(inputs: &Inputs, mirror: Option<&Mirror>) -> Option<u32> 
 }
 
 /// Returns the engine after an operation, or `None` if an input is unknown or the archive was renamed. `mirror` matters
-/// only for a new cluster.
+/// only for a cluster that is new to Trino.
 #[must_use]
 pub fn resolve(
     prior: Option<&Prior>,
@@ -24,18 +31,62 @@ pub fn resolve(
     template: &TemplateChange,
     mirror: Option<&Mirror>,
 ) -> Option<Engine> {
-    if inputs.is_written(&presto::PACKAGE_URI) {
-        return Engine::of_package(inputs.written(&presto::PACKAGE_URI).as_text()?);
+    if !installs_trino(inputs) {
+        return selected(inputs);
     }
     let version = |inputs: &Inputs| u32::try_from(inputs.written(&presto::VERSION).as_integer()?).ok();
     let release = if !template.supports(Feature::ReleaseChoice) && !template.is_custom() {
         None
     } else if inputs.is_written(&presto::VERSION) {
         Some(version(inputs)?)
-    } else if let Some(prior) = prior {
+    } else if let Some(prior) = prior.filter(|prior| installs_trino(&prior.inputs)) {
         version(&prior.inputs).or_else(|| version(&computed_values(inputs, &prior.private_state).into()))
     } else {
         default_release(inputs, mirror)
     };
     Some(Engine::trino(release.unwrap_or(releases::DEFAULT)))
+}
+
+/// Returns the engine that a cluster runs.
+#[must_use]
+pub fn current(prior: &Prior) -> Option<Engine> {
+    resolve(Some(prior), &prior.inputs, &template_change(Some(prior), &prior.inputs), None)
+}
+
+/// Returns notes on a change of the distribution, or on why a change of catalogs replaces nodes.
+#[must_use]
+pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
+    let Some((before, after)) = current(prior).zip(plan.engine) else { return Vec::new() };
+    if before.distribution() == after.distribution() {
+        let note = format!(": {after} reads catalogs only when it starts, so a change replaces the nodes");
+        let is_static = plan.touches(&CATALOGS) && after.lacks(Capability::LiveCatalogs);
+        return Vec::from_iter(is_static.then(|| Message::of(&CATALOGS).text(note)));
+    }
+    let mut notes = vec![Message::new(format!(
+        "the engine changes from {before} to {after}: clients need its driver, and views may have to be created again"
+    ))];
+    let files = [&presto::COORDINATOR_CONFIGURATION, &presto::WORKER_CONFIGURATION, &presto::BOOTSTRAP_SCRIPT];
+    let kept = files.into_iter().filter(|field| inputs.is_written(field) && !plan.touches(field)).map(Path::from);
+    let catalogs = inputs.value(&CATALOGS);
+    let custom = connectors(&catalogs).into_iter().filter(|one| one.form == ANY || one.pairs("properties").count() > 0);
+    let paths: Vec<Path> = kept.chain(custom.map(|one| one.path())).collect();
+    if !paths.is_empty() {
+        notes.push(Message::new(format!("check that {after} accepts the settings in ")).paths(&paths));
+    }
+    notes
+}
+
+/// Warns that an older template hides tables from an engine with one S3 endpoint for each catalog.
+#[must_use]
+pub fn hidden_tables(inputs: &Inputs, plan: &Plan) -> Option<Violation> {
+    let engine = plan.engine.filter(|engine| !engine.supports(Capability::NativeS3))?;
+    let is_old = !plan.template.is_custom() && !plan.template.supports(Feature::Presto);
+    (is_old && !inputs.is(&hive_metastore::TYPE, "none")).then(|| {
+        let message = Message::new(format!("with {engine} and this template version, tables outside of "))
+            .field(&alluxio::S3_ROOT_MOUNT)
+            .text(" appear empty, without an error");
+        let instead =
+            Message::new("set ").field(&stack::TEMPLATE_VERSION).text(format!(" = `{}`", Feature::Presto.since()));
+        Violation::warning(&ONE_ENDPOINT, Path::from(&presto::PACKAGE_URI), message, instead)
+    })
 }

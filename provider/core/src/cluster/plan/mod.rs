@@ -96,6 +96,7 @@ fn creation(inputs: &Inputs) -> Plan {
     plan.violations.extend(secrets::violations(None, inputs, plan.template.next_version()));
     plan.violations.extend(template_version::known_bugs(&plan.template));
     plan.violations.extend(isolation::warning(inputs, &plan));
+    plan.violations.extend(engine::hidden_tables(inputs, &plan));
     plan.notes.add(NoteTopic::Effects, notes::of_creation(&plan.template));
     plan.notes.add(NoteTopic::Cache, preload::notes(None, inputs, &plan));
     plan.notes.add(NoteTopic::Access, access_lines::lines(None, inputs));
@@ -156,8 +157,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
         ..Plan::default()
     };
     plan.engine = engine::resolve(Some(prior), inputs, &template, None);
-    let unchanged = template_version::template_change(Some(prior), &prior.inputs);
-    plan.changes_engine = plan.engine != engine::resolve(Some(prior), &prior.inputs, &unchanged, None);
+    plan.changes_engine = plan.engine != engine::current(prior);
     plan.cache_mode = cache_mode::resolve(plan.replace.is_empty().then_some(prior), inputs);
     plan.replacement_conflict = replacement::conflict(prior, inputs, &plan);
     plan.violations = violations(inputs, &plan);
@@ -168,6 +168,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
     plan.violations.extend(template_version::known_bugs(&plan.template).filter(|_| plan.replace.is_empty()));
     plan.violations.extend(cache::new_shares(prior, inputs, &plan));
     plan.violations.extend(isolation::warning(inputs, &plan));
+    plan.violations.extend(engine::hidden_tables(inputs, &plan));
     plan.violations.extend(pending::warnings(&prior.private_state).into_iter().filter(|_| keeps_stack));
     plan.notes.add(NoteTopic::Effects, notes::of_change(from, to, &plan));
     plan.notes.add(NoteTopic::Cache, preload::notes(Some(prior), inputs, &plan));

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use starburst_schema::fields::{ec2, hive_metastore as hive, network, presto, stack, superset};
 use starburst_schema::{Field, Role};
 
-use super::{cache, isolation, rolls, template_version, upgrade_notes};
+use super::{cache, engine, isolation, rolls, template_version, upgrade_notes};
 use crate::cluster::api::{Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::effective::Inputs;
@@ -62,6 +62,7 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     if plan.template.involves_custom() {
         return notes;
     }
+    notes.extend(engine::notes(prior, inputs, plan));
     notes.extend(template_version::notes(&plan.template, prior, inputs));
     notes.extend(upgrade_notes::of(&plan.template, prior, inputs));
     notes.extend(isolation::note(inputs, plan, &prior.private_state));

@@ -3,7 +3,7 @@
 
 use starburst_schema::codes::input::LONG_COORDINATOR_DRAIN;
 use starburst_schema::fields::{ec2, hive_metastore as hive, stack, superset};
-use starburst_schema::{Effect, NODE_GROUPS, Role};
+use starburst_schema::{Effect, FIELDS, NODE_GROUPS, Role};
 
 use super::rolling_update::{Group, RollSchedule};
 use super::template_version;
@@ -48,6 +48,10 @@ fn roll(role: Role, prior: &Prior, inputs: &Inputs, changes: &[Change], template
     let version = Path::from(&stack::TEMPLATE_VERSION);
     let rolls = |change: &&Change| match change.effect {
         Effect::Roll(roles) => roles.contains(&role),
+        // Superset's connection has the engine's port and driver.
+        Effect::Restart => FIELDS.iter().any(|field| {
+            change.path.is_within(field.path) && field.node_setting.is_some_and(|setting| setting.roles.contains(&role))
+        }),
         _ => change.path == version && template.contains(&role),
     };
     let because: Vec<_> = changes.iter().filter(rolls).map(|change| change.path.clone()).collect();

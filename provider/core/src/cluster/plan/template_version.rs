@@ -13,8 +13,10 @@ use starburst_schema::{FIELDS, NODE_GROUPS, Role};
 use super::catalog_names;
 use crate::cluster::api::{Prior, StackTemplate, TemplateChange};
 use crate::cluster::custom_template::{Source, source};
+use crate::cluster::inputs::access::CERTIFICATES;
 use crate::cluster::inputs::cache::{CacheMode, is_embedded};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::engine::selected;
 use crate::cluster::inputs::equality::same;
 use crate::cluster::inputs::{catalogs, parameters};
 use crate::failure::{Message, Violation};
@@ -80,6 +82,11 @@ pub fn unsupported_inputs(template: &TemplateChange, inputs: &Inputs) -> Vec<Vio
             number,
             "use `cluster`",
         ));
+    }
+    if !Feature::Presto.is_in(number) && selected(inputs).is_some_and(template::Engine::is_prestodb) {
+        let certificates = CERTIFICATES.into_iter().filter(|field| inputs.is_written(field));
+        let paths = certificates.chain(is_embedded(inputs).then_some(&alluxio::MODE)).map(Path::from);
+        violations.extend(paths.map(|path| needs_version(path, Feature::Presto.since(), number, "use Trino")));
     }
     if Feature::Catalogs.is_in(number) && !Feature::AnyCatalogName.is_in(number) {
         let names = catalog_names::unusual(inputs).into_iter();

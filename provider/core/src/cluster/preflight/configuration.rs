@@ -4,6 +4,7 @@ use starburst_schema::codes::input::{COMMITS_UNSAFE, CONFIGURATION_NEEDED, NEEDS
 use starburst_schema::fields::{alluxio, catalogs::CATALOGS, presto};
 
 use super::Case;
+use super::presto_settings::routes_all_catalogs;
 use crate::cluster::inputs::cache::{CacheMode, SWITCH, is_embedded};
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
@@ -61,6 +62,7 @@ pub fn rules(path: &Path, case: &Case<'_>, entries: &[LocalEntry], found: &mut V
             name if !worker && name.starts_with("etc/catalog/") && is_embedded(inputs) => {
                 embedded_cache(path, name, &text, found)
             }
+            _ if !is_tiered && routes_all_catalogs(case) && !text.contains(&cache_address()) => {}
             name if !worker && name.starts_with("etc/catalog/") && name != GENERATED_CATALOG => {
                 cache_bypass(path, name, &text, is_tiered, found)
             }

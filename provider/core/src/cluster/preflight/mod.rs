@@ -19,6 +19,7 @@ mod nodes;
 mod objects;
 mod policy_size;
 mod preload;
+mod presto_settings;
 mod reads;
 mod removed;
 mod scope;
@@ -172,6 +173,7 @@ pub async fn preflight(
         access::rules(&case, &mut found);
         policy_size::rules(&case, &mut found);
         removed::of_catalogs(&case, &mut found);
+        presto_settings::of_catalogs(&case, &mut found);
         catalog_permissions::rules(&case, &mut found);
         known_bugs::rules(&case, &mut found);
         objects::rules(ports, &case, &mut found).await;

@@ -4,18 +4,20 @@
 use futures_util::future::join_all;
 use starburst_schema::Field;
 use starburst_schema::codes::input::OBJECT_MISSING;
-use starburst_schema::fields::{access, alluxio, hive_metastore, packages, presto};
+use starburst_schema::fields::{access, alluxio, hive_metastore, packages, presto, superset};
 use starburst_schema::format::s3_parts;
 
 use super::Case;
 use crate::cluster::api::Plan;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::engine::prestodb_release;
 use crate::cluster::inputs::parameters::scalar;
 use crate::cluster::observe::mirror::{Mirror, SUMS};
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::ports::Ports;
-use crate::template::releases;
+use crate::template::packages::presto_driver;
+use crate::template::{prestodb, releases};
 
 /// Inputs that can name one object.
 static OBJECTS: [&Field; 8] = [
@@ -29,10 +31,12 @@ static OBJECTS: [&Field; 8] = [
     &hive_metastore::MYSQL_DRIVER_URI,
 ];
 
-/// Reads the mirror's checksum list if the mirror or the Trino release changes.
+/// Reads the mirror's checksum list if the mirror or the engine changes.
 pub async fn read_mirror(ports: Ports<'_>, inputs: &Inputs, plan: &Plan, found: &mut Violations) -> Option<Mirror> {
-    let is_new =
-        [&packages::MIRROR_URI, &presto::VERSION, &presto::PACKAGE_URI].iter().any(|field| plan.touches(field));
+    let sources =
+        [&packages::MIRROR_URI, &presto::DISTRIBUTION, &presto::RELEASE, &presto::VERSION, &presto::PACKAGE_URI];
+    let adds_driver = plan.touches(&superset::ENABLED) && needs_presto_driver(inputs);
+    let is_new = adds_driver || sources.iter().any(|field| plan.touches(field));
     let mirror = inputs.text(&packages::MIRROR_URI).filter(|_| is_new || plan.template.leaves_custom())?;
     let list = format!("{}/{SUMS}", mirror.trim_end_matches('/'));
     let (bucket, key) = s3_parts(&list)?;
@@ -57,12 +61,25 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
         let message = Message::new(format!("{uri} does not exist, and nodes need it when they boot"));
         found.warn(&OBJECT_MISSING, field, message, Message::new("correct the URI, or upload the file first"));
     }
-    let release = case.release().filter(|_| !case.inputs.is_written(&presto::PACKAGE_URI));
-    if let Some((mirror, release)) = case.read.facts.mirror.as_ref().zip(release)
-        && !mirror.has(&releases::file(release))
-    {
-        let message = Message::new(format!("the mirror lacks Trino {release}, which the nodes install"));
+    if let Some(mirror) = &case.read.facts.mirror {
+        mirror_rules(mirror, case, found);
+    }
+}
+
+fn mirror_rules(mirror: &Mirror, case: &Case<'_>, found: &mut Violations) {
+    let trino = case.release().filter(|_| !case.inputs.is_written(&presto::PACKAGE_URI));
+    let trino = trino.map(|release| ("Trino", releases::file(release), release.to_string()));
+    let presto = prestodb_release(case.inputs).map(|release| ("PrestoDB", prestodb::file(&release), release));
+    if let Some((engine, _, release)) = trino.or(presto).filter(|(_, file, _)| !mirror.has(file)) {
+        let message = Message::new(format!("the mirror lacks {engine} {release}, which the nodes install"));
         let instead = Message::new(format!("run `packages mirror` again, with `--release {release}`"));
         found.warn(&OBJECT_MISSING, &packages::MIRROR_URI, message, instead);
+    } else if needs_presto_driver(case.inputs) && !presto_driver().iter().all(|package| mirror.has(package.file())) {
+        let message = Message::new("the mirror lacks PyHive, with which Superset connects to this engine");
+        found.warn(&OBJECT_MISSING, &packages::MIRROR_URI, message, Message::new("run `packages mirror` again"));
     }
+}
+
+fn needs_presto_driver(inputs: &Inputs) -> bool {
+    inputs.is_on(&superset::ENABLED) && inputs.text(&presto::DISTRIBUTION).is_some_and(|name| name != "trino")
 }

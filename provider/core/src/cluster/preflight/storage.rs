@@ -8,7 +8,7 @@ use super::Case;
 use super::reads::Bucket;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
-use crate::template::{Capability, Engine, Feature};
+use crate::template::{Capability, Feature};
 
 /// Checks that each bucket exists and is in the cluster's region.
 pub fn rules(case: &Case<'_>, found: &mut Violations) {
@@ -46,9 +46,9 @@ fn elsewhere(case: &Case<'_>, field: &Field, message: Message, found: &mut Viola
         "nodes cannot reach other regions before version 5 of the template"
     } else if is_read_by_nodes
         && is(&s3::DATA_BUCKETS)
-        && case.release().is_some_and(|release| !Engine::trino(release).supports(Capability::S3CrossRegionAccess))
+        && case.engine.is_some_and(|engine| !engine.supports(Capability::S3CrossRegionAccess))
     {
-        "Trino before 476 reaches only the region of the root mount"
+        "PrestoDB, PrestoSQL and Trino before 476 reach only the region of the root mount"
     } else {
         "reads across regions are slow and are charged"
     };

@@ -10,6 +10,7 @@ use starburst_schema::{DERIVED, Derived, DerivedParameter as Parameter, FIELDS, 
 
 use crate::cluster::api::{Pending, Plan, Prior};
 use crate::cluster::inputs::effective::{Inputs, default_of};
+use crate::cluster::inputs::engine::installs_trino;
 use crate::cluster::inputs::parameters::{Uploaded, canonical_network, encode, plain_json};
 use crate::cluster::inputs::{access, catalog_permissions, catalogs, passwords, web_ports};
 use crate::cluster::observe::facts::Facts;
@@ -91,7 +92,7 @@ pub fn derive(from: &DeriveContext<'_>) -> BTreeMap<String, String> {
     from.fill_in(&network::SUBNET_AUTO_ASSIGNS_PUBLIC_IP, &mut all, |facts| {
         facts.subnet.as_ref().map(|subnet| yes_no(subnet.assigns_public_ip))
     });
-    if !from.inputs.is_written(&presto::PACKAGE_URI) {
+    if installs_trino(from.inputs) {
         from.fill_in(&presto::VERSION, &mut all, |facts| from.release(facts).map(|release| release.to_string()));
     }
     let mode = from.plan.cache_mode.filter(|_| !from.plan.template.is_custom());
@@ -231,9 +232,9 @@ impl<'a> DeriveContext<'a> {
             Parameter::CatalogSecrets => catalogs::variables(&for_nodes()).into_iter().collect::<Vec<_>>().join(","),
             Parameter::CatalogManagement => {
                 // A package URI does not identify the release.
-                let is_given = |field: &Field| inputs.is_written(field);
-                let known =
-                    is_given(&presto::VERSION) || !is_given(&presto::PACKAGE_URI) && self.release(self.facts).is_some();
+                let is_kept = self.stored.get(name).is_some_and(|stored| stored == catalogs::DYNAMIC);
+                let has_release = inputs.is_written(&presto::VERSION) || is_kept || self.release(self.facts).is_some();
+                let known = installs_trino(inputs) && has_release;
                 if known { catalogs::DYNAMIC } else { "static" }.to_owned()
             }
             Parameter::CatalogsUseGlue => yes_no(catalogs::use_glue(inputs)),
@@ -424,9 +425,10 @@ impl<'a> DeriveContext<'a> {
         key.or_else(|| default_of(field).as_text().map(str::to_owned)).unwrap_or_default()
     }
 
-    /// Returns the Trino release for a new cluster, or for one that stops using a custom package.
+    /// Returns the Trino release for a new cluster, or for one that stops using a custom package or PrestoDB.
     fn release(&self, facts: &Facts) -> Option<u32> {
-        let is_open = self.stack_id.is_none() || self.changes(&[&presto::PACKAGE_URI]);
+        let leaves_presto = self.plan.changes_engine && self.changes(&[&presto::DISTRIBUTION]);
+        let is_open = self.stack_id.is_none() || self.changes(&[&presto::PACKAGE_URI]) || leaves_presto;
         engine::default_release(self.inputs, facts.mirror.as_ref())
             .filter(|_| is_open && facts.custom_template.is_none())
     }

@@ -5,8 +5,9 @@ use starburst_schema::codes::input::{DIGEST_WITHOUT_PACKAGE, PACKAGE_WITHOUT_DIG
 use starburst_schema::fields::{access, alluxio, hive_metastore, packages, presto, stack, superset};
 
 use super::{Rule, View, Violations};
+use crate::cluster::inputs::engine::{installs_trino, prestodb_release};
 use crate::failure::Message;
-use crate::template::releases;
+use crate::template::{prestodb, releases};
 
 pub static RULES: &[Rule] = &[downloads, release, superset_from_mirror, template];
 
@@ -44,7 +45,8 @@ fn downloads(view: &View<'_>, found: &mut Violations) {
         if view.known(uri) && !view.is_local(uri) && view.has_bundled_template() {
             warn_without(view, (uri, digest), "nodes use the file at this URI without verifying it", found);
         }
-        let of_version = uri.path == presto::PACKAGE_URI.path && !view.is_absent(&presto::VERSION);
+        let has_release = !view.is_absent(&presto::VERSION) || !view.is_absent(&presto::RELEASE);
+        let of_version = uri.path == presto::PACKAGE_URI.path && has_release;
         if view.known(digest) && (view.is_absent(uri) || view.is_local(uri)) && !of_version {
             refuse_unused((uri, digest), "default packages and local files have their own digest", found);
         }
@@ -52,10 +54,13 @@ fn downloads(view: &View<'_>, found: &mut Violations) {
 }
 
 fn release(view: &View<'_>, found: &mut Violations) {
+    let why = "the provider has no SHA-256 of this release, so nodes install whatever they download";
     let release = view.integer(&presto::VERSION).and_then(|release| u32::try_from(release).ok());
-    if release.is_some_and(|release| releases::checksum(release).is_none()) && view.is_absent(&presto::PACKAGE_URI) {
-        let why = "the provider has no SHA-256 of this release, so nodes install whatever they download";
+    if release.is_some_and(|release| releases::checksum(release).is_none()) && installs_trino(view) {
         warn_without(view, (&presto::VERSION, &presto::PACKAGE_SHA256), why, found);
+    }
+    if view.known(&presto::RELEASE) && prestodb_release(view).is_some_and(|name| prestodb::checksum(&name).is_none()) {
+        warn_without(view, (&presto::RELEASE, &presto::PACKAGE_SHA256), why, found);
     }
 }
 

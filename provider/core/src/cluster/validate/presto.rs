@@ -3,28 +3,18 @@
 use starburst_schema::Field;
 use starburst_schema::codes::input::{
     ACCESS_WITHOUT_NETWORKS, HTTPS_WITHOUT_CERTIFICATE, LICENCE_UNUSED, NETWORK_NOT_IPV4, NETWORKS_UNUSED,
-    ONE_ENDPOINT, OPEN_TO_EVERYONE, PORTS_COLLIDE, VERSION_AND_PACKAGE,
+    OPEN_TO_EVERYONE, PORTS_COLLIDE,
 };
-use starburst_schema::fields::{alluxio, hive_metastore, presto, superset};
+use starburst_schema::fields::{alluxio, presto, superset};
 
 use super::{Rule, View, Violations};
 use crate::cluster::inputs::access::{CERTIFICATES, has_https, has_login};
-use crate::cluster::inputs::cache::is_embedded;
 use crate::failure::Message;
 use crate::path::Path;
-use crate::template::{ALLUXIO_JOURNAL_PORT, ALLUXIO_RPC_PORT, CACHE_PORT, Capability, Engine};
+use crate::template::{ALLUXIO_JOURNAL_PORT, ALLUXIO_RPC_PORT, CACHE_PORT};
 
-pub static RULES: &[Rule] = &[
-    ports,
-    https,
-    access_without_networks,
-    networks_unused,
-    ipv4_only,
-    open_to_everyone,
-    version_and_package,
-    license,
-    one_endpoint,
-];
+pub static RULES: &[Rule] =
+    &[ports, https, access_without_networks, networks_unused, ipv4_only, open_to_everyone, license];
 
 /// Ports that Alluxio and SSH use on the same nodes. Source: Alluxio, requirements.
 const RESERVED_PORTS: &[i64] = &[
@@ -130,39 +120,10 @@ fn open_to_everyone(view: &View<'_>, found: &mut Violations) {
     }
 }
 
-fn version_and_package(view: &View<'_>, found: &mut Violations) {
-    if view.known(&presto::VERSION) && view.known(&presto::PACKAGE_URI) {
-        let message =
-            Message::new("the package in ").field(&presto::PACKAGE_URI).text(" already determines the version");
-        found.error(&VERSION_AND_PACKAGE, &presto::VERSION, message, Message::new("remove one of the two"));
-    }
-}
-
 fn license(view: &View<'_>, found: &mut Violations) {
     if view.known(&presto::LICENSE_URI) && view.is_absent(&presto::PACKAGE_URI) {
         let message = Message::new("the default package needs no license");
         let instead = Message::new("set the package in ").field(&presto::PACKAGE_URI).text(", or remove the license");
         found.warn(&LICENCE_UNUSED, &presto::LICENSE_URI, message, instead);
-    }
-}
-
-/// Warns about engines that can use only one S3 endpoint per catalog. The release is inferred from the package's file
-/// name; unrecognized names are skipped.
-fn one_endpoint(view: &View<'_>, found: &mut Violations) {
-    if view.text(&hive_metastore::TYPE).is_none_or(|kind| kind == "none") {
-        return;
-    }
-    let Some(uri) = view.text(&presto::PACKAGE_URI) else { return };
-    let has_one_endpoint = Engine::of_package(&uri).is_some_and(|engine| !engine.supports(Capability::NativeS3));
-    // With the embedded cache, another rule rejects such an engine.
-    if has_one_endpoint && !is_embedded(view) {
-        let message =
-            Message::new("with this package, the `hive` catalog reads only through Alluxio: tables outside of ")
-                .field(&alluxio::S3_ROOT_MOUNT)
-                .text(" are neither cached nor found");
-        let instead = Message::new("use Trino 464 or later, or add a catalog in ")
-            .field(&presto::COORDINATOR_CONFIGURATION)
-            .text(" for them");
-        found.warn(&ONE_ENDPOINT, &presto::PACKAGE_URI, message, instead);
     }
 }

@@ -45,6 +45,11 @@ SecurityGroup:
           - {IpProtocol: tcp, FromPort: 19998, ToPort: 19999, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
           - {IpProtocol: tcp, FromPort: 29999, ToPort: 29999, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
           - {IpProtocol: tcp, FromPort: 29999, ToPort: 29999, SourceSecurityGroupId: {Ref: WorkerPorts}}
+          # The metastore creates and deletes the folders of tables at alluxio://
+          - Fn::If:
+              - HasMetastoreSlot
+              - {IpProtocol: tcp, FromPort: 19998, ToPort: 19998, SourceSecurityGroupId: {Ref: MetastorePorts}}
+              - {Ref: AWS::NoValue}
         - {Ref: AWS::NoValue}
 NodeToNode:
   Type: AWS::EC2::SecurityGroupIngress

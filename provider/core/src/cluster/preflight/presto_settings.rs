@@ -1,0 +1,110 @@
+//! Finds settings, in folders and in `catalogs`, that PrestoDB or PrestoSQL refuses, or that turn off its cache.
+
+use starburst_schema::codes::input::{NOT_CACHED, UNSUPPORTED_BY_ENGINE};
+use starburst_schema::fields::catalogs::CATALOGS;
+use starburst_schema::fields::presto;
+
+use super::Case;
+use super::configuration::properties;
+use crate::cluster::inputs::access::has_login;
+use crate::cluster::inputs::cache::is_embedded;
+use crate::cluster::inputs::connectors::connectors;
+use crate::cluster::validate::Violations;
+use crate::failure::{Message, Violation};
+use crate::path::Path;
+use crate::ports::LocalEntry;
+use crate::template::{Capability, Feature};
+
+/// Prefixes of properties that only Trino has, and what to do instead.
+const OF_TRINO: [(&str, &str); 5] = [
+    ("fs.", "remove it"),
+    ("s3.", "use the property that starts with hive.s3."),
+    ("catalog.management", "remove it"),
+    ("retry-policy", "remove it"),
+    ("fault-tolerant-execution", "remove it"),
+];
+/// Trino's names of connectors, and Presto's. Nodes translate those of `catalogs`.
+const CONNECTORS: [(&str, &str); 2] = [("hive", "hive-hadoop2"), ("delta_lake", "delta")];
+/// Prefixes of properties that Alluxio would bypass. Must match `boot/s3_routes.py`.
+const OWN_ACCESS: [&str; 6] = [
+    "hive.s3.iam-role",
+    "hive.s3.security-mapping",
+    "hive.s3.kms-key-id",
+    "hive.s3.sse.enabled",
+    "hive.s3.aws-access-key",
+    "hive.s3.encryption-materials-provider",
+];
+/// PrestoDB reads only one of each, and passwords need both.
+const LOGIN_FILES: [&str; 2] = ["etc/password-authenticator.properties", "etc/access-control.properties"];
+
+/// Returns whether nodes route the root mount to Alluxio for all catalogs, including those of a folder.
+pub fn routes_all_catalogs(case: &Case<'_>) -> bool {
+    let has_one_endpoint = case.engine.is_some_and(|engine| !engine.supports(Capability::NativeS3));
+    has_one_endpoint && case.plan.template.supports(Feature::Presto) && !is_embedded(case.inputs)
+}
+
+/// Applies the rules to the files of a configuration folder.
+pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
+    // A bootstrap script may still correct the files.
+    let is_final = !case.inputs.is_written(&presto::BOOTSTRAP_SCRIPT);
+    let needs_login_files = case.engine.is_some_and(|engine| engine.is_prestodb())
+        && has_login(case.inputs)
+        && *path == Path::from(&presto::COORDINATOR_CONFIGURATION);
+    for LocalEntry { name, content, .. } in entries {
+        if name == "etc/config.properties" || name.starts_with("etc/catalog/") && name.ends_with(".properties") {
+            for property in properties(&String::from_utf8_lossy(content)) {
+                check(case, path, &format!("`{name}`"), property, is_final, found);
+            }
+        } else if needs_login_files && LOGIN_FILES.contains(&name.as_str()) {
+            let message =
+                Message::new(format!("PrestoDB has only one `{name}`, and passwords from the inputs need it"));
+            let instead = Message::new("remove the file, or set up the authentication in this folder too");
+            found.error_at(&UNSUPPORTED_BY_ENGINE, path.clone(), message, instead);
+        }
+    }
+}
+
+/// Applies the rules to the input `catalogs`.
+pub fn of_catalogs(case: &Case<'_>, found: &mut Violations) {
+    for connector in connectors(case.inputs.at(&Path::from(&CATALOGS))) {
+        for key in ["properties", "secretProperties"] {
+            for (name, value) in connector.pairs(key) {
+                check(case, &connector.path().key(key).key(name), "the catalog", (name, value), true, found);
+            }
+        }
+    }
+}
+
+fn check(
+    case: &Case<'_>,
+    path: &Path,
+    subject: &str,
+    (name, value): (&str, &str),
+    is_final: bool,
+    found: &mut Violations,
+) {
+    let Some(engine) = case.engine.filter(|_| case.plan.template.supports(Feature::Presto)) else { return };
+    if routes_all_catalogs(case)
+        && !["presto", "${ENV:S3_ACCESS}"].contains(&value)
+        && OWN_ACCESS.iter().any(|prefix| name.starts_with(prefix))
+    {
+        let message =
+            format!("{subject} sets {name}, which Alluxio would bypass, so {engine} reads nothing through it");
+        found.warn_at(
+            &NOT_CACHED,
+            path.clone(),
+            Message::new(message),
+            Message::new("give the nodes' role access instead"),
+        );
+    }
+    let renamed = CONNECTORS.iter().find(|(of_trino, _)| name == "connector.name" && value == *of_trino);
+    let (what, instead) = match (renamed, OF_TRINO.iter().find(|(prefix, _)| name.starts_with(prefix))) {
+        _ if engine.trino_release().is_some() => return,
+        (Some((_, of_presto)), _) => (format!("{name}={value}"), format!("use {of_presto}")),
+        (None, Some((_, instead))) => (name.to_owned(), (*instead).to_owned()),
+        (None, None) => return,
+    };
+    let make = if is_final { Violation::error } else { Violation::warning };
+    let message = Message::new(format!("{subject} sets {what}, which {engine} does not have"));
+    found.push(make(&UNSUPPORTED_BY_ENGINE, path.clone(), message, Message::new(instead)));
+}

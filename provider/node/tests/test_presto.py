@@ -1,0 +1,82 @@
+"""What nodes do differently for PrestoDB and PrestoSQL."""
+
+import tempfile
+import unittest
+from dataclasses import replace
+from pathlib import Path
+from unittest import mock
+
+from starburst_node import engines, paths, releases
+from starburst_node.boot import s3_routes
+from starburst_node.decide.catalogs import refused
+from starburst_node.errors import NodeError
+from starburst_node.render import catalogs, folder, prestodb_login, properties
+from tests.world import COORDINATOR, PLACE
+
+PRESTODB = engines.create("prestodb", 296)
+
+
+def context(mode):
+    return catalogs.Context(replace(COORDINATOR, mode=mode), PRESTODB, PLACE, has_keys=False)
+
+
+class Presto(unittest.TestCase):
+    def test_another_engine_than_the_stated_one_fails_the_boot(self):
+        settings = replace(COORDINATOR, distribution="trino")
+        self.assertRaisesRegex(NodeError, "is trino, but the package contains PrestoDB", PRESTODB.check, settings)
+
+    def test_only_the_pinned_release_has_a_checksum(self):
+        for release, name, is_pinned in [("", "0.287", True), ("0.287", "0.287", True), ("0.298.1", "0.298.1", False)]:
+            package = releases.trino_package(replace(COORDINATOR, distribution="prestodb", release=release))
+            self.assertEqual((package.name, bool(package.sha256)), (f"presto-server-{name}.tar.gz", is_pinned))
+
+    def test_the_data_cache_always_checks_the_modification_time(self):
+        for mode, expected in [("tiered", "true"), ("embedded", "true"), ("cluster", None)]:
+            config = properties.read(catalogs.file(context(mode), "a", ["connector.name=hive", "!s3"]))
+            switches = [config.get(f"cache.{name}") for name in ("enabled", "last-modified-time-check-enabled")]
+            self.assertEqual(switches, [expected] * 2)
+        older = engines.create("prestodb", 287)
+        self.assertRaisesRegex(NodeError, "alluxio.mode", older.check, replace(COORDINATOR, mode="tiered"))
+
+    def test_catalogs_of_one_connector_share_a_cache(self):
+        listed = (
+            "[a]|connector.name=hive|!s3|[b]|connector.name=hive|!s3|[c]|connector.name=hive|!s3|cache.enabled=false"
+        )
+        self.assertEqual(context("tiered").caches(catalogs.parse(listed)), {"a": "hive", "b": "hive"})
+
+    def test_the_users_restrictions_stay(self):
+        hive = {"connector.name": "hive"}
+        self.assertEqual(PRESTODB.catalog(hive | {"hive.allow-drop-table": "false"})["hive.allow-drop-table"], "false")
+        self.assertNotIn("hive.allow-drop-table", PRESTODB.catalog(hive | {"hive.security": "read-only"}))
+
+    def test_a_folders_access_control_removes_what_conflicts_with_it(self):
+        name, text = "catalog/hive.properties", catalogs.file(context("tiered"), "hive", ["connector.name=hive", "!s3"])
+        own = {"config.properties": f"http-server.http.port={COORDINATOR.port}\n", name: text}
+        merged = folder.merge(COORDINATOR, own, {name: "hive.security=read-only\nhive.s3.iam-role=arn\n"})[name]
+        self.assertNotIn("hive.allow-", merged)
+        self.assertEqual(properties.read(merged)["cache.enabled"], "false")
+
+    def test_a_secret_stays_one_value(self):
+        secret = "a\nb=c \\1 ${ENV:B}"
+        config = properties.read(catalogs.with_values("url=x${ENV:A}\n", {"A": secret, "B": "other"}))
+        self.assertEqual({name: properties.unescape(value) for name, value in config.items()}, {"url": f"x{secret}"})
+
+    def test_a_refused_catalog_is_found_in_each_engines_log(self):
+        for loading in (["properties etc/catalog/a-b.properties", "a-b"], ["etc/catalog/a-b.properties"], ["a-b"]):
+            log = "".join(f"-- Loading catalog {what} --\n" for what in loading) + "ERROR\tmain"
+            self.assertEqual(refused(log), {"a-b"})
+
+    def test_a_folder_cannot_replace_the_files_of_the_passwords(self):
+        for name in ("password-authenticator.properties", "access-control.properties"):
+            self.assertRaisesRegex(NodeError, name, prestodb_login.files, {"config.properties": "", name: "a=b"})
+
+    def test_alluxio_never_bypasses_a_catalogs_role(self):
+        with tempfile.TemporaryDirectory() as directory:
+            home = Path(directory)
+            for name in ("plugin/iceberg/aws-java-sdk-s3-1.jar", "catalog/lake.properties"):
+                (home / name).parent.mkdir(parents=True)
+                (home / name).write_text("hive.s3.iam-role=arn\n")
+            with mock.patch.multiple(paths, TRINO=home, TRINO_ETC=home), self.assertLogs(s3_routes.log) as logs:
+                s3_routes.install(PRESTODB, "us-east-1", "")
+            self.assertIn("the catalog lake sets hive.s3.iam-role", logs.output[0])
+            self.assertEqual(list(home.rglob(s3_routes.JAR)), [])

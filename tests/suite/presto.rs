@@ -1,0 +1,125 @@
+//! `presto.distribution` and `presto.release` under both clients.
+
+use anyhow::{Result, ensure};
+use serde_json::{Value as Json, json};
+use starburst_tests::support::terraform::core::Action;
+use starburst_tests::support::with;
+
+use crate::parity::both::{Both, Outcome, named_cluster};
+use crate::preview_warnings::{says, with_folder};
+
+fn with_engine(presto: Json) -> Json {
+    with(named_cluster(), "/presto", presto)
+}
+
+fn prestodb() -> Json {
+    with_engine(json!({ "distribution": "prestodb" }))
+}
+
+fn refused(all: &[(u16, &str)]) -> Outcome {
+    Outcome::Refused(all.iter().map(|(code, path)| (*code, (*path).to_owned())).collect())
+}
+
+#[tokio::test]
+async fn a_release_gets_the_fastest_mode_that_gives_right_answers() -> Result<()> {
+    let renamed = json!({ "distribution": "prestodb", "packageUri": "s3://analytics-data/engine.tar.gz" });
+    for (program, mode, warns) in [
+        (prestodb(), "cluster", false),
+        (with(prestodb(), "/presto/release", json!("0.298.1")), "tiered", true),
+        (with_engine(renamed.clone()), "cluster", true),
+        (with(with_engine(renamed), "/alluxio/mode", json!("tiered")), "tiered", true),
+    ] {
+        let mut both = Both::instant().await?;
+        assert_eq!(both.previewed(&program).await?.contains("SB1066"), warns, "{program}");
+        assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
+        let sent = ["PrestoDistribution", "PrestoVersion", "AlluxioMode"].map(|name| both.parameter(name));
+        assert_eq!(sent, ["prestodb", "", mode], "{program}");
+        both.refresh().await?;
+        assert_eq!(both.apply(&program).await?, Outcome::Done(Action::NoOp));
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_change_of_the_distribution_is_a_restart_in_both_directions() -> Result<()> {
+    let with_superset = |program| with(program, "/superset", json!({ "enabled": true }));
+    let mut both = Both::instant().await?;
+    both.apply(&with_superset(named_cluster())).await?;
+    for (program, change, version) in [
+        (prestodb(), "from Trino 483 to PrestoDB 0.287", Json::Null),
+        (named_cluster(), "from PrestoDB 0.287 to Trino 483", json!(483)),
+    ] {
+        let program = with_superset(program);
+        says(&both.previewed(&program).await?, &["the whole cluster restarts", change, "Superset"])?;
+        assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Update));
+        assert_eq!(both.state()?["presto"]["version"], version);
+        assert_eq!(both.parameter("CatalogManagement") == "dynamic", !version.is_null());
+        assert_eq!(both.apply(&program).await?, Outcome::Done(Action::NoOp));
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_change_of_the_distribution_names_what_no_longer_fits() -> Result<()> {
+    let (_folder, program) =
+        with_folder(&[("catalog/old.properties", "connector.name=hive\nfs.native-s3.enabled=true\n")])?;
+    let lake = json!({ "iceberg": { "metastore": "glue", "properties": { "s3.max-connections": "9" } } });
+    let program = with(program, "/catalogs", json!({ "lake": lake }));
+    let mut both = Both::instant().await?;
+    both.apply(&program).await?;
+    let next = with(program, "/presto/distribution", json!("prestodb"));
+    let words =
+        ["connector.name=hive, which PrestoDB 0.287", "fs.native-s3.enabled, which", "s3.max-connections, which"];
+    says(&both.previewed(&next).await?, &words)?;
+    ensure!(!matches!(both.apply(&next).await?, Outcome::Done(_)));
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_change_of_catalogs_replaces_the_nodes() -> Result<()> {
+    let mut both = Both::instant().await?;
+    both.apply(&prestodb()).await?;
+    let next = with(prestodb(), "/catalogs", json!({ "bench": { "tpch": {} } }));
+    says(&both.previewed(&next).await?, &["PrestoDB 0.287 reads catalogs only when it starts"])
+}
+
+#[tokio::test]
+async fn all_that_an_engine_lacks_is_refused_at_once() -> Result<()> {
+    let mut program = with(prestodb(), "/alluxio/mode", json!("tiered"));
+    program["presto"]["exchangeUri"] = json!("s3://analytics-data/exchange");
+    program["presto"]["version"] = json!(483);
+    program["catalogs"] = json!({
+        "lake": { "iceberg": { "metastore": "https://rest.example.com" } },
+        "shop": { "mysql": { "host": "db.example.com", "userName": "presto", "tls": "verify" } },
+    });
+    let mut both = Both::instant().await?;
+    let Outcome::Refused(found) = both.apply(&program).await? else { anyhow::bail!("it passes") };
+    assert_eq!(Vec::from_iter(found.iter().map(|(code, _)| *code)), [1072, 1180, 1185, 1185, 1185], "{found:?}");
+    says(&both.previewed(&program).await?, &["PrestoDB 0.287 cannot use an Iceberg REST catalog"])
+}
+
+#[tokio::test]
+async fn inputs_that_select_different_engines_are_refused() -> Result<()> {
+    let archive = "s3://analytics-data/presto-server-350.tar.gz";
+    for (presto, path) in [
+        (json!({ "release": "0.296" }), "presto.release"),
+        (json!({ "distribution": "prestosql" }), "presto.distribution"),
+        (json!({ "distribution": "prestodb", "packageUri": archive }), "presto.distribution"),
+        (json!({ "release": "0.296", "packageUri": archive }), "presto.release"),
+    ] {
+        assert_eq!(Both::instant().await?.apply(&with_engine(presto)).await?, refused(&[(1072, path)]));
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn only_older_templates_hide_tables_outside_the_root_mount() -> Result<()> {
+    for (file, version) in [("trino-server-435", "4"), ("presto-server-0.287", "4"), ("trino-server-435", "5")] {
+        let mut program = with_engine(json!({ "packageUri": format!("s3://analytics-data/{file}.tar.gz") }));
+        program["hiveMetastore"] = json!({ "type": "glue" });
+        let preview =
+            Both::instant().await?.previewed(&with(program, "/stack/templateVersion", json!(version))).await?;
+        assert_eq!(preview.contains("SB1069") && preview.contains("appear empty"), version == "4", "{preview}");
+    }
+    Ok(())
+}
