@@ -4,6 +4,7 @@
 mod alluxio;
 mod download;
 mod pins;
+mod presto;
 mod release;
 mod superset;
 
@@ -20,6 +21,7 @@ use super::missing::Missing;
 use super::place;
 use super::progress::Progress;
 pub use pins::Package;
+pub use presto::Presto;
 pub use release::release;
 pub use superset::superset;
 

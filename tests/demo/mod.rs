@@ -32,6 +32,9 @@ pub struct Arguments {
     /// template's user data. Needs Linux, root, `ip`, Java 17 and 25, and 11 GiB of memory. Takes about ten minutes.
     #[arg(long, conflicts_with_all = ["terraform", "language", "aws", "keep", "speed"])]
     pub real_nodes: bool,
+    /// With --real-nodes: the query engine [default: trino].
+    #[arg(long, value_enum, requires = "real_nodes")]
+    pub engine: Option<Engine>,
     /// AWS backend to create the cluster in.
     #[arg(long, value_enum, default_value_t = Aws::Model)]
     pub aws: Aws,
@@ -70,6 +73,15 @@ pub enum Language {
     Yaml,
 }
 
+/// Query engines of the demo on real nodes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum Engine {
+    /// Trino 476.
+    Trino,
+    /// PrestoDB 0.287. Downloads 2.1 GB more, and needs Java 11 or `micromamba`.
+    Prestodb,
+}
+
 /// The AWS backend of the demo.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Aws {
@@ -94,7 +106,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     );
     ensure!(!is_real || !arguments.keep, "--keep cannot be used with --aws real, which always deletes its resources");
     match arguments.real_nodes {
-        true => real_nodes::run_demo(arguments.verbose),
+        true => real_nodes::run_demo(arguments.engine.unwrap_or(Engine::Trino), arguments.verbose),
         false if is_real => on_aws::run_demo(arguments),
         false => story::run_demo(arguments),
     }

@@ -7,11 +7,13 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
+use super::Engine;
 use super::excerpt::Excerpt;
 use super::screen::Screen;
 use crate::real::cluster::{Cluster, Wanted};
-use crate::real::{self, RealWorld, inside, table, world};
+use crate::real::{self, RealWorld, inside, presto, table, world};
 use fake_aws::seed;
+use real_clients::node_packages::Presto;
 use real_clients::pulumi::{DESTROY, PREVIEW, UP};
 use real_clients::{Line, node_packages, place, plugin, tools};
 
@@ -27,32 +29,42 @@ const SLOW: &str = "CREATE TABLE blackhole.default.slow (a BIGINT) WITH (split_c
 const ROWS: u64 = 6 * 20 * 10;
 
 /// Runs the demo, re-executing this program in private namespaces.
-pub fn run_demo(verbose: bool) -> Result<()> {
+pub fn run_demo(engine: Engine, verbose: bool) -> Result<()> {
     if let Some(folder) = inside::folder() {
-        return Story { screen: Screen::new(), cluster: prepared(&folder)?, verbose }.run_demo();
+        return Story { screen: Screen::new(), cluster: prepared(&folder, engine)?, engine, verbose }.run_demo();
     }
     println!("Preparing the plugin, the pulumi CLI and the node packages (once: about 1.5 GB)");
     real::image::find()?;
     node_packages::mirror()?;
     plugin::folder()?;
     tools::pulumi()?;
+    let mut arguments = vec!["--real-nodes"];
+    if engine == Engine::Prestodb {
+        presto::prepare(Presto::Pinned)?;
+        arguments.push("--engine=prestodb");
+    }
     println!("Everything is in {}. The rest of the demo runs offline.", place::target().display());
-    let arguments: &[&str] = if verbose { &["--real-nodes", "--verbose"] } else { &["--real-nodes"] };
-    let run = inside::again(arguments, LIMIT)?;
+    arguments.extend(verbose.then_some("--verbose"));
+    let run = inside::again(&arguments, LIMIT)?;
     ensure!(run.status.success(), "the demo ended with {}", run.status);
     Ok(())
 }
 
 /// Starts the environment and writes the table's files. The cluster is not created yet.
-fn prepared(folder: &std::path::Path) -> Result<Cluster> {
+fn prepared(folder: &std::path::Path, engine: Engine) -> Result<Cluster> {
     let world = RealWorld::start(folder, &world::Options::default())?;
     table::fill(&world, FILES, LINES)?;
-    Cluster::with(folder, world, Wanted { coordinators: 1, workers: 2, metastore: "standalone" })
+    let wanted = Wanted { coordinators: 1, workers: 2, metastore: "standalone" };
+    match engine {
+        Engine::Trino => Cluster::with(folder, world, wanted),
+        Engine::Prestodb => Cluster::of(world, wanted, presto::program(folder, wanted, Presto::Pinned)?),
+    }
 }
 
 struct Story {
     screen: Screen,
     cluster: Cluster,
+    engine: Engine,
     /// Whether every line of the client is shown, or an excerpt.
     verbose: bool,
 }
@@ -100,16 +112,22 @@ impl Story {
         self.act(UP)?;
         let workers = self.cluster.nodes("worker").len();
         ensure!(workers == 3, "expected 3 workers, found {workers}");
-        self.screen.found("scale 2 → 3", "the new worker is registered in Trino and in Alluxio", started.elapsed());
+        self.screen.found(
+            "scale 2 → 3",
+            "the new worker is registered in the engine and in Alluxio",
+            started.elapsed(),
+        );
         Ok(())
     }
 
     fn roll(&mut self) -> Result<()> {
-        let title =
-            "Add the table to alluxio.preload: Alluxio's share grows, so workers are replaced while queries run";
+        let title = "Enlarge the cache and add the table to alluxio.preload: workers are replaced while queries run";
         self.screen.step(title, &typed(UP));
-        self.cluster.query(SLOW)?;
+        // PrestoDB merges equal splits of this connector on a worker.
+        let one_split = SLOW.replace("split_count = 6", "split_count = 1").replace("page = 10", "page = 60");
+        self.cluster.query(if self.engine == Engine::Prestodb { &one_split } else { SLOW })?;
         let before = self.cluster.nodes("worker");
+        self.cluster.project.config_set("percent", "11")?;
         self.cluster.set_preload(&["sales/orders"])?;
         self.act(PREVIEW)?;
         let started = Instant::now();

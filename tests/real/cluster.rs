@@ -131,6 +131,14 @@ impl Cluster {
         query::query(&self.coordinator()?, sql, QUERY).map_err(|error| self.with_logs(&error))
     }
 
+    /// Replaces the program, without deploying it.
+    pub fn set_program(&self, program: &str) -> Result<()> {
+        let file = self.project.folder().join("Pulumi.yaml");
+        let before = std::fs::read_to_string(&file)?;
+        let plugins = &before[before.find("\nplugins:").context("the project names its plugin")?..];
+        Ok(std::fs::write(file, format!("{program}{plugins}"))?)
+    }
+
     /// Sets `alluxio.preload` in the program, without deploying it.
     pub fn set_preload(&self, folders: &[&str]) -> Result<()> {
         let file = self.project.folder().join("Pulumi.yaml");

@@ -1,4 +1,4 @@
-//! The additions that turn the host system into a node image: the fakes in `image/`, two JDKs and the AWS CLI.
+//! The additions that turn the host system into a node image: the fakes in `image/`, the JDKs and the AWS CLI.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -14,6 +14,8 @@ use real_clients::{Missing, conda, debian, place};
 pub struct Image {
     /// The folder with the fake system tools.
     pub folder: PathBuf,
+    /// Java 11, for PrestoDB. It exists after [`add_java_11`].
+    pub java_11: PathBuf,
     /// Java 17, for Alluxio.
     pub java_17: PathBuf,
     /// Java 25, for Trino.
@@ -60,6 +62,7 @@ pub fn find() -> Result<Image> {
     binds.retain(|folder| folder.is_dir() && folder != Path::new("/usr"));
     Ok(Image {
         folder,
+        java_11: java(11).unwrap_or_else(|_| place::tool_folder("conda-java-11").join("root/lib/jvm")),
         java_17: java(17)?,
         java_25: java(25)?,
         java_options: BRIEF,
@@ -79,6 +82,11 @@ pub fn add_iptables() -> Result<()> {
         return Ok(());
     }
     place::fill_once(&place::tool_folder(IPTABLES), "1", |folder| debian::fetch(IPTABLES, &[IPTABLES], folder))
+}
+
+/// Installs Java 11 from conda-forge, unless this machine has it.
+pub fn add_java_11() -> Result<()> {
+    java(11).or_else(|_| conda::environment("java-11")).map(drop)
 }
 
 /// Finds a JDK of this feature release through variables such as `JAVA_HOME_17_X64`, or in `/usr/lib/jvm`.

@@ -50,6 +50,7 @@ impl Machine {
         let facts = [
             ("host", format!("ip-{}.ec2.internal", launch.address.replace('.', "-"))),
             ("image", image.folder.display().to_string()),
+            ("jdk11", image.java_11.display().to_string()),
             ("jdk17", image.java_17.display().to_string()),
             ("jdk25", image.java_25.display().to_string()),
             ("java", image.java_options.to_owned()),

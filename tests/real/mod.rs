@@ -24,6 +24,7 @@ pub mod machine;
 pub mod machines;
 pub mod metadata;
 pub mod network;
+pub mod presto;
 pub mod query;
 pub mod s3;
 pub mod systemd;

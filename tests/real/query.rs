@@ -12,7 +12,7 @@ use serde_json::Value;
 ///
 /// Trino's error message, or a timeout after `limit`.
 pub fn query(coordinator: &str, sql: &str, limit: Duration) -> Result<Vec<Value>> {
-    query_as(&["-H", "X-Trino-User: test"], coordinator, sql, limit)
+    query_as(&["-H", "X-Trino-User: test", "-H", "X-Presto-User: test"], coordinator, sql, limit)
 }
 
 /// Like [`query`], with the `curl` arguments in `who` for authentication.

@@ -35,7 +35,8 @@ pub fn fill(world: &RealWorld, files: u64, lines: u64) -> Result<()> {
         let mut text = String::new();
         for line in 0..lines {
             let amount = line % 1_000;
-            writeln!(text, "{}|{amount}|{:0>80}", file * lines + line, line)?;
+            // Hive's default separator. PrestoDB cannot set another one.
+            writeln!(text, "{}\x01{amount}\x01{:0>80}", file * lines + line, line)?;
         }
         world.s3.store().put(seed::BUCKET, &format!("{PREFIX}/part-{file:05}.txt"), text.as_bytes())?;
     }
@@ -47,7 +48,7 @@ pub fn register(cluster: &Cluster) -> Result<()> {
     cluster.query("CREATE SCHEMA hive.sales")?;
     cluster.query(&format!(
         "CREATE TABLE {TABLE} (id BIGINT, amount BIGINT, note VARCHAR) WITH (format = 'TEXTFILE', \
-         textfile_field_separator = '|', external_location = 's3://{}/{PREFIX}')",
+         external_location = 's3://{}/{PREFIX}')",
         seed::BUCKET
     ))?;
     Ok(())

@@ -1,9 +1,9 @@
 //! Cache benchmark: compares each mode with no cache and with local files, on the default Trino release. Results and
 //! byte counts are asserted. Times are only printed; `docs/cache.md` has those of one machine.
 
-mod cost;
-mod rounds;
-mod tables;
+pub mod cost;
+pub mod rounds;
+pub mod tables;
 
 use std::time::Duration;
 

@@ -28,10 +28,7 @@ impl Mode {
 
     /// Runs `pulumi up` with the default program in this mode, and returns its output.
     pub fn apply(self, cluster: &Cluster, usual: &str) -> Result<String> {
-        let file = cluster.project.folder().join("Pulumi.yaml");
-        let before = std::fs::read_to_string(&file)?;
-        let plugins = &before[before.find("\nplugins:").context("the project names its plugin")?..];
-        std::fs::write(file, self.program(usual)? + plugins)?;
+        cluster.set_program(&self.program(usual)?)?;
         let said = cluster.command(UP, &mut |_| {})?.text();
         cluster.say(&format!("pulumi up: {self:?}"));
         Ok(said)

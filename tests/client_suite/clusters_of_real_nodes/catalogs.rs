@@ -57,7 +57,7 @@ pub fn with_script(base: &Path, wanted: Wanted, release: u32, lines: &str) -> Re
     Ok(text)
 }
 
-fn secret(cluster: &Cluster, name: &str, text: &str) -> Result<String> {
+pub fn secret(cluster: &Cluster, name: &str, text: &str) -> Result<String> {
     let request = json!({ "Name": name, "SecretString": text });
     let made = cluster.world.model.call("secretsmanager", "CreateSecret", request);
     let made = made.map_err(|error| anyhow::anyhow!("CreateSecret: {error}"))?;

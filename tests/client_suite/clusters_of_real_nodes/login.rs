@@ -9,7 +9,7 @@ mod leaving;
 mod login_server;
 mod neighbours;
 mod records;
-mod secured;
+pub mod secured;
 mod tokens;
 
 use anyhow::{Result, ensure};

@@ -20,6 +20,7 @@ mod metastore;
 mod monitoring;
 mod one;
 mod ports;
+mod presto;
 mod private;
 mod regions;
 mod releases;

@@ -14,7 +14,7 @@ use crate::missing::Missing;
 use crate::place;
 use crate::progress::Progress;
 
-/// The largest file is 820 MB, or about 15 minutes at 1 MB/s.
+/// The largest file is 2.1 GB, or 35 minutes at 1 MB/s.
 const FILE_LIMIT: Duration = Duration::from_secs(40 * 60);
 /// Number of concurrent downloads.
 const AT_A_TIME: usize = 4;
@@ -32,7 +32,7 @@ pub(super) fn all(packages: &[Package], kept: &Path) -> Result<()> {
     let curl = place::on_path("curl").ok_or_else(|| Missing::new("curl", "it downloads the node packages"))?;
     let base = mirror_of_central();
     let count = wanted.len();
-    let _progress = Progress::start(format!("downloading {count} node packages (once, up to 1.4 GB)"));
+    let _progress = Progress::start(format!("downloading {count} node packages (once, up to 2.1 GB)"));
     let queue = Mutex::new(wanted.into_iter());
     let next = || queue.lock().ok().and_then(|mut queue| queue.next());
     std::thread::scope(|scope| {

@@ -23,9 +23,13 @@ impl Package {
     }
 }
 
-fn published_files() -> [PathBuf; 2] {
-    let folder = place::workspace().join("provider/node/starburst_node/packages");
-    [folder.join("trino.txt"), folder.join("metastore.txt")]
+fn published_files() -> [PathBuf; 3] {
+    ["trino", "metastore", "alluxio-client"].map(of_nodes)
+}
+
+/// Returns a pin file of the node program.
+pub(super) fn of_nodes(name: &str) -> PathBuf {
+    place::workspace().join(format!("provider/node/starburst_node/packages/{name}.txt"))
 }
 
 /// Returns everything that the mirror's content depends on.

@@ -46,23 +46,40 @@ pub fn release(number: u32) -> Result<String> {
         let _progress = Progress::start(format!("packing Trino {number} (once, about a minute)"));
         pack(&jars, &kept, &mirror, folder, &file, number)
     })?;
-    let (made, offered) = (folder.join(&file), mirror.join(&file));
-    let length = |file: &Path| fs::metadata(file).map(|about| about.len()).ok();
-    if length(&offered) != length(&made) {
-        // It is missing, or was packed from other pins.
-        let _ = fs::remove_file(&offered);
-        link(&made, &offered)?;
-    }
-    let sum = place::sha256(&offered)?;
-    let sums = mirror.join("SHA256SUMS");
-    let listed = fs::read_to_string(&sums).context("reading SHA256SUMS")?;
-    let others: String = listed.split_inclusive('\n').filter(|line| !line.ends_with(&format!("  {file}\n"))).collect();
-    fs::write(&sums, format!("{others}{sum}  {file}\n")).context("writing SHA256SUMS")?;
+    let sum = place::sha256(&folder.join(&file))?;
+    offer(&folder.join(&file), &file, &sum)?;
     Ok(sum)
 }
 
+/// Links a file into the mirror, and lists its checksum.
+pub(super) fn offer(source: &Path, file: &str, sum: &str) -> Result<()> {
+    let mirror = mirror()?;
+    let offered = mirror.join(file);
+    let length = |file: &Path| fs::metadata(file).map(|about| about.len()).ok();
+    if length(&offered) != length(source) {
+        // It is missing, or was packed from other pins.
+        let _ = fs::remove_file(&offered);
+        link(source, &offered)?;
+    }
+    let sums = mirror.join("SHA256SUMS");
+    let listed = fs::read_to_string(&sums).context("reading SHA256SUMS")?;
+    let others: String = listed.split_inclusive('\n').filter(|line| !line.ends_with(&format!("  {file}\n"))).collect();
+    fs::write(&sums, format!("{others}{sum}  {file}\n")).context("writing SHA256SUMS")
+}
+
+/// Links each downloaded jar into its folders below `top`.
+pub(super) fn lay_out(jars: &[(Package, Vec<String>)], kept: &Path, top: &Path) -> Result<()> {
+    for (package, folders) in jars {
+        for of in folders {
+            fs::create_dir_all(top.join(of)).with_context(|| format!("creating {of}"))?;
+            link(&kept.join(&package.sha256), &top.join(of).join(package.file()))?;
+        }
+    }
+    Ok(())
+}
+
 /// Returns lines `URI SHA-256 FOLDER,FOLDER`: a jar may belong to the server and to several plugins.
-fn read(list: &Path) -> Result<Vec<(Package, Vec<String>)>> {
+pub(super) fn read(list: &Path) -> Result<Vec<(Package, Vec<String>)>> {
     let text = fs::read_to_string(list).with_context(|| format!("reading {}", list.display()))?;
     let (mut packages, mut folders) = (String::new(), Vec::new());
     for line in text.lines().filter(|line| !line.starts_with('#')) {
@@ -84,12 +101,7 @@ fn pack(
     let tar = place::on_path("tar").ok_or_else(|| Missing::new("tar", "it packs Trino for the nodes"))?;
     let staging = tempfile::tempdir_in(folder).context("creating a folder for Trino")?;
     let top = staging.path().join(format!("trino-server-{number}"));
-    for (package, folders) in jars {
-        for of in folders {
-            fs::create_dir_all(top.join(of)).with_context(|| format!("creating {of}"))?;
-            link(&kept.join(&package.sha256), &top.join(of).join(package.file()))?;
-        }
-    }
+    lay_out(jars, kept, &top)?;
     let plugins: BTreeSet<&str> =
         jars.iter().flat_map(|(_, folders)| folders).filter_map(|folder| folder.strip_prefix("plugin/")).collect();
     let named = plugins.iter().map(|plugin| format!("plugin/{plugin}/trino-{plugin}-476-services.jar"));

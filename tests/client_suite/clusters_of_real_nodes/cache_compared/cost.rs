@@ -9,7 +9,9 @@ use starburst_tests::real::cluster::Cluster;
 use starburst_tests::real::query::query_as;
 
 /// A write gives one file, and Hive's own GZIP would hide all other costs.
-pub const CLIENT: [&str; 4] = [
+pub const CLIENT: [&str; 6] = [
+    "-H",
+    "X-Presto-User: test",
     "-H",
     "X-Trino-User: test",
     "-H",

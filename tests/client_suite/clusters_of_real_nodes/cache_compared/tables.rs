@@ -15,7 +15,7 @@ const ON_NODES: &str = "/run/volumes";
 /// The parent folders of tables: in that shared folder, and in the bucket.
 pub const LOCAL: &str = "local";
 pub const REMOTE: &str = "alluxio/bench";
-const S3: Link = Link { latency: Duration::from_millis(30), bytes_per_second: Some(100_000_000) };
+pub const S3: Link = Link { latency: Duration::from_millis(30), bytes_per_second: Some(100_000_000) };
 
 /// Lines of a bootstrap script. They copy both catalogs of the tiered cluster: without a cache, and with the settings of
 /// each other mode. So all modes run in the same JVMs, in shuffled order. Hive tables of local files need `local:` as
@@ -168,7 +168,7 @@ impl<'a> Tables<'a> {
     }
 }
 
-const COLUMNS: &str = "orderkey BIGINT, partkey BIGINT, suppkey BIGINT, linenumber INTEGER, quantity DOUBLE, \
+pub const COLUMNS: &str = "orderkey BIGINT, partkey BIGINT, suppkey BIGINT, linenumber INTEGER, quantity DOUBLE, \
     extendedprice DOUBLE, discount DOUBLE, tax DOUBLE, returnflag VARCHAR, linestatus VARCHAR, shipdate DATE, \
     commitdate DATE, receiptdate DATE, shipinstruct VARCHAR, shipmode VARCHAR, comment VARCHAR";
 

@@ -77,7 +77,11 @@ impl Secured {
 
     fn in_world(world: RealWorld, base: &Path, release: u32, coordinators: u32, mode: Mode) -> Result<Self> {
         let wanted = Wanted { coordinators, workers: 1, metastore: "none" };
-        let usual = mode.program(&of_release(base, wanted, release)?)?;
+        Self::of_program(world, base, wanted, mode.program(&of_release(base, wanted, release)?)?)
+    }
+
+    /// Like [`Self::new`], for any program.
+    pub fn of_program(world: RealWorld, base: &Path, wanted: Wanted, usual: String) -> Result<Self> {
         let (cluster, authority) = (Cluster::of(world, wanted, usual.clone())?, Authority::new()?);
         std::fs::write(base.join("authority.pem"), &authority.pem)?;
         let mut secured = Self {
@@ -188,12 +192,9 @@ impl Secured {
         };
         let kept: String = self.usual.split_inclusive('\n').filter(|line| !is_replaced(line)).collect();
         let presto = format!("{}      presto:\n{}", lines(&self.sections, "      "), lines(&self.presto, "        "));
-        let file = self.cluster.project.folder().join("Pulumi.yaml");
-        let before = std::fs::read_to_string(&file)?;
-        let plugins = &before[before.find("\nplugins:").context("the project names its plugin")?..];
         let outputs = ["queryLogGroupName", "supersetUrl", "supersetAdminPassword", "stackName"];
         let outputs: String = outputs.map(|name| format!("  {name}: ${{analytics.{name}}}\n")).concat();
-        Ok(std::fs::write(file, kept.replacen("      presto:\n", &presto, 1) + &outputs + plugins)?)
+        self.cluster.set_program(&(kept.replacen("      presto:\n", &presto, 1) + &outputs))
     }
 
     /// Runs `pulumi up` with the inputs as they are now. It may fail.
@@ -221,9 +222,16 @@ impl Secured {
     }
 
     /// Returns the options with which `curl` verifies the certificate and logs in.
-    pub fn curl(&self, user: &str, password: &str) -> [String; 4] {
+    pub fn curl(&self, user: &str, password: &str) -> [String; 6] {
         let authority = self.folder.join("authority.pem").display().to_string();
-        ["--cacert".to_owned(), authority, "-u".to_owned(), format!("{user}:{password}")]
+        [
+            "--cacert".to_owned(),
+            authority,
+            "-u".to_owned(),
+            format!("{user}:{password}"),
+            "-H".to_owned(),
+            format!("X-Presto-User: {user}"),
+        ]
     }
 
     pub fn ask(&self, user: &str, sql: &str) -> Result<Vec<Value>> {
