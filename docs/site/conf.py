@@ -32,6 +32,7 @@ Security <security>
 Secrets and roles <secrets>
 Data <data>
 The cache <cache>
+Presto <presto>
 Monitoring <monitoring>
 Backup <backup>
 Sizing and costs <sizing-and-costs>
