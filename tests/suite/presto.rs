@@ -76,6 +76,14 @@ async fn a_change_of_the_distribution_names_what_no_longer_fits() -> Result<()> 
 }
 
 #[tokio::test]
+async fn a_change_to_trino_names_the_settings_of_prestodb() -> Result<()> {
+    let (_folder, program) = with_folder(&[("catalog/old.properties", "connector.name=delta\ncache.enabled=false\n")])?;
+    let mut both = Both::instant().await?;
+    both.apply(&with(program.clone(), "/presto/distribution", json!("prestodb"))).await?;
+    says(&both.previewed(&program).await?, &["connector.name=delta, which Trino 483", "cache.enabled, which"])
+}
+
+#[tokio::test]
 async fn a_change_of_catalogs_replaces_the_nodes() -> Result<()> {
     let mut both = Both::instant().await?;
     both.apply(&prestodb()).await?;

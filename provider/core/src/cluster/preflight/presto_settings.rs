@@ -1,4 +1,4 @@
-//! Finds settings, in folders and in `catalogs`, that PrestoDB or PrestoSQL refuses, or that turn off its cache.
+//! Finds settings, in folders and in `catalogs`, that belong to another distribution or turn off Presto's cache.
 
 use starburst_schema::codes::input::{NOT_CACHED, UNSUPPORTED_BY_ENGINE};
 use starburst_schema::fields::catalogs::CATALOGS;
@@ -22,6 +22,13 @@ const OF_TRINO: [(&str, &str); 5] = [
     ("catalog.management", "remove it"),
     ("retry-policy", "remove it"),
     ("fault-tolerant-execution", "remove it"),
+];
+/// Prefixes of properties that only PrestoDB has, and what to do instead.
+const OF_PRESTODB: [(&str, &str); 4] = [
+    ("cache.enabled", "use fs.cache.enabled"),
+    ("cache.alluxio.", "remove it"),
+    ("hive.node-selection-strategy", "remove it"),
+    ("iceberg.rest.", "use the property that starts with iceberg.rest-catalog."),
 ];
 /// Trino's names of connectors, and Presto's. Nodes translate those of `catalogs`.
 const CONNECTORS: [(&str, &str); 2] = [("hive", "hive-hadoop2"), ("delta_lake", "delta")];
@@ -97,10 +104,15 @@ fn check(
             Message::new("give the nodes' role access instead"),
         );
     }
-    let renamed = CONNECTORS.iter().find(|(of_trino, _)| name == "connector.name" && value == *of_trino);
-    let (what, instead) = match (renamed, OF_TRINO.iter().find(|(prefix, _)| name.starts_with(prefix))) {
-        _ if engine.trino_release().is_some() => return,
-        (Some((_, of_presto)), _) => (format!("{name}={value}"), format!("use {of_presto}")),
+    let (foreign, connectors): (&[_], &[_]) = match engine.trino_release() {
+        None => (&OF_TRINO, &CONNECTORS),
+        // `removed.rs` reports `hive-hadoop2`, which early releases of Trino had.
+        Some(_) if case.plan.touches(&presto::DISTRIBUTION) => (&OF_PRESTODB, &[("delta", "delta_lake")]),
+        Some(_) => return,
+    };
+    let renamed = connectors.iter().find(|(wrong, _)| name == "connector.name" && value == *wrong);
+    let (what, instead) = match (renamed, foreign.iter().find(|(prefix, _)| name.starts_with(prefix))) {
+        (Some((_, right)), _) => (format!("{name}={value}"), format!("use {right}")),
         (None, Some((_, instead))) => (name.to_owned(), (*instead).to_owned()),
         (None, None) => return,
     };
