@@ -87,7 +87,7 @@ fn change(cluster: &Cluster, catalogs: &serde_json::Value) -> Result<(String, In
 }
 
 /// Uploads the PyIceberg table to the location in its metadata.
-fn put_iceberg_table(world: &RealWorld) -> Result<()> {
+pub fn put_iceberg_table(world: &RealWorld) -> Result<()> {
     let folder = place::workspace().join("tests/corpus/iceberg");
     for part in ["data", "metadata"] {
         for entry in std::fs::read_dir(folder.join(part))? {

@@ -4,6 +4,7 @@ mod benchmark;
 mod catalogs;
 mod jdbc;
 mod passwords;
+mod reads;
 
 use std::cell::Cell;
 use std::path::Path;
@@ -50,7 +51,7 @@ fn prestodb_with_its_own_cache() -> Result<()> {
     super::on_real_nodes_with("presto::prestodb_with_its_own_cache", MEMORY, needs, |base| {
         let (cluster, _) = prepared(base, Presto::Assembled)?;
         cluster.act(UP)?;
-        life(&cluster, Presto::Assembled, &[&|| sees_an_overwritten_file(&cluster)])
+        life(&cluster, Presto::Assembled, &[])
     })
 }
 
@@ -102,43 +103,16 @@ fn run_all(cluster: &Cluster, steps: &[Step<'_>]) -> Result<()> {
 
 fn life(cluster: &Cluster, engine: Presto, own: &[Step<'_>]) -> Result<()> {
     table::register(cluster)?;
-    let first: [Step<'_>; 3] = [&|| caches(cluster), &|| finds_other_tables(cluster), &|| connects(cluster)];
+    let caches = if engine == Presto::Assembled { reads::own_cache_is_never_stale } else { reads::alluxio_caches };
+    let first: [Step<'_>; 5] = [
+        &|| caches(cluster),
+        &|| reads::finds_other_tables(cluster),
+        &|| reads::finds_all_files(cluster),
+        &|| reads::reports_a_failed_listing(cluster),
+        &|| connects(cluster),
+    ];
     let last: [Step<'_>; 2] = [&|| replaces_workers(cluster, engine), &|| publishes_metrics(cluster)];
     run_all(cluster, &[&first, own, &last].concat())
-}
-
-fn caches(cluster: &Cluster) -> Result<()> {
-    let (cold, warm) = (table::read(cluster, FILES, LINES)?, table::read(cluster, FILES, LINES)?);
-    ensure!(cold.bytes > FILES * LINES * 80 && warm.bytes == 0, "cold {cold:?}, warm {warm:?}");
-    table::unaltered(cluster)
-}
-
-/// Creates a table with one row, and returns the query for it.
-fn one_row(cluster: &Cluster, name: &str, bucket: &str, folder: &str) -> Result<String> {
-    cluster.world.s3.store().make(bucket);
-    cluster.world.s3.store().put(bucket, &format!("{folder}/file"), b"1\n")?;
-    let with = format!("format = 'TEXTFILE', external_location = 's3://{bucket}/{folder}'");
-    cluster.query(&format!("CREATE TABLE hive.sales.{name} (a BIGINT) WITH ({with})"))?;
-    Ok(format!("SELECT a FROM hive.sales.{name}"))
-}
-
-/// With Alluxio as the catalog's endpoint, these tables have no rows.
-fn finds_other_tables(cluster: &Cluster) -> Result<()> {
-    for (name, bucket, folder) in [("beside", BUCKET, "alluxio2/table"), ("elsewhere", OTHER_BUCKET, "alluxio/table")] {
-        let rows = cluster.query(&one_row(cluster, name, bucket, folder)?)?;
-        ensure!(rows == [json!([1])], "s3://{bucket}/{folder} has {rows:?}");
-    }
-    Ok(())
-}
-
-fn sees_an_overwritten_file(cluster: &Cluster) -> Result<()> {
-    let query = one_row(cluster, "changing", BUCKET, "alluxio/changing")?;
-    ensure!(cluster.query(&query)? == [json!([1])]);
-    // S3 has modification times in seconds.
-    std::thread::sleep(Duration::from_secs(2));
-    cluster.world.s3.store().put(BUCKET, "alluxio/changing/file", b"2\n")?;
-    ensure!(cluster.query(&query)? == [json!([2])], "the cache serves the old content");
-    Ok(())
 }
 
 fn has_tables_in_alluxio(cluster: &Cluster) -> Result<()> {
@@ -164,7 +138,7 @@ fn connects(cluster: &Cluster) -> Result<()> {
 
 fn replaces_workers(cluster: &Cluster, engine: Presto) -> Result<()> {
     let mut queries = vec![("SELECT a FROM hive.sales.hot", "1")];
-    one_row(cluster, "hot", BUCKET, "alluxio/hot")?;
+    reads::one_row(cluster, "hot", BUCKET, "alluxio/hot")?;
     if engine != Presto::Assembled {
         cluster.query(SLOW)?;
         queries.push(("SELECT count(*) FROM blackhole.default.slow", "250"));

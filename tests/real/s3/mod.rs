@@ -318,6 +318,7 @@ impl S3 {
             "GET" if call.has("versioning") => xml(text::versioning()),
             "GET" if call.has("acl") => xml(text::acl()),
             "GET" if call.has("uploads") => xml(text::no_uploads(&call.bucket)),
+            "GET" if !self.store.may_list(call.get("prefix")) => Err((403, "AccessDenied")),
             "GET" => {
                 let page = self.store.list(&call.bucket, &text::Listing::of(&call.query));
                 xml(text::list(&call.bucket, &call.query, &page))

@@ -89,6 +89,8 @@ struct Inner {
     number: u64,
     /// A key prefix and the delay for reads that match it.
     slow: Option<(String, Duration)>,
+    /// A key prefix that cannot be listed.
+    unlisted: Option<String>,
     link: Link,
 }
 
@@ -221,6 +223,15 @@ impl Store {
     pub(super) fn delay(&self, key: &str) -> Duration {
         let inner = self.inner();
         inner.slow.as_ref().filter(|(prefix, _)| key.starts_with(prefix)).map(|(_, delay)| *delay).unwrap_or_default()
+    }
+
+    /// Denies all later listings under `prefix`, as a bucket policy can.
+    pub fn deny_listing(&self, prefix: &str) {
+        self.inner().unlisted = Some(prefix.to_owned());
+    }
+
+    pub(super) fn may_list(&self, prefix: &str) -> bool {
+        self.inner().unlisted.as_ref().is_none_or(|denied| !prefix.starts_with(denied))
     }
 
     /// Deletes an object if it exists.

@@ -8,11 +8,13 @@ import com.amazonaws.handlers.RequestHandler2;
 import com.amazonaws.services.s3.model.CopyObjectRequest;
 import com.amazonaws.services.s3.model.DeleteObjectsRequest;
 import com.amazonaws.services.s3.model.ObjectListing;
+import com.amazonaws.util.SdkHttpUtils;
 import com.amazonaws.util.json.Jackson;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Proxy;
 import java.net.URI;
 import java.util.stream.Stream;
 
@@ -32,6 +34,9 @@ public class AlluxioRoutes extends RequestHandler2 {
         String location = "s3://" + bucket(request) + "/" + key(request);
         for (JsonNode mapping : mappings()) {
             if (mapping.has("prefix") && location.startsWith(mapping.get("prefix").asText())) {
+                if (isListing(request) && isEmptyInAlluxio(mapping, request)) {
+                    break;
+                }
                 var keys = new BasicAWSCredentials(mapping.get("accessKey").asText(), mapping.get("secretKey").asText());
                 request.setRequestCredentialsProvider(new AWSStaticCredentialsProvider(keys));
                 request.addHandlerContext(ENDPOINT, URI.create(mapping.get("endpoint").asText()));
@@ -65,6 +70,28 @@ public class AlluxioRoutes extends RequestHandler2 {
         }
     }
 
+    // Alluxio lists a folder as empty if S3 fails. So only S3 may report an empty folder.
+    private static boolean isEmptyInAlluxio(JsonNode mapping, Object request) {
+        String query = "?delimiter=%2F&max-keys=1&prefix=" + SdkHttpUtils.urlEncode(key(request), false);
+        try {
+            var url = URI.create(mapping.get("endpoint").asText() + "/" + bucket(request) + query).toURL();
+            var connection = url.openConnection(Proxy.NO_PROXY);
+            connection.setReadTimeout(60_000);
+            connection.setRequestProperty("Accept", "application/xml");
+            connection.setRequestProperty("Authorization", "AWS4-HMAC-SHA256 Credential=presto/");
+            try (var body = connection.getInputStream()) {
+                String listing = new String(body.readAllBytes(), "UTF-8");
+                return !listing.contains("<Contents>") && !listing.contains("<CommonPrefixes>");
+            }
+        } catch (IOException error) {
+            return true;
+        }
+    }
+
+    private static boolean isListing(Object request) {
+        return request.getClass().getSimpleName().startsWith("ListObjects");
+    }
+
     private static synchronized JsonNode mappings() {
         if (mappings == null || System.nanoTime() - readAt > 1_000_000_000) {
             try {
@@ -85,8 +112,7 @@ public class AlluxioRoutes extends RequestHandler2 {
         if (request instanceof DeleteObjectsRequest) {
             return ((DeleteObjectsRequest) request).getKeys().stream().map(AlluxioRoutes::key).findFirst().orElse("");
         }
-        boolean lists = request.getClass().getSimpleName().startsWith("ListObjects");
-        return get(request, request instanceof CopyObjectRequest ? "DestinationKey" : lists ? "Prefix" : "Key");
+        return get(request, request instanceof CopyObjectRequest ? "DestinationKey" : isListing(request) ? "Prefix" : "Key");
     }
 
     // The request classes have no common interface.
