@@ -1301,7 +1301,7 @@ Mappings:
           python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-          echo '5794794e9524f89934804a41d19a34cd843b9ff4af05af18832fb5dbbb2f0cf8  node.sh' | sha256sum -c --status && exec bash node.sh boot
+          echo '5bf75f613b9b38df89b10ff496f8fe6051ab273b9511592c362a49d55b8d8488  node.sh' | sha256sum -c --status && exec bash node.sh boot
         }
         for _ in {1..60}; do
           start PackedNodeScript5{A..D}
@@ -1633,6 +1633,8 @@ Resources:
                 - NodesUseHttps
                 - {IpProtocol: tcp, FromPort: {Ref: PrestoHttpsPort}, ToPort: {Ref: PrestoHttpsPort}, SourceSecurityGroupId: {Ref: WorkerPorts}}
                 - {Ref: AWS::NoValue}
+            # HAProxy, for the queries that a leaving coordinator forwards
+            - {IpProtocol: tcp, FromPort: 39995, ToPort: 39996, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
             # Alluxio's journal, its masters and its workers
             - {IpProtocol: tcp, FromPort: 19200, ToPort: 19200, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
             - {IpProtocol: tcp, FromPort: 19998, ToPort: 19999, SourceSecurityGroupId: {Ref: CoordinatorPorts}}
@@ -3068,14 +3070,14 @@ Resources:
      rm -rf starburst_node
      mkdir starburst_node
      expand -it4 >starburst_node/__init__.py <<'END_OF_FILE'
-     """The program that runs on every cluster node. Start at `__main__`.
+     ''
 
-     `decide` and `render` are pure functions. `system` has all side effects. `boot` and `watch` combine them.
-     It needs Python 3.9, its standard library and the `aws` command.
-     """
+
+
+
      END_OF_FILE
      expand -it4 >starburst_node/__main__.py <<'END_OF_FILE'
-     """The command `starburst-node`."""
+     ''
 
      import argparse
      import os
@@ -3125,11 +3127,11 @@ Resources:
      	sys.exit(main())
      END_OF_FILE
      expand -it4 >starburst_node/access_files.py <<'END_OF_FILE'
-     """Writes a coordinator's certificate, passwords, groups and rules, at boot and at runtime.
+     ''
 
-     Each part is applied independently, and an invalid one keeps its last good value. "Allow all" is never a fallback, and
-     new users are added only after the rules apply.
-     """
+
+
+
 
      from __future__ import annotations
 
@@ -3147,6 +3149,7 @@ Resources:
      from starburst_node.errors import NodeError
      from starburst_node.facts import Download
      from starburst_node.node import Node, tolerated
+     from starburst_node.proxy import service as proxy
      from starburst_node.relay import service as relay
      from starburst_node.render import access, grants, login
      from starburst_node.settings import CoordinatorSettings
@@ -3162,7 +3165,7 @@ Resources:
 
      @dataclass
      class Good:
-     	"""The last good value of each part, and its source."""
+     	''
 
      	certificate: str = field(default="", repr=False)
      	certificate_source: str = ""
@@ -3202,7 +3205,7 @@ Resources:
      			raise NodeError(f"{CONTROL}: the stack's secret AccessList was edited: {error}") from None
 
      	def take(self, listed: AccessList) -> list[str]:
-     		"""Applies changes. Returns one line per problem, prefixed with the input's name."""
+     		''
      		problems: list[str] = []
 
      		def part(name: str, take: Callable[[], None]) -> bool:
@@ -3244,7 +3247,7 @@ Resources:
      		return problems
 
      	def write_last_good(self) -> None:
-     		"""For a boot without a usable list. No table is open unless grants or rules were saved."""
+     		''
      		self._write_passwords(self.good.passwords if self._engine.supports("access-control") else {})
      		self.write_keystore()
      		self.tell_relay()
@@ -3254,7 +3257,7 @@ Resources:
 
      	@property
      	def metadata(self) -> Mapping[str, str]:
-     		"""The identity provider's latest metadata. Empty if it never responded."""
+     		''
      		is_current = self._settings.oidc_issuer and self.good.metadata.get("issuer") == self._settings.oidc_issuer
      		return self.good.metadata if is_current else {}
 
@@ -3269,7 +3272,7 @@ Resources:
      			relay.set_provider(login.provider(self._settings, self.metadata, of_folder, secret))
 
      	def write_keystore(self) -> None:
-     		"""When this file changes, Trino regenerates its internal certificate for the current addresses."""
+     		''
      		with self._writing_keystore:
      			addresses = f"{' '.join(sorted(network.devices()))}\n" if self._settings.internal_tls else ""
      			if self.good.certificate:
@@ -3310,6 +3313,7 @@ Resources:
      		flaw = certificates.flaw(pem, listed.name)
 
      		if not flaw or not good.certificate:
+     			proxy.set_certificate(pem)
      			good.certificate, good.certificate_source = pem, source
      		if flaw:
      			raise NodeError(flaw)
@@ -3351,7 +3355,7 @@ Resources:
      		self._write_rules(_text(grants.OPEN))
 
      	def _take_file_of_rules(self, wanted: Download) -> None:
-     		"""Downloads the rules on every poll, unless a checksum pins them."""
+     		''
      		source = f"{wanted.uri} {wanted.sha256}" if wanted.sha256 or UPLOAD.fullmatch(wanted.uri) else ""
      		if source and source == self.good.rules_source:
      			return
@@ -3403,7 +3407,7 @@ Resources:
      	return json.dumps(grants.with_node_user(rules)) + "\n"
      END_OF_FILE
      expand -it4 >starburst_node/access_list.py <<'END_OF_FILE'
-     """The stack's `AccessList` secret: inputs that coordinators apply at runtime. Secrets appear only as ARNs."""
+     ''
 
      from __future__ import annotations
 
@@ -3416,7 +3420,7 @@ Resources:
 
      @dataclass(frozen=True)
      class AccessList:
-     	"""One NAME=VALUE per line. Passwords, groups and grants are the inputs as JSON."""
+     	''
 
      	revision: str = ""
      	name: str = ""
@@ -3441,7 +3445,7 @@ Resources:
 
      	@staticmethod
      	def parse(text: str) -> AccessList:
-     		"""Ignores lines from newer templates. Fails if a known line is missing."""
+     		''
      		values = {name: value for name, _, value in (line.partition("=") for line in text.split("\n"))}
      		names = [field.name for field in dataclasses.fields(AccessList)]
      		if missing := [name for name in names if name not in values]:
@@ -3461,10 +3465,10 @@ Resources:
      END_OF_FILE
      mkdir starburst_node/boot
      expand -it4 >starburst_node/boot/__init__.py <<'END_OF_FILE'
-     """The first boot of each role. Start at `run`."""
+     ''
      END_OF_FILE
      expand -it4 >starburst_node/boot/access.py <<'END_OF_FILE'
-     """Sets up a coordinator's HTTPS, login, rules and query log."""
+     ''
 
      from __future__ import annotations
 
@@ -3485,7 +3489,7 @@ Resources:
      def etc_files(
      	settings: CoordinatorSettings, etc: Mapping[str, str], taken: AccessFiles | None, shared_secret: str
      ) -> dict[str, str]:
-     	"""Returns all of `etc`. Runs after the user's folder is merged, so that cannot disable the login."""
+     	''
      	files = dict(etc)
      	relay_key = relay.prepare() if settings.has_relay else ""
      	if taken and settings.login:
@@ -3503,7 +3507,7 @@ Resources:
 
 
      def take_list(node: Node, taken: AccessFiles) -> None:
-     	"""Only a missing certificate fails the boot. The watch reports all other problems."""
+     	''
 
      	def take() -> None:
      		listed = taken.read_list()
@@ -3522,7 +3526,7 @@ Resources:
      		taken.write_last_good()
      END_OF_FILE
      expand -it4 >starburst_node/boot/alluxio.py <<'END_OF_FILE'
-     """Starts an Alluxio master or worker, and the S3 proxy that Trino reads through."""
+     ''
 
      from __future__ import annotations
 
@@ -3587,7 +3591,7 @@ Resources:
 
 
      def _format_journal(root_mount: str) -> None:
-     	"""Keeps an existing journal, unless the root mount has changed."""
+     	''
      	mark = paths.DATA / "root_mount"
      	if files.read(mark).removesuffix("\n") != root_mount:
      		files.remove(render.JOURNAL)
@@ -3598,10 +3602,10 @@ Resources:
 
 
      def _mount_by_name(settings: TrinoSettings, place: Place) -> None:
-     	"""Mounts the root again at /BUCKET/FOLDER, where the S3 proxy looks for s3://BUCKET/FOLDER.
+     	''
 
-     	Alluxio rejects nested URIs, but treats s3a: and s3: as different.
-     	"""
+
+
      	path = settings.root.removeprefix("s3:/")
      	try:
      		if path in alluxio.mount_points(place.coordinators):
@@ -3619,7 +3623,7 @@ Resources:
    Metadata:
     Node: |
      expand -it4 >starburst_node/boot/configuration.py <<'END_OF_FILE'
-     """Trino's `etc` folder, with the user's folder and bootstrap script."""
+     ''
 
      from __future__ import annotations
 
@@ -3652,7 +3656,7 @@ Resources:
      def write(
      	node: Node, settings: TrinoSettings, cluster: Cluster, keys: S3Secrets, shares: Shares, passwords: str
      ) -> catalog_files.Loaded:
-     	"""Writes all of `etc`. Keeps files from the package or image unless the node generates them."""
+     	''
      	(TRINO_ETC / "catalog").mkdir(parents=True, exist_ok=True)
      	present = {str(file.relative_to(TRINO_ETC)): files.read(file) for file in TRINO_ETC.rglob("*.properties")}
      	context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
@@ -3747,7 +3751,7 @@ Resources:
 
 
      def read_folder(node: Node, settings: TrinoSettings) -> tuple[dict[str, str], set[str]]:
-     	"""Returns the files below `etc` of the user's archive, and the names of the executable ones."""
+     	''
      	if not settings.configuration:
      		return {}, set()
      	wanted = Download(f"presto.{settings.role}Configuration", settings.configuration, settings.configuration_sha256)
@@ -3774,7 +3778,7 @@ Resources:
 
 
      def run_script(node: Node, settings: TrinoSettings) -> None:
-     	"""Runs the bootstrap script. It may contain passwords, so it is root-only and deleted afterward."""
+     	''
      	if not settings.script:
      		return
      	wanted = Download("presto.bootstrapScript", settings.script, settings.script_sha256)
@@ -3790,7 +3794,7 @@ Resources:
 
 
      def leave_out_missing_agents() -> None:
-     	"""Java fails to start if an agent is missing. The bootstrap script may have installed it."""
+     	''
      	kept = []
      	for option in files.read(TRINO_ETC / "jvm.config").splitlines():
      		agent = folder.agent(option)
@@ -3801,7 +3805,7 @@ Resources:
      	files.write(TRINO_ETC / "jvm.config", properties.lines(kept), reader=SERVICE_USER)
      END_OF_FILE
      expand -it4 >starburst_node/boot/metastore.py <<'END_OF_FILE'
-     """Boots the standalone Hive metastore, backed by Derby on the slot's volume or by the user's database."""
+     ''
 
      from __future__ import annotations
 
@@ -3888,7 +3892,7 @@ Resources:
 
 
      def _prepare_database(settings: MetastoreSettings) -> None:
-     	"""Creates the schema in an empty database. Never modifies an existing schema."""
+     	''
      	if settings.metastore == "standalone":
      		files.give(USER, paths.DATA)
      	else:
@@ -3905,7 +3909,7 @@ Resources:
 
 
      def _sql(statements: list[str]) -> str:
-     	"""Runs SQL through the metastore's driver. Returns the output and errors."""
+     	''
      	script = METASTORE / "statements"
      	files.write(script, properties.lines(["!set outputformat csv", f"!properties {METASTORE}/conf/sql", *statements]))
      	command = _java("sqlline.SqlLine", "--silent=true", f"--run={script}")
@@ -3916,7 +3920,7 @@ Resources:
      		return output.read()
      END_OF_FILE
      expand -it4 >starburst_node/boot/preparation.py <<'END_OF_FILE'
-     """Downloads Trino and Alluxio while the system packages install."""
+     ''
 
      from __future__ import annotations
 
@@ -3949,12 +3953,13 @@ Resources:
      		self.slots = in_background(lambda: _slots(aws))
 
      	def install(self) -> Engine:
-     		"""Installs the system's packages, and waits for Trino's and Alluxio's."""
+     		''
      		javas = {JAVA} if self._settings.has_alluxio else set()
      		if self._settings.version:
      			javas.add(releases.trino(self._settings.version).java)
+     		proxy = ["haproxy"] if self._settings.role == "coordinator" else []
 
-     		machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl")
+     		machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl", *proxy)
      		machine.add_user("presto", paths.HOME)
      		network.allow_low_ports()
      		for package in self._packages:
@@ -3968,20 +3973,20 @@ Resources:
 
 
      def _slots(aws: Aws) -> tuple[list[Slot], list[Slot]]:
-     	"""Returns the coordinator slots and the metastore slots."""
+     	''
      	groups = aws.groups()
      	return aws.slots(groups, "Coordinators"), aws.slots(groups, "Metastore")
 
 
      def _unpack(downloads: Downloads, package: Download, target: Path, *, is_chosen: bool) -> None:
-     	"""Keeps the image's package, unless an input selects a different one."""
+     	''
      	mark = target / ".package"
      	if not target.is_dir() or (is_chosen and files.read(mark).strip() != package.uri):
      		downloads.unpack(package, target)
      		files.write(mark, f"{package.uri}\n", reader="root")
      END_OF_FILE
      expand -it4 >starburst_node/boot/root_mount.py <<'END_OF_FILE'
-     """The bucket of `alluxio.s3RootMount`: its region, and whether the node may write to it."""
+     ''
 
      from __future__ import annotations
 
@@ -3996,7 +4001,7 @@ Resources:
 
 
      def region(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> str:
-     	"""Returns "" if unknown or for a custom endpoint. An older `aws` needs the second call."""
+     	''
      	if settings.s3_endpoint:
      		return ""
      	for call, name in (("head-bucket", "BucketRegion"), ("get-bucket-location", "LocationConstraint")):
@@ -4009,7 +4014,7 @@ Resources:
 
 
      def prepare(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> None:
-     	"""Tests write access. Alluxio would start without it, then fail on the first table."""
+     	''
      	probe = f"{settings.root}/.starburst-{aws.instance}"
      	commands = [["s3", "cp", "-", probe], ["s3", "ls", probe], ["s3", "rm", probe]]
      	if settings.folder:
@@ -4023,18 +4028,18 @@ Resources:
      		raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None
      END_OF_FILE
      expand -it4 >starburst_node/boot/run.py <<'END_OF_FILE'
-     """Runs the boot and signals the result."""
+     ''
 
      import sys
      import time
 
-     from starburst_node import catalog_files, paths, settings
+     from starburst_node import paths, settings
      from starburst_node.boot import metastore, services, superset, trino
      from starburst_node.boot.preparation import Preparation
-     from starburst_node.constants import CACHE_PORT
+     from starburst_node.constants import CACHE_PORT, PROXY_FIRST_PORT
      from starburst_node.errors import NodeError, ServiceError
      from starburst_node.node import Node, tolerated
-     from starburst_node.render import agent, login
+     from starburst_node.render import agent
      from starburst_node.system import files, machine, network, process, waiting
      from starburst_node.system.log import log
 
@@ -4042,7 +4047,7 @@ Resources:
 
      PAUSE_BEFORE_REPLACEMENT = 120
 
-     HIGH_PORTS = (login.RELAY_PORT, catalog_files.LIST_PORT, CACHE_PORT)
+     HIGH_PORTS = range(PROXY_FIRST_PORT, CACHE_PORT + 1)
 
 
      def run(node: Node, text: str) -> int:
@@ -4103,10 +4108,10 @@ Resources:
      	process.run(AGENT, "-a", "fetch-config", "-m", "ec2", "-s", "-c", f"file:{node.home}/agent.json")
      END_OF_FILE
      expand -it4 >starburst_node/boot/s3_routes.py <<'END_OF_FILE'
-     """Adds `AlluxioRoutes.java` to engines that have one S3 endpoint for each catalog.
+     ''
 
-     With Alluxio as that endpoint, a table outside the root mount would appear empty.
-     """
+
+
 
      from __future__ import annotations
 
@@ -4132,7 +4137,7 @@ Resources:
 
 
      def remove() -> None:
-     	"""A custom image can have the handler of another cluster."""
+     	''
      	for jar in paths.TRINO.glob(f"plugin/**/{JAR}"):
      		jar.unlink()
 
@@ -4162,7 +4167,7 @@ Resources:
      	return "" if routes.is_generated(files.read(paths.S3_MAPPING), region) else "s3.json was replaced"
      END_OF_FILE
      expand -it4 >starburst_node/boot/services.py <<'END_OF_FILE'
-     """Waits for services at boot, failing fast if one exits."""
+     ''
 
      from __future__ import annotations
 
@@ -4181,12 +4186,12 @@ Resources:
 
 
      def log_of(service: str) -> str:
-     	"""Returns the end of a service's log."""
+     	''
      	return files.tail(paths.LOGS / f"{service}.log", LOG_BYTES)
 
 
      def wait_for(service: str, poll: Callable[[], object], seconds: float, otherwise: str) -> None:
-     	"""Polls until true. On timeout, the error quotes the last problem in the service's log."""
+     	''
      	deadline = time.monotonic() + seconds
      	while not poll():
      		if time.monotonic() >= deadline:
@@ -4195,10 +4200,10 @@ Resources:
 
 
      class Services:
-     	"""Checks all started services while the main thread waits."""
+     	''
 
      	def __init__(self, repair: Callable[[str], bool] = lambda _: False) -> None:
-     		"""`repair` receives a service that exited, and returns whether to restart it."""
+     		''
      		self._repair = repair
      		self._check_at = 0.0
 
@@ -4221,12 +4226,8 @@ Resources:
      				raise ServiceError(service, f"{service} {ending}: {log_excerpt.cause(log_of(service))}")
      			machine.restart(service)
      END_OF_FILE
-  NodeScript5C:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/boot/storage.py <<'END_OF_FILE'
-     """The slot of a node, and the disks of a worker."""
+     ''
 
      from __future__ import annotations
 
@@ -4250,7 +4251,7 @@ Resources:
 
 
      def take_slot(aws: Aws, slots: list[Slot], seconds: float) -> Slot:
-     	"""Attaches the first free slot. EC2 rejects one that is in use."""
+     	''
 
      	def attach() -> Slot | None:
      		errors = []
@@ -4275,7 +4276,7 @@ Resources:
 
 
      def take_only_slot(node: Node) -> None:
-     	"""Attaches the metastore's or Superset's slot, if the stack has slots."""
+     	''
      	node.begin("taking the slot")
      	if slots := node.aws.slots(node.aws.groups(), node.aws.member.resource):
      		take_slot(node.aws, slots, 600)
@@ -4290,7 +4291,7 @@ Resources:
 
 
      def mount_cache(aws: Aws, settings: WorkerSettings, memory: int) -> dict[Path, int]:
-     	"""Mounts a worker's cache storage, and returns the cache's size in each folder. Sizes are MiB."""
+     	''
      	folders = cache_folders(aws, settings)
      	if settings.storage != "memory":
      		return {folder: settings.share_of_disk(files.free_mib(folder)) for folder in folders}
@@ -4301,7 +4302,7 @@ Resources:
 
 
      def cache_folders(aws: Aws, settings: WorkerSettings) -> list[Path]:
-     	"""Mounts the worker's volume at /data, or the instance store at /data, /data1 and so on."""
+     	''
      	mounts = []
      	if settings.volume:
      		mounts.append(Path("/data"))
@@ -4324,8 +4325,12 @@ Resources:
      		shutil.chown(mounts[0], "presto")
      	return folders
      END_OF_FILE
+  NodeScript5C:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/boot/superset.py <<'END_OF_FILE'
-     """Boots Apache Superset, with its database on the slot's volume."""
+     ''
 
      from __future__ import annotations
 
@@ -4392,7 +4397,7 @@ Resources:
 
 
      def _trust(node: Node, settings: SupersetSettings) -> dict[str, str]:
-     	"""Returns the environment that adds the user's CAs to the Trino client."""
+     	''
      	if not (own := trust.fetch(node.aws, settings)):
      		return {}
      	public = process.run(SUPERSET / "bin/python", "-m", "certifi", "--contents")
@@ -4421,7 +4426,7 @@ Resources:
 
 
      def _install_presto_driver(downloads: Downloads) -> None:
-     	"""PyHive has no wheel, and building one needs PyPI. It is pure Python, so its source goes on the path."""
+     	''
      	source, wheel = releases.pinned("pyhive", "packages.mirrorUri")
      	downloads.unpack(source, SUPERSET / "pyhive")
      	downloads.fetch(wheel, SUPERSET / wheel.name)
@@ -4464,17 +4469,17 @@ Resources:
 
 
      def _read(file: Path) -> str:
-     	"""Reads as Superset's user, who could have put a link there."""
+     	''
      	with contextlib.suppress(process.ProcessError):
      		return process.run("cat", file, user=USER).strip()
      	return ""
      END_OF_FILE
      expand -it4 >starburst_node/boot/superset_admin.py <<'END_OF_FILE'
-     """Sets the password of Superset's admin, and its connection to the cluster. Runs in Superset's own Python.
+     ''
 
-     The arguments are the new and the previous connection URI. Standard input is a JSON list:
-     the admin's password, and the one for Trino.
-     """
+
+
+
 
      import json
      import sys
@@ -4511,7 +4516,7 @@ Resources:
      	db.session.commit()
      END_OF_FILE
      expand -it4 >starburst_node/boot/trino.py <<'END_OF_FILE'
-     """Boots a coordinator or worker."""
+     ''
 
      from __future__ import annotations
 
@@ -4523,6 +4528,7 @@ Resources:
      from pathlib import Path
 
      from starburst_node import catalog_files, paths
+     from starburst_node.access_files import KEYSTORE
      from starburst_node.boot import alluxio, configuration, root_mount, s3_routes, services, storage, trino_cache
      from starburst_node.boot.preparation import Preparation
      from starburst_node.constants import CATALOGS_TAG
@@ -4531,8 +4537,9 @@ Resources:
      from starburst_node.errors import NodeError
      from starburst_node.facts import Place, S3Secrets, Slot
      from starburst_node.node import Cluster, Node, tolerated
+     from starburst_node.proxy import service as proxy
      from starburst_node.relay import service as relay
-     from starburst_node.render import catalogs, log_excerpt, memory
+     from starburst_node.render import catalogs, log_excerpt, memory, properties
      from starburst_node.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
      from starburst_node.system import files, machine, network, secrets, waiting, web
      from starburst_node.system.alluxio import leader_info
@@ -4573,6 +4580,10 @@ Resources:
      		s3_routes.install(engine, place.region, keys.access_key)
      	if isinstance(settings, CoordinatorSettings) and settings.has_relay:
      		relay.start(cluster.trino(settings))
+     	if isinstance(settings, CoordinatorSettings):
+     		node.begin("starting the proxy")
+     		engine_config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+     		proxy.start(settings, place, engine_config, files.read(KEYSTORE))
      	storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares))
      	_start(engine)
      	started = services.Services(lambda service: service == "presto" and _leave_out_refused(loaded))
@@ -4618,10 +4629,10 @@ Resources:
 
 
      def hold_until(started: services.Services, storage_answers: Future[None], port: int) -> None:
-     	"""Starts Trino in parallel, but pauses it until Alluxio is ready.
+     	''
 
-     	Trino opens its port, then loads plugins and catalogs, and only then announces itself and accepts queries.
-     	"""
+
+
      	started.wait_for(
      		"presto",
      		lambda: storage_answers.done() or web.listens("127.0.0.1", port),
@@ -4664,7 +4675,7 @@ Resources:
 
 
      def _leave_out_refused(loaded: catalog_files.Loaded) -> bool:
-     	"""With static catalogs, Trino exits if a connector refuses one. Returns whether one of `catalogs` was the cause."""
+     	''
      	log = services.log_of("presto")
      	names = refused(log) & (catalogs.parse(loaded.listed).keys() - loaded.left_out.keys())
      	for name in names:
@@ -4674,7 +4685,7 @@ Resources:
 
 
      def _report_catalogs(node: Node, settings: TrinoSettings, loaded: catalog_files.Loaded) -> None:
-     	"""The watch reports live catalogs. Others are reported only here."""
+     	''
      	for name, entry in disabled(files.read(paths.LOGS / "presto.log")).items():
      		if name in loaded.texts:
      			loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(f"ERROR{entry}"))
@@ -4708,14 +4719,14 @@ Resources:
 
 
      def _answer_clients(node: Node, cluster: Cluster) -> None:
-     	"""Configures the client address before the signal, if this slot has it. The watch does so afterward."""
+     	''
      	place = cluster.place
      	device = network.devices().get(place.address)
      	if device and place.client_address != place.address and place.client_address in node.metadata.addresses(device.mac):
      		network.add_address(place.client_address, device)
      END_OF_FILE
      expand -it4 >starburst_node/boot/trino_cache.py <<'END_OF_FILE'
-     """The folder of Trino's embedded cache."""
+     ''
 
      from __future__ import annotations
 
@@ -4728,7 +4739,7 @@ Resources:
 
 
      def prepare(settings: TrinoSettings, sizes: dict[Path, int]) -> int:
-     	"""Creates `paths.CACHE` and returns its size. `sizes` has a worker's whole cache. Sizes are MiB."""
+     	''
      	size = _of_worker(settings, sizes) if isinstance(settings, WorkerSettings) else _of_coordinator(settings)
 
      	paths.CACHE.chmod(0o700)
@@ -4752,7 +4763,7 @@ Resources:
      	return size - settings.share_of_alluxio(size)
      END_OF_FILE
      expand -it4 >starburst_node/catalog_files.py <<'END_OF_FILE'
-     """Writes the files for the `catalogs` input, at boot and at runtime."""
+     ''
 
      from __future__ import annotations
 
@@ -4775,7 +4786,7 @@ Resources:
 
      @dataclass
      class Loaded:
-     	"""The files that Trino has, by catalog, and the list that they came from."""
+     	''
 
      	listed: str
      	texts: dict[str, str]
@@ -4808,7 +4819,7 @@ Resources:
 
      class _QuietHandler(SimpleHTTPRequestHandler):
      	def log_message(self, *_: object) -> None:
-     		"""Logs no requests: each worker polls every three seconds."""
+     		''
 
 
      def serve(home: Path) -> None:
@@ -4817,7 +4828,7 @@ Resources:
 
 
      def prepare(aws: Aws, context: catalogs.Context, listed: str) -> tuple[dict[str, str], dict[str, str]]:
-     	"""Writes the logins. Returns the text of each catalog, and the reason for each one that is left out."""
+     	''
      	texts, unreadable = {}, {}
      	wanted = (catalogs.own(context) if context.divides_cache else {}) | catalogs.parse(listed)
      	shares = len(set(context.caches(wanted).values()))
@@ -4833,7 +4844,7 @@ Resources:
 
 
      def with_secrets(text: str, variables: Mapping[str, str]) -> str:
-     	"""Puts the variables and the login into a catalog, for an engine that reads neither."""
+     	''
      	login = Path(properties.read(text).get("connection-credential-file", ""))
      	if login.parent == TRINO_ETC and login.suffix == ".login":
      		text = files.read(login) + properties.without(text, ["credential-provider.type", "connection-credential-file"])
@@ -4841,7 +4852,7 @@ Resources:
 
 
      def with_edits(name: str, loaded: str, wanted: str) -> str:
-     	"""Returns the text to load. If only the share of the cache changes, a bootstrap script's edits stay."""
+     	''
      	size = "fs.cache.max-sizes"
      	before, after = properties.read(loaded), properties.read(wanted)
      	if size not in before or size not in after or before | {size: after[size]} != after or not path(name).exists():
@@ -4852,7 +4863,7 @@ Resources:
 
 
      def remove_caches_of_others(catalogs_in_use: Iterable[str]) -> None:
-     	"""Deletes the caches of dropped catalogs, which Trino leaves behind."""
+     	''
      	for name in {folder.name for folder in CACHE.iterdir()}.difference(catalogs_in_use):
      		files.remove_as("presto", CACHE / name)
 
@@ -4864,10 +4875,10 @@ Resources:
      		files.write(TRINO_ETC / login.file, login.text(password), reader="presto")
      END_OF_FILE
      expand -it4 >starburst_node/constants.py <<'END_OF_FILE'
-     """Values that the plugin and the nodes must agree on.
+     ''
 
-     The plugin reads this file when it is compiled, so each value is a plain integer or string on one line.
-     """
+
+
 
      STATUS_TAG = "starburst:status"
      CATALOGS_TAG = "starburst:catalogs"
@@ -4886,6 +4897,8 @@ Resources:
      ALLUXIO_RPC_PORT = 19998
 
      CACHE_PORT = 39999
+
+     PROXY_FIRST_PORT = 39993
 
      MIN_HEAP_MIB = 1024
      DEFAULT_CACHE_PERCENT = 33
@@ -4906,15 +4919,11 @@ Resources:
      SUPERSET_ARCHIVE = "superset-6.1.0-wheels.tar"
      END_OF_FILE
      mkdir starburst_node/decide
-  NodeScript5D:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/decide/__init__.py <<'END_OF_FILE'
-     """Pure functions from observations to an action and its reason. Times are in seconds."""
+     ''
      END_OF_FILE
      expand -it4 >starburst_node/decide/catalogs.py <<'END_OF_FILE'
-     """Decides how to apply the catalog list while Trino runs."""
+     ''
 
      from __future__ import annotations
 
@@ -4963,12 +4972,12 @@ Resources:
 
 
      def changed(loaded: Mapping[str, str], wanted: Mapping[str, str]) -> list[str]:
-     	"""Returns the names of added, removed and changed catalogs."""
+     	''
      	return sorted(name for name in {*loaded, *wanted} if loaded.get(name) != wanted.get(name))
 
 
      def refused(log: str) -> set[str]:
-     	"""Returns the catalogs that kept Trino from starting. It tries all, and logs those that it adds."""
+     	''
      	failed: set[str] = set()
      	loading: set[str] = set()
      	for line in log.splitlines():
@@ -4983,16 +4992,16 @@ Resources:
 
 
      def disabled(log: str) -> dict[str, str]:
-     	"""Returns the catalogs that Trino skipped at startup, with their log entries."""
+     	''
      	return dict(re.findall(r"-- Failed to load catalog (\S+) .*((?:\n(?!\d{4}-).*)*)", log))
 
 
      def is_unreachable(error: str) -> bool:
-     	"""Returns whether a catalog failed because its server is down, not because of its properties."""
+     	''
      	return bool(re.search(r"(?i)connection refused|connect timed out|unknownhost|no route|no answer within", error))
      END_OF_FILE
      expand -it4 >starburst_node/decide/drain.py <<'END_OF_FILE'
-     """Decides when a draining node may terminate."""
+     ''
 
      from __future__ import annotations
 
@@ -5008,7 +5017,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Terms:
-     	"""The notification metadata of the lifecycle hook."""
+     	''
 
      	limit: int = 1800
      	fails_update: bool = True
@@ -5044,11 +5053,12 @@ Resources:
 
 
      def decide(role: str, terms: Terms | None, seen: Seen, elapsed: float) -> Decision:
-     	no_more_work = seen.unused_for >= FIRST_REQUEST if role == "coordinator" else _is_forgotten(seen)
+     	is_late = bool(terms and elapsed >= terms.limit)
+     	no_more_work = (seen.unused_for >= FIRST_REQUEST or is_late) if role == "coordinator" else _is_forgotten(seen)
 
      	if not seen.trino_runs or (seen.queries == 0 and no_more_work):
      		return Decision(Action.LEAVE, "drained")
-     	if terms and elapsed >= terms.limit:
+     	if terms and is_late:
      		action = Action.FAIL_AND_LEAVE if terms.fails_update else Action.LEAVE
      		return Decision(action, f"not drained within {terms.limit} seconds")
      	if not seen.queries:
@@ -5057,18 +5067,22 @@ Resources:
 
 
      def _is_forgotten(seen: Seen) -> bool:
-     	"""Returns whether all running queries started after the coordinator stopped scheduling on this worker.
+     	''
 
-     	That ends a drain before Trino's two grace periods. Shorter periods would fail queries that send a task late.
-     	"""
+
+
      	return seen.oldest_query is not None and seen.unused_for - seen.oldest_query >= NOTICE
      END_OF_FILE
+  NodeScript5D:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/decide/failover.py <<'END_OF_FILE'
-     """Decides which coordinator serves the client address.
+     ''
 
-     EC2 routes the address to one slot. Instance metadata shows for free whether it is this one, but lags.
-     The EC2 API costs a call, and can lag too.
-     """
+
+
+
 
      from __future__ import annotations
 
@@ -5139,7 +5153,7 @@ Resources:
 
 
      def _doubt(state: State, holder: str | None, slot: Slot, now: float) -> Decision:
-     	"""Decides for an active coordinator whose instance metadata lacks the address."""
+     	''
      	if holder is None:
      		return Decision(state, Action.ASK_EC2, "instance metadata lacks the address")
      	may_be_old = now < state.settled_at and (not state.former_holder or holder in ("", state.former_holder))
@@ -5149,7 +5163,7 @@ Resources:
 
 
      def _silence(state: State, holder: str | None, slot: Slot, now: float) -> Decision:
-     	"""Decides for a healthy standby when the client address does not respond."""
+     	''
      	reason = "the active coordinator is silent"
      	silence = 0 if state.silent_since is None else now - state.silent_since
      	is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number
@@ -5168,7 +5182,7 @@ Resources:
      	return Decision(taken, Action.TAKE, f"{reason}: taking its address")
      END_OF_FILE
      expand -it4 >starburst_node/decide/health.py <<'END_OF_FILE'
-     """Decides how to handle unresponsive services."""
+     ''
 
      from __future__ import annotations
 
@@ -5177,13 +5191,14 @@ Resources:
 
      KILL_AFTER = 180
 
+     PROXIES = {"alluxio-proxy", "client-proxy"}
      KILL_PROXY_AFTER = 60
      REPLACE_AFTER = 300
 
 
      @dataclass(frozen=True)
      class State:
-     	"""Start times of the waits: the last healthy poll, or the last such action."""
+     	''
 
      	kill_wait: float
      	replace_wait: float
@@ -5201,7 +5216,7 @@ Resources:
      def decide(state: State, role: str, silent: list[str], now: float) -> Decision:
      	if not silent:
      		return Decision(State(now, now), "all services answer")
-     	kill = now - state.kill_wait > (KILL_PROXY_AFTER if silent == ["alluxio-proxy"] else KILL_AFTER)
+     	kill = now - state.kill_wait > (KILL_PROXY_AFTER if PROXIES.issuperset(silent) else KILL_AFTER)
      	replace = now - state.replace_wait > REPLACE_AFTER
      	return Decision(
      		State(now if kill else state.kill_wait, now if replace else state.replace_wait),
@@ -5216,7 +5231,7 @@ Resources:
      	return (role, service) not in {("superset", "superset"), ("coordinator", "alluxio")}
      END_OF_FILE
      expand -it4 >starburst_node/decide/query_log.py <<'END_OF_FILE'
-     """Counts lost query log records."""
+     ''
 
      from __future__ import annotations
 
@@ -5235,12 +5250,12 @@ Resources:
 
      	@property
      	def waiting(self) -> int:
-     		"""Missing records that Trino may still send. Uses two polls to ignore records in flight."""
+     		''
      		return max(0, min((missing for _, missing in self.looks[-2:]), default=0) - self.counted)
 
 
      def decide(state: State, completed: int, written: int, now: float) -> tuple[State, int]:
-     	"""Returns the number of newly lost records: those missing for Trino's whole retry period."""
+     	''
      	lost_by_restart = 0
      	if completed < state.completed:
      		state, lost_by_restart = State(), state.waiting
@@ -5252,7 +5267,7 @@ Resources:
      	return State(looks, completed, lost), lost_by_restart + max(0, lost - state.counted)
      END_OF_FILE
      expand -it4 >starburst_node/decide/scaling.py <<'END_OF_FILE'
-     """Computes the number of missing workers. The stack's alarms resize the group by it."""
+     ''
 
      from __future__ import annotations
 
@@ -5273,7 +5288,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Rule:
-     	"""The tag `starburst:threads` of the worker group."""
+     	''
 
      	threads_per_worker: int
 
@@ -5282,7 +5297,7 @@ Resources:
 
      	@staticmethod
      	def parse(tag: str) -> Rule | None:
-     		"""Returns None if autoscaling is off or the tag is invalid. Others can edit it."""
+     		''
      		if not re.fullmatch(r"[1-9][0-9]{0,8}( [0-9]{1,9}){0,2}", tag.strip()):
      			return None
      		return Rule(*map(int, tag.split()))
@@ -5290,7 +5305,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Work:
-     	"""Thread time and elapsed time of a running query or task, in seconds."""
+     	''
 
      	worked: float
      	age: float
@@ -5317,7 +5332,7 @@ Resources:
 
 
      def busy_threads(looks: Sequence[Mapping[str, Work]]) -> float:
-     	"""Returns the recent average of busy threads for the work in the last poll. Polls are oldest first."""
+     	''
 
      	def threads(name: str, now: Work) -> float:
      		before = next((poll[name] for poll in looks[-POLLS : -POLLS // 2] if name in poll), Work(0, 0))
@@ -5346,7 +5361,7 @@ Resources:
      END_OF_FILE
      mkdir starburst_node/engines
      expand -it4 >starburst_node/engines/__init__.py <<'END_OF_FILE'
-     """The query engines. Each has a file here, and its rows in `packages/engines.txt`."""
+     ''
 
      from __future__ import annotations
 
@@ -5368,7 +5383,7 @@ Resources:
 
 
      def detect(libraries: Iterable[str]) -> Engine:
-     	"""Recognizes the engine of a package by the names of the files in its `lib`."""
+     	''
      	names = "\n".join(sorted(libraries))
      	for _, distribution, _, pattern in (row for row in tables.rows("engines") if row[0] == "engine"):
 
@@ -5377,7 +5392,7 @@ Resources:
      	raise NodeError("presto.packageUri is not a package of Trino, Starburst, PrestoSQL or PrestoDB")
      END_OF_FILE
      expand -it4 >starburst_node/engines/base.py <<'END_OF_FILE'
-     """The interface of a query engine, and its lookups in `packages/engines.txt`."""
+     ''
 
      from __future__ import annotations
 
@@ -5401,7 +5416,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Engine:
-     	"""One release of an engine. The defaults are those of Presto before it was forked."""
+     	''
 
      	distribution: str
 
@@ -5420,7 +5435,7 @@ Resources:
      	resolves_secrets: ClassVar[bool] = True
 
      	def jvm_options(self) -> list[str]:
-     		"""Returns the options that only this engine needs."""
+     		''
      		return []
 
      	def coordinator_properties(self) -> dict[str, object]:
@@ -5435,7 +5450,7 @@ Resources:
      		}
 
      	def catalog(self, config: Mapping[str, str]) -> dict[str, str]:
-     		"""Translates a catalog from Trino's terms, and allows what Trino allows by default."""
+     		''
      		connector, translated = config.get("connector.name"), dict(config)
      		if connector == "hive":
      			translated["connector.name"] = "hive-hadoop2"
@@ -5448,11 +5463,11 @@ Resources:
      		return ({"allow-drop-table": "true"} if connector in ("mysql", "postgresql") else {}) | translated
 
      	def workers_path(self) -> str:
-     		"""Returns the REST resource that lists a coordinator's workers."""
+     		''
      		return "/v1/node"
 
      	def token_key(self, shared_secret: bytes) -> bytes:
-     		"""Returns the key that signs the tokens between nodes."""
+     		''
      		return hashlib.sha256(shared_secret).digest()
 
      	@property
@@ -5465,7 +5480,7 @@ Resources:
 
      	@property
      	def sha256(self) -> str:
-     		"""The checksum of the published archive. Empty if it is not known."""
+     		''
      		return "".join(self._values("sha256"))
 
      	@property
@@ -5476,7 +5491,7 @@ Resources:
      		return capability in self._values("capability")
 
      	def check(self, settings: TrinoSettings) -> None:
-     		"""Rejects inputs that this engine does not support. The preview cannot if the archive was renamed."""
+     		''
      		if settings.distribution not in ("", self.distribution):
      			raise NodeError(f"presto.distribution is {settings.distribution}, but the package contains {self.title}")
      		needs = [
@@ -5503,7 +5518,7 @@ Resources:
      		return distribution == self.distribution and int(first or 0) <= self.release <= int(last or self.release)
      END_OF_FILE
      expand -it4 >starburst_node/engines/prestodb.py <<'END_OF_FILE'
-     """PrestoDB, whose releases are numbered 0.N."""
+     ''
 
      from __future__ import annotations
 
@@ -5552,7 +5567,7 @@ Resources:
      		return translated
      END_OF_FILE
      expand -it4 >starburst_node/engines/prestosql.py <<'END_OF_FILE'
-     """PrestoSQL, and Starburst before its release 354."""
+     ''
 
      from __future__ import annotations
 
@@ -5565,7 +5580,7 @@ Resources:
      		return OPENS
      END_OF_FILE
      expand -it4 >starburst_node/engines/trino.py <<'END_OF_FILE'
-     """Trino, and Starburst from its release 354 on."""
+     ''
 
      from __future__ import annotations
 
@@ -5600,22 +5615,22 @@ Resources:
      		return hmac.digest(hmac.digest(b"", shared_secret, "sha256"), b"internal-communication\1", "sha256")
      END_OF_FILE
      expand -it4 >starburst_node/errors.py <<'END_OF_FILE'
-     """Expected failures."""
+     ''
 
 
      class NodeError(Exception):
-     	"""A step failed. Users see the message in logs and tags, so it must not contain secrets."""
+     	''
 
 
      class ServiceError(NodeError):
-     	"""A service exited or is unresponsive. See its log."""
+     	''
 
      	def __init__(self, service: str, text: str) -> None:
      		super().__init__(text)
      		self.service = service
      END_OF_FILE
      expand -it4 >starburst_node/facts.py <<'END_OF_FILE'
-     """Plain data that a node collects at boot."""
+     ''
 
      from __future__ import annotations
 
@@ -5625,7 +5640,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Slot:
-     	"""A network interface of the stack, with a volume where the stack has one. Both outlive a node."""
+     	''
 
      	number: int
      	interface: str
@@ -5637,7 +5652,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Place:
-     	"""The cluster topology as one node sees it."""
+     	''
 
      	instance: str
      	region: str
@@ -5651,7 +5666,7 @@ Resources:
 
      @dataclass(frozen=True)
      class CacheCounts:
-     	"""Cache statistics of one worker, in bytes. Hits and S3 fetches are keyed by counter."""
+     	''
 
      	hit: Mapping[str, int]
      	fetched: Mapping[str, int]
@@ -5660,7 +5675,7 @@ Resources:
 
      @dataclass(frozen=True)
      class S3Secrets:
-     	"""Keys for S3, empty for the instance's own credentials, and Alluxio's secret properties."""
+     	''
 
      	access_key: str = field(default="", repr=False)
      	secret_key: str = field(default="", repr=False)
@@ -5669,7 +5684,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Provider:
-     	"""The identity provider, and this cluster's client there. A URL is empty if it is not known or not used."""
+     	''
 
      	client: str
      	secret: str = field(repr=False)
@@ -5687,7 +5702,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Download:
-     	"""A file to fetch, and the input to name in errors."""
+     	''
 
      	input: str
      	uri: str
@@ -5695,15 +5710,11 @@ Resources:
 
      	@property
      	def name(self) -> str:
-     		"""The file name, without the query string, which may contain a token."""
+     		''
      		return self.uri.partition("?")[0].rpartition("/")[2]
      END_OF_FILE
-  NodeScript5E:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/node.py <<'END_OF_FILE'
-     """Status reporting, and the state that the boot saves for the watch."""
+     ''
 
      from __future__ import annotations
 
@@ -5731,7 +5742,7 @@ Resources:
 
      @contextlib.contextmanager
      def tolerated(consequence: str) -> Iterator[None]:
-     	"""Logs and ignores the failure of an optional step."""
+     	''
      	try:
      		yield
      	except (NodeError, OSError) as error:
@@ -5756,7 +5767,7 @@ Resources:
      		log.info("step: %s", step)
 
      	def report(self, status: str) -> None:
-     		"""Shows a status in the log, on the console and in a tag. A signal to CloudFormation carries no reason."""
+     		''
      		status = redact(status)
      		log.info("status: %s", status)
      		self._write_to_console([status])
@@ -5765,7 +5776,7 @@ Resources:
      			self.aws.tag(STATUS_TAG, status)
 
      	def keep_end_of_log(self, text: str) -> None:
-     		"""Copies a log's tail to the console and tags, which outlive the log group. The plugin shows the tags."""
+     		''
      		lines = log_excerpt.last_lines(redact(text), CONSOLE_LINES)
      		self._write_to_console(lines)
 
@@ -5779,7 +5790,7 @@ Resources:
      			console.writelines(f"starburst: {line}\n" for line in lines)
 
      	def signal(self, status: str) -> bool:
-     		"""Returns whether CloudFormation accepted the signal. An idle stack rejects it."""
+     		''
      		with tolerated(f"CloudFormation did not take the signal {status}"):
      			self.aws.signal(status)
      			return True
@@ -5792,7 +5803,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Cluster:
-     	"""Cluster details discovered at boot."""
+     	''
 
      	place: Place
      	engine: Engine
@@ -5815,7 +5826,7 @@ Resources:
      		return Cluster(place, engine, slots, saved["has_keys"])
 
      	def trino(self, settings: TrinoSettings) -> Trino:
-     		"""Takes the shared secret from Trino's file, where the user's folder or script may have changed it."""
+     		''
      		config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
      		secret = config.get("internal-communication.shared-secret", "").strip()
      		has_login = isinstance(settings, CoordinatorSettings) and settings.login
@@ -5823,7 +5834,7 @@ Resources:
      		return Trino(self.engine, self.place.instance, self.place.address, settings.port, secret, *https)
      END_OF_FILE
      expand -it4 >starburst_node/node_rules.py <<'END_OF_FILE'
-     """The node's own access rules at runtime. A catalog change and a drain can write them concurrently."""
+     ''
 
      import threading
 
@@ -5846,7 +5857,7 @@ Resources:
 
 
      def refuse_queries(engine: Engine) -> None:
-     	"""Trino checks this only when a query starts, so running queries continue."""
+     	''
      	files.write(REFUSING, "")
      	if engine.distribution == "prestodb":
      		files.write(FILE, prestodb_login.rules(takes_queries=False), reader="presto")
@@ -5907,6 +5918,7 @@ Resources:
      # Capabilities that change the configuration or the calls of a node.
      capability openmetrics trino
      capability certificate-reload trino prestosql
+     capability sni-host-check prestodb:287-
      capability live-catalogs trino:476-
      capability alluxio-client trino:0-481 prestosql
      capability s3-cross-region-access trino:476-
@@ -5920,6 +5932,10 @@ Resources:
      # All catalogs of a node share one file cache.
      capability shared-file-cache trino:484-
      END_OF_FILE
+  NodeScript5E:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/packages/metastore.txt <<'END_OF_FILE'
      # Hive metastore files from Maven Central: one URI and SHA-256 per line.
      # The archive brings Guava 19 and Derby 10.10; both are deleted from its lib/ before the jars are added.
@@ -5971,7 +5987,7 @@ Resources:
      https://repo1.maven.org/maven2/io/trino/trino-server/476/trino-server-476.tar.gz cfd5accde17e8ebd251eeeb78aed1f490e77bb3a164d95a0f454bf8a7c1cbd3f
      END_OF_FILE
      expand -it4 >starburst_node/paths.py <<'END_OF_FILE'
-     """Paths on a node. Bootstrap scripts and custom images rely on them."""
+     ''
 
      from pathlib import Path
 
@@ -6001,10 +6017,10 @@ Resources:
      END_OF_FILE
      mkdir starburst_node/preload
      expand -it4 >starburst_node/preload/__init__.py <<'END_OF_FILE'
-     """`alluxio.preload`: the active coordinator keeps folders loaded, and workers read them through Alluxio."""
+     ''
      END_OF_FILE
      expand -it4 >starburst_node/preload/loader.py <<'END_OF_FILE'
-     """Loads folders into Alluxio, and then into Trino's cache."""
+     ''
 
      from __future__ import annotations
 
@@ -6037,7 +6053,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Loader:
-     	"""One pass over the folders, for one set of workers."""
+     	''
 
      	settings: TrinoSettings
      	folders: Mapping[str, Folder]
@@ -6167,13 +6183,13 @@ Resources:
 
 
      def _retry_later(folder: Folder) -> None:
-     	"""Files are written before they are committed, and often before their table exists."""
+     	''
      	folder.warm_at = time.monotonic() + min(LONGEST_WARM_PAUSE, LIST_SECONDS * folder.warm_attempts**2)
      	folder.warm_attempts += 1
 
 
      def _by_table(folder: Folder, files: Iterable[S3File]) -> defaultdict[warming.Table | None, list[S3File]]:
-     	"""Groups files by the table with the longest matching location."""
+     	''
      	groups: defaultdict[warming.Table | None, list[S3File]] = defaultdict(list)
      	for file in files:
      		parent = file.key.rpartition("/")[0]
@@ -6183,7 +6199,7 @@ Resources:
      	return groups
      END_OF_FILE
      expand -it4 >starburst_node/preload/progress.py <<'END_OF_FILE'
-     """The state of the preloaded folders, and its summary for the plugin and the dashboard."""
+     ''
 
      from __future__ import annotations
 
@@ -6197,7 +6213,7 @@ Resources:
 
      @dataclass
      class Folder:
-     	"""The state of one folder on one set of workers. Times are those of `time.monotonic`."""
+     	''
 
      	files: frozenset[S3File] = frozenset()
      	size: int = 0
@@ -6225,7 +6241,7 @@ Resources:
 
 
      def percent(folders: Mapping[str, Folder]) -> int:
-     	"""Returns the share of the folders' bytes that Alluxio has."""
+     	''
      	return 100 * sum(one.loaded_bytes for one in folders.values()) // max(1, sum(one.size for one in folders.values()))
 
 
@@ -6234,12 +6250,12 @@ Resources:
 
 
      def summary(folders: Mapping[str, Folder]) -> str:
-     	"""Returns `DONE/ALL PERCENT;PROBLEM;PROBLEM`, which the plugin parses."""
+     	''
      	done = sum(one.is_done for one in folders.values())
      	return ";".join([f"{done}/{len(folders)} {percent(folders)}", *problems(folders)])
      END_OF_FILE
      expand -it4 >starburst_node/preload/queries.py <<'END_OF_FILE'
-     """Runs the queries that warm Trino's cache, and counts them, so that autoscaling can ignore them."""
+     ''
 
      from __future__ import annotations
 
@@ -6257,15 +6273,15 @@ Resources:
 
 
      class OutdatedError(Exception):
-     	"""The workers or the list of folders changed during a load."""
+     	''
 
 
      class QueryError(NodeError):
-     	"""Trino accepted a query, and it failed."""
+     	''
 
 
      class OwnQueries:
-     	"""Runs one query at a time."""
+     	''
 
      	def __init__(self, trino: Trino) -> None:
      		self._trino = trino
@@ -6274,7 +6290,7 @@ Resources:
      		self.latest_id = ""
 
      	def rows(self, sql: str, check_current: Callable[[], None]) -> list[Any]:
-     		"""Cancels the query if `check_current` raises."""
+     		''
      		check_current()
      		with closing(self._trino.responses(NODE_USER, sql)) as responses:
 
@@ -6294,10 +6310,10 @@ Resources:
      		return rows
      END_OF_FILE
      expand -it4 >starburst_node/preload/routes.py <<'END_OF_FILE'
-     """Switches a worker's Trino between S3 and Alluxio, folder by folder.
+     ''
 
-     Both return the same content (see `ALWAYS_SYNC`), so the workers need not switch together. Coordinators always use S3.
-     """
+
+
 
      from __future__ import annotations
 
@@ -6319,12 +6335,12 @@ Resources:
 
 
      def offer(home: Path, folders: Iterable[str]) -> None:
-     	"""Publishes the loaded folders on a coordinator."""
+     	''
      	files.update(home / "public/preloaded", ",".join(folders), reader="")
 
 
      def follow(root: str, place: Place) -> PollResult:
-     	"""Routes the active coordinator's loaded folders to Alluxio. Without an answer, everything is read from S3."""
+     	''
      	if not is_generated(files.read(paths.S3_MAPPING), place.region):
      		return PollResult("a custom s3.json", "keep the custom s3.json, so no folder is read through Alluxio", 60)
      	offered = web.answer(f"http://{place.client_address}:{LIST_PORT}/preloaded", 3)
@@ -6335,17 +6351,13 @@ Resources:
 
 
      def is_generated(text: str, region: str) -> bool:
-     	"""A mapping from the user's folder or script can restrict access, so it is never replaced."""
+     	''
      	with contextlib.suppress(ValueError, LookupError, TypeError):
      		return text == catalogs.mapping_of([one["prefix"] for one in json.loads(text)["mappings"][:-1]], region)
      	return False
      END_OF_FILE
-  NodeScript5F:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/preload/warming.py <<'END_OF_FILE'
-     """Fills Trino's cache by reading the tables in a folder."""
+     ''
 
      from __future__ import annotations
 
@@ -6382,12 +6394,12 @@ Resources:
 
 
      def table_name(folder: str) -> str:
-     	"""Returns the usual name of the table in a folder. Iceberg and Delta Lake append a random suffix."""
+     	''
      	return re.sub(r"-[0-9a-f]{32}$", "", folder.lower()).replace("-", "_")
 
 
      def find_tables(query: Query, catalog: str, bucket: str, files: Iterable[S3File]) -> Iterator[Table]:
-     	"""Finds the tables that are named like a folder of these files. No metastore can search by location."""
+     	''
      	folders = {(depth, part) for file in files for depth, part in enumerate(file.key.split("/")[:-1])}
      	names = list(dict.fromkeys(table_name(part) for _, part in sorted(folders) if "=" not in part))[:MAX_LIST]
      	if not names:
@@ -6410,7 +6422,7 @@ Resources:
 
 
      def read(query: Query, table: Table, files: Iterable[S3File], workers: int) -> Iterator[S3File]:
-     	"""Reads all columns of these files, and yields the files that belong to the table."""
+     	''
      	counts = ", ".join(f"count({quoted(row[0])})" for row in query(f"SHOW COLUMNS FROM {table.name}"))
      	for batch in _batches(files, workers * BYTES_PER_WORKER):
      		by_path = {table.bucket_uri + file.key: file for file in batch}
@@ -6434,16 +6446,387 @@ Resources:
      def _literals(texts: Iterable[str]) -> str:
      	return ", ".join(quoted(text, "'") for text in texts)
      END_OF_FILE
+     mkdir starburst_node/proxy
+     expand -it4 >starburst_node/proxy/__init__.py <<'END_OF_FILE'
+     ''
+     END_OF_FILE
+     expand -it4 >starburst_node/proxy/config.py <<'END_OF_FILE'
+     ''
+
+
+
+
+
+     from __future__ import annotations
+
+     from collections.abc import Mapping
+     from dataclasses import dataclass
+
+     from starburst_node import paths
+     from starburst_node.constants import PROXY_FIRST_PORT
+     from starburst_node.facts import Place
+     from starburst_node.render import properties
+
+     FOLDER = paths.RUN / "proxy"
+     CERTIFICATE = FOLDER / "tls.pem"
+
+     ROUTES = FOLDER / "routes.map"
+     SOCKETS = FOLDER / "sockets"
+     DEFAULT = "default"
+
+     LOCAL, LEAVING, REFUSE = "local", "leaving", "refuse"
+
+     ENGINE = "127.0.0.77"
+     STATUS_PATH = "/starburst-proxy"
+     RESULT = "^/v1/statement/(queued|executing)/([0-9]+_){3}[a-z0-9]{5}(/[a-z0-9]+){1,2}$"
+     HOLD_SECONDS = 300
+     STOP_SECONDS = 10
+     REFUSAL = "The coordinator is being replaced, and no standby is ready. Try again in a few minutes."
+
+
+     @dataclass(frozen=True)
+     class Listener:
+     	scheme: str
+
+     	port: int
+
+     	@property
+     	def client_port(self) -> int:
+     		return PROXY_FIRST_PORT + (self.scheme == "https")
+
+     	@property
+     	def peer_port(self) -> int:
+     		''
+     		return self.client_port + 2
+
+
+     def own_tls_setting(config: Mapping[str, str], port: int) -> str:
+     	''
+     	usual = {"enabled": "true", "port": str(port), "keystore.path": str(paths.TRINO_ETC / "tls.pem")}
+     	for name, value in config.items():
+     		setting = name.removeprefix("http-server.https.")
+     		if setting not in (name, "ssl-context.refresh-time", "sni-host-check") and usual.get(setting) != value.strip():
+     			return name
+     		if name.endswith("authentication.type") and "certificate" in value.lower():
+     			return name
+     	return ""
+
+
+     def target(address: str, *, has_proxy: bool) -> str:
+     	''
+     	return f"to-{address}-{'proxy' if has_proxy else 'engine'}"
+
+
+     def render(place: Place, listeners: list[Listener], *, has_internal_tls: bool) -> str:
+     	lines = [
+     		"global",
+
+     		"tune.bufsize 2097152",
+     		"tune.http.maxhdr 2000",
+     		f"stats socket {SOCKETS}/admin mode 600 level admin",
+     		f"hard-stop-after {STOP_SECONDS}s",
+     		"defaults",
+     		"mode http",
+     		"option abortonclose",
+     		"timeout connect 5s",
+     		"timeout check 30s",
+     		"timeout client 10m",
+     		"timeout server 10m",
+     		"timeout http-request 1m",
+     		"timeout http-keep-alive 3m",
+     		"frontend hold",
+     		"mode tcp",
+     		f"bind {SOCKETS}/hold mode 600",
+     		"tcp-request inspect-delay 10ms",
+     		"tcp-request content reject if WAIT_END",
+     	]
+     	for listener in listeners:
+     		lines += _frontend(place, listener, has_internal_tls=has_internal_tls and listener.scheme == "https")
+     		lines += _routing(listener.scheme, listeners[-1].scheme)
+     		lines += _backends(place, listener, listeners[0].port)
+     	return properties.lines(lines)
+
+
+     def _frontend(place: Place, listener: Listener, *, has_internal_tls: bool) -> list[str]:
+     	tls = f" ssl crt {CERTIFICATE} alpn http/1.1" if listener.scheme == "https" else ""
+
+     	clients = f"bind {place.address}:{listener.client_port} transparent name clients"
+
+     	only_redirected = f"tcp-request connection reject if {{ so_name clients }} !{{ dst_port {listener.port} }}"
+     	frontend = [
+     		f"frontend {listener.scheme}",
+     		f"bind {place.address}:{listener.peer_port} transparent name peers accept-proxy{tls}",
+     		"acl from_peer so_name peers",
+     		f"tcp-request connection reject if from_peer !{{ src {' '.join(place.coordinators)} }}",
+     	]
+     	if not has_internal_tls:
+     		return [*frontend, clients + tls, only_redirected]
+
+     	return [
+     		"listen tls",
+     		"mode tcp",
+     		clients,
+     		only_redirected,
+     		"tcp-request inspect-delay 5s",
+     		"tcp-request content accept if { req.ssl_hello_type 1 }",
+     		"use-server workers if { req.ssl_sni -m end .ip }",
+     		f"server workers {ENGINE}:{listener.port} weight 0 source 0.0.0.0 usesrc clientip",
+     		f"server clients {SOCKETS}/https send-proxy-v2",
+     		*frontend,
+     		f"bind {SOCKETS}/https mode 600 accept-proxy{tls}",
+     	]
+
+
+     def _routing(scheme: str, best_scheme: str) -> list[str]:
+     	respond = "http-request return content-type text/plain status"
+     	has_result = "{ var(txn.is_result) -m found } { status 200 }"
+     	return [
+     		"acl is_new path /v1/statement /v1/statement/",
+
+     		"acl is_of_client path_beg /v1/statement /v1/query/ /v1/stage/ /ui /oauth2",
+     		f"http-request set-var(txn.target) str({DEFAULT}),map({ROUTES})",
+     		"http-request set-var(txn.suffix) path,field(4,_),field(1,/.)",
+     		f"http-request set-var(txn.target) var(txn.suffix),map({ROUTES})",
+
+     		f"http-request set-var(txn.is_result) bool(1) if {{ method GET }} {{ path_reg '{RESULT}' }}",
+     		f"http-response set-map({ROUTES}) %[var(txn.suffix)] %[var(txn.target)] if {has_result}",
+     		f'{respond} 200 lf-string "%[var(txn.target)] {best_scheme}" if from_peer {{ path {STATUS_PATH} }}',
+     		f"http-request set-var(txn.target) str({LOCAL}) if from_peer",
+     		f'{respond} 503 string "{REFUSAL}" if is_new {{ var(txn.target) -m str {REFUSE} }}',
+     		f"use_backend %[var(txn.target)]-{scheme} if is_of_client {{ var(txn.target) -m beg to- }}",
+     		f"use_backend new-{scheme} if is_new",
+     		f"default_backend engine-{scheme}",
+     	]
+
+
+     def _backends(place: Place, listener: Listener, http_port: int) -> list[str]:
+
+     	tls = " ssl verify none" if listener.scheme == "https" else ""
+     	engine = f"server engine {ENGINE}:{listener.port}{tls} source 0.0.0.0 usesrc clientip"
+     	lines = [
+     		f"backend engine-{listener.scheme}",
+     		engine,
+
+     		f"backend new-{listener.scheme}",
+     		f"retries {HOLD_SECONDS}",
+     		"option redispatch 1",
+     		"balance first",
+     		"option httpchk GET /v1/info",
+     		"http-check expect string '\"starting\":false'",
+     		f"{engine} check port {http_port} inter 1s fastinter 500 fall 1 rise 3",
+     		f"server hold {SOCKETS}/hold backup ssl verify none",
+     	]
+     	for peer in sorted(set(place.coordinators) - {place.address}):
+     		for has_proxy, port in ((True, f"{listener.peer_port} send-proxy-v2"), (False, str(listener.port))):
+     			lines.append(f"backend {target(peer, has_proxy=has_proxy)}-{listener.scheme}")
+     			lines.append(f"server peer {peer}:{port}{tls} source {place.address}")
+     	return lines
+     END_OF_FILE
+     expand -it4 >starburst_node/proxy/restart.py <<'END_OF_FILE'
+     ''
+
+     import contextlib
+     import threading
+     import time
+     from collections.abc import Iterator
+
+     from starburst_node.errors import NodeError
+     from starburst_node.proxy import service as proxy
+     from starburst_node.system import machine
+     from starburst_node.system.trino import Trino
+
+
+     QUIET_SECONDS = 2
+     _restarting = threading.Lock()
+
+
+     @contextlib.contextmanager
+     def if_idle(trino: Trino) -> Iterator[None]:
+     	''
+     	with _restarting:
+     		try:
+     			proxy.hold_new_queries(hold=True)
+     			time.sleep(QUIET_SECONDS)
+     			if trino.counts().running:
+     				raise NodeError("a query has started, so the restart is postponed")
+     			yield
+     			machine.restart("presto")
+     		finally:
+
+     			proxy.hold_new_queries(hold=False)
+     END_OF_FILE
+  NodeScript5F:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/proxy/service.py <<'END_OF_FILE'
+     ''
+
+     from __future__ import annotations
+
+     import contextlib
+     import itertools
+     import socket
+     import time
+     from collections.abc import Iterator, Mapping
+     from dataclasses import dataclass
+
+     from starburst_node.errors import NodeError
+     from starburst_node.facts import Place
+     from starburst_node.proxy import config
+     from starburst_node.proxy.config import CERTIFICATE, ROUTES, Listener
+     from starburst_node.render import properties
+     from starburst_node.settings import CoordinatorSettings
+     from starburst_node.system import files, machine, network, process, waiting
+     from starburst_node.system.log import log
+
+
+     SERVICE = "client-proxy"
+     USER = "client-proxy"
+     CONFIG = config.FOLDER / "haproxy.cfg"
+     COMMAND = ("/usr/sbin/haproxy", "-db", "-f", str(CONFIG))
+     HTTP, HTTPS = Listener("http", 0), Listener("https", 0)
+
+
+     @dataclass(frozen=True)
+     class Status:
+     	is_leaving: bool
+     	serves_https: bool
+
+
+     def start(settings: CoordinatorSettings, place: Place, engine_config: Mapping[str, str], keystore: str) -> None:
+     	''
+     	machine.add_user(USER, config.FOLDER)
+     	files.give(USER, config.SOCKETS)
+     	files.write(ROUTES, f"{config.DEFAULT} {config.LOCAL}\n")
+     	listeners = [Listener("http", settings.port)]
+     	if settings.has_https:
+     		both = [*listeners, Listener("https", settings.https_port)]
+     		try:
+     			if setting := config.own_tls_setting(engine_config, settings.https_port):
+     				raise NodeError(f"config.properties sets {setting}")
+     			files.write(CERTIFICATE, _pem(keystore), reader=USER)
+     			_configure(place, both, engine_config)
+     			listeners = both
+     		except NodeError as error:
+     			log.info("the proxy does not serve HTTPS, so a drain refuses new queries: %s", error)
+     			CERTIFICATE.unlink(missing_ok=True)
+     	_configure(place, listeners, engine_config)
+     	network.keep_replies_local(config.ENGINE)
+
+     	machine.start(SERVICE, USER, COMMAND, capability="CAP_NET_RAW")
+     	for one in listeners:
+     		network.redirect(place.client_address, one.port, f"{place.address}:{one.client_port}")
+
+
+     def _configure(place: Place, listeners: list[Listener], engine_config: Mapping[str, str]) -> None:
+     	has_internal_tls = engine_config.get("internal-communication.https.required", "").strip().lower() == "true"
+     	files.write(CONFIG, config.render(place, listeners, has_internal_tls=has_internal_tls))
+     	process.run(*COMMAND, "-c")
+
+
+     def serves_https() -> bool:
+     	return CERTIFICATE.exists()
+
+
+     def status(own_address: str, address: str) -> Status | None:
+     	''
+     	request = f"PROXY UNKNOWN\r\nGET {config.STATUS_PATH} HTTP/1.0\r\n\r\n"
+     	try:
+     		with socket.create_connection((address, HTTP.peer_port), 2, (own_address, 0)) as connection:
+     			target, scheme = _exchange(connection, request).rpartition("\n")[2].split()
+     	except (OSError, ValueError):
+     		return None
+     	return Status(target != config.LOCAL, scheme == "https")
+
+
+     def answers(own_address: str) -> bool:
+     	return status(own_address, own_address) is not None
+
+
+     def route_new_queries(target: str) -> None:
+     	''
+     	if error := _command(f"set map {ROUTES} {config.DEFAULT} {target}"):
+     		raise NodeError(f"HAProxy refuses a route: {error}")
+     	entries = _command(f"show map {ROUTES}").splitlines()
+     	files.update(ROUTES, properties.lines(entry.partition(" ")[2] for entry in entries), reader="")
+
+
+     def hold_new_queries(*, hold: bool) -> None:
+     	for scheme in ("http", "https") if serves_https() else ("http",):
+     		_command(f"{'disable' if hold else 'enable'} server new-{scheme}/engine")
+
+
+     def set_certificate(keystore: str) -> None:
+     	pem = _pem(keystore)
+     	if not serves_https() or files.read(CERTIFICATE) == pem:
+     		return
+     	response = _command(f"set ssl cert {CERTIFICATE} <<\n{pem}")
+     	if response.startswith("Transaction"):
+     		response = _command(f"commit ssl cert {CERTIFICATE}")
+     	if "Success!" not in response:
+     		raise NodeError(f"HAProxy refuses the certificate: {' '.join(response.split())}")
+     	files.write(CERTIFICATE, pem, reader=USER)
+
+
+     def stop() -> None:
+     	''
+     	network.ignore_new_connections(HTTP.client_port, HTTPS.client_port)
+
+     	time.sleep(0.1)
+
+     	with _admin() as connection, connection.makefile(errors="replace") as responses:
+
+     		def is_idle() -> bool:
+     			connection.sendall(b"show sess\n")
+     			streams = "".join(itertools.takewhile(lambda line: line != "\n", responses))
+     			return " fe=http" not in streams and not network.has_unsent_data(HTTP.client_port, HTTPS.client_port)
+
+
+     		connection.sendall(b"prompt\n")
+     		responses.readline()
+     		machine.kill(SERVICE, "USR1")
+     		waiting.until(is_idle, config.STOP_SECONDS, "a request takes long", 0.05)
+     		machine.kill(SERVICE, "TERM")
+
+
+     def _pem(keystore: str) -> str:
+     	''
+     	blocks = keystore[: keystore.rfind("-----") + len("-----")]
+     	return properties.lines(filter(None, map(str.strip, blocks.splitlines())))
+
+
+     def _command(text: str) -> str:
+     	with _admin() as connection:
+     		return _exchange(connection, f"{text}\n")
+
+
+     @contextlib.contextmanager
+     def _admin() -> Iterator[socket.socket]:
+     	try:
+     		with socket.socket(socket.AF_UNIX) as connection:
+     			connection.settimeout(10)
+     			connection.connect(str(config.SOCKETS / "admin"))
+     			yield connection
+     	except OSError as error:
+     		raise NodeError(f"HAProxy does not answer: {error}") from None
+
+
+     def _exchange(connection: socket.socket, request: str) -> str:
+     	connection.sendall(request.encode())
+     	with connection.makefile(errors="replace") as response:
+     		return response.read(2**20).strip()
+     END_OF_FILE
      mkdir starburst_node/relay
      expand -it4 >starburst_node/relay/__init__.py <<'END_OF_FILE'
-     """A loopback service on the coordinator that runs as its own user.
+     ''
 
-     It writes the query log, proxies Trino's calls to the identity provider, and fetches Trino's metrics for the CloudWatch
-     agent. Trino sends a key with each record and token request, so other processes cannot forge them.
-     """
+
+
+
      END_OF_FILE
      expand -it4 >starburst_node/relay/jwt.py <<'END_OF_FILE'
-     """Access tokens that are JSON Web Tokens. `openssl` checks their signatures. Source: RFC 7515, 7518 and 7519."""
+     ''
 
      from __future__ import annotations
 
@@ -6472,7 +6855,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Jwt:
-     	"""A parsed but unverified token."""
+     	''
 
      	header: dict[str, Any]
      	claims: dict[str, Any]
@@ -6481,7 +6864,7 @@ Resources:
 
      	@staticmethod
      	def parse(token: str) -> Jwt | None:
-     		"""Returns None for a malformed or unsigned token."""
+     		''
      		if not (parts := re.fullmatch(r"(([\w-]+)\.([\w-]+))\.([\w-]+)", token, re.ASCII)):
      			return None
      		try:
@@ -6492,7 +6875,7 @@ Resources:
      		return Jwt(header, claims, parts[1], signature) if is_signed and isinstance(claims, dict) else None
 
      	def fits(self, key: Mapping[str, Any]) -> bool:
-     		"""Returns whether a JSON Web Key matches the header."""
+     		''
      		algorithm = str(self.header["alg"])
      		return (
      			bool(ALGORITHM.fullmatch(algorithm))
@@ -6525,7 +6908,7 @@ Resources:
 
 
      def _public_key(key: Mapping[str, Any]) -> bytes:
-     	"""Returns a SubjectPublicKeyInfo."""
+     	''
      	if key["kty"] == "RSA":
      		kind, numbers = RSA, _integers(_bytes(key["n"]), _bytes(key["e"]))
      	else:
@@ -6543,7 +6926,7 @@ Resources:
      	return bytes([tag] if len(content) < 0x80 else [tag, 0x80 + len(length)]) + length + content
      END_OF_FILE
      expand -it4 >starburst_node/relay/records.py <<'END_OF_FILE'
-     """The file of the query log, which the CloudWatch agent sends."""
+     ''
 
      from __future__ import annotations
 
@@ -6563,7 +6946,7 @@ Resources:
 
 
      def count(file: Path) -> tuple[str, int]:
-     	"""Returns the id of Trino's current process, and how many of its queries have a record."""
+     	''
      	trino, _, number = files.read(file).partition(" ")
      	return trino, int(number) if number.isdigit() else 0
 
@@ -6576,7 +6959,7 @@ Resources:
      		self._written: dict[str, None] = {}
 
      	def add(self, event: Any) -> None:
-     		"""Raises `OSError` unless the whole record is in the file."""
+     		''
      		query, line = event["metadata"]["queryId"], query_log.record(event)
      		with self._lock:
      			if query in self._written:
@@ -6611,7 +6994,7 @@ Resources:
      				newer.replace(older)
      END_OF_FILE
      expand -it4 >starburst_node/relay/server.py <<'END_OF_FILE'
-     """The relay's HTTP interface."""
+     ''
 
      from __future__ import annotations
 
@@ -6699,7 +7082,7 @@ Resources:
      			self._fail(503, f"a record was not written: {error}")
 
      	def log_request(self, code: object = "", size: object = "") -> None:
-     		"""Only failures are logged."""
+     		''
 
      	def _credential(self, scheme: str) -> str:
      		if not (found := re.fullmatch(rf"{scheme} ([!-~]+)", self.headers.get("Authorization", ""))):
@@ -6734,7 +7117,7 @@ Resources:
      		self.wfile.write(body)
      END_OF_FILE
      expand -it4 >starburst_node/relay/service.py <<'END_OF_FILE'
-     """Configures and starts the relay."""
+     ''
 
      from __future__ import annotations
 
@@ -6756,7 +7139,7 @@ Resources:
 
 
      def prepare() -> str:
-     	"""Returns the key for Trino."""
+     	''
      	machine.add_user(USER, FOLDER)
      	key = files.read(FOLDER / "key") or token_hex(16)
      	files.update(FOLDER / "key", key, reader=USER)
@@ -6779,7 +7162,7 @@ Resources:
      	return bool(web.answer(f"{RELAY}/alive"))
      END_OF_FILE
      expand -it4 >starburst_node/relay/tokens.py <<'END_OF_FILE'
-     """Trino's requests to the identity provider. Only tokens that were issued for this cluster's client get an identity."""
+     ''
 
      from __future__ import annotations
 
@@ -6811,11 +7194,11 @@ Resources:
 
 
      class RefusedError(NodeError):
-     	"""A token was rejected."""
+     	''
 
 
      class _Memory(Generic[Value]):
-     	"""A cache keyed by token hash. Evicts the oldest entry."""
+     	''
 
      	def __init__(self) -> None:
      		self._lock = threading.Lock()
@@ -6838,14 +7221,14 @@ Resources:
      		self._keys: tuple[float, list[Any]] = (-KEYS_SECONDS, [])
 
      	def fetch(self, provider: Provider, form: bytes) -> tuple[int, bytes]:
-     		"""Sends a request for tokens with the current client secret."""
+     		''
      		status, body = login_server.ask(provider.token_url, form, _as_client(provider))
      		if isinstance(token := _members(status, body).get("access_token"), str):
      			self._own.set(token, True)
      		return status, body
 
      	def identity(self, provider: Provider, token: str) -> bytes:
-     		"""Returns a token's claims as a userinfo response."""
+     		''
      		until, claims = self._identities.get(token) or (0, b"")
      		if time.monotonic() >= until:
      			claims = self._userinfo(provider, token) if provider.userinfo_url else self._claims(provider, token)
@@ -6853,7 +7236,7 @@ Resources:
      		return claims
 
      	def _userinfo(self, provider: Provider, token: str) -> bytes:
-     		"""The userinfo endpoint validates a token, but accepts those of any client."""
+     		''
      		jwt = Jwt.parse(token)
      		if not (self._own.get(token) or (jwt and _is_for(provider, jwt.claims)) or _introspect(provider, token)):
      			raise RefusedError("it was not issued for this cluster's client")
@@ -6864,7 +7247,7 @@ Resources:
      		return body
 
      	def _claims(self, provider: Provider, token: str) -> bytes:
-     		"""Runs Trino's checks. A token without an audience must also belong to this client."""
+     		''
      		jwt = Jwt.parse(token)
      		if not jwt or not any(map(jwt.is_signed_by, self._keys_for(provider, jwt))):
      			raise RefusedError("it is no JWT with a signature of the identity provider")
@@ -6894,7 +7277,7 @@ Resources:
 
 
      def _introspect(provider: Provider, token: str) -> bool:
-     	"""Asks the identity provider whose token it is. Source: RFC 7662."""
+     	''
      	if provider.introspection_url:
      		form = urlencode({"token": token, "token_type_hint": "access_token"}).encode()
      		about = _members(*login_server.ask(provider.introspection_url, form, _as_client(provider)))
@@ -6906,20 +7289,20 @@ Resources:
 
 
      def _as_client(provider: Provider) -> dict[str, str]:
-     	"""Source: RFC 6749, section 2.3.1."""
+     	''
      	pair = base64.b64encode(f"{quote_plus(provider.client)}:{quote_plus(provider.secret)}".encode()).decode()
      	return {"Authorization": f"Basic {pair}", **FORM}
 
 
      def _members(status: int, body: bytes) -> dict[str, Any]:
-     	"""Returns the JSON object of a successful response, or else {}."""
+     	''
      	with contextlib.suppress(ValueError):
      		if status == 200 and isinstance(members := json.loads(body), dict):
      			return members
      	return {}
      END_OF_FILE
      expand -it4 >starburst_node/releases.py <<'END_OF_FILE'
-     """The packages that nodes install. The lists are in `packages`."""
+     ''
 
      from __future__ import annotations
 
@@ -6931,7 +7314,7 @@ Resources:
 
 
      def pinned(name: str, of_input: str) -> list[Download]:
-     	"""Returns the packages of a list."""
+     	''
      	return [Download(of_input, uri, sha256) for uri, sha256 in tables.rows(name)]
 
 
@@ -6971,10 +7354,10 @@ Resources:
      END_OF_FILE
      mkdir starburst_node/render
      expand -it4 >starburst_node/render/__init__.py <<'END_OF_FILE'
-     """The text of every file that a node writes, as pure functions of its settings."""
+     ''
      END_OF_FILE
      expand -it4 >starburst_node/render/access.py <<'END_OF_FILE'
-     """Trino's access controls: those that the node needs for itself, and the one for the inputs."""
+     ''
 
      from __future__ import annotations
 
@@ -6997,13 +7380,13 @@ Resources:
 
 
      def of_worker(drain_user: str) -> dict[str, str]:
-     	"""Lets one user shut the worker down. Only this node knows the name. All may read, as by default."""
+     	''
      	rules = {"system_information": [{"user": drain_user, "allow": ["read", "write"]}, {"allow": ["read"]}]}
      	return {"drain.json": json.dumps(rules) + "\n", ACCESS_CONTROL: file_rules(str(TRINO_ETC / "drain.json"))}
 
 
      def of_coordinator(settings: CoordinatorSettings, etc: Mapping[str, str]) -> dict[str, str]:
-     	"""Returns the files to add or replace, once the user's folder is in `etc`. The folder's rules and groups stay."""
+     	''
      	text = etc["config.properties"]
      	config = properties.read(text)
 
@@ -7028,10 +7411,10 @@ Resources:
 
 
      def catalog_rules(owner: str, *, takes_queries: bool = True) -> str:
-     	"""Lets only the owner create catalogs, because a catalog can send the secrets of others to any server.
+     	''
 
-     	A request must pass all access controls, so the user's rules still apply.
-     	"""
+
+
      	hidden = {"queryOwner": f"catalogs-[0-9a-f]{{32}}|{NODE_USER}", "allow": []}
      	rules = {
      		"catalogs": [{"user": owner, "allow": "owner"}, {"allow": "all"}],
@@ -7055,10 +7438,10 @@ Resources:
    Metadata:
     Node: |
      expand -it4 >starburst_node/render/agent.py <<'END_OF_FILE'
-     """The configuration of the CloudWatch agent.
+     ''
 
-     The group is the only dimension of all metrics: CloudWatch charges by metric, so their number must not grow with nodes.
-     """
+
+
 
      from __future__ import annotations
 
@@ -7069,7 +7452,7 @@ Resources:
      from starburst_node.render.login import RELAY_PORT
      from starburst_node.settings import CoordinatorSettings, Settings, TrinoSettings
 
-     LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay")
+     LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay", "client-proxy")
      SERVICE = "amazon-cloudwatch-agent"
      DIMENSION = "AutoScalingGroupName"
 
@@ -7149,7 +7532,7 @@ Resources:
      	}
      END_OF_FILE
      expand -it4 >starburst_node/render/alluxio.py <<'END_OF_FILE'
-     """Alluxio's site properties and command lines."""
+     ''
 
      from __future__ import annotations
 
@@ -7189,13 +7572,13 @@ Resources:
 
 
      def class_path(jars: Iterable[Path]) -> str:
-     	"""Puts the server jar first. The client jar's older `javax.ws.rs` breaks the web servers."""
+     	''
      	ordered = sorted(jars, key=lambda jar: (not jar.name.startswith("alluxio-server-"), jar.name))
      	return ":".join(map(str, [paths.ALLUXIO / "conf", *ordered]))
 
 
      def command(java_home: Path, jars: Iterable[Path], heap: int, *arguments: str) -> list[str]:
-     	"""Returns the command to run an Alluxio class. Some packages lack the scripts."""
+     	''
      	return [
      		f"{java_home}/bin/java",
      		f"-Xmx{heap}m",
@@ -7213,7 +7596,7 @@ Resources:
 
 
      def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
-     	"""Returns the properties of masters and workers, before those of the user."""
+     	''
      	config: dict[str, object] = {
      		"alluxio.master.hostname": place.address if settings.role == "coordinator" else place.coordinators[0],
      		"alluxio.master.mount.table.root.ufs": settings.root_mount,
@@ -7269,7 +7652,7 @@ Resources:
 
 
      def storage(settings: WorkerSettings, address: str, sizes: Mapping[Path, int]) -> str:
-     	"""Returns a worker's cache properties. `sizes` are the MiB of the whole cache, by folder."""
+     	''
      	quotas = {folder: settings.share_of_alluxio(size) for folder, size in sizes.items()}
      	return properties.write(
      		{
@@ -7284,14 +7667,14 @@ Resources:
 
 
      def from_pairs(pairs: str) -> str:
-     	"""Returns the lines of NAME=VALUE,NAME=VALUE."""
+     	''
      	return properties.lines(pair for pair in pairs.split(",") if pair)
      END_OF_FILE
      expand -it4 >starburst_node/render/catalogs.py <<'END_OF_FILE'
-     """Catalogs: from the plugin's list to Trino's files and statements.
+     ''
 
-     In the list, `[NAME]` starts a catalog, `|` ends a line, and `!` marks a line that the node fills in.
-     """
+
+
 
      from __future__ import annotations
 
@@ -7319,7 +7702,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Login:
-     	"""Database credentials. Kept in a file, because Trino does not redact statements."""
+     	''
 
      	file: str
      	secret: str
@@ -7338,11 +7721,11 @@ Resources:
 
      	@property
      	def divides_cache(self) -> bool:
-     		"""Whether each catalog has a share of the cache, which depends on the number of catalogs."""
+     		''
      		return self.settings.has_trino_cache and not self.engine.supports("shared-file-cache")
 
      	def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
-     		"""Returns the name of the cache that each cached catalog uses inside the engine."""
+     		''
      		if self.engine.distribution == "prestodb":
      			return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}
      		cached = [name for name, lines in catalogs.items() if trino_cache.is_cached(lines)]
@@ -7350,12 +7733,12 @@ Resources:
 
 
      def digest(text: str) -> str:
-     	"""Returns the short digest of a list or secret, as the plugin computes it."""
+     	''
      	return hashlib.sha256(text.encode()).hexdigest()[:SHORT_DIGEST_LENGTH]
 
 
      def parse(listed: str) -> dict[str, list[str]]:
-     	"""Returns the lines of each catalog."""
+     	''
      	catalogs: dict[str, list[str]] = {}
      	lines: list[str] = []
      	for line in listed.split("|"):
@@ -7367,7 +7750,7 @@ Resources:
 
 
      def own(context: Context) -> dict[str, list[str]]:
-     	"""Returns the catalog `hive` of a cluster that has a metastore."""
+     	''
      	if context.settings.metastore == "none":
      		return {}
      	metastore = ["hive.metastore=glue", "!glue"] if context.settings.metastore == "glue" else ["!metastore"]
@@ -7386,7 +7769,7 @@ Resources:
 
 
      def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
-     	"""Returns the text of a catalog. `shares` is the number of caches inside the engine."""
+     	''
      	is_delta = "connector.name=delta_lake" in lines
      	has_role = any(line.startswith("s3.iam-role=") for line in lines)
 
@@ -7451,7 +7834,7 @@ Resources:
 
 
      def _hadoop_s3(region: str, *, has_alluxio: bool) -> dict[str, str]:
-     	"""Configures the older S3 file system, which has one endpoint. `AlluxioRoutes.java` applies the mapping to it."""
+     	''
      	config = {
 
      		"hive.s3.endpoint": f"https://s3.{region}.amazonaws.com{'.cn' if region.startswith('cn-') else ''}",
@@ -7466,24 +7849,24 @@ Resources:
 
 
      def s3_mapping(context: Context) -> str:
-     	"""Returns the mapping at boot. In a tiered cache, workers add the preloaded folders later."""
+     	''
      	return mapping_of([] if context.settings.is_tiered else [f"{context.settings.root}/"], context.place.region)
 
 
      def mapping_of(prefixes: Iterable[str], region: str) -> str:
-     	"""Routes these locations to Alluxio and the rest to S3. Alluxio needs only a user name."""
+     	''
      	alluxio = {"endpoint": CACHE, "region": region, "accessKey": "presto", "secretKey": "presto"}
      	cached = [{"prefix": prefix, **alluxio} for prefix in prefixes]
      	return json.dumps({"mappings": [*cached, {"useClusterDefault": True}]}) + "\n"
 
 
      def environment(variables: Mapping[str, str]) -> str:
-     	"""Returns the file that the shell reads before it starts Trino."""
+     	''
      	return properties.lines("export " + shlex.quote(f"{name}={value}") for name, value in variables.items())
 
 
      def with_values(text: str, variables: Mapping[str, str]) -> str:
-     	"""Replaces references to these variables, for an engine that does not."""
+     	''
 
      	def value(reference: re.Match[str]) -> str:
      		return properties.escape(variables[reference[1]]) if reference[1] in variables else reference[0]
@@ -7503,7 +7886,7 @@ Resources:
 
 
      def short_cause(error: str) -> str:
-     	"""Returns Trino's error for a tag: its first cause, short, and without passwords."""
+     	''
      	error = re.sub(r"(?i)(?<=://)[^/\s]*@|(?<=password=)\S*", "", error).replace(";", ",")
      	numbered = re.search(r"1\) (?:Error: )?(.*)", error)
      	cause = numbered[1] if numbered else re.sub("^Error listing schemas for [^:]*: ", "", error).partition("\n")[0]
@@ -7511,13 +7894,13 @@ Resources:
 
 
      def report(listed: str, left_out: Mapping[str, str], silent: Mapping[str, str]) -> str:
-     	"""Returns the tag for the plugin. A catalog that is left out fails an update, so those come first."""
+     	''
      	problems = [f"catalogs.{name} is left out: {cause}" for name, cause in sorted(left_out.items())]
      	problems += [f"catalogs.{name}: {cause}" for name, cause in sorted(silent.items())]
      	return f"{digest(listed)}: {';'.join(problems)}".removesuffix(": ")
      END_OF_FILE
      expand -it4 >starburst_node/render/folder.py <<'END_OF_FILE'
-     """The user's configuration folder on top of the node's own files."""
+     ''
 
      from __future__ import annotations
 
@@ -7538,7 +7921,7 @@ Resources:
 
 
      def ignored(settings: TrinoSettings, folder: Mapping[str, str]) -> list[str]:
-     	"""Returns a folder's files and properties that `packages/reserved.txt` reserves."""
+     	''
      	applies = {"always": True}
      	if isinstance(settings, CoordinatorSettings):
      		applies |= {"https": settings.has_https, "login": settings.login, "oidc": bool(settings.oidc_issuer)}
@@ -7552,7 +7935,7 @@ Resources:
 
 
      def merge(settings: TrinoSettings, own: Mapping[str, str], folder: Mapping[str, str]) -> dict[str, str]:
-     	"""The user's properties win name by name, lines of jvm.config are added, and other files replace the node's."""
+     	''
      	left_out = ignored(settings, folder)
      	kept = {name: text for name, text in folder.items() if f"etc/{name}" not in left_out}
      	kept |= {name: properties.without(kept[name], left_out) for name in OF_SERVER if name in kept}
@@ -7586,7 +7969,7 @@ Resources:
 
 
      def _without_conflicting_cache(own: str, of_user: str, *, has_own_mapping: bool) -> str:
-     	"""Removes a catalog's cache settings if the folder has its own, or gives users different access to S3."""
+     	''
      	written, settings = properties.read(of_user), [name for name in properties.read(own) if "fs.cache." in name]
      	enabled = written.get("fs.cache.enabled", "").strip()
      	is_mapped = (has_own_mapping and SECURITY_MAPPING in own) or any(
@@ -7602,19 +7985,15 @@ Resources:
 
 
      def agent(option: str) -> str | None:
-     	"""Returns the file of the agent that a line of jvm.config loads."""
+     	''
      	found = re.match(r" *-(?:agentpath|javaagent):(/[^=\s]*)", option)
      	return found[1] if found else None
      END_OF_FILE
-  NodeScript5H:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/render/grants.py <<'END_OF_FILE'
-     """Renders groups and grants as Trino files.
+     ''
 
-     The first rule that matches decides. Source: Trino, "File-based access control".
-     """
+
+
 
      from __future__ import annotations
 
@@ -7656,12 +8035,12 @@ Resources:
 
 
      def literal(text: str) -> str:
-     	"""Returns the pattern that matches only this text, in Java as in Python."""
+     	''
      	return re.sub(r"[!-/:-@\[-^`{-~ ]", r"\\\g<0>", text)
 
 
      def patterns(tables: str) -> list[str]:
-     	"""Returns the patterns for catalog, schema and table. Trino has all these names in lower case."""
+     	''
      	found = re.fullmatch(rf"{PART}\.{PART}\.{PART}", tables.lower())
      	if not found:
      		raise NodeError(f"{tables} is not CATALOG.SCHEMA.TABLE")
@@ -7672,7 +8051,7 @@ Resources:
 
 
      def rules(grants: Iterable[Mapping[str, str]]) -> Rules:
-     	"""Denies all that the grants do not allow."""
+     	''
      	made: Rules = {"catalogs": [], "schemas": [], "tables": [], "procedures": [], "queries": [{"allow": ["execute"]}]}
 
      	for grant in sorted(grants, key=lambda grant: grant["allow"] != "write"):
@@ -7703,7 +8082,7 @@ Resources:
 
 
      def with_node_user(of_users: Rules) -> Rules:
-     	"""Lets the node manage catalogs and warm up a standby, and bars impersonating it. A missing section allows all."""
+     	''
      	node = {"user": literal(NODE_USER)}
      	first: Rules = {
      		"queries": {**node, "allow": ["execute"]},
@@ -7719,18 +8098,18 @@ Resources:
      	return properties.lines(f"{name}:{','.join(members)}" for name, members in groups.items() if members)
      END_OF_FILE
      expand -it4 >starburst_node/render/java.py <<'END_OF_FILE'
-     """JVM options that several services need."""
+     ''
 
 
      def opens(packages: str) -> list[str]:
-     	"""Allows reflective access to packages, which Java 17 denies by default."""
+     	''
      	return [f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in packages.split()]
 
 
      OPENS = opens("java.lang java.nio java.util sun.nio.ch")
      END_OF_FILE
      expand -it4 >starburst_node/render/log_excerpt.py <<'END_OF_FILE'
-     """The cause of a failure and the last lines of a log, short enough for tags."""
+     ''
 
      from __future__ import annotations
 
@@ -7751,12 +8130,12 @@ Resources:
 
 
      def last_lines(log: str, count: int) -> list[str]:
-     	"""Skips stack frames and empty lines."""
+     	''
      	return [" ".join(line.split()) for line in log.splitlines() if not STACK_FRAME.match(line)][-count:]
 
 
      def cause(log: str) -> str:
-     	"""Returns the root cause of the fatal error, or else of the last error. Without an error, returns the last line."""
+     	''
      	errors: list[list[str]] = []
      	lines = [line for line in last_lines(log, len(log)) if not line.startswith(JAVA_GIVES_UP)]
      	is_in_error = False
@@ -7774,11 +8153,15 @@ Resources:
 
 
      def without_credentials(text: str) -> str:
-     	"""Removes logins from URLs, and the values of settings that are named like secrets."""
+     	''
      	return CREDENTIALS.sub(r"\1\2***", text)
      END_OF_FILE
+  NodeScript5H:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/render/login.py <<'END_OF_FILE'
-     """Trino's settings for passwords and for OpenID Connect."""
+     ''
 
      from __future__ import annotations
 
@@ -7824,12 +8207,12 @@ Resources:
 
 
      def key(shared_secret: str, purpose: str) -> str:
-     	"""Returns a secret that is the same on all coordinators, so that a session outlives a failover."""
+     	''
      	return base64.b64encode(hmac.digest(shared_secret.encode(), purpose.encode(), "sha256")).decode()
 
 
      def password_hash(shared_secret: str, user: str, password: str) -> str:
-     	"""Returns PBKDF2 in Trino's format. The salt is secret and deterministic, so the file is stable."""
+     	''
      	salt = hmac.digest(shared_secret.encode(), f"salt of {user}".encode(), "sha256")[:16]
      	return f"{ITERATIONS}:{salt.hex()}:{hashlib.pbkdf2_hmac('sha1', password.encode(), salt, ITERATIONS).hex()}"
 
@@ -7851,7 +8234,7 @@ Resources:
 
 
      def take_oauth(text: str) -> tuple[str, str]:
-     	"""Splits config.properties into OAuth lines, for `OF_FOLDER`, and the rest."""
+     	''
      	oauth = {name: value for name, value in properties.read(text).items() if name.startswith(f"{OAUTH}.")}
      	if f"{OAUTH}.user-mapping.file" in oauth:
      		raise NodeError(f"presto.coordinatorConfiguration sets {OAUTH}.user-mapping.file: use user-mapping.pattern")
@@ -7859,7 +8242,7 @@ Resources:
 
 
      def with_passwords(text: str, shared_secret: str) -> str:
-     	"""Adds password authentication to config.properties. It works even if the identity provider is down."""
+     	''
      	config = {
      		"http-server.authentication.type": "PASSWORD",
      		"http-server.authentication.allow-insecure-over-http": "false",
@@ -7871,7 +8254,7 @@ Resources:
 
 
      def with_oidc(text: str, oauth: Mapping[str, str]) -> str:
-     	"""Adds OpenID Connect to the result of `with_passwords`."""
+     	''
 
      	types = {"http-server.authentication.type": "PASSWORD,oauth2", "web-ui.authentication.type": "oauth2"}
 
@@ -7882,7 +8265,7 @@ Resources:
      def oauth(
      	settings: CoordinatorSettings, shared_secret: str, metadata: Mapping[str, str], of_folder: str, relay_key: str
      ) -> dict[str, str]:
-     	"""Returns Trino's OAuth properties, without their prefix."""
+     	''
      	scopes = settings.oidc_scopes or ",".join(filter(None, ["openid", SCOPE_OF_CLAIM.get(settings.oidc_principal)]))
      	defaults = {"state-key": key(shared_secret, "state")}
      	if "offline_access" in scopes.split(","):
@@ -7912,7 +8295,7 @@ Resources:
 
 
      def provider(settings: CoordinatorSettings, metadata: Mapping[str, str], of_folder: str, secret: str) -> Provider:
-     	"""Returns the relay's identity provider settings."""
+     	''
      	chosen = {name: properties.unescape(value).strip() for name, value in _chosen(metadata, of_folder).items()}
      	audiences = f"{settings.oidc_client},{settings.oidc_audiences},{chosen.get('additional-audiences', '')}"
      	has_userinfo = settings.oidc_userinfo or f"{OAUTH}.userinfo-url" in properties.read(of_folder)
@@ -7933,12 +8316,12 @@ Resources:
 
 
      def _chosen(metadata: Mapping[str, str], of_folder: str) -> dict[str, str]:
-     	"""Returns the identity provider's URLs, overridden by the user's folder."""
+     	''
      	addresses = {name: properties.escape(metadata[field]) for field, name in ADDRESSES.items() if field in metadata}
      	return addresses | {name.removeprefix(f"{OAUTH}."): value for name, value in properties.read(of_folder).items()}
      END_OF_FILE
      expand -it4 >starburst_node/render/memory.py <<'END_OF_FILE'
-     """Divides the memory of a coordinator or worker. All sizes are MiB."""
+     ''
 
      from dataclasses import dataclass
 
@@ -7959,7 +8342,7 @@ Resources:
 
 
      def share(settings: TrinoSettings, total: int) -> Shares:
-     	"""Leaves an eighth and 1 GiB free, and gives Trino what Alluxio and the cache do not take."""
+     	''
      	cache = 0
      	if isinstance(settings, WorkerSettings) and settings.storage == "memory":
      		cache = total * (settings.storage_percent or DEFAULT_CACHE_PERCENT) // 100
@@ -7976,7 +8359,7 @@ Resources:
      	return Shares(trino, alluxio, proxy, cache)
      END_OF_FILE
      expand -it4 >starburst_node/render/metastore.py <<'END_OF_FILE'
-     """Renders the Hive metastore's files, and interprets database output."""
+     ''
 
      from __future__ import annotations
 
@@ -8082,13 +8465,13 @@ Resources:
 
 
      def schema_creation(dialect: Dialect) -> list[str]:
-     	"""Uses one transaction, so a database with transactional DDL never keeps a partial schema."""
+     	''
      	script = paths.METASTORE / f"scripts/metastore/upgrade/{dialect.name}/hive-schema-{SCHEMA}.{dialect.name}.sql"
      	return ["!autocommit off", f"!run {script}", "!commit"]
 
 
      def schema_problem(settings: MetastoreSettings, answer: str) -> str | None:
-     	"""Returns why the database is unusable, given the output of `schema_queries`."""
+     	''
      	host = f"hiveMetastore.host {settings.metastore_host}:{port(settings)}"
      	database = f"hiveMetastore.databaseName {settings.database}"
      	if settings.metastore == "standalone":
@@ -8107,10 +8490,10 @@ Resources:
      	return f"{host}: {error[:120]}"
      END_OF_FILE
      expand -it4 >starburst_node/render/prestodb_cache.py <<'END_OF_FILE'
-     """The caches inside PrestoDB. Source: its page "Alluxio SDK Cache".
+     ''
 
-     Listings, metastore entries and ORC footers are not cached, because changes by other programs would be missed.
-     """
+
+
 
      from __future__ import annotations
 
@@ -8122,14 +8505,14 @@ Resources:
 
 
      def name_for(lines: list[str]) -> str:
-     	"""Returns the cache of a catalog, if any. All catalogs of one connector share it."""
+     	''
      	if "!s3" not in lines or any(line.startswith(("cache.enabled=", *OWN_ACCESS)) for line in lines):
      		return ""
      	return next((name for name in CONNECTORS if f"connector.name={name}" in lines), "")
 
 
      def of_catalog(catalog: str, lines: list[str], shares: int) -> dict[str, str]:
-     	"""Without `shares`, only Parquet footers are cached. They are checked against the file's modification time."""
+     	''
      	if not (name := name_for(lines)):
      		return {}
      	footers = {
@@ -8148,7 +8531,7 @@ Resources:
      	return footers | (data if shares else {})
      END_OF_FILE
      expand -it4 >starburst_node/render/prestodb_login.py <<'END_OF_FILE'
-     """Passwords in PrestoDB. By itself it checks none over HTTP, and lets a user claim any other name."""
+     ''
 
      from __future__ import annotations
 
@@ -8163,7 +8546,7 @@ Resources:
 
 
      def files(etc: Mapping[str, str]) -> dict[str, str]:
-     	"""PrestoDB has one authenticator and one access control, so the user's folder can have neither."""
+     	''
      	if taken := [name for name in (AUTHENTICATOR, access.ACCESS_CONTROL) if name in etc and not _is_own(etc[name])]:
      		raise NodeError(f"presto.authentication needs etc/{taken[0]}: remove it from presto.coordinatorConfiguration")
      	return {
@@ -8177,7 +8560,7 @@ Resources:
 
 
      def rules(*, takes_queries: bool) -> str:
-     	"""A query needs a principal, which only a password gives, and runs under that name."""
+     	''
      	own_name = {"principal": "(.+)", "principal_to_user": "$1", "allow": takes_queries}
      	return json.dumps({"catalogs": [{"allow": "all"}], "principals": [own_name]}) + "\n"
 
@@ -8187,11 +8570,11 @@ Resources:
 
 
      def _is_own(text: str) -> bool:
-     	"""An image that was taken from a coordinator has these files."""
+     	''
      	return text in (login.authenticator(), _access_control())
      END_OF_FILE
      expand -it4 >starburst_node/render/properties.py <<'END_OF_FILE'
-     """Java's property files."""
+     ''
 
      from __future__ import annotations
 
@@ -8208,13 +8591,13 @@ Resources:
 
 
      def read(text: str) -> dict[str, str]:
-     	"""Returns the properties with their escapes. The last value of a name counts."""
+     	''
      	joined = re.sub(r"(?<!\\)\\\r?\n[ \t]*", "", text)
      	return dict(re.findall(r"^[ \t]*([^#!=:\s][^=:\s]*)[ \t]*[=:]?[ \t]*(.*?)\r?$", joined, re.MULTILINE))
 
 
      def without(text: str, names: Iterable[str]) -> str:
-     	"""Returns the text without the lines that set these names."""
+     	''
      	unwanted = set(names)
 
      	entries = re.split(r"(?<!\\)\n", text.removesuffix("\n"))
@@ -8226,7 +8609,7 @@ Resources:
 
 
      def escape(text: str) -> str:
-     	"""Writes every character as a Unicode escape."""
+     	''
      	return re.sub("....", r"\\u\g<0>", text.encode("utf-16-be").hex())
 
 
@@ -8234,12 +8617,8 @@ Resources:
      	units = re.sub(r"\\(?:u(....)|(.))", lambda found: found[2] or chr(int(found[1], 16)), value)
      	return units.encode("utf-16", "surrogatepass").decode("utf-16")
      END_OF_FILE
-  NodeScript5I:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/render/query_log.py <<'END_OF_FILE'
-     """The query log: Trino's event listener, and the short record that is kept of each event."""
+     ''
 
      from __future__ import annotations
 
@@ -8268,7 +8647,7 @@ Resources:
 
 
      def files(etc: Mapping[str, str], relay_key: str) -> dict[str, str]:
-     	"""Returns the files to add or replace. Listeners of the user's folder stay."""
+     	''
      	text = etc["config.properties"]
      	others = properties.read(text).get(
      		LISTENERS, str(paths.TRINO_ETC / DEFAULT_LISTENER) if DEFAULT_LISTENER in etc else ""
@@ -8290,7 +8669,7 @@ Resources:
 
 
      def record(event: Any) -> str:
-     	"""Returns one line of JSON. Source of the names: Trino's `QueryCompletedEvent`."""
+     	''
      	about, context, statistics = event["metadata"], event["context"], event["statistics"]
      	failure, output = event.get("failureInfo") or {}, event["ioMetadata"].get("output")
      	read = {f"{one['catalog']}.{one['schema']}.{one['table']}" for one in about.get("tables", [])}
@@ -8323,7 +8702,7 @@ Resources:
      	return json.dumps(kept, ensure_ascii=False, separators=(",", ":"))
      END_OF_FILE
      expand -it4 >starburst_node/render/superset.py <<'END_OF_FILE'
-     """Superset's configuration, and its connection to the cluster."""
+     ''
 
      from starburst_node.constants import SUPERSET_USER
      from starburst_node.paths import DATA
@@ -8333,7 +8712,7 @@ Resources:
 
 
      def config() -> str:
-     	"""Returns a configuration whose key and database are on the slot's volume."""
+     	''
      	return (
      		f"SECRET_KEY = open('{DATA}/key').read().strip()\n"
      		f"SQLALCHEMY_DATABASE_URI = 'sqlite:///{DATA}/superset.db?check_same_thread=false'\n"
@@ -8341,7 +8720,7 @@ Resources:
 
 
      def connection(settings: SupersetSettings, client_address: str) -> str:
-     	"""Returns the URI as Superset stores it: the password is in a column of its own."""
+     	''
      	catalog = "" if settings.metastore == "none" else "/hive"
      	driver = "trino" if settings.is_for_trino else "presto"
      	if not settings.login_secret:
@@ -8350,7 +8729,7 @@ Resources:
      	return f"{driver}://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
      END_OF_FILE
      expand -it4 >starburst_node/render/text.py <<'END_OF_FILE'
-     """Normalizes the encoding of user files, as the plugin does for uploads."""
+     ''
 
      from __future__ import annotations
 
@@ -8359,7 +8738,7 @@ Resources:
 
 
      def tidy(content: bytes) -> str:
-     	"""Returns a text without a byte order mark and with Unix line ends. Other bytes survive `files.write`."""
+     	''
      	if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
      		with contextlib.suppress(UnicodeError):
      			content = content.decode("utf-16").encode()
@@ -8368,7 +8747,7 @@ Resources:
      	return content.decode(errors="surrogateescape")
      END_OF_FILE
      expand -it4 >starburst_node/render/trino.py <<'END_OF_FILE'
-     """Trino's own files, before the user's configuration folder."""
+     ''
 
      from __future__ import annotations
 
@@ -8394,7 +8773,7 @@ Resources:
 
 
      def jvm_config(engine: Engine, heap: int) -> str:
-     	"""Returns Trino's recommended options, except the heap dump, which would fill the disk."""
+     	''
      	options = [
      		"-server",
      		f"-Xmx{heap}M",
@@ -8450,13 +8829,16 @@ Resources:
      		config["http-server.https.enabled"] = "true"
      		config["http-server.https.port"] = settings.https_port
      		config["http-server.https.keystore.path"] = paths.TRINO_ETC / "tls.pem"
+     	if settings.has_https and engine.supports("sni-host-check"):
+
+     		config["http-server.https.sni-host-check"] = "false"
      	if settings.has_https and engine.supports("certificate-reload"):
      		config["http-server.https.ssl-context.refresh-time"] = f"{login.REFRESH_SECONDS}s"
      	return config
 
 
      def _internal_tls(settings: TrinoSettings, discovery: str) -> dict[str, object]:
-     	"""Each node derives its certificate from the shared secret."""
+     	''
      	return {
      		"http-server.https.enabled": "true",
      		"http-server.https.port": settings.https_port,
@@ -8466,7 +8848,7 @@ Resources:
 
 
      def exchange_manager(settings: TrinoSettings, region: str, *, has_keys: bool) -> str:
-     	"""Configures spooling of task results, so Trino can retry a lost worker's tasks."""
+     	''
      	config = {
      		"exchange-manager.name": "filesystem",
      		"exchange.base-directories": settings.exchange.removesuffix("/"),
@@ -8479,11 +8861,15 @@ Resources:
      		config |= key_variables("exchange.s3")
      	return properties.write(config)
      END_OF_FILE
+  NodeScript5I:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/render/trino_cache.py <<'END_OF_FILE'
-     """The cache inside Trino. Source: Trino's page "File system cache", and its release 484.
+     ''
 
-     Workers get their catalogs from the coordinator. So each node has the same path, and its own sizes in variables.
-     """
+
+
 
      from __future__ import annotations
 
@@ -8502,10 +8888,10 @@ Resources:
 
 
      def is_cached(lines: list[str]) -> bool:
-     	"""Returns whether a catalog has tables in S3, and leaves its cache to the node.
+     	''
 
-     	A security mapping gives users different access to S3, and the cache would serve one user's files to all.
-     	"""
+
+
      	return "!s3" in lines and not any(line.startswith(("fs.cache.enabled=", SECURITY_MAPPING)) for line in lines)
 
 
@@ -8523,13 +8909,13 @@ Resources:
 
 
      def variables(engine: Engine, size: int) -> dict[str, str]:
-     	"""Returns the per-catalog cache size for every catalog count, since variables are fixed at startup."""
+     	''
      	numbers = () if engine.supports("shared-file-cache") else range(1, MOST_SHARES + 1)
      	return {f"CACHE_SHARE_{number}": f"{size * 1024 // number}kB" for number in numbers}
 
 
      def of_server(engine: Engine, role: str) -> dict[str, str]:
-     	"""Returns lines of config.properties."""
+     	''
      	config = {"openmetrics.jmx-object-names": "io.trino.*:type=AlluxioCacheStats,*"}
      	if role == "coordinator" and engine.supports("scheduler-preferred-hosts"):
      		config["node-scheduler.cache-preferred-hosts-count"] = PREFERRED_HOSTS
@@ -8539,7 +8925,7 @@ Resources:
 
 
      def managers(engine: Engine, size: int) -> dict[str, str]:
-     	"""Returns the files of a cache that all catalogs share. The second one is for catalogs that do not use it."""
+     	''
      	if not engine.supports("shared-file-cache"):
      		return {}
      	shared = {
@@ -8550,7 +8936,7 @@ Resources:
      	return dict(zip(MANAGERS, (properties.write(shared), "cache-manager.name=memory\n")))
      END_OF_FILE
      expand -it4 >starburst_node/render/unit.py <<'END_OF_FILE'
-     """systemd service units."""
+     ''
 
      from __future__ import annotations
 
@@ -8561,13 +8947,14 @@ Resources:
      from starburst_node.render.properties import lines
 
 
-     def service(name: str, user: str, command: Sequence[str], environment: Mapping[str, str]) -> str:
+     def service(name: str, user: str, command: Sequence[str], environment: Mapping[str, str], capability: str = "") -> str:
      	return lines(
      		[
      			"[Unit]",
      			"After=network-online.target",
      			"[Service]",
      			f"User={user}",
+     			*([f"AmbientCapabilities={capability}"] if capability else []),
      			f"ExecStart={shlex.join(command)}",
 
      			f"StandardOutput=append:{LOGS}/{name}.log",
@@ -8581,7 +8968,7 @@ Resources:
      	)
      END_OF_FILE
      expand -it4 >starburst_node/render/user_mapping.py <<'END_OF_FILE'
-     """Extends the user's claim-to-user pattern to reject reserved names."""
+     ''
 
      from __future__ import annotations
 
@@ -8593,17 +8980,17 @@ Resources:
 
 
      def pattern(of_folder: str, reserved: Iterable[str]) -> str:
-     	"""Returns a value for a property file. `of_folder` is one too, and its first group is the name.
+     	''
 
-     	A regex cannot compare a group with a literal. But the group is a substring of the claim, so it is reserved if it
-     	matches where a reserved name starts and ends. Leading or trailing whitespace is rejected the same way.
-     	"""
+
+
+
      	refused = [rf"(?={name})\1(?<={name})" for name in reserved] + [rf"(?={BLANK})\1", rf"\1(?<={BLANK})"]
      	after = rf"){END})(?![\s\S]*?(?:{'|'.join(refused)}))[\s\S]+"
      	return "(?=(?:" + (of_folder.strip() or "(.+)") + after.replace("\\", "\\\\")
      END_OF_FILE
      expand -it4 >starburst_node/settings.py <<'END_OF_FILE'
-     """Node settings from the launch template, one NAME=VALUE per line. Secrets appear as ARNs."""
+     ''
 
      from __future__ import annotations
 
@@ -8618,7 +9005,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Membership:
-     	"""The first three lines. The template writes them itself, so no input can change them."""
+     	''
 
      	role: str
      	resource: str
@@ -8627,7 +9014,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Settings(Membership):
-     	"""Settings of every role."""
+     	''
 
      	logs: str = ""
      	metrics: bool = False
@@ -8638,7 +9025,7 @@ Resources:
 
      @dataclass(frozen=True)
      class StorageSettings(Settings):
-     	"""Settings of the roles that read S3."""
+     	''
 
      	root_mount: str = ""
      	s3_endpoint: str = ""
@@ -8650,7 +9037,7 @@ Resources:
 
      	@property
      	def root(self) -> str:
-     		"""The root mount without a trailing slash."""
+     		''
      		return self.root_mount.removesuffix("/")
 
      	@property
@@ -8659,13 +9046,13 @@ Resources:
 
      	@property
      	def folder(self) -> str:
-     		"""The root mount's folder in its bucket. Empty for a whole bucket."""
+     		''
      		return self.root.removeprefix("s3://").partition("/")[2]
 
 
      @dataclass(frozen=True)
      class TrinoSettings(StorageSettings):
-     	"""Settings of coordinators and workers."""
+     	''
 
      	port: int = 0
      	mode: str = "cluster"
@@ -8697,7 +9084,7 @@ Resources:
 
      	@property
      	def has_alluxio(self) -> bool:
-     		"""Whether Alluxio's servers run."""
+     		''
      		return self.mode != "embedded"
 
      	@property
@@ -8710,7 +9097,7 @@ Resources:
 
      	@property
      	def has_live_catalogs(self) -> bool:
-     		"""Whether `catalogs` names a secret with the list, which can change while Trino runs."""
+     		''
      		return self.catalogs.startswith("arn:")
 
 
@@ -8736,7 +9123,7 @@ Resources:
 
      	@property
      	def relays_metrics(self) -> bool:
-     		"""Whether Trino could refuse the CloudWatch agent, which cannot log in."""
+     		''
      		return self.metrics and self.rules
 
      	@property
@@ -8754,14 +9141,14 @@ Resources:
      	preloads: bool = False
 
      	def share_of_alluxio(self, size: int) -> int:
-     		"""Returns how much of a cache of this size Alluxio gets. Trino gets the rest."""
+     		''
      		if not self.is_tiered:
      			return size if self.has_alluxio else 0
      		default = PRELOAD_ALLUXIO_PERCENT if self.preloads else IDLE_ALLUXIO_PERCENT
      		return max(1, size * (self.alluxio_percent or default) // 100)
 
      	def share_of_disk(self, free: int) -> int:
-     		"""Returns how much of a disk's free space the cache takes."""
+     		''
      		return free * (self.storage_percent or DEFAULT_DISK_PERCENT) // 100
 
 
@@ -8801,15 +9188,15 @@ Resources:
 
 
      def membership(text: str) -> Membership:
-     	"""Reads what a node needs to report that its other settings are wrong."""
+     	''
      	return Membership(*(line.partition("=")[2] for line in text.split("\n")[:3]))
 
 
      def parse(text: str) -> Settings:
-     	"""Reads all settings.
+     	''
 
-     	A line break in a value could inject a setting. The template writes every name, so that shows as a duplicate.
-     	"""
+
+
      	kind = ROLES[membership(text).role]
      	types = {field.name: field.type for field in dataclasses.fields(kind)}
      	lines = [line.partition("=") for line in text.removesuffix("\n").split("\n")]
@@ -8840,11 +9227,13 @@ Resources:
      import com.amazonaws.services.s3.model.CopyObjectRequest;
      import com.amazonaws.services.s3.model.DeleteObjectsRequest;
      import com.amazonaws.services.s3.model.ObjectListing;
+     import com.amazonaws.util.SdkHttpUtils;
      import com.amazonaws.util.json.Jackson;
      import com.fasterxml.jackson.databind.JsonNode;
      import java.io.File;
      import java.io.IOException;
      import java.io.UncheckedIOException;
+     import java.net.Proxy;
      import java.net.URI;
      import java.util.stream.Stream;
 
@@ -8864,6 +9253,9 @@ Resources:
      		String location = "s3://" + bucket(request) + "/" + key(request);
      		for (JsonNode mapping : mappings()) {
      			if (mapping.has("prefix") && location.startsWith(mapping.get("prefix").asText())) {
+     				if (isListing(request) && isEmptyInAlluxio(mapping, request)) {
+     					break;
+     				}
      				var keys = new BasicAWSCredentials(mapping.get("accessKey").asText(), mapping.get("secretKey").asText());
      				request.setRequestCredentialsProvider(new AWSStaticCredentialsProvider(keys));
      				request.addHandlerContext(ENDPOINT, URI.create(mapping.get("endpoint").asText()));
@@ -8897,6 +9289,28 @@ Resources:
      		}
      	}
 
+     	// Alluxio lists a folder as empty if S3 fails. So only S3 may report an empty folder.
+     	private static boolean isEmptyInAlluxio(JsonNode mapping, Object request) {
+     		String query = "?delimiter=%2F&max-keys=1&prefix=" + SdkHttpUtils.urlEncode(key(request), false);
+     		try {
+     			var url = URI.create(mapping.get("endpoint").asText() + "/" + bucket(request) + query).toURL();
+     			var connection = url.openConnection(Proxy.NO_PROXY);
+     			connection.setReadTimeout(60_000);
+     			connection.setRequestProperty("Accept", "application/xml");
+     			connection.setRequestProperty("Authorization", "AWS4-HMAC-SHA256 Credential=presto/");
+     			try (var body = connection.getInputStream()) {
+     				String listing = new String(body.readAllBytes(), "UTF-8");
+     				return !listing.contains("<Contents>") && !listing.contains("<CommonPrefixes>");
+     			}
+     		} catch (IOException error) {
+     			return true;
+     		}
+     	}
+
+     	private static boolean isListing(Object request) {
+     		return request.getClass().getSimpleName().startsWith("ListObjects");
+     	}
+
      	private static synchronized JsonNode mappings() {
      		if (mappings == null || System.nanoTime() - readAt > 1_000_000_000) {
      			try {
@@ -8917,8 +9331,7 @@ Resources:
      		if (request instanceof DeleteObjectsRequest) {
      			return ((DeleteObjectsRequest) request).getKeys().stream().map(AlluxioRoutes::key).findFirst().orElse("");
      		}
-     		boolean lists = request.getClass().getSimpleName().startsWith("ListObjects");
-     		return get(request, request instanceof CopyObjectRequest ? "DestinationKey" : lists ? "Prefix" : "Key");
+     		return get(request, request instanceof CopyObjectRequest ? "DestinationKey" : isListing(request) ? "Prefix" : "Key");
      	}
 
      	// The request classes have no common interface.
@@ -8954,14 +9367,10 @@ Resources:
      }
      END_OF_FILE
      expand -it4 >starburst_node/system/__init__.py <<'END_OF_FILE'
-     """All side effects: processes, files, network and AWS. Each has a timeout, and raises `NodeError` or `OSError`."""
+     ''
      END_OF_FILE
-  NodeScript5J:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/system/alluxio.py <<'END_OF_FILE'
-     """Alluxio's commands and HTTP interfaces."""
+     ''
 
      from __future__ import annotations
 
@@ -9003,7 +9412,7 @@ Resources:
 
 
      def leader_info(masters: Iterable[str]) -> str:
-     	"""Returns the leading master's info, including its workers. Standby masters do not serve HTTP."""
+     	''
      	return next(filter(None, (web.answer(f"http://{master}:19999/api/v1/master/info") for master in masters)), "")
 
 
@@ -9012,25 +9421,25 @@ Resources:
 
 
      def workers(masters: Iterable[str]) -> dict[str, int] | None:
-     	"""Returns the capacity in bytes of each worker, by address. None if no master leads."""
+     	''
      	info = leader_info(masters)
      	return {one["address"]["host"]: one["capacityBytes"] for one in json.loads(info)["workers"]} if info else None
 
 
      def exempt_proxy_folder_from_sync() -> None:
-     	"""The S3 proxy looks up its own folder on each request. With `ALWAYS_SYNC`, all reads would queue for that."""
+     	''
      	interval = "alluxio.user.file.metadata.sync.interval=1min"
      	tool(ADMIN_SHELL, "pathConf", "add", "--property", interval, "/.alluxio_s3_api_metadata")
 
 
      def start_load(path: str) -> None:
-     	"""Starts or resumes a job that fetches the missing blocks of a folder."""
+     	''
      	tool(SHELL, "loadMetadata", "-R", "-F", path, timeout=1800)
      	tool(SHELL, "load", path, "--submit", "--verify")
 
 
      def load_progress(path: str) -> int | None:
-     	"""Returns the bytes that the job has fetched so far, or None once it has succeeded."""
+     	''
      	printed = tool(SHELL, "load", path, "--progress", "--format", "JSON")
      	report = json.loads(next(line for line in printed.splitlines() if line.startswith("{")))
      	if report["mJobState"] in ("FAILED", "STOPPED"):
@@ -9043,7 +9452,7 @@ Resources:
 
 
      def proxy_answers(port: int = CACHE_PORT) -> bool:
-     	"""Requests a missing page, which needs a proxy thread but no master, and is not logged."""
+     	''
      	return web.exchange("127.0.0.1", port, b"GET /alive HTTP/1.0\r\n\r\n", 5) == b"HTTP/"
 
 
@@ -9056,13 +9465,13 @@ Resources:
 
 
      def worker_reaches_s3(log_file: Path = paths.LOGS / "alluxio.log") -> bool:
-     	"""Returns False if the worker ran out of connections since it started. Only its log shows that."""
+     	''
      	end = files.tail(log_file, 2**20)
      	return end.rfind(NO_CONNECTION) <= end.rfind(WORKER_STARTED)
 
 
      def cache_counts() -> CacheCounts:
-     	"""The worker counts remote hits. The local S3 proxy reads cached files directly."""
+     	''
      	worker, proxy = (_counters(port) for port in (30000, CACHE_PORT))
 
      	info = json.loads(web.request("http://127.0.0.1:30000/api/v1/worker/info", timeout=30))
@@ -9079,7 +9488,7 @@ Resources:
 
 
      def _named(counters: dict[str, int], name: str) -> dict[str, int]:
-     	"""A counter's name ends with its node or its under-store."""
+     	''
      	return {whole: value for whole, value in counters.items() if whole.startswith(f"{name}.")}
 
 
@@ -9088,7 +9497,7 @@ Resources:
 
 
      def abort_uploads(bucket: str, older_than: float, interface: str = CACHE) -> None:
-     	"""Aborts abandoned uploads. Alluxio's cleaner misses those started by a node that is gone."""
+     	''
      	user = {"Authorization": "AWS4-HMAC-SHA256 Credential=presto/"}
      	listed = web.request(f"{interface}/{bucket}?uploads", headers=user, timeout=60)
      	for upload in ElementTree.fromstring(listed).iter("Upload"):
@@ -9103,8 +9512,12 @@ Resources:
      		except NodeError as error:
      			log.info("the abandoned upload of %s stays: %s", key, error)
      END_OF_FILE
+  NodeScript5J:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/system/aws.py <<'END_OF_FILE'
-     """AWS calls through the `aws` CLI, which handles pagination. Images have no boto3."""
+     ''
 
      from __future__ import annotations
 
@@ -9151,12 +9564,12 @@ Resources:
      		}
 
      	def call(self, service: str, action: str, timeout: float = 300, *options: str, **request: object) -> Any:
-     		"""Passes the request as JSON, so that no value is read as an option or as the name of a file."""
+     		''
      		command = ("aws", service, action, "--output", "json", *options, "--cli-input-json", json.dumps(request))
      		return json.loads(process.run(*command, timeout=timeout, environment=self.environment) or "{}")
 
      	def groups(self, timeout: float = 300) -> list[Group]:
-     		"""Returns the groups of the stack. Auto Scaling's endpoint stays until they are gone, unlike EC2's."""
+     		''
      		filters = [{"Name": "tag:aws:cloudformation:stack-name", "Values": [self.member.stack]}]
      		answer = self.call("autoscaling", "describe-auto-scaling-groups", timeout, Filters=filters)
      		return [_group(group) for group in answer["AutoScalingGroups"]]
@@ -9168,7 +9581,7 @@ Resources:
      		raise NodeError("no group of the stack lists this node")
 
      	def slots(self, groups: list[Group], resource: str) -> list[Slot]:
-     		"""Returns the slots of a group. Its tag lists interface and volume of each."""
+     		''
      		tag = next((group.tags.get("starburst:slots", "") for group in groups if group.resource == resource), "")
      		ids = tag.split(",")
      		pairs = [(interface, volume) for interface, volume in zip(ids[::2], ids[1::2]) if interface.startswith("eni-")]
@@ -9179,7 +9592,7 @@ Resources:
      		return [_slot(number, found[interface], volume) for number, (interface, volume) in enumerate(pairs)]
 
      	def holder(self, address: str, slots: list[Slot]) -> str:
-     		"""Returns the slot's interface that holds an address. Other VPCs may have the same address."""
+     		''
      		filters = [{"Name": "addresses.private-ip-address", "Values": [address]}]
      		answer = self.call("ec2", "describe-network-interfaces", 30, Filters=filters)
      		found = {interface["NetworkInterfaceId"] for interface in answer["NetworkInterfaces"]}
@@ -9209,7 +9622,7 @@ Resources:
      		raise NodeError(f"the instance has no volume at {device}")
 
      	def resource_metadata(self, logical_id: str) -> dict[str, str] | None:
-     		"""Returns the metadata of a stack resource, or None while CloudFormation changes that resource."""
+     		''
      		request = {"StackName": self.member.stack, "LogicalResourceId": logical_id}
      		detail = self.call("cloudformation", "describe-stack-resource", 30, **request)["StackResourceDetail"]
      		if detail["ResourceStatus"].endswith("_IN_PROGRESS"):
@@ -9289,7 +9702,7 @@ Resources:
      	return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
      END_OF_FILE
      expand -it4 >starburst_node/system/certificates.py <<'END_OF_FILE'
-     """Certificate handling through `openssl`. Keys are never passed as arguments."""
+     ''
 
      from __future__ import annotations
 
@@ -9313,7 +9726,7 @@ Resources:
 
 
      def keystore(pem: str, passphrase: str = "") -> str:
-     	"""Returns the chain and its key in the form that Trino reads."""
+     	''
      	chain, key = CERTIFICATE.findall(pem), KEY.search(pem)
      	if not chain:
      		raise NodeError("it contains no certificate in PEM format")
@@ -9337,7 +9750,7 @@ Resources:
 
 
      def flaw(pem: str, name: str) -> str:
-     	"""Returns why clients would reject a certificate, if they would."""
+     	''
      	begins, ends = _validity(pem)
      	if ends < time.time():
      		return f"the certificate expired on {time.strftime('%Y-%m-%d', time.gmtime(ends))}"
@@ -9353,7 +9766,7 @@ Resources:
 
 
      def served(port: int, name: str) -> str:
-     	"""Returns the certificate that clients of this name get."""
+     	''
      	context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
      	context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
      	try:
@@ -9365,7 +9778,7 @@ Resources:
 
 
      def version_in_acm(aws: Aws, arn: str) -> str:
-     	"""Returns a value that changes on renewal."""
+     	''
      	about = aws.call("acm", "describe-certificate", 60, CertificateArn=arn)["Certificate"]
      	if about["Status"] != "ISSUED":
      		raise NodeError(f"the certificate has the status {about['Status']}")
@@ -9390,7 +9803,7 @@ Resources:
 
 
      def _names(pem: str) -> list[str]:
-     	"""Clients no longer look at the common name."""
+     	''
      	return re.findall(r"DNS:([^,\s]+)", _openssl(pem, "x509", "-noout", "-ext", "subjectAltName"))
 
 
@@ -9402,7 +9815,7 @@ Resources:
      	return process.run("openssl", *arguments, stdin=stdin, environment={"PASSPHRASE": passphrase})
      END_OF_FILE
      expand -it4 >starburst_node/system/disks.py <<'END_OF_FILE'
-     """EBS volumes and the instance store."""
+     ''
 
      from __future__ import annotations
 
@@ -9416,7 +9829,7 @@ Resources:
 
 
      def mount_volume(volume: str, attached_as: str, folder: Path) -> None:
-     	"""Nitro names a volume by its ID, Xen by its device letter."""
+     	''
      	names = [BY_ID / f"nvme-Amazon_Elastic_Block_Store_{volume.replace('-', '')}", Path(f"/dev/xvd{attached_as[-1]}")]
      	device = waiting.until(lambda: next(filter(Path.exists, names), None), 60, f"the disk {names[0]} does not appear")
      	mount(device, folder)
@@ -9427,14 +9840,14 @@ Resources:
 
 
      def stripe(devices: list[Path]) -> Path:
-     	"""Combines the devices into a RAID 0 array."""
+     	''
      	machine.install("mdadm")
      	process.run("mdadm", "--create", STRIPED, "--run", "--level=0", f"--raid-devices={len(devices)}", *devices)
      	return STRIPED
 
 
      def mount(device: Path, folder: Path) -> None:
-     	"""Formats the disk only if it has no file system."""
+     	''
      	try:
      		if not process.succeeds("blkid", device):
      			process.run("mkfs", "-t", "xfs", "-q", device, timeout=1800)
@@ -9453,7 +9866,7 @@ Resources:
      		process.run("mount", *source, folder)
      END_OF_FILE
      expand -it4 >starburst_node/system/downloads.py <<'END_OF_FILE'
-     """Downloads files and verifies them before use."""
+     ''
 
      from __future__ import annotations
 
@@ -9485,7 +9898,7 @@ Resources:
 
 
      def shown(uri: str) -> str:
-     	"""Returns a URI without user, password and query."""
+     	''
      	return re.sub("://[^/]*@", "://", uri).partition("?")[0]
 
 
@@ -9505,7 +9918,7 @@ Resources:
      	is_repeated: bool = False
 
      	def fetch(self, wanted: Download, target: Path) -> None:
-     		"""Puts a file at `target` once it has passed all checks. A mirror has public files under their names."""
+     		''
 
      		with tempfile.TemporaryDirectory(dir=target.parent) as folder:
      			file = Path(folder, "download")
@@ -9516,13 +9929,13 @@ Resources:
      			file.replace(target)
 
      	def text(self, wanted: Download, parent: Path) -> str:
-     		"""Returns a small file that only root may see."""
+     		''
      		with tempfile.TemporaryDirectory(dir=parent) as folder:
      			self.fetch(wanted, Path(folder, "file"))
      			return tidy(Path(folder, "file").read_bytes())
 
      	def unpack(self, wanted: Download, target: Path, top_folders: int = 1) -> None:
-     		"""Unpacks an archive with root as owner, so services cannot modify it."""
+     		''
      		archive = target.with_name(f"{target.name}.download")
      		self.fetch(wanted, archive)
      		files.remove(target)
@@ -9538,13 +9951,13 @@ Resources:
      		archive.unlink()
 
      	def ensure_listed(self, wanted: Download, parent: Path) -> None:
-     		"""Fails at once if the mirror lacks a file. A download would be retried for minutes."""
+     		''
      		if self.mirror:
      			with tempfile.TemporaryDirectory(dir=parent) as folder:
      				self._in_mirror(replace(wanted, sha256=""), Path(folder, "sums"))
 
      	def _in_mirror(self, wanted: Download, sums: Path) -> Download:
-     		"""Uses the mirror's checksum only if the node has none."""
+     		''
      		mirror = self.mirror.removesuffix("/")
      		mirrored = replace(wanted, uri=f"{mirror}/{wanted.name}")
      		if wanted.sha256:
@@ -9583,12 +9996,8 @@ Resources:
      		return NodeError(f"the disk is full: {wanted.name} does not fit; raise ec2.rootVolume.sizeGiB")
      	return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}")
      END_OF_FILE
-  NodeScript5K:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/system/files.py <<'END_OF_FILE'
-     """File system helpers."""
+     ''
 
      from __future__ import annotations
 
@@ -9602,7 +10011,7 @@ Resources:
 
 
      def read(path: Path) -> str:
-     	"""Returns the text, or "" for a missing file. Invalid UTF-8 survives a `write`."""
+     	''
      	try:
      		return path.read_bytes().decode(errors="surrogateescape")
      	except FileNotFoundError:
@@ -9610,7 +10019,7 @@ Resources:
 
 
      def tail(path: Path, length: int) -> str:
-     	"""Returns the last bytes as text, or "" for a missing file."""
+     	''
      	try:
      		with path.open("rb") as file:
      			file.seek(max(0, file.seek(0, os.SEEK_END) - length))
@@ -9620,10 +10029,10 @@ Resources:
 
 
      def write(path: Path, text: str, *, reader: str = "", executable: bool = False) -> None:
-     	"""Replaces a file atomically, so a full disk leaves the old one. Does not follow a symlink.
+     	''
 
-     	With a `reader`, only root and that user's group may read it.
-     	"""
+
+
      	path.parent.mkdir(parents=True, exist_ok=True)
      	descriptor, name = tempfile.mkstemp(dir=path.parent, prefix=".")
      	try:
@@ -9638,7 +10047,7 @@ Resources:
 
 
      def update(path: Path, text: str, *, reader: str) -> None:
-     	"""Writes a file unless it has this text."""
+     	''
      	if not path.exists() or read(path) != text:
      		write(path, text, reader=reader)
 
@@ -9648,7 +10057,7 @@ Resources:
 
 
      def write_as(user: str, path: Path, text: str) -> None:
-     	"""Writes as a service user. Root must not write where that user could have placed a symlink."""
+     	''
      	process.run("install", "-T", "-m", "600", "/dev/null", path, user=user)
      	process.run("tee", path, stdin=text, user=user)
 
@@ -9669,14 +10078,14 @@ Resources:
 
 
      def give(user: str, *folders: Path) -> None:
-     	"""Creates folders owned by a service user."""
+     	''
      	for folder in folders:
      		folder.mkdir(parents=True, exist_ok=True)
      	process.run("chown", "-R", user, *folders)
 
 
      def restrict(reader: str, folder: Path) -> None:
-     	"""Lets only root and one user read a folder, which stays root's."""
+     	''
      	process.run("chown", "-R", f"root:{pwd.getpwnam(reader).pw_gid}", folder)
      	process.run("chmod", "-R", "g=rX,o=", folder)
 
@@ -9689,7 +10098,7 @@ Resources:
      	return shutil.disk_usage(folder).used
      END_OF_FILE
      expand -it4 >starburst_node/system/gunzip.py <<'END_OF_FILE'
-     """A filter for `tar`. Python's zlib needs about 40 % less processor time than the command `gzip`."""
+     ''
 
      import gzip
      import shutil
@@ -9699,7 +10108,7 @@ Resources:
      	shutil.copyfileobj(archive, sys.stdout.buffer, 2**20)
      END_OF_FILE
      expand -it4 >starburst_node/system/log.py <<'END_OF_FILE'
-     """The node's log. The CloudWatch agent sends it to the stream `node`."""
+     ''
 
      import contextlib
      import logging
@@ -9716,13 +10125,13 @@ Resources:
 
 
      def keep_secret(value: str) -> None:
-     	"""Makes `redact` hide a value."""
+     	''
      	if len(value) >= SHORTEST_SECRET:
      		_secrets.add(value)
 
 
      def redact(text: str) -> str:
-     	"""Returns the output of another program without the secrets that this one has read."""
+     	''
      	for value in sorted(_secrets.copy(), key=len, reverse=True):
      		text = text.replace(value, "***")
      	return without_credentials(text)
@@ -9741,7 +10150,7 @@ Resources:
      	log.setLevel(logging.INFO)
      END_OF_FILE
      expand -it4 >starburst_node/system/login_server.py <<'END_OF_FILE'
-     """Requests to the identity provider. Verifies TLS and does not follow redirects."""
+     ''
 
      from __future__ import annotations
 
@@ -9762,7 +10171,7 @@ Resources:
 
 
      def metadata(issuer: str) -> dict[str, str]:
-     	"""Returns the discovery document. Source: OpenID Connect Discovery 1.0, section 4."""
+     	''
      	status, body = ask(f"{issuer.removesuffix('/')}/.well-known/openid-configuration")
      	try:
      		document = {name: value for name, value in json.loads(body).items() if isinstance(value, str)}
@@ -9793,14 +10202,14 @@ Resources:
 
      @cache
      def _context() -> ssl.SSLContext:
-     	"""Loading the CAs takes longer than a request."""
+     	''
      	context = ssl.create_default_context()
      	if paths.TRUSTED.exists():
      		context.load_verify_locations(paths.TRUSTED)
      	return context
      END_OF_FILE
      expand -it4 >starburst_node/system/machine.py <<'END_OF_FILE'
-     """The operating system: packages, users, services and memory."""
+     ''
 
      from __future__ import annotations
 
@@ -9841,9 +10250,11 @@ Resources:
      	return int(Path("/proc/meminfo").read_text().partition("MemTotal:")[2].split()[0]) // 1024
 
 
-     def start(service: str, user: str, command: Sequence[str], environment: Mapping[str, str] | None = None) -> None:
-     	"""Starts a service without enabling it: a machine that restarts lacks its volumes, and is replaced."""
-     	text = unit.service(service, user, command, environment or {})
+     def start(
+     	service: str, user: str, command: Sequence[str], environment: Mapping[str, str] | None = None, capability: str = ""
+     ) -> None:
+     	''
+     	text = unit.service(service, user, command, environment or {}, capability)
      	files.write(Path(f"/etc/systemd/system/{service}.service"), text)
      	process.run("systemctl", "daemon-reload")
      	restart(service)
@@ -9867,7 +10278,7 @@ Resources:
 
 
      def ending(service: str) -> str:
-     	"""Describes how a service exited, or returns "" if it has not. systemd may have restarted it."""
+     	''
      	names = "--property=ActiveState,NRestarts,ExecMainCode,ExecMainStatus"
      	shown = properties.read(process.run("systemctl", "show", names, service))
      	if shown["ActiveState"] == "active":
@@ -9877,8 +10288,12 @@ Resources:
      		f"{'exited with status' if shown['ExecMainCode'] == '1' else 'was ended by signal'} {shown['ExecMainStatus']}"
      	)
      END_OF_FILE
+  NodeScript5K:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/system/metadata.py <<'END_OF_FILE'
-     """The instance metadata service, version 2."""
+     ''
 
      from __future__ import annotations
 
@@ -9909,7 +10324,7 @@ Resources:
      		return self.get(f"network/interfaces/macs/{mac}/local-ipv4s").split()
      END_OF_FILE
      expand -it4 >starburst_node/system/network.py <<'END_OF_FILE'
-     """Addresses, routes and the packet filter of this node."""
+     ''
 
      from __future__ import annotations
 
@@ -9921,6 +10336,10 @@ Resources:
 
 
      ROUTE_TABLE = "77"
+     PROXY_TABLE = "78"
+
+
+     KEPT = ("protocol", "kernel")
 
 
      @dataclass(frozen=True)
@@ -9934,7 +10353,7 @@ Resources:
 
 
      def devices() -> dict[str, Device]:
-     	"""Returns the device of each address of this node."""
+     	''
      	return {
      		address["local"]: Device(link["ifname"], link.get("address", ""))
      		for link in _show("address")
@@ -9943,7 +10362,7 @@ Resources:
 
 
      def add_address(address: str, device: Device) -> None:
-     	"""Adds an address. Replies must leave through its device, because EC2 drops them on any other."""
+     	''
      	through = ("dev", device.name, "table", ROUTE_TABLE)
      	for route in _show("-4", "route", "show", "dev", device.name, "scope", "link")[:1]:
      		process.run("ip", "route", "replace", route["dst"], *through)
@@ -9959,29 +10378,47 @@ Resources:
 
 
      def allow_low_ports() -> None:
-     	"""Lets Trino, which does not run as root, listen below port 1024."""
+     	''
      	process.run("sysctl", "-qw", "net.ipv4.ip_unprivileged_port_start=0")
 
 
      def reserve_ports(*ports: int) -> None:
-     	"""Keeps outgoing connections off these ports, so that services can bind them."""
+     	''
      	setting = "net.ipv4.ip_local_reserved_ports"
      	reserved = [*process.run("sysctl", "-n", setting).split(), *map(str, ports)]
      	process.run("sysctl", "-qw", f"{setting}={','.join(reserved)}")
 
 
-     def refuse_queries(port: int) -> None:
-     	"""Resets requests that start a query. Over HTTPS they cannot be identified."""
-     	refuse(port, "-m", "string", "--algo", "bm", "--string", "POST /v1/statement ")
+     def redirect(address: str, port: int, destination: str) -> None:
+     	''
+     	rule = ("-d", address, "-p", "tcp", "--dport", str(port), "-j", "DNAT", "--to-destination", destination)
+     	process.run("iptables", "-t", "nat", "-A", "PREROUTING", *rule)
+     	process.run("iptables", "-t", "nat", "-A", "OUTPUT", "-o", "lo", *rule)
 
 
-     def refuse(port: int, *match: str) -> None:
-     	"""Resets connections. Trino's clients try again."""
+     def keep_replies_local(address: str) -> None:
+     	''
+     	process.run("ip", "route", "replace", "local", "default", "dev", "lo", "table", PROXY_TABLE, *KEPT)
+     	process.run("ip", "rule", "add", "from", address, "iif", "lo", "lookup", PROXY_TABLE, *KEPT)
+
+
+     def ignore_new_connections(first_port: int, last_port: int) -> None:
+     	process.run("iptables", "-I", "INPUT", "-p", "tcp", "--syn", "--dport", f"{first_port}:{last_port}", "-j", "DROP")
+
+
+     def has_unsent_data(first_port: int, last_port: int) -> bool:
+     	''
+     	shown = process.run("ss", "-Htn", f"sport >= :{first_port} and sport <= :{last_port}")
+     	return any(int(line.split()[2]) > 1 for line in shown.splitlines())
+
+
+     def refuse(port: int) -> None:
+     	''
      	reset = ("-j", "REJECT", "--reject-with", "tcp-reset")
-     	process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *match, *reset)
+     	process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *reset)
      END_OF_FILE
      expand -it4 >starburst_node/system/probes.py <<'END_OF_FILE'
-     """Health probes for the metastore and Superset."""
+     ''
 
      from starburst_node.constants import METASTORE_PORT
      from starburst_node.system import web
@@ -10000,7 +10437,7 @@ Resources:
      	return "OK" in web.answer(f"http://127.0.0.1:{SUPERSET_PORT}/health")
      END_OF_FILE
      expand -it4 >starburst_node/system/process.py <<'END_OF_FILE'
-     """Subprocesses."""
+     ''
 
      from __future__ import annotations
 
@@ -10016,7 +10453,7 @@ Resources:
 
 
      class ProcessError(NodeError):
-     	"""A program failed. The message is its last error line. Arguments may be secret and are omitted."""
+     	''
 
      	def __init__(self, program: str, status: int, output: str, printed: str = "") -> None:
      		super().__init__(output.strip().rpartition("\n")[2] or f"{program} ended with status {status}")
@@ -10034,7 +10471,7 @@ Resources:
      	environment: Mapping[str, str] | None = None,
      	output: IO[str] | None = None,
      ) -> str:
-     	"""Returns stdout, unless it goes to `output`. A timeout also kills the program's children."""
+     	''
      	program = Path(command[0]).name
      	with subprocess.Popen(
      		["runuser", "-u", user, "--", *command] if user else command,
@@ -10058,7 +10495,7 @@ Resources:
 
      @contextlib.contextmanager
      def pipe_to(file: Path) -> Iterator[IO[str] | None]:
-     	"""Yields a pipe that appends to a file. Without it, opening `/dev/stderr` would truncate the file."""
+     	''
      	tee = subprocess.Popen(["tee", "-a", file], stdin=subprocess.PIPE, text=True)
      	try:
      		yield tee.stdin
@@ -10076,7 +10513,7 @@ Resources:
      	return True
      END_OF_FILE
      expand -it4 >starburst_node/system/rules_check.py <<'END_OF_FILE'
-     """Validates access rules with Trino's parser. An invalid file would make every query fail."""
+     ''
 
      import tempfile
      from pathlib import Path
@@ -10090,7 +10527,7 @@ Resources:
 
 
      def refusal(engine: Engine, rules: str, parent: Path) -> str:
-     	"""Returns Trino's error, if any."""
+     	''
      	java = (machine.java_home(engine.java) / "bin/java", "-Xmx256m")
      	with tempfile.TemporaryDirectory(dir=parent) as folder:
      		Path(folder).chmod(0o711)
@@ -10102,7 +10539,7 @@ Resources:
      			raise NodeError(f"the rules cannot be checked: {error}") from None
      END_OF_FILE
      expand -it4 >starburst_node/system/s3.py <<'END_OF_FILE'
-     """S3 calls with the cluster's endpoint and keys."""
+     ''
 
      from __future__ import annotations
 
@@ -10130,14 +10567,14 @@ Resources:
 
 
      def list_folder(aws: Aws, settings: StorageSettings, keys: S3Secrets, folder: str, limit: int) -> list[S3File]:
-     	"""Returns the first objects in a folder below the root mount, folder markers included."""
+     	''
      	request = json.dumps({"Bucket": settings.bucket, "Prefix": f"{settings.folder}/{folder}/".removeprefix("/")})
      	options = (f"--max-items={limit}", "--query=Contents[].[Key,Size,LastModified]", "--output=json")
      	printed = run(aws, settings, keys, 600, "s3api", "list-objects-v2", "--cli-input-json", request, *options)
      	return [S3File(*row) for row in json.loads(printed or "null") or []]
      END_OF_FILE
      expand -it4 >starburst_node/system/sealed.py <<'END_OF_FILE'
-     """An encrypted file on a slot's volume. A snapshot of the volume outlives the stack, and the key does not."""
+     ''
 
      from pathlib import Path
 
@@ -10151,7 +10588,7 @@ Resources:
 
 
      def read(path: Path, key: str) -> str:
-     	"""Returns "" if the file is missing or the key is wrong."""
+     	''
      	try:
      		text = process.run(*CIPHER, "-d", stdin=files.read(path), environment={"KEY": key})
      	except process.ProcessError:
@@ -10159,7 +10596,7 @@ Resources:
      	return text if text.isascii() else ""
      END_OF_FILE
      expand -it4 >starburst_node/system/secrets.py <<'END_OF_FILE'
-     """Secrets Manager. Values are never logged or passed as arguments."""
+     ''
 
      from __future__ import annotations
 
@@ -10181,15 +10618,15 @@ Resources:
 
 
      class GoneError(NodeError):
-     	"""A secret does not exist, is being deleted, is empty, or lacks its key."""
+     	''
 
 
      def read(aws: Aws, reference: str, default_key: str = "") -> str:
-     	"""Returns a secret, or "" for an empty reference.
+     	''
 
-     	A reference is an ARN, or ARN:KEY:STAGE:VERSION as in Amazon ECS. Without a key, `default_key` is read from a secret
-     	that is a JSON object and has it, as those of Amazon RDS do.
-     	"""
+
+
+
      	value = _value(read_list(aws, reference), _key(reference), default_key)
 
      	for part in (value, *re.findall(r'(?m)(?<=": ")[^"]+|(?<=":")[^"]+|(?<==)[^,\n]+|^.+', value)):
@@ -10198,7 +10635,7 @@ Resources:
 
 
      def read_list(aws: Aws, reference: str) -> str:
-     	"""Returns the whole text of a secret. Unlike `read`, it leaves that text visible in errors."""
+     	''
      	if not reference:
      		return ""
      	parts = reference.split(":")
@@ -10211,13 +10648,13 @@ Resources:
 
 
      def reason(error: NodeError) -> str:
-     	"""Returns why a secret was not read, in a few words."""
+     	''
      	code = re.search(r"\((\w+)\) when calling", str(error))
      	return f"its secret cannot be read: {code[1] if code else error}"
 
 
      class Batch:
-     	"""Reads polled secrets in batches, because each `aws` call starts a Python process."""
+     	''
 
      	def __init__(self, aws: Aws, references: Iterable[str]) -> None:
      		self._aws = aws
@@ -10231,10 +10668,10 @@ Resources:
      				self._texts |= {one["ARN"]: one.get("SecretString", "") for one in answer.get("SecretValues", [])}
 
      	def read(self, reference: str, default_key: str = "") -> str:
-     		"""Falls back to a single read for missing secrets and pinned versions.
+     		''
 
-     		Removing a key from a JSON secret revokes its value, so the remaining JSON is never used instead.
-     		"""
+
+
      		parts = reference.split(":")
      		arn, versions = ":".join(parts[:ARN_PARTS]), parts[ARN_PARTS + 1 :]
      		try:
@@ -10272,7 +10709,7 @@ Resources:
 
 
      def of_s3(aws: Aws, settings: StorageSettings) -> S3Secrets:
-     	"""The stack's own secret has three lines. Secrets that the user names replace its keys."""
+     	''
      	access_key, secret_key, properties, *_ = [*read(aws, settings.node_secrets).split("\n"), "", ""]
      	return S3Secrets(
      		read(aws, settings.s3_access_key_secret) or access_key.strip(),
@@ -10280,15 +10717,11 @@ Resources:
      		properties.strip(),
      	)
      END_OF_FILE
-  NodeScript5L:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/system/trino.py <<'END_OF_FILE'
-     """Trino's HTTP interface.
+     ''
 
-     The user's access rules can hide queries from Trino's list, but not from its counters or the workers' lists of tasks.
-     """
+
+
 
      from __future__ import annotations
 
@@ -10302,6 +10735,7 @@ Resources:
      from dataclasses import dataclass, field
      from functools import partial
      from typing import Any
+     from urllib.parse import quote
 
      from starburst_node.constants import NODE_USER
      from starburst_node.decide.scaling import Work
@@ -10317,6 +10751,8 @@ Resources:
      SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86400}
      SAMPLED_WORKERS = 5
      STATEMENT_SECONDS = 60
+
+     NO_ANSWER = (NodeError, ValueError, LookupError, TypeError, AttributeError)
 
 
      @dataclass(frozen=True)
@@ -10340,7 +10776,7 @@ Resources:
      		return '"starting":false' in web.answer(f"http://{host}:{self.port}/v1/info", timeout)
 
      	def is_ready(self) -> bool:
-     		"""PrestoDB answers before it has loaded its passwords."""
+     		''
      		if self.has_login and self.engine.distribution == "prestodb":
      			url, headers = self._client(NODE_USER, LOCAL)
      			try:
@@ -10350,21 +10786,22 @@ Resources:
      		return self.answers()
 
      	def workers(self, coordinator: str) -> list[str]:
-     		"""Returns the addresses that announced themselves to a coordinator."""
+     		''
      		listed = self._internal(coordinator, self.engine.workers_path())
      		return sorted(set(_addresses(listed)) - {coordinator})
 
-     	def counts(self) -> Counts:
+     	def counts(self, coordinator: str = "") -> Counts:
+     		host = coordinator or self.address
      		if self.engine.hides_queries:
      			with contextlib.suppress(NodeError, KeyError):
-     				return self._counters(self.address)
+     				return self._counters(host)
 
-     		queries = self._list(self.address, "query")
+     		queries = self._list(host, "query")
      		submitted = int(max(query["queryId"] for query in queries).split("_")[2]) + 1 if queries else 0
      		return Counts(submitted, len(_running(queries)))
 
      	def oldest_query(self, coordinator: str) -> float | None:
-     		"""Returns the age of the oldest running query: 0 without one, and None if the list may hide one."""
+     		''
      		before = self._counters(coordinator) if self.engine.hides_queries else None
      		queries = _running(self._list(coordinator, "query"))
      		at_most = before.running + self._counters(coordinator).submitted - before.submitted if before else 0
@@ -10372,19 +10809,32 @@ Resources:
      		return max(ages, default=0) if len(ages) >= at_most else None
 
      	def queries_of_tasks(self) -> tuple[set[str], set[str]]:
-     		"""Returns the queries with a running task on this worker, and all that had one in the last minutes."""
+     		''
      		tasks = self._list(self.address, "task?summarize")
      		return _queries_of(_running(tasks)), _queries_of(tasks)
 
      	def introduce_workers(self, standby: str) -> None:
-     		"""Announces this coordinator's workers to another one, as they would themselves."""
+     		''
+     		if not self.engine.supports("announce"):
+     			return self._copy_announcements(standby)
      		for worker in self._list(self.address, "announce"):
      			if _addresses(worker) != [self.address]:
      				headers = {**self._member(), "Content-Type": "text/plain"}
      				web.request(f"{self._url(standby)}/v1/announce", "POST", worker, headers)
+     		return None
+
+     	def _copy_announcements(self, standby: str) -> None:
+     		''
+     		known = self._list(self.address, "service")
+     		for service in known["services"]:
+     			if service["properties"].get("coordinator") == "false":
+     				body = {"environment": known["environment"], "pool": service["pool"], "location": service["location"]}
+     				body["services"] = [{name: service[name] for name in ("id", "type", "properties")}]
+     				url = f"{self._url(standby)}/v1/announcement/{quote(service['nodeId'], safe='')}"
+     				web.request(url, "PUT", json.dumps(body), {**self._member(), "Content-Type": "application/json"})
 
      	def work(self, running: int) -> tuple[dict[str, Work], float]:
-     		"""Returns the running work and a scale factor. If the list hides queries, samples a few workers."""
+     		''
      		queries = _running(self._list(self.address, "query"))
      		if len(queries) >= running or not self.engine.hides_queries:
      			return {query["queryId"]: _work(query["queryStats"]) for query in queries}, 1
@@ -10400,7 +10850,7 @@ Resources:
      		return self._internal(self.address, "/metrics")
 
      	def cache_bytes(self, source: str) -> dict[str, int]:
-     		"""Returns for each catalog how much its file system cache has read from `Cache` or `External`."""
+     		''
      		if self.engine.distribution == "prestodb":
 
      			with contextlib.suppress(NodeError):
@@ -10415,7 +10865,7 @@ Resources:
      		web.request(f"http://{LOCAL}:{self.port}/v1/info/state", "PUT", '"SHUTTING_DOWN"', headers, 10)
 
      	def execute(self, user: str, statement: str, host: str = LOCAL) -> str:
-     		"""Returns Trino's error, or "" on success."""
+     		''
      		deadline = time.monotonic() + STATEMENT_SECONDS
      		with contextlib.closing(self.responses(user, statement, host)) as responses:
      			for response in responses:
@@ -10426,7 +10876,7 @@ Resources:
      		return ""
 
      	def responses(self, user: str, statement: str, host: str = LOCAL) -> Generator[Any, None, None]:
-     		"""Yields the responses to a statement. Closing cancels it. With authentication, runs as the node user."""
+     		''
      		url, headers = self._client(user, host)
      		ask = partial(web.request, headers=headers, timeout=99)
      		began = time.monotonic()
@@ -10442,11 +10892,11 @@ Resources:
      		yield response
 
      	def mbean(self, name: str, host: str = LOCAL) -> dict[str, Any]:
-     		"""Returns the attributes of a JMX bean."""
+     		''
      		return {one["name"]: one.get("value") for one in self._list(host, f"jmx/mbean/{name}")["attributes"]}
 
      	def _client(self, user: str, host: str) -> tuple[str, dict[str, str]]:
-     		"""Returns the URL and the headers for statements."""
+     		''
      		if not self.has_login:
      			return self._url(host), {f"{self.engine.header}-User": user}
      		pair = base64.b64encode(f"{NODE_USER}:{login.key(self.shared_secret, NODE_USER)}".encode()).decode()
@@ -10477,7 +10927,7 @@ Resources:
      		return f"https://{host}:{self.https_port}" if is_encrypted else f"http://{host}:{self.port}"
 
      	def _member(self) -> dict[str, str]:
-     		"""Returns the internal authentication header. Adding a user would be rejected as impersonation."""
+     		''
      		return {f"{self.engine.header}-Internal-Bearer": self._token()}
 
      	def _token(self) -> str:
@@ -10488,7 +10938,7 @@ Resources:
 
 
      def _addresses(uris: str) -> list[str]:
-     	"""With TLS between nodes, the host of 10.0.0.5 is 10-0-0-5.ip."""
+     	''
      	return [host.replace("-", ".") for host in re.findall(r"//(\d+(?:[.-]\d+){3})", uris)]
 
 
@@ -10501,7 +10951,7 @@ Resources:
 
 
      def _task_id(task: Any) -> str:
-     	"""PrestoDB has the ID beside the status."""
+     	''
      	return str(task.get("taskId") or task["taskStatus"]["taskId"])
 
 
@@ -10520,7 +10970,7 @@ Resources:
      	return float(duration.removesuffix(unit)) * SECONDS[unit]
      END_OF_FILE
      expand -it4 >starburst_node/system/trust.py <<'END_OF_FILE'
-     """CAs that a node trusts in addition to the public ones."""
+     ''
 
      from __future__ import annotations
 
@@ -10540,7 +10990,7 @@ Resources:
 
 
      def fetch(aws: Aws, settings: Settings) -> list[str]:
-     	"""Returns the certificates, and writes them to `paths.TRUSTED`."""
+     	''
      	if not settings.trusted:
      		return []
      	found = certificates.CERTIFICATE.findall(waiting.retry(lambda: secrets.read(aws, settings.trusted), 30))
@@ -10551,7 +11001,7 @@ Resources:
 
 
      def java_options(aws: Aws, settings: Settings, java: int) -> list[str]:
-     	"""Returns the options with which Java trusts them too."""
+     	''
      	if not (found := fetch(aws, settings)):
      		return []
      	home = machine.java_home(java)
@@ -10565,7 +11015,7 @@ Resources:
      	return [f"-Djavax.net.ssl.trustStore={STORE}", f"-Djavax.net.ssl.trustStorePassword={STORE_PASSWORD}"]
      END_OF_FILE
      expand -it4 >starburst_node/system/waiting.py <<'END_OF_FILE'
-     """Polling, retries and background work."""
+     ''
 
      from __future__ import annotations
 
@@ -10584,7 +11034,7 @@ Resources:
 
 
      def until(poll: Callable[[], Result | None], seconds: float, otherwise: str, pause: float = 0.5) -> Result:
-     	"""Returns the first truthy result."""
+     	''
      	deadline = time.monotonic() + seconds
      	while not (answer := poll()):
      		if time.monotonic() >= deadline:
@@ -10594,7 +11044,7 @@ Resources:
 
 
      def retry(step: Callable[[], Result], seconds: float) -> Result:
-     	"""Retries a step until the pauses add up to `seconds`. Adds jitter, since nodes boot together."""
+     	''
      	pause, logged = 1.0, ""
      	while seconds > 0:
      		try:
@@ -10610,7 +11060,7 @@ Resources:
 
 
      def in_background(step: Callable[[], Result]) -> Future[Result]:
-     	"""Runs a step in a daemon thread. A thread pool would delay the exit after a failed boot."""
+     	''
      	future: Future[Result] = Future()
 
      	def run() -> None:
@@ -10622,8 +11072,12 @@ Resources:
      	threading.Thread(target=run, daemon=True).start()
      	return future
      END_OF_FILE
+  NodeScript5L:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/system/web.py <<'END_OF_FILE'
-     """Requests to cluster nodes, including this one."""
+     ''
 
      from __future__ import annotations
 
@@ -10640,7 +11094,7 @@ Resources:
      def request(
      	url: str, method: str = "GET", body: str | None = None, headers: Mapping[str, str] | None = None, timeout: float = 5
      ) -> str:
-     	"""Returns the response body. Ignores proxies and redirects, because headers can contain tokens."""
+     	''
      	parts = urlsplit(url)
      	try:
      		with closing(_connection(parts.scheme, parts.netloc, timeout)) as connection:
@@ -10664,7 +11118,7 @@ Resources:
 
 
      def answer(url: str, timeout: float = 5) -> str:
-     	"""Returns the response body, or "" on failure."""
+     	''
      	try:
      		return request(url, timeout=timeout)
      	except NodeError:
@@ -10672,7 +11126,7 @@ Resources:
 
 
      def exchange(host: str, port: int, question: bytes = b"", length: int = 0) -> bytes | None:
-     	"""Returns the first bytes of a TCP response, or None on failure."""
+     	''
      	try:
      		with socket.create_connection((host, port), timeout=5) as connection, connection.makefile("rb") as stream:
      			connection.sendall(question)
@@ -10685,7 +11139,7 @@ Resources:
      	return exchange(host, port) is not None
      END_OF_FILE
      expand -it4 >starburst_node/tables.py <<'END_OF_FILE'
-     """The tables in `packages`. The plugin reads the same files."""
+     ''
 
      from __future__ import annotations
 
@@ -10700,10 +11154,10 @@ Resources:
      END_OF_FILE
      mkdir starburst_node/watch
      expand -it4 >starburst_node/watch/__init__.py <<'END_OF_FILE'
-     """The watch: the daemon that supervises a node. Start at `run`."""
+     ''
      END_OF_FILE
      expand -it4 >starburst_node/watch/access.py <<'END_OF_FILE'
-     """Applies changed and rotated access settings at runtime, on coordinators with HTTPS."""
+     ''
 
      from __future__ import annotations
 
@@ -10717,6 +11171,9 @@ Resources:
      from starburst_node.errors import NodeError
      from starburst_node.node import Node
      from starburst_node.paths import TRINO_ETC
+     from starburst_node.proxy import restart
+     from starburst_node.proxy import service as proxy
+     from starburst_node.proxy.config import CERTIFICATE
      from starburst_node.relay import service as relay
      from starburst_node.render import login, properties
      from starburst_node.settings import CoordinatorSettings
@@ -10735,7 +11192,10 @@ Resources:
 
 
      class Access:
-     	def __init__(self, node: Node, settings: CoordinatorSettings, trino: Trino) -> None:
+     	def __init__(
+     		self, node: Node, settings: CoordinatorSettings, trino: Trino, is_leaving: Callable[[], bool] = lambda: False
+     	) -> None:
+     		self._is_leaving = is_leaving
      		self._node = node
      		self._settings = settings
      		self._trino = trino
@@ -10750,10 +11210,11 @@ Resources:
      		self._without_oidc: str | None = None if self._awaits_oidc() else ""
 
      	def duties(self) -> dict[str, Callable[[], PollResult]]:
-     		duties = {"access": self.take_list, "certificate": self.publish_days_left}
+     		''
+     		duties = {"certificate": self.publish_days_left}
      		if self._settings.internal_tls:
      			duties["addresses"] = self.follow_addresses
-     		if not self._trino.engine.supports("certificate-reload"):
+     		if not self._trino.engine.supports("certificate-reload") and not proxy.serves_https():
      			duties["new certificate"] = self.restart_for_certificate
      		if self._awaits_oidc():
      			duties["login"] = self.switch_oidc_on
@@ -10778,7 +11239,7 @@ Resources:
      			return PollResult(problems, "try again before a problem is reported", 5)
      		summary = ";".join(problem.replace(";", ",") for problem in problems)
      		report = f"{self._revision}: {redact(summary)}".removesuffix(": ")
-     		if report != self._reported:
+     		if report != self._reported and not self._is_leaving():
 
      			time.sleep(login.REFRESH_SECONDS + 1)
      			self._node.aws.tag(ACCESS_TAG, report)
@@ -10795,7 +11256,8 @@ Resources:
      		if not self._listed or self._listed.publishes != "yes":
      			return PollResult("no metrics and no alarms", "publish nothing", READ_SECONDS)
      		self._group = self._group or self._node.aws.own_group().name
-     		days = certificates.days_left(certificates.served(self._settings.https_port, self._listed.name))
+     		served = files.read(CERTIFICATE) or certificates.served(self._settings.https_port, self._listed.name)
+     		days = certificates.days_left(served)
      		self._node.aws.publish_certificate_days(self._group, days)
      		return PollResult(f"{days} days left", "publish them", PUBLISH_SECONDS)
 
@@ -10809,7 +11271,7 @@ Resources:
      		return PollResult("a new certificate", "restart the engine, which reads it only at startup", PUBLISH_SECONDS)
 
      	def switch_oidc_on(self) -> PollResult:
-     		"""Trino reads the identity provider's URLs only at startup."""
+     		''
      		if not self._awaits_oidc():
      			return PollResult("the login server's metadata", "people can log in", 3600)
      		try:
@@ -10823,8 +11285,8 @@ Resources:
      		self._files.tell_relay()
      		of_folder = files.read(TRINO_ETC / login.OF_FOLDER)
      		oauth = login.oauth(self._settings, self._trino.shared_secret, self._files.metadata, of_folder, relay.prepare())
-     		files.write(CONFIG, login.with_oidc(files.read(CONFIG), oauth), reader="presto")
-     		machine.restart("presto")
+     		with restart.if_idle(self._trino):
+     			files.write(CONFIG, login.with_oidc(files.read(CONFIG), oauth), reader="presto")
      		self._without_oidc = ""
      		return PollResult("the login server answers", "restart Trino with its addresses", 1)
 
@@ -10844,7 +11306,7 @@ Resources:
      		return bool(self._settings.oidc_issuer) and f"{login.OAUTH}.issuer" not in properties.read(files.read(CONFIG))
      END_OF_FILE
      expand -it4 >starburst_node/watch/cache.py <<'END_OF_FILE'
-     """Publishes a worker's cache metrics, under the same names in all modes."""
+     ''
 
      from __future__ import annotations
 
@@ -10887,7 +11349,7 @@ Resources:
 
 
      def of_trino(trino: Trino) -> CacheCounts:
-     	"""The cache has a dedicated file system, which both tiers share."""
+     	''
      	return CacheCounts(trino.cache_bytes("Cache"), trino.cache_bytes("External"), files.used_bytes(paths.CACHE))
 
 
@@ -10896,15 +11358,11 @@ Resources:
 
 
      def _growth(before: Mapping[str, int], now: Mapping[str, int]) -> int:
-     	"""A counter resets when its service or catalog restarts."""
+     	''
      	return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
      END_OF_FILE
-  NodeScript5M:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/watch/catalogs.py <<'END_OF_FILE'
-     """Applies catalog changes while Trino runs."""
+     ''
 
      from __future__ import annotations
 
@@ -10917,9 +11375,10 @@ Resources:
      from starburst_node.constants import CATALOGS_TAG, NODE_USER
      from starburst_node.decide.catalogs import Action, Seen, changed, decide, is_unreachable
      from starburst_node.node import Cluster, Node
+     from starburst_node.proxy import restart
      from starburst_node.render import access, catalogs
      from starburst_node.settings import TrinoSettings
-     from starburst_node.system import files, machine, secrets, web
+     from starburst_node.system import files, secrets, web
      from starburst_node.system.log import log, redact
      from starburst_node.system.trino import Trino
      from starburst_node.watch.duty import PollResult
@@ -10952,9 +11411,11 @@ Resources:
      		self._retry_secrets(listed)
      		if not is_worker:
      			catalog_files.offer(self._node.home, listed)
-     		is_active = not is_worker and self._is_active()
+     		is_changed = listed != self._loaded.listed
+
+     		is_active = not is_worker and (self._is_active() or (is_changed and self._trino.counts().running > 0))
      		has_workers = is_active and bool(self._trino.workers(self._trino.address))
-     		seen = Seen(listed != self._loaded.listed, self._loaded.has_reported, is_active, has_workers)
+     		seen = Seen(is_changed, self._loaded.has_reported, is_active, has_workers)
      		decision = decide(self._settings.role, seen)
      		if decision.action is not Action.NOTHING:
      			self._take(listed, decision.action)
@@ -10965,7 +11426,7 @@ Resources:
      		return PollResult(seen, decision.reason, 3 if is_worker else 1)
 
      	def _retry_secrets(self, listed: str) -> None:
-     		"""Reapplies the list once an unreadable secret becomes readable."""
+     		''
      		if self._loaded.unreadable and listed == self._loaded.listed and time.monotonic() >= self._retry_at:
      			_, unreadable = catalog_files.prepare(self._node.aws, self._context, listed)
      			self._retry_at = time.monotonic() + READ_SECONDS
@@ -10997,7 +11458,7 @@ Resources:
      		self._loaded.save(self._node.home)
 
      	def _change(self, wanted: dict[str, str]) -> dict[str, str]:
-     		"""Drops and creates changed catalogs as a temporarily authorized user. Returns the unreachable ones."""
+     		''
      		names = changed(self._loaded.texts, wanted)
      		if not names:
      			return {}
@@ -11042,21 +11503,22 @@ Resources:
      	def _restart_with(self, wanted: dict[str, str]) -> None:
      		names = changed(self._loaded.texts, wanted)
      		edited = self._with_edits(names, wanted)
-     		for name in names:
-     			if name in wanted:
-     				files.write_as("presto", catalog_files.path(name), edited[name])
-     			else:
-     				files.remove_as("presto", catalog_files.path(name))
-     		if names:
-     			machine.restart("presto")
+     		if not names:
+     			return
+     		with restart.if_idle(self._trino):
+     			for name in names:
+     				if name in wanted:
+     					files.write_as("presto", catalog_files.path(name), edited[name])
+     				else:
+     					files.remove_as("presto", catalog_files.path(name))
      		self._loaded.texts = wanted
 
      	def _hidden_user(self) -> str:
-     		"""Returns a name whose queries the rules hide. Without a login anybody could use it, so it is random."""
+     		''
      		return NODE_USER if self._trino.has_login else f"catalogs-{token_hex(16)}"
      END_OF_FILE
      expand -it4 >starburst_node/watch/drain.py <<'END_OF_FILE'
-     """The drain: refuse new work, let queries finish, leave the cluster, and complete the lifecycle hook."""
+     ''
 
      from __future__ import annotations
 
@@ -11122,7 +11584,7 @@ Resources:
      		leave_group(self._node, self._group)
 
      	def _beginning(self) -> float:
-     		"""Returns the drain's start time, which survives a watch restart. The clock counts from boot."""
+     		''
      		file = self._folder / "drain-began"
      		began = float(files.read(file) or time.monotonic())
      		with tolerated("the deadline was not saved"):
@@ -11132,7 +11594,7 @@ Resources:
      	def _wait(self, began: float) -> drain.Decision:
      		while True:
      			seen = self._steps.see()
-     			decision = drain.decide(self._role, self._terms, seen, time.monotonic() - began)
+     			decision = drain.decide(self._role, self._terms, seen, time.monotonic() - began - self._steps.extension)
      			self._progress = decision.reason
      			status.note(self._folder, "drain", seen, decision.reason)
      			if decision.action is not drain.Action.WAIT:
@@ -11157,7 +11619,7 @@ Resources:
      		return PollResult(self._reported, "show the progress in the status tag", REPORT_SECONDS)
      END_OF_FILE
      expand -it4 >starburst_node/watch/duty.py <<'END_OF_FILE'
-     """A duty is a periodic task with its own thread, so a hang or error cannot stop the others."""
+     ''
 
      from __future__ import annotations
 
@@ -11176,7 +11638,7 @@ Resources:
 
      @dataclass(frozen=True)
      class PollResult:
-     	"""The result of one poll. World-readable, so it must not contain secrets."""
+     	''
 
      	seen: object
      	decided: str
@@ -11192,7 +11654,7 @@ Resources:
      		self._logged = ""
 
      	def turn(self) -> float:
-     		"""Polls once and returns the pause. Logs a decision or failure only when it changes."""
+     		''
      		try:
      			poll = self._poll()
      			kind = poll.decided
@@ -11215,7 +11677,7 @@ Resources:
      		threading.Thread(target=repeat, name=self._name, daemon=True).start()
      END_OF_FILE
      expand -it4 >starburst_node/watch/engine_metrics.py <<'END_OF_FILE'
-     """Publishes the metrics of an engine that the CloudWatch agent cannot read, under the dashboard's names."""
+     ''
 
      from __future__ import annotations
 
@@ -11248,7 +11710,7 @@ Resources:
      		return PollResult(values, "publish once a minute", 60)
      END_OF_FILE
      expand -it4 >starburst_node/watch/failover.py <<'END_OF_FILE'
-     """Keeps one coordinator serving the client address."""
+     ''
 
      from __future__ import annotations
 
@@ -11260,6 +11722,7 @@ Resources:
      from starburst_node.errors import NodeError
      from starburst_node.facts import Slot
      from starburst_node.node import Cluster, Node
+     from starburst_node.proxy import service as proxy
      from starburst_node.system import machine, network
      from starburst_node.system.trino import Trino
      from starburst_node.watch.duty import PollResult
@@ -11302,10 +11765,15 @@ Resources:
 
      		timeout = 0.5 if self._state.silent_since is None else 2
      		active_answers = bool(in_metadata) or on_interface or self._trino.answers(self._address, timeout)
-     		return failover.Seen(in_metadata, on_interface, active_answers, self._trino.answers())
+     		own_answers = self._trino.answers() and proxy.answers(self._slot.address)
+     		return failover.Seen(in_metadata, on_interface, active_answers, own_answers)
      END_OF_FILE
+  NodeScript5M:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
      expand -it4 >starburst_node/watch/health.py <<'END_OF_FILE'
-     """Kills hung services, and has the node replaced if it stays unhealthy."""
+     ''
 
      from __future__ import annotations
 
@@ -11314,6 +11782,7 @@ Resources:
 
      from starburst_node.decide import health
      from starburst_node.node import Node, tolerated
+     from starburst_node.proxy import service as proxy
      from starburst_node.relay import service as relay
      from starburst_node.settings import CoordinatorSettings, TrinoSettings
      from starburst_node.system import alluxio, machine, probes
@@ -11324,6 +11793,8 @@ Resources:
 
      def of_trino(settings: TrinoSettings, trino: Trino) -> dict[str, Callable[[], bool]]:
      	services: dict[str, Callable[[], bool]] = {"presto": trino.answers}
+     	if settings.role == "coordinator":
+     		services[proxy.SERVICE] = lambda: proxy.answers(trino.address)
      	if isinstance(settings, CoordinatorSettings) and settings.has_relay:
      		services["relay"] = relay.answers
      	if not settings.has_alluxio:
@@ -11361,45 +11832,46 @@ Resources:
      		return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
      END_OF_FILE
      expand -it4 >starburst_node/watch/leaving.py <<'END_OF_FILE'
-     """The steps of a drain that differ between coordinators and workers."""
+     ''
 
      from __future__ import annotations
 
      import contextlib
      import threading
      import time
-     from concurrent.futures import Future
+     from dataclasses import replace
      from pathlib import Path
 
      from starburst_node import node_rules
      from starburst_node.decide.drain import NOTICE, Seen
-     from starburst_node.errors import NodeError
-     from starburst_node.facts import Slot
      from starburst_node.node import Cluster, Node, tolerated
+     from starburst_node.proxy import service as proxy
      from starburst_node.render import query_log
      from starburst_node.settings import CoordinatorSettings, TrinoSettings
-     from starburst_node.system import alluxio, files, machine, network, waiting
+     from starburst_node.system import alluxio, files, machine, network, waiting, web
      from starburst_node.system.log import log
-     from starburst_node.system.trino import Counts, Trino
-     from starburst_node.watch.duty import Duty, PollResult
+     from starburst_node.system.trino import NO_ANSWER, Counts, Trino
+     from starburst_node.watch.duty import Duty
+     from starburst_node.watch.successor import Successor
 
 
-     NO_ANSWER = (NodeError, ValueError, LookupError, TypeError, AttributeError)
+     LAST_REQUEST = 5
 
-
-     INTRODUCTION_SECONDS = 20
+     LAST_SLOW_REQUEST = 30
 
 
      PATIENCE = 30
-     WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
+
+     LONGEST_EXTENSION = 240
 
 
      class Worker:
      	pause = 2.0
+     	extension = 0.0
 
      	def __init__(self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino) -> None:
      		self._home = node.home
-     		self._coordinator = cluster.place.client_address
+     		self._place = cluster.place
      		self._trino = trino
      		self._masters = cluster.place.coordinators if settings.has_alluxio else ()
      		self._shuts_down = False
@@ -11421,7 +11893,7 @@ Resources:
      				self._known_queries, self._used_at = recent, time.monotonic()
      			unused_for = int(time.monotonic() - self._used_at)
      			may_leave = not running and unused_for >= NOTICE
-     			return Seen(runs, queries, unused_for, self._trino.oldest_query(self._coordinator) if may_leave else None)
+     			return Seen(runs, queries, unused_for, self._oldest_query() if may_leave else None)
      		except NO_ANSWER:
 
      			self._used_at = time.monotonic()
@@ -11433,13 +11905,18 @@ Resources:
      			with tolerated("Alluxio was not left in order"):
      				alluxio.decommission(self._trino.address)
 
+     	def _oldest_query(self) -> float | None:
+     		''
+     		hosts = [host for host in self._place.coordinators if web.listens(host, self._trino.port)]
+     		ages = [self._trino.oldest_query(host) for host in (self._place.client_address, *hosts)]
+     		return None if None in ages else max(filter(None, ages), default=0)
+
      	def _order_shutdown(self) -> None:
      		self._trino.shut_down(files.read(self._home / "drain-user") or "drain")
      		self._shuts_down, self._used_at = True, time.monotonic()
 
 
      class Coordinator:
-
      	pause = 0.25
 
      	def __init__(
@@ -11452,81 +11929,63 @@ Resources:
      		self._trino = trino
      		self._status_folder = status_folder
      		self._left = threading.Event()
-     		self._others = [slot for slot in cluster.slots if slot != cluster.own_slot]
-     		self._can_introduce = cluster.engine.supports("announce")
-     		self._is_replaced = False
-     		self._warm_up: Future[str] | None = None
-     		self._refused_at = self._used_at = time.monotonic()
-     		self._refuses_https = False
+     		self.successor = Successor(cluster, trino)
+     		self._bypasses_proxy = settings.has_https and not proxy.serves_https()
+     		self._denies_queries = False
+     		self._began = self._refused_at = self._used_at = time.monotonic()
+
+     		self.extension = 0.0
      		self._counts: Counts | None = None
 
      	def refuse_work(self) -> None:
-     		"""Prepares the successor, then filters packets: Trino has no graceful shutdown for coordinators."""
-     		if self._successor():
-     			Duty("successor", self.prepare_successor, self._status_folder).start(self._left)
-     			time.sleep(INTRODUCTION_SECONDS)
-     		with tolerated("new queries cannot be refused"):
-     			network.refuse_queries(self._trino.port)
-     		self._refused_at = self._used_at = time.monotonic()
+     		''
+     		Duty("successor", self.successor.poll, self._status_folder).start(self._left)
 
      	def see(self) -> Seen:
      		with contextlib.suppress(*NO_ANSWER):
-     			counts = self._trino.counts()
-     			if self._settings.has_https and not self._refuses_https:
-     				self._wait_for_quiet(counts)
-     			unused_for = round(max(0, time.monotonic() - self._used_at), 1)
-     			return Seen(trino_runs=True, queries=counts.running, unused_for=unused_for)
+     			counts, now = self._trino.counts(), time.monotonic()
+     			counts = replace(counts, running=counts.running + self.successor.queries_elsewhere)
+     			if self.successor.is_pending:
+     				self._refused_at = now
+     				self.extension = min(now - self._began, LONGEST_EXTENSION)
+     			if (counts != self._counts or self.successor.is_pending) and not self._denies_queries:
+     				wait = LAST_SLOW_REQUEST if self.successor.slot else LAST_REQUEST
+     				self._counts, self._used_at = counts, now + (0 if self._bypasses_proxy else wait)
+     			if self._bypasses_proxy and not self._denies_queries and now - self._refused_at >= PATIENCE:
+     				self._denies_queries, self._used_at = True, now + node_rules.DELAY
+     				with tolerated("new queries over HTTPS cannot be refused"):
+     					node_rules.refuse_queries(self._cluster.engine)
+     			return Seen(trino_runs=True, queries=counts.running, unused_for=round(max(0, now - self._used_at), 1))
      		return Seen(machine.runs("presto"), None)
 
-     	def _wait_for_quiet(self, counts: Counts) -> None:
-     		now = time.monotonic()
-     		if counts != self._counts:
-     			self._counts, self._used_at = counts, now
-     		if now - self._refused_at >= PATIENCE:
-     			self._refuses_https, self._used_at = True, now + node_rules.DELAY
-     			with tolerated("new queries over HTTPS cannot be refused"):
-     				node_rules.refuse_queries(self._cluster.engine)
-
      	def leave(self) -> None:
-     		"""Hands the client address to a healthy standby, which would otherwise wait 30 seconds."""
-     		if self._settings.has_https:
+     		if self._bypasses_proxy:
      			with tolerated("clients were not sent away"):
      				network.refuse(self._settings.https_port)
      		with tolerated("the clients' address was not handed over"):
-     			if successor := self._successor():
-     				self._aws.move_address(self._address, successor)
-     				log.info("handed the clients' address over to slot %s", successor.interface)
-     				if device := network.devices().get(self._address):
-     					network.remove_address(self._address, device)
+     			waiting.retry(self._hand_over, 5)
      		self._left.set()
      		if self._settings.query_log:
      			time.sleep(query_log.FLUSH_SECONDS)
 
-     	def _successor(self) -> Slot | None:
-     		if self._is_replaced or self._address not in network.devices():
-     			return None
-     		return next((slot for slot in self._others if self._trino.answers(slot.address, 2)), None)
+     	def _hand_over(self) -> None:
+     		''
+     		successor, own = self.successor.slot, self._cluster.own_slot
 
-     	def prepare_successor(self) -> PollResult:
-     		"""Warms up the standby, so its first queries need not wait for workers or class loading."""
-
-     		holder = self._aws.holder(self._address, self._cluster.slots)
-     		self._is_replaced = any(slot.interface == holder for slot in self._others)
-     		successor = self._successor()
-     		if successor and self._can_introduce:
-     			self._trino.introduce_workers(successor.address)
-     			if self._warm_up is None:
-     				self._warm_up = waiting.in_background(
-     					lambda: self._trino.execute("handover", WARM_UP, successor.address)
-     				)
-     		return PollResult(successor, "prepare the standby that takes over", 5)
+     		if not successor or not own or self._aws.holder(self._address, self._cluster.slots) not in ("", own.interface):
+     			return
+     		self._left.set()
+     		log.info("closing the clients' connections")
+     		with tolerated("they were not closed in order"):
+     			proxy.stop()
+     		log.info("moving the clients' address")
+     		self._aws.move_address(self._address, successor)
+     		log.info("handed the clients' address over to slot %s", successor.interface)
+     		if device := network.devices().get(self._address):
+     			network.remove_address(self._address, device)
      END_OF_FILE
-  NodeScript5N:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
      expand -it4 >starburst_node/watch/preload.py <<'END_OF_FILE'
-     """Follows `alluxio.preload` and the workers on the active coordinator, and reports what is loaded."""
+     ''
 
      from __future__ import annotations
 
@@ -11555,7 +12014,7 @@ Resources:
 
      @dataclass(frozen=True)
      class Target:
-     	"""The folders to load and the workers to load them on. It is replaced when either changes."""
+     	''
 
      	listed: str = ""
 
@@ -11660,7 +12119,7 @@ Resources:
      		return s3.list_folder(self._node.aws, self._settings, keys, folder, limit)
 
      	def _shares_of_catalogs(self, of_alluxio: int) -> dict[str, int]:
-     		"""Returns how many bytes of Trino's cache each catalog may fill with preloaded files."""
+     		''
      		if not self._settings.is_tiered:
      			return {}
      		lines = catalogs.own(self._context) | catalogs.parse(catalog_files.Loaded.load(self._node.home).listed)
@@ -11669,7 +12128,7 @@ Resources:
      		return {name: size // len(set(caches.values())) for name in caches}
      END_OF_FILE
      expand -it4 >starburst_node/watch/query_log.py <<'END_OF_FILE'
-     """Compares Trino's completed query count with the query log's record count."""
+     ''
 
      from __future__ import annotations
 
@@ -11706,7 +12165,7 @@ Resources:
      		return PollResult(seen, f"{lost} records are lost" if lost else "no record is lost", PERIOD)
 
      	def end(self) -> None:
-     		"""Counts all missing records as lost, at the end of a drain."""
+     		''
      		self._count()
      		time.sleep(1)
      		self._count()
@@ -11726,7 +12185,7 @@ Resources:
      			self._unpublished = 0
      END_OF_FILE
      expand -it4 >starburst_node/watch/run.py <<'END_OF_FILE'
-     """Runs the duties until the node is terminating, then drains. systemd restarts it if it dies."""
+     ''
 
      from __future__ import annotations
 
@@ -11735,9 +12194,10 @@ Resources:
      from collections.abc import Callable
 
      from starburst_node import paths, settings
-     from starburst_node.node import Cluster, Node
+     from starburst_node.node import Cluster, Node, tolerated
      from starburst_node.preload import routes
      from starburst_node.preload.queries import OwnQueries
+     from starburst_node.proxy import service as proxy
      from starburst_node.system import alluxio, network
      from starburst_node.watch import cache, health
      from starburst_node.watch.access import Access
@@ -11792,11 +12252,20 @@ Resources:
      	def is_active() -> bool:
      		return not leaving.is_set() and cluster.place.client_address in network.devices()
 
+     	if own.role == "coordinator":
+
+     		with tolerated("new queries may still be held"):
+     			proxy.hold_new_queries(hold=False)
 
      	if own.role == "coordinator" and own.has_alluxio:
      		_start(Preload(node, own, cluster, queries, is_active).duties(), threading.Event())
      	elif own.is_tiered:
      		_start({"preload": lambda: routes.follow(own.root, cluster.place)}, threading.Event())
+     	if isinstance(own, settings.CoordinatorSettings) and own.has_https:
+     		access = Access(node, own, trino, leaving.is_set)
+
+     		_start({"access": access.take_list}, threading.Event())
+     		_start(access.duties(), leaving)
      	if not leaving.is_set():
      		_start(_duties(node, own, cluster, queries) | ({"query log": query_log.poll} if query_log else {}), leaving)
      	leaving.wait()
@@ -11821,8 +12290,6 @@ Resources:
      	if own.has_live_catalogs:
      		duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).poll
      	if isinstance(own, settings.CoordinatorSettings):
-     		if own.has_https:
-     			duties |= Access(node, own, trino).duties()
      		duties["scaling"] = Scaling(node.aws, trino, is_active, queries).poll
      		if own.has_alluxio:
      			duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
@@ -11842,7 +12309,7 @@ Resources:
 
 
      def _shorten_logs() -> PollResult:
-     	"""Truncating is safe: services append, and the agent rereads a shorter file."""
+     	''
      	large = [file for file in paths.LOGS.glob("*.log") if file.stat().st_size > LARGEST_LOG]
      	for file in large:
      		os.truncate(file, 0)
@@ -11856,7 +12323,7 @@ Resources:
      	return PollResult("the open uploads", "abort those that are older than a day", 3600)
      END_OF_FILE
      expand -it4 >starburst_node/watch/scaling.py <<'END_OF_FILE'
-     """Publishes the number of missing workers from the active coordinator."""
+     ''
 
      from __future__ import annotations
 
@@ -11917,7 +12384,7 @@ Resources:
      		return PollResult(load, decision.reason, max(1, now + PERIOD - time.monotonic()))
      END_OF_FILE
      expand -it4 >starburst_node/watch/status.py <<'END_OF_FILE'
-     """The output of `starburst-node status`. The files are on tmpfs, so they work with a full disk."""
+     ''
 
      import contextlib
      import dataclasses
@@ -11940,6 +12407,108 @@ Resources:
      		for file in sorted(folder.glob("*.status"))
      	)
      	return "".join(duties) or "No status yet. See `systemctl status starburst-watch`.\n"
+     END_OF_FILE
+  NodeScript5N:
+   Type: AWS::CloudFormation::WaitConditionHandle
+   Metadata:
+    Node: |
+     expand -it4 >starburst_node/watch/successor.py <<'END_OF_FILE'
+     ''
+
+     from __future__ import annotations
+
+     import time
+
+     from starburst_node.decide.failover import SILENCE
+     from starburst_node.facts import Slot
+     from starburst_node.node import Cluster
+     from starburst_node.proxy import config
+     from starburst_node.proxy import service as proxy
+     from starburst_node.proxy.config import LEAVING, REFUSE
+     from starburst_node.system import files, network, waiting
+     from starburst_node.system.trino import NO_ANSWER, Trino
+     from starburst_node.watch.duty import PollResult
+
+
+
+     INTRODUCTION_SECONDS = 20
+
+     DISCOVERY_SECONDS = 35
+
+     START_SECONDS = 180
+     WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
+
+
+     class Successor:
+     	def __init__(self, cluster: Cluster, trino: Trino) -> None:
+     		self._place = cluster.place
+     		self._trino = trino
+     		self._others = [slot for slot in cluster.slots if slot != cluster.own_slot]
+
+     		targets = files.read(config.ROUTES)
+     		self.slot = next((slot for slot in self._others if f"-{slot.address}-" in targets), None)
+
+     		self.is_pending = True
+
+     		self.queries_elsewhere = 0
+     		self._targets: dict[Slot, str] = {}
+     		self._is_active = False
+     		self._answered_at = time.monotonic()
+     		self._ready_at: float | None = None
+
+     	def poll(self) -> PollResult:
+
+     		self._is_active |= self._place.client_address in network.devices()
+     		target, seen = self._target() if self._is_active else (REFUSE, "a standby")
+     		self.is_pending = target == LEAVING
+     		proxy.route_new_queries(target)
+     		self.queries_elsewhere = sum(self._support(slot) for slot in self._targets if slot != self.slot)
+     		actions = {LEAVING: "run new queries here until a standby is ready", REFUSE: "refuse new queries"}
+     		return PollResult(seen, actions.get(target, "forward new queries") + f" ({seen})", 3)
+
+     	def _target(self) -> tuple[str, str]:
+     		''
+
+     		keeps = self.slot if time.monotonic() - self._answered_at < SILENCE else None
+     		reason, patience = "no standby", 0
+     		for slot in sorted(self._others, key=lambda other: other != self.slot):
+     			status = proxy.status(self._place.address, slot.address)
+     			if status and status.is_leaving:
+     				continue
+     			try:
+     				if self._trino.answers(slot.address):
+     					return self._prepare(slot, status), f"standby {slot.address}"
+     				reason = f"{slot.address} does not answer"
+     			except NO_ANSWER as error:
+     				reason = f"{slot.address} cannot be prepared: {error}"
+     			if slot == keeps:
+     				self._ready_at = None
+     				return LEAVING, reason
+     			patience = START_SECONDS if status else patience
+     		self.slot = None
+     		return (LEAVING if time.monotonic() - self._answered_at < patience else REFUSE), reason
+
+     	def _support(self, former: Slot) -> int:
+     		''
+     		try:
+     			self._trino.introduce_workers(former.address)
+     			return self._trino.counts(former.address).running
+     		except NO_ANSWER:
+     			return 0
+
+     	def _prepare(self, slot: Slot, status: proxy.Status | None) -> str:
+
+     		if status or slot not in self._targets:
+     			has_proxy = bool(status and (status.serves_https or not proxy.serves_https()))
+     			self._targets[slot] = config.target(slot.address, has_proxy=has_proxy)
+     		self._trino.introduce_workers(slot.address)
+     		now = time.monotonic()
+     		if slot != self.slot or self._ready_at is None:
+     			is_quick = self._trino.engine.supports("announce")
+     			self._ready_at = now + (INTRODUCTION_SECONDS if is_quick else DISCOVERY_SECONDS)
+     			waiting.in_background(lambda: self._trino.execute("handover", WARM_UP, slot.address))
+     		self.slot, self._answered_at = slot, now
+     		return self._targets[slot] if now >= self._ready_at else LEAVING
      END_OF_FILE
      exec python3 -m starburst_node "$@"
 

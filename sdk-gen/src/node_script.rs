@@ -105,15 +105,26 @@ fn commands() -> Result<Vec<String>> {
     Ok(commands)
 }
 
-/// Empties Python's comment lines, which makes the template smaller. Docstrings and line numbers stay.
+/// Empties Python's comment lines and docstrings, which makes the template smaller. Line numbers stay.
 fn with_blank_comments(text: &str) -> String {
-    let mut is_in_string = false;
-    let lines = text.split_inclusive('\n').map(|line| {
-        if !is_in_string && line.trim_start().starts_with('#') {
-            return "\n";
+    const QUOTES: &str = r#"""""#;
+    let (mut is_in_string, mut is_in_docstring, mut starts_block) = (false, false, true);
+    let lines = text.lines().map(|line| {
+        let code = line.trim_start();
+        if !is_in_string && code.starts_with('#') {
+            return "\n".to_owned();
         }
-        is_in_string ^= line.matches(r#"""""#).count() % 2 == 1;
-        line
+        let starts_docstring = !is_in_string && starts_block && code.starts_with(QUOTES);
+        let kept = match (starts_docstring, is_in_docstring) {
+            // A docstring can be the only statement of a class.
+            (true, _) => format!("{}''\n", &line[..line.len() - code.len()]),
+            (false, true) => "\n".to_owned(),
+            (false, false) => format!("{line}\n"),
+        };
+        is_in_string ^= line.matches(QUOTES).count() % 2 == 1;
+        is_in_docstring = is_in_string && (is_in_docstring || starts_docstring);
+        starts_block = line.ends_with(':');
+        kept
     });
     lines.collect()
 }
@@ -176,6 +187,8 @@ mod tests {
     fn python_keeps_its_strings_and_line_numbers() {
         let code = "a = \"\"\"\n# text\n\"\"\"\n";
         assert_eq!(with_blank_comments(&format!("# why\n{code}    # why\n")), format!("\n{code}\n"));
+        let class = "class A:\n    \"\"\"What.\n\n    Why.\n    \"\"\"\n";
+        assert_eq!(with_blank_comments(&format!("{class}{code}")), format!("class A:\n    ''\n\n\n\n{code}"));
     }
 
     #[test]

@@ -1,16 +1,16 @@
 //! The demo on real servers: a cluster boots, reads an existing table, scales up, gets a rolling update under load,
 //! preloads the table and is destroyed. The `real` module runs the nodes.
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use serde_json::json;
 
 use super::Engine;
 use super::excerpt::Excerpt;
 use super::screen::Screen;
 use crate::real::cluster::{Cluster, Wanted};
+use crate::real::load::{Driver, Load};
 use crate::real::{self, RealWorld, inside, presto, table, world};
 use fake_aws::seed;
 use real_clients::node_packages::Presto;
@@ -35,6 +35,7 @@ pub fn run_demo(engine: Engine, verbose: bool) -> Result<()> {
     }
     println!("Preparing the plugin, the pulumi CLI and the node packages (once: about 1.5 GB)");
     real::image::find()?;
+    real::load::prepare()?;
     node_packages::mirror()?;
     plugin::folder()?;
     tools::pulumi()?;
@@ -131,16 +132,12 @@ impl Story {
         self.cluster.set_preload(&["sales/orders"])?;
         self.act(PREVIEW)?;
         let started = Instant::now();
-        let over = AtomicBool::new(false);
-        let url = self.cluster.coordinator()?;
-        let (queries, done) = std::thread::scope(|scope| {
-            let queries = scope.spawn(|| query_until(&url, &over));
-            let done = self.act(UP).and_then(|()| self.cluster.until_drained());
-            over.store(true, Ordering::Relaxed);
-            (queries.join(), done)
-        });
-        done?;
-        let queries = queries.ok().context("the query thread panicked")??;
+        let mut load = Load::of(&self.cluster.coordinator()?, "SELECT count(*) FROM blackhole.default.slow", ROWS);
+        if self.engine == Engine::Prestodb {
+            load.drivers = vec![Driver::Presto(Presto::Pinned)];
+        }
+        let seen = load.during(|| self.act(UP).and_then(|()| self.cluster.until_drained()))?;
+        let queries = seen.all_answered()?.answered.len();
         let kept = self.cluster.nodes("worker").iter().filter(|id| before.contains(id)).count();
         ensure!(kept == 0, "{kept} workers were not replaced");
         let fact = format!("3 workers drained and replaced during {queries} queries of 20 s or more, none failed");
@@ -181,15 +178,4 @@ impl Story {
 
 fn typed(arguments: &[&str]) -> String {
     format!("pulumi {}", arguments.join(" "))
-}
-
-/// Runs queries back to back until `over` is set. Returns how many succeeded, or the first error.
-fn query_until(url: &str, over: &AtomicBool) -> Result<u32> {
-    let mut answered = 0;
-    while !over.load(Ordering::Relaxed) {
-        let rows = real::query::query(url, "SELECT count(*) FROM blackhole.default.slow", LIMIT)?;
-        ensure!(rows == [json!([ROWS])], "unexpected query result {rows:?}");
-        answered += 1;
-    }
-    Ok(answered)
 }

@@ -40,9 +40,9 @@ pub trait Machines: Send + Sync {
     fn attach_interface(&self, id: &str, interface: &str, address: &str);
     /// Detaches that interface.
     fn detach_interface(&self, id: &str, interface: &str);
-    /// Moves a client-facing address to another interface. `from` is the machine that had it, or empty. The new
+    /// Moves a client-facing address to the interface `to`. `from` is the machine that had it, or empty. The new
     /// machine's operating system has to configure the address itself.
-    fn move_address(&self, address: &str, from: &str);
+    fn move_address(&self, address: &str, from: &str, to: &str);
     /// Attaches a volume under the given device name.
     fn attach_volume(&self, id: &str, volume: &str, device: &str);
     /// Detaches a volume.

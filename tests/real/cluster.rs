@@ -106,6 +106,13 @@ impl Cluster {
         all.filter_map(|instance| instance["instanceId"].as_str().map(str::to_owned)).collect()
     }
 
+    /// Has a node's group replace it, as one batch of a rolling update does.
+    pub fn replace(&self, node: &str) -> Result<()> {
+        let request = serde_json::json!({ "InstanceId": node, "ShouldDecrementDesiredCapacity": false });
+        let response = self.world.model.call("autoscaling", "TerminateInstanceInAutoScalingGroup", request);
+        response.map(drop).map_err(|error| anyhow::anyhow!("{error}"))
+    }
+
     /// Waits until no node is draining. An update finishes before its old nodes have terminated.
     pub fn until_drained(&self) -> Result<()> {
         let is_draining = || {

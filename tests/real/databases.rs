@@ -166,6 +166,7 @@ impl Drop for Database {
         // It may have exited already.
         let _ = self.process.kill();
         let _ = self.process.wait();
+        let _ = fs::remove_dir_all(&self.data);
     }
 }
 

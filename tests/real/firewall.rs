@@ -45,7 +45,8 @@ impl Nft {
     }
 }
 
-/// Builds a node's rules from each device's ingress rules. Replies are allowed, as with security groups.
+/// Builds a node's rules from each device's ingress rules. Replies are allowed, as with security groups. The rules
+/// apply before the node's own address translation.
 pub fn rules(devices: &[(String, BTreeSet<Opening>)]) -> String {
     let mut accepted = String::new();
     for (device, openings) in devices {
@@ -56,7 +57,7 @@ pub fn rules(devices: &[(String, BTreeSet<Opening>)]) -> String {
     }
     format!(
         "table ip ec2\ndelete table ip ec2\ntable ip ec2 {{\nchain ingress {{\n\
-         type filter hook input priority -10; policy drop;\n\
+         type filter hook prerouting priority -150; policy drop;\n\
          iifname lo accept\nct state established,related accept\n{accepted}}}\n}}\n"
     )
 }

@@ -30,6 +30,8 @@ pub struct Image {
     pub agent_python: PathBuf,
     /// Root of the unpacked `iptables` package, used if the host has none.
     pub iptables: PathBuf,
+    /// The same for `haproxy`.
+    pub haproxy: PathBuf,
     /// The unpacked packages of the real systemd, if nodes run it.
     pub systemd: Option<PathBuf>,
     /// Enforces security groups from outside the nodes.
@@ -41,8 +43,6 @@ pub struct Image {
 /// Disables Java's optimizing JIT compiler. It used half the CPU time of Trino's startup, and tests are too short to
 /// benefit from it.
 pub const BRIEF: &str = "-XX:TieredStopAtLevel=1";
-
-const IPTABLES: &str = "iptables";
 
 /// Locates all components, or reports the one that is missing.
 pub fn find() -> Result<Image> {
@@ -69,19 +69,21 @@ pub fn find() -> Result<Image> {
         aws,
         python,
         agent_python,
-        iptables: place::tool_folder(IPTABLES),
+        iptables: package("iptables")?,
+        haproxy: package("haproxy")?,
         systemd: None,
         nft: Nft::find()?,
         binds,
     })
 }
 
-/// Gets `iptables` for the nodes. Without it, a coordinator that drains cannot refuse queries.
-pub fn add_iptables() -> Result<()> {
-    if place::on_path(IPTABLES).is_some() {
-        return Ok(());
+/// Returns the folder with a package of the distribution. It is not downloaded if this machine has the program.
+fn package(name: &str) -> Result<PathBuf> {
+    let folder = place::tool_folder(name);
+    if !Path::new("/usr/sbin").join(name).exists() {
+        place::fill_once(&folder, "1", |folder| debian::fetch(name, &[name], folder))?;
     }
-    place::fill_once(&place::tool_folder(IPTABLES), "1", |folder| debian::fetch(IPTABLES, &[IPTABLES], folder))
+    Ok(folder)
 }
 
 /// Installs Java 11 from conda-forge, unless this machine has it.

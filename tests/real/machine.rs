@@ -58,6 +58,7 @@ impl Machine {
             ("python", image.python.display().to_string()),
             ("agent_python", image.agent_python.display().to_string()),
             ("iptables", image.iptables.display().to_string()),
+            ("haproxy", image.haproxy.display().to_string()),
             ("systemd", image.systemd.as_ref().map(|folder| folder.display().to_string()).unwrap_or_default()),
             ("cgroup", systemd::cgroup(&folder)),
             ("volumes", base.join("volumes").display().to_string()),

@@ -23,7 +23,7 @@ enum Order {
     Terminate(String),
     Attach { id: String, interface: String, address: String },
     Detach { id: String, interface: String },
-    Move { address: String, from: String },
+    Move { address: String, from: String, to: String },
     AttachVolume { id: String, volume: String, device: String },
     DetachVolume { id: String, volume: String },
     End,
@@ -95,9 +95,9 @@ impl Supervisor {
             Order::Detach { id, interface } => {
                 self.running.get_mut(&id).map_or(Ok(()), |machine| machine.detach_interface(&interface))
             }
-            Order::Move { address, from } => {
+            Order::Move { address, from, to } => {
                 let all: Vec<&str> = self.running.keys().map(String::as_str).collect();
-                network::move_address(&address, self.running.contains_key(&from).then_some(from.as_str()), &all)
+                network::move_address(&address, self.running.contains_key(&from).then_some(from.as_str()), &to, &all)
             }
             Order::AttachVolume { id, volume, device } => {
                 self.running.get_mut(&id).map_or(Ok(()), |machine| machine.attach_volume(&self.base, &volume, &device))
@@ -154,8 +154,8 @@ impl Machines for Nodes {
         self.enqueue(Order::Detach { id: id.to_owned(), interface: interface.to_owned() });
     }
 
-    fn move_address(&self, address: &str, from: &str) {
-        self.enqueue(Order::Move { address: address.to_owned(), from: from.to_owned() });
+    fn move_address(&self, address: &str, from: &str, to: &str) {
+        self.enqueue(Order::Move { address: address.to_owned(), from: from.to_owned(), to: to.to_owned() });
     }
 
     fn attach_volume(&self, id: &str, volume: &str, device: &str) {

@@ -68,8 +68,8 @@ pub fn hardware(id: &str) -> String {
 }
 
 /// Removes an address from its previous node and flushes it from all ARP caches. A VPC routes by interface assignment
-/// regardless of the OS, but a bridge relies on ARP.
-pub fn move_address(address: &str, from: Option<&str>, namespaces: &[&str]) -> Result<()> {
+/// regardless of the OS, but a bridge relies on ARP. So the test's own clients get a fixed entry for the interface `to`.
+pub fn move_address(address: &str, from: Option<&str>, to: &str, namespaces: &[&str]) -> Result<()> {
     if let Some(from) = from
         && let Some(device) = device(from, address)?
     {
@@ -77,8 +77,18 @@ pub fn move_address(address: &str, from: Option<&str>, namespaces: &[&str]) -> R
     }
     for namespace in namespaces {
         ip(&format!("-n {namespace} neighbour flush to {address}"))?;
+        remove_foreign_rules(namespace)?;
     }
-    ip(&format!("neighbour flush to {address}"))
+    ip(&format!("neighbour replace {address} lladdr {} dev {BRIDGE}", hardware(to)))
+}
+
+/// Removes routing rules as systemd-networkd does, which Amazon Linux reloads after a move.
+fn remove_foreign_rules(namespace: &str) -> Result<()> {
+    let shown = Command::new("ip").args(["-n", namespace, "-details", "rule"]).output().context("starting ip")?;
+    let shown = String::from_utf8_lossy(&shown.stdout);
+    let mut foreign =
+        shown.lines().filter(|rule| !rule.contains("proto kernel")).filter_map(|rule| rule.split_once(':'));
+    foreign.try_for_each(|(priority, _)| ip(&format!("-n {namespace} rule del priority {priority}")))
 }
 
 /// Whether a namespace has an address.

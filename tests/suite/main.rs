@@ -30,6 +30,7 @@ mod preview_warnings;
 mod prices;
 mod progress;
 mod properties;
+mod proxy;
 mod recorded;
 mod regions;
 mod replacement;

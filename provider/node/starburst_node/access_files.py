@@ -20,6 +20,7 @@ from starburst_node.engines.base import Engine
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download
 from starburst_node.node import Node, tolerated
+from starburst_node.proxy import service as proxy
 from starburst_node.relay import service as relay
 from starburst_node.render import access, grants, login
 from starburst_node.settings import CoordinatorSettings
@@ -183,6 +184,7 @@ class AccessFiles:
         flaw = certificates.flaw(pem, listed.name)
         # A flawed certificate is better than none: clients can choose to accept it.
         if not flaw or not good.certificate:
+            proxy.set_certificate(pem)
             good.certificate, good.certificate_source = pem, source
         if flaw:
             raise NodeError(flaw)

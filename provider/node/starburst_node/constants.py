@@ -20,6 +20,8 @@ ALLUXIO_JOURNAL_PORT = 19200
 ALLUXIO_RPC_PORT = 19998
 # Alluxio's S3 proxy.
 CACHE_PORT = 39999
+# HAProxy has four ports from this one on. The node's other services follow, up to CACHE_PORT.
+PROXY_FIRST_PORT = 39993
 
 MIN_HEAP_MIB = 1024
 DEFAULT_CACHE_PERCENT = 33

@@ -216,6 +216,7 @@ class DrainOverHttps(OnNode):
         clock.return_value, trino, seen = 0, mock.Mock(), []
         cluster = Cluster(PLACE, releases.trino(483), [], has_keys=False)
         coordinator = Coordinator(self.node, SECURED, cluster, trino, self.home)
+        coordinator.successor.is_pending = False
         for now, submitted in [(1, 1), (4, 1), (5, 2), (PATIENCE, 3), (PATIENCE + 5, 4)]:
             clock.return_value, trino.counts.return_value = now, Counts(submitted, 0)
             seen.append((coordinator.see().unused_for, refuse.call_count))

@@ -13,6 +13,7 @@ from starburst_node.boot.services import Services
 from starburst_node.boot.trino import hold_until
 from starburst_node.errors import NodeError
 from starburst_node.facts import S3Secrets, Slot
+from starburst_node.proxy import service as proxy
 from starburst_node.render import log_excerpt
 from starburst_node.system import log, network, process
 from tests.world import WORKER, OnNode
@@ -68,6 +69,7 @@ class Ports(OnNode):
     def test_every_port_that_outgoing_connections_could_take_is_reserved(self) -> None:
         sources = "".join(file.read_text() for file in Path(run.__file__).parents[1].rglob("*.py"))
         ports = {int(port) for port in re.findall(r"_PORT = (\d+)", sources)}
+        ports |= {port for one in (proxy.HTTP, proxy.HTTPS) for port in (one.client_port, one.peer_port)}
         self.assertEqual({port for port in ports if port >= 32768}, set(run.HIGH_PORTS))
 
     def test_ports_that_the_image_reserves_stay_reserved(self) -> None:

@@ -107,11 +107,12 @@ class Draining(OnNode):
 
     def test_a_coordinator_hands_over_only_an_address_that_it_still_holds(self) -> None:
         self.patch("starburst_node.watch.leaving.network").devices.return_value = {PLACE.client_address: "eth1"}
+        self.patch("starburst_node.proxy.service.stop")
         slots = [Slot(0, "mine", "", PLACE.address), Slot(1, "standby", "", "b"), Slot(2, "third", "", "c")]
         for holder, moves in [("third", []), ("mine", ["standby"])]:
             self.aws.answers["describe-network-interfaces"] = {"NetworkInterfaces": [{"NetworkInterfaceId": holder}]}
             coordinator = Coordinator(self.node, COORDINATOR, replace(CLUSTER, slots=slots), mock.Mock(), self.home)
-            coordinator.prepare_successor()
+            coordinator.successor.slot = slots[1]
             coordinator.leave()
             requests = self.aws.requests("assign-private-ip-addresses")
             self.assertEqual([request["NetworkInterfaceId"] for request in requests], moves)

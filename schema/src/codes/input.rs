@@ -165,4 +165,5 @@ pub static CODES: &[&Code] = &[
     &NOT_PRELOADED,
     &PRELOAD_OVERLAPS,
     &NEEDS_TIERS,
+    &HTTPS_WITHOUT_PROXY,
 ];

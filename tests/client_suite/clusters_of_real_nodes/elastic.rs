@@ -2,21 +2,18 @@
 //! scale to zero when idle. The next query waits for a new worker.
 
 use std::path::Path;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, anyhow, ensure};
+use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
 use real_clients::pulumi::UP;
 use serde_json::{Value, json};
-use starburst_tests::real::Wait;
 use starburst_tests::real::cluster::{Cluster, Wanted, program};
+use starburst_tests::real::load::Load;
 use starburst_tests::real::query::query;
-use starburst_tests::real::{self, RealWorld};
+use starburst_tests::real::{self, RealWorld, Wait};
 use starburst_tests::support::pulumi::REGION;
 
-/// Concurrent queries.
-const AT_A_TIME: usize = 4;
 /// Timeout for one query.
 const LIMIT: Duration = Duration::from_secs(900);
 /// The table's location. It is outside the root mount, so it is not cached.
@@ -102,25 +99,9 @@ fn workers_come_with_the_queries_and_none_fails_with_a_lost_worker() -> Result<(
     super::on_real_nodes(name, super::short::MEMORY + 1, |base| {
         let cluster = started(base)?;
         cluster.world.s3.store().slow_down(PREFIX, Duration::from_secs(10));
-        let (url, over, answered) = (cluster.coordinator()?, AtomicBool::new(false), AtomicUsize::new(0));
-        std::thread::scope(|scope| {
-            let asks = || -> Result<()> {
-                while !over.load(Ordering::Relaxed) {
-                    ensure!(query(&url, COUNT, LIMIT)? == [json!([FILES * LINES])], "a query answers something else");
-                    answered.fetch_add(1, Ordering::Relaxed);
-                }
-                Ok(())
-            };
-            let clients: Vec<_> = (0..AT_A_TIME).map(|_| scope.spawn(asks)).collect();
-            let done = under_load(&cluster);
-            over.store(true, Ordering::Relaxed);
-            for client in clients {
-                let said = client.join().map_err(|_| anyhow!("a client panicked"))?;
-                said.map_err(|error| cluster.with_logs(&error))?;
-            }
-            done
-        })?;
-        cluster.say(&format!("{} queries are answered, and none failed", answered.load(Ordering::Relaxed)));
+        let load = Load::of(&cluster.coordinator()?, COUNT, u64::try_from(FILES * LINES)?);
+        let seen = Load { drivers: load.drivers.repeat(2), ..load }.during(|| under_load(&cluster))?;
+        cluster.say(&seen.all_answered().map_err(|error| cluster.with_logs(&error))?.to_string());
         cluster.down()
     })
 }

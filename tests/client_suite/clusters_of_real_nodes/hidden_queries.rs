@@ -86,9 +86,7 @@ fn until_logged(cluster: &Cluster, node: &str, words: &[&str]) -> Result<String>
 fn under_the_query(cluster: &Cluster, coordinator: &str) -> Result<()> {
     until_missing(cluster, |missing| missing >= 0.0)?;
     cluster.say("scaling sees the hidden query");
-    let request = json!({ "InstanceId": coordinator, "ShouldDecrementDesiredCapacity": false });
-    let asked = cluster.world.model.call("autoscaling", "TerminateInstanceInAutoScalingGroup", request);
-    asked.map_err(|error| anyhow!("{error}"))?;
+    cluster.replace(coordinator)?;
     let log = until_logged(cluster, coordinator, &["status: draining, ", "status: drained"])?;
     ensure!(log.contains("draining, 1 query left"), "the drain does not wait for the one query:\n{log}");
     Ok(())

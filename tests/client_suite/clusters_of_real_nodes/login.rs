@@ -49,10 +49,8 @@ fn needs(release: u32) -> Result<()> {
     if release > 476 {
         node_packages::release(release)?;
     }
-    node_packages::jdbc_driver()?;
     node::modules()?;
-    browser::find()?;
-    starburst_tests::real::image::add_iptables()
+    browser::find().map(drop)
 }
 
 fn on(name: &str, release: u32, prepare: impl FnOnce(&mut Secured) -> Result<()>) -> Result<()> {

@@ -11,9 +11,9 @@ mod catalogs;
 mod elastic;
 mod failing;
 mod failover;
+mod handover;
 mod hidden_queries;
 mod https;
-mod load;
 mod login;
 mod measured;
 mod metastore;
@@ -72,6 +72,7 @@ fn on_real_nodes_with(
             return Err(Missing::new(format!("{memory} GiB of memory"), why).into());
         }
         real::image::find()?;
+        real::load::prepare()?;
         node::modules()?;
         plugin::folder()?;
         prepare()?;

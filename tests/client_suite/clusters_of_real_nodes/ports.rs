@@ -19,6 +19,8 @@ def scan(target):
     try:
         socket.create_connection((host, int(port)), 3).close()
         return target + ' open\\n'
+    except ConnectionResetError:
+        return target + ' open\\n'
     except ConnectionRefusedError:
         return target + ' closed\\n'
     except OSError:

@@ -2,7 +2,6 @@
 
 mod benchmark;
 mod catalogs;
-mod jdbc;
 mod passwords;
 mod reads;
 
@@ -18,6 +17,7 @@ use real_clients::pulumi::UP;
 use real_clients::{command, plugin};
 use serde_json::json;
 use starburst_tests::real::cluster::{Cluster, Wanted};
+use starburst_tests::real::load::{Driver, Load};
 use starburst_tests::real::{self, RealWorld, Wait, presto, s3, table};
 
 const MEMORY: u64 = 12;
@@ -137,16 +137,23 @@ fn connects(cluster: &Cluster) -> Result<()> {
 }
 
 fn replaces_workers(cluster: &Cluster, engine: Presto) -> Result<()> {
-    let mut queries = vec![("SELECT a FROM hive.sales.hot", "1")];
+    let mut queries = vec![("SELECT a FROM hive.sales.hot", 1)];
     reads::one_row(cluster, "hot", BUCKET, "alluxio/hot")?;
     if engine != Presto::Assembled {
         cluster.query(SLOW)?;
-        queries.push(("SELECT count(*) FROM blackhole.default.slow", "250"));
+        queries.push(("SELECT count(*) FROM blackhole.default.slow", 250));
     }
     let before = cluster.nodes("worker");
     cluster.project.config_set("percent", "11")?;
     cluster.set_preload(&["sales/orders"])?;
-    jdbc::during(cluster, engine, &queries, || cluster.act(UP).and_then(|()| cluster.until_drained()))?;
+    let url = cluster.coordinator()?;
+    let start = |(sql, sum)| Load { drivers: vec![Driver::Presto(engine)], ..Load::of(&url, sql, sum) }.start();
+    let clients = queries.into_iter().map(start).collect::<Result<Vec<_>>>()?;
+    cluster.act(UP)?;
+    cluster.until_drained()?;
+    for client in clients {
+        cluster.say(&client.stop()?.all_answered().map_err(|error| cluster.with_logs(&error))?.to_string());
+    }
     ensure!(cluster.nodes("worker").iter().all(|id| !before.contains(id)), "a worker was not replaced");
     cluster.until_preloaded()?;
     let first = table::read(cluster, FILES, LINES)?;

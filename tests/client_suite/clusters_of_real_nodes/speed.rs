@@ -4,14 +4,12 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, anyhow, ensure};
+use anyhow::{Context, Result, ensure};
 use real_clients::pulumi::UP;
-use serde_json::json;
 use starburst_core::template::VERSION;
 use starburst_tests::real::cluster::{Cluster, Wanted};
+use starburst_tests::real::load::Load;
 use starburst_tests::real::{self, RealWorld, Wait};
-
-use super::load;
 
 const RELEASE: u32 = 483;
 /// A command that succeeds only on nodes of version 5 and later.
@@ -23,7 +21,6 @@ type Times = Vec<(&'static str, Duration)>;
 
 /// Downloads the dependencies of [`cluster`] while the network is available.
 pub fn needs() -> Result<()> {
-    real::image::add_iptables()?;
     super::catalogs::needs_of(RELEASE)
 }
 
@@ -66,7 +63,7 @@ fn timed(step: impl FnOnce() -> Result<()>) -> Result<Duration> {
     step().map(|()| begun.elapsed())
 }
 
-fn print_phases(cluster: &Cluster, node: &str) {
+pub fn print_phases(cluster: &Cluster, node: &str) {
     println!("{node}");
     let log = cluster.world.log(node);
     let own = log.split("--- ").find(|part| part.starts_with("node.log")).unwrap_or_default();
@@ -82,9 +79,8 @@ fn of_workers() -> Result<()> {
         let first = cluster.nodes("");
         cluster.project.config_set("percent", "11")?;
         let replaced = timed(|| {
-            let seen = load::during(cluster, || cluster.up_and_query(3))?;
-            ensure!(seen.failed.is_empty() && seen.refused == 0, "{seen:?}\n{}", cluster.world.logs());
-            Ok(())
+            let seen = Load::short(&cluster.coordinator()?).during(|| cluster.up_and_query(3))?;
+            seen.all_answered().map(drop).map_err(|error| cluster.with_logs(&error))
         })?;
         ensure!(cluster.nodes("worker").iter().all(|id| !first.contains(id)), "an old worker is left");
         first.iter().for_each(|node| print_phases(cluster, node));
@@ -97,9 +93,7 @@ fn replace_active(cluster: &Cluster) -> Result<()> {
     let url = cluster.coordinator()?;
     let address = url.trim_start_matches("http://").split(':').next().context("the URL has a host")?;
     let active = cluster.world.holder(address);
-    let request = json!({ "InstanceId": active, "ShouldDecrementDesiredCapacity": false });
-    let asked = cluster.world.model.call("autoscaling", "TerminateInstanceInAutoScalingGroup", request);
-    asked.map_err(|error| anyhow!("{error}"))?;
+    cluster.replace(&active)?;
     cluster.until_drained()?;
     let mut wait = Wait::new(&cluster.world);
     while !cluster.nodes("coordinator").iter().all(|id| cluster.world.log(id).contains("status: ready")) {
@@ -117,8 +111,12 @@ fn of_coordinators() -> Result<()> {
     compare("speed::of_coordinators", Wanted { coordinators: 3, workers: 1, metastore: "none" }, |cluster, version| {
         cluster.act(UP)?;
         cluster.query("SELECT count(*) FROM tpch.tiny.nation")?;
-        let seen = load::during(cluster, || replace_active(cluster))?;
-        ensure!(version == 3 || seen.failed.is_empty(), "{seen:?}\n{}", cluster.world.logs());
-        Ok(vec![("no answer while the active coordinator is replaced", seen.longest_wait)])
+        let seen = Load::short(&cluster.coordinator()?).during(|| replace_active(cluster))?;
+        ensure!(
+            version == 3 || seen.failed.is_empty() && seen.refused.is_empty(),
+            "{seen:?}\n{}",
+            cluster.world.logs()
+        );
+        Ok(vec![("no answer while the active coordinator is replaced", seen.longest_gap)])
     })
 }

@@ -1,23 +1,16 @@
 //! Scaling and rolling updates under load. Each query runs on every worker for at least a minute. None may fail,
 //! because a draining worker finishes its splits first.
 
-use std::sync::Mutex;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use real_clients::pulumi::UP;
-use serde_json::json;
-use starburst_tests::real;
+use starburst_tests::real::load::{Driver, Load};
 
 use starburst_tests::real::cluster::{Cluster, Wanted};
 
 /// Five workers.
 const MEMORY: u64 = 14;
-/// Concurrent queries.
-const AT_A_TIME: usize = 4;
-/// Timeout for one query.
-const QUERY: Duration = Duration::from_secs(600);
 /// Splits that do nothing for a minute each, four on each of three workers, so that two cores run all of it.
 const SLOW: &str = "CREATE TABLE blackhole.default.slow (a BIGINT) WITH (split_count = 12, pages_per_split = 60, \
                     rows_per_page = 10, page_processing_delay = '1s')";
@@ -30,41 +23,18 @@ fn no_query_fails_when_workers_come_and_go() -> Result<()> {
         let cluster = Cluster::new(base, Wanted { coordinators: 1, workers: 3, metastore: "none" })?;
         cluster.up_and_query(3)?;
         cluster.query(SLOW)?;
-        let url = cluster.coordinator()?;
-        let (over, done) = (AtomicBool::new(false), Mutex::new(Vec::new()));
-        let left = std::thread::scope(|scope| {
-            for number in 0..AT_A_TIME {
-                let (url, over, done) = (&url, &over, &done);
-                scope.spawn(move || {
-                    std::thread::sleep(Duration::from_secs(15 * number as u64));
-                    while !over.load(Ordering::Relaxed) {
-                        let begun = Instant::now();
-                        let rows = real::query::query(url, "SELECT count(*) FROM blackhole.default.slow", QUERY);
-                        let right = rows.and_then(|rows| {
-                            ensure!(rows == [json!([ROWS])], "{rows:?}");
-                            Ok(begun.elapsed())
-                        });
-                        done.lock().unwrap_or_else(std::sync::PoisonError::into_inner).push(right);
-                    }
-                });
-            }
-            // Wait until all queries are running on all workers.
-            std::thread::sleep(Duration::from_secs(70));
-            let left = come_and_go(&cluster);
-            over.store(true, Ordering::Relaxed);
-            left
-        })?;
-        let done = done.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner);
-        let failed: Vec<String> = done.iter().filter_map(|one| one.as_ref().err().map(|e| format!("{e:#}"))).collect();
-        let shortest = done.iter().flatten().min().copied().unwrap_or_default();
-        println!(
-            "under queries: {} queries of {} s or more, {} failed; {} workers left, each with queries on it",
-            done.len(),
-            shortest.as_secs(),
-            failed.len(),
-            left.len()
-        );
-        ensure!(failed.is_empty(), "{failed:#?}\n{}", cluster.world.logs());
+        let load = Load::of(&cluster.coordinator()?, "SELECT count(*) FROM blackhole.default.slow", ROWS);
+        let mut clients = Vec::new();
+        for driver in [Driver::Python, Driver::Jdbc].repeat(2) {
+            clients.push(Load { drivers: vec![driver], ..load.clone() }.start()?);
+            std::thread::sleep(Duration::from_secs(15));
+        }
+        let (left, mut shortest) = (come_and_go(&cluster)?, Duration::MAX);
+        for client in clients {
+            let seen = client.stop()?.all_answered().map_err(|error| cluster.with_logs(&error))?;
+            cluster.say(&seen.to_string());
+            shortest = shortest.min(seen.answered[0]);
+        }
         ensure!(shortest >= Duration::from_secs(60), "a query took {shortest:?} only");
         for id in &left {
             let log = cluster.world.log(id);

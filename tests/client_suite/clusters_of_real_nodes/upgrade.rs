@@ -8,13 +8,14 @@ use real_clients::pulumi::UP;
 use starburst_core::template::VERSION;
 use starburst_tests::real::Wait;
 use starburst_tests::real::cluster::{Cluster, Wanted};
+use starburst_tests::real::load::Load;
 
 use super::catalogs::SHORT_GRACE;
+use super::ports;
 use super::speed::{self, IS_NEW};
-use super::{load, ports};
 
 const MEMORY: u64 = 7;
-/// Clients wait while the only coordinator is replaced. A wait of several boots means that the update has stalled.
+/// New queries fail while the only coordinator is replaced. An outage of several boots means that the update has stalled.
 const STALL: Duration = Duration::from_secs(300);
 
 fn are_new(cluster: &Cluster) -> Vec<bool> {
@@ -59,10 +60,11 @@ fn no_accepted_query_fails(name: &str, version: &str) -> Result<()> {
         let cluster = speed::cluster(base, wanted, &format!("{SHORT_GRACE}{fails}"))?;
         cluster.project.config_set("version", version)?;
         cluster.up_and_query(1)?;
-        let seen = load::during(&cluster, || roll_back_then_upgrade(&cluster))?;
+        let seen = Load::short(&cluster.coordinator()?).during(|| roll_back_then_upgrade(&cluster))?;
+        cluster.say(&seen.to_string());
         the_watch_comes_back(&cluster)?;
         ensure!(seen.failed.is_empty(), "{:#?}", seen.failed);
-        ensure!(seen.longest_wait < STALL, "no query was answered for {:.0?}", seen.longest_wait);
+        ensure!(seen.longest_gap < STALL, "no query was answered for {:.0?}", seen.longest_gap);
         cluster.down()
     })
 }

@@ -101,7 +101,7 @@ fn assign(w: &mut State, place: &AccountRegion, id: &str, p: &Value) -> Answer {
         set.into_iter().for_each(|set| set.push(entry.clone()));
     }
     if let Some(real) = &w.machines.0 {
-        moved_addresses.iter().for_each(|(address, from)| real.move_address(address, from));
+        moved_addresses.iter().for_each(|(address, from)| real.move_address(address, from, id));
     }
     let assigned: Vec<Value> = wanted.iter().map(|address| json!({ "privateIpAddress": address })).collect();
     Ok(json!({ "networkInterfaceId": id, "assignedPrivateIpAddressesSet": assigned }))

@@ -31,7 +31,7 @@ impl Machines for Recorder {
     fn detach_interface(&self, id: &str, interface: &str) {
         self.say(format!("detach {interface} {id}"));
     }
-    fn move_address(&self, address: &str, from: &str) {
+    fn move_address(&self, address: &str, from: &str, _: &str) {
         self.say(format!("move {address} from {from}"));
     }
     fn attach_volume(&self, id: &str, volume: &str, device: &str) {

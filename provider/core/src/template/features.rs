@@ -37,6 +37,8 @@ pub enum Feature {
     TieredCache,
     /// PrestoDB and PrestoSQL boot, and every engine reads tables outside the root mount.
     Presto,
+    /// HAProxy serves the client address, and a leaving coordinator forwards new queries.
+    Proxy,
 }
 
 impl Feature {
@@ -58,7 +60,8 @@ impl Feature {
             | Self::CrossRegionBuckets
             | Self::CompactRequests
             | Self::TieredCache
-            | Self::Presto => 5,
+            | Self::Presto
+            | Self::Proxy => 5,
         }
     }
 

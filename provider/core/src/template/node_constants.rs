@@ -27,6 +27,8 @@ pub const ALLUXIO_JOURNAL_PORT: i64 = integer("ALLUXIO_JOURNAL_PORT");
 pub const ALLUXIO_RPC_PORT: i64 = integer("ALLUXIO_RPC_PORT");
 /// The port of Alluxio's S3 interface.
 pub const CACHE_PORT: i64 = integer("CACHE_PORT");
+/// The first port of HAProxy. The nodes use all ports from here to [`CACHE_PORT`].
+pub const PROXY_FIRST_PORT: i64 = integer("PROXY_FIRST_PORT");
 /// The smallest heap with which a node starts the query engine.
 pub const MIN_HEAP_MIB: u64 = integer("MIN_HEAP_MIB") as u64;
 /// The default share of a worker's memory for the cache.

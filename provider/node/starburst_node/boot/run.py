@@ -3,13 +3,13 @@
 import sys
 import time
 
-from starburst_node import catalog_files, paths, settings
+from starburst_node import paths, settings
 from starburst_node.boot import metastore, services, superset, trino
 from starburst_node.boot.preparation import Preparation
-from starburst_node.constants import CACHE_PORT
+from starburst_node.constants import CACHE_PORT, PROXY_FIRST_PORT
 from starburst_node.errors import NodeError, ServiceError
 from starburst_node.node import Node, tolerated
-from starburst_node.render import agent, login
+from starburst_node.render import agent
 from starburst_node.system import files, machine, network, process, waiting
 from starburst_node.system.log import log
 
@@ -17,7 +17,7 @@ AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
 # Without it, a group would launch one failing node after another.
 PAUSE_BEFORE_REPLACEMENT = 120
 # Service ports in Linux's ephemeral port range.
-HIGH_PORTS = (login.RELAY_PORT, catalog_files.LIST_PORT, CACHE_PORT)
+HIGH_PORTS = range(PROXY_FIRST_PORT, CACHE_PORT + 1)
 
 
 def run(node: Node, text: str) -> int:

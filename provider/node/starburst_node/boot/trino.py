@@ -10,6 +10,7 @@ from functools import partial
 from pathlib import Path
 
 from starburst_node import catalog_files, paths
+from starburst_node.access_files import KEYSTORE
 from starburst_node.boot import alluxio, configuration, root_mount, s3_routes, services, storage, trino_cache
 from starburst_node.boot.preparation import Preparation
 from starburst_node.constants import CATALOGS_TAG
@@ -18,8 +19,9 @@ from starburst_node.engines.base import Engine
 from starburst_node.errors import NodeError
 from starburst_node.facts import Place, S3Secrets, Slot
 from starburst_node.node import Cluster, Node, tolerated
+from starburst_node.proxy import service as proxy
 from starburst_node.relay import service as relay
-from starburst_node.render import catalogs, log_excerpt, memory
+from starburst_node.render import catalogs, log_excerpt, memory, properties
 from starburst_node.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
 from starburst_node.system import files, machine, network, secrets, waiting, web
 from starburst_node.system.alluxio import leader_info
@@ -60,6 +62,10 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
         s3_routes.install(engine, place.region, keys.access_key)
     if isinstance(settings, CoordinatorSettings) and settings.has_relay:
         relay.start(cluster.trino(settings))
+    if isinstance(settings, CoordinatorSettings):
+        node.begin("starting the proxy")
+        engine_config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+        proxy.start(settings, place, engine_config, files.read(KEYSTORE))
     storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares))
     _start(engine)
     started = services.Services(lambda service: service == "presto" and _leave_out_refused(loaded))

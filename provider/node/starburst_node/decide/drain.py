@@ -50,11 +50,12 @@ class Decision:
 
 
 def decide(role: str, terms: Terms | None, seen: Seen, elapsed: float) -> Decision:
-    no_more_work = seen.unused_for >= FIRST_REQUEST if role == "coordinator" else _is_forgotten(seen)
+    is_late = bool(terms and elapsed >= terms.limit)
+    no_more_work = (seen.unused_for >= FIRST_REQUEST or is_late) if role == "coordinator" else _is_forgotten(seen)
     # Trino exits on a worker once the coordinator has fetched all its results.
     if not seen.trino_runs or (seen.queries == 0 and no_more_work):
         return Decision(Action.LEAVE, "drained")
-    if terms and elapsed >= terms.limit:
+    if terms and is_late:
         action = Action.FAIL_AND_LEAVE if terms.fails_update else Action.LEAVE
         return Decision(action, f"not drained within {terms.limit} seconds")
     if not seen.queries:

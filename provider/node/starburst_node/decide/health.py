@@ -6,7 +6,8 @@ from dataclasses import dataclass
 
 # GC pauses on a large heap can last many seconds, and startup takes minutes on a small node.
 KILL_AFTER = 180
-# Alluxio's S3 proxy has a small heap and no state, and every read on its node depends on it.
+# Alluxio's S3 proxy and HAProxy have no state and no long pauses, and queries depend on them.
+PROXIES = {"alluxio-proxy", "client-proxy"}
 KILL_PROXY_AFTER = 60
 REPLACE_AFTER = 300
 
@@ -31,7 +32,7 @@ class Decision:
 def decide(state: State, role: str, silent: list[str], now: float) -> Decision:
     if not silent:
         return Decision(State(now, now), "all services answer")
-    kill = now - state.kill_wait > (KILL_PROXY_AFTER if silent == ["alluxio-proxy"] else KILL_AFTER)
+    kill = now - state.kill_wait > (KILL_PROXY_AFTER if PROXIES.issuperset(silent) else KILL_AFTER)
     replace = now - state.replace_wait > REPLACE_AFTER
     return Decision(
         State(now if kill else state.kill_wait, now if replace else state.replace_wait),

@@ -12,7 +12,7 @@ from starburst_node.render import query_log
 from starburst_node.render.login import RELAY_PORT
 from starburst_node.settings import CoordinatorSettings, Settings, TrinoSettings
 
-LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay")
+LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay", "client-proxy")
 SERVICE = "amazon-cloudwatch-agent"
 DIMENSION = "AutoScalingGroupName"
 # Out of about 4,000 metrics. The rest would be billed as logs.

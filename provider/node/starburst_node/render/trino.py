@@ -80,6 +80,9 @@ def _of_coordinator(settings: CoordinatorSettings, engine: Engine) -> dict[str, 
         config["http-server.https.enabled"] = "true"
         config["http-server.https.port"] = settings.https_port
         config["http-server.https.keystore.path"] = paths.TRINO_ETC / "tls.pem"
+    if settings.has_https and engine.supports("sni-host-check"):
+        # The node calls 127.0.0.1, and the proxy may have a newer certificate for another name.
+        config["http-server.https.sni-host-check"] = "false"
     if settings.has_https and engine.supports("certificate-reload"):
         config["http-server.https.ssl-context.refresh-time"] = f"{login.REFRESH_SECONDS}s"
     return config

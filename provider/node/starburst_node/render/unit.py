@@ -9,13 +9,14 @@ from starburst_node.paths import LOGS
 from starburst_node.render.properties import lines
 
 
-def service(name: str, user: str, command: Sequence[str], environment: Mapping[str, str]) -> str:
+def service(name: str, user: str, command: Sequence[str], environment: Mapping[str, str], capability: str = "") -> str:
     return lines(
         [
             "[Unit]",
             "After=network-online.target",
             "[Service]",
             f"User={user}",
+            *([f"AmbientCapabilities={capability}"] if capability else []),
             f"ExecStart={shlex.join(command)}",
             # The agent cannot read journald.
             f"StandardOutput=append:{LOGS}/{name}.log",

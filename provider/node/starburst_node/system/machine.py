@@ -39,9 +39,11 @@ def memory_mib() -> int:
     return int(Path("/proc/meminfo").read_text().partition("MemTotal:")[2].split()[0]) // 1024
 
 
-def start(service: str, user: str, command: Sequence[str], environment: Mapping[str, str] | None = None) -> None:
+def start(
+    service: str, user: str, command: Sequence[str], environment: Mapping[str, str] | None = None, capability: str = ""
+) -> None:
     """Starts a service without enabling it: a machine that restarts lacks its volumes, and is replaced."""
-    text = unit.service(service, user, command, environment or {})
+    text = unit.service(service, user, command, environment or {}, capability)
     files.write(Path(f"/etc/systemd/system/{service}.service"), text)
     process.run("systemctl", "daemon-reload")
     restart(service)

@@ -8,8 +8,12 @@ from typing import Any
 
 from starburst_node.system import process
 
-# Any number that the system does not use.
+# Any numbers that the system does not use.
 ROUTE_TABLE = "77"
+PROXY_TABLE = "78"
+# Amazon Linux reloads systemd-networkd after an address has moved, and that removes all other rules
+# (github.com/amazonlinux/amazon-ec2-net-utils/issues/96).
+KEPT = ("protocol", "kernel")
 
 
 @dataclass(frozen=True)
@@ -59,12 +63,30 @@ def reserve_ports(*ports: int) -> None:
     process.run("sysctl", "-qw", f"{setting}={','.join(reserved)}")
 
 
-def refuse_queries(port: int) -> None:
-    """Resets requests that start a query. Over HTTPS they cannot be identified."""
-    refuse(port, "-m", "string", "--algo", "bm", "--string", "POST /v1/statement ")
+def redirect(address: str, port: int, destination: str) -> None:
+    """Redirects connections from other hosts, and those of a tunnel through this node while it has the address."""
+    rule = ("-d", address, "-p", "tcp", "--dport", str(port), "-j", "DNAT", "--to-destination", destination)
+    process.run("iptables", "-t", "nat", "-A", "PREROUTING", *rule)
+    process.run("iptables", "-t", "nat", "-A", "OUTPUT", "-o", "lo", *rule)
 
 
-def refuse(port: int, *match: str) -> None:
-    """Resets connections. Trino's clients try again."""
+def keep_replies_local(address: str) -> None:
+    """Delivers all packets from a loopback address to this node, where a transparent proxy receives them."""
+    process.run("ip", "route", "replace", "local", "default", "dev", "lo", "table", PROXY_TABLE, *KEPT)
+    process.run("ip", "rule", "add", "from", address, "iif", "lo", "lookup", PROXY_TABLE, *KEPT)
+
+
+def ignore_new_connections(first_port: int, last_port: int) -> None:
+    process.run("iptables", "-I", "INPUT", "-p", "tcp", "--syn", "--dport", f"{first_port}:{last_port}", "-j", "DROP")
+
+
+def has_unsent_data(first_port: int, last_port: int) -> bool:
+    """A closed connection has one byte left until its end is acknowledged."""
+    shown = process.run("ss", "-Htn", f"sport >= :{first_port} and sport <= :{last_port}")
+    return any(int(line.split()[2]) > 1 for line in shown.splitlines())
+
+
+def refuse(port: int) -> None:
+    """Resets all connections to a port."""
     reset = ("-j", "REJECT", "--reject-with", "tcp-reset")
-    process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *match, *reset)
+    process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *reset)

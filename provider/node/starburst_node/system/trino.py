@@ -15,6 +15,7 @@ from collections.abc import Generator
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
+from urllib.parse import quote
 
 from starburst_node.constants import NODE_USER
 from starburst_node.decide.scaling import Work
@@ -30,6 +31,8 @@ PRESTODB_CACHE_BEAN = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=me
 SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86400}
 SAMPLED_WORKERS = 5
 STATEMENT_SECONDS = 60
+# Trino's response is missing or malformed.
+NO_ANSWER = (NodeError, ValueError, LookupError, TypeError, AttributeError)
 
 
 @dataclass(frozen=True)
@@ -67,12 +70,13 @@ class Trino:
         listed = self._internal(coordinator, self.engine.workers_path())
         return sorted(set(_addresses(listed)) - {coordinator})
 
-    def counts(self) -> Counts:
+    def counts(self, coordinator: str = "") -> Counts:
+        host = coordinator or self.address
         if self.engine.hides_queries:
             with contextlib.suppress(NodeError, KeyError):
-                return self._counters(self.address)
+                return self._counters(host)
         # Engines without the counters have only the list. An id is DATE_TIME_NUMBER_COORDINATOR.
-        queries = self._list(self.address, "query")
+        queries = self._list(host, "query")
         submitted = int(max(query["queryId"] for query in queries).split("_")[2]) + 1 if queries else 0
         return Counts(submitted, len(_running(queries)))
 
@@ -91,10 +95,23 @@ class Trino:
 
     def introduce_workers(self, standby: str) -> None:
         """Announces this coordinator's workers to another one, as they would themselves."""
+        if not self.engine.supports("announce"):
+            return self._copy_announcements(standby)
         for worker in self._list(self.address, "announce"):
             if _addresses(worker) != [self.address]:
                 headers = {**self._member(), "Content-Type": "text/plain"}
                 web.request(f"{self._url(standby)}/v1/announce", "POST", worker, headers)
+        return None
+
+    def _copy_announcements(self, standby: str) -> None:
+        """Uses the API of Airlift's discovery server."""
+        known = self._list(self.address, "service")
+        for service in known["services"]:
+            if service["properties"].get("coordinator") == "false":
+                body = {"environment": known["environment"], "pool": service["pool"], "location": service["location"]}
+                body["services"] = [{name: service[name] for name in ("id", "type", "properties")}]
+                url = f"{self._url(standby)}/v1/announcement/{quote(service['nodeId'], safe='')}"
+                web.request(url, "PUT", json.dumps(body), {**self._member(), "Content-Type": "application/json"})
 
     def work(self, running: int) -> tuple[dict[str, Work], float]:
         """Returns the running work and a scale factor. If the list hides queries, samples a few workers."""

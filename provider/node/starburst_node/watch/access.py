@@ -12,6 +12,9 @@ from starburst_node.constants import ACCESS_TAG
 from starburst_node.errors import NodeError
 from starburst_node.node import Node
 from starburst_node.paths import TRINO_ETC
+from starburst_node.proxy import restart
+from starburst_node.proxy import service as proxy
+from starburst_node.proxy.config import CERTIFICATE
 from starburst_node.relay import service as relay
 from starburst_node.render import login, properties
 from starburst_node.settings import CoordinatorSettings
@@ -30,7 +33,10 @@ CONFIG = TRINO_ETC / "config.properties"
 
 
 class Access:
-    def __init__(self, node: Node, settings: CoordinatorSettings, trino: Trino) -> None:
+    def __init__(
+        self, node: Node, settings: CoordinatorSettings, trino: Trino, is_leaving: Callable[[], bool] = lambda: False
+    ) -> None:
+        self._is_leaving = is_leaving
         self._node = node
         self._settings = settings
         self._trino = trino
@@ -45,10 +51,11 @@ class Access:
         self._without_oidc: str | None = None if self._awaits_oidc() else ""
 
     def duties(self) -> dict[str, Callable[[], PollResult]]:
-        duties = {"access": self.take_list, "certificate": self.publish_days_left}
+        """Returns the duties besides `take_list`."""
+        duties = {"certificate": self.publish_days_left}
         if self._settings.internal_tls:
             duties["addresses"] = self.follow_addresses
-        if not self._trino.engine.supports("certificate-reload"):
+        if not self._trino.engine.supports("certificate-reload") and not proxy.serves_https():
             duties["new certificate"] = self.restart_for_certificate
         if self._awaits_oidc():
             duties["login"] = self.switch_oidc_on
@@ -73,7 +80,7 @@ class Access:
             return PollResult(problems, "try again before a problem is reported", 5)
         summary = ";".join(problem.replace(";", ",") for problem in problems)
         report = f"{self._revision}: {redact(summary)}".removesuffix(": ")
-        if report != self._reported:
+        if report != self._reported and not self._is_leaving():
             # The plugin takes the tag to mean that Trino has read the files.
             time.sleep(login.REFRESH_SECONDS + 1)
             self._node.aws.tag(ACCESS_TAG, report)
@@ -90,7 +97,8 @@ class Access:
         if not self._listed or self._listed.publishes != "yes":
             return PollResult("no metrics and no alarms", "publish nothing", READ_SECONDS)
         self._group = self._group or self._node.aws.own_group().name
-        days = certificates.days_left(certificates.served(self._settings.https_port, self._listed.name))
+        served = files.read(CERTIFICATE) or certificates.served(self._settings.https_port, self._listed.name)
+        days = certificates.days_left(served)
         self._node.aws.publish_certificate_days(self._group, days)
         return PollResult(f"{days} days left", "publish them", PUBLISH_SECONDS)
 
@@ -118,8 +126,8 @@ class Access:
         self._files.tell_relay()
         of_folder = files.read(TRINO_ETC / login.OF_FOLDER)
         oauth = login.oauth(self._settings, self._trino.shared_secret, self._files.metadata, of_folder, relay.prepare())
-        files.write(CONFIG, login.with_oidc(files.read(CONFIG), oauth), reader="presto")
-        machine.restart("presto")
+        with restart.if_idle(self._trino):
+            files.write(CONFIG, login.with_oidc(files.read(CONFIG), oauth), reader="presto")
         self._without_oidc = ""
         return PollResult("the login server answers", "restart Trino with its addresses", 1)
 

@@ -11,9 +11,10 @@ from starburst_node import catalog_files, node_rules
 from starburst_node.constants import CATALOGS_TAG, NODE_USER
 from starburst_node.decide.catalogs import Action, Seen, changed, decide, is_unreachable
 from starburst_node.node import Cluster, Node
+from starburst_node.proxy import restart
 from starburst_node.render import access, catalogs
 from starburst_node.settings import TrinoSettings
-from starburst_node.system import files, machine, secrets, web
+from starburst_node.system import files, secrets, web
 from starburst_node.system.log import log, redact
 from starburst_node.system.trino import Trino
 from starburst_node.watch.duty import PollResult
@@ -46,9 +47,11 @@ class Catalogs:
         self._retry_secrets(listed)
         if not is_worker:
             catalog_files.offer(self._node.home, listed)
-        is_active = not is_worker and self._is_active()
+        is_changed = listed != self._loaded.listed
+        # A standby has queries while a leaving coordinator forwards them.
+        is_active = not is_worker and (self._is_active() or (is_changed and self._trino.counts().running > 0))
         has_workers = is_active and bool(self._trino.workers(self._trino.address))
-        seen = Seen(listed != self._loaded.listed, self._loaded.has_reported, is_active, has_workers)
+        seen = Seen(is_changed, self._loaded.has_reported, is_active, has_workers)
         decision = decide(self._settings.role, seen)
         if decision.action is not Action.NOTHING:
             self._take(listed, decision.action)
@@ -136,13 +139,14 @@ class Catalogs:
     def _restart_with(self, wanted: dict[str, str]) -> None:
         names = changed(self._loaded.texts, wanted)
         edited = self._with_edits(names, wanted)
-        for name in names:
-            if name in wanted:
-                files.write_as("presto", catalog_files.path(name), edited[name])
-            else:
-                files.remove_as("presto", catalog_files.path(name))
-        if names:
-            machine.restart("presto")
+        if not names:
+            return
+        with restart.if_idle(self._trino):
+            for name in names:
+                if name in wanted:
+                    files.write_as("presto", catalog_files.path(name), edited[name])
+                else:
+                    files.remove_as("presto", catalog_files.path(name))
         self._loaded.texts = wanted
 
     def _hidden_user(self) -> str:

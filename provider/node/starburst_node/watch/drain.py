@@ -74,7 +74,7 @@ class Drain:
     def _wait(self, began: float) -> drain.Decision:
         while True:
             seen = self._steps.see()
-            decision = drain.decide(self._role, self._terms, seen, time.monotonic() - began)
+            decision = drain.decide(self._role, self._terms, seen, time.monotonic() - began - self._steps.extension)
             self._progress = decision.reason
             status.note(self._folder, "drain", seen, decision.reason)
             if decision.action is not drain.Action.WAIT:

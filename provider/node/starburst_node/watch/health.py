@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 
 from starburst_node.decide import health
 from starburst_node.node import Node, tolerated
+from starburst_node.proxy import service as proxy
 from starburst_node.relay import service as relay
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import alluxio, machine, probes
@@ -17,6 +18,8 @@ from starburst_node.watch.duty import PollResult
 
 def of_trino(settings: TrinoSettings, trino: Trino) -> dict[str, Callable[[], bool]]:
     services: dict[str, Callable[[], bool]] = {"presto": trino.answers}
+    if settings.role == "coordinator":
+        services[proxy.SERVICE] = lambda: proxy.answers(trino.address)
     if isinstance(settings, CoordinatorSettings) and settings.has_relay:
         services["relay"] = relay.answers
     if not settings.has_alluxio:

@@ -5,38 +5,39 @@ from __future__ import annotations
 import contextlib
 import threading
 import time
-from concurrent.futures import Future
+from dataclasses import replace
 from pathlib import Path
 
 from starburst_node import node_rules
 from starburst_node.decide.drain import NOTICE, Seen
-from starburst_node.errors import NodeError
-from starburst_node.facts import Slot
 from starburst_node.node import Cluster, Node, tolerated
+from starburst_node.proxy import service as proxy
 from starburst_node.render import query_log
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
-from starburst_node.system import alluxio, files, machine, network, waiting
+from starburst_node.system import alluxio, files, machine, network, waiting, web
 from starburst_node.system.log import log
-from starburst_node.system.trino import Counts, Trino
-from starburst_node.watch.duty import Duty, PollResult
+from starburst_node.system.trino import NO_ANSWER, Counts, Trino
+from starburst_node.watch.duty import Duty
+from starburst_node.watch.successor import Successor
 
-# Trino's response is missing or malformed.
-NO_ANSWER = (NodeError, ValueError, LookupError, TypeError, AttributeError)
-# A coordinator polls announced workers every five seconds, and uses the results in the next round.
-# The remaining time is for a warm-up query. Clients are still served meanwhile.
-INTRODUCTION_SECONDS = 20
-# Over HTTPS only Trino can reject a query, and clients do not retry that. So a coordinator first waits this long for
-# an idle moment.
+# A client asks for the end of its result after the query has finished.
+LAST_REQUEST = 5
+# With a successor, waiting for slow clients delays no query.
+LAST_SLOW_REQUEST = 30
+# Where the proxy cannot serve HTTPS, only the engine can reject a query, and clients do not retry that. So a
+# coordinator first waits this long for an idle moment.
 PATIENCE = 30
-WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
+# The lifecycle hook lasts at least five minutes longer than the drain timeout.
+LONGEST_EXTENSION = 240
 
 
 class Worker:
     pause = 2.0
+    extension = 0.0
 
     def __init__(self, node: Node, settings: TrinoSettings, cluster: Cluster, trino: Trino) -> None:
         self._home = node.home
-        self._coordinator = cluster.place.client_address
+        self._place = cluster.place
         self._trino = trino
         self._masters = cluster.place.coordinators if settings.has_alluxio else ()
         self._shuts_down = False
@@ -58,7 +59,7 @@ class Worker:
                 self._known_queries, self._used_at = recent, time.monotonic()
             unused_for = int(time.monotonic() - self._used_at)
             may_leave = not running and unused_for >= NOTICE
-            return Seen(runs, queries, unused_for, self._trino.oldest_query(self._coordinator) if may_leave else None)
+            return Seen(runs, queries, unused_for, self._oldest_query() if may_leave else None)
         except NO_ANSWER:
             # An unresponsive coordinator may also have missed the shutdown.
             self._used_at = time.monotonic()
@@ -70,13 +71,18 @@ class Worker:
             with tolerated("Alluxio was not left in order"):
                 alluxio.decommission(self._trino.address)
 
+    def _oldest_query(self) -> float | None:
+        """During a handover, a standby has queries too."""
+        hosts = [host for host in self._place.coordinators if web.listens(host, self._trino.port)]
+        ages = [self._trino.oldest_query(host) for host in (self._place.client_address, *hosts)]
+        return None if None in ages else max(filter(None, ages), default=0)
+
     def _order_shutdown(self) -> None:
         self._trino.shut_down(files.read(self._home / "drain-user") or "drain")
         self._shuts_down, self._used_at = True, time.monotonic()
 
 
 class Coordinator:
-    # Clients wait meanwhile.
     pause = 0.25
 
     def __init__(
@@ -89,71 +95,57 @@ class Coordinator:
         self._trino = trino
         self._status_folder = status_folder
         self._left = threading.Event()
-        self._others = [slot for slot in cluster.slots if slot != cluster.own_slot]
-        self._can_introduce = cluster.engine.supports("announce")
-        self._is_replaced = False
-        self._warm_up: Future[str] | None = None
-        self._refused_at = self._used_at = time.monotonic()
-        self._refuses_https = False
+        self.successor = Successor(cluster, trino)
+        self._bypasses_proxy = settings.has_https and not proxy.serves_https()
+        self._denies_queries = False
+        self._began = self._refused_at = self._used_at = time.monotonic()
+        # The drain timeout starts once this node gets no new queries.
+        self.extension = 0.0
         self._counts: Counts | None = None
 
     def refuse_work(self) -> None:
-        """Prepares the successor, then filters packets: Trino has no graceful shutdown for coordinators."""
-        if self._successor():
-            Duty("successor", self.prepare_successor, self._status_folder).start(self._left)
-            time.sleep(INTRODUCTION_SECONDS)
-        with tolerated("new queries cannot be refused"):
-            network.refuse_queries(self._trino.port)
-        self._refused_at = self._used_at = time.monotonic()
+        """Trino has no graceful shutdown for coordinators, so the proxy forwards or refuses new queries."""
+        Duty("successor", self.successor.poll, self._status_folder).start(self._left)
 
     def see(self) -> Seen:
         with contextlib.suppress(*NO_ANSWER):
-            counts = self._trino.counts()
-            if self._settings.has_https and not self._refuses_https:
-                self._wait_for_quiet(counts)
-            unused_for = round(max(0, time.monotonic() - self._used_at), 1)
-            return Seen(trino_runs=True, queries=counts.running, unused_for=unused_for)
+            counts, now = self._trino.counts(), time.monotonic()
+            counts = replace(counts, running=counts.running + self.successor.queries_elsewhere)
+            if self.successor.is_pending:
+                self._refused_at = now
+                self.extension = min(now - self._began, LONGEST_EXTENSION)
+            if (counts != self._counts or self.successor.is_pending) and not self._denies_queries:
+                wait = LAST_SLOW_REQUEST if self.successor.slot else LAST_REQUEST
+                self._counts, self._used_at = counts, now + (0 if self._bypasses_proxy else wait)
+            if self._bypasses_proxy and not self._denies_queries and now - self._refused_at >= PATIENCE:
+                self._denies_queries, self._used_at = True, now + node_rules.DELAY
+                with tolerated("new queries over HTTPS cannot be refused"):
+                    node_rules.refuse_queries(self._cluster.engine)
+            return Seen(trino_runs=True, queries=counts.running, unused_for=round(max(0, now - self._used_at), 1))
         return Seen(machine.runs("presto"), None)
 
-    def _wait_for_quiet(self, counts: Counts) -> None:
-        now = time.monotonic()
-        if counts != self._counts:
-            self._counts, self._used_at = counts, now
-        if now - self._refused_at >= PATIENCE:
-            self._refuses_https, self._used_at = True, now + node_rules.DELAY
-            with tolerated("new queries over HTTPS cannot be refused"):
-                node_rules.refuse_queries(self._cluster.engine)
-
     def leave(self) -> None:
-        """Hands the client address to a healthy standby, which would otherwise wait 30 seconds."""
-        if self._settings.has_https:
+        if self._bypasses_proxy:
             with tolerated("clients were not sent away"):
                 network.refuse(self._settings.https_port)
         with tolerated("the clients' address was not handed over"):
-            if successor := self._successor():
-                self._aws.move_address(self._address, successor)
-                log.info("handed the clients' address over to slot %s", successor.interface)
-                if device := network.devices().get(self._address):
-                    network.remove_address(self._address, device)
+            waiting.retry(self._hand_over, 5)
         self._left.set()
         if self._settings.query_log:
             time.sleep(query_log.FLUSH_SECONDS)
 
-    def _successor(self) -> Slot | None:
-        if self._is_replaced or self._address not in network.devices():
-            return None
-        return next((slot for slot in self._others if self._trino.answers(slot.address, 2)), None)
-
-    def prepare_successor(self) -> PollResult:
-        """Warms up the standby, so its first queries need not wait for workers or class loading."""
+    def _hand_over(self) -> None:
+        """Moves the client address to the successor, which would otherwise wait 30 seconds."""
+        successor, own = self.successor.slot, self._cluster.own_slot
         # A standby may have taken the address meanwhile.
-        holder = self._aws.holder(self._address, self._cluster.slots)
-        self._is_replaced = any(slot.interface == holder for slot in self._others)
-        successor = self._successor()
-        if successor and self._can_introduce:
-            self._trino.introduce_workers(successor.address)
-            if self._warm_up is None:
-                self._warm_up = waiting.in_background(
-                    lambda: self._trino.execute("handover", WARM_UP, successor.address)
-                )
-        return PollResult(successor, "prepare the standby that takes over", 5)
+        if not successor or not own or self._aws.holder(self._address, self._cluster.slots) not in ("", own.interface):
+            return
+        self._left.set()
+        log.info("closing the clients' connections")
+        with tolerated("they were not closed in order"):
+            proxy.stop()
+        log.info("moving the clients' address")
+        self._aws.move_address(self._address, successor)
+        log.info("handed the clients' address over to slot %s", successor.interface)
+        if device := network.devices().get(self._address):
+            network.remove_address(self._address, device)

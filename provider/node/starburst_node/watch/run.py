@@ -7,9 +7,10 @@ import threading
 from collections.abc import Callable
 
 from starburst_node import paths, settings
-from starburst_node.node import Cluster, Node
+from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.preload import routes
 from starburst_node.preload.queries import OwnQueries
+from starburst_node.proxy import service as proxy
 from starburst_node.system import alluxio, network
 from starburst_node.watch import cache, health
 from starburst_node.watch.access import Access
@@ -64,11 +65,20 @@ def _run_with_engine(node: Node, own: settings.TrinoSettings, leaving: threading
     def is_active() -> bool:
         return not leaving.is_set() and cluster.place.client_address in network.devices()
 
+    if own.role == "coordinator":
+        # The last watch may have died during a restart of the engine.
+        with tolerated("new queries may still be held"):
+            proxy.hold_new_queries(hold=False)
     # These go on during a drain: a coordinator withdraws its folders, and a worker still reads them.
     if own.role == "coordinator" and own.has_alluxio:
         _start(Preload(node, own, cluster, queries, is_active).duties(), threading.Event())
     elif own.is_tiered:
         _start({"preload": lambda: routes.follow(own.root, cluster.place)}, threading.Event())
+    if isinstance(own, settings.CoordinatorSettings) and own.has_https:
+        access = Access(node, own, trino, leaving.is_set)
+        # Revocations arrive during a drain too.
+        _start({"access": access.take_list}, threading.Event())
+        _start(access.duties(), leaving)
     if not leaving.is_set():
         _start(_duties(node, own, cluster, queries) | ({"query log": query_log.poll} if query_log else {}), leaving)
     leaving.wait()
@@ -93,8 +103,6 @@ def _duties(node: Node, own: settings.TrinoSettings, cluster: Cluster, queries: 
     if own.has_live_catalogs:
         duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).poll
     if isinstance(own, settings.CoordinatorSettings):
-        if own.has_https:
-            duties |= Access(node, own, trino).duties()
         duties["scaling"] = Scaling(node.aws, trino, is_active, queries).poll
         if own.has_alluxio:
             duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())

@@ -71,3 +71,12 @@ pub static SUPERSET_WITHOUT_GRANT: Code = Code::new(
     "The cluster's Superset logs in to Trino as the user `superset`. Without a grant it sees no table.",
     "Add a grant for this user.",
 );
+
+/// The coordinators' proxy cannot serve HTTPS.
+pub static HTTPS_WITHOUT_PROXY: Code = Code::new(
+    1198,
+    "new queries over HTTPS can fail while a coordinator drains",
+    "The coordinators' folder asks for client certificates or has its own TLS settings. Clients then connect to the \
+     engine directly, so the proxy cannot forward their new queries to a standby.",
+    "Replace coordinators when few queries run, or remove the setting.",
+);

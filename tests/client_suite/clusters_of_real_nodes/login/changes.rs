@@ -6,17 +6,14 @@ use serde_json::json;
 use super::clients::{PERSON, as_user};
 use super::grants::allows;
 use super::login_server::LoginServer;
-use super::secured::{Secured, URL, password};
-use crate::clusters_of_real_nodes::load;
+use super::secured::{Secured, password};
 
 pub const ROTATED: &str = "canary, rotated";
 
 fn under_queries(secured: &mut Secured, change: impl FnOnce(&mut Secured) -> Result<()>) -> Result<()> {
-    let (nodes, login) = (secured.cluster.nodes(""), secured.curl("dbt", &password("dbt")));
-    let client = load::Client { url: URL, options: &login.each_ref().map(String::as_str), table: "bench.tiny.nation" };
-    let seen = client.during(|| change(secured))?;
-    secured.cluster.say(&format!("{seen:?}"));
-    ensure!(seen.failed.is_empty() && seen.refused == 0, "{seen:?}");
+    let nodes = secured.cluster.nodes("");
+    let seen = secured.load("bench").during(|| change(secured))?.all_answered()?;
+    secured.cluster.say(&seen.to_string());
     ensure!(secured.cluster.nodes("") == nodes, "a node was replaced");
     Ok(())
 }

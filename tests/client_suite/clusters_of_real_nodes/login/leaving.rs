@@ -2,18 +2,32 @@
 
 use std::time::Duration;
 
-use anyhow::{Result, anyhow, ensure};
+use anyhow::{Context, Result, ensure};
 use serde_json::json;
+use starburst_tests::real::network::HOST_ADDRESS;
 use starburst_tests::real::query::query_as;
 
 use super::clients::{PERSON, as_user};
-use super::grants::allows;
 use super::secured::{Secured, URL, password};
 
 /// It runs until it is killed.
 const LONG: &str = "SELECT count(*) FROM bench.sf100000.lineitem WHERE comment LIKE '%none%'";
 const RUNNING: &str =
     "SELECT query_id FROM system.runtime.queries WHERE state = 'RUNNING' AND query LIKE 'SELECT count%sf100000%'";
+
+fn forwarded_queries_keep_their_address(secured: &Secured, active: &str) -> Result<()> {
+    let mut options = secured.curl("dbt", &password("dbt"));
+    options[5] = "Forwarded: for=10.9.9.9".to_owned();
+    query_as(&options.each_ref().map(String::as_str), URL, "SELECT 'forwarded'", Duration::from_secs(60))?;
+    let nodes = secured.cluster.nodes("coordinator");
+    let standby =
+        nodes.iter().find(|node| *node != active && secured.cluster.world.log(node).contains("status: ready"));
+    let (standby, file) = (standby.context("a standby")?, "/var/log/starburst/queries/queries.jsonl");
+    let record = || secured.cluster.world.on(standby, "grep", &["forwarded", file]);
+    secured.until("the standby records the query", || Ok(record().is_ok()))?;
+    ensure!(record()?.contains(&format!(r#""address":"{HOST_ADDRESS}""#)), "{}", record()?);
+    Ok(())
+}
 
 pub fn drain_and_fail_over(secured: &mut Secured) -> Result<()> {
     let (world, address) = (&secured.cluster.world, secured.address()?);
@@ -32,12 +46,11 @@ pub fn drain_and_fail_over(secured: &mut Secured) -> Result<()> {
         Ok(status()?.contains("1 workers are needed for the running work"))
     })?;
 
-    let request = json!({ "InstanceId": active, "ShouldDecrementDesiredCapacity": false });
-    world
-        .model
-        .call("autoscaling", "TerminateInstanceInAutoScalingGroup", request)
-        .map_err(|error| anyhow!("{error}"))?;
-    secured.until("new queries are refused", || Ok(!allows(secured, "dbt", "SELECT 1")?))?;
+    let clients = secured.load("bench").start()?;
+    secured.cluster.replace(&active)?;
+    secured.until_logged(&active, "forward new queries")?;
+    forwarded_queries_keep_their_address(secured, &active)?;
+    ensure!(as_user(secured, PERSON, &["oidc"])? == json!([PERSON]), "no login while queries are forwarded");
     ensure!(!long.is_finished() && world.holder(&address) == active, "the drain did not wait for the running query");
     let mut cancel = std::process::Command::new("curl");
     cancel.args(["-sf", "-X", "DELETE"]).args(&login).arg(format!("{URL}/v1/query/{query}"));
@@ -46,6 +59,7 @@ pub fn drain_and_fail_over(secured: &mut Secured) -> Result<()> {
     let answers =
         || Ok(world.holder(&address) != active && secured.ask("dbt", "SELECT count(*) FROM bench.tiny.nation").is_ok());
     secured.until("the standby answers a query", answers)?;
+    secured.cluster.say(&clients.stop()?.all_answered()?.to_string());
     ensure!(secured.serves_certificate()?, "the standby has another certificate");
     ensure!(as_user(secured, PERSON, &["web-again"])? == json!([200, true]), "the browser was logged out");
     ensure!(as_user(secured, PERSON, &["oidc"])? == json!([PERSON]));

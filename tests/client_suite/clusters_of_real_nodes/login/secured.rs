@@ -11,6 +11,7 @@ use real_clients::pulumi::UP;
 use serde_json::{Value, json};
 use starburst_tests::real::authority::{Authority, Issued, LAST_YEAR};
 use starburst_tests::real::cluster::{Cluster, Wanted};
+use starburst_tests::real::load::Load;
 use starburst_tests::real::query::query_as;
 use starburst_tests::real::world::{Options, REGION};
 use starburst_tests::real::{RealWorld, Wait, network};
@@ -232,6 +233,20 @@ impl Secured {
             "-H".to_owned(),
             format!("X-Presto-User: {user}"),
         ]
+    }
+
+    /// Returns short queries of a TPC-H catalog over HTTPS, with a password if the cluster has a login.
+    pub fn load(&self, catalog: &str) -> Load {
+        Load {
+            login: self.presto["authentication"].is_object().then(|| ("dbt".to_owned(), password("dbt"))),
+            authority: Some(self.folder.join("authority.pem")),
+            ..Load::of(URL, &format!("SELECT count(*) FROM {catalog}.tiny.nation"), 25)
+        }
+    }
+
+    /// Waits until a node's log has this text.
+    pub fn until_logged(&self, node: &str, text: &str) -> Result<()> {
+        self.until(&format!("{node} logs {text:?}"), || Ok(self.cluster.world.log(node).contains(text)))
     }
 
     pub fn ask(&self, user: &str, sql: &str) -> Result<Vec<Value>> {

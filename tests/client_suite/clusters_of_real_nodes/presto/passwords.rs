@@ -7,6 +7,7 @@ use real_clients::node_packages::{self, Presto};
 use real_clients::{browser, command, place};
 use serde_json::json;
 use starburst_tests::real::cluster::Wanted;
+use starburst_tests::real::load::{Driver, Load};
 use starburst_tests::real::query::query_as;
 use starburst_tests::real::{self, RealWorld, presto};
 
@@ -55,6 +56,8 @@ fn nothing_gets_around_them() -> Result<()> {
             let active = cluster.world.holder(&secured.address()?);
             cluster.world.on(&active, "systemctl", &["kill", "-s", "STOP", "presto"])?;
             secured.until("a standby has the address", || Ok(cluster.world.holder(&secured.address()?) != active))?;
+            // Otherwise its drain would wait for the whole timeout.
+            cluster.world.on(&active, "systemctl", &["kill", "-s", "CONT", "presto"])?;
             secured.until("it answers", works)
         };
         super::run_all(
@@ -67,10 +70,21 @@ fn nothing_gets_around_them() -> Result<()> {
                 &|| ports::match_the_manual(cluster, Setup { has_certificate: true, has_login: true }),
                 &|| clients_log_in(secured),
                 &|| super::until_published(cluster, "MissingWorkers"),
+                &|| hands_over(secured),
                 &fails_over,
             ],
         )
     })
+}
+
+fn hands_over(secured: &Secured) -> Result<()> {
+    let active = secured.cluster.world.holder(&secured.address()?);
+    let seen = Load { drivers: vec![Driver::Presto(Presto::Pinned)], ..secured.load("tpch") }.during(|| {
+        secured.cluster.replace(&active)?;
+        secured.cluster.until_drained()
+    })?;
+    secured.cluster.say(&seen.all_answered()?.to_string());
+    Ok(())
 }
 
 fn others_are_refused(secured: &Secured) -> Result<()> {

@@ -1,20 +1,38 @@
+import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.LocalTime;
+import java.util.Arrays;
 
-/** Repeats a query with the driver's defaults until standard input has data. Prints each result or error. Arguments: URL and query. */
+/** Repeats a query with the driver's defaults. `tests/real/load.rs` describes the arguments and the output. */
 public class RepeatQuery {
     public static void main(String[] arguments) throws Exception {
-        long deadline = System.nanoTime() + 3_600_000_000_000L;
-        while (System.in.available() == 0 && System.nanoTime() < deadline) {
-            try (var connection = DriverManager.getConnection(arguments[0], "test", null);
-                    var rows = connection.createStatement().executeQuery(arguments[1])) {
-                while (rows.next()) {
-                    System.out.println(rows.getString(1));
+        try (var connection = DriverManager.getConnection(arguments[0], arguments[1], System.getenv("PASSWORD"))) {
+            int left = Integer.parseInt(System.getenv("REPEATS"));
+            do {
+                long began = System.nanoTime();
+                String result = run(connection, arguments[2], Long.parseLong(arguments[4]));
+                System.out.println((System.nanoTime() - began) / 1e9 + " " + LocalTime.now() + " " + result.replace('\n', ' '));
+                Thread.sleep(Long.parseLong(arguments[3]));
+            } while (--left > 0 && System.in.available() == 0);
+        }
+    }
+
+    private static String run(Connection connection, String sql, long rowPause) throws InterruptedException {
+        try (var statement = connection.createStatement(); var rows = statement.executeQuery(sql)) {
+            long total = 0;
+            for (long number = 1; rows.next(); number++) {
+                total += rows.getLong(1);
+                if (number % 1000 == 0) {
+                    Thread.sleep(rowPause);
                 }
-            } catch (SQLException error) {
-                System.out.println(error);
             }
-            Thread.sleep(1000);
+            return "answered " + total;
+        } catch (SQLException error) {
+            // This constructor sends the first request.
+            Throwable cause = error.getCause() == null ? error : error.getCause();
+            boolean isRefused = Arrays.toString(cause.getStackTrace()).contains("StatementClientV1.<init>");
+            return (isRefused ? "refused " : "failed ") + error + ": " + cause;
         }
     }
 }

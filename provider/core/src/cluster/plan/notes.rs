@@ -12,6 +12,7 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::workers;
 use crate::failure::Message;
 use crate::path::Path;
+use crate::template::Feature;
 
 /// Returns the notes for a new cluster.
 #[must_use]
@@ -67,7 +68,7 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     notes.extend(upgrade_notes::of(&plan.template, prior, inputs));
     notes.extend(isolation::note(inputs, plan, &prior.private_state));
     notes.extend(workers::notes::of_change(prior, inputs, plan));
-    notes.extend(plan.rolls.iter().map(|roll| of_roll(inputs, roll)));
+    notes.extend(plan.rolls.iter().map(|roll| of_roll(inputs, plan, roll)));
     notes.extend(order(plan));
     if plan.touches(&ec2::HA_COORDINATOR_COUNT) && !is_embedded(inputs) {
         notes.push(Message::new(
@@ -134,7 +135,7 @@ fn restart(inputs: &Inputs, plan: &Plan) -> Vec<Message> {
 }
 
 /// Describes a rolling update in one line: batches, minimum in service, duration, and impact on the cluster's users.
-fn of_roll(inputs: &Inputs, roll: &Roll) -> Message {
+fn of_roll(inputs: &Inputs, plan: &Plan, roll: &Roll) -> Message {
     let likely = format!("about {} with short queries, at most ", roll.likely);
     let message = match roll.role {
         Role::Worker => Message::new(format!(
@@ -155,11 +156,11 @@ fn of_roll(inputs: &Inputs, roll: &Roll) -> Message {
                 .span(roll.at_most)
         }
         Role::Coordinator => Message::new(format!(
-            "coordinators are replaced: {} one by one, at least {} of {} stay in service, running queries fail at each \
-             failover, {likely}",
+            "coordinators are replaced: {} one by one, at least {} of {} stay in service, {}, {likely}",
             counted(roll.nodes, "node", "nodes"),
             roll.floor,
-            roll.largest
+            roll.largest,
+            queries_in_handover(inputs, plan)
         ))
         .span(roll.at_most),
         Role::Metastore => {
@@ -170,6 +171,16 @@ fn of_roll(inputs: &Inputs, roll: &Roll) -> Message {
             .span(rolls::boot_timeout(inputs)),
     };
     message.text(" (because of ").paths(&roll.because).text(")")
+}
+
+/// The template version of the old coordinators decides what happens to new queries.
+fn queries_in_handover(inputs: &Inputs, plan: &Plan) -> String {
+    if plan.template.is_custom() {
+        return "running queries fail at each failover".to_owned();
+    }
+    let forwards = plan.template.supports(Feature::Proxy) && !plan.template.adds(Feature::Proxy);
+    let new = if forwards { "go to a standby" } else { "fail" };
+    format!("running queries have up to {} to finish while new ones {new}", rolls::drain_timeout(inputs))
 }
 
 /// Returns the note on the order of rolling updates: the template makes workers wait for the coordinators.

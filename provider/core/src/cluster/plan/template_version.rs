@@ -167,7 +167,7 @@ pub fn notes(template: &TemplateChange, prior: &Prior, inputs: &Inputs) -> Vec<M
 }
 
 /// Bugs of released versions, each with the versions that have it.
-const BUGS: [(RangeInclusive<u32>, &str); 9] = [
+const BUGS: [(RangeInclusive<u32>, &str); 10] = [
     (1..=3, "nodes run files from buckets unchecked"),
     (1..=3, "passwords in properties are readable"),
     (1..=3, "access rules can break draining"),
@@ -178,6 +178,7 @@ const BUGS: [(RangeInclusive<u32>, &str); 9] = [
         "a boot can fail on the order of Alluxio's jars, on a bucket in another region, or with CloudWatch metrics",
     ),
     (1..=4, "every node, Superset's too, reaches all ports of the others"),
+    (1..=4, "new queries fail while a coordinator drains"),
     (4..=4, "tokens of other applications log in, and a user mapping in a folder is dropped"),
     (4..=4, "refused or removed access rules can leave all tables open"),
 ];

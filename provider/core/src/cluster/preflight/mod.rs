@@ -20,6 +20,7 @@ mod objects;
 mod policy_size;
 mod preload;
 mod presto_settings;
+mod proxy;
 mod reads;
 mod removed;
 mod scope;
@@ -176,6 +177,8 @@ pub async fn preflight(
         presto_settings::of_catalogs(&case, &mut found);
         catalog_permissions::rules(&case, &mut found);
         known_bugs::rules(&case, &mut found);
+        proxy::ports(&case, &mut found);
+        proxy::of_folder(ports, &case, &mut found).await;
         objects::rules(ports, &case, &mut found).await;
         preload::rules(ports, &case, &mut found).await;
         tags::of_services(settings, inputs, &mut found);

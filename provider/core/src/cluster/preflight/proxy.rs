@@ -1,0 +1,59 @@
+//! Finds ports that the coordinators' proxy needs, and TLS settings that keep it from serving HTTPS.
+
+use starburst_schema::Role;
+use starburst_schema::codes::input::{HTTPS_WITHOUT_PROXY, PORTS_COLLIDE};
+use starburst_schema::fields::{ec2, presto};
+
+use super::Case;
+use super::configuration::properties;
+use super::ignored_lines::read_from_s3;
+use super::single_machine::shared_settings;
+use crate::cluster::inputs::access::has_https;
+use crate::cluster::inputs::local_files::local_entries;
+use crate::cluster::validate::Violations;
+use crate::failure::Message;
+use crate::path::Path;
+use crate::ports::Ports;
+use crate::template::{CACHE_PORT, Feature, PROXY_FIRST_PORT};
+
+/// Older template versions do not use all of these ports, so validation alone cannot refuse them.
+pub fn ports(case: &Case<'_>, found: &mut Violations) {
+    for field in [&presto::HTTP_PORT, &presto::HTTPS_PORT] {
+        if let Some(port) = case.inputs.integer(field).filter(|port| (PROXY_FIRST_PORT..CACHE_PORT).contains(port))
+            && case.plan.template.supports(Feature::Proxy)
+        {
+            let message = Message::new(format!("port {port} is used by another service on the same nodes"));
+            found.error(&PORTS_COLLIDE, field, message, Message::new(format!("use {}", field.example)));
+        }
+    }
+}
+
+/// Warns if coordinators with their own TLS settings are created or replaced. Must match `proxy/config.py`.
+pub async fn of_folder(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
+    let launches = case.prior.is_none() || case.plan.rolls.iter().any(|roll| roll.role == Role::Coordinator);
+    if !launches || !case.plan.template.supports(Feature::Proxy) {
+        return;
+    }
+    let path = Path::from(&presto::COORDINATOR_CONFIGURATION);
+    // `files.rs` reports a folder that cannot be read.
+    let entries = match local_entries(ports, &path, case.inputs.at(&path)).await {
+        Ok(None) => read_from_s3(ports, case, &path, &mut Violations::default()).await,
+        local => local.ok().flatten(),
+    };
+    let port = case.inputs.integer(&presto::HTTPS_PORT).unwrap_or_default().to_string();
+    let usual = [("enabled", "true"), ("port", &port), ("keystore.path", "/opt/starburst/presto/etc/tls.pem")];
+    let is_own = |&(name, value): &(&str, &str)| match name.strip_prefix("http-server.https.") {
+        setting if !has_https(case.inputs) => setting == Some("enabled") && value == "true",
+        Some("ssl-context.refresh-time" | "sni-host-check") => false,
+        Some(setting) => !usual.contains(&(setting, value)),
+        None => name.ends_with("authentication.type") && value.to_lowercase().contains("certificate"),
+    };
+    if let Some((name, _)) = properties(&shared_settings(&entries.unwrap_or_default())).find(is_own) {
+        let message = Message::new(format!(
+            "the folder sets `{name}`, so HTTPS bypasses the proxy: while a coordinator drains, new queries can fail \
+             for up to "
+        ));
+        let instead = Message::new("replace coordinators when few queries run, or remove the setting");
+        found.warn_at(&HTTPS_WITHOUT_PROXY, path, message.field(&ec2::ROLLING_UPDATE_DRAIN_TIMEOUT), instead);
+    }
+}

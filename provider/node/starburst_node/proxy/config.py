@@ -1,0 +1,170 @@
+"""HAProxy's configuration.
+
+The proxy is transparent: it connects to the engine from the client's address, over TLS if the client used it. So the
+engine needs no forwarded headers, and trusts none.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from starburst_node import paths
+from starburst_node.constants import PROXY_FIRST_PORT
+from starburst_node.facts import Place
+from starburst_node.render import properties
+
+FOLDER = paths.RUN / "proxy"
+CERTIFICATE = FOLDER / "tls.pem"
+# Maps the suffix of a query ID, which identifies a coordinator, to a target. All other requests use the key `DEFAULT`.
+ROUTES = FOLDER / "routes.map"
+SOCKETS = FOLDER / "sockets"
+DEFAULT = "default"
+# The targets besides other coordinators. Both `LOCAL` and `LEAVING` run queries on this node.
+LOCAL, LEAVING, REFUSE = "local", "leaving", "refuse"
+# Replies from this loopback address are routed to the proxy, whatever their destination is.
+ENGINE = "127.0.0.77"
+STATUS_PATH = "/starburst-proxy"
+RESULT = "^/v1/statement/(queued|executing)/([0-9]+_){3}[a-z0-9]{5}(/[a-z0-9]+){1,2}$"
+HOLD_SECONDS = 300
+STOP_SECONDS = 10
+REFUSAL = "The coordinator is being replaced, and no standby is ready. Try again in a few minutes."
+
+
+@dataclass(frozen=True)
+class Listener:
+    scheme: str
+    # The port in the clients' URL, on which the engine listens.
+    port: int
+
+    @property
+    def client_port(self) -> int:
+        return PROXY_FIRST_PORT + (self.scheme == "https")
+
+    @property
+    def peer_port(self) -> int:
+        """The port for other coordinators, which send the client's address in the PROXY protocol."""
+        return self.client_port + 2
+
+
+def own_tls_setting(config: Mapping[str, str], port: int) -> str:
+    """Returns a property of the engine that the proxy would bypass by terminating TLS, or ""."""
+    usual = {"enabled": "true", "port": str(port), "keystore.path": str(paths.TRINO_ETC / "tls.pem")}
+    for name, value in config.items():
+        setting = name.removeprefix("http-server.https.")
+        if setting not in (name, "ssl-context.refresh-time", "sni-host-check") and usual.get(setting) != value.strip():
+            return name
+        if name.endswith("authentication.type") and "certificate" in value.lower():
+            return name
+    return ""
+
+
+def target(address: str, *, has_proxy: bool) -> str:
+    """Returns the target for another coordinator. Those of older template versions have no proxy."""
+    return f"to-{address}-{'proxy' if has_proxy else 'engine'}"
+
+
+def render(place: Place, listeners: list[Listener], *, has_internal_tls: bool) -> str:
+    lines = [
+        "global",
+        # Clients send their prepared statements and session properties as headers.
+        "tune.bufsize 2097152",
+        "tune.http.maxhdr 2000",
+        f"stats socket {SOCKETS}/admin mode 600 level admin",
+        f"hard-stop-after {STOP_SECONDS}s",
+        "defaults",
+        "mode http",
+        "option abortonclose",
+        "timeout connect 5s",
+        "timeout check 30s",
+        "timeout client 10m",
+        "timeout server 10m",
+        "timeout http-request 1m",
+        "timeout http-keep-alive 3m",
+        "frontend hold",
+        "mode tcp",
+        f"bind {SOCKETS}/hold mode 600",
+        "tcp-request inspect-delay 10ms",
+        "tcp-request content reject if WAIT_END",
+    ]
+    for listener in listeners:
+        lines += _frontend(place, listener, has_internal_tls=has_internal_tls and listener.scheme == "https")
+        lines += _routing(listener.scheme, listeners[-1].scheme)
+        lines += _backends(place, listener, listeners[0].port)
+    return properties.lines(lines)
+
+
+def _frontend(place: Place, listener: Listener, *, has_internal_tls: bool) -> list[str]:
+    tls = f" ssl crt {CERTIFICATE} alpn http/1.1" if listener.scheme == "https" else ""
+    # `transparent` also binds while DHCP has not yet configured the address.
+    clients = f"bind {place.address}:{listener.client_port} transparent name clients"
+    # Only redirected connections have passed the security group's rule for the engine's port.
+    only_redirected = f"tcp-request connection reject if {{ so_name clients }} !{{ dst_port {listener.port} }}"
+    frontend = [
+        f"frontend {listener.scheme}",
+        f"bind {place.address}:{listener.peer_port} transparent name peers accept-proxy{tls}",
+        "acl from_peer so_name peers",
+        f"tcp-request connection reject if from_peer !{{ src {' '.join(place.coordinators)} }}",
+    ]
+    if not has_internal_tls:
+        return [*frontend, clients + tls, only_redirected]
+    # Workers ask for a name such as 10-0-0-4.ip, and accept only the engine's own certificate.
+    return [
+        "listen tls",
+        "mode tcp",
+        clients,
+        only_redirected,
+        "tcp-request inspect-delay 5s",
+        "tcp-request content accept if { req.ssl_hello_type 1 }",
+        "use-server workers if { req.ssl_sni -m end .ip }",
+        f"server workers {ENGINE}:{listener.port} weight 0 source 0.0.0.0 usesrc clientip",
+        f"server clients {SOCKETS}/https send-proxy-v2",
+        *frontend,
+        f"bind {SOCKETS}/https mode 600 accept-proxy{tls}",
+    ]
+
+
+def _routing(scheme: str, best_scheme: str) -> list[str]:
+    respond = "http-request return content-type text/plain status"
+    has_result = "{ var(txn.is_result) -m found } { status 200 }"
+    return [
+        "acl is_new path /v1/statement /v1/statement/",
+        # Announcements of workers and health checks stay on this node.
+        "acl is_of_client path_beg /v1/statement /v1/query/ /v1/stage/ /ui /oauth2",
+        f"http-request set-var(txn.target) str({DEFAULT}),map({ROUTES})",
+        "http-request set-var(txn.suffix) path,field(4,_),field(1,/.)",
+        f"http-request set-var(txn.target) var(txn.suffix),map({ROUTES})",
+        # Only the coordinator that runs a query has its results, so the proxy learns the suffixes from them.
+        f"http-request set-var(txn.is_result) bool(1) if {{ method GET }} {{ path_reg '{RESULT}' }}",
+        f"http-response set-map({ROUTES}) %[var(txn.suffix)] %[var(txn.target)] if {has_result}",
+        f'{respond} 200 lf-string "%[var(txn.target)] {best_scheme}" if from_peer {{ path {STATUS_PATH} }}',
+        f"http-request set-var(txn.target) str({LOCAL}) if from_peer",
+        f'{respond} 503 string "{REFUSAL}" if is_new {{ var(txn.target) -m str {REFUSE} }}',
+        f"use_backend %[var(txn.target)]-{scheme} if is_of_client {{ var(txn.target) -m beg to- }}",
+        f"use_backend new-{scheme} if is_new",
+        f"default_backend engine-{scheme}",
+    ]
+
+
+def _backends(place: Place, listener: Listener, http_port: int) -> list[str]:
+    # No certificate names the address of a node. A VPC delivers packets only to the holder of an address.
+    tls = " ssl verify none" if listener.scheme == "https" else ""
+    engine = f"server engine {ENGINE}:{listener.port}{tls} source 0.0.0.0 usesrc clientip"
+    lines = [
+        f"backend engine-{listener.scheme}",
+        engine,
+        # While the engine is not ready, a new query retries a TLS handshake that always fails, once a second.
+        f"backend new-{listener.scheme}",
+        f"retries {HOLD_SECONDS}",
+        "option redispatch 1",
+        "balance first",
+        "option httpchk GET /v1/info",
+        "http-check expect string '\"starting\":false'",
+        f"{engine} check port {http_port} inter 1s fastinter 500 fall 1 rise 3",
+        f"server hold {SOCKETS}/hold backup ssl verify none",
+    ]
+    for peer in sorted(set(place.coordinators) - {place.address}):
+        for has_proxy, port in ((True, f"{listener.peer_port} send-proxy-v2"), (False, str(listener.port))):
+            lines.append(f"backend {target(peer, has_proxy=has_proxy)}-{listener.scheme}")
+            lines.append(f"server peer {peer}:{port}{tls} source {place.address}")
+    return lines

@@ -1,0 +1,156 @@
+"""Starts HAProxy, and changes its routes and certificate while it runs."""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import socket
+import time
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from starburst_node.errors import NodeError
+from starburst_node.facts import Place
+from starburst_node.proxy import config
+from starburst_node.proxy.config import CERTIFICATE, ROUTES, Listener
+from starburst_node.render import properties
+from starburst_node.settings import CoordinatorSettings
+from starburst_node.system import files, machine, network, process, waiting
+from starburst_node.system.log import log
+
+# Not `haproxy`, which a bootstrap script may use.
+SERVICE = "client-proxy"
+USER = "client-proxy"
+CONFIG = config.FOLDER / "haproxy.cfg"
+COMMAND = ("/usr/sbin/haproxy", "-db", "-f", str(CONFIG))
+HTTP, HTTPS = Listener("http", 0), Listener("https", 0)
+
+
+@dataclass(frozen=True)
+class Status:
+    is_leaving: bool
+    serves_https: bool
+
+
+def start(settings: CoordinatorSettings, place: Place, engine_config: Mapping[str, str], keystore: str) -> None:
+    """Redirects the client address on standbys too, so they serve it as soon as EC2 delivers its packets."""
+    machine.add_user(USER, config.FOLDER)
+    files.give(USER, config.SOCKETS)
+    files.write(ROUTES, f"{config.DEFAULT} {config.LOCAL}\n")
+    listeners = [Listener("http", settings.port)]
+    if settings.has_https:
+        both = [*listeners, Listener("https", settings.https_port)]
+        try:
+            if setting := config.own_tls_setting(engine_config, settings.https_port):
+                raise NodeError(f"config.properties sets {setting}")
+            files.write(CERTIFICATE, _pem(keystore), reader=USER)
+            _configure(place, both, engine_config)
+            listeners = both
+        except NodeError as error:
+            log.info("the proxy does not serve HTTPS, so a drain refuses new queries: %s", error)
+            CERTIFICATE.unlink(missing_ok=True)
+    _configure(place, listeners, engine_config)
+    network.keep_replies_local(config.ENGINE)
+    # Binding to a client's address needs this capability.
+    machine.start(SERVICE, USER, COMMAND, capability="CAP_NET_RAW")
+    for one in listeners:
+        network.redirect(place.client_address, one.port, f"{place.address}:{one.client_port}")
+
+
+def _configure(place: Place, listeners: list[Listener], engine_config: Mapping[str, str]) -> None:
+    has_internal_tls = engine_config.get("internal-communication.https.required", "").strip().lower() == "true"
+    files.write(CONFIG, config.render(place, listeners, has_internal_tls=has_internal_tls))
+    process.run(*COMMAND, "-c")
+
+
+def serves_https() -> bool:
+    return CERTIFICATE.exists()
+
+
+def status(own_address: str, address: str) -> Status | None:
+    """Returns None if that coordinator's proxy does not answer."""
+    request = f"PROXY UNKNOWN\r\nGET {config.STATUS_PATH} HTTP/1.0\r\n\r\n"
+    try:
+        with socket.create_connection((address, HTTP.peer_port), 2, (own_address, 0)) as connection:
+            target, scheme = _exchange(connection, request).rpartition("\n")[2].split()
+    except (OSError, ValueError):
+        return None
+    return Status(target != config.LOCAL, scheme == "https")
+
+
+def answers(own_address: str) -> bool:
+    return status(own_address, own_address) is not None
+
+
+def route_new_queries(target: str) -> None:
+    """Also saves the routes, with those that the proxy has learned, for its next start."""
+    if error := _command(f"set map {ROUTES} {config.DEFAULT} {target}"):
+        raise NodeError(f"HAProxy refuses a route: {error}")
+    entries = _command(f"show map {ROUTES}").splitlines()
+    files.update(ROUTES, properties.lines(entry.partition(" ")[2] for entry in entries), reader="")
+
+
+def hold_new_queries(*, hold: bool) -> None:
+    for scheme in ("http", "https") if serves_https() else ("http",):
+        _command(f"{'disable' if hold else 'enable'} server new-{scheme}/engine")
+
+
+def set_certificate(keystore: str) -> None:
+    pem = _pem(keystore)
+    if not serves_https() or files.read(CERTIFICATE) == pem:
+        return
+    response = _command(f"set ssl cert {CERTIFICATE} <<\n{pem}")
+    if response.startswith("Transaction"):
+        response = _command(f"commit ssl cert {CERTIFICATE}")
+    if "Success!" not in response:
+        raise NodeError(f"HAProxy refuses the certificate: {' '.join(response.split())}")
+    files.write(CERTIFICATE, pem, reader=USER)
+
+
+def stop() -> None:
+    """Finishes the open requests. Connection attempts get no response, so TCP repeats them until the address moves."""
+    network.ignore_new_connections(HTTP.client_port, HTTPS.client_port)
+    # Connections that were just accepted send their request.
+    time.sleep(0.1)
+    # A soft stop closes each connection after its response. It would also wait for connections that are still unused.
+    with _admin() as connection, connection.makefile(errors="replace") as responses:
+
+        def is_idle() -> bool:
+            connection.sendall(b"show sess\n")
+            streams = "".join(itertools.takewhile(lambda line: line != "\n", responses))
+            return " fe=http" not in streams and not network.has_unsent_data(HTTP.client_port, HTTPS.client_port)
+
+        # This keeps the connection open. The socket accepts no other one after the signal.
+        connection.sendall(b"prompt\n")
+        responses.readline()
+        machine.kill(SERVICE, "USR1")
+        waiting.until(is_idle, config.STOP_SECONDS, "a request takes long", 0.05)
+        machine.kill(SERVICE, "TERM")
+
+
+def _pem(keystore: str) -> str:
+    """Returns only the PEM blocks. An empty line would end the payload of a command."""
+    blocks = keystore[: keystore.rfind("-----") + len("-----")]
+    return properties.lines(filter(None, map(str.strip, blocks.splitlines())))
+
+
+def _command(text: str) -> str:
+    with _admin() as connection:
+        return _exchange(connection, f"{text}\n")
+
+
+@contextlib.contextmanager
+def _admin() -> Iterator[socket.socket]:
+    try:
+        with socket.socket(socket.AF_UNIX) as connection:
+            connection.settimeout(10)
+            connection.connect(str(config.SOCKETS / "admin"))
+            yield connection
+    except OSError as error:
+        raise NodeError(f"HAProxy does not answer: {error}") from None
+
+
+def _exchange(connection: socket.socket, request: str) -> str:
+    connection.sendall(request.encode())
+    with connection.makefile(errors="replace") as response:
+        return response.read(2**20).strip()

@@ -1,0 +1,183 @@
+//! Coordinators are replaced and restarted under queries from Trino's own clients, over HTTP and HTTPS.
+
+mod benchmark;
+
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context, Result, anyhow, ensure};
+use fake_aws::seed;
+use real_clients::pulumi::{PREVIEW, UP};
+use serde_json::json;
+use starburst_tests::real::cluster::Wanted;
+use starburst_tests::real::load::{Load, Running};
+use starburst_tests::real::query::query_as;
+use starburst_tests::real::{Options, RealWorld};
+
+use super::cache_mode::Mode;
+use super::catalogs::{needs_of, of_release};
+use super::login::secured::{Secured, URL};
+use super::on_real_nodes_with;
+
+const MEMORY: u64 = 14;
+const RELEASE: u32 = 483;
+/// 300 MB, much more than Trino and the clients buffer.
+const LONG: &str = "SELECT 1, rpad(comment, 1000, 'x') FROM tpch.sf1.orders LIMIT 300000";
+const LIMIT: Duration = Duration::from_secs(60);
+
+/// Prepares a cluster that has a certificate and no login. The user's security group opens its HTTP port too.
+fn prepared(base: &Path, options: &Options, coordinators: u32, mode: Mode) -> Result<Secured> {
+    let wanted = Wanted { coordinators, workers: 1, metastore: "none" };
+    let program = mode.program(&of_release(base, wanted, RELEASE)?)?.replace("drainTimeout: 5m", "drainTimeout: 10m");
+    let mut secured = Secured::of_program(RealWorld::start(base, options)?, base, wanted, program)?;
+    secured.presto["authentication"].take();
+    secured.presto["accessControl"].take();
+    secured.sections = json!({ "catalogs": { "tpch": { "connector": { "name": "tpch" } } } });
+    let rule =
+        json!({ "IpProtocol": "tcp", "FromPort": 8080, "ToPort": 8080, "IpRanges": [{ "CidrIp": "10.0.0.1/32" }] });
+    let request = json!({ "GroupId": seed::SECURITY_GROUP, "IpPermissions": [rule] });
+    secured
+        .cluster
+        .world
+        .model
+        .call("ec2", "AuthorizeSecurityGroupIngress", request)
+        .map_err(|error| anyhow!("{error}"))?;
+    Ok(secured)
+}
+
+/// Applies the program, and returns short queries over HTTP and over HTTPS.
+fn up(secured: &Secured) -> Result<[Load; 2]> {
+    secured.write()?;
+    secured.cluster.act(UP)?;
+    secured.resolve_name()?;
+    Ok([Load::short(&format!("http://{}:8080", secured.address()?)), secured.load("tpch")])
+}
+
+/// Starts one query for each client, whose result it reads for five minutes.
+fn start_long(load: &Load) -> Result<Running> {
+    Load { query: (LONG.to_owned(), 300_000), repeats: 1, row_pause: Duration::from_secs(1), ..load.clone() }.start()
+}
+
+/// Gives the coordinators a folder with this `config.properties`.
+fn configure(secured: &mut Secured, properties: &str) -> Result<()> {
+    let folder = secured.folder.join("folder");
+    std::fs::create_dir_all(folder.join("etc"))?;
+    std::fs::write(folder.join("etc/config.properties"), properties)?;
+    secured.presto["coordinatorConfiguration"] = folder.display().to_string().into();
+    Ok(())
+}
+
+#[test(slow)]
+fn no_query_fails_while_three_coordinators_are_replaced() -> Result<()> {
+    let name = "handover::no_query_fails_while_three_coordinators_are_replaced";
+    on_real_nodes_with(
+        name,
+        MEMORY,
+        || needs_of(RELEASE),
+        |base| {
+            let mut secured = prepared(base, &Options::default(), 3, Mode::Tiered)?;
+            let [http, https] = up(&secured)?;
+            forwarded_headers_have_no_effect(&secured)?;
+            let (old, active) =
+                (secured.cluster.nodes("coordinator"), secured.cluster.world.holder(&secured.address()?));
+            // The clients start and Trino warms up before the waits are measured.
+            let long = [start_long(&http)?, start_long(&https)?];
+            Load { repeats: 5, ..https.clone() }.start()?.wait()?.all_answered()?;
+            let short = [http.start()?, https.start()?];
+            configure(&mut secured, "query.max-history=101\n")?;
+            up(&secured)?;
+            let cluster = &secured.cluster;
+            cluster.until_drained()?;
+            old.iter().for_each(|node| super::speed::print_phases(cluster, node));
+            let all = short.into_iter().chain(long).map(Running::stop).collect::<Result<Vec<_>>>()?;
+            for (name, seen) in ["HTTP", "HTTPS", "long, HTTP", "long, HTTPS"].iter().zip(&all) {
+                println!("measured: {name}: {seen}");
+            }
+            all.into_iter()
+                .try_for_each(|seen| seen.all_answered().map(drop))
+                .map_err(|error| cluster.with_logs(&error))?;
+            ensure!(cluster.nodes("coordinator").iter().all(|node| !old.contains(node)), "an old coordinator is left");
+            ensure!(cluster.world.log(&active).contains("forward new queries"), "{active} forwarded nothing");
+            cluster.world.end().map(drop)
+        },
+    )
+}
+
+fn forwarded_headers_have_no_effect(secured: &Secured) -> Result<()> {
+    for url in [URL, &format!("http://{}:8080", secured.address()?)] {
+        for header in ["X-Forwarded-For: 10.9.9.9", "X-Forwarded-Proto: https"] {
+            let result = query_as(&["-k", "-H", "X-Trino-User: test", "-H", header], url, "SELECT 1", LIMIT);
+            ensure!(result.as_ref().is_err_and(|error| error.to_string().contains("406")), "{header}: {result:?}");
+        }
+        // Trino ignores this one. Otherwise the next request would go to a closed port.
+        let header = "Forwarded: proto=https;host=\"127.0.0.1:1\"";
+        query_as(&["-k", "-H", "X-Trino-User: test", "-H", header], url, "SELECT 1", LIMIT)?;
+    }
+    Ok(())
+}
+
+#[test(slow)]
+fn new_queries_fail_with_version_4() -> Result<()> {
+    on_real_nodes_with(
+        "handover::new_queries_fail_with_version_4",
+        MEMORY,
+        || needs_of(RELEASE),
+        |base| {
+            let mut secured = prepared(base, &Options::default(), 2, Mode::Embedded)?;
+            secured.sections["stack"] = json!({ "assetBucket": seed::BUCKET, "templateVersion": "4" });
+            let [http, https] = up(&secured)?;
+            let (_long, short) = (start_long(&http)?, [http.start()?, https.start()?]);
+            secured.cluster.replace(&secured.cluster.world.holder(&secured.address()?))?;
+            // Version 4 denies queries over HTTPS after 50 seconds.
+            std::thread::sleep(Duration::from_secs(75));
+            for clients in short {
+                let seen = clients.stop()?;
+                println!("measured: version 4: {seen}");
+                for driver in ["Python", "Jdbc"] {
+                    let error = seen.refused.iter().chain(&seen.failed).find(|error| error.starts_with(driver));
+                    println!("{}", error.with_context(|| format!("no query of {driver} failed"))?);
+                }
+            }
+            secured.cluster.world.end().map(drop)
+        },
+    )
+}
+
+#[test(slow)]
+fn one_coordinator_restarts_and_gets_client_certificates() -> Result<()> {
+    let name = "handover::one_coordinator_restarts_and_gets_client_certificates";
+    on_real_nodes_with(
+        name,
+        MEMORY,
+        || needs_of(RELEASE),
+        |base| {
+            let mut secured = prepared(base, &Options::default(), 1, Mode::Embedded)?;
+            let loads = up(&secured)?;
+            let (world, node) = (&secured.cluster.world, secured.cluster.world.holder(&secured.address()?));
+            world.on(&node, "systemctl", &["kill", "-s", "KILL", "client-proxy"])?;
+            secured.until_logged(&node, "no answer from client-proxy")?;
+            secured.until("the proxy is back", || secured.serves_certificate())?;
+            world.on(&node, "systemctl", &["kill", "-s", "KILL", "presto"])?;
+            for clients in loads.map(|load| Load { repeats: 1, ..load }.start()) {
+                println!("measured: while Trino restarts: {}", clients?.wait()?.all_answered()?);
+            }
+            client_certificates_work(&mut secured)?;
+            secured.cluster.world.end().map(drop)
+        },
+    )
+}
+
+fn client_certificates_work(secured: &mut Secured) -> Result<()> {
+    configure(secured, "http-server.authentication.type=CERTIFICATE\nhttp-server.https.truststore.path=etc/ca.pem\n")?;
+    std::fs::write(secured.folder.join("folder/etc/ca.pem"), &secured.authority.pem)?;
+    secured.write()?;
+    let output = secured.cluster.command(PREVIEW, &mut |_| {})?.text();
+    ensure!(output.contains("SB1198"), "{output}");
+    secured.cluster.act(UP)?;
+    let file = secured.folder.join("client.pem").display().to_string();
+    std::fs::write(&file, format!("{}{}", secured.certificate.certificate, secured.certificate.key))?;
+    let rows = query_as(&["-k", "--cert", &file], URL, "SELECT current_user", LIMIT)?;
+    ensure!(rows[0][0].as_str().is_some_and(|user| user.starts_with("CN=")), "{rows:?}");
+    ensure!(query_as(&["-k", "-H", "X-Trino-User: test"], URL, "SELECT 1", LIMIT).is_err(), "no certificate is needed");
+    Ok(())
+}

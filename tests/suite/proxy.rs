@@ -1,0 +1,51 @@
+//! What the previews of both clients say about the coordinators' proxy.
+
+use anyhow::Result;
+use serde_json::json;
+use starburst_tests::support::with;
+
+use crate::parity::both::{Both, named_cluster};
+use crate::preview_warnings::{says, with_folder};
+
+#[tokio::test]
+async fn the_old_coordinators_decide_what_happens_to_new_queries() -> Result<()> {
+    for (before, after, effect) in [("4", "4", "fail"), ("4", "5", "fail"), ("5", "5", "go to a standby")] {
+        let three = with(named_cluster(), "/ec2/haCoordinatorCount", json!(3));
+        let of = |version| with(three.clone(), "/stack/templateVersion", json!(version));
+        let mut both = Both::instant().await?;
+        both.apply(&of(before)).await?;
+        let next = with(of(after), "/ec2/coordinatorInstanceType", json!("r5.4xlarge"));
+        says(&both.previewed(&next).await?, &[&format!("30 min to finish while new ones {effect}")])?;
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_folder_that_bypasses_the_proxy_is_named_whenever_coordinators_are_replaced() -> Result<()> {
+    let secret = "arn:aws:secretsmanager:us-east-1:123456789012:secret:tls-AbCdEf";
+    for (line, warns) in [
+        ("http-server.authentication.type=PASSWORD", false),
+        ("http-server.https.enabled=true", false),
+        ("http-server.authentication.type=Certificate", true),
+        ("http-server.https.included-cipher=TLS_AES_256_GCM_SHA384", true),
+    ] {
+        let (_folder, program) = with_folder(&[("config.properties", line)])?;
+        let program = with(program, "/presto/https/certificateSecretArn", json!(secret));
+        let mut both = Both::instant().await?;
+        assert_eq!(both.previewed(&program).await?.contains("SB1198"), warns, "{line}");
+        both.apply(&program).await?;
+        let next = with(program, "/ec2/coordinatorInstanceType", json!("r5.4xlarge"));
+        assert_eq!(both.previewed(&next).await?.contains("SB1198"), warns, "{line}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn its_ports_are_refused_only_where_it_runs() -> Result<()> {
+    for version in ["4", "5"] {
+        let program = with(named_cluster(), "/stack/templateVersion", json!(version));
+        let preview = Both::instant().await?.previewed(&with(program, "/presto/httpPort", json!(39_993))).await?;
+        assert_eq!(preview.contains("port 39993 is used by another service"), version == "5", "{preview}");
+    }
+    Ok(())
+}
