@@ -95,10 +95,8 @@ pub fn match_the_manual(cluster: &Cluster, setup: Setup) -> Result<()> {
                     command::run(Command::new("python3").args(&arguments), Duration::from_secs(120))?.success()?.stdout
                 }
             };
-            // The table has no column for the metastore: it reaches what any other machine of the subnet does.
-            let column = if source == "metastore" { "subnet" } else { source };
             let open =
-                rows.iter().filter(|row| row.role == role && row.reached_by[column] && ports.contains(&row.port));
+                rows.iter().filter(|row| row.role == role && row.reached_by[source] && ports.contains(&row.port));
             let documented: BTreeSet<String> = open.map(|row| format!("{address}:{} open", row.port)).collect();
             let found: BTreeSet<String> = answers.lines().map(str::to_owned).collect();
             if found != documented {

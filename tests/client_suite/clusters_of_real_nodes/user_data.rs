@@ -112,10 +112,10 @@ fn user_data_lays_out_the_configuration_and_the_program_that_it_was_made_with() 
         let said = String::from_utf8_lossy(&run.stderr);
         ensure!(run.status.success() && said.is_empty(), "{said}");
         assert_eq!(fs::read_to_string(format!("{}/node.conf", node.home))?, CONFIGURATION);
-        let mut compare = Command::new("diff");
-        compare.args(["-r", "-x", "__pycache__", &format!("{}/starburst_node", node.home)]);
+        let mut compare = Command::new("python3");
+        compare.arg(place::pins().join("python/compare_program.py")).arg(format!("{}/starburst_node", node.home));
         let differences = compare.arg(place::workspace().join("provider/node/starburst_node")).output()?;
-        ensure!(differences.status.success(), "{}", String::from_utf8_lossy(&differences.stdout));
+        ensure!(differences.status.success(), "{}", String::from_utf8_lossy(&differences.stderr));
     }
     Ok(())
 }
