@@ -154,6 +154,7 @@ fn one_coordinator_restarts_and_gets_client_certificates() -> Result<()> {
             let mut secured = prepared(base, &Options::default(), 1, Mode::Embedded)?;
             let loads = up(&secured)?;
             let (world, node) = (&secured.cluster.world, secured.cluster.world.holder(&secured.address()?));
+            benchmark::short_queries(&secured, &node)?;
             world.on(&node, "systemctl", &["kill", "-s", "KILL", "client-proxy"])?;
             secured.until_logged(&node, "no answer from client-proxy")?;
             secured.until("the proxy is back", || secured.serves_certificate())?;

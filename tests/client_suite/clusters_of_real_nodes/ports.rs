@@ -72,7 +72,7 @@ fn listening(cluster: &Cluster, node: &str) -> Result<BTreeSet<u16>> {
 }
 
 /// Returns the address at which a node serves: that of its slot, if it has one.
-fn address(cluster: &Cluster, node: &str) -> Result<String> {
+pub fn address(cluster: &Cluster, node: &str) -> Result<String> {
     let shown = cluster.world.on(node, "ip", &["-4", "-o", "address", "show", "scope", "global"])?;
     let mut own = shown.lines().filter_map(|line| line.split_whitespace().nth(3)?.strip_suffix("/16"));
     Ok(own.next_back().context("an address")?.to_owned())
