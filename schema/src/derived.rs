@@ -22,6 +22,8 @@ pub struct Derived {
     pub from: &'static [&'static Field],
     /// Whether the value is a secret (then the parameter is NoEcho).
     pub secret: bool,
+    /// See [`crate::Parameter::fixed`].
+    pub fixed: bool,
     /// The last template version with this parameter; `None` if the latest version has it.
     pub until: Option<u32>,
     /// Description for users, including how the value is computed.
@@ -149,7 +151,7 @@ const fn row(
     from: &'static [&'static Field],
     doc: &'static str,
 ) -> Derived {
-    Derived { id, name: id.name(), kind, default, from, secret: false, until: None, doc }
+    Derived { id, name: id.name(), kind, default, from, secret: false, fixed: false, until: None, doc }
 }
 
 impl Derived {
@@ -162,6 +164,12 @@ impl Derived {
     /// Marks the parameter as secret.
     const fn secret(mut self) -> Self {
         self.secret = true;
+        self
+    }
+
+    /// Builds the value into an inline template.
+    const fn fixed(mut self) -> Self {
+        self.fixed = true;
         self
     }
 
@@ -208,9 +216,9 @@ derived_parameters! {
          only the nodes can."),
     MoreVpcCidrs(CommaDelimitedList, "127.0.0.2/32,127.0.0.3/32,127.0.0.4/32,127.0.0.5/32", &[&network::VPC_ID],
         "Up to four more networks of the VPC that can reach the endpoints. Fill unused entries with loopback \
-         networks."),
+         networks.").fixed(),
     AvailabilityZone(String, "", &[&network::SUBNET_ID],
-        "Availability Zone of the subnet. Without it, no volume outlives its node."),
+        "Availability Zone of the subnet. Without it, no volume outlives its node.").fixed(),
     AccessCidrs(CommaDelimitedList,
         "127.0.0.2/32,127.0.0.3/32,127.0.0.4/32,127.0.0.5/32,127.0.0.6/32,127.0.0.7/32,127.0.0.8/32,127.0.0.9/32,127.0.0.10/32,127.0.0.11/32",
         &[&network::SUBNET_ID, &presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP, &presto::EXTERNAL_ACCESS_CIDRS],
@@ -223,27 +231,27 @@ derived_parameters! {
     NodeIsolation(String, "yes", &[&network::SECURITY_GROUP_IDS],
         "`yes` gives each role a security group that opens only its ports. With four groups in SecurityGroups, no \
          more can be attached: `no` opens all ports between nodes. An update from `no` or from an older template \
-         needs `pending`, which does both, until the old nodes are gone."),
+         needs `pending`, which does both, until the old nodes are gone.").fixed(),
     VpcEndpoints(CommaDelimitedList, "no,no,no,no,no,no,no,no,no,no",
         &[&network::VPC_ID, &network::SUBNET_ID, &network::VPC_ENDPOINTS, &monitoring::CLOUD_WATCH_METRICS, &hive_metastore::TYPE, &catalogs::CATALOGS, &ec2::SESSION_MANAGER, &ec2::AUTO_SCALING_MAX_WORKERS, &monitoring::ALARM_TOPIC_ARN, &presto::HTTPS_CERTIFICATE_SECRET_ARN, &presto::HTTPS_CERTIFICATE_ARN, &monitoring::QUERY_LOG_RETENTION_DAYS],
         "`yes` or `no` for the VPC endpoints of s3, cloudformation, ec2, autoscaling, secretsmanager, logs, \
          monitoring, glue, ssm, ssmmessages, in this order. None is created by default, because an endpoint reroutes \
-         its service for the whole VPC."),
+         its service for the whole VPC.").fixed(),
     ClientAddress(String, "", &[],
         "Address at which clients reach the coordinators of an existing stack. A coordinator may have moved it to \
-         another slot."),
+         another slot.").fixed(),
     RouteTables(CommaDelimitedList, "none", &[&network::SUBNET_ID, &network::ROUTE_TABLE_IDS],
         "Route tables for the S3 gateway endpoint: the configured ones, or else the subnet's. With `none`, the \
-         endpoint is not created."),
+         endpoint is not created.").fixed(),
     CoordinatorReads(CommaDelimitedList, "none", COORDINATOR_READS,
         "ARNs of the S3 objects and secrets that coordinators read and of the roles that catalogs assume, or `none`. \
          Use `arn:PARTITION:s3:::bucket/key` for each s3:// URI, and append `/*` for the mirror."),
     WorkerReads(CommaDelimitedList, "none", WORKER_READS, "Like CoordinatorReads, for the workers."),
     MetastoreReads(CommaDelimitedList, "none", METASTORE_READS,
-        "Like CoordinatorReads, for the metastore node."),
+        "Like CoordinatorReads, for the metastore node.").fixed(),
     SupersetReads(CommaDelimitedList, "none",
         &[&packages::MIRROR_URI, &network::TRUSTED_CERTIFICATES_SECRET_ARN],
-        "Like CoordinatorReads, for the Superset node."),
+        "Like CoordinatorReads, for the Superset node.").fixed(),
     ReadableArns(CommaDelimitedList, "none", READS,
         "ARNs of the S3 objects and secrets that any node reads.").until(2),
     LastingKey(String, "alias/aws/ebs", &[],
@@ -270,21 +278,21 @@ derived_parameters! {
     AlluxioPasswords(String, "", &[&alluxio::PROPERTIES],
         "Properties of Alluxio that contain a password, as KEY=VALUE,KEY=VALUE.").secret(),
     PasswordsRevision(String, "", &[&catalogs::CATALOGS, &alluxio::PROPERTIES],
-        "A counter that changes with CatalogPasswords and AlluxioPasswords; while it is empty, nodes get neither."),
+        "A counter that changes with CatalogPasswords and AlluxioPasswords; while it is empty, nodes get neither.").fixed(),
     AlluxioWebPorts(String, "open", &[&alluxio::PROPERTIES, &alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN, &alluxio::EXTERNAL_ACCESS_CIDRS, &access::OIDC_ISSUER, &access::PASSWORDS, &access::GROUPS, &access::GRANTS, &access::RULES, &access::GROUPS_FILE, &access::LDAP_URL],
         "`open`, or `closed` to everything but the nodes. The ports have no authentication and show every property \
          that Alluxio does not recognize as a credential."),
     CatalogManagement(String, "static", &[&presto::DISTRIBUTION, &presto::VERSION, &presto::PACKAGE_URI],
         "With `dynamic`, Trino applies changes to CatalogFiles while running. With `static`, they replace the \
-         coordinators and workers."),
+         coordinators and workers.").fixed(),
     CatalogsUseGlue(String, "no", &[&catalogs::CATALOGS, &hive_metastore::TYPE],
         "`yes` if a catalog uses AWS Glue. This gives the nodes access to Glue."),
     GlueRegions(String, "none", &[&catalogs::CATALOGS],
-        "Comma-separated list of other regions in which the nodes may use AWS Glue, or `none`."),
+        "Comma-separated list of other regions in which the nodes may use AWS Glue, or `none`.").fixed(),
     ManagedPolicies(String, "", &[],
-        "Used only by the plugin: the layout of the managed policies that it added for long lists."),
+        "Used only by the plugin: the layout of the managed policies that it added for long lists.").fixed(),
     TableBuckets(CommaDelimitedList, "none", &[&catalogs::CATALOGS],
-        "ARNs of the table buckets and tables in Amazon S3 Tables that catalogs use, or `none`."),
+        "ARNs of the table buckets and tables in Amazon S3 Tables that catalogs use, or `none`.").fixed(),
     CoordinatorLaunchTags(String, "", &[&stack::TAGS],
         "Used only by the plugin: the tags that it wrote to the coordinators' launch template, as JSON. They change \
          when the nodes are replaced."),
@@ -295,16 +303,16 @@ derived_parameters! {
         "`yes` when workers have the extra volume of WorkerVolumeSize."),
     WorkerThreads(Number, "32", &[&ec2::WORKER_INSTANCE_TYPE, &ec2::AUTO_SCALING_MAX_WORKERS],
         "Number of Trino threads on a worker, two per vCPU. Coordinators use it to distinguish busy workers from idle \
-         ones."),
+         ones.").fixed(),
     ScheduledWorkers1(String, "", SCHEDULE,
         "A schedule entry: recurrence, time zone and minimum size of the worker group, such as `30 7 * * \
          MON-FRI|Europe/Berlin|4`. Entries keep their position, because EC2 Auto Scaling rejects two with the same \
-         next start time."),
-    ScheduledWorkers2(String, "", SCHEDULE, "Second schedule entry."),
-    ScheduledWorkers3(String, "", SCHEDULE, "Third schedule entry."),
-    ScheduledWorkers4(String, "", SCHEDULE, "Fourth schedule entry."),
-    ScheduledWorkers5(String, "", SCHEDULE, "Fifth schedule entry."),
-    ScheduledWorkers6(String, "", SCHEDULE, "Sixth schedule entry."),
+         next start time.").fixed(),
+    ScheduledWorkers2(String, "", SCHEDULE, "Second schedule entry.").fixed(),
+    ScheduledWorkers3(String, "", SCHEDULE, "Third schedule entry.").fixed(),
+    ScheduledWorkers4(String, "", SCHEDULE, "Fourth schedule entry.").fixed(),
+    ScheduledWorkers5(String, "", SCHEDULE, "Fifth schedule entry.").fixed(),
+    ScheduledWorkers6(String, "", SCHEDULE, "Sixth schedule entry.").fixed(),
     WorkersMaximum(Number, "1100", BATCHES,
         "Maximum size of the worker group without autoscaling: worker count plus batch size, and at least the current \
          size."),
@@ -324,10 +332,10 @@ derived_parameters! {
          be in use until the old coordinator has drained."),
     NodeGeneration(Number, "0", &[],
         "Number of blue/green updates so far. Raising it by one creates new groups of coordinators and workers, which \
-         take over from the old ones. Never lower it."),
-    ActiveSlots(String, "blue", &[], "`green` if NodeGeneration is odd, else `blue`."),
+         take over from the old ones. Never lower it.").fixed(),
+    ActiveSlots(String, "blue", &[], "`green` if NodeGeneration is odd, else `blue`.").fixed(),
     PublicAddressSlots(String, "blue", &[&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP, &network::SUBNET_AUTO_ASSIGNS_PUBLIC_IP],
-        "The value that ActiveSlots had when the cluster got its Elastic IP address."),
+        "The value that ActiveSlots had when the cluster got its Elastic IP address.").fixed(),
     BootTimeout(String, "PT15M", &[&ec2::ROLLING_UPDATE_BOOT_TIMEOUT],
         "How long a node may take to boot, as ISO 8601 duration."),
     DrainTimeout(Number, "1800", &[&ec2::ROLLING_UPDATE_DRAIN_TIMEOUT],
@@ -350,7 +358,7 @@ derived_parameters! {
          CloudFormation accepts such an update."),
     ResourceTypes(String, "full", &[],
         "`full`, or `basic` for AWS emulators that lack network interfaces, volumes, standalone ingress rules and \
-         prefix lists."),
+         prefix lists.").fixed(),
 }
 
 #[cfg(test)]

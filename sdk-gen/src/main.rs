@@ -6,6 +6,7 @@ mod artifact;
 #[cfg(test)]
 mod compatible_tests;
 mod engine_table;
+mod freeze;
 mod node_script;
 mod permissions;
 mod picture;
@@ -72,6 +73,9 @@ enum Target {
     /// Every file that users install, in `target/release-files/`: the plugin for both clients, the SDKs' packages,
     /// checksums, bill of materials and changelog entry. The build is reproducible.
     Release,
+    /// The files of the current template version in `schema/template-versions/`. This starts the next version. Run it
+    /// after a release, before the first change to the template or the node program.
+    Freeze,
 }
 
 fn main() -> ExitCode {
@@ -103,6 +107,8 @@ fn run(arguments: &Arguments) -> anyhow::Result<bool> {
         (Target::Sdks | Target::Release | Target::Site, Mode::Check) => {
             anyhow::bail!("these files are not checked in, so they cannot be stale; remove --check")
         }
+        (Target::Freeze, Mode::Check) => anyhow::bail!("the tests check the frozen files; remove --check"),
+        (Target::Freeze, mode) => freeze::run(&artifacts(Target::Template)?, mode).map(|()| true),
         (target, mode) => artifact::process(&artifacts(target)?, mode),
     }
 }
@@ -130,6 +136,7 @@ fn artifacts(target: Target) -> anyhow::Result<Vec<Artifact>> {
         let (joint, script) = template::joint_template()?;
         artifacts.push(Artifact::new("schema/generated/joint-stack.svg", picture::joint_stack(&joint)?));
         artifacts.push(Artifact::new("schema/generated/joint-template.json", template::compact(&joint)));
+        artifacts.push(Artifact::new("schema/generated/joint-template.fixed.json", template::fixed_parameters()));
         artifacts.push(Artifact::new("schema/generated/joint-template.yaml", template::readable(&joint, &script)?));
     }
     if wanted(Target::PulumiSchema) {

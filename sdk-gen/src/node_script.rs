@@ -10,7 +10,7 @@ use liblzma::read::XzEncoder;
 use liblzma::stream::{LzmaOptions, Stream};
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
-use starburst_core::template::{LARGEST_PIECE, NODE_SCRIPT, PACKED};
+use starburst_core::template::{LARGEST_PIECE, NEWEST, PACKED};
 
 use crate::artifact::root;
 
@@ -54,7 +54,7 @@ impl NodeScript {
         let packed = base85(&packed(&texts.concat())?);
         let chunks = packed.as_bytes().chunks(packed.len().div_ceil(texts.len()));
         let pieces = ('A'..='Z').zip(texts).zip(chunks).map(|((letter, text), chunk)| Piece {
-            logical_id: format!("{NODE_SCRIPT}{letter}"),
+            logical_id: format!("{}{letter}", NEWEST.node_script()),
             text,
             packed: String::from_utf8_lossy(chunk).into_owned(),
         });
@@ -66,7 +66,8 @@ impl NodeScript {
     pub fn user_data(&self) -> Result<String> {
         let text: String = self.pieces.iter().map(|piece| piece.text.as_str()).collect();
         let packed: usize = self.pieces.iter().map(|piece| piece.packed.len()).sum();
-        let first = |count: usize| format!("{NODE_SCRIPT}{{A..{}}}", ('A'..='Z').nth(count - 1).unwrap_or('Z'));
+        let first =
+            |count: usize| format!("{}{{A..{}}}", NEWEST.node_script(), ('A'..='Z').nth(count - 1).unwrap_or('Z'));
         let script = strip_comments(&source("user-data.sh")?)
             .replace("DIGEST", &hex(&Sha256::digest(text)))
             .replace("PACKED_PIECES", &format!("{PACKED}{}", first(packed.div_ceil(LARGEST_PIECE))))

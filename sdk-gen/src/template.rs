@@ -5,6 +5,8 @@ mod descriptions;
 mod launch_templates;
 mod slots;
 
+use std::collections::BTreeSet;
+
 use anyhow::{Context, Result, ensure};
 use serde_json::{Map, Value, json};
 use starburst_core::template::VERSION;
@@ -81,6 +83,13 @@ pub fn joint_template() -> Result<(Value, NodeScript)> {
 /// Returns the template as compact JSON.
 pub fn compact(template: &Value) -> String {
     format!("{template}\n")
+}
+
+/// Returns the names of the parameters whose values are built into an inline template, as a JSON list with one set.
+pub fn fixed_parameters() -> String {
+    let of_fields = FIELDS.iter().filter_map(|field| field.parameter).filter(|one| one.fixed).map(|one| one.name);
+    let names = BTreeSet::from_iter(of_fields.chain(derived().filter(|one| one.fixed).map(|one| one.name)));
+    format!("{:#}\n", json!([names]))
 }
 
 /// Returns the tree from [`joint_template`] as YAML, with descriptions, comments and the uncompressed node script.

@@ -7,15 +7,9 @@ use sha2::{Digest, Sha256};
 use starburst_core::template::document::tree;
 use starburst_core::template::{VERSION, version};
 
+use crate::artifact::root;
+use crate::freeze::{DIGESTS, FOLDER};
 use crate::node_script::hex;
-
-/// SHA-256 of each released version.
-const RELEASED: &[(u32, &str)] = &[
-    (1, "e9d931f4ec928a09341adf98f3c4969fb9275b94f5a3a5533e9b23a378b04d85"),
-    (2, "921a3822a54101036d6aa130972f83aa63c476ee66edb18c17cb81fbaacf204c"),
-    (3, "e7017dbf331755f3ac64c45fdcd6864832c87f504583dce2087658e147bbafb0"),
-    (4, "d23f9e0803d2a54b4fa6e30de529fc22ed9e2ed54aaf49045c1547d958e2f11a"),
-];
 
 /// Resource types that hold state or an address, and the properties whose change replaces them. Source: AWS
 /// CloudFormation template reference, "Update requires: Replacement"; read November 2026.
@@ -106,9 +100,15 @@ fn versions() -> Result<Vec<(String, Value)>> {
 /// Existing stacks depend on every plugin release sending exactly the same bytes for a version.
 #[test]
 fn a_released_version_never_changes() -> Result<()> {
-    for (number, digest) in RELEASED {
-        let body = version(*number).with_context(|| format!("version {number}"))?.body;
-        assert_eq!(hex(&Sha256::digest(body)), *digest, "the text of version {number}");
+    let folder = root().join(FOLDER);
+    let digests = std::fs::read_to_string(folder.join(DIGESTS))?;
+    let is_listed = |name: &str, text: &[u8]| digests.contains(&format!("{}  {name}\n", hex(&Sha256::digest(text))));
+    for number in 1..VERSION {
+        let body = version(number).with_context(|| format!("version {number}"))?.body;
+        ensure!(is_listed(&format!("{number}.yaml"), body.as_bytes()), "the text of version {number} has changed");
+    }
+    for name in digests.lines().filter_map(|line| line.split(' ').next_back()) {
+        ensure!(is_listed(name, &std::fs::read(folder.join(name))?), "{name} has changed");
     }
     Ok(())
 }
@@ -152,12 +152,4 @@ fn what_would_be_lost_is_found() -> Result<()> {
         ensure!(lost.iter().any(|line| line.starts_with(expected)), "{pointer}: {lost:?}");
     }
     Ok(())
-}
-
-#[test]
-fn the_tree_of_a_released_version_stays_as_it_is() {
-    let digest = hex(&Sha256::digest(include_str!("../../schema/template-versions/3.json")));
-    assert_eq!(digest, "d80a153efb653e01093700988bfbb38c499475af78879a68845cc73d17fede0a");
-    let digest = hex(&Sha256::digest(include_str!("../../schema/template-versions/4.json")));
-    assert_eq!(digest, "e0f1c243f265007a609bc64ed41bd2b7a5517a474b7394a791c2ad2530578e0e");
 }

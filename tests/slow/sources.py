@@ -15,7 +15,7 @@ SHARED = (
     "provider",
     "schema/src",
     "schema/template-versions",
-    "sdk-gen/src/node_script.rs",
+    "sdk-gen/src/node_script*",
     "sdk-gen/src/template*",
     "tests/clients",
     "tests/corpus/iceberg",

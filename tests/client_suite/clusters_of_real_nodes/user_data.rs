@@ -10,7 +10,7 @@ use std::process::{Command, Output};
 use anyhow::{Context, Result, ensure};
 use real_clients::place;
 use serde_json::Value;
-use starburst_core::template::{NEWEST, NODE_SCRIPT, document};
+use starburst_core::template::{NEWEST, VERSION, document};
 use tempfile::TempDir;
 
 const START: &str = "exec bash node.sh boot";
@@ -124,11 +124,11 @@ fn user_data_lays_out_the_configuration_and_the_program_that_it_was_made_with() 
 fn only_a_piece_that_was_throttled_is_asked_for_again() -> Result<()> {
     let [_, packed] = both_forms()?;
     let node = Node::new(&packed)?;
-    let late = node.folder.path().join(format!("Packed{NODE_SCRIPT}B")).display().to_string();
+    let late = node.folder.path().join(format!("PackedNodeScript{VERSION}B")).display().to_string();
     fs::rename(&late, format!("{late}.late"))?;
     program(&node.folder.path().join("bin"), "sleep", &format!("mv {late}.late {late}"))?;
     assert!(node.run()?.status.success());
-    let asked = |letter| format!("--stack-name analytics --logical-resource-id Packed{NODE_SCRIPT}{letter}");
+    let asked = |letter| format!("--stack-name analytics --logical-resource-id PackedNodeScript{VERSION}{letter}");
     assert_eq!(["A", "B"].map(|letter| node.calls().matches(&asked(letter)).count()), [1, 2]);
     Ok(())
 }
@@ -136,11 +136,11 @@ fn only_a_piece_that_was_throttled_is_asked_for_again() -> Result<()> {
 #[test]
 fn a_script_of_another_version_is_not_run_and_the_node_says_so() -> Result<()> {
     let [mut plain, _] = both_forms()?;
-    plain.insert(format!("{NODE_SCRIPT}A"), serde_json::json!({ "Node": "exit 0\n" }));
+    plain.insert(format!("NodeScript{VERSION}A"), serde_json::json!({ "Node": "exit 0\n" }));
     let node = Node::new(&plain)?;
     assert!(!node.run()?.status.success());
     let calls = node.calls();
-    assert_eq!(calls.matches(&format!(" {NODE_SCRIPT}A")).count(), 60, "it waits for about ten minutes: {calls}");
+    assert_eq!(calls.matches(&format!(" NodeScript{VERSION}A")).count(), 60, "it waits for about ten minutes: {calls}");
     assert!(calls.contains("boot failed: no node script"), "{calls}");
     assert!(calls.contains("signal-resource --stack-name analytics --logical-resource-id Workers"), "{calls}");
     Ok(())

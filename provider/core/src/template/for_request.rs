@@ -18,88 +18,19 @@ const DECLARED: [&str; 3] = ["Type", "Default", "NoEcho"];
 /// Below this length, a literal list is shorter than its `Fn::Join`: one security group, but not two.
 const MAX_INLINE_LIST_BYTES: usize = 30;
 
-/// Prefixes of parameters that only the plugin sets, or that never change. Resolving their conditions is enough for
-/// most clusters to fit.
-const PLUGIN_PREFIXES: [&str; 7] = [
-    "AvailabilityZone",
-    "PasswordsRevision",
-    "ResourceTypes",
-    "RolePath",
-    "RouteTables",
-    "ScheduledWorkers",
-    "VpcEndpoints",
-];
-
-/// Prefixes of the parameters for DNS, authentication and the query log.
-const ACCESS_PREFIXES: [&str; 12] = [
-    "AccessRulesURI",
-    "CertificateArn",
-    "DnsName",
-    "Grants",
-    "HostedZoneId",
-    "InternalTls",
-    "Oidc",
-    "PasswordUsers",
-    "PrestoHttpsCertificateSecretArn",
-    "QueryLogDays",
-    "TrustedCertificates",
-    "UserGroups",
-];
-
-/// Prefixes of the parameters for scaling, Spot, preloading and PrestoDB, and version 5's additions to the lists above.
-const OPTION_PREFIXES: [&str; 30] = [
-    "AccessRulesSha256",
-    "ActiveSlots",
-    "AlluxioPercent",
-    "AlluxioPreload",
-    "AutoScaling",
-    "BootstrapScriptSha256",
-    "CatalogManagement",
-    "Checks",
-    "ClientAddress",
-    "ConfigOf",
-    "CoordinatorConfigurationSha256",
-    "GlueRegions",
-    "Ldap",
-    "LicenseSha256",
-    "Limit",
-    "ManagedPolicies",
-    "MetastoreReads",
-    "MoreVpcCidrs",
-    "NodeGeneration",
-    "NodeIsolation",
-    "OnDemandPercentage",
-    "PrestoDistribution",
-    "PrestoRelease",
-    "PublicAddressSlots",
-    "SpotInstanceTypes",
-    "SupersetReads",
-    "TableBuckets",
-    "UpdateStrategy",
-    "WorkerConfigurationSha256",
-    "WorkerThreads",
-];
-
 /// The parameters that a body is specialized for. Changing one of them requires a new body.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Fixed {
-    /// Those of [`PLUGIN_PREFIXES`]. All inputs can still be changed in the console.
-    Plugin,
-    /// Also those of [`ACCESS_PREFIXES`].
-    Access,
-    /// Also those of [`OPTION_PREFIXES`]. One with its default value is not declared, so the console does not offer it.
-    Options,
+enum Fixed<'a> {
+    /// One of [`Version::fixed_parameters`]. The others can still be changed in the console.
+    Only(&'a BTreeSet<&'static str>),
     /// All of them.
     All,
 }
 
-impl Fixed {
+impl Fixed<'_> {
     fn includes(self, parameter: &str) -> bool {
-        let is_among = |prefixes: &[&str]| prefixes.iter().any(|prefix| parameter.starts_with(prefix));
         match self {
-            Self::Plugin => is_among(&PLUGIN_PREFIXES),
-            Self::Access => is_among(&PLUGIN_PREFIXES) || is_among(&ACCESS_PREFIXES),
-            Self::Options => Self::Access.includes(parameter) || is_among(&OPTION_PREFIXES),
+            Self::Only(names) => names.contains(parameter),
             Self::All => true,
         }
     }
@@ -110,9 +41,8 @@ impl Version {
     /// condition. For `recorded`, see [`Version::with_settings`].
     #[must_use]
     pub fn for_request(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value) -> RequestText {
-        let is_recent = Feature::CompactRequests.is_in(self.number);
-        let choices: &[Fixed] = if is_recent { &[Fixed::Options] } else { &[Fixed::Plugin, Fixed::Access] };
-        let mut general = choices.iter().map(|fixed| self.text(parameters, recorded, *fixed));
+        let sets = self.fixed_parameters();
+        let mut general = sets.iter().map(|names| self.text(parameters, recorded, Fixed::Only(names)));
         general.find(|text| text.body.len() <= MAX_BODY_BYTES).unwrap_or_else(|| self.shortest(parameters, recorded))
     }
 
@@ -122,7 +52,7 @@ impl Version {
         self.text(parameters, recorded, Fixed::All)
     }
 
-    fn text(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value, fixed: Fixed) -> RequestText {
+    fn text(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value, fixed: Fixed<'_>) -> RequestText {
         let Some(whole) = self.tree() else {
             return RequestText {
                 body: self.with_settings(recorded),
@@ -142,7 +72,8 @@ impl Version {
                     known.constant(name).filter(|_| !known.is_list(name))
                 });
             }
-            let is_fixed_default = |name: &str| Fixed::Options.includes(name) && known.is_default(name);
+            let omittable = self.omittable_parameters();
+            let is_fixed_default = |name: &str| omittable.contains(name) && known.is_default(name);
             shrink::shorten_substitutions(&mut template, &|name| {
                 known.constant(name).filter(|_| is_fixed_default(name))
             });
@@ -155,14 +86,18 @@ impl Version {
         RequestText { body, parameters: moved, left_out, parameter_count }
     }
 
+    /// Returns the parameters that a body does not declare while they have their default value.
+    fn omittable_parameters(&self) -> BTreeSet<&'static str> {
+        self.fixed_parameters().pop().filter(|_| Feature::CompactRequests.is_in(self.number)).unwrap_or_default()
+    }
+
     /// Adds the defaults of the parameters that a request body omitted to a stack's parameters.
     pub fn add_left_out(&self, parameters: &mut BTreeMap<String, String>) {
-        let Some(whole) = self.tree().filter(|_| Feature::CompactRequests.is_in(self.number)) else { return };
-        let declared = whole["Parameters"].as_object().into_iter().flatten();
-        for (name, parameter) in declared.filter(|(name, _)| Fixed::Options.includes(name)) {
-            let default = &parameter["Default"];
+        let Some(whole) = self.tree() else { return };
+        for name in self.omittable_parameters() {
+            let default = &whole["Parameters"][name]["Default"];
             parameters
-                .entry(name.clone())
+                .entry(name.to_owned())
                 .or_insert_with(|| default.as_str().map_or_else(|| default.to_string(), str::to_owned));
         }
     }
@@ -241,7 +176,7 @@ fn take_script(template: &mut Value, version: &Version) -> BTreeMap<String, Stri
 struct Known<'a> {
     template: &'a Value,
     parameters: &'a BTreeMap<String, ParameterValue>,
-    fixed: Fixed,
+    fixed: Fixed<'a>,
 }
 
 impl Known<'_> {

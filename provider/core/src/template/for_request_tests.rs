@@ -164,7 +164,10 @@ fn it_has_the_resources_that_the_parameters_ask_for_and_those_that_only_aws_can_
         BTreeSet::from(["GlueEndpoint", "MetastorePassword", "NodeSecrets", "TablesRole"]),
         "no secret or table bucket is given"
     );
-    assert!(resources(&everything).contains("PackedNodeScript5A"), "CloudFormation updates no handle");
+    assert!(
+        resources(&everything).contains(format!("Packed{}A", NEWEST.node_script()).as_str()),
+        "CloudFormation updates no handle"
+    );
     let usual = template(&BTreeMap::new());
     assert!(!resources(&usual).contains("Superset") && resources(&usual).contains("Workers"));
     let hidden = BTreeMap::from([("ExternalRdbmsMetastorePassword".to_owned(), ParameterValue::Previous)]);

@@ -23,8 +23,6 @@ mod tests;
 mod versions;
 pub mod yaml;
 
-use std::sync::LazyLock;
-
 use serde_json::Value;
 use starburst_schema::{DerivedParameter, MAX_PARAMETER_BYTES, node_groups};
 
@@ -32,7 +30,7 @@ pub use engines::{Capability, Engine};
 pub use features::Feature;
 pub use node_constants::*;
 pub use settings::{Bundled, is_edited, recognize};
-pub use versions::{NEWEST, Version, version};
+pub use versions::{NEWEST, VERSION, Version, version};
 
 /// The full, readable template. It is too large to send inline.
 pub const BODY: &str = include_str!("../../../../schema/generated/joint-template.yaml");
@@ -47,18 +45,10 @@ pub const JSON: &str = include_str!("../../../../schema/generated/joint-template
 /// Returns [`JSON`], parsed once.
 #[must_use]
 pub fn tree() -> &'static Value {
-    static TREE: LazyLock<Value> = LazyLock::new(|| serde_json::from_str(JSON).unwrap_or_default());
-    &TREE
+    NEWEST.tree().unwrap_or(&Value::Null)
 }
 
-/// The current template version. Increment it when the template changes after a release. Released versions are frozen
-/// in `schema/template-versions/`.
-pub const VERSION: u32 = 5;
-
-/// Logical ID prefix of the resources whose metadata contains the node script. An inline body has the script packed,
-/// and prepends [`PACKED`] to these IDs, because CloudFormation cannot update resources of this type.
-pub const NODE_SCRIPT: &str = "NodeScript5";
-/// See [`NODE_SCRIPT`].
+/// Prefix that the logical IDs of the node script's resources get if the script is packed.
 pub const PACKED: &str = "Packed";
 /// Maximum bytes of the node script per resource. AWS documents no metadata limit; public templates have up to 42 KB.
 pub const LARGEST_PIECE: usize = 7 * MAX_PARAMETER_BYTES;

@@ -5,7 +5,7 @@ use starburst_schema::{DERIVED, FIELDS, MAX_PARAMETER_BYTES, OUTPUTS};
 
 use crate::cluster::inputs::catalogs;
 
-use super::{BODY, FIELDS_OF_RESOURCES, JSON, MAX_OBJECT_BYTES, NODE_SCRIPT, TYPES_LEFT_OUT, VERSION, recognize};
+use super::{BODY, FIELDS_OF_RESOURCES, JSON, MAX_OBJECT_BYTES, NEWEST, TYPES_LEFT_OUT, VERSION, recognize};
 
 /// Source: EC2, user data before it is encoded.
 const LARGEST_USER_DATA: usize = 16_384;
@@ -23,7 +23,7 @@ fn a_bucket_takes_a_template_of_twice_the_size() {
 
 #[test]
 fn the_template_in_a_bucket_leaves_room_for_more_parameters() {
-    let count = super::NEWEST.parameters().len();
+    let count = NEWEST.parameters().len();
     assert!(count + 25 <= super::MAX_PARAMETERS, "{count} parameters");
 }
 
@@ -196,7 +196,7 @@ fn every_resource_has_an_input_or_cannot_fail_for_one() {
         assert!(resources.contains_key(*logical_id), "{logical_id}");
         assert!(FIELDS.iter().any(|field| field.path == *path), "{path}");
     }
-    for logical_id in resources.keys().filter(|id| *id != "SharedSecret" && !id.starts_with(NODE_SCRIPT)) {
+    for logical_id in resources.keys().filter(|id| *id != "SharedSecret" && !id.starts_with(&NEWEST.node_script())) {
         assert!(FIELDS_OF_RESOURCES.iter().any(|(id, _)| id == logical_id), "{logical_id}");
     }
 }
@@ -220,7 +220,8 @@ fn texts_that_nodes_write_into_files_take_no_line_break_by_hand() {
 
 #[test]
 fn the_template_knows_its_version() {
-    assert_eq!(NODE_SCRIPT, format!("NodeScript{VERSION}"), "nodes of the version before still read theirs");
+    let pieces = NEWEST.script_pieces();
+    assert_eq!(pieces[0], format!("NodeScript{VERSION}A"), "nodes of the version before still read theirs");
     assert_eq!(recognize(BODY).map(|bundled| bundled.version), Some(VERSION));
 }
 

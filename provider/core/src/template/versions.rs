@@ -1,24 +1,27 @@
 //! All versions of the bundled template. A stack keeps its version until the user selects another.
 
 use std::collections::BTreeSet;
-use std::sync::LazyLock;
+use std::sync::OnceLock;
 
 use serde_json::Value;
 use starburst_schema::MAX_PARAMETER_BYTES;
 
-use super::{BODY, Feature, LARGEST_PIECE, VERSION};
+use super::{BODY, Feature, JSON, LARGEST_PIECE};
 use crate::ports::RequestText;
 
-/// The versions before [`VERSION`]. A released version is never changed or removed.
-const OLDER: &[Version] = &[
-    Version { number: 1, body: include_str!("../../../../schema/template-versions/1.yaml") },
-    Version { number: 2, body: include_str!("../../../../schema/template-versions/2.yaml") },
-    Version { number: 3, body: include_str!("../../../../schema/template-versions/3.yaml") },
-    Version { number: 4, body: include_str!("../../../../schema/template-versions/4.yaml") },
-];
+/// The versions before [`VERSION`].
+const RELEASED: &[Version] = include!("../../../../schema/template-versions/released.rs");
+
+/// The current template version. `sdk-gen freeze` starts the next one.
+pub const VERSION: u32 = RELEASED.len() as u32 + 1;
 
 /// The version that new clusters get.
-pub const NEWEST: Version = Version { number: VERSION, body: BODY };
+pub const NEWEST: Version = Version {
+    number: VERSION,
+    body: BODY,
+    json: Some(JSON),
+    fixed: Some(include_str!("../../../../schema/generated/joint-template.fixed.json")),
+};
 
 /// One version of the bundled template.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,12 +30,16 @@ pub struct Version {
     pub number: u32,
     /// The template, in the format of [`BODY`].
     pub body: &'static str,
+    /// The template, in the format of [`JSON`].
+    pub(crate) json: Option<&'static str>,
+    /// See [`Version::fixed_parameters`].
+    pub(crate) fixed: Option<&'static str>,
 }
 
 /// Looks up a version; `None` if this build does not include it.
 #[must_use]
 pub fn version(number: u32) -> Option<Version> {
-    OLDER.iter().copied().chain([NEWEST]).find(|version| version.number == number)
+    RELEASED.iter().copied().chain([NEWEST]).find(|version| version.number == number)
 }
 
 impl Version {
@@ -40,21 +47,18 @@ impl Version {
     /// that fits in a request as it is.
     #[must_use]
     pub fn tree(&self) -> Option<&'static Value> {
-        static THIRD: LazyLock<Value> = LazyLock::new(|| {
-            serde_json::from_str(include_str!("../../../../schema/template-versions/3.json")).unwrap_or_default()
-        });
-        static FOURTH: LazyLock<Value> = LazyLock::new(|| {
-            serde_json::from_str(include_str!("../../../../schema/template-versions/4.json")).unwrap_or_default()
-        });
-        match self.number {
-            VERSION => Some(super::tree()),
-            3 => Some(&THIRD),
-            4 => Some(&FOURTH),
-            _ => None,
-        }
+        static TREES: [OnceLock<Value>; VERSION as usize] = [const { OnceLock::new() }; VERSION as usize];
+        let (json, tree) = self.json.zip(TREES.get(self.number as usize - 1))?;
+        Some(tree.get_or_init(|| serde_json::from_str(json).unwrap_or_default()))
     }
 
-    /// Returns the logical ID prefix of the node script resources.
+    /// Returns the sets of parameters whose values can be built into an inline body. Each set includes the one before.
+    pub(super) fn fixed_parameters(&self) -> Vec<BTreeSet<&'static str>> {
+        self.fixed.and_then(|sets| serde_json::from_str(sets).ok()).unwrap_or_default()
+    }
+
+    /// Returns the logical ID prefix of the resources whose metadata contains the node script. Each version has its
+    /// own, because CloudFormation cannot update resources of this type.
     #[must_use]
     pub fn node_script(&self) -> String {
         format!("NodeScript{}", self.number)
@@ -103,7 +107,7 @@ impl Version {
 mod tests {
     use starburst_schema::{DERIVED, FIELDS};
 
-    use super::{OLDER, VERSION, version};
+    use super::{VERSION, version};
 
     #[test]
     fn every_number_up_to_the_newest_is_a_version_that_says_so_itself() {
@@ -113,7 +117,6 @@ mod tests {
             assert_eq!((found.number, bundled.version), (number, number));
         }
         assert_eq!((version(0), version(VERSION + 1)), (None, None));
-        assert_eq!(OLDER.len() as u32, VERSION - 1);
     }
 
     #[test]

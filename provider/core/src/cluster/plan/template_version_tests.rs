@@ -120,7 +120,7 @@ fn an_input_that_the_version_does_not_know_is_named_with_the_version_that_does()
     let newest = template::version(VERSION).unwrap_or_else(|| panic!("the newest"));
     let without: String =
         newest.body.lines().filter(|line| *line != "  PrestoHttpPort:").collect::<Vec<_>>().join("\n");
-    let versions = [Version { number: 1, body: without.leak() }, Version { number: 2, ..newest }];
+    let versions = [Version { number: 1, body: without.leak(), ..newest }, Version { number: 2, ..newest }];
     let ports = |port: u32| with(&[("presto.httpPort", json!(port))]);
     let found = lacking_among(&versions, 1, &ports(8443));
     let messages: Vec<String> = found.iter().map(|violation| violation.render(Client::Pulumi)).collect();

@@ -1,0 +1,7 @@
+// Written by `sdk-gen freeze`. A released version is never changed or removed.
+&[
+    Version { number: 1, body: include_str!("1.yaml"), json: None, fixed: None },
+    Version { number: 2, body: include_str!("2.yaml"), json: None, fixed: None },
+    Version { number: 3, body: include_str!("3.yaml"), json: Some(include_str!("3.json")), fixed: Some(include_str!("3.fixed.json")) },
+    Version { number: 4, body: include_str!("4.yaml"), json: Some(include_str!("4.json")), fixed: Some(include_str!("4.fixed.json")) },
+]
