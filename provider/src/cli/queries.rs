@@ -24,7 +24,7 @@ use super::watch::duration;
 use super::{print, table, text};
 use crate::aws::logs::LogsClient;
 
-/// Parts of the period that are read concurrently. CloudWatch Logs allows at least five calls a second.
+/// Parts of the period that are read concurrently. A page can take longer than the pause between two calls.
 const SLICES: u64 = 4;
 
 /// Arguments of `queries`.

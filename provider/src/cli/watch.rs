@@ -8,10 +8,11 @@ use std::process::ExitCode;
 use async_trait::async_trait;
 use clap::Args;
 use starburst_core::cluster::{self, SizeChange, fields_of_resources, guard};
-use starburst_core::failure::{Client, Failure};
+use starburst_core::failure::{Client, Failure, Message};
 use starburst_core::ports::{Cancellation, Clock as _, Ports, Progress, ProgressSink};
 use starburst_core::stack::{Followed, Follower, arn};
 use starburst_core::time::Millis;
+use starburst_schema::codes::observe::THROTTLED;
 use starburst_schema::format::{Format, parse_duration};
 use tokio::sync::Notify;
 
@@ -166,6 +167,11 @@ async fn follow_operation(
 }
 
 pub(super) fn report_failure(failure: &Failure, client: Client) -> ExitCode {
+    let mut failure = failure.clone();
+    // The usual hint names settings of the provider, which a command does not have.
+    if failure.code == &THROTTLED {
+        failure.hints = vec![Message::new("run the same command again later")];
+    }
     eprintln!("{}", failure.render(client));
     ExitCode::FAILURE
 }

@@ -151,6 +151,33 @@ async fn queries_reads_a_hundred_thousand_records() -> Result<()> {
 }
 
 #[test(flavor = "multi_thread")]
+async fn queries_keeps_to_the_quota_and_repeats_a_throttled_page() -> Result<()> {
+    const PAGES: u64 = 20;
+    let aws = Aws::with_cluster(1).await?;
+    let time = "2026-01-01T10:00:00Z";
+    // Only one of these fits a page.
+    let record = |number: u64| {
+        json!({ "queryId": format!("q{number}"), "user": "ada", "text": "x".repeat(600_000), "cpuSeconds": 1,
+            "result": "finished", "created": time, "ended": time })
+    };
+    aws.log("QueryLogGroupName", "i-1", (0..PAGES).map(|number| (number * 4_000_000, record(number).to_string())))?;
+    let throttled = || aws.world.calls().iter().filter(|call| call.outcome.contains("Throttling")).count();
+    // Five calls in a real second, on the simulator's faster clock.
+    aws.world.settings(|settings| settings.rates = [("logs:FilterLogEvents".to_owned(), (0.005, 5.0))].into());
+    assert_eq!(aws.json("queries large --by user").await?[0]["queries"], PAGES);
+    assert_eq!(throttled(), 0);
+
+    // More than the SDK's attempts for each of the four searches.
+    aws.world.fault("logs", "FilterLogEvents", 0, 21, fake::Effect::Throttle);
+    assert_eq!(aws.json("queries large --by user").await?[0]["queries"], PAGES);
+
+    aws.world.fault("cloudformation", "DescribeStacks", 0, u32::MAX, fake::Effect::Throttle);
+    let error = aws.run(&["queries", NAME]).await?.failure()?.stderr;
+    ensure!(error.contains("SB5002") && error.contains("again later") && !error.contains("maxRetries"), "{error}");
+    Ok(())
+}
+
+#[test(flavor = "multi_thread")]
 async fn the_doctor_runs_the_checks_of_the_preview() -> Result<()> {
     let aws = Aws::start().await?;
     let run =
