@@ -1,4 +1,4 @@
-# Bundled template of starburst:PrestoAlluxioCluster, version 5. The plugin sets the parameters. For a manual launch,
+# Bundled template of starburst:PrestoAlluxioCluster, version 6. The plugin sets the parameters. For a manual launch,
 # those without a default are enough for a cluster that only its own nodes can reach: see AccessCidrs.
 AWSTemplateFormatVersion: "2010-09-09"
 Description: >-
@@ -7,7 +7,7 @@ Description: >-
   stored on a node is lost with that node.
 Metadata:
   # The plugin recognizes its stacks by this entry.
-  Starburst: {"TemplateVersion":5}
+  Starburst: {"TemplateVersion":6}
   AWS::CloudFormation::Interface:
     ParameterGroups:
       - Label: {"default":"The cluster's VPC, subnet and access to AWS services."}
@@ -1293,7 +1293,7 @@ Rules:
 
 Mappings:
   # Runs first on every node. User data is limited to 16,384 bytes, so the node script is split across the metadata of
-  # other resources, compressed if the template was sent inline. Its SHA-256 is here so that a changed script creates a
+  # other resources, compressed if the plugin sent the template. Its SHA-256 is here so that a changed script creates a
   # new launch template version.
   # The settings for the node's role are appended.
   Node:
@@ -1302,33 +1302,31 @@ Mappings:
         #!/bin/bash
         mkdir -p /opt/starburst
         cd /opt/starburst || exit
-        set -a
         sed '1,/^#CONF$/d' "$0" >node.conf
-        setting() { sed -n "/^$1=/{s///p;q}" node.conf; }
-        stack=$(setting stack)
+        eval "$(head -3 node.conf)"
         metadata() { curl -sfm 5 -H "X-aws-ec2-metadata-token$1" "http://169.254.169.254/latest/$2" "${@:3}"; }
         token=$(metadata '-ttl-seconds: 900' api/token -X PUT)
-        AWS_DEFAULT_REGION=$(metadata ": $token" meta-data/placement/region)
-        set +a
+        export AWS_DEFAULT_REGION=$(metadata ": $token" meta-data/placement/region)
         start() {
-          for piece; do
-            grep -qs '}$' "$piece" || aws cloudformation describe-stack-resource --stack-name "$stack" --logical-resource-id "$piece" \
-              --query StackResourceDetail.Metadata --output text >"$piece" &
-          done
-          wait
-          python3 -c 'import base64, json, lzma, sys
+        for piece; do
+        grep -qs '}$' "$piece" || aws cloudformation describe-stack-resource --stack-name "$stack" --logical-resource-id "$piece" --query StackResourceDetail.Metadata --output text >"$piece" &
+        done 2>errors
+        wait
+        python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-          echo '99ccd8de95a85a73fa1a4676b7d2adbd882c0e0d6d7b1471c368bbb7cc31d9c9  node.sh' | sha256sum -c --status && exec bash node.sh boot
+        sha256sum node.sh | grep -q d6df62b32212d89ea22c6434a2f96e0696e6bc2f8a39df437688e7f303e66f46 && exec bash node.sh boot
+        ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
-          start PackedNodeScript5{A..D}
-          start NodeScript5{A..M}
-          sleep $((RANDOM % 20))
+        [ "$plain" ] || start PackedNodeScript6{A..D} || plain=1
+        [ "$plain" ] && ! start NodeScript6{A..O} && plain=
+        sleep $((RANDOM%20))
         done
+        cat errors
         instance=$(metadata ": $token" meta-data/instance-id)
         aws ec2 create-tags --resources "$instance" --tags 'Key=starburst:status,Value=boot failed: no node script'
-        aws cloudformation signal-resource --stack-name "$stack" --logical-resource-id "$(setting resource)" --unique-id "$instance" --status FAILURE
+        aws cloudformation signal-resource --stack-name "$stack" --logical-resource-id "$resource" --unique-id "$instance" --status FAILURE
         exit 1
         #CONF
 
@@ -1815,8 +1813,7 @@ Resources:
               # without tags has no tag keys
               - Effect: Allow
                 Action:
-                  - autoscaling:CompleteLifecycleAction
-                  - autoscaling:RecordLifecycleActionHeartbeat
+                  - "autoscaling:*LifecycleAction*"
                   - autoscaling:SetInstanceHealth
                   - ec2:AttachNetworkInterface
                   - ec2:AttachVolume
@@ -1935,8 +1932,7 @@ Resources:
             Statement:
               - Effect: Allow
                 Action:
-                  - autoscaling:CompleteLifecycleAction
-                  - autoscaling:RecordLifecycleActionHeartbeat
+                  - "autoscaling:*LifecycleAction*"
                   - autoscaling:SetInstanceHealth
                   - ec2:CreateTags
                 Resource: "*"
@@ -2108,11 +2104,11 @@ Resources:
                 Action: [ssm:UpdateInstanceInformation, "ssmmessages:*"]
                 Resource: "*"
               - {Ref: AWS::NoValue}
-          # S3 and Secrets Manager use customer managed keys on behalf of the node
+          # Glue, S3 and Secrets Manager use customer managed keys on behalf of the node
           - Effect: Allow
-            Action: [kms:Decrypt, kms:GenerateDataKey]
+            Action: [kms:Decrypt, kms:Encrypt, kms:GenerateDataKey]
             Resource: "*"
-            Condition: {StringLike: {kms:ViaService: ["s3.*", "secretsmanager.*"]}}
+            Condition: {StringLike: {kms:ViaService: ["glue.*", "s3.*", "secretsmanager.*"]}}
           # EC2 needs the customer managed key to attach an encrypted volume
           - Fn::If:
               - HasKmsKey
@@ -2581,6 +2577,7 @@ Resources:
 
   # A coordinator's slot is an interface with a fixed address plus a volume for the Alluxio journal. Both outlive a node.
   # The first slot's secondary address is the client address. Coordinators move it, but only between slots.
+  # Stack tags may not reach an interface, and the policies of the `permissions` command need `starburst:cluster`.
   # Blue/green updates alternate between these slots and the green ones.
   Slot1:
     Type: AWS::EC2::NetworkInterface
@@ -2589,7 +2586,7 @@ Resources:
       SubnetId: {Ref: Subnet}
       SecondaryPrivateIpAddressCount: 1
       GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}
-      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
+      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]
   Journal1:
     Type: AWS::EC2::Volume
     Condition: HasZone
@@ -2602,7 +2599,7 @@ Resources:
     Properties:
       SubnetId: {Ref: Subnet}
       GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}
-      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
+      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]
   Journal2:
     Type: AWS::EC2::Volume
     Condition: Volume2
@@ -2615,7 +2612,7 @@ Resources:
     Properties:
       SubnetId: {Ref: Subnet}
       GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}
-      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
+      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]
   Journal3:
     Type: AWS::EC2::Volume
     Condition: Volume3
@@ -2628,7 +2625,7 @@ Resources:
     Properties:
       SubnetId: {Ref: Subnet}
       GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}
-      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
+      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]
   Journal4:
     Type: AWS::EC2::Volume
     Condition: Volume4
@@ -2641,7 +2638,7 @@ Resources:
     Properties:
       SubnetId: {Ref: Subnet}
       GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}
-      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
+      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]
   Journal5:
     Type: AWS::EC2::Volume
     Condition: Volume5
@@ -2654,7 +2651,7 @@ Resources:
     Properties:
       SubnetId: {Ref: Subnet}
       GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}
-      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
+      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]
   GreenJournal1:
     Type: AWS::EC2::Volume
     Condition: Green1
@@ -2667,7 +2664,7 @@ Resources:
     Properties:
       SubnetId: {Ref: Subnet}
       GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}
-      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
+      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]
   GreenJournal2:
     Type: AWS::EC2::Volume
     Condition: Green2
@@ -2680,7 +2677,7 @@ Resources:
     Properties:
       SubnetId: {Ref: Subnet}
       GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}
-      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
+      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]
   GreenJournal3:
     Type: AWS::EC2::Volume
     Condition: Green3
@@ -2693,7 +2690,7 @@ Resources:
     Properties:
       SubnetId: {Ref: Subnet}
       GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}
-      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
+      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]
   GreenJournal4:
     Type: AWS::EC2::Volume
     Condition: Green4
@@ -2706,7 +2703,7 @@ Resources:
     Properties:
       SubnetId: {Ref: Subnet}
       GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}
-      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
+      Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]
   GreenJournal5:
     Type: AWS::EC2::Volume
     Condition: Green5
@@ -2728,7 +2725,8 @@ Resources:
       NetworkInterfaceId: {Fn::If: [PublishesGreen, {Ref: GreenSlot1}, {Ref: Slot1}]}
       PrivateIpAddress: {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}
   # One tag lists each slot's interface and volume. Another references the resources that draining nodes need to reach
-  # each other and AWS, so that those are deleted after the group.
+  # each other and AWS, so that those are deleted after the group. A third has the client address, because the slots do
+  # not show it reliably: an update can give the first slot a new secondary address after that one has moved.
   # A new coordinator needs a free slot, so the old one terminates first. The wait for the new one includes the drain
   # time, because CloudFormation may consider the old one gone earlier. The hook is inline so that it outlives the nodes
   # on stack deletion. Its metadata has the drain timeout, so changing that replaces no nodes.
@@ -2807,7 +2805,7 @@ Resources:
                     - {Fn::If: [Green5, {Ref: GreenJournal5}, "-"]}
             - {Ref: AWS::NoValue}
         - Fn::If:
-            - HasGeneration
+            - KnowsAddress
             - {Key: "starburst:address", Value: {Ref: ClientAddress}, PropagateAtLaunch: false}
             - {Ref: AWS::NoValue}
 
@@ -3027,7 +3025,7 @@ Resources:
   MetastoreSlot:
     Type: AWS::EC2::NetworkInterface
     Condition: HasMetastoreSlot
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: MetastorePorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: metastore}]}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: MetastorePorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}, {Key: "starburst:slot", Value: metastore}]}
   MetastoreVolume:
     Type: AWS::EC2::Volume
     Condition: HasMetastoreVolume
@@ -3062,7 +3060,7 @@ Resources:
   SupersetSlot:
     Type: AWS::EC2::NetworkInterface
     Condition: HasSupersetSlot
-    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: SupersetPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: superset}]}
+    Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: SupersetPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}, {Key: "starburst:slot", Value: superset}]}
   SupersetVolume:
     Type: AWS::EC2::Volume
     Condition: HasSupersetVolume
@@ -3254,10473 +3252,10820 @@ Resources:
   # The program that every node runs. User data fetches these pieces with DescribeStackResource, joins them and verifies
   # the digest. A handle without a wait condition creates nothing. Each template version has its own handles, so nodes
   # of the previous version still find theirs during an upgrade.
-  NodeScript5A:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     #!/bin/bash
-     set -e
-     umask 022
-     rm -rf starburst_node
-     put() { sed 's/^from @/from starburst_node/;s/^@future/from __future__ import annotations/' | expand -it4 >"starburst_node/$1"; }
-     mkdir starburst_node
-     put __init__.py <<'EOF'
+  NodeScript6A:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        #!/bin/bash
+        set -e
+        umask 022
+        rm -rf starburst_node
+        mkdir starburst_node
+        cat >starburst_node/__init__.py <<'EOF'
 
 
 
 
 
-     EOF
-     put __main__.py <<'EOF'
-
-
-     import argparse
-     import os
-     import sys
-
-     from @ import catalog_files, paths, settings
-     from @.boot import run as boot
-     from @.node import Node
-     from @.relay import server as relay
-     from @.system import files, log, waiting
-     from @.system.aws import Aws
-     from @.system.metadata import Metadata
-     from @.watch import run as watch
-     from @.watch import status
-
-
-     def main():
-     	parser = argparse.ArgumentParser(prog="starburst-node", description="Boots a node of the cluster and watches it.")
-     	commands = parser.add_subparsers(dest="command", required=True)
-     	commands.add_parser("status", help="show what the node sees and what it last decided")
-     	commands.add_parser("boot", help="install and start the services; user data runs this once")
-     	commands.add_parser("watch", help="supervise and drain the node; the service starburst-watch runs this")
-     	commands.add_parser("relay", help="write the query log and check tokens for Trino; the service relay runs this")
-     	commands.add_parser("catalogs", help="tell workers which catalogs are current; the service catalogs runs this")
-     	command = parser.parse_args().command
-     	if command == "status":
-     		sys.stdout.write(status.describe(paths.RUN))
-     		return 0
-     	if command == "relay":
-     		return relay.run()
-     	if command == "catalogs":
-     		catalog_files.serve(paths.HOME)
-     		return 0
-     	os.umask(0o022)
-     	log.start(paths.HOME / "node.log")
-     	text = files.read(paths.HOME / "node.conf")
-     	node = waiting.retry(lambda: _this_node(settings.membership(text)), 60)
-     	return boot.run(node, text) if command == "boot" else watch.run(node, text)
-
-
-     def _this_node(member):
-     	metadata = Metadata("169.254.169.254")
-     	return Node(Aws(metadata.get("placement/region"), metadata.get("instance-id"), member), metadata)
-
-
-     if __name__ == "__main__":
-     	sys.exit(main())
-     EOF
-     put access_files.py <<'EOF'
-
-
-
-
-
-
-     @future
-
-     import hashlib
-     import json
-     import threading
-     import time
-     from collections.abc import Callable, Mapping
-     from dataclasses import asdict, dataclass, field
-
-     from @ import paths
-     from @.access_list import AccessList
-     from @.constants import NODE_USER, SUPERSET_USER
-     from @.engines.base import Engine
-     from @.errors import NodeError
-     from @.facts import Download
-     from @.node import Node, tolerated
-     from @.paths import KEYSTORE
-     from @.proxy import service as proxy
-     from @.relay import service as relay
-     from @.render import access, grants, login
-     from @.settings import CoordinatorSettings
-     from @.system import certificates, files, login_server, network, rules_check, sealed, secrets
-     from @.system.downloads import UPLOAD, Downloads, long_list
-
-
-     SAVED = paths.DATA / "access"
-     OIDC = "presto.authentication.oidc"
-     PASSWORDS = "presto.authentication.passwords"
-     CONTROL = "presto.accessControl"
-
-
-     @dataclass
-     class Good:
-
-
-     	certificate: str = field(default="", repr=False)
-     	certificate_source: str = ""
-
-     	passwords: dict[str, list[str]] = field(default_factory=dict, repr=False)
-     	client_secret: str = field(default="", repr=False)
-     	client_secret_source: str = ""
-     	metadata: dict[str, str] = field(default_factory=dict)
-     	groups: str = ""
-     	groups_of_file: str = ""
-     	grants: list[str] = field(default_factory=list)
-     	rules: str = ""
-     	rules_source: str = ""
-     	rules_sha256: str = ""
-
-
-     class AccessFiles:
-     	def __init__(self, node, settings, engine, shared_secret):
-     		self._node = node
-     		self._settings = settings
-     		self._engine = engine
-     		self._shared_secret = shared_secret
-     		self._saved = sealed.read(SAVED, shared_secret)
-     		known = json.loads(self._saved or "{}")
-     		self.good = Good(**{name: known[name] for name in vars(Good()) if name in known})
-
-     		if self.good.rules == _text(grants.OPEN):
-     			self.good.rules = self.good.rules_source = ""
-     		self._refused_rules = ("", "")
-     		self._secrets = secrets.Batch(node.aws)
-     		self._writing_keystore = threading.Lock()
-
-     	def read_list(self):
-     		try:
-     			text = secrets.read_list(self._node.aws, self._settings.access_list)
-     		except NodeError as error:
-     			raise NodeError(f"{CONTROL}: the access list: {secrets.reason(error)}") from None
-     		try:
-     			return AccessList.parse(text)
-     		except NodeError as error:
-     			raise NodeError(f"{CONTROL}: the stack's secret AccessList was edited: {error}") from None
-
-     	def take(self, listed):
-
-     		problems: list[str] = []
-
-     		def part(name, take):
-     			try:
-     				take()
-     				return True
-     			except NodeError as error:
-     				problems.append(str(error) if str(error).startswith(name) else f"{name}: {error}")
-     			except (ValueError, LookupError, TypeError, AttributeError):
-     				problems.append(f"{name}: the value has the wrong format")
-     			return False
-
-     		users: dict[str, str] = {}
-     		part(PASSWORDS, lambda: self._find_users(listed, users))
-     		has_client = bool(self._settings.oidc_issuer) and listed.has_client_of(self._settings)
-     		client_secret = listed.client_secret if has_client else ""
-     		values = self._secrets
-     		values.refresh([listed.certificate_secret, client_secret, *users.values()])
-     		passwords = self._read_passwords(users, values, problems) if self._settings.login else {}
-     		has_rules = self._settings.rules and self._engine.supports("access-control")
-     		if not has_rules and self._settings.login and listed.unrestricted != "yes":
-     			problems.append(f"{CONTROL}: {self._engine.title} cannot enforce it, so nobody can log in")
-     			passwords = {}
-
-     		self._write_passwords({user: hashed for user, hashed in passwords.items() if user in self.good.passwords})
-     		part(listed.certificate_input, lambda: self._take_certificate(listed, values))
-     		self.write_keystore()
-     		if has_client:
-     			part(f"{OIDC}.clientSecretArn", lambda: self._take_client_secret(listed, values))
-     		self.tell_relay()
-     		rules_before, rules_hold = files.read(login.RULES), True
-     		if has_rules:
-     			has_groups = part(f"{CONTROL}.groupsFile", lambda: self._take_groups_file(listed))
-     			has_groups &= part(f"{CONTROL}.groups", lambda: self._take_groups(listed))
-     			name = f"{CONTROL}.{'rules' if listed.rules else 'grants'}"
-     			rules_hold = part(name, lambda: self._take_rules(listed, has_groups)) and has_groups
-     		if rules_hold and passwords != self.good.passwords:
-     			if rules_before not in ("", files.read(login.RULES)):
-     				time.sleep(login.REFRESH_SECONDS + 1)
-     			self._write_passwords(passwords)
-     		self._save()
-     		return problems
-
-     	def write_last_good(self):
-
-     		self._write_passwords(self.good.passwords if self._engine.supports("access-control") else {})
-     		self.write_keystore()
-     		self.tell_relay()
-     		if self._settings.rules:
-     			files.update(login.GROUPS, self.good.groups + self.good.groups_of_file, reader="presto")
-     			self._write_rules(self.good.rules)
-
-     	@property
-     	def metadata(self):
-
-     		is_current = self._settings.oidc_issuer and self.good.metadata.get("issuer") == self._settings.oidc_issuer
-     		return self.good.metadata if is_current else {}
-
-     	def discover(self):
-     		self.good.metadata = login_server.metadata(self._settings.oidc_issuer)
-
-     	def tell_relay(self):
-     		if self._settings.oidc_issuer:
-
-     			secret = self.good.client_secret if self.good.client_secret_source == self._client() else ""
-     			of_folder = files.read(paths.TRINO_ETC / login.OF_FOLDER)
-     			relay.set_provider(login.provider(self._settings, self.metadata, of_folder, secret))
-
-     	def write_keystore(self):
-
-     		with self._writing_keystore:
-     			addresses = f"{' '.join(sorted(network.devices()))}\n" if self._settings.internal_tls else ""
-     			if self.good.certificate:
-     				files.update(KEYSTORE, self.good.certificate + addresses, reader="presto")
-
-     	def _find_users(self, listed, users):
-
-     		try:
-     			text = long_list(self._node.aws, PASSWORDS, listed.passwords)
-     		except NodeError:
-     			users |= {user: secret for user, (secret, _) in self.good.passwords.items()}
-     			raise
-     		users |= {user: one["passwordSecretArn"] for user, one in json.loads(text or "{}").items()}
-     		users |= {SUPERSET_USER: listed.superset_secret} if listed.superset_secret else {}
-
-     	def _take_groups_file(self, listed):
-     		aws, name, uri = self._node.aws, f"{CONTROL}.groupsFile", listed.groups_file
-     		if listed.ldap:
-     			return
-     		if uri and not UPLOAD.fullmatch(uri):
-     			text = Downloads(aws, "", is_repeated=True).text(Download(name, uri, ""), self._node.home)
-     		else:
-     			text = long_list(aws, name, uri)
-     		self.good.groups_of_file = grants.checked_groups(text)
-
-     	def _take_groups(self, listed):
-     		good = self.good
-     		try:
-     			if listed.ldap != self._settings.ldap_url:
-     				raise NodeError("this coordinator keeps its groups until it is replaced")
-     			if listed.ldap:
-     				good.groups_of_file = ""
-     			good.groups = grants.group_file(
-     				json.loads(long_list(self._node.aws, f"{CONTROL}.groups", listed.groups) or "{}")
-     			)
-     		finally:
-
-     			files.update(login.GROUPS, good.groups + good.groups_of_file, reader="presto")
-     		is_used = str(login.GROUPS) in files.read(paths.TRINO_ETC / access.GROUP_PROVIDER)
-     		if (good.groups or good.groups_of_file) and not is_used:
-     			raise NodeError("presto.coordinatorConfiguration also configures a group provider")
-
-     	def _read_passwords(
-     		self, users, values, problems
-     ):
-     		read = {}
-     		for user, reference in users.items():
-     			try:
-     				password = values.read(reference, "password")
-     				read[user] = [reference, login.password_hash(self._shared_secret, user, password)]
-     			except NodeError as error:
-     				problems.append(f"{PASSWORDS}.{user}: {error}")
-
-     				if user in self.good.passwords and not isinstance(error, secrets.GoneError):
-     					read[user] = self.good.passwords[user]
-     		return read
-
-     	def _write_passwords(self, passwords):
-     		self.good.passwords = passwords
-     		if self._settings.login:
-     			own = login.key(self._shared_secret, NODE_USER)
-     			hashes = {user: hashed for user, (_, hashed) in passwords.items()}
-     			hashes[NODE_USER] = login.password_hash(self._shared_secret, NODE_USER, own)
-     			files.update(login.PASSWORDS, login.password_file(hashes), reader="presto")
-
-     	def _take_certificate(self, listed, values):
-     		aws, good = self._node.aws, self.good
-     		source = certificates.version_in_acm(aws, listed.certificate) if listed.certificate else ""
-     		if source and source == good.certificate_source:
-     			pem = good.certificate
-     		elif source:
-     			pem = certificates.export(aws, listed.certificate)
-     		else:
-     			pem = certificates.keystore(values.read(listed.certificate_secret))
-     		flaw = certificates.flaw(pem, listed.name)
-
-     		if not flaw or not good.certificate:
-     			proxy.set_certificate(pem)
-     			good.certificate, good.certificate_source = pem, source
-     		if flaw:
-     			raise NodeError(flaw)
-
-     	def _client(self):
-     		return f"{self._settings.oidc_issuer} {self._settings.oidc_client}"
-
-     	def _take_client_secret(self, listed, values):
-     		try:
-     			self.good.client_secret = values.read(listed.client_secret, "client_secret")
-     		except secrets.GoneError:
-     			self.good.client_secret = ""
-     			raise
-     		self.good.client_secret_source = self._client()
-
-     	def _take_rules(self, listed, has_groups):
-
-     		good = self.good
-     		if listed.unrestricted == "yes" and not (listed.rules or listed.grants):
-     			return self._open(listed)
-     		try:
-     			if (listed.rules or listed.grants) and self._has_rules_of_folder():
-     				raise NodeError("presto.coordinatorConfiguration also configures access control")
-     			if not listed.rules:
-     				wanted = json.loads(long_list(self._node.aws, f"{CONTROL}.grants", listed.grants) or "[]")
-     				known = set(good.grants)
-     				wanted = [one for one in wanted if has_groups or "user" in one or str(one) in known]
-     				good.rules, good.grants = _text(grants.rules(wanted)), [str(one) for one in wanted]
-     				good.rules_source = good.rules_sha256 = ""
-     			elif has_groups:
-     				self._take_file_of_rules(Download(f"{CONTROL}.rules", listed.rules, listed.rules_sha256))
-     				good.grants = []
-     		finally:
-     			self._write_rules(good.rules)
-     		return None
-
-     	def _open(self, listed):
-     		if not listed.is_for(self._settings):
-
-     			if not login.RULES.exists():
-     				self._write_rules(self.good.rules)
-     			raise NodeError("this coordinator keeps its rules and users until it is replaced")
-     		self.good.rules = self.good.rules_source = self.good.rules_sha256 = ""
-     		self.good.grants = []
-     		self._write_rules(_text(grants.OPEN))
-
-     	def _take_file_of_rules(self, wanted):
-
-     		source = f"{wanted.uri} {wanted.sha256}" if wanted.sha256 or UPLOAD.fullmatch(wanted.uri) else ""
-     		if source and source == self.good.rules_source:
-     			return
-     		text = Downloads(self._node.aws, "", is_repeated=True).text(wanted, self._node.home)
-     		digest = hashlib.sha256(text.encode(errors="replace")).hexdigest()
-     		if digest not in (self.good.rules_sha256, self._refused_rules[0]):
-     			if refusal := rules_check.refusal(self._engine, text, self._node.home):
-     				self._refused_rules = (digest, refusal)
-     			else:
-     				self.good.rules, self.good.rules_sha256 = _text(json.loads(text)), digest
-     		if digest != self.good.rules_sha256:
-     			raise NodeError(f"Trino refuses the rules: {self._refused_rules[1]}")
-     		self.good.rules_source = source
-
-     	@staticmethod
-     	def _write_rules(text):
-     		files.update(login.RULES, text or _text(grants.rules([])), reader="presto")
-
-     	@staticmethod
-     	def _has_rules_of_folder():
-     		return not (paths.TRINO_ETC / access.OF_INPUTS).exists()
-
-     	def _save(self):
-     		text = json.dumps(asdict(self.good))
-     		if text != self._saved:
-     			with tolerated("the last good access settings were not saved"):
-     				sealed.write(SAVED, text, self._shared_secret)
-     				self._saved = text
-
-
-     def _text(rules):
-     	return json.dumps(grants.with_node_user(rules)) + "\n"
-     EOF
-     put access_list.py <<'EOF'
-
-
-     @future
-
-     import dataclasses
-     from dataclasses import dataclass
-
-     from @.errors import NodeError
-     from @.settings import CoordinatorSettings
-
-
-     @dataclass(frozen=True)
-     class AccessList:
-
-
-     	revision: str = ""
-     	name: str = ""
-     	certificate_secret: str = ""
-     	certificate: str = ""
-     	passwords: str = ""
-     	client_secret: str = ""
-     	superset_secret: str = ""
-     	groups: str = ""
-     	groups_file: str = ""
-     	ldap: str = ""
-     	grants: str = ""
-     	rules: str = ""
-     	rules_sha256: str = ""
-     	publishes: str = "no"
-
-     	unrestricted: str = "no"
-
-
-     	configuration: str = ""
-     	client: str = ""
-
-     	permissions: str = ""
-
-     	@staticmethod
-     	def parse(text):
-
-     		values = {name: value for name, _, value in (line.partition("=") for line in text.split("\n"))}
-     		names = [field.name for field in dataclasses.fields(AccessList)]
-     		if missing := [name for name in names if name not in values]:
-     			raise NodeError(f"it lacks the line {missing[0]}")
-     		return AccessList(**{name: values[name] for name in names})
-
-     	@property
-     	def certificate_input(self):
-     		return "presto.https.certificateArn" if self.certificate else "presto.https.certificateSecretArn"
-
-     	def has_client_of(self, settings):
-     		return self.client.split() == f"{settings.oidc_issuer} {settings.oidc_client}".split()
-
-     	def is_for(self, settings):
-     		own = f"{settings.configuration} {settings.configuration_sha256} {settings.script} {settings.script_sha256}"
-     		return self.configuration.split() == own.split() and self.has_client_of(settings)
-     EOF
-     mkdir starburst_node/blue_green
-     put blue_green/__init__.py <<'EOF'
-
-
-
-
-
-     EOF
-     put blue_green/checks.py <<'EOF'
-
-
-     @future
-
-     import re
-     import time
-     from contextlib import closing
-     from typing import Any
-
-     from @.constants import CHECK_KEYWORDS, CHECK_SECONDS, NODE_USER
-     from @.errors import NodeError
-     from @.system.trino import NO_ANSWER, Trino
-
-
-     READS = re.compile(rf"[\s(]*({CHECK_KEYWORDS.replace(', ', '|')})\b", re.IGNORECASE)
-
-     TABLE_FUNCTION = re.compile(r"\btable\s*(\(|/\*|--)", re.IGNORECASE)
-
-
-     def first_failure(trino, checks):
-
-     	deadline = time.monotonic() + CHECK_SECONDS
-     	for index, sql in enumerate(checks):
-     		try:
-     			_run(trino, sql, deadline)
-     		except NO_ANSWER as error:
-     			return f"presto.checks[{index}]: {error}"
-     	return ""
-
-
-     def _run(trino, sql, deadline):
-     	if not READS.match(sql) or TABLE_FUNCTION.search(sql):
-     		raise NodeError("a check may only read")
-     	first_rows: list[Any] = []
-     	with closing(trino.responses(NODE_USER, sql.strip().rstrip(";"))) as responses:
-     		for response in responses:
-     			if "error" in response:
-     				raise NodeError(str(response["error"].get("message", "the query failed")))
-     			if time.monotonic() > deadline:
-     				raise NodeError(f"the checks did not finish within {CHECK_SECONDS} seconds")
-     			first_rows = [*first_rows, *(response.get("data") or [])][:2]
-
-     	if first_rows == [[False]] and first_rows[0][0] is False:
-     		raise NodeError("the result is false")
-     EOF
-     put blue_green/handover.py <<'EOF'
-
-
-     @future
-
-     import threading
-     import time
-     from collections.abc import Callable
-
-     from @ import paths
-     from @.decide import drain
-     from @.facts import Slot
-     from @.node import Cluster, Node, tolerated
-     from @.proxy import config
-     from @.proxy import service as proxy
-     from @.settings import CoordinatorSettings
-     from @.system import network
-     from @.system.trino import Trino
-     from @.watch.drain import REPORT_SECONDS
-     from @.watch.duty import Duty, PollResult
-     from @.watch.leaving import Coordinator
-
-
-     LOOKUP_SECONDS = 60
-
-     TOLERATED_MISSES = 2
-
-
-     class Handover:
-     	def __init__(
-     		self, node, settings, cluster, trino, stop_duties
-     ):
-     		self._node = node
-     		self._settings = settings
-     		self._cluster = cluster
-     		self._trino = trino
-     		self._stop_duties = stop_duties
-
-     		self._slot: Slot | None = None
-     		self._terms = drain.Terms()
-     		self._lookup_at = 0.0
-     		self._running = threading.Lock()
-     		self._progress = self._reported = "ready"
-     		self._misses = 0
-     		self._finished = threading.Event()
-     		self.is_forwarding = False
-
-     	def start(self):
-     		Duty("handover", self.poll, paths.RUN).start(self._finished)
-     		Duty("handover report", self._report, paths.RUN).start(threading.Event())
-
-     	def close(self):
-
-     		self._running.acquire()
-
-     		with tolerated("the handover was not resumed"):
-     			if not self._finished.is_set() and config.NEXT in proxy.default_route():
-     				self._find_new_generation()
-     				self._hand_over()
-
-     	def poll(self):
-     		if self._cluster.place.client_address not in network.devices():
-     			return PollResult("a standby", "the active coordinator hands over", 5)
-     		if time.monotonic() >= self._lookup_at:
-     			self._find_new_generation()
-     			self._lookup_at = time.monotonic() + LOOKUP_SECONDS
-     		with self._running:
-     			self._hand_over()
-     		if self._finished.is_set():
-     			return PollResult(self._slot, "the new generation has the client address", 0)
-     		if not self._slot:
-     			return PollResult("no newer generation", "keep the client address", LOOKUP_SECONDS)
-     		return PollResult(self._slot, "hand over when the new generation is ready", 1)
-
-     	def _find_new_generation(self):
-     		aws, generation = self._node.aws, self._cluster.place.generation + 1
-     		groups = aws.groups(30)
-     		new = [group for group in groups if group.generation == generation and not group.is_deleting]
-     		if new:
-     			self._terms = drain.Terms.parse(aws.hook_metadata(new[0].name))
-     		self._slot = next(iter(aws.slots(new, "Coordinators", generation)), None)
-
-     		if new and aws.stack() == ("UPDATE_ROLLBACK_COMPLETE", aws.own_group(groups).name):
-     			for group in new:
-     				aws.delete_group(group.name)
-
-     	def _route(self):
-
-     		address = self._slot.address if self._slot else ""
-     		status = proxy.status(self._cluster.place.address, address) if address else None
-     		is_ready = bool(status and status.takes_queries and self._trino.answers(address))
-     		self._misses = 0 if is_ready else self._misses + 1
-     		if self.is_forwarding and 0 < self._misses <= TOLERATED_MISSES:
-     			return True
-     		if status and is_ready:
-     			proxy.set_next_address(address)
-     			proxy.route_new_queries(config.target(config.NEXT, has_proxy=status.serves_all_schemes))
-     		elif config.NEXT in proxy.default_route():
-     			proxy.route_new_queries(config.LOCAL)
-     			self._progress = "ready"
-     		self.is_forwarding = is_ready
-     		return is_ready
-
-     	def _hand_over(self):
-
-     		if not self._route() or not self._slot:
-     			return
-     		steps = Coordinator(self._node, self._settings, self._cluster, self._trino, paths.RUN)
-     		steps.choose_successor(self._slot)
-     		began = time.monotonic()
-     		while True:
-     			decision = drain.decide("coordinator", self._terms, steps.see(), time.monotonic() - began)
-     			self._progress = decision.reason
-     			if decision.action is not drain.Action.WAIT and not self._misses:
-     				break
-     			time.sleep(1)
-     			if not self._route():
-     				return
-     		steps.leave()
-     		if steps.has_moved_address:
-     			self._finished.set()
-     			self._stop_duties()
-     		else:
-     			proxy.resume()
-
-     	def _report(self):
-     		if self._progress != self._reported:
-     			self._reported = self._progress
-     			self._node.report(self._reported)
-     		return PollResult(self._reported, "show the progress in the status tag", REPORT_SECONDS)
-     EOF
-     put blue_green/stage.py <<'EOF'
-
-
-     from pathlib import Path
-
-     from @.catalog_files import LIST_PORT
-     from @.system import files, web
-
-     UNCHECKED = "unchecked"
-
-     FAILED = "failed: "
-     PASSED = "passed"
-
-     SERVING = "serving"
-
-     COMPLETE = "complete"
-
-
-     def publish(home, stage):
-     	files.update(home / "public/stage", stage, reader="")
-
-
-     def own(home):
-     	return files.read(home / "public/stage")
-
-
-     def of(coordinator):
-
-     	return web.answer(f"http://{coordinator}:{LIST_PORT}/stage", 3)
-     EOF
-     put blue_green/takeover.py <<'EOF'
-
-
-     @future
-
-     import json
-     import time
-     from pathlib import Path
-
-     from @ import catalog_files
-     from @.blue_green import checks, stage
-     from @.constants import REMOVING_STATUS
-     from @.errors import NodeError
-     from @.node import Cluster, Node, tolerated
-     from @.proxy import config
-     from @.proxy import service as proxy
-     from @.render.query_log import FLUSH_SECONDS
-     from @.system import files, network
-     from @.system.aws import Group
-     from @.system.log import redact
-     from @.system.trino import Trino
-     from @.watch.duty import PollResult
-     from @.watch.successor import WARM_UP
-
-     POLL_SECONDS = 10
-
-     FINAL = ("UPDATE_COMPLETE_CLEANUP_IN_PROGRESS", "UPDATE_COMPLETE", "UPDATE_ROLLBACK_COMPLETE")
-
-
-     class Takeover:
-     	def __init__(self, node, cluster, trino, folder):
-     		self._node = node
-     		self._aws = node.aws
-     		self._slots = cluster.slots
-     		self._place = cluster.place
-     		self._trino = trino
-     		self._blocked = folder / "old-workers"
-     		self._old_workers: list[Group] | None = None
-     		self._is_removing = False
-
-     	def poll(self):
-     		groups = [group for group in self._aws.groups(30) if group.resource in ("Coordinators", "Workers")]
-     		old = [group for group in groups if group.generation < self._place.generation]
-     		own = {group.resource: group for group in groups if group.generation == self._place.generation}
-     		self._block([group for group in old if group.resource == "Workers"])
-     		current = self._next_stage(stage.own(self._node.home), own)
-     		stage.publish(self._node.home, current)
-     		if current in (stage.SERVING, stage.COMPLETE) and proxy.default_route() == config.WAITING:
-     			proxy.route_new_queries(config.LOCAL)
-     		if current != stage.COMPLETE:
-     			return PollResult([group.name for group in old], current, POLL_SECONDS)
-     		if old and self._place.client_address in network.devices() and self._is_final(own):
-     			self._remove(old)
-     		if self._is_removing and not old:
-     			self._node.report("ready")
-     			self._is_removing = False
-     		return PollResult([group.name for group in old], current, POLL_SECONDS if old else 3600)
-
-     	def _next_stage(self, current, own):
-     		if current == stage.COMPLETE or self._aws.holder(self._place.client_address, self._slots):
-     			return stage.COMPLETE
-     		if current == stage.SERVING or self._place.address != self._place.coordinators[0] or "Workers" not in own:
-     			return current
-     		if current == stage.PASSED:
-     			return stage.SERVING if self._is_final(own) else current
-
-     		if not own["Workers"].desired:
-     			return stage.SERVING if self._is_final(own) else current
-     		joined = len(self._trino.workers(self._trino.address))
-     		if not joined or (joined < own["Workers"].desired and not self._is_final(own)):
-     			return current
-     		failure = redact(self._check())
-     		self._node.report(failure or "ready")
-     		return stage.FAILED + failure if failure else stage.PASSED
-
-     	def _check(self):
-
-     		for name, cause in catalog_files.Loaded.load(self._node.home).left_out.items():
-     			return f"catalogs.{name} is left out: {cause}"
-     		metadata = self._aws.resource_metadata("LogGroup")
-     		if metadata is None:
-     			raise NodeError("CloudFormation is changing the checks")
-
-     		with tolerated("the engine was not warmed up"):
-     			self._trino.execute("handover", WARM_UP)
-     		return checks.first_failure(self._trino, json.loads(metadata.get("Checks") or "[]"))
-
-     	def _is_final(self, own):
-     		status, group = self._aws.stack()
-     		return status in FINAL and group == own["Coordinators"].name
-
-     	def _block(self, old_workers):
-
-     		if old_workers == self._old_workers:
-     			return
-     		blocked = set(files.read(self._blocked).split())
-     		wanted = {address for group in old_workers for address in self._aws.addresses(group.name)}
-     		files.write(self._blocked, " ".join(blocked | wanted))
-     		network.block(wanted)
-     		network.unblock(blocked - wanted)
-     		files.write(self._blocked, " ".join(wanted))
-     		self._old_workers = old_workers
-
-     	def _remove(self, old):
-     		if not self._is_removing:
-
-     			time.sleep(FLUSH_SECONDS)
-
-     		if not self._aws.holder(self._place.client_address, self._slots):
-     			return
-     		self._is_removing = True
-     		if remaining := [group for group in old if not group.is_deleting]:
-
-     			self._node.report(REMOVING_STATUS)
-     		for group in remaining:
-     			self._aws.delete_group(group.name)
-     EOF
-     put blue_green/worker.py <<'EOF'
-
-
-     from @ import paths
-     from @.blue_green import stage
-     from @.boot.services import Services
-     from @.errors import NodeError
-     from @.facts import Place
-     from @.system import files, network
-     from @.watch.duty import PollResult
-
-
-     REDIRECTED = paths.RUN / "redirected"
-
-     CHECKS_SECONDS = 3600
-
-
-     def redirect_to_own_coordinator(place):
-     	network.redirect_outgoing(place.client_address, place.coordinators[0])
-     	files.write(REDIRECTED, "")
-
-
-     def wait_for_checks(started, place):
-
-
-     	def have_passed():
-     		current = stage.of(place.coordinators[0])
-     		if current.startswith(stage.FAILED):
-     			raise NodeError(current.removeprefix(stage.FAILED))
-     		return current not in ("", stage.UNCHECKED)
-
-     	started.wait_for("presto", have_passed, CHECKS_SECONDS, "the coordinator did not run the checks")
-
-
-     def follow_address(place):
-
-     	if REDIRECTED.exists():
-     		if stage.COMPLETE not in map(stage.of, place.coordinators):
-     			return PollResult("the old generation has the client address", "use the first new coordinator", 2)
-     		network.stop_redirecting_outgoing(place.client_address, place.coordinators[0])
-     		REDIRECTED.unlink()
-     	return PollResult("this generation has the client address", "use the client address", 3600)
-     EOF
-     mkdir starburst_node/boot
-     put boot/__init__.py <<'EOF'
-
-     EOF
-  NodeScript5B:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     put boot/access.py <<'EOF'
-
-
-     @future
-
-     from collections.abc import Mapping
-
-     from @.access_files import OIDC, AccessFiles
-     from @.errors import NodeError
-     from @.node import Node, tolerated
-     from @.relay import service as relay
-     from @.render import access, limits, login, query_log
-     from @.settings import CoordinatorSettings
-     from @.system import secrets, waiting
-
-
-     PERMISSION_SECONDS = 60
-
-
-     def etc_files(
-     	settings, etc, taken, shared_secret
-     ):
-
-     	files = {**etc, **limits.files(settings)}
-     	relay_key = relay.prepare() if settings.has_relay else ""
-     	if taken and settings.login:
-     		files["config.properties"] = login.with_passwords(files["config.properties"], shared_secret)
-     		files[login.AUTHENTICATOR] = login.authenticator()
-     	if taken and settings.oidc_issuer:
-     		with tolerated(f"{OIDC}.issuer"):
-     			taken.discover()
-     		files[login.OF_FOLDER], files["config.properties"] = login.take_oauth(files["config.properties"])
-     		if taken.metadata:
-     			oauth = login.oauth(settings, shared_secret, taken.metadata, files[login.OF_FOLDER], relay_key)
-     			files["config.properties"] = login.with_oidc(files["config.properties"], oauth)
-     	files |= access.of_coordinator(settings, files)
-     	return files | (query_log.files(files, relay_key) if settings.query_log else {})
-
-
-     def ldap_group_provider(node, settings):
-     	try:
-     		password = waiting.retry(lambda: secrets.read(node.aws, settings.ldap_secret, "password"), PERMISSION_SECONDS)
-     	except NodeError as error:
-     		raise NodeError(f"presto.accessControl.ldap.passwordSecretArn: {secrets.reason(error)}") from None
-     	return login.ldap_group_provider(settings, password)
-
-
-     def require_all_settings(settings, taken):
-
-
-     	def take():
-     		if problems := taken.take(taken.read_list()):
-     			raise NodeError(problems[0])
-
-     	if settings.oidc_issuer and not taken.metadata:
-     		raise NodeError(f"{OIDC}.issuer: the identity provider's metadata cannot be read")
-     	waiting.retry(take, PERMISSION_SECONDS)
-
-
-     def take_list(node, taken):
-
-
-     	def take():
-     		listed = taken.read_list()
-     		problems = taken.take(listed)
-     		if not taken.good.certificate:
-     			raise NodeError(next(problem for problem in problems if problem.startswith(listed.certificate_input)))
-     		for problem in problems:
-     			node.report(problem)
-
-     	try:
-     		waiting.retry(take, PERMISSION_SECONDS)
-     	except NodeError as error:
-     		if not taken.good.certificate:
-     			raise
-     		node.report(str(error))
-     		taken.write_last_good()
-     EOF
-     put boot/alluxio.py <<'EOF'
-
-
-     @future
-
-     import json
-     from pathlib import Path
-
-     from @ import paths
-     from @.boot.services import wait_for
-     from @.errors import NodeError
-     from @.facts import Place, S3Secrets
-     from @.node import Node, tolerated
-     from @.render import alluxio as render
-     from @.render import properties
-     from @.render.memory import Shares
-     from @.settings import TrinoSettings, WorkerSettings
-     from @.system import alluxio, files, machine, secrets, waiting
-     from @.system.alluxio import SHELL
-
-     CONF = paths.ALLUXIO / "conf"
-
-
-     def configure(
-     	node, settings, place, keys, sizes, passwords
-     ):
-     	text = render.site(settings, place, keys)
-     	if isinstance(settings, WorkerSettings):
-     		text += render.storage(settings, place.address, sizes)
-
-     	text += render.from_pairs(keys.properties)
-     	text += properties.write(json.loads(secrets.read(node.aws, settings.properties_secret) or "{}"))
-     	text += render.from_pairs(settings.properties) + render.from_pairs(passwords)
-     	files.write(CONF / "alluxio-site.properties", text, reader="presto")
-
-     	quiet = "log4j.logger.alluxio.web.ProxyWebServer=WARN\n"
-     	files.write(CONF / "log4j.properties", files.read(CONF / "log4j.properties") + quiet)
-
-     	files.link(Path("/etc/alluxio"), CONF)
-
-
-     def start(settings, place, shares):
-     	files.give("presto", render.JOURNAL, *(paths.HOME / name for name in ("logs", "tmp", "work")))
-     	options = render.ALWAYS_SYNC if settings.is_tiered else ()
-     	proxy = alluxio.command(shares.proxy, *options, "alluxio.proxy.AlluxioProxy")
-     	if settings.role == "coordinator":
-     		_format_journal(settings.root_mount)
-     		machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.master.AlluxioMaster"))
-     		wait_for(
-     			"alluxio",
-     			lambda: alluxio.master_answers(place.address) and alluxio.leader_info(place.coordinators),
-     			300,
-     			"the Alluxio masters have no leader, or this one is not among them",
-     		)
-     		if settings.is_tiered:
-     			waiting.retry(alluxio.exempt_proxy_folder_from_sync, 50)
-     		machine.start("alluxio-proxy", "presto", proxy)
-     		waiting.retry(lambda: _mount_by_name(settings, place), 50)
-     	else:
-     		machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.worker.AlluxioWorker"))
-     		machine.start("alluxio-proxy", "presto", proxy)
-     		wait_for("alluxio", lambda: alluxio.worker_answers(place.address), 600, "the Alluxio worker does not answer")
-     	wait_for("alluxio-proxy", alluxio.proxy_answers, 300, "the S3 interface of Alluxio does not answer")
-
-
-     def _format_journal(root_mount):
-
-     	mark = paths.DATA / "root_mount"
-     	if files.read(mark).removesuffix("\n") != root_mount:
-     		files.remove(render.JOURNAL)
-     		files.give("presto", render.JOURNAL)
-     	if not any(render.JOURNAL.iterdir()):
-     		alluxio.tool("alluxio.cli.Format", "MASTER")
-     	files.write(mark, f"{root_mount}\n")
-
-
-     def _mount_by_name(settings, place):
-
-
-
-
-     	path = settings.root.removeprefix("s3:/")
-     	try:
-     		if path in alluxio.mount_points(place.coordinators):
-     			return
-     		if settings.folder:
-
-     			with tolerated("the folder above the mount was not made"):
-     				alluxio.tool("-Dalluxio.user.file.writetype.default=MUST_CACHE", SHELL, "mkdir", str(Path(path).parent))
-     		alluxio.tool(SHELL, "mount", "--shared", path, f"s3a:/{path}/")
-     	except NodeError as error:
-     		raise NodeError(f"{settings.root_mount} cannot be mounted in Alluxio a second time: {error}") from None
-     EOF
-     put boot/configuration.py <<'EOF'
-
-
-     @future
-
-     import json
-     import tempfile
-     import zipfile
-     from functools import partial
-     from pathlib import Path, PurePosixPath
-     from secrets import token_hex
-
-     from @ import catalog_files
-     from @.access_files import AccessFiles
-     from @.boot import access as access_settings
-     from @.errors import NodeError
-     from @.facts import Download, S3Secrets
-     from @.node import Cluster, Node, tolerated
-     from @.paths import S3_MAPPING, TRINO_DATA, TRINO_ETC, TRINO_UPLOADS
-     from @.render import access, catalogs, folder, prestodb_login, properties, trino, trino_cache
-     from @.render.memory import Shares
-     from @.render.text import tidy
-     from @.settings import CoordinatorSettings, TrinoSettings
-     from @.system import files, process, secrets, trust, waiting
-     from @.system.downloads import TIMEOUT, Downloads, shown
-     from @.system.log import log
-
-     SERVICE_USER = "presto"
-
-     MANY_CATALOGS = 20
-     LOGGERS = ("Bootstrap", "io.trino.bootstrap", "com.facebook.airlift.bootstrap")
-
-
-     def write(
-     	node, settings, cluster, keys, shares, passwords
-     ):
-
-     	(TRINO_ETC / "catalog").mkdir(parents=True, exist_ok=True)
-     	present = {str(file.relative_to(TRINO_ETC)): files.read(file) for file in TRINO_ETC.rglob("*.properties")}
-     	context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
-     	listed = _list_of_catalogs(node, settings)
-     	texts, unreadable = catalog_files.prepare(node.aws, context, listed)
-     	own = {name: catalogs.file(context, name, lines) for name, lines in catalogs.own(context).items()}
-     	variables = _variables(node, settings, keys) | json.loads(passwords.strip() or "{}")
-     	of_cache = {S3_MAPPING.name: catalogs.s3_mapping(context)} if settings.has_alluxio else {}
-     	if settings.has_trino_cache:
-     		of_cache |= trino_cache.managers(cluster.engine, shares.cache)
-     		variables |= trino_cache.variables(cluster.engine, shares.cache)
-     	etc = {
-     		**present,
-     		**_of_server(node, settings, cluster, shares.trino),
-     		**{f"catalog/{name}.properties": text for name, text in (own | texts).items()},
-     		**of_cache,
-     		"secrets.sh": catalogs.environment(variables),
-     	}
-     	if len(texts) > MANY_CATALOGS and settings.catalog_management == "dynamic":
-     		etc["config.properties"] += "experimental.concurrent-startup=true\n"
-     	has_relay = isinstance(settings, CoordinatorSettings) and settings.has_relay
-     	if settings.catalog_secrets or settings.passwords or has_relay or not cluster.engine.resolves_secrets:
-
-     		etc["log.properties"] = etc.get("log.properties", "") + properties.write(dict.fromkeys(LOGGERS, "WARN"))
-     	of_user, executables = read_folder(node, settings)
-     	of_user = folder.with_inline_properties(settings, of_user)
-     	etc = folder.merge(settings, etc, of_user)
-     	if ignored := folder.ignored(settings, of_user):
-     		log.info("ignored in presto.%sConfiguration: %s", settings.role, ", ".join(ignored))
-     	if not cluster.engine.resolves_secrets:
-     		etc |= {name: catalog_files.with_secrets(etc[name], variables) for name in etc if name.startswith("catalog/")}
-     	taken = None
-     	if isinstance(settings, CoordinatorSettings):
-     		shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
-     		taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
-     		if settings.ldap_url:
-     			etc[access.GROUP_PROVIDER] = access_settings.ldap_group_provider(node, settings)
-     		if cluster.engine.distribution != "prestodb":
-     			etc = access_settings.etc_files(settings, etc, taken, shared_secret)
-     		elif settings.login:
-     			etc |= prestodb_login.files(etc)
-     	for name, text in etc.items():
-     		files.write(TRINO_ETC / name, text, reader=SERVICE_USER, executable=name in executables)
-     	if taken:
-     		access_settings.take_list(node, taken)
-     		if cluster.place.awaits_handover and isinstance(settings, CoordinatorSettings):
-     			access_settings.require_all_settings(settings, taken)
-     	files.restrict(SERVICE_USER, TRINO_ETC)
-
-     	files.give(SERVICE_USER, TRINO_ETC / "catalog", TRINO_DATA, TRINO_UPLOADS)
-     	loaded = catalog_files.Loaded(listed, texts, unreadable=unreadable)
-     	loaded.save(node.home)
-     	return loaded
-
-
-     def _list_of_catalogs(node, settings):
-     	if not settings.has_live_catalogs:
-     		return settings.catalogs
-     	with tolerated("the catalogs are left to the watch"):
-
-     		listed = waiting.retry(lambda: secrets.read_list(node.aws, settings.catalogs), 30)
-     		catalog_files.of_list(node.aws, listed)
-     		return listed
-     	return ""
-
-
-     def _of_server(node, settings, cluster, heap):
-     	place, engine = cluster.place, cluster.engine
-     	shared_secret = secrets.read(node.aws, settings.shared_secret)
-     	of_trust = properties.lines(trust.java_options(node.aws, settings, engine.java))
-     	etc = {
-     		"node.properties": trino.node_properties(settings, place),
-     		"jvm.config": trino.jvm_config(engine, heap) + of_trust,
-     		"config.properties": trino.config_properties(settings, engine, place, shared_secret),
-     	}
-     	if settings.role == "worker" and engine.authorizes_shutdown:
-     		user = f"drain-{token_hex(16)}"
-     		files.write(node.home / "drain-user", user, reader="root")
-     		etc |= access.of_worker(user)
-     	if settings.exchange:
-     		etc["exchange-manager.properties"] = trino.exchange_manager(settings, place.region, has_keys=cluster.has_keys)
-     	if settings.license:
-     		wanted = Download("presto.licenseUri", settings.license, settings.license_sha256)
-     		etc["starburstdata.license"] = Downloads(node.aws, settings.mirror).text(wanted, node.home)
-     	return etc
-
-
-     def _variables(node, settings, keys):
-     	variables = {"S3_ACCESS": keys.access_key, "S3_SECRET": keys.secret_key}
-     	for reference in filter(None, settings.catalog_secrets.split(",")):
-     		name = f"CATALOG_{catalogs.digest(reference)}"
-     		key = "username" if reference.endswith("#username") else "password"
-     		try:
-     			variables[name] = waiting.retry(
-     				partial(secrets.read, node.aws, reference.removesuffix("#username"), key), 15
-     			)
-     		except NodeError as error:
-     			variables[name] = ""
-     			node.report(f"catalogs: {reference}: {secrets.reason(error)}")
-     	return variables
-
-
-     def read_folder(node, settings):
-
-     	if not settings.configuration:
-     		return {}, set()
-     	wanted = Download(f"presto.{settings.role}Configuration", settings.configuration, settings.configuration_sha256)
-     	with tempfile.TemporaryDirectory(dir=node.home) as private:
-     		file = Path(private, "folder.zip")
-     		Downloads(node.aws, settings.mirror).fetch(wanted, file)
-     		if not zipfile.is_zipfile(file):
-     			raise NodeError(f"{wanted.input}: {shown(wanted.uri)} is not a zip archive")
-     		with zipfile.ZipFile(file) as archive:
-     			entries = _below_etc(archive, wanted)
-     			texts = {name: tidy(archive.read(entry)) for name, entry in entries.items()}
-
-     	return texts, {name for name, entry in entries.items() if entry.external_attr >> 16 & 0o100}
-
-
-     def _below_etc(archive, wanted):
-
-     	names = {entry.filename.replace("\\", "/"): entry for entry in archive.infolist()}
-     	parts = {name: PurePosixPath(name).parts for name in names}
-     	inside = [name for name in names if parts[name][:1] == ("etc",) and ".." not in parts[name]]
-     	if not inside:
-     		raise NodeError(f"{wanted.input}: {shown(wanted.uri)} has no top-level etc/ folder")
-     	return {"/".join(parts[name][1:]): names[name] for name in inside if not name.endswith("/")}
-
-
-     def run_script(node, settings):
-
-     	if not settings.script:
-     		return
-     	wanted = Download("presto.bootstrapScript", settings.script, settings.script_sha256)
-     	script = node.home / "user-script.sh"
-     	files.write(script, Downloads(node.aws, settings.mirror).text(wanted, node.home), reader="root")
-     	try:
-     		with process.pipe_to(node.home / "node.log") as output:
-     			process.run("bash", script, settings.role, timeout=TIMEOUT, environment=node.aws.environment, output=output)
-     	except process.ProcessError as error:
-     		raise NodeError(f"{wanted.input} ended with status {error.status}") from None
-     	finally:
-     		script.unlink(missing_ok=True)
-
-
-     def leave_out_missing_agents():
-
-     	kept = []
-     	for option in files.read(TRINO_ETC / "jvm.config").splitlines():
-     		agent = folder.agent(option)
-     		if agent and not Path(agent).exists():
-     			log.info("jvm.config: the agent %s does not exist and is left out", agent)
-     		else:
-     			kept.append(option)
-     	files.write(TRINO_ETC / "jvm.config", properties.lines(kept), reader=SERVICE_USER)
-     EOF
-     put boot/metastore.py <<'EOF'
-
-
-     @future
-
-     import contextlib
-     import tempfile
-
-     from @ import paths, releases
-     from @.boot import storage
-     from @.boot.services import Services
-     from @.constants import METASTORE_PORT
-     from @.errors import NodeError
-     from @.facts import Download
-     from @.node import Node, tolerated
-     from @.paths import METASTORE
-     from @.render import java, metastore, properties
-     from @.settings import MetastoreSettings
-     from @.system import files, machine, probes, process, secrets, trust, waiting, web
-     from @.system.downloads import Downloads
-     from @.system.log import log
-
-     USER = "metastore"
-     JAVA = 17
-
-     ALLUXIO_CLIENT = METASTORE / "alluxio-client.jar"
-     OPTIONS = METASTORE / "conf/java-options"
-
-
-     def boot(node, settings):
-     	node.begin("installing packages")
-     	installed = waiting.in_background(lambda: _install(Downloads(node.aws, settings.mirror), settings))
-     	machine.install(machine.java_package(JAVA))
-     	machine.add_user(USER, METASTORE)
-     	installed.result()
-     	storage.take_only_slot(node)
-     	node.begin("preparing the database")
-     	password = secrets.read(node.aws, settings.password_secret, "password")
-     	site = metastore.site(settings, node.aws.region, password, secrets.of_s3(node.aws, settings))
-     	files.write(METASTORE / "conf/metastore-site.xml", site, reader=USER)
-     	files.write(METASTORE / "conf/sql", metastore.sqlline_login(settings, password), reader=USER)
-     	files.write(OPTIONS, properties.lines(trust.java_options(node.aws, settings, JAVA)))
-     	_prepare_database(settings)
-     	node.begin("starting the metastore")
-     	server = ("org.apache.hadoop.hive.metastore.HiveMetaStore", "-p", str(METASTORE_PORT))
-     	machine.start("metastore", USER, _java(f"-Xmx{machine.memory_mib() // 2}m", *server))
-     	Services().wait_for("metastore", probes.metastore_answers, 180, "the metastore does not answer")
-
-
-     def _install(downloads, settings):
-     	if not METASTORE.is_dir():
-     		new = METASTORE.with_suffix(".new")
-     		archive, *jars = releases.pinned("metastore", "packages.mirrorUri")
-     		downloads.unpack(archive, new)
-     		for old in (*new.glob("lib/guava-19*"), *new.glob("lib/derby-10.10*")):
-     			old.unlink()
-     		for jar in jars:
-     			downloads.fetch(jar, new / "lib" / jar.name)
-     		new.rename(METASTORE)
-     	if not ALLUXIO_CLIENT.exists():
-     		[client] = releases.pinned("alluxio-client", "packages.mirrorUri")
-
-     		with tolerated("tables at alluxio:// cannot be created"):
-     			downloads.ensure_listed(client, METASTORE)
-     			downloads.fetch(client, ALLUXIO_CLIENT)
-     	if settings.metastore == "mysql" and settings.driver:
-     		for old in METASTORE.glob("lib/mysql*"):
-     			old.unlink()
-     		driver = Download("hiveMetastore.mysqlDriverUri", settings.driver, settings.driver_sha256)
-     		downloads.fetch(driver, METASTORE / "lib/mysql.jar")
-
-
-     def _java(*arguments):
-     	return [
-     		f"{machine.java_home(JAVA)}/bin/java",
-     		f"@{OPTIONS}",
-     		"-XX:+ExitOnOutOfMemoryError",
-     		"-Dlog4j2.level=WARN",
-     		"-Dderby.stream.error.field=java.lang.System.err",
-     		"-cp",
-     		f"{METASTORE}/conf:{METASTORE}/lib/*:{ALLUXIO_CLIENT}",
-     		*java.OPENS,
-     		*java.opens("java.net"),
-     		*arguments,
-     	]
-
-
-     def _prepare_database(settings):
-
-     	if settings.metastore == "standalone":
-     		files.give(USER, paths.DATA)
-     	else:
-     		host, port = settings.metastore_host, metastore.port(settings)
-     		waiting.until(lambda: web.listens(host, port), 60, f"hiveMetastore.host {host}:{port} cannot be reached")
-     	dialect = metastore.DIALECTS[settings.metastore]
-     	answer = _sql(metastore.schema_queries(dialect))
-     	if "'tables','0'" in answer:
-     		log.info("making the schema")
-     		errors = [line for line in _sql(metastore.schema_creation(dialect)).splitlines() if line.startswith("Error")]
-     		answer = properties.lines(errors) + _sql(metastore.schema_queries(dialect))
-     	if problem := metastore.schema_problem(settings, answer):
-     		raise NodeError(problem)
-
-
-     def _sql(statements):
-
-     	script = METASTORE / "statements"
-     	files.write(script, properties.lines(["!set outputformat csv", f"!properties {METASTORE}/conf/sql", *statements]))
-     	command = _java("sqlline.SqlLine", "--silent=true", f"--run={script}")
-     	with tempfile.TemporaryFile("w+", errors="replace") as output:
-     		with contextlib.suppress(process.ProcessError):
-     			process.run(*command, user=USER, timeout=900, output=output)
-     		output.seek(0)
-     		return output.read()
-     EOF
-     put boot/preparation.py <<'EOF'
-
-
-     @future
-
-     from functools import partial
-     from pathlib import Path
-
-     from @ import engines, paths, releases
-     from @.boot import topology
-     from @.engines.base import Engine
-     from @.facts import Download
-     from @.settings import TrinoSettings
-     from @.system import files, machine, network
-     from @.system.alluxio import JAVA
-     from @.system.aws import Aws
-     from @.system.downloads import Downloads
-     from @.system.log import log
-     from @.system.waiting import in_background, retry
-
-
-     class Preparation:
-     	def __init__(self, aws, settings):
-     		unpack = partial(_unpack, Downloads(aws, settings.mirror))
-     		trino, alluxio = releases.trino_package(settings), releases.alluxio_package(settings)
-     		self._settings = settings
-     		is_chosen = bool(settings.version or settings.presto or settings.distribution == "prestodb")
-     		self._packages = [in_background(lambda: unpack(trino, paths.TRINO, is_chosen=is_chosen))]
-     		if settings.has_alluxio:
-     			self._packages.append(
-     				in_background(lambda: unpack(alluxio, paths.ALLUXIO, is_chosen=bool(settings.alluxio)))
-     			)
-     		self.topology = in_background(lambda: retry(lambda: topology.read(aws), 60))
-
-     	def install(self):
-
-     		javas = {JAVA} if self._settings.has_alluxio else set()
-     		if self._settings.version:
-     			javas.add(releases.trino(self._settings.version).java)
-     		proxy = ["haproxy"] if self._settings.role == "coordinator" else []
-
-     		machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl", *proxy)
-     		machine.add_user("presto", paths.HOME)
-     		network.allow_low_ports()
-     		for package in self._packages:
-     			package.result()
-     		engine = engines.detect(file.name for file in paths.TRINO.glob("lib/*"))
-     		log.info("the package contains %s", engine.title)
-     		engine.check(self._settings)
-     		if engine.java not in javas:
-     			machine.install(machine.java_package(engine.java))
-     		return engine
-
-
-     def _unpack(downloads, package, target, *, is_chosen):
-
-     	mark = target / ".package"
-     	if not target.is_dir() or (is_chosen and files.read(mark).strip() != package.uri):
-     		downloads.unpack(package, target)
-     		files.write(mark, f"{package.uri}\n", reader="root")
-     EOF
-     put boot/root_mount.py <<'EOF'
-
-
-     @future
-
-     import json
-
-     from @.errors import NodeError
-     from @.facts import S3Secrets
-     from @.node import tolerated
-     from @.settings import TrinoSettings
-     from @.system import s3
-     from @.system.aws import Aws
-
-
-     def region(aws, settings, keys):
-
-     	if settings.s3_endpoint:
-     		return ""
-     	for call, name in (("head-bucket", "BucketRegion"), ("get-bucket-location", "LocationConstraint")):
-     		with tolerated(f"{call} did not name the region of the root mount"):
-     			printed = s3.run(aws, settings, keys, 60, "s3api", call, f"--bucket={settings.bucket}", "--output=json")
-     			if name in (answer := json.loads(printed or "{}")):
-
-     				return str({None: "us-east-1", "EU": "eu-west-1"}.get(answer[name], answer[name]))
-     	return ""
-
-
-     def prepare(aws, settings, keys):
-
-     	probe = f"{settings.root}/.starburst-{aws.instance}"
-     	commands = [["s3", "cp", "-", probe], ["s3", "ls", probe], ["s3", "rm", probe]]
-     	if settings.folder:
-
-     		commands.append(["s3api", "put-object", f"--bucket={settings.bucket}", f"--key={settings.folder}/"])
-     	try:
-     		for command in commands:
-     			s3.run(aws, settings, keys, 300, *command)
-     	except NodeError as error:
-     		cause = str(error).rpartition(": ")[2]
-     		raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None
-     EOF
-     put boot/run.py <<'EOF'
-
-
-     import sys
-     import time
-
-     from @ import paths, settings
-     from @.boot import metastore, services, superset, trino
-     from @.boot.preparation import Preparation
-     from @.constants import CACHE_PORT, PROXY_FIRST_PORT
-     from @.errors import NodeError, ServiceError
-     from @.node import Node, tolerated
-     from @.render import agent
-     from @.system import files, machine, network, process, waiting
-     from @.system.log import log
-
-     AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
-
-     PAUSE_BEFORE_REPLACEMENT = 120
-
-     HIGH_PORTS = range(PROXY_FIRST_PORT, CACHE_PORT + 1)
-
-
-     def run(node, text):
-     	try:
-     		_boot(node, text)
-     	except Exception as error:
-     		if not isinstance(error, NodeError):
-     			log.exception("the boot met an unexpected error")
-     		of_node = files.tail(node.home / "node.log", services.LOG_BYTES)
-     		node.report(f"boot failed: {node.step}: {error}")
-     		node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)
-     		if not _signal(node, "FAILURE"):
-     			time.sleep(PAUSE_BEFORE_REPLACEMENT)
-     			node.ask_for_replacement()
-     		return 1
-     	node.report("ready")
-     	_signal(node, "SUCCESS")
-     	return 0
-
-
-     def _signal(node, status):
-
-     	with tolerated("the groups were not read"):
-     		groups = node.aws.groups(30)
-     		own = node.aws.own_group(groups)
-     		if any(
-     			one.resource == own.resource and one.generation > own.generation and not one.is_deleting for one in groups
-     		):
-     			return False
-     	return node.signal(status)
-
-
-     def _boot(node, text):
-     	with tolerated("the ports of the services are not reserved"):
-     		network.reserve_ports(*HIGH_PORTS)
-     	node.report("booting")
-     	for folder in (paths.RUN, paths.LOGS):
-     		folder.mkdir(parents=True, exist_ok=True)
-
-     	_start_watch()
-     	node.begin("reading the configuration")
-     	own = settings.parse(text)
-     	if isinstance(own, settings.TrinoSettings):
-     		preparation = Preparation(node.aws, own)
-     		_start_agent(node, own)
-     		trino.boot(node, own, preparation)
-     	elif isinstance(own, settings.MetastoreSettings):
-     		_start_agent(node, own)
-     		metastore.boot(node, own)
-     	elif isinstance(own, settings.SupersetSettings):
-     		_start_agent(node, own)
-     		superset.boot(node, own)
-     	files.write(node.home / "booted", "")
-
-
-     def _start_watch():
-     	script = f'#!/bin/sh\ncd {paths.HOME} && exec {sys.executable} -m starburst_node "$@"\n'
-     	files.write(paths.COMMAND, script, executable=True)
-     	machine.start(services.WATCH, "root", [str(paths.COMMAND), "watch"])
-     	machine.enable(services.WATCH)
-
-
-     def _start_agent(node, own):
-     	node.begin("starting the log agent")
-     	machine.install("amazon-cloudwatch-agent")
-     	files.link(paths.LOGS / "node.log", node.home / "node.log")
-     	group = waiting.retry(node.aws.own_group, 60).name if own.metrics else ""
-     	for name, text in agent.files(own, node.aws.instance, group).items():
-     		files.write(node.home / name, text)
-     	process.run(AGENT, "-a", "fetch-config", "-m", "ec2", "-s", "-c", f"file:{node.home}/agent.json")
-     EOF
-     put boot/s3_routes.py <<'EOF'
-
-
-
-
-
-     @future
-
-     import re
-     import tempfile
-     import zipfile
-     from pathlib import Path
-
-     from @ import paths
-     from @.engines.base import Engine
-     from @.preload import routes
-     from @.render import properties
-     from @.system import files, machine, process
-     from @.system.log import log
-
-     SOURCE = Path(process.__file__).with_name("AlluxioRoutes.java")
-     JAR = "starburst-alluxio-routes.jar"
-     PLUGINS = ("hive", "hive-hadoop2", "iceberg")
-
-     OWN_ACCESS = re.compile(
-     	r"(?m)^\s*(hive\.s3\.(?:iam-role|security-mapping|kms-key-id|sse\.enabled|encryption-materials-provider))"
-     )
-
-
-     def remove():
-
-     	for jar in paths.TRINO.glob(f"plugin/**/{JAR}"):
-     		jar.unlink()
-
-
-     def install(engine, region, access_key):
-     	folders = [jar.parent for name in PLUGINS for jar in paths.TRINO.glob(f"plugin/{name}/**/*aws-java-sdk-s3-*.jar")]
-     	if obstacle := _obstacle(region, access_key) if folders else "no connector has version 1 of the AWS SDK":
-     		log.info("nothing is read through Alluxio: %s", obstacle)
-     		return
-     	with tempfile.TemporaryDirectory() as classes:
-     		javac = (machine.java_home(engine.java) / "bin/java", "com.sun.tools.javac.Main", "-proc:none")
-     		libraries = ":".join(map(str, [*folders[0].glob("*.jar"), *paths.TRINO.glob("lib/*jackson*.jar")]))
-     		process.run(*javac, "-cp", libraries, "-d", classes, SOURCE, timeout=300)
-     		for folder in folders:
-     			with zipfile.ZipFile(folder / JAR, "w") as jar:
-     				jar.write(Path(classes, f"{SOURCE.stem}.class"), f"{SOURCE.stem}.class")
-     				jar.writestr("com/amazonaws/global/handlers/request.handler2s", f"{SOURCE.stem}\n")
-
-
-     def _obstacle(region, access_key):
-     	for file in paths.TRINO_ETC.glob("catalog/*.properties"):
-     		if found := OWN_ACCESS.search(files.read(file)):
-     			return f"the catalog {file.stem} sets {found[1]}"
-     		key = properties.unescape(properties.read(files.read(file)).get("hive.s3.aws-access-key", ""))
-     		if key not in ("", "${ENV:S3_ACCESS}", "presto", access_key):
-     			return f"the catalog {file.stem} has its own access key"
-     	return "" if routes.is_generated(files.read(paths.S3_MAPPING), region) else "s3.json was replaced"
-     EOF
-  NodeScript5C:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     put boot/services.py <<'EOF'
-
-
-     @future
-
-     import time
-     from collections.abc import Callable
-
-     from @ import paths
-     from @.errors import ServiceError
-     from @.render import log_excerpt
-     from @.system import files, machine
-
-     WATCH = "starburst-watch"
-     CHECK_SECONDS = 2
-     PAUSE = 0.25
-     LOG_BYTES = 2**18
-
-
-     def log_of(service):
-
-     	return files.tail(paths.LOGS / f"{service}.log", LOG_BYTES)
-
-
-     def wait_for(service, poll, seconds, otherwise):
-
-     	deadline = time.monotonic() + seconds
-     	while not poll():
-     		if time.monotonic() >= deadline:
-     			raise ServiceError(service, f"{otherwise}; its log: {log_excerpt.cause(log_of(service))}")
-     		time.sleep(PAUSE)
-
-
-     class Services:
-
-
-     	def __init__(self, repair= lambda _: False):
-
-     		self._repair = repair
-     		self._check_at = 0.0
-
-     	def wait_for(self, service, poll, seconds, otherwise):
-     		def checked():
-     			answer = poll()
-     			if answer or time.monotonic() >= self._check_at:
-     				self.check()
-     			return answer
-
-     		wait_for(service, checked, seconds, otherwise)
-
-     	def check(self):
-     		self._check_at = time.monotonic() + CHECK_SECONDS
-
-     		for service in [one for one in machine.started if one != WATCH]:
-     			if not (ending := machine.ending(service)):
-     				continue
-     			if not self._repair(service):
-     				raise ServiceError(service, f"{service} {ending}: {log_excerpt.cause(log_of(service))}")
-     			machine.restart(service)
-     EOF
-     put boot/storage.py <<'EOF'
-
-
-     @future
-
-     import re
-     import shutil
-     from pathlib import Path
-
-     from @ import paths
-     from @.access_files import SAVED
-     from @.errors import NodeError
-     from @.facts import Slot
-     from @.node import Node
-     from @.render.alluxio import JOURNAL
-     from @.settings import WorkerSettings
-     from @.system import disks, files, network, waiting
-     from @.system.aws import Aws
-     from @.system.log import log
-
-     SLOT_DEVICE = "/dev/sdj"
-     WORKER_DEVICE = "/dev/sdf"
-
-     ERROR_SECONDS = 30
-
-
-     def take_slot(aws, slots, seconds):
-
-
-     	def attach():
-     		errors = []
-     		for slot in slots:
-     			try:
-
-     				if slot.address not in network.devices():
-     					aws.attach_interface(slot)
-     				return slot
-     			except NodeError as error:
-     				if not re.search("InvalidNetworkInterface.InUse|in use", str(error)):
-     					errors.append(NodeError(f"the interface {slot.interface} cannot be attached: {error}"))
-     		if errors:
-     			raise errors[0]
-     		return None
-
-     	slot = waiting.until(lambda: waiting.retry(attach, ERROR_SECONDS), seconds, "no slot is free", pause=5)
-     	if slot.volume and not paths.DATA.is_mount():
-     		mount_slot_volume(aws, slot.volume)
-     	log.info("took slot %s with address %s", slot.interface, slot.address)
-     	return slot
-
-
-     def take_only_slot(node):
-
-     	node.begin("taking the slot")
-     	if slots := node.aws.slots(node.aws.groups(), node.aws.member.resource):
-     		take_slot(node.aws, slots, 600)
-
-
-     def mount_slot_volume(aws, volume):
-     	try:
-     		waiting.retry(lambda: aws.attach_volume(volume, SLOT_DEVICE), 120)
-     	except NodeError as error:
-     		raise NodeError(f"volume {volume} cannot be attached: {error}") from None
-     	disks.mount_volume(volume, SLOT_DEVICE, paths.DATA)
-
-
-     def forget_earlier_generation(group_created):
-
-     	mark = paths.DATA / "group"
-     	if files.read(mark) != group_created:
-     		files.remove(JOURNAL)
-     		SAVED.unlink(missing_ok=True)
-     		files.write(mark, group_created)
-
-
-     def mount_cache(aws, settings, memory):
-
-     	folders = cache_folders(aws, settings)
-     	if settings.storage != "memory":
-     		return {folder: settings.share_of_disk(files.free_mib(folder)) for folder in folders}
-
-     	disks.mount_memory(memory + settings.share_of_alluxio(memory) // 16, paths.RAMDISK)
-     	files.give("presto", paths.RAMDISK)
-     	return {paths.RAMDISK: memory}
-
-
-     def cache_folders(aws, settings):
-
-     	mounts = []
-     	if settings.volume:
-     		mounts.append(Path("/data"))
-     		disks.mount_volume(aws.volume_at(WORKER_DEVICE), WORKER_DEVICE, mounts[0])
-     	elif settings.storage == "instanceStore":
-     		devices = disks.instance_store()
-     		if len(devices) > 1 and settings.has_trino_cache:
-
-     			devices = [disks.stripe(devices)]
-     		for number, device in enumerate(devices):
-     			mounts.append(Path(f"/data{number or ''}"))
-     			disks.mount(device, mounts[-1])
-     		if not mounts:
-     			raise NodeError(
-     				"the instance type has no instance store: alluxio.workerStorage.medium cannot be instanceStore"
-     			)
-     	folders = [mount / "alluxio" for mount in mounts]
-     	if folders:
-     		files.give("presto", *folders)
-     		shutil.chown(mounts[0], "presto")
-     	return folders
-     EOF
-     put boot/superset.py <<'EOF'
-
-
-     @future
-
-     import contextlib
-     import hashlib
-     import json
-     from functools import partial
-     from pathlib import Path
-     from secrets import token_urlsafe
-
-     from @ import releases
-     from @.boot import storage, topology
-     from @.boot.services import Services
-     from @.constants import SUPERSET_ARCHIVE
-     from @.errors import NodeError
-     from @.facts import Download
-     from @.node import Node
-     from @.paths import DATA, HOME, SUPERSET
-     from @.render import log_excerpt, properties, superset
-     from @.settings import SupersetSettings
-     from @.system import files, machine, probes, process, secrets, trust, waiting
-     from @.system.downloads import Downloads
-     from @.system.log import log, redact
-
-     USER = "superset"
-     WANTED = ("apache-superset==6.1.0", "trino[sqlalchemy]==0.337.0", "rich", "cachetools")
-
-     DAY = "2026-05-14"
-
-     LIST_SHA256 = "504f9234f28ec5a72bad6daf8e4207b8a8dcd74157c6755638ef45a04b07398b"
-
-     RESOLVER = (
-     	"uv==0.13.9"
-     	" --hash=sha256:d7f459fe4fd247d830351c75686d3996ace3c6f3f728eb0e85a30b7ada0cef19"
-     	" --hash=sha256:5435c5ce14a56431208ca0996416d310f1598e8c2c8ba707688985a16bb82dbe"
-     )
-     ENVIRONMENT = {"SUPERSET_CONFIG_PATH": f"{SUPERSET}/config.py"}
-
-     _pip_install = partial(process.run, SUPERSET / "bin/pip", "install", "-q", timeout=1800)
-     _uv = partial(process.run, SUPERSET / "bin/uv", "-q", "pip", timeout=1800)
-
-
-     def boot(node, settings):
-     	node.begin("installing packages")
-     	machine.install("python3.11")
-     	machine.add_user(USER, DATA)
-     	try:
-     		_install(Downloads(node.aws, settings.mirror), settings)
-     	except process.ProcessError as error:
-     		raise _failed("the packages of Superset cannot be installed", error) from None
-     	if not settings.is_for_trino:
-     		_install_presto_driver(Downloads(node.aws, settings.mirror))
-     	storage.take_only_slot(node)
-     	node.begin("preparing Superset")
-     	try:
-     		_prepare(node, settings)
-     	except process.ProcessError as error:
-     		raise _failed("the database of Superset cannot be prepared", error) from None
-     	node.begin("starting Superset")
-     	options = ("-k", "gthread", "-w", "2", "--threads", "16", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
-     	command = [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"]
-     	machine.start("superset", USER, command, ENVIRONMENT | _trust(node, settings))
-     	Services().wait_for("superset", probes.superset_answers, 180, "Superset does not answer")
-
-
-     def _trust(node, settings):
-
-     	if not (own := trust.fetch(node.aws, settings)):
-     		return {}
-     	public = process.run(SUPERSET / "bin/python", "-m", "certifi", "--contents")
-     	files.write(SUPERSET / "trusted.pem", public + properties.lines(own))
-     	return {"REQUESTS_CA_BUNDLE": f"{SUPERSET}/trusted.pem"}
-
-
-     def _failed(reason, error):
-     	output = redact(error.output)
-     	log.info("%s", properties.lines(output.splitlines()[-20:]))
-     	return NodeError(f"{reason}: {log_excerpt.cause(output)}")
-
-
-     def _install(downloads, settings):
-     	if (SUPERSET / ".package").exists():
-     		return
-     	process.run("python3.11", "-m", "venv", "--clear", SUPERSET, timeout=600)
-     	if settings.mirror:
-     		archive = Download("packages.mirrorUri", SUPERSET_ARCHIVE, settings.superset_sha256)
-     		downloads.unpack(archive, HOME / "wheels", top_folders=0)
-     		_pip_install("--no-index", "--find-links", HOME / "wheels", *WANTED)
-     		files.remove(HOME / "wheels")
-     	else:
-     		waiting.retry(_install_from_pypi, 30)
-     	files.write(SUPERSET / ".package", "")
-
-
-     def _install_presto_driver(downloads):
-
-     	source, wheel = releases.pinned("pyhive", "packages.mirrorUri")
-     	downloads.unpack(source, SUPERSET / "pyhive")
-     	downloads.fetch(wheel, SUPERSET / wheel.name)
-     	_pip_install("--no-index", "--no-deps", SUPERSET / wheel.name)
-     	files.write(SUPERSET / "lib/python3.11/site-packages/pyhive.pth", f"{SUPERSET}/pyhive\n")
-
-
-     def _install_from_pypi():
-     	file = SUPERSET / "list"
-     	files.write(file, RESOLVER)
-     	_pip_install("--require-hashes", "-r", file)
-     	options = ("--exclude-newer", DAY, "--python-version", "3.11", "--generate-hashes", "--no-header", "--no-annotate")
-     	listed = _uv("compile", *options, "-", stdin=properties.lines(WANTED))
-     	if hashlib.sha256(listed.encode()).hexdigest() != LIST_SHA256:
-     		raise NodeError("the packages of Superset cannot be installed: those on PyPI differ from the tested ones")
-     	files.write(file, listed)
-     	_uv("install", "--require-hashes", "-r", file, environment={"VIRTUAL_ENV": str(SUPERSET)})
-
-
-     def _prepare(node, settings):
-     	groups = node.aws.groups()
-     	address = topology.client_address(groups, node.aws.slots(groups, "Coordinators"))
-     	uri = superset.connection(settings, address)
-     	if name := settings.https.partition(":")[0]:
-
-     		with Path("/etc/hosts").open("a") as hosts:
-     			hosts.write(f"{address} {name}\n")
-     	files.give(USER, DATA)
-     	if not _read(DATA / "key"):
-     		files.write_as(USER, DATA / "key", token_urlsafe(42))
-     	files.write(SUPERSET / "config.py", superset.config())
-     	run = partial(process.run, "env", f"HOME={DATA}", user=USER, environment=ENVIRONMENT, timeout=1800)
-     	run(SUPERSET / "bin/superset", "db", "upgrade")
-     	run(SUPERSET / "bin/superset", "init")
-     	passwords = json.dumps([secrets.read(node.aws, one) for one in (settings.password_secret, settings.login_secret)])
-
-     	script = ("-P", Path(__file__).with_name("superset_admin.py"))
-     	run(SUPERSET / "bin/python", *script, uri, _read(DATA / "connection"), stdin=passwords)
-     	files.write_as(USER, DATA / "connection", f"{uri}\n")
-
-
-     def _read(file):
-
-     	with contextlib.suppress(process.ProcessError):
-     		return process.run("cat", file, user=USER).strip()
-     	return ""
-     EOF
-     put boot/superset_admin.py <<'EOF'
-
-
-
-
-
-
-     import json
-     import sys
-
-     from superset.app import create_app
-
-     connection, former_connection = sys.argv[1:]
-     password, trino_password = json.load(sys.stdin)
-
-     with create_app().app_context():
-
-     	from superset import db, security_manager
-     	from superset.models.core import Database
-
-     	if admin := security_manager.find_user("admin"):
-     		security_manager.reset_password(admin.id, password)
-     	else:
-     		role = security_manager.find_role("Admin")
-     		security_manager.add_user("admin", "Admin", "Admin", "admin@localhost", role, password)
-     	database = db.session.query(Database).filter_by(database_name="Presto").first()
-
-     	if not database or database.sqlalchemy_uri == former_connection:
-     		database = database or Database(database_name="Presto")
-     		database.set_sqlalchemy_uri(connection)
-     		database.password = trino_password or None
-     		extra = json.loads(database.extra or "{}")
-     		arguments = extra.setdefault("engine_params", {}).setdefault("connect_args", {})
-
-     		used, other = ("http_scheme", "protocol") if connection.startswith("trino:") else ("protocol", "http_scheme")
-     		arguments[used] = "https" if trino_password else "http"
-     		arguments.pop(other, None)
-     		database.extra = json.dumps(extra)
-     		db.session.add(database)
-     	db.session.commit()
-     EOF
-     put boot/topology.py <<'EOF'
-
-
-     @future
-
-     from dataclasses import dataclass
-
-     from @.facts import Slot
-     from @.system.aws import Aws, Group
-
-
-     @dataclass(frozen=True)
-     class Topology:
-     	group: Group
-     	slots: list[Slot]
-
-     	other_slots: list[Slot]
-     	metastore_address: str
-
-     	client_address: str
-     	awaits_handover: bool
-
-
-     def read(aws):
-     	groups = aws.groups()
-     	own = aws.own_group(groups)
-     	slots = aws.slots(groups, "Coordinators", own.generation)
-     	others = aws.slots(groups, "Coordinators", own.generation - 1) if own.generation else []
-     	metastore = next((slot.address for slot in aws.slots(groups, "Metastore")), "")
-     	address = client_address(groups, slots)
-     	return Topology(own, slots, others, metastore, address, bool(others) and not aws.holder(address, slots))
-
-
-     def client_address(groups, slots):
-
-     	tags = (group.tags.get("starburst:address", "") for group in groups)
-     	return next(filter(None, [*tags, *(slot.second_address for slot in slots)]), "")
-     EOF
-     put boot/trino.py <<'EOF'
-
-
-     @future
-
-     import contextlib
-     import sys
-     from concurrent.futures import Future
-     from dataclasses import replace
-     from functools import partial
-     from pathlib import Path
-
-     from @ import catalog_files, paths
-     from @.blue_green import stage, worker
-     from @.boot import alluxio, configuration, root_mount, s3_routes, services, storage, trino_cache
-     from @.boot.preparation import Preparation
-     from @.boot.topology import Topology
-     from @.constants import CATALOGS_TAG
-     from @.decide.catalogs import disabled, refused
-     from @.engines.base import Engine
-     from @.errors import NodeError
-     from @.facts import Place, S3Secrets
-     from @.node import Cluster, Node, tolerated
-     from @.proxy import service as proxy
-     from @.relay import service as relay
-     from @.render import catalogs, log_excerpt, memory, properties
-     from @.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
-     from @.system import files, machine, network, secrets, waiting, web
-     from @.system.alluxio import leader_info
-
-
-     SLOT_SECONDS = 3600
-     START_SECONDS = 600
-
-
-     def boot(node, settings, preparation):
-
-     	node.begin("installing packages")
-     	keys = waiting.retry(lambda: secrets.of_s3(node.aws, settings), 30)
-     	root_region = waiting.in_background(lambda: root_mount.region(node.aws, settings, keys))
-     	engine = preparation.install()
-     	node.begin("finding the coordinators")
-     	found = preparation.topology.result()
-     	place = replace(_find_place(node, settings, found), root_region=root_region.result())
-     	if place.awaits_handover:
-     		_prepare_handover(node, settings, place)
-     	node.begin("configuring")
-     	shares = memory.share(settings, machine.memory_mib())
-     	cluster = Cluster(place, engine, found.slots, has_keys=bool(keys.access_key))
-
-     	of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
-     	sizes = storage.mount_cache(node.aws, settings, shares.cache) if isinstance(settings, WorkerSettings) else {}
-     	if settings.has_alluxio:
-     		alluxio.configure(node, settings, place, keys, sizes, of_alluxio)
-     	if settings.has_trino_cache:
-     		shares = replace(shares, cache=trino_cache.prepare(settings, sizes))
-     	loaded = configuration.write(node, settings, cluster, keys, shares, of_catalogs)
-
-     	if settings.role == "coordinator" and (
-     		settings.catalog_management == "dynamic" or settings.is_tiered or place.generation
-     	):
-     		_serve_workers(node, place, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
-     	node.begin("running the bootstrap script")
-     	configuration.run_script(node, settings)
-     	configuration.leave_out_missing_agents()
-     	s3_routes.remove()
-     	if settings.has_alluxio and "native-s3" not in engine.file_systems:
-     		s3_routes.install(engine, place.region, keys.access_key)
-     	if isinstance(settings, CoordinatorSettings) and settings.has_relay:
-     		relay.start(cluster.trino(settings))
-     	if isinstance(settings, CoordinatorSettings):
-     		node.begin("starting the proxy")
-     		engine_config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
-     		proxy.start(settings, place, engine_config, files.read(paths.KEYSTORE))
-     	storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares))
-     	_start(engine)
-     	started = services.Services(lambda service: service == "presto" and _leave_out_refused(node, loaded))
-     	hold_until(started, storage_answers, settings.port)
-     	node.begin(f"starting {engine.title}")
-     	started.wait_for("presto", cluster.trino(settings).is_ready, START_SECONDS, f"{engine.title} does not answer")
-     	_report_catalogs(node, settings, loaded)
-     	cluster.save(node.home)
-     	if settings.role == "worker":
-     		node.begin("registering")
-     		_wait_for_registration(started, settings, cluster)
-     		if place.awaits_handover:
-     			node.begin("checking")
-     			node.report("waiting for the checks")
-     			worker.wait_for_checks(started, place)
-     	else:
-     		with tolerated("the clients' address is left to the watch"):
-     			_answer_clients(node, cluster)
-
-
-     def _find_place(node, settings, found):
-     	address = waiting.retry(lambda: node.metadata.get("local-ipv4"), 60)
-     	if settings.role == "coordinator" and found.slots:
-     		node.begin("taking a slot")
-     		address = storage.take_slot(node.aws, found.slots, SLOT_SECONDS).address
-     		if found.group.generation:
-     			storage.forget_earlier_generation(found.group.created)
-     	coordinators = tuple(slot.address for slot in found.slots) or (address,)
-     	return Place(
-     		node.aws.instance,
-     		node.aws.region,
-     		address,
-     		coordinators,
-     		found.client_address or coordinators[0],
-     		found.metastore_address,
-     		generation=found.group.generation,
-     		old_coordinators=tuple(slot.address for slot in found.other_slots),
-     		awaits_handover=found.awaits_handover,
-     	)
-
-
-     def _prepare_handover(node, settings, place):
-     	node.begin("preparing the handover")
-     	if settings.role == "worker":
-     		worker.redirect_to_own_coordinator(place)
-     		return
-
-     	waiting.retry(node.aws.stack, 60)
-     	if settings.internal_tls:
-
-     		network.list_address(place.client_address)
-
-
-     def _serve_workers(node, place, listed):
-     	catalog_files.offer(node.home, listed)
-     	stage.publish(node.home, stage.UNCHECKED if place.awaits_handover else stage.COMPLETE)
-     	machine.start("catalogs", "presto", [str(paths.COMMAND), "catalogs"])
-
-
-     def _start_storage(node, settings, place, keys, shares):
-     	if settings.role == "coordinator":
-     		node.begin("asking the under-store and the metastore")
-     		root_mount.prepare(node.aws, settings, keys)
-     		_wait_for_metastore(settings, place)
-     	if settings.has_alluxio:
-     		node.begin("starting Alluxio")
-     		alluxio.start(settings, place, shares)
-
-
-     def hold_until(started, storage_answers, port):
-
-
-
-
-     	started.wait_for(
-     		"presto",
-     		lambda: storage_answers.done() or web.listens("127.0.0.1", port),
-     		SLOT_SECONDS,
-     		"the query engine does not start",
-     	)
-     	if storage_answers.done() and not storage_answers.exception():
-     		return
-     	with tolerated("the query engine was not paused"):
-     		machine.kill("presto", "STOP")
-     	started.wait_for("alluxio", storage_answers.done, SLOT_SECONDS, "Alluxio does not start")
-     	storage_answers.result()
-     	with tolerated("the query engine was not resumed"):
-     		machine.kill("presto", "CONT")
-
-
-     def _wait_for_metastore(settings, place):
-     	if settings.metastore in ("none", "glue"):
-     		return
-     	host, port = catalogs.metastore(settings, place)
-
-     	seconds = 60 if settings.metastore == "external" else START_SECONDS
-     	waiting.until(lambda: web.listens(host, port), seconds, f"hiveMetastore: nothing answers at {host}:{port}")
-
-
-     def _start(engine):
-     	java = machine.java_home(engine.java)
-     	steps = (
-
-     		f"rm -f {paths.TRINO_DATA}/var/run/launcher.pid",
-     		f". {paths.TRINO_ETC}/secrets.sh",
-     		f"exec {paths.TRINO}/bin/launcher run",
-     	)
-
-     	commands = paths.HOME / "bin"
-     	commands.mkdir(exist_ok=True)
-     	files.link(commands / "python", Path(sys.executable))
-     	environment = {"JAVA_HOME": str(java), "PATH": f"{java}/bin:{commands}:/usr/bin:/bin", "LANG": "C.UTF-8"}
-     	machine.start("presto", "presto", ["/bin/bash", "-c", "; ".join(steps)], environment)
-
-
-     def _leave_out_refused(node, loaded):
-
-     	log = services.log_of("presto")
-     	names = refused(log) & (catalog_files.of_list(node.aws, loaded.listed).keys() - loaded.left_out.keys())
-     	for name in names:
-     		files.remove_as("presto", catalog_files.path(name))
-     		loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(log) if len(names) == 1 else "it does not load")
-     	return bool(names)
-
-
-     def _report_catalogs(node, settings, loaded):
-
-     	for name, entry in disabled(files.read(paths.LOGS / "presto.log")).items():
-     		if name in loaded.texts:
-     			loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(f"ERROR{entry}"))
-     	loaded.save(node.home)
-     	for name, cause in list(loaded.left_out.items())[:3]:
-     		node.report(f"catalogs.{name} is left out: {cause}")
-     	if settings.role == "coordinator" and loaded.listed and not settings.has_live_catalogs:
-     		report = loaded.report(node.aws, f"{loaded.listed}|")
-     		with tolerated("the catalogs were not reported"):
-     			waiting.retry(lambda: node.aws.tag(CATALOGS_TAG, report), 30)
-
-
-     def _wait_for_registration(started, settings, cluster):
-     	place, server = cluster.place, cluster.trino(settings)
-
-     	def lists_this_worker():
-
-     		with contextlib.suppress(NodeError):
-     			return place.address in server.workers(place.client_address)
-     		return False
-
-     	def is_known():
-     		return lists_this_worker() and (
-     			not settings.has_alluxio or f'"{place.address}"' in leader_info(place.coordinators)
-     		)
-
-     	answers = partial(server.answers, place.client_address)
-     	started.wait_for("presto", answers, START_SECONDS, f"the coordinator at {place.client_address} does not answer")
-     	who = "coordinator and Alluxio master do" if settings.has_alluxio else "the coordinator does"
-     	started.wait_for("presto", is_known, START_SECONDS, f"{who} not know this worker")
-
-
-     def _answer_clients(node, cluster):
-
-     	place = cluster.place
-     	device = network.devices().get(place.address)
-     	if device and place.client_address != place.address and place.client_address in node.metadata.addresses(device.mac):
-     		network.add_address(place.client_address, device)
-     EOF
-     put boot/trino_cache.py <<'EOF'
-
-
-     @future
-
-     from pathlib import Path
-
-     from @ import paths
-     from @.render import alluxio, trino_cache
-     from @.settings import TrinoSettings, WorkerSettings
-     from @.system import files
-
-
-     def prepare(settings, sizes):
-
-     	size = _of_worker(settings, sizes) if isinstance(settings, WorkerSettings) else _of_coordinator(settings)
-
-     	paths.CACHE.chmod(0o700)
-     	return size
-
-
-     def _of_coordinator(settings):
-     	if not settings.has_alluxio:
-
-     		files.remove(alluxio.JOURNAL)
-     	files.give("presto", paths.CACHE)
-     	return trino_cache.OF_COORDINATOR
-
-
-     def _of_worker(settings, sizes):
-     	[(folder, size)] = sizes.items()
-     	if settings.has_alluxio:
-     		folder /= "trino"
-     		files.give("presto", folder)
-     	files.link(paths.CACHE, folder)
-     	return size - settings.share_of_alluxio(size)
-     EOF
-     put catalog_files.py <<'EOF'
-
-
-     @future
-
-     import contextlib
-     import json
-     from collections.abc import Iterable, Mapping
-     from dataclasses import asdict, dataclass, field
-     from functools import partial
-     from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
-     from pathlib import Path
-
-     from @.errors import NodeError
-     from @.paths import CACHE, TRINO_ETC
-     from @.render import catalogs, properties
-     from @.system import files, secrets, waiting
-     from @.system.aws import Aws
-     from @.system.downloads import long_list
-     from @.system.log import log, redact
-
-
-     LIST_PORT = 39998
-
-
-     @dataclass
-     class Loaded:
-
-
-     	listed: str
-     	texts: dict[str, str]
-     	has_reported: bool = False
-
-     	unsent_report: str = ""
-
-     	refused: dict[str, str] = field(default_factory=dict)
-     	unreadable: dict[str, str] = field(default_factory=dict)
-
-     	silent: dict[str, str] = field(default_factory=dict)
-
-     	@property
-     	def left_out(self):
-     		return self.refused | self.unreadable
-
-     	def report(self, aws, listed):
-
-     		left_out, silent = ({name: redact(one[name]) for name in one} for one in (self.left_out, self.silent))
-     		for name, cause in (left_out | silent).items():
-     			log.info("catalogs.%s: %s", name, cause)
-     		return catalogs.report(listed, list(of_list(aws, listed)), left_out, silent)
-
-     	def save(self, home):
-     		files.write(home / "catalogs.json", json.dumps(asdict(self)), reader="root")
-
-     	@staticmethod
-     	def load(home):
-     		return Loaded(**json.loads(files.read(home / "catalogs.json")))
-
-
-     def path(name):
-     	return TRINO_ETC / "catalog" / f"{name}.properties"
-
-
-     def offer(home, listed):
-     	files.update(home / "public/list", catalogs.digest(listed) + "\n", reader="")
-
-
-     class _QuietHandler(SimpleHTTPRequestHandler):
-     	def log_message(self, *_):
-     		''
-
-
-     def serve(home):
-     	with ThreadingHTTPServer(("", LIST_PORT), partial(_QuietHandler, directory=str(home / "public"))) as server:
-     		server.serve_forever()
-
-
-     def of_list(aws, listed):
-     	return catalogs.parse(long_list(aws, "catalogs", listed))
-
-
-     def prepare(
-     	aws, context, listed, seconds= 30
-     ):
-
-
-
-
-     	wanted = (catalogs.own(context) if context.divides_cache else {}) | of_list(aws, listed)
-     	unreadable: dict[str, str] = {}
-
-     	def complete_all():
-     		unreadable.clear()
-     		unreadable.update(_complete(aws, wanted))
-     		if any("NotFound" not in cause for cause in unreadable.values()):
-     			raise NodeError(f"{len(unreadable)} catalogs are incomplete")
-
-     	with contextlib.suppress(NodeError):
-     		waiting.retry(complete_all, seconds)
-     	shares = len(set(context.caches(wanted).values()))
-     	return {
-     		name: catalogs.file(context, name, wanted[name], shares) for name in wanted if name not in unreadable
-     	}, unreadable
-
-
-     def _complete(aws, wanted):
-
-     	logins = {name: catalogs.login(name, lines) for name, lines in wanted.items()}
-     	missing = {name: login for name, login in logins.items() if login and not (TRINO_ETC / login.file).exists()}
-     	values, failures, role = secrets.Batch(aws, (login.secret for login in missing.values())), {}, ""
-     	for name, lines in wanted.items():
-     		try:
-     			if login := missing.get(name):
-     				files.write(TRINO_ETC / login.file, login.text(values.database_password(login.secret)), reader="presto")
-     			if "!tables" in lines and not any(line.startswith("s3.iam-role=") for line in lines):
-     				role = role or _tables_role(aws)
-     				lines.append(f"s3.iam-role={role}")
-     		except NodeError as error:
-     			failures[name] = catalogs.short_cause(secrets.reason(error))
-     	return failures
-
-
-     def with_secrets(text, variables):
-
-     	login = Path(properties.read(text).get("connection-credential-file", ""))
-     	if login.parent == TRINO_ETC and login.suffix == ".login":
-     		text = files.read(login) + properties.without(text, ["credential-provider.type", "connection-credential-file"])
-     	return catalogs.with_values(text, variables)
-
-
-     def with_edits(name, loaded, wanted):
-
-     	size = "fs.cache.max-sizes"
-     	before, after = properties.read(loaded), properties.read(wanted)
-     	if size not in before or size not in after or before | {size: after[size]} != after or not path(name).exists():
-     		return wanted
-     	current = properties.read(files.read_as("presto", path(name)))
-     	has_generated_size = properties.unescape(current.get(size, "")) == before[size]
-     	return properties.write(current | {size: after[size]} if has_generated_size else current)
-
-
-     def remove_caches_of_others(catalogs_in_use):
-
-     	for name in {folder.name for folder in CACHE.iterdir()}.difference(catalogs_in_use):
-     		files.remove_as("presto", CACHE / name)
-
-
-     def _tables_role(aws):
-     	if role := (aws.resource_metadata("CatalogList") or {}).get("Tables"):
-     		return role
-     	raise NodeError("the stack has no role for S3 Tables")
-     EOF
-  NodeScript5D:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     put constants.py <<'EOF'
-
-
-
-
-
-     STATUS_TAG = "starburst:status"
-     CATALOGS_TAG = "starburst:catalogs"
-     ACCESS_TAG = "starburst:access"
-     PRELOAD_TAG = "starburst:preload"
-     EXPIRY_TAG = "starburst:expires"
-     LONGEST_TAG = 256
-     LOG_TAG_PREFIX = "starburst:log"
-     LOG_TAG_COUNT = 10
-     DRAIN_HOOK = "drain"
-
-
-     GENERATION_SUFFIX = "-generation-"
-
-     REMOVING_STATUS = "removing the old nodes"
-
-     CHECK_KEYWORDS = "SELECT, WITH, VALUES, SHOW, DESCRIBE"
-     CHECK_SECONDS = 300
-
-
-     NODE_USER = "starburst-node"
-     SUPERSET_USER = "superset"
-
-     METASTORE_PORT = 9083
-     ALLUXIO_JOURNAL_PORT = 19200
-     ALLUXIO_RPC_PORT = 19998
-
-     CACHE_PORT = 39999
-
-     PROXY_FIRST_PORT = 39993
-
-     DEFAULT_MAX_QUEUED = 100
-     POLLED_SECRETS = 60
-     MAX_LIST_BYTES = 8388608
-     MIN_HEAP_MIB = 1024
-     DEFAULT_CACHE_PERCENT = 33
-     DEFAULT_DISK_PERCENT = 90
-
-     IDLE_ALLUXIO_PERCENT = 1
-     PRELOAD_ALLUXIO_PERCENT = 50
-
-     PRELOAD_FILL_PERCENT = 80
-     MAX_PRELOAD_FILES = 100000
-
-
-     SHORT_DIGEST_LENGTH = 8
-     UPLOAD_DIGEST_LENGTH = 32
-
-     TRINO_DOWNLOADS = "https://github.com/trinodb/trino/releases/download"
-     PRESTODB_DOWNLOADS = "https://repo1.maven.org/maven2/com/facebook/presto/presto-server"
-     SUPERSET_ARCHIVE = "superset-6.1.0-wheels.tar"
-     EOF
-     mkdir starburst_node/decide
-     put decide/__init__.py <<'EOF'
-
-     EOF
-     put decide/catalogs.py <<'EOF'
-
-
-     @future
-
-     import re
-     from collections.abc import Mapping
-     from dataclasses import dataclass
-     from enum import Enum, auto
-
-
-     class Action(Enum):
-     	NOTHING = auto()
-
-     	WRITE_LOGINS = auto()
-     	RUN_STATEMENTS = auto()
-     	RESTART = auto()
-     	REPORT = auto()
-
-
-     @dataclass(frozen=True)
-     class Seen:
-     	list_changed: bool
-
-     	has_reported: bool
-     	is_active: bool
-     	has_workers: bool
-
-
-     @dataclass(frozen=True)
-     class Decision:
-     	action: Action
-     	reason: str
-
-
-     def decide(role, seen):
-     	if not seen.list_changed and (role == "worker" or seen.has_reported):
-     		return Decision(Action.NOTHING, "the catalogs are up to date")
-     	if role == "worker":
-     		return Decision(Action.WRITE_LOGINS, "the list changed")
-     	if seen.is_active and seen.has_workers:
-     		return Decision(Action.RUN_STATEMENTS, "Trino gets the list by statements")
-     	if seen.is_active:
-     		return Decision(Action.NOTHING, "Trino begins no statement without a worker")
-     	if seen.list_changed:
-     		return Decision(Action.RESTART, "a standby has no workers and no queries, so it starts with the new files")
-     	return Decision(Action.REPORT, "a standby cannot try its catalogs")
-
-
-     def changed(loaded, wanted):
-
-     	return sorted(name for name in {*loaded, *wanted} if loaded.get(name) != wanted.get(name))
-
-
-     def refused(log):
-
-     	failed: set[str] = set()
-     	loading: set[str] = set()
-     	for line in log.splitlines():
-     		if found := re.search(r"-- Loading catalog (?!properties \S+ --)(?:\S*/)?([\w-]+)", line):
-     			loading.add(found[1])
-     		elif found := re.search(r"-- Added catalog (\S+)", line):
-     			loading.discard(found[1])
-     		elif "ERROR\tmain" in line:
-     			failed |= loading
-     			loading = set()
-     	return failed
-
-
-     def disabled(log):
-
-     	return dict(re.findall(r"-- Failed to load catalog (\S+) .*((?:\n(?!\d{4}-).*)*)", log))
-
-
-     def is_unreachable(error):
-
-     	return bool(re.search(r"(?i)connection refused|connect timed out|unknownhost|no route|no answer within", error))
-     EOF
-     put decide/drain.py <<'EOF'
-
-
-     @future
-
-     import re
-     from dataclasses import dataclass
-     from enum import Enum, auto
-
-
-     NOTICE = 20
-
-     FIRST_REQUEST = 0.5
-
-
-     @dataclass(frozen=True)
-     class Terms:
-
-
-     	limit: int = 1800
-     	fails_update: bool = True
-
-     	@staticmethod
-     	def parse(metadata):
-     		limit, _, policy = metadata.strip().partition(" ")
-     		return Terms(int(limit) if re.fullmatch("[0-9]{1,9}", limit) else Terms.limit, policy != "terminate")
-
-
-     class Action(Enum):
-     	WAIT = auto()
-     	LEAVE = auto()
-     	FAIL_AND_LEAVE = auto()
-
-
-     @dataclass(frozen=True)
-     class Seen:
-     	trino_runs: bool
-
-     	queries: int | None
-
-     	unused_for: float = 0
-
-     	oldest_query: float | None = None
-
-
-     @dataclass(frozen=True)
-     class Decision:
-     	action: Action
-
-     	reason: str
-
-
-     def decide(role, terms, seen, elapsed):
-     	is_late = bool(terms and elapsed >= terms.limit)
-     	no_more_work = (seen.unused_for >= FIRST_REQUEST or is_late) if role == "coordinator" else _is_forgotten(seen)
-
-     	if not seen.trino_runs or (seen.queries == 0 and no_more_work):
-     		return Decision(Action.LEAVE, "drained")
-     	if terms and is_late:
-     		action = Action.FAIL_AND_LEAVE if terms.fails_update else Action.LEAVE
-     		return Decision(action, f"not drained within {terms.limit} seconds")
-     	if not seen.queries:
-     		return Decision(Action.WAIT, "draining")
-     	return Decision(Action.WAIT, f"draining, {seen.queries} {'query' if seen.queries == 1 else 'queries'} left")
-
-
-     def _is_forgotten(seen):
-
-
-
-
-     	return seen.oldest_query is not None and seen.unused_for - seen.oldest_query >= NOTICE
-     EOF
-     put decide/failover.py <<'EOF'
-
-
-
-
-
-
-     @future
-
-     from dataclasses import dataclass, replace
-     from enum import Enum, auto
-
-     from @.facts import Slot
-
-
-     SILENCE = 30
-
-     SILENCE_PER_SLOT = 5
-
-     HANDOVER = 10
-
-     SETTLING = 120
-
-
-     class Action(Enum):
-     	NOTHING = auto()
-
-     	ASK_EC2 = auto()
-
-     	ANSWER = auto()
-
-     	TAKE = auto()
-
-     	LEAVE = auto()
-
-
-     @dataclass(frozen=True)
-     class State:
-     	silent_since: float | None = None
-
-     	former_holder: str = ""
-     	settled_at: float = 0
-
-
-     @dataclass(frozen=True)
-     class Seen:
-
-     	in_metadata: bool | None
-     	on_interface: bool
-     	active_answers: bool
-     	own_answers: bool
-
-     	holder: str | None = None
-
-
-     @dataclass(frozen=True)
-     class Decision:
-     	state: State
-     	action: Action
-     	reason: str
-
-
-     def decide(state, seen, slot, now):
-     	calm = replace(state, silent_since=None)
-     	if seen.in_metadata:
-     		return Decision(calm, Action.NOTHING if seen.on_interface else Action.ANSWER, "this coordinator is active")
-     	if seen.in_metadata is None:
-     		return Decision(calm, Action.NOTHING, "instance metadata does not say who holds the address")
-     	if seen.on_interface:
-     		return _doubt(calm, seen.holder, slot, now)
-     	if seen.active_answers or not seen.own_answers:
-     		return Decision(calm, Action.NOTHING, "this coordinator is a standby")
-     	return _silence(state, seen.holder, slot, now)
-
-
-     def _doubt(state, holder, slot, now):
-
-     	if holder is None:
-     		return Decision(state, Action.ASK_EC2, "instance metadata lacks the address")
-     	may_be_old = now < state.settled_at and (not state.former_holder or holder in ("", state.former_holder))
-     	if holder == slot.interface or may_be_old:
-     		return Decision(state, Action.NOTHING, "this coordinator is active")
-     	return Decision(state, Action.LEAVE, "this coordinator is a standby")
-
-
-     def _silence(state, holder, slot, now):
-
-     	reason = "the active coordinator is silent"
-     	silence = 0 if state.silent_since is None else now - state.silent_since
-     	is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number
-     	if silence >= HANDOVER and not is_due:
-     		return Decision(state, Action.NOTHING, reason)
-     	if holder is None:
-     		return Decision(state, Action.ASK_EC2, reason)
-     	taken = State(None, "" if state.silent_since is None else state.former_holder, now + SETTLING)
-     	if holder == slot.interface:
-     		return Decision(taken, Action.ANSWER, "the address was handed over to this coordinator")
-
-     	if state.silent_since is None or holder != state.former_holder:
-     		return Decision(State(now, holder, state.settled_at), Action.NOTHING, reason)
-     	if not is_due:
-     		return Decision(state, Action.NOTHING, reason)
-     	return Decision(taken, Action.TAKE, f"{reason}: taking its address")
-     EOF
-     put decide/health.py <<'EOF'
-
-
-     @future
-
-     from dataclasses import dataclass
-
-
-     KILL_AFTER = 180
+        EOF
+        cat >starburst_node/__main__.py <<'EOF'
+
+
+        import argparse
+        import os
+        import sys
+
+        from starburst_node import catalog_files, paths, settings
+        from starburst_node.boot import run as boot
+        from starburst_node.node import Node
+        from starburst_node.relay import server as relay
+        from starburst_node.system import files, log, waiting
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.metadata import Metadata
+        from starburst_node.watch import run as watch
+        from starburst_node.watch import status
+
+
+        def main():
+            parser = argparse.ArgumentParser(prog="starburst-node", description="Boots a node of the cluster and watches it.")
+            commands = parser.add_subparsers(dest="command", required=True)
+            commands.add_parser("status", help="show what the node sees and what it last decided")
+            commands.add_parser("boot", help="install and start the services; user data runs this once")
+            commands.add_parser("watch", help="supervise and drain the node; the service starburst-watch runs this")
+            commands.add_parser("relay", help="write the query log and check tokens for Trino; the service relay runs this")
+            commands.add_parser("catalogs", help="tell workers which catalogs are current; the service catalogs runs this")
+            command = parser.parse_args().command
+            if command == "status":
+                sys.stdout.write(status.describe(paths.RUN))
+                return 0
+            if command == "relay":
+                return relay.run()
+            if command == "catalogs":
+                catalog_files.serve(paths.HOME)
+                return 0
+            os.umask(0o022)
+            log.start(paths.HOME / "node.log")
+            text = files.read(paths.HOME / "node.conf")
+            node = waiting.retry(lambda: _this_node(settings.membership(text)), 60)
+            return boot.run(node, text) if command == "boot" else watch.run(node, text)
+
+
+        def _this_node(member):
+            metadata = Metadata("169.254.169.254")
+            return Node(Aws(metadata.get("placement/region"), metadata.get("instance-id"), member), metadata)
+
+
+        if __name__ == "__main__":
+            sys.exit(main())
+        EOF
+        cat >starburst_node/access_files.py <<'EOF'
+
+
+
+
+
+
+        from __future__ import annotations
+
+        import hashlib
+        import json
+        import threading
+        import time
+        from collections.abc import Callable, Mapping
+        from dataclasses import asdict, dataclass, field
+
+        from starburst_node import paths
+        from starburst_node.access_list import AccessList
+        from starburst_node.constants import NODE_USER, SUPERSET_USER
+        from starburst_node.engines.base import Engine
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Download
+        from starburst_node.node import Node, tolerated
+        from starburst_node.paths import KEYSTORE
+        from starburst_node.proxy import service as proxy
+        from starburst_node.relay import service as relay
+        from starburst_node.render import access, grants, login
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import certificates, files, login_server, network, rules_check, sealed, secrets
+        from starburst_node.system.downloads import UPLOAD, Downloads, long_list
+
+
+        SAVED = paths.DATA / "access"
+        OIDC = "presto.authentication.oidc"
+        PASSWORDS = "presto.authentication.passwords"
+        CONTROL = "presto.accessControl"
+
+
+        @dataclass
+        class Good:
+
+
+            certificate: str = field(default="", repr=False)
+            certificate_source: str = ""
+
+            passwords: dict[str, list[str]] = field(default_factory=dict, repr=False)
+            client_secret: str = field(default="", repr=False)
+            client_secret_source: str = ""
+            metadata: dict[str, str] = field(default_factory=dict)
+            groups: str = ""
+            groups_of_file: str = ""
+            grants: list[str] = field(default_factory=list)
+            rules: str = ""
+            rules_source: str = ""
+            rules_sha256: str = ""
+
+
+        class AccessFiles:
+            def __init__(self, node, settings, engine, shared_secret):
+                self._node = node
+                self._settings = settings
+                self._engine = engine
+                self._shared_secret = shared_secret
+                self._saved = sealed.read(SAVED, shared_secret)
+                known = json.loads(self._saved or "{}")
+                self.good = Good(**{name: known[name] for name in vars(Good()) if name in known})
+
+                if self.good.rules == _text(grants.OPEN):
+                    self.good.rules = self.good.rules_source = ""
+                self._refused_rules = ("", "")
+                self._secrets = secrets.Batch(node.aws)
+                self._writing_keystore = threading.Lock()
+
+            def read_list(self):
+                try:
+                    text = secrets.read_list(self._node.aws, self._settings.access_list)
+                except NodeError as error:
+                    raise NodeError(f"{CONTROL}: the access list: {secrets.reason(error)}") from None
+                try:
+                    return AccessList.parse(text)
+                except NodeError as error:
+                    raise NodeError(f"{CONTROL}: the stack's secret AccessList was edited: {error}") from None
+
+            def take(self, listed):
+
+                problems: list[str] = []
+
+                def part(name, take):
+                    try:
+                        take()
+                        return True
+                    except NodeError as error:
+                        problems.append(str(error) if str(error).startswith(name) else f"{name}: {error}")
+                    except (ValueError, LookupError, TypeError, AttributeError):
+                        problems.append(f"{name}: the value has the wrong format")
+                    return False
+
+                users: dict[str, str] = {}
+                part(PASSWORDS, lambda: self._find_users(listed, users))
+                has_client = bool(self._settings.oidc_issuer) and listed.has_client_of(self._settings)
+                client_secret = listed.client_secret if has_client else ""
+                values = self._secrets
+                values.refresh([listed.certificate_secret, client_secret, *users.values()])
+                passwords = self._read_passwords(users, values, problems) if self._settings.login else {}
+                has_rules = self._settings.rules and self._engine.supports("access-control")
+                if not has_rules and self._settings.login and listed.unrestricted != "yes":
+                    problems.append(f"{CONTROL}: {self._engine.title} cannot enforce it, so nobody can log in")
+                    passwords = {}
+
+                self._write_passwords({user: hashed for user, hashed in passwords.items() if user in self.good.passwords})
+                part(listed.certificate_input, lambda: self._take_certificate(listed, values))
+                self.write_keystore()
+                if has_client:
+                    part(f"{OIDC}.clientSecretArn", lambda: self._take_client_secret(listed, values))
+                self.tell_relay()
+                rules_before, rules_hold = files.read(login.RULES), True
+                if has_rules:
+                    has_groups = part(f"{CONTROL}.groupsFile", lambda: self._take_groups_file(listed))
+                    has_groups &= part(f"{CONTROL}.groups", lambda: self._take_groups(listed))
+                    name = f"{CONTROL}.{'rules' if listed.rules else 'grants'}"
+                    rules_hold = part(name, lambda: self._take_rules(listed, has_groups)) and has_groups
+                if rules_hold and passwords != self.good.passwords:
+                    if rules_before not in ("", files.read(login.RULES)):
+                        time.sleep(login.REFRESH_SECONDS + 1)
+                    self._write_passwords(passwords)
+                self._save()
+                return problems
+
+            def write_last_good(self):
+
+                self._write_passwords(self.good.passwords if self._engine.supports("access-control") else {})
+                self.write_keystore()
+                self.tell_relay()
+                if self._settings.rules:
+                    files.update(login.GROUPS, self.good.groups + self.good.groups_of_file, reader="presto")
+                    self._write_rules(self.good.rules)
+
+            @property
+            def metadata(self):
+
+                is_current = self._settings.oidc_issuer and self.good.metadata.get("issuer") == self._settings.oidc_issuer
+                return self.good.metadata if is_current else {}
+
+            def discover(self):
+                self.good.metadata = login_server.metadata(self._settings.oidc_issuer)
+
+            def tell_relay(self):
+                if self._settings.oidc_issuer:
+
+                    secret = self.good.client_secret if self.good.client_secret_source == self._client() else ""
+                    of_folder = files.read(paths.TRINO_ETC / login.OF_FOLDER)
+                    relay.set_provider(login.provider(self._settings, self.metadata, of_folder, secret))
+
+            def write_keystore(self):
+
+                with self._writing_keystore:
+                    addresses = f"{' '.join(sorted(network.devices()))}\n" if self._settings.internal_tls else ""
+                    if self.good.certificate:
+                        files.update(KEYSTORE, self.good.certificate + addresses, reader="presto")
+
+            def _find_users(self, listed, users):
+
+                try:
+                    text = long_list(self._node.aws, PASSWORDS, listed.passwords)
+                except NodeError:
+                    users |= {user: secret for user, (secret, _) in self.good.passwords.items()}
+                    raise
+                users |= {user: one["passwordSecretArn"] for user, one in json.loads(text or "{}").items()}
+                users |= {SUPERSET_USER: listed.superset_secret} if listed.superset_secret else {}
+
+            def _take_groups_file(self, listed):
+                aws, name, uri = self._node.aws, f"{CONTROL}.groupsFile", listed.groups_file
+                if listed.ldap:
+                    return
+                if uri and not UPLOAD.fullmatch(uri):
+                    text = Downloads(aws, "", is_repeated=True).text(Download(name, uri, ""), self._node.home)
+                else:
+                    text = long_list(aws, name, uri)
+                self.good.groups_of_file = grants.checked_groups(text)
+
+            def _take_groups(self, listed):
+                good = self.good
+                try:
+                    if listed.ldap != self._settings.ldap_url:
+                        raise NodeError("this coordinator keeps its groups until it is replaced")
+                    if listed.ldap:
+                        good.groups_of_file = ""
+                    good.groups = grants.group_file(
+                        json.loads(long_list(self._node.aws, f"{CONTROL}.groups", listed.groups) or "{}")
+                    )
+                finally:
+
+                    files.update(login.GROUPS, good.groups + good.groups_of_file, reader="presto")
+                is_used = str(login.GROUPS) in files.read(paths.TRINO_ETC / access.GROUP_PROVIDER)
+                if (good.groups or good.groups_of_file) and not is_used:
+                    raise NodeError("presto.coordinatorConfiguration also configures a group provider")
+
+            def _read_passwords(
+                self, users, values, problems
+        ):
+                read = {}
+                for user, reference in users.items():
+                    try:
+                        password = values.read(reference, "password")
+                        read[user] = [reference, login.password_hash(self._shared_secret, user, password)]
+                    except NodeError as error:
+                        problems.append(f"{PASSWORDS}.{user}: {error}")
+
+                        if user in self.good.passwords and not isinstance(error, secrets.GoneError):
+                            read[user] = self.good.passwords[user]
+                return read
+
+            def _write_passwords(self, passwords):
+                self.good.passwords = passwords
+                if self._settings.login:
+                    own = login.key(self._shared_secret, NODE_USER)
+                    hashes = {user: hashed for user, (_, hashed) in passwords.items()}
+                    hashes[NODE_USER] = login.password_hash(self._shared_secret, NODE_USER, own)
+                    files.update(login.PASSWORDS, login.password_file(hashes), reader="presto")
+
+            def _take_certificate(self, listed, values):
+                aws, good = self._node.aws, self.good
+                source = certificates.version_in_acm(aws, listed.certificate) if listed.certificate else ""
+                if source and source == good.certificate_source:
+                    pem = good.certificate
+                elif source:
+                    pem = certificates.export(aws, listed.certificate)
+                else:
+                    pem = certificates.keystore(values.read(listed.certificate_secret))
+                flaw = certificates.flaw(pem, listed.name)
+
+                if not flaw or not good.certificate:
+                    proxy.set_certificate(pem)
+                    good.certificate, good.certificate_source = pem, source
+                if flaw:
+                    raise NodeError(flaw)
+
+            def _client(self):
+                return f"{self._settings.oidc_issuer} {self._settings.oidc_client}"
+
+            def _take_client_secret(self, listed, values):
+                try:
+                    self.good.client_secret = values.read(listed.client_secret, "client_secret")
+                except secrets.GoneError:
+                    self.good.client_secret = ""
+                    raise
+                self.good.client_secret_source = self._client()
+
+            def _take_rules(self, listed, has_groups):
+
+                good = self.good
+                if listed.unrestricted == "yes" and not (listed.rules or listed.grants):
+                    return self._open(listed)
+                try:
+                    if (listed.rules or listed.grants) and self._has_rules_of_folder():
+                        raise NodeError("presto.coordinatorConfiguration also configures access control")
+                    if not listed.rules:
+                        wanted = json.loads(long_list(self._node.aws, f"{CONTROL}.grants", listed.grants) or "[]")
+                        known = set(good.grants)
+                        wanted = [one for one in wanted if has_groups or "user" in one or str(one) in known]
+                        good.rules, good.grants = _text(grants.rules(wanted)), [str(one) for one in wanted]
+                        good.rules_source = good.rules_sha256 = ""
+                    elif has_groups:
+                        self._take_file_of_rules(Download(f"{CONTROL}.rules", listed.rules, listed.rules_sha256))
+                        good.grants = []
+                finally:
+                    self._write_rules(good.rules)
+                return None
+
+            def _open(self, listed):
+                if not listed.is_for(self._settings):
+
+                    if not login.RULES.exists():
+                        self._write_rules(self.good.rules)
+                    raise NodeError("this coordinator keeps its rules and users until it is replaced")
+                self.good.rules = self.good.rules_source = self.good.rules_sha256 = ""
+                self.good.grants = []
+                self._write_rules(_text(grants.OPEN))
+
+            def _take_file_of_rules(self, wanted):
+
+                source = f"{wanted.uri} {wanted.sha256}" if wanted.sha256 or UPLOAD.fullmatch(wanted.uri) else ""
+                if source and source == self.good.rules_source:
+                    return
+                text = Downloads(self._node.aws, "", is_repeated=True).text(wanted, self._node.home)
+                digest = hashlib.sha256(text.encode(errors="replace")).hexdigest()
+                if digest not in (self.good.rules_sha256, self._refused_rules[0]):
+                    if refusal := rules_check.refusal(self._engine, text, self._node.home):
+                        self._refused_rules = (digest, refusal)
+                    else:
+                        self.good.rules, self.good.rules_sha256 = _text(json.loads(text)), digest
+                if digest != self.good.rules_sha256:
+                    raise NodeError(f"Trino refuses the rules: {self._refused_rules[1]}")
+                self.good.rules_source = source
+
+            @staticmethod
+            def _write_rules(text):
+                files.update(login.RULES, text or _text(grants.rules([])), reader="presto")
+
+            @staticmethod
+            def _has_rules_of_folder():
+                return not (paths.TRINO_ETC / access.OF_INPUTS).exists()
+
+            def _save(self):
+                text = json.dumps(asdict(self.good))
+                if text != self._saved:
+                    with tolerated("the last good access settings were not saved"):
+                        sealed.write(SAVED, text, self._shared_secret)
+                        self._saved = text
+
+
+        def _text(rules):
+            return json.dumps(grants.with_node_user(rules)) + "\n"
+        EOF
+        cat >starburst_node/access_list.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import dataclasses
+        from dataclasses import dataclass
+
+        from starburst_node.errors import NodeError
+        from starburst_node.settings import CoordinatorSettings
+
+
+        @dataclass(frozen=True)
+        class AccessList:
+
+
+            revision: str = ""
+            name: str = ""
+            certificate_secret: str = ""
+            certificate: str = ""
+            passwords: str = ""
+            client_secret: str = ""
+            superset_secret: str = ""
+            groups: str = ""
+            groups_file: str = ""
+            ldap: str = ""
+            grants: str = ""
+            rules: str = ""
+            rules_sha256: str = ""
+            publishes: str = "no"
+
+            unrestricted: str = "no"
+
+
+            configuration: str = ""
+            client: str = ""
+
+            permissions: str = ""
+
+            @staticmethod
+            def parse(text):
+
+                values = {name: value for name, _, value in (line.partition("=") for line in text.split("\n"))}
+                names = [field.name for field in dataclasses.fields(AccessList)]
+                if missing := [name for name in names if name not in values]:
+                    raise NodeError(f"it lacks the line {missing[0]}")
+                return AccessList(**{name: values[name] for name in names})
+
+            @property
+            def certificate_input(self):
+                return "presto.https.certificateArn" if self.certificate else "presto.https.certificateSecretArn"
+
+            def has_client_of(self, settings):
+                return self.client.split() == f"{settings.oidc_issuer} {settings.oidc_client}".split()
+
+            def is_for(self, settings):
+                own = f"{settings.configuration} {settings.configuration_sha256} {settings.script} {settings.script_sha256}"
+                return self.configuration.split() == own.split() and self.has_client_of(settings)
+        EOF
+        mkdir starburst_node/blue_green
+        cat >starburst_node/blue_green/__init__.py <<'EOF'
+
+
+
+
+
+        EOF
+        cat >starburst_node/blue_green/checks.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import re
+        import time
+        from contextlib import closing
+        from typing import Any
+
+        from starburst_node.constants import CHECK_KEYWORDS, CHECK_SECONDS, NODE_USER
+        from starburst_node.errors import NodeError
+        from starburst_node.system.trino import NO_ANSWER, Trino
+
+
+        READS = re.compile(rf"[\s(]*({CHECK_KEYWORDS.replace(', ', '|')})\b", re.IGNORECASE)
+
+        TABLE_FUNCTION = re.compile(r"\btable\s*(\(|/\*|--)", re.IGNORECASE)
+
+
+        def first_failure(trino, checks):
+
+            deadline = time.monotonic() + CHECK_SECONDS
+            for index, sql in enumerate(checks):
+                try:
+                    _run(trino, sql, deadline)
+                except NO_ANSWER as error:
+                    return f"presto.checks[{index}]: {error}"
+            return ""
+
+
+        def _run(trino, sql, deadline):
+            if not READS.match(sql) or TABLE_FUNCTION.search(sql):
+                raise NodeError("a check may only read")
+            first_rows: list[Any] = []
+            with closing(trino.responses(NODE_USER, sql.strip().rstrip(";"))) as responses:
+                for response in responses:
+                    if "error" in response:
+                        raise NodeError(str(response["error"].get("message", "the query failed")))
+                    if time.monotonic() > deadline:
+                        raise NodeError(f"the checks did not finish within {CHECK_SECONDS} seconds")
+                    first_rows = [*first_rows, *(response.get("data") or [])][:2]
+
+            if first_rows == [[False]] and first_rows[0][0] is False:
+                raise NodeError("the result is false")
+        EOF
+        cat >starburst_node/blue_green/handover.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import threading
+        import time
+        from collections.abc import Callable
+
+        from starburst_node import paths
+        from starburst_node.decide import drain
+        from starburst_node.facts import Slot
+        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.proxy import config
+        from starburst_node.proxy import service as proxy
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import network
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.drain import REPORT_SECONDS
+        from starburst_node.watch.duty import Duty, PollResult
+        from starburst_node.watch.leaving import Coordinator
+
+
+        LOOKUP_SECONDS = 60
+
+        TOLERATED_MISSES = 2
+
+
+        class Handover:
+            def __init__(
+                self, node, settings, cluster, trino, stop_duties
+        ):
+                self._node = node
+                self._settings = settings
+                self._cluster = cluster
+                self._trino = trino
+                self._stop_duties = stop_duties
+
+                self._slot: Slot | None = None
+                self._terms = drain.Terms()
+                self._lookup_at = 0.0
+                self._running = threading.Lock()
+                self._progress = self._reported = "ready"
+                self._misses = 0
+                self._finished = threading.Event()
+                self.is_forwarding = False
+
+            def start(self):
+                Duty("handover", self.poll, paths.RUN).start(self._finished)
+                Duty("handover report", self._report, paths.RUN).start(threading.Event())
+
+            def close(self):
+
+                self._running.acquire()
+
+                with tolerated("the handover was not resumed"):
+                    if not self._finished.is_set() and config.NEXT in proxy.default_route():
+                        self._find_new_generation()
+                        self._hand_over()
+
+            def poll(self):
+                if self._cluster.place.client_address not in network.devices():
+                    return PollResult("a standby", "the active coordinator hands over", 5)
+                if time.monotonic() >= self._lookup_at:
+                    self._find_new_generation()
+                    self._lookup_at = time.monotonic() + LOOKUP_SECONDS
+                with self._running:
+                    self._hand_over()
+                if self._finished.is_set():
+                    return PollResult(self._slot, "the new generation has the client address", 0)
+                if not self._slot:
+                    return PollResult("no newer generation", "keep the client address", LOOKUP_SECONDS)
+                return PollResult(self._slot, "hand over when the new generation is ready", 1)
+
+            def _find_new_generation(self):
+                aws, generation = self._node.aws, self._cluster.place.generation + 1
+                groups = aws.groups(30)
+                new = [group for group in groups if group.generation == generation and not group.is_deleting]
+                if new:
+                    self._terms = drain.Terms.parse(aws.hook_metadata(new[0].name))
+                self._slot = next(iter(aws.slots(new, "Coordinators", generation)), None)
+
+                if new and aws.stack() == ("UPDATE_ROLLBACK_COMPLETE", aws.own_group(groups).name):
+                    for group in new:
+                        aws.delete_group(group.name)
+
+            def _route(self):
+
+                address = self._slot.address if self._slot else ""
+                status = proxy.status(self._cluster.place.address, address) if address else None
+                is_ready = bool(status and status.takes_queries and self._trino.answers(address))
+                self._misses = 0 if is_ready else self._misses + 1
+                if self.is_forwarding and 0 < self._misses <= TOLERATED_MISSES:
+                    return True
+                if status and is_ready:
+                    proxy.set_next_address(address)
+                    proxy.route_new_queries(config.target(config.NEXT, has_proxy=status.serves_all_schemes))
+                elif config.NEXT in proxy.default_route():
+                    proxy.route_new_queries(config.LOCAL)
+                    self._progress = "ready"
+                self.is_forwarding = is_ready
+                return is_ready
+
+            def _hand_over(self):
+
+                if not self._route() or not self._slot:
+                    return
+                steps = Coordinator(self._node, self._settings, self._cluster, self._trino, paths.RUN)
+                steps.choose_successor(self._slot)
+                began = time.monotonic()
+                while True:
+                    decision = drain.decide("coordinator", self._terms, steps.see(), time.monotonic() - began)
+                    self._progress = decision.reason
+                    if decision.action is not drain.Action.WAIT and not self._misses:
+                        break
+                    time.sleep(1)
+                    if not self._route():
+                        return
+                steps.leave()
+                if steps.has_moved_address:
+                    self._finished.set()
+                    self._stop_duties()
+                else:
+                    proxy.resume()
+
+            def _report(self):
+                if self._progress != self._reported:
+                    self._reported = self._progress
+                    self._node.report(self._reported)
+                return PollResult(self._reported, "show the progress in the status tag", REPORT_SECONDS)
+        EOF
+        cat >starburst_node/blue_green/stage.py <<'EOF'
+
+
+        from pathlib import Path
+
+        from starburst_node.catalog_files import LIST_PORT
+        from starburst_node.system import files, web
+
+        UNCHECKED = "unchecked"
+
+        FAILED = "failed: "
+        PASSED = "passed"
+
+        SERVING = "serving"
+
+        COMPLETE = "complete"
+
+
+        def publish(home, stage):
+            files.update(home / "public/stage", stage, reader="")
+
+
+        def own(home):
+            return files.read(home / "public/stage")
+
+
+        def of(coordinator):
+
+            return web.answer(f"http://{coordinator}:{LIST_PORT}/stage", 3)
+        EOF
+  NodeScript6B:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/blue_green/takeover.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import json
+        import time
+        from pathlib import Path
+
+        from starburst_node import catalog_files
+        from starburst_node.blue_green import checks, stage
+        from starburst_node.constants import REMOVING_STATUS
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.proxy import config
+        from starburst_node.proxy import service as proxy
+        from starburst_node.render.query_log import FLUSH_SECONDS
+        from starburst_node.system import files, network
+        from starburst_node.system.aws import Group
+        from starburst_node.system.log import redact
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import PollResult
+        from starburst_node.watch.successor import WARM_UP
+
+        POLL_SECONDS = 10
+
+        FINAL = ("UPDATE_COMPLETE_CLEANUP_IN_PROGRESS", "UPDATE_COMPLETE", "UPDATE_ROLLBACK_COMPLETE")
+
+
+        class Takeover:
+            def __init__(self, node, cluster, trino, folder):
+                self._node = node
+                self._aws = node.aws
+                self._slots = cluster.slots
+                self._place = cluster.place
+                self._trino = trino
+                self._blocked = folder / "old-workers"
+                self._old_workers: list[Group] | None = None
+                self._is_removing = False
+
+            def poll(self):
+                groups = [group for group in self._aws.groups(30) if group.resource in ("Coordinators", "Workers")]
+                old = [group for group in groups if group.generation < self._place.generation]
+                own = {group.resource: group for group in groups if group.generation == self._place.generation}
+                self._block([group for group in old if group.resource == "Workers"])
+                current = self._next_stage(stage.own(self._node.home), own)
+                stage.publish(self._node.home, current)
+                if current in (stage.SERVING, stage.COMPLETE) and proxy.default_route() == config.WAITING:
+                    proxy.route_new_queries(config.LOCAL)
+                if current != stage.COMPLETE:
+                    return PollResult([group.name for group in old], current, POLL_SECONDS)
+                if old and self._place.client_address in network.devices() and self._is_final(own):
+                    self._remove(old)
+                if self._is_removing and not old:
+                    self._node.report("ready")
+                    self._is_removing = False
+                return PollResult([group.name for group in old], current, POLL_SECONDS if old else 3600)
+
+            def _next_stage(self, current, own):
+                if current == stage.COMPLETE or self._aws.holder(self._place.client_address, self._slots):
+                    return stage.COMPLETE
+                if current == stage.SERVING or self._place.address != self._place.coordinators[0] or "Workers" not in own:
+                    return current
+                if current == stage.PASSED:
+                    return stage.SERVING if self._is_final(own) else current
+
+                if not own["Workers"].desired:
+                    return stage.SERVING if self._is_final(own) else current
+                joined = len(self._trino.workers(self._trino.address))
+                if not joined or (joined < own["Workers"].desired and not self._is_final(own)):
+                    return current
+                failure = redact(self._check())
+                self._node.report(failure or "ready")
+                return stage.FAILED + failure if failure else stage.PASSED
+
+            def _check(self):
+
+                for name, cause in catalog_files.Loaded.load(self._node.home).left_out.items():
+                    return f"catalogs.{name} is left out: {cause}"
+                metadata = self._aws.resource_metadata("LogGroup")
+                if metadata is None:
+                    raise NodeError("CloudFormation is changing the checks")
+
+                with tolerated("the engine was not warmed up"):
+                    self._trino.execute("handover", WARM_UP)
+                return checks.first_failure(self._trino, json.loads(metadata.get("Checks") or "[]"))
+
+            def _is_final(self, own):
+                status, group = self._aws.stack()
+                return status in FINAL and group == own["Coordinators"].name
+
+            def _block(self, old_workers):
+
+                if old_workers == self._old_workers:
+                    return
+                blocked = set(files.read(self._blocked).split())
+                wanted = {address for group in old_workers for address in self._aws.addresses(group.name)}
+                files.write(self._blocked, " ".join(blocked | wanted))
+                network.block(wanted)
+                network.unblock(blocked - wanted)
+                files.write(self._blocked, " ".join(wanted))
+                self._old_workers = old_workers
+
+            def _remove(self, old):
+                if not self._is_removing:
+
+                    time.sleep(FLUSH_SECONDS)
+
+                if not self._aws.holder(self._place.client_address, self._slots):
+                    return
+                self._is_removing = True
+                if remaining := [group for group in old if not group.is_deleting]:
+
+                    self._node.report(REMOVING_STATUS)
+                for group in remaining:
+                    self._aws.delete_group(group.name)
+        EOF
+        cat >starburst_node/blue_green/worker.py <<'EOF'
+
+
+        from starburst_node import paths
+        from starburst_node.blue_green import stage
+        from starburst_node.boot.services import Services
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Place
+        from starburst_node.system import files, network
+        from starburst_node.watch.duty import PollResult
+
+
+        REDIRECTED = paths.RUN / "redirected"
+
+        CHECKS_SECONDS = 3600
+
+
+        def redirect_to_own_coordinator(place):
+            network.redirect_outgoing(place.client_address, place.coordinators[0])
+            files.write(REDIRECTED, "")
+
+
+        def wait_for_checks(started, place):
+
+
+            def have_passed():
+                current = stage.of(place.coordinators[0])
+                if current.startswith(stage.FAILED):
+                    raise NodeError(current.removeprefix(stage.FAILED))
+                return current not in ("", stage.UNCHECKED)
+
+            started.wait_for("presto", have_passed, CHECKS_SECONDS, "the coordinator did not run the checks")
+
+
+        def follow_address(place):
+
+            if REDIRECTED.exists():
+                if stage.COMPLETE not in map(stage.of, place.coordinators):
+                    return PollResult("the old generation has the client address", "use the first new coordinator", 2)
+                network.stop_redirecting_outgoing(place.client_address, place.coordinators[0])
+                REDIRECTED.unlink()
+            return PollResult("this generation has the client address", "use the client address", 3600)
+        EOF
+        mkdir starburst_node/boot
+        cat >starburst_node/boot/__init__.py <<'EOF'
+
+        EOF
+        cat >starburst_node/boot/access.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        from collections.abc import Mapping
+
+        from starburst_node.access_files import OIDC, AccessFiles
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Node, tolerated
+        from starburst_node.relay import service as relay
+        from starburst_node.render import access, limits, login, query_log
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import secrets, waiting
+
+
+        PERMISSION_SECONDS = 60
+
+
+        def etc_files(
+            settings, etc, taken, shared_secret
+        ):
+
+            files = {**etc, **limits.files(settings)}
+            relay_key = relay.prepare() if settings.has_relay else ""
+            if taken and settings.login:
+                files["config.properties"] = login.with_passwords(files["config.properties"], shared_secret)
+                files[login.AUTHENTICATOR] = login.authenticator()
+            if taken and settings.oidc_issuer:
+                with tolerated(f"{OIDC}.issuer"):
+                    taken.discover()
+                files[login.OF_FOLDER], files["config.properties"] = login.take_oauth(files["config.properties"])
+                if taken.metadata:
+                    oauth = login.oauth(settings, shared_secret, taken.metadata, files[login.OF_FOLDER], relay_key)
+                    files["config.properties"] = login.with_oidc(files["config.properties"], oauth)
+            files |= access.of_coordinator(settings, files)
+            return files | (query_log.files(files, relay_key) if settings.query_log else {})
+
+
+        def ldap_group_provider(node, settings):
+            try:
+                password = waiting.retry(lambda: secrets.read(node.aws, settings.ldap_secret, "password"), PERMISSION_SECONDS)
+            except NodeError as error:
+                raise NodeError(f"presto.accessControl.ldap.passwordSecretArn: {secrets.reason(error)}") from None
+            return login.ldap_group_provider(settings, password)
+
+
+        def require_all_settings(settings, taken):
+
+
+            def take():
+                if problems := taken.take(taken.read_list()):
+                    raise NodeError(problems[0])
+
+            if settings.oidc_issuer and not taken.metadata:
+                raise NodeError(f"{OIDC}.issuer: the identity provider's metadata cannot be read")
+            waiting.retry(take, PERMISSION_SECONDS)
+
+
+        def take_list(node, taken):
+
+
+            def take():
+                listed = taken.read_list()
+                problems = taken.take(listed)
+                if not taken.good.certificate:
+                    raise NodeError(next(problem for problem in problems if problem.startswith(listed.certificate_input)))
+                for problem in problems:
+                    node.report(problem)
+
+            try:
+                waiting.retry(take, PERMISSION_SECONDS)
+            except NodeError as error:
+                if not taken.good.certificate:
+                    raise
+                node.report(str(error))
+                taken.write_last_good()
+        EOF
+        cat >starburst_node/boot/alluxio.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import json
+        from pathlib import Path
+
+        from starburst_node import paths
+        from starburst_node.boot.services import wait_for
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Place, S3Secrets
+        from starburst_node.node import Node, tolerated
+        from starburst_node.render import alluxio as render
+        from starburst_node.render import properties
+        from starburst_node.render.memory import Shares
+        from starburst_node.settings import TrinoSettings, WorkerSettings
+        from starburst_node.system import alluxio, files, machine, secrets, waiting
+        from starburst_node.system.alluxio import SHELL
+
+        CONF = paths.ALLUXIO / "conf"
+
+
+        def configure(
+            node, settings, place, keys, sizes, passwords
+        ):
+            text = render.site(settings, place, keys)
+            if isinstance(settings, WorkerSettings):
+                text += render.storage(settings, place.address, sizes)
+
+            text += render.from_pairs(keys.properties)
+            text += properties.write(json.loads(secrets.read(node.aws, settings.properties_secret) or "{}"))
+            text += render.from_pairs(settings.properties) + render.from_pairs(passwords)
+            files.write(CONF / "alluxio-site.properties", text, reader="presto")
+
+            quiet = "log4j.logger.alluxio.web.ProxyWebServer=WARN\n"
+            files.write(CONF / "log4j.properties", files.read(CONF / "log4j.properties") + quiet)
+
+            files.link(Path("/etc/alluxio"), CONF)
+
+
+        def start(settings, place, shares):
+            files.give("presto", render.JOURNAL, *(paths.HOME / name for name in ("logs", "tmp", "work")))
+            options = render.ALWAYS_SYNC if settings.is_tiered else ()
+            proxy = alluxio.command(shares.proxy, *options, "alluxio.proxy.AlluxioProxy")
+            if settings.role == "coordinator":
+                _format_journal(settings.root_mount)
+                machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.master.AlluxioMaster"))
+                wait_for(
+                    "alluxio",
+                    lambda: alluxio.master_answers(place.address) and alluxio.leader_info(place.coordinators),
+                    300,
+                    "the Alluxio masters have no leader, or this one is not among them",
+                )
+                if settings.is_tiered:
+                    waiting.retry(alluxio.exempt_proxy_folder_from_sync, 50)
+                machine.start("alluxio-proxy", "presto", proxy)
+                waiting.retry(lambda: _mount_by_name(settings, place), 50)
+            else:
+                machine.start("alluxio", "presto", alluxio.command(shares.alluxio, "alluxio.worker.AlluxioWorker"))
+                machine.start("alluxio-proxy", "presto", proxy)
+                wait_for("alluxio", lambda: alluxio.worker_answers(place.address), 600, "the Alluxio worker does not answer")
+            wait_for("alluxio-proxy", alluxio.proxy_answers, 300, "the S3 interface of Alluxio does not answer")
+
+
+        def _format_journal(root_mount):
+
+            mark = paths.DATA / "root_mount"
+            if files.read(mark).removesuffix("\n") != root_mount:
+                files.remove(render.JOURNAL)
+                files.give("presto", render.JOURNAL)
+            if not any(render.JOURNAL.iterdir()):
+                alluxio.tool("alluxio.cli.Format", "MASTER")
+            files.write(mark, f"{root_mount}\n")
+
+
+        def _mount_by_name(settings, place):
+
+
+
+
+            path = settings.root.removeprefix("s3:/")
+            try:
+                if path in alluxio.mount_points(place.coordinators):
+                    return
+                if settings.folder:
+
+                    with tolerated("the folder above the mount was not made"):
+                        alluxio.tool("-Dalluxio.user.file.writetype.default=MUST_CACHE", SHELL, "mkdir", str(Path(path).parent))
+                alluxio.tool(SHELL, "mount", "--shared", path, f"s3a:/{path}/")
+            except NodeError as error:
+                raise NodeError(f"{settings.root_mount} cannot be mounted in Alluxio a second time: {error}") from None
+        EOF
+        cat >starburst_node/boot/configuration.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import json
+        import tempfile
+        import zipfile
+        from functools import partial
+        from pathlib import Path, PurePosixPath
+        from secrets import token_hex
+
+        from starburst_node import catalog_files
+        from starburst_node.access_files import AccessFiles
+        from starburst_node.boot import access as access_settings
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Download, S3Secrets
+        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.paths import S3_MAPPING, TRINO_DATA, TRINO_ETC, TRINO_UPLOADS
+        from starburst_node.render import access, catalogs, folder, prestodb_login, properties, trino, trino_cache
+        from starburst_node.render.memory import Shares
+        from starburst_node.render.text import tidy
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
+        from starburst_node.system import files, process, secrets, trust, waiting
+        from starburst_node.system.downloads import TIMEOUT, Downloads, shown
+        from starburst_node.system.log import log
+
+        SERVICE_USER = "presto"
+
+        MANY_CATALOGS = 20
+        LOGGERS = ("Bootstrap", "io.trino.bootstrap", "com.facebook.airlift.bootstrap")
+
+
+        def write(
+            node, settings, cluster, keys, shares, passwords
+        ):
+
+            (TRINO_ETC / "catalog").mkdir(parents=True, exist_ok=True)
+            present = {str(file.relative_to(TRINO_ETC)): files.read(file) for file in TRINO_ETC.rglob("*.properties")}
+            context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
+            listed = _list_of_catalogs(node, settings)
+            texts, unreadable = catalog_files.prepare(node.aws, context, listed)
+            own = {name: catalogs.file(context, name, lines) for name, lines in catalogs.own(context).items()}
+            variables = _variables(node, settings, keys) | json.loads(passwords.strip() or "{}")
+            of_cache = {S3_MAPPING.name: catalogs.s3_mapping(context)} if settings.has_alluxio else {}
+            if settings.has_trino_cache:
+                of_cache |= trino_cache.managers(cluster.engine, shares.cache)
+                variables |= trino_cache.variables(cluster.engine, shares.cache)
+            etc = {
+                **present,
+                **_of_server(node, settings, cluster, shares.trino),
+                **{f"catalog/{name}.properties": text for name, text in (own | texts).items()},
+                **of_cache,
+                "secrets.sh": catalogs.environment(variables),
+            }
+            if len(texts) > MANY_CATALOGS and settings.catalog_management == "dynamic":
+                etc["config.properties"] += "experimental.concurrent-startup=true\n"
+            has_relay = isinstance(settings, CoordinatorSettings) and settings.has_relay
+            if settings.catalog_secrets or settings.passwords or has_relay or not cluster.engine.resolves_secrets:
+
+                etc["log.properties"] = etc.get("log.properties", "") + properties.write(dict.fromkeys(LOGGERS, "WARN"))
+            of_user, executables = read_folder(node, settings)
+            of_user = folder.with_inline_properties(settings, of_user)
+            etc = folder.merge(settings, etc, of_user)
+            if ignored := folder.ignored(settings, of_user):
+                log.info("ignored in presto.%sConfiguration: %s", settings.role, ", ".join(ignored))
+            if not cluster.engine.resolves_secrets:
+                etc |= {name: catalog_files.with_secrets(etc[name], variables) for name in etc if name.startswith("catalog/")}
+            taken = None
+            if isinstance(settings, CoordinatorSettings):
+                shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
+                taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
+                if settings.ldap_url:
+                    etc[access.GROUP_PROVIDER] = access_settings.ldap_group_provider(node, settings)
+                if cluster.engine.distribution != "prestodb":
+                    etc = access_settings.etc_files(settings, etc, taken, shared_secret)
+                elif settings.login:
+                    etc |= prestodb_login.files(etc)
+            for name, text in etc.items():
+                files.write(TRINO_ETC / name, text, reader=SERVICE_USER, executable=name in executables)
+            if taken:
+                access_settings.take_list(node, taken)
+                if cluster.place.awaits_handover and isinstance(settings, CoordinatorSettings):
+                    access_settings.require_all_settings(settings, taken)
+            files.restrict(SERVICE_USER, TRINO_ETC)
+
+            files.give(SERVICE_USER, TRINO_ETC / "catalog", TRINO_DATA, TRINO_UPLOADS)
+            loaded = catalog_files.Loaded(listed, texts, unreadable=unreadable)
+            loaded.save(node.home)
+            return loaded
+
+
+        def _list_of_catalogs(node, settings):
+            if not settings.has_live_catalogs:
+                return settings.catalogs
+            with tolerated("the catalogs are left to the watch"):
+
+                listed = waiting.retry(lambda: secrets.read_list(node.aws, settings.catalogs), 30)
+                catalog_files.of_list(node.aws, listed)
+                return listed
+            return ""
+
+
+        def _of_server(node, settings, cluster, heap):
+            place, engine = cluster.place, cluster.engine
+            shared_secret = secrets.read(node.aws, settings.shared_secret)
+            of_trust = properties.lines(trust.java_options(node.aws, settings, engine.java))
+            etc = {
+                "node.properties": trino.node_properties(settings, place),
+                "jvm.config": trino.jvm_config(engine, heap) + of_trust,
+                "config.properties": trino.config_properties(settings, engine, place, shared_secret),
+            }
+            if settings.role == "worker" and engine.authorizes_shutdown:
+                user = f"drain-{token_hex(16)}"
+                files.write(node.home / "drain-user", user, reader="root")
+                etc |= access.of_worker(user)
+            if settings.exchange:
+                etc["exchange-manager.properties"] = trino.exchange_manager(settings, place.region, has_keys=cluster.has_keys)
+            if settings.license:
+                wanted = Download("presto.licenseUri", settings.license, settings.license_sha256)
+                etc["starburstdata.license"] = Downloads(node.aws, settings.mirror).text(wanted, node.home)
+            return etc
+
+
+        def _variables(node, settings, keys):
+            variables = {"S3_ACCESS": keys.access_key, "S3_SECRET": keys.secret_key}
+            for reference in filter(None, settings.catalog_secrets.split(",")):
+                name = f"CATALOG_{catalogs.digest(reference)}"
+                key = "username" if reference.endswith("#username") else "password"
+                try:
+                    variables[name] = waiting.retry(
+                        partial(secrets.read, node.aws, reference.removesuffix("#username"), key), 15
+                    )
+                except NodeError as error:
+                    variables[name] = ""
+                    node.report(f"catalogs: {reference}: {secrets.reason(error)}")
+            return variables
+
+
+        def read_folder(node, settings):
+
+            if not settings.configuration:
+                return {}, set()
+            wanted = Download(f"presto.{settings.role}Configuration", settings.configuration, settings.configuration_sha256)
+            with tempfile.TemporaryDirectory(dir=node.home) as private:
+                file = Path(private, "folder.zip")
+                Downloads(node.aws, settings.mirror).fetch(wanted, file)
+                if not zipfile.is_zipfile(file):
+                    raise NodeError(f"{wanted.input}: {shown(wanted.uri)} is not a zip archive")
+                with zipfile.ZipFile(file) as archive:
+                    entries = _below_etc(archive, wanted)
+                    texts = {name: tidy(archive.read(entry)) for name, entry in entries.items()}
+
+            return texts, {name for name, entry in entries.items() if entry.external_attr >> 16 & 0o100}
+
+
+        def _below_etc(archive, wanted):
+
+            names = {entry.filename.replace("\\", "/"): entry for entry in archive.infolist()}
+            parts = {name: PurePosixPath(name).parts for name in names}
+            inside = [name for name in names if parts[name][:1] == ("etc",) and ".." not in parts[name]]
+            if not inside:
+                raise NodeError(f"{wanted.input}: {shown(wanted.uri)} has no top-level etc/ folder")
+            return {"/".join(parts[name][1:]): names[name] for name in inside if not name.endswith("/")}
+
+
+        def run_script(node, settings):
+
+            if not settings.script:
+                return
+            wanted = Download("presto.bootstrapScript", settings.script, settings.script_sha256)
+            script = node.home / "user-script.sh"
+            files.write(script, Downloads(node.aws, settings.mirror).text(wanted, node.home), reader="root")
+            try:
+                with process.pipe_to(node.home / "node.log") as output:
+                    process.run("bash", script, settings.role, timeout=TIMEOUT, environment=node.aws.environment, output=output)
+            except process.ProcessError as error:
+                raise NodeError(f"{wanted.input} ended with status {error.status}") from None
+            finally:
+                script.unlink(missing_ok=True)
+
+
+        def leave_out_missing_agents():
+
+            kept = []
+            for option in files.read(TRINO_ETC / "jvm.config").splitlines():
+                agent = folder.agent(option)
+                if agent and not Path(agent).exists():
+                    log.info("jvm.config: the agent %s does not exist and is left out", agent)
+                else:
+                    kept.append(option)
+            files.write(TRINO_ETC / "jvm.config", properties.lines(kept), reader=SERVICE_USER)
+        EOF
+        cat >starburst_node/boot/metastore.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import contextlib
+        import tempfile
+
+        from starburst_node import paths, releases
+        from starburst_node.boot import storage
+        from starburst_node.boot.services import Services
+        from starburst_node.constants import METASTORE_PORT
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Download
+        from starburst_node.node import Node, tolerated
+        from starburst_node.paths import METASTORE
+        from starburst_node.render import java, metastore, properties
+        from starburst_node.settings import MetastoreSettings
+        from starburst_node.system import files, machine, probes, process, secrets, trust, versions, waiting, web
+        from starburst_node.system.downloads import Downloads
+        from starburst_node.system.log import log
+
+        USER = "metastore"
+        JAVA = 17
+
+        ALLUXIO_CLIENT = METASTORE / "alluxio-client.jar"
+        OPTIONS = METASTORE / "conf/java-options"
+
+
+        def boot(node, settings):
+            node.begin("installing packages")
+            installed = waiting.in_background(lambda: _install(Downloads(node.aws, settings.mirror), settings))
+            machine.install(machine.java_package(JAVA))
+            versions.log_in_background()
+            machine.add_user(USER, METASTORE)
+            installed.result()
+            storage.take_only_slot(node)
+            node.begin("preparing the database")
+            password = secrets.read(node.aws, settings.password_secret, "password")
+            site = metastore.site(settings, node.aws.region, password, secrets.of_s3(node.aws, settings))
+            files.write(METASTORE / "conf/metastore-site.xml", site, reader=USER)
+            files.write(METASTORE / "conf/sql", metastore.sqlline_login(settings, password), reader=USER)
+            files.write(OPTIONS, properties.lines(trust.java_options(node.aws, settings, JAVA)))
+            _prepare_database(settings)
+            node.begin("starting the metastore")
+            server = ("org.apache.hadoop.hive.metastore.HiveMetaStore", "-p", str(METASTORE_PORT))
+            machine.start("metastore", USER, _java(f"-Xmx{machine.memory_mib() // 2}m", *server))
+            Services().wait_for("metastore", probes.metastore_answers, 180, "the metastore does not answer")
+
+
+        def _install(downloads, settings):
+            if not METASTORE.is_dir():
+                new = METASTORE.with_suffix(".new")
+                archive, *jars = releases.pinned("metastore", "packages.mirrorUri")
+                downloads.unpack(archive, new)
+                for old in (*new.glob("lib/guava-19*"), *new.glob("lib/derby-10.10*")):
+                    old.unlink()
+                for jar in jars:
+                    downloads.fetch(jar, new / "lib" / jar.name)
+                new.rename(METASTORE)
+            if not ALLUXIO_CLIENT.exists():
+                [client] = releases.pinned("alluxio-client", "packages.mirrorUri")
+
+                with tolerated("tables at alluxio:// cannot be created"):
+                    downloads.ensure_listed(client, METASTORE)
+                    downloads.fetch(client, ALLUXIO_CLIENT)
+            if settings.metastore == "mysql" and settings.driver:
+                for old in METASTORE.glob("lib/mysql*"):
+                    old.unlink()
+                driver = Download("hiveMetastore.mysqlDriverUri", settings.driver, settings.driver_sha256)
+                downloads.fetch(driver, METASTORE / "lib/mysql.jar")
+
+
+        def _java(*arguments):
+            return [
+                f"{machine.java_home(JAVA)}/bin/java",
+                f"@{OPTIONS}",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-Dlog4j2.level=WARN",
+                "-Dderby.stream.error.field=java.lang.System.err",
+                "-cp",
+                f"{METASTORE}/conf:{METASTORE}/lib/*:{ALLUXIO_CLIENT}",
+                *java.OPENS,
+                *java.opens("java.net"),
+                *arguments,
+            ]
+
+
+        def _prepare_database(settings):
+
+            if settings.metastore == "standalone":
+                files.give(USER, paths.DATA)
+            else:
+                host, port = settings.metastore_host, metastore.port(settings)
+                waiting.until(lambda: web.listens(host, port), 60, f"hiveMetastore.host {host}:{port} cannot be reached")
+            dialect = metastore.DIALECTS[settings.metastore]
+            answer = _sql(metastore.schema_queries(dialect))
+            if "'tables','0'" in answer:
+                log.info("making the schema")
+                errors = [line for line in _sql(metastore.schema_creation(dialect)).splitlines() if line.startswith("Error")]
+                answer = properties.lines(errors) + _sql(metastore.schema_queries(dialect))
+            if problem := metastore.schema_problem(settings, answer):
+                raise NodeError(problem)
+
+
+        def _sql(statements):
+
+            script = METASTORE / "statements"
+            files.write(script, properties.lines(["!set outputformat csv", f"!properties {METASTORE}/conf/sql", *statements]))
+            command = _java("sqlline.SqlLine", "--silent=true", f"--run={script}")
+            with tempfile.TemporaryFile("w+", errors="replace") as output:
+                with contextlib.suppress(process.ProcessError):
+                    process.run(*command, user=USER, timeout=900, output=output)
+                output.seek(0)
+                return output.read()
+        EOF
+  NodeScript6C:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/boot/preparation.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        from functools import partial
+        from pathlib import Path
+
+        from starburst_node import engines, paths, releases
+        from starburst_node.boot import topology
+        from starburst_node.engines.base import Engine
+        from starburst_node.facts import Download
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import files, machine, network
+        from starburst_node.system.alluxio import JAVA
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.downloads import Downloads
+        from starburst_node.system.log import log
+        from starburst_node.system.waiting import in_background, retry
+
+
+        class Preparation:
+            def __init__(self, aws, settings):
+                unpack = partial(_unpack, Downloads(aws, settings.mirror))
+                trino, alluxio = releases.trino_package(settings), releases.alluxio_package(settings)
+                self._settings = settings
+                is_chosen = bool(settings.version or settings.presto or settings.distribution == "prestodb")
+                self._packages = [in_background(lambda: unpack(trino, paths.TRINO, is_chosen=is_chosen))]
+                if settings.has_alluxio:
+                    self._packages.append(
+                        in_background(lambda: unpack(alluxio, paths.ALLUXIO, is_chosen=bool(settings.alluxio)))
+                    )
+                self.topology = in_background(lambda: retry(lambda: topology.read(aws), 60))
+
+            def install(self):
+
+                javas = {JAVA} if self._settings.has_alluxio else set()
+                if self._settings.version:
+                    javas.add(releases.trino(self._settings.version).java)
+                proxy = ["haproxy"] if self._settings.role == "coordinator" else []
+
+                machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl", *proxy)
+                machine.add_user("presto", paths.HOME)
+                network.allow_low_ports()
+                for package in self._packages:
+                    package.result()
+                engine = engines.detect(file.name for file in paths.TRINO.glob("lib/*"))
+                log.info("the package contains %s", engine.title)
+                engine.check(self._settings)
+                if engine.java not in javas:
+                    machine.install(machine.java_package(engine.java))
+                return engine
+
+
+        def _unpack(downloads, package, target, *, is_chosen):
+
+            mark = target / ".package"
+            if not target.is_dir() or (is_chosen and files.read(mark).strip() != package.uri):
+                downloads.unpack(package, target)
+                files.write(mark, f"{package.uri}\n", reader="root")
+        EOF
+        cat >starburst_node/boot/root_mount.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import json
+
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import S3Secrets
+        from starburst_node.node import tolerated
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import s3
+        from starburst_node.system.aws import Aws
+
+
+        def region(aws, settings, keys):
+
+            if settings.s3_endpoint:
+                return ""
+            for call, name in (("head-bucket", "BucketRegion"), ("get-bucket-location", "LocationConstraint")):
+                with tolerated(f"{call} did not name the region of the root mount"):
+                    printed = s3.run(aws, settings, keys, 60, "s3api", call, f"--bucket={settings.bucket}", "--output=json")
+                    if name in (answer := json.loads(printed or "{}")):
+
+                        return str({None: "us-east-1", "EU": "eu-west-1"}.get(answer[name], answer[name]))
+            return ""
+
+
+        def prepare(aws, settings, keys):
+
+            probe = f"{settings.folder}/.starburst-{aws.instance}".removeprefix("/")
+            calls = [("put-object", "key", probe), ("list-objects-v2", "prefix", probe), ("delete-object", "key", probe)]
+            if settings.folder:
+
+                calls.append(("put-object", "key", f"{settings.folder}/"))
+            try:
+                for call, option, key in calls:
+                    s3.run(aws, settings, keys, 300, "s3api", call, f"--bucket={settings.bucket}", f"--{option}={key}")
+            except NodeError as error:
+                cause = str(error).rpartition(": ")[2]
+                raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None
+        EOF
+        cat >starburst_node/boot/run.py <<'EOF'
+
+
+        import sys
+        import time
+
+        from starburst_node import paths, settings
+        from starburst_node.boot import metastore, services, superset, trino
+        from starburst_node.boot.preparation import Preparation
+        from starburst_node.constants import CACHE_PORT, PROXY_FIRST_PORT
+        from starburst_node.errors import NodeError, ServiceError
+        from starburst_node.node import Node, tolerated
+        from starburst_node.render import agent
+        from starburst_node.system import files, machine, network, process, waiting
+        from starburst_node.system.log import log
+
+        AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
+
+        PAUSE_BEFORE_REPLACEMENT = 120
+
+        HIGH_PORTS = range(PROXY_FIRST_PORT, CACHE_PORT + 1)
+
+
+        def run(node, text):
+            try:
+                _boot(node, text)
+            except Exception as error:
+                if not isinstance(error, NodeError):
+                    log.exception("the boot met an unexpected error")
+                of_node = files.tail(node.home / "node.log", services.LOG_BYTES)
+                node.report(f"boot failed: {node.step}: {error}")
+                node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)
+                if not _signal(node, "FAILURE"):
+                    time.sleep(PAUSE_BEFORE_REPLACEMENT)
+                    node.ask_for_replacement()
+                return 1
+            node.report("ready")
+            _signal(node, "SUCCESS")
+            return 0
+
+
+        def _signal(node, status):
+
+            with tolerated("the groups were not read"):
+                groups = node.aws.groups(30)
+                own = node.aws.own_group(groups)
+                if any(
+                    one.resource == own.resource and one.generation > own.generation and not one.is_deleting for one in groups
+                ):
+                    return False
+            return node.signal(status)
+
+
+        def _boot(node, text):
+            with tolerated("the ports of the services are not reserved"):
+                network.reserve_ports(*HIGH_PORTS)
+            configured = waiting.in_background(node.aws.use_classic_transfers)
+            node.report("booting")
+            with tolerated("`aws s3` keeps its default transfer client"):
+                configured.result()
+            for folder in (paths.RUN, paths.LOGS):
+                folder.mkdir(parents=True, exist_ok=True)
+
+            _start_watch()
+            node.begin("reading the configuration")
+            own = settings.parse(text)
+            if isinstance(own, settings.TrinoSettings):
+                preparation = Preparation(node.aws, own)
+                _start_agent(node, own)
+                trino.boot(node, own, preparation)
+            elif isinstance(own, settings.MetastoreSettings):
+                _start_agent(node, own)
+                metastore.boot(node, own)
+            elif isinstance(own, settings.SupersetSettings):
+                _start_agent(node, own)
+                superset.boot(node, own)
+            files.write(node.home / "booted", "")
+
+
+        def _start_watch():
+            script = f'#!/bin/sh\ncd {paths.HOME} && exec {sys.executable} -m starburst_node "$@"\n'
+            files.write(paths.COMMAND, script, executable=True)
+            machine.start(services.WATCH, "root", [str(paths.COMMAND), "watch"])
+            machine.enable(services.WATCH)
+
+
+        def _start_agent(node, own):
+            node.begin("starting the log agent")
+            machine.install("amazon-cloudwatch-agent")
+            files.link(paths.LOGS / "node.log", node.home / "node.log")
+            group = waiting.retry(node.aws.own_group, 60).name if own.metrics else ""
+            for name, text in agent.files(own, node.aws.instance, group).items():
+                files.write(node.home / name, text)
+            process.run(AGENT, "-a", "fetch-config", "-m", "ec2", "-s", "-c", f"file:{node.home}/agent.json")
+        EOF
+        cat >starburst_node/boot/s3_routes.py <<'EOF'
+
+
+
+
+
+        from __future__ import annotations
+
+        import re
+        import tempfile
+        import zipfile
+        from pathlib import Path
+
+        from starburst_node import paths
+        from starburst_node.engines.base import Engine
+        from starburst_node.preload import routes
+        from starburst_node.render import properties
+        from starburst_node.system import files, machine, process
+        from starburst_node.system.log import log
+
+        SOURCE = Path(process.__file__).with_name("AlluxioRoutes.java")
+        JAR = "starburst-alluxio-routes.jar"
+        PLUGINS = ("hive", "hive-hadoop2", "iceberg")
+
+        OWN_ACCESS = re.compile(
+            r"(?m)^\s*(hive\.s3\.(?:iam-role|security-mapping|kms-key-id|sse\.enabled|encryption-materials-provider))"
+        )
+
+
+        def remove():
+
+            for jar in paths.TRINO.glob(f"plugin/**/{JAR}"):
+                jar.unlink()
+
+
+        def install(engine, region, access_key):
+            folders = [jar.parent for name in PLUGINS for jar in paths.TRINO.glob(f"plugin/{name}/**/*aws-java-sdk-s3-*.jar")]
+            if obstacle := _obstacle(region, access_key) if folders else "no connector has version 1 of the AWS SDK":
+                log.info("nothing is read through Alluxio: %s", obstacle)
+                return
+            with tempfile.TemporaryDirectory() as classes:
+                javac = (machine.java_home(engine.java) / "bin/java", "com.sun.tools.javac.Main", "-proc:none")
+                libraries = ":".join(map(str, [*folders[0].glob("*.jar"), *paths.TRINO.glob("lib/*jackson*.jar")]))
+                process.run(*javac, "-cp", libraries, "-d", classes, SOURCE, timeout=300)
+                for folder in folders:
+                    with zipfile.ZipFile(folder / JAR, "w") as jar:
+                        jar.write(Path(classes, f"{SOURCE.stem}.class"), f"{SOURCE.stem}.class")
+                        jar.writestr("com/amazonaws/global/handlers/request.handler2s", f"{SOURCE.stem}\n")
+
+
+        def _obstacle(region, access_key):
+            for file in paths.TRINO_ETC.glob("catalog/*.properties"):
+                if found := OWN_ACCESS.search(files.read(file)):
+                    return f"the catalog {file.stem} sets {found[1]}"
+                key = properties.unescape(properties.read(files.read(file)).get("hive.s3.aws-access-key", ""))
+                if key not in ("", "${ENV:S3_ACCESS}", "presto", access_key):
+                    return f"the catalog {file.stem} has its own access key"
+            return "" if routes.is_generated(files.read(paths.S3_MAPPING), region) else "s3.json was replaced"
+        EOF
+        cat >starburst_node/boot/services.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import time
+        from collections.abc import Callable
+
+        from starburst_node import paths
+        from starburst_node.errors import ServiceError
+        from starburst_node.render import log_excerpt
+        from starburst_node.system import files, machine
+
+        WATCH = "starburst-watch"
+        CHECK_SECONDS = 2
+        PAUSE = 0.25
+        LOG_BYTES = 2**18
+
+
+        def log_of(service):
+
+            return files.tail(paths.LOGS / f"{service}.log", LOG_BYTES)
+
+
+        def wait_for(service, poll, seconds, otherwise):
+
+            deadline = time.monotonic() + seconds
+            while not poll():
+                if time.monotonic() >= deadline:
+                    raise ServiceError(service, f"{otherwise}; its log: {log_excerpt.cause(log_of(service))}")
+                time.sleep(PAUSE)
+
+
+        class Services:
+
+
+            def __init__(self, repair= lambda _: False):
+
+                self._repair = repair
+                self._check_at = 0.0
+
+            def wait_for(self, service, poll, seconds, otherwise):
+                def checked():
+                    answer = poll()
+                    if answer or time.monotonic() >= self._check_at:
+                        self.check()
+                    return answer
+
+                wait_for(service, checked, seconds, otherwise)
+
+            def check(self):
+                self._check_at = time.monotonic() + CHECK_SECONDS
+
+                for service in [one for one in machine.started if one != WATCH]:
+                    if not (ending := machine.ending(service)):
+                        continue
+                    if not self._repair(service):
+                        raise ServiceError(service, f"{service} {ending}: {log_excerpt.cause(log_of(service))}")
+                    machine.restart(service)
+        EOF
+        cat >starburst_node/boot/storage.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import re
+        import shutil
+        from pathlib import Path
+
+        from starburst_node import paths
+        from starburst_node.access_files import SAVED
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Slot
+        from starburst_node.node import Node
+        from starburst_node.render.alluxio import JOURNAL
+        from starburst_node.settings import WorkerSettings
+        from starburst_node.system import disks, files, network, waiting
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.log import log
+
+        SLOT_DEVICE = "/dev/sdj"
+        WORKER_DEVICE = "/dev/sdf"
+
+        ERROR_SECONDS = 30
+
+
+        def take_slot(aws, slots, seconds):
+
+
+            def attach():
+                errors = []
+                for slot in slots:
+                    try:
+
+                        if slot.address not in network.devices():
+                            aws.attach_interface(slot)
+                        return slot
+                    except NodeError as error:
+                        if not re.search("InvalidNetworkInterface.InUse|in use", str(error)):
+                            errors.append(NodeError(f"the interface {slot.interface} cannot be attached: {error}"))
+                if errors:
+                    raise errors[0]
+                return None
+
+            slot = waiting.until(lambda: waiting.retry(attach, ERROR_SECONDS), seconds, "no slot is free", pause=5)
+            if slot.volume and not paths.DATA.is_mount():
+                mount_slot_volume(aws, slot.volume)
+            log.info("took slot %s with address %s", slot.interface, slot.address)
+            return slot
+
+
+        def take_only_slot(node):
+
+            node.begin("taking the slot")
+            if slots := node.aws.slots(node.aws.groups(), node.aws.member.resource):
+                take_slot(node.aws, slots, 600)
+
+
+        def mount_slot_volume(aws, volume):
+            try:
+                waiting.retry(lambda: aws.attach_volume(volume, SLOT_DEVICE), 120)
+            except NodeError as error:
+                raise NodeError(f"volume {volume} cannot be attached: {error}") from None
+            disks.mount_volume(volume, SLOT_DEVICE, paths.DATA)
+
+
+        def forget_earlier_generation(group_created):
+
+            mark = paths.DATA / "group"
+            if files.read(mark) != group_created:
+                files.remove(JOURNAL)
+                SAVED.unlink(missing_ok=True)
+                files.write(mark, group_created)
+
+
+        def mount_cache(aws, settings, memory):
+
+            folders = cache_folders(aws, settings)
+            if settings.storage != "memory":
+                return {folder: settings.share_of_disk(files.free_mib(folder)) for folder in folders}
+
+            disks.mount_memory(memory + settings.share_of_alluxio(memory) // 16, paths.RAMDISK)
+            files.give("presto", paths.RAMDISK)
+            return {paths.RAMDISK: memory}
+
+
+        def cache_folders(aws, settings):
+
+            mounts = []
+            if settings.volume:
+                mounts.append(Path("/data"))
+                disks.mount_volume(aws.volume_at(WORKER_DEVICE), WORKER_DEVICE, mounts[0])
+            elif settings.storage == "instanceStore":
+                devices = disks.instance_store()
+                if len(devices) > 1 and settings.has_trino_cache:
+
+                    devices = [disks.stripe(devices)]
+                for number, device in enumerate(devices):
+                    mounts.append(Path(f"/data{number or ''}"))
+                    disks.mount(device, mounts[-1])
+                if not mounts:
+                    raise NodeError(
+                        "the instance type has no instance store: alluxio.workerStorage.medium cannot be instanceStore"
+                    )
+            folders = [mount / "alluxio" for mount in mounts]
+            if folders:
+                files.give("presto", *folders)
+                shutil.chown(mounts[0], "presto")
+            return folders
+        EOF
+        cat >starburst_node/boot/superset.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import contextlib
+        import hashlib
+        import json
+        from functools import partial
+        from pathlib import Path
+        from secrets import token_urlsafe
+
+        from starburst_node import releases, tables
+        from starburst_node.boot import storage, topology
+        from starburst_node.boot.services import Services
+        from starburst_node.constants import SUPERSET_ARCHIVE
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Download
+        from starburst_node.node import Node
+        from starburst_node.paths import DATA, HOME, SUPERSET
+        from starburst_node.render import log_excerpt, properties, superset
+        from starburst_node.settings import SupersetSettings
+        from starburst_node.system import files, machine, probes, process, secrets, trust, versions, waiting
+        from starburst_node.system.downloads import Downloads
+        from starburst_node.system.log import log, redact
+
+        USER = "superset"
+        WANTED = ("apache-superset==6.1.0", "trino[sqlalchemy]==0.337.0", "rich", "cachetools")
+
+        DAY = "2026-05-14"
+
+        LIST_SHA256 = "504f9234f28ec5a72bad6daf8e4207b8a8dcd74157c6755638ef45a04b07398b"
+
+        RESOLVER = (
+            "uv==0.13.9"
+            " --hash=sha256:d7f459fe4fd247d830351c75686d3996ace3c6f3f728eb0e85a30b7ada0cef19"
+            " --hash=sha256:5435c5ce14a56431208ca0996416d310f1598e8c2c8ba707688985a16bb82dbe"
+        )
+        ENVIRONMENT = {"SUPERSET_CONFIG_PATH": f"{SUPERSET}/config.py"}
+
+        _pip_install = partial(process.run, SUPERSET / "bin/pip", "install", "-q", timeout=1800)
+        _uv = partial(process.run, SUPERSET / "bin/uv", "-q", "pip", timeout=1800)
+
+
+        def boot(node, settings):
+            node.begin("installing packages")
+            machine.install("python3.11")
+            versions.log_in_background()
+            machine.add_user(USER, DATA)
+            try:
+                _install(Downloads(node.aws, settings.mirror), settings)
+            except process.ProcessError as error:
+                raise _failed("the packages of Superset cannot be installed", error) from None
+            if not settings.is_for_trino:
+                _install_presto_driver(Downloads(node.aws, settings.mirror))
+            storage.take_only_slot(node)
+            node.begin("preparing Superset")
+            try:
+                _prepare(node, settings)
+            except process.ProcessError as error:
+                raise _failed("the database of Superset cannot be prepared", error) from None
+            node.begin("starting Superset")
+            options = ("-k", "gthread", "-w", "2", "--threads", "16", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
+            command = [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"]
+            machine.start("superset", USER, command, ENVIRONMENT | _trust(node, settings))
+            Services().wait_for("superset", probes.superset_answers, 180, "Superset does not answer")
+
+
+        def _trust(node, settings):
+
+            if not (own := trust.fetch(node.aws, settings)):
+                return {}
+            public = process.run(SUPERSET / "bin/python", "-m", "certifi", "--contents")
+            files.write(SUPERSET / "trusted.pem", public + properties.lines(own))
+            return {"REQUESTS_CA_BUNDLE": f"{SUPERSET}/trusted.pem"}
+
+
+        def _failed(reason, error):
+            output = redact(error.output)
+            log.info("%s", properties.lines(output.splitlines()[-20:]))
+            return NodeError(f"{reason}: {log_excerpt.cause(output)}")
+
+
+        def _install(downloads, settings):
+            if (SUPERSET / ".package").exists():
+                return
+            process.run("python3.11", "-m", "venv", "--clear", SUPERSET, timeout=600)
+            if settings.mirror:
+                archive = Download("packages.mirrorUri", SUPERSET_ARCHIVE, settings.superset_sha256)
+                downloads.unpack(archive, HOME / "wheels", top_folders=0)
+                _pip_install("--no-index", "--find-links", HOME / "wheels", *WANTED)
+                files.remove(HOME / "wheels")
+            else:
+                waiting.retry(_install_from_pypi, 30)
+            files.write(SUPERSET / ".package", "")
+
+
+        def _install_presto_driver(downloads):
+
+            source, wheel = releases.pinned("pyhive", "packages.mirrorUri")
+            downloads.unpack(source, SUPERSET / "pyhive")
+            downloads.fetch(wheel, SUPERSET / wheel.name)
+            _pip_install("--no-index", "--no-deps", SUPERSET / wheel.name)
+            files.write(SUPERSET / "lib/python3.11/site-packages/pyhive.pth", f"{SUPERSET}/pyhive\n")
+
+
+        def _install_from_pypi():
+            file = SUPERSET / "list"
+            files.write(file, RESOLVER)
+            _pip_install("--require-hashes", "-r", file)
+            options = ("--no-deps", "--python-version", "3.11", "--generate-hashes", "--no-header", "--no-annotate")
+            pins = properties.lines(pin for [pin] in tables.rows("superset"))
+            listed = _uv("compile", "--exclude-newer", DAY, *options, "-", stdin=pins)
+            if hashlib.sha256(listed.encode()).hexdigest() != LIST_SHA256:
+                raise NodeError("the packages of Superset cannot be installed: those on PyPI differ from the tested ones")
+            files.write(file, listed)
+            _uv("install", "--exclude-newer", DAY, "--require-hashes", "-r", file, environment={"VIRTUAL_ENV": str(SUPERSET)})
+
+
+        def _prepare(node, settings):
+            groups = node.aws.groups()
+            address = topology.client_address(groups, node.aws.slots(groups, "Coordinators"))
+            uri = superset.connection(settings, address)
+            if name := settings.https.partition(":")[0]:
+
+                with Path("/etc/hosts").open("a") as hosts:
+                    hosts.write(f"{address} {name}\n")
+            files.give(USER, DATA)
+            if not _read(DATA / "key"):
+                files.write_as(USER, DATA / "key", token_urlsafe(42))
+            files.write(SUPERSET / "config.py", superset.config())
+            run = partial(process.run, "env", f"HOME={DATA}", user=USER, environment=ENVIRONMENT, timeout=1800)
+            run(SUPERSET / "bin/superset", "db", "upgrade")
+            run(SUPERSET / "bin/superset", "init")
+            passwords = json.dumps([secrets.read(node.aws, one) for one in (settings.password_secret, settings.login_secret)])
+
+            script = ("-P", Path(__file__).with_name("superset_admin.py"))
+            run(SUPERSET / "bin/python", *script, uri, _read(DATA / "connection"), stdin=passwords)
+            files.write_as(USER, DATA / "connection", f"{uri}\n")
+
+
+        def _read(file):
+
+            with contextlib.suppress(process.ProcessError):
+                return process.run("cat", file, user=USER).strip()
+            return ""
+        EOF
+        cat >starburst_node/boot/superset_admin.py <<'EOF'
+
+
+
+
+
+
+        import json
+        import sys
+
+        from superset.app import create_app
+
+        connection, former_connection = sys.argv[1:]
+        password, trino_password = json.load(sys.stdin)
+
+        with create_app().app_context():
+
+            from superset import db, security_manager
+            from superset.models.core import Database
+
+            if admin := security_manager.find_user("admin"):
+                security_manager.reset_password(admin.id, password)
+            else:
+                role = security_manager.find_role("Admin")
+                security_manager.add_user("admin", "Admin", "Admin", "admin@localhost", role, password)
+            database = db.session.query(Database).filter_by(database_name="Presto").first()
+
+            if not database or database.sqlalchemy_uri == former_connection:
+                database = database or Database(database_name="Presto")
+                database.set_sqlalchemy_uri(connection)
+                database.password = trino_password or None
+                extra = json.loads(database.extra or "{}")
+                arguments = extra.setdefault("engine_params", {}).setdefault("connect_args", {})
+
+                used, other = ("http_scheme", "protocol") if connection.startswith("trino:") else ("protocol", "http_scheme")
+                arguments[used] = "https" if trino_password else "http"
+                arguments.pop(other, None)
+                database.extra = json.dumps(extra)
+                db.session.add(database)
+            db.session.commit()
+        EOF
+        cat >starburst_node/boot/topology.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        from dataclasses import dataclass
+
+        from starburst_node.facts import Slot
+        from starburst_node.system.aws import Aws, Group
+
+
+        @dataclass(frozen=True)
+        class Topology:
+            group: Group
+            slots: list[Slot]
+
+            other_slots: list[Slot]
+            metastore_address: str
+
+            client_address: str
+            awaits_handover: bool
+
+
+        def read(aws):
+            groups = aws.groups()
+            own = aws.own_group(groups)
+            slots = aws.slots(groups, "Coordinators", own.generation)
+            others = aws.slots(groups, "Coordinators", own.generation - 1) if own.generation else []
+            metastore = next((slot.address for slot in aws.slots(groups, "Metastore")), "")
+            address = client_address(groups, slots)
+            return Topology(own, slots, others, metastore, address, bool(others) and not aws.holder(address, slots))
+
+
+        def client_address(groups, slots):
+
+            tags = (group.tags.get("starburst:address", "") for group in groups)
+            return next(filter(None, [*tags, *(slot.second_address for slot in slots)]), "")
+        EOF
+  NodeScript6D:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/boot/trino.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import contextlib
+        import sys
+        from concurrent.futures import Future
+        from dataclasses import replace
+        from functools import partial
+        from pathlib import Path
+
+        from starburst_node import catalog_files, paths
+        from starburst_node.blue_green import stage, worker
+        from starburst_node.boot import alluxio, configuration, root_mount, s3_routes, services, storage, trino_cache
+        from starburst_node.boot.preparation import Preparation
+        from starburst_node.boot.topology import Topology
+        from starburst_node.constants import CATALOGS_TAG
+        from starburst_node.decide.catalogs import disabled, refused
+        from starburst_node.engines.base import Engine
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Place, S3Secrets
+        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.proxy import service as proxy
+        from starburst_node.proxy.client_path import ClientPath
+        from starburst_node.relay import service as relay
+        from starburst_node.render import catalogs, log_excerpt, memory, properties
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
+        from starburst_node.system import files, machine, network, secrets, versions, waiting, web
+        from starburst_node.system.alluxio import leader_info
+
+
+        SLOT_SECONDS = 3600
+        START_SECONDS = 600
+        DHCP_SECONDS = 120
+
+
+        def boot(node, settings, preparation):
+
+            node.begin("installing packages")
+            keys = waiting.retry(lambda: secrets.of_s3(node.aws, settings), 30)
+            root_region = waiting.in_background(lambda: root_mount.region(node.aws, settings, keys))
+            engine = preparation.install()
+            versions.log_in_background()
+            node.begin("finding the coordinators")
+            found = preparation.topology.result()
+            place = replace(_find_place(node, settings, found), root_region=root_region.result())
+            if place.awaits_handover:
+                _prepare_handover(node, settings, place)
+            node.begin("configuring")
+            shares = memory.share(settings, machine.memory_mib())
+            cluster = Cluster(place, engine, found.slots, has_keys=bool(keys.access_key))
+
+            of_catalogs, _, of_alluxio = secrets.read(node.aws, settings.passwords).partition("\n")
+            sizes = storage.mount_cache(node.aws, settings, shares.cache) if isinstance(settings, WorkerSettings) else {}
+            if settings.has_alluxio:
+                alluxio.configure(node, settings, place, keys, sizes, of_alluxio)
+            if settings.has_trino_cache:
+                shares = replace(shares, cache=trino_cache.prepare(settings, sizes))
+            loaded = configuration.write(node, settings, cluster, keys, shares, of_catalogs)
+
+            if settings.role == "coordinator" and (
+                settings.catalog_management == "dynamic" or settings.is_tiered or place.generation
+            ):
+                _serve_workers(node, place, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
+            node.begin("running the bootstrap script")
+            configuration.run_script(node, settings)
+            configuration.leave_out_missing_agents()
+            s3_routes.remove()
+            if settings.has_alluxio and "native-s3" not in engine.file_systems:
+                s3_routes.install(engine, place.region, keys.access_key)
+            if isinstance(settings, CoordinatorSettings) and settings.has_relay:
+                relay.start(cluster.trino(settings))
+            if isinstance(settings, CoordinatorSettings):
+                node.begin("starting the proxy")
+                engine_config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+                proxy.start(settings, place, engine_config, files.read(paths.KEYSTORE))
+                ClientPath(settings, place).wait()
+            storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares))
+            _start(engine)
+            started = services.Services(lambda service: service == "presto" and _leave_out_refused(node, loaded))
+            hold_until(started, storage_answers, settings.port)
+            node.begin(f"starting {engine.title}")
+            started.wait_for("presto", cluster.trino(settings).is_ready, START_SECONDS, f"{engine.title} does not answer")
+            _report_catalogs(node, settings, loaded)
+            cluster.save(node.home)
+            if isinstance(settings, CoordinatorSettings):
+                node.begin("trying the clients' path")
+                ClientPath(settings, place).wait()
+                with tolerated("the clients' address is left to the watch"):
+                    _answer_clients(node, cluster)
+            else:
+                node.begin("registering")
+                _wait_for_registration(started, settings, cluster)
+                if place.awaits_handover:
+                    node.begin("checking")
+                    node.report("waiting for the checks")
+                    worker.wait_for_checks(started, place)
+
+
+        def _find_place(node, settings, found):
+            address = waiting.retry(lambda: node.metadata.get("local-ipv4"), 60)
+            if settings.role == "coordinator" and found.slots:
+                node.begin("taking a slot")
+                address = storage.take_slot(node.aws, found.slots, SLOT_SECONDS).address
+                device = waiting.until(lambda: network.devices().get(address), DHCP_SECONDS, f"{address} does not appear")
+                with tolerated("a handover can interrupt new connections for a moment"):
+                    network.keep_lease(device)
+                if found.group.generation:
+                    storage.forget_earlier_generation(found.group.created)
+            coordinators = tuple(slot.address for slot in found.slots) or (address,)
+            return Place(
+                node.aws.instance,
+                node.aws.region,
+                address,
+                coordinators,
+                found.client_address or coordinators[0],
+                found.metastore_address,
+                generation=found.group.generation,
+                old_coordinators=tuple(slot.address for slot in found.other_slots),
+                awaits_handover=found.awaits_handover,
+            )
+
+
+        def _prepare_handover(node, settings, place):
+            node.begin("preparing the handover")
+            if settings.role == "worker":
+                worker.redirect_to_own_coordinator(place)
+                return
+
+            waiting.retry(node.aws.stack, 60)
+            if settings.internal_tls:
+
+                network.list_address(place.client_address)
+
+
+        def _serve_workers(node, place, listed):
+            catalog_files.offer(node.home, listed)
+            stage.publish(node.home, stage.UNCHECKED if place.awaits_handover else stage.COMPLETE)
+            machine.start("catalogs", "presto", [str(paths.COMMAND), "catalogs"])
+
+
+        def _start_storage(node, settings, place, keys, shares):
+            if settings.role == "coordinator":
+                node.begin("asking the under-store and the metastore")
+                root_mount.prepare(node.aws, settings, keys)
+                _wait_for_metastore(settings, place)
+            if settings.has_alluxio:
+                node.begin("starting Alluxio")
+                alluxio.start(settings, place, shares)
+
+
+        def hold_until(started, storage_answers, port):
+
+
+
+
+            started.wait_for(
+                "presto",
+                lambda: storage_answers.done() or web.listens("127.0.0.1", port),
+                SLOT_SECONDS,
+                "the query engine does not start",
+            )
+            if storage_answers.done() and not storage_answers.exception():
+                return
+            with tolerated("the query engine was not paused"):
+                machine.kill("presto", "STOP")
+            started.wait_for("alluxio", storage_answers.done, SLOT_SECONDS, "Alluxio does not start")
+            storage_answers.result()
+            with tolerated("the query engine was not resumed"):
+                machine.kill("presto", "CONT")
+
+
+        def _wait_for_metastore(settings, place):
+            if settings.metastore in ("none", "glue"):
+                return
+            host, port = catalogs.metastore(settings, place)
+
+            seconds = 60 if settings.metastore == "external" else START_SECONDS
+            waiting.until(lambda: web.listens(host, port), seconds, f"hiveMetastore: nothing answers at {host}:{port}")
+
+
+        def _start(engine):
+            java = machine.java_home(engine.java)
+            steps = (
+
+                f"rm -f {paths.TRINO_DATA}/var/run/launcher.pid",
+                f". {paths.TRINO_ETC}/secrets.sh",
+                f"exec {paths.TRINO}/bin/launcher run",
+            )
+
+            commands = paths.HOME / "bin"
+            commands.mkdir(exist_ok=True)
+            files.link(commands / "python", Path(sys.executable))
+            environment = {"JAVA_HOME": str(java), "PATH": f"{java}/bin:{commands}:/usr/bin:/bin", "LANG": "C.UTF-8"}
+            machine.start("presto", "presto", ["/bin/bash", "-c", "; ".join(steps)], environment)
+
+
+        def _leave_out_refused(node, loaded):
+
+            log = services.log_of("presto")
+            names = refused(log) & (catalog_files.of_list(node.aws, loaded.listed).keys() - loaded.left_out.keys())
+            for name in names:
+                files.remove_as("presto", catalog_files.path(name))
+                loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(log) if len(names) == 1 else "it does not load")
+            return bool(names)
+
+
+        def _report_catalogs(node, settings, loaded):
+
+            for name, entry in disabled(files.read(paths.LOGS / "presto.log")).items():
+                if name in loaded.texts:
+                    loaded.refused[name] = catalogs.short_cause(log_excerpt.cause(f"ERROR{entry}"))
+            loaded.save(node.home)
+            for name, cause in list(loaded.left_out.items())[:3]:
+                node.report(f"catalogs.{name} is left out: {cause}")
+            if settings.role == "coordinator" and loaded.listed and not settings.has_live_catalogs:
+                report = loaded.report(node.aws, f"{loaded.listed}|")
+                with tolerated("the catalogs were not reported"):
+                    waiting.retry(lambda: node.aws.tag(CATALOGS_TAG, report), 30)
+
+
+        def _wait_for_registration(started, settings, cluster):
+            place, server = cluster.place, cluster.trino(settings)
+
+            def lists_this_worker():
+
+                with contextlib.suppress(NodeError):
+                    return place.address in server.workers(place.client_address)
+                return False
+
+            def is_known():
+                return lists_this_worker() and (
+                    not settings.has_alluxio or f'"{place.address}"' in leader_info(place.coordinators)
+                )
+
+            answers = partial(server.answers, place.client_address)
+            started.wait_for("presto", answers, START_SECONDS, f"the coordinator at {place.client_address} does not answer")
+            who = "coordinator and Alluxio master do" if settings.has_alluxio else "the coordinator does"
+            started.wait_for("presto", is_known, START_SECONDS, f"{who} not know this worker")
+
+
+        def _answer_clients(node, cluster):
+
+            place = cluster.place
+            device = network.devices().get(place.address)
+            if device and place.client_address != place.address and place.client_address in node.metadata.addresses(device.mac):
+                network.add_address(place.client_address, device)
+        EOF
+        cat >starburst_node/boot/trino_cache.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        from pathlib import Path
+
+        from starburst_node import paths
+        from starburst_node.render import alluxio, trino_cache
+        from starburst_node.settings import TrinoSettings, WorkerSettings
+        from starburst_node.system import files
+
+
+        def prepare(settings, sizes):
+
+            size = _of_worker(settings, sizes) if isinstance(settings, WorkerSettings) else _of_coordinator(settings)
+
+            paths.CACHE.chmod(0o700)
+            return size
+
+
+        def _of_coordinator(settings):
+            if not settings.has_alluxio:
+
+                files.remove(alluxio.JOURNAL)
+            files.give("presto", paths.CACHE)
+            return trino_cache.OF_COORDINATOR
+
+
+        def _of_worker(settings, sizes):
+            [(folder, size)] = sizes.items()
+            if settings.has_alluxio:
+                folder /= "trino"
+                files.give("presto", folder)
+            files.link(paths.CACHE, folder)
+            return size - settings.share_of_alluxio(size)
+        EOF
+        cat >starburst_node/catalog_files.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import contextlib
+        import json
+        from collections.abc import Iterable, Mapping
+        from dataclasses import asdict, dataclass, field
+        from functools import partial
+        from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
+        from pathlib import Path
+
+        from starburst_node.errors import NodeError
+        from starburst_node.paths import CACHE, TRINO_ETC
+        from starburst_node.render import catalogs, properties
+        from starburst_node.system import files, secrets, waiting
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.downloads import long_list
+        from starburst_node.system.log import log, redact
+
+
+        LIST_PORT = 39998
+
+
+        @dataclass
+        class Loaded:
+
+
+            listed: str
+            texts: dict[str, str]
+            has_reported: bool = False
+
+            unsent_report: str = ""
+
+            refused: dict[str, str] = field(default_factory=dict)
+            unreadable: dict[str, str] = field(default_factory=dict)
+
+            silent: dict[str, str] = field(default_factory=dict)
+
+            @property
+            def left_out(self):
+                return self.refused | self.unreadable
+
+            def report(self, aws, listed):
+
+                left_out, silent = ({name: redact(one[name]) for name in one} for one in (self.left_out, self.silent))
+                for name, cause in (left_out | silent).items():
+                    log.info("catalogs.%s: %s", name, cause)
+                return catalogs.report(listed, list(of_list(aws, listed)), left_out, silent)
+
+            def save(self, home):
+                files.write(home / "catalogs.json", json.dumps(asdict(self)), reader="root")
+
+            @staticmethod
+            def load(home):
+                return Loaded(**json.loads(files.read(home / "catalogs.json")))
+
+
+        def path(name):
+            return TRINO_ETC / "catalog" / f"{name}.properties"
+
+
+        def offer(home, listed):
+            files.update(home / "public/list", catalogs.digest(listed) + "\n", reader="")
+
+
+        class _QuietHandler(SimpleHTTPRequestHandler):
+            def log_message(self, *_):
+                ''
+
+
+        def serve(home):
+            with ThreadingHTTPServer(("", LIST_PORT), partial(_QuietHandler, directory=str(home / "public"))) as server:
+                server.serve_forever()
+
+
+        def of_list(aws, listed):
+            return catalogs.parse(long_list(aws, "catalogs", listed))
+
+
+        def prepare(
+            aws, context, listed, seconds= 30
+        ):
+
+
+
+
+            wanted = (catalogs.own(context) if context.divides_cache else {}) | of_list(aws, listed)
+            unreadable: dict[str, str] = {}
+
+            def complete_all():
+                unreadable.clear()
+                unreadable.update(_complete(aws, wanted))
+                if any("NotFound" not in cause for cause in unreadable.values()):
+                    raise NodeError(f"{len(unreadable)} catalogs are incomplete")
+
+            with contextlib.suppress(NodeError):
+                waiting.retry(complete_all, seconds)
+            shares = len(set(context.caches(wanted).values()))
+            return {
+                name: catalogs.file(context, name, wanted[name], shares) for name in wanted if name not in unreadable
+            }, unreadable
+
+
+        def _complete(aws, wanted):
+
+            logins = {name: catalogs.login(name, lines) for name, lines in wanted.items()}
+            missing = {name: login for name, login in logins.items() if login and not (TRINO_ETC / login.file).exists()}
+            values, failures, role = secrets.Batch(aws, (login.secret for login in missing.values())), {}, ""
+            for name, lines in wanted.items():
+                try:
+                    if login := missing.get(name):
+                        files.write(TRINO_ETC / login.file, login.text(values.database_password(login.secret)), reader="presto")
+                    if "!tables" in lines and not any(line.startswith("s3.iam-role=") for line in lines):
+                        role = role or _tables_role(aws)
+                        lines.append(f"s3.iam-role={role}")
+                except NodeError as error:
+                    failures[name] = catalogs.short_cause(secrets.reason(error))
+            return failures
+
+
+        def with_secrets(text, variables):
+
+            login = Path(properties.read(text).get("connection-credential-file", ""))
+            if login.parent == TRINO_ETC and login.suffix == ".login":
+                text = files.read(login) + properties.without(text, ["credential-provider.type", "connection-credential-file"])
+            return catalogs.with_values(text, variables)
+
+
+        def with_edits(name, loaded, wanted):
+
+            size = "fs.cache.max-sizes"
+            before, after = properties.read(loaded), properties.read(wanted)
+            if size not in before or size not in after or before | {size: after[size]} != after or not path(name).exists():
+                return wanted
+            current = properties.read(files.read_as("presto", path(name)))
+            has_generated_size = properties.unescape(current.get(size, "")) == before[size]
+            return properties.write(current | {size: after[size]} if has_generated_size else current)
+
+
+        def remove_caches_of_others(catalogs_in_use):
+
+            for name in {folder.name for folder in CACHE.iterdir()}.difference(catalogs_in_use):
+                files.remove_as("presto", CACHE / name)
+
+
+        def _tables_role(aws):
+            if role := (aws.resource_metadata("CatalogList") or {}).get("Tables"):
+                return role
+            raise NodeError("the stack has no role for S3 Tables")
+        EOF
+        cat >starburst_node/constants.py <<'EOF'
+
+
+
+
+
+        STATUS_TAG = "starburst:status"
+        CATALOGS_TAG = "starburst:catalogs"
+        ACCESS_TAG = "starburst:access"
+        PRELOAD_TAG = "starburst:preload"
+        EXPIRY_TAG = "starburst:expires"
+        LONGEST_TAG = 256
+        LOG_TAG_PREFIX = "starburst:log"
+        LOG_TAG_COUNT = 10
+        DRAIN_HOOK = "drain"
+
+
+        GENERATION_SUFFIX = "-generation-"
+
+        REMOVING_STATUS = "removing the old nodes"
+
+        CHECK_KEYWORDS = "SELECT, WITH, VALUES, SHOW, DESCRIBE"
+        CHECK_SECONDS = 300
+
+
+        NODE_USER = "starburst-node"
+        SUPERSET_USER = "superset"
+
+        METASTORE_PORT = 9083
+        ALLUXIO_JOURNAL_PORT = 19200
+        ALLUXIO_RPC_PORT = 19998
+
+        CACHE_PORT = 39999
+
+        PROXY_FIRST_PORT = 39993
+
+        DEFAULT_MAX_QUEUED = 100
+        POLLED_SECRETS = 60
+        MAX_LIST_BYTES = 8388608
+        MIN_HEAP_MIB = 1024
+        DEFAULT_CACHE_PERCENT = 33
+        DEFAULT_DISK_PERCENT = 90
+
+        IDLE_ALLUXIO_PERCENT = 1
+        PRELOAD_ALLUXIO_PERCENT = 50
+
+        PRELOAD_FILL_PERCENT = 80
+        MAX_PRELOAD_FILES = 100000
+
+
+        SHORT_DIGEST_LENGTH = 8
+        UPLOAD_DIGEST_LENGTH = 32
+
+        TRINO_DOWNLOADS = "https://github.com/trinodb/trino/releases/download"
+        PRESTODB_DOWNLOADS = "https://repo1.maven.org/maven2/com/facebook/presto/presto-server"
+        SUPERSET_ARCHIVE = "superset-6.1.0-wheels.tar"
+        EOF
+        mkdir starburst_node/decide
+        cat >starburst_node/decide/__init__.py <<'EOF'
+
+        EOF
+        cat >starburst_node/decide/catalogs.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import re
+        from collections.abc import Mapping
+        from dataclasses import dataclass
+        from enum import Enum, auto
+
+
+        class Action(Enum):
+            NOTHING = auto()
+
+            WRITE_LOGINS = auto()
+            RUN_STATEMENTS = auto()
+            RESTART = auto()
+            REPORT = auto()
+
+
+        @dataclass(frozen=True)
+        class Seen:
+            list_changed: bool
+
+            has_reported: bool
+            is_active: bool
+            has_workers: bool
+
+
+        @dataclass(frozen=True)
+        class Decision:
+            action: Action
+            reason: str
+
+
+        def decide(role, seen):
+            if not seen.list_changed and (role == "worker" or seen.has_reported):
+                return Decision(Action.NOTHING, "the catalogs are up to date")
+            if role == "worker":
+                return Decision(Action.WRITE_LOGINS, "the list changed")
+            if seen.is_active and seen.has_workers:
+                return Decision(Action.RUN_STATEMENTS, "Trino gets the list by statements")
+            if seen.is_active:
+                return Decision(Action.NOTHING, "Trino begins no statement without a worker")
+            if seen.list_changed:
+                return Decision(Action.RESTART, "a standby has no workers and no queries, so it starts with the new files")
+            return Decision(Action.REPORT, "a standby cannot try its catalogs")
+
+
+        def changed(loaded, wanted):
+
+            return sorted(name for name in {*loaded, *wanted} if loaded.get(name) != wanted.get(name))
+
+
+        def refused(log):
+
+            failed: set[str] = set()
+            loading: set[str] = set()
+            for line in log.splitlines():
+                if found := re.search(r"-- Loading catalog (?!properties \S+ --)(?:\S*/)?([\w-]+)", line):
+                    loading.add(found[1])
+                elif found := re.search(r"-- Added catalog (\S+)", line):
+                    loading.discard(found[1])
+                elif "ERROR\tmain" in line:
+                    failed |= loading
+                    loading = set()
+            return failed
+
+
+        def disabled(log):
+
+            return dict(re.findall(r"-- Failed to load catalog (\S+) .*((?:\n(?!\d{4}-).*)*)", log))
+
+
+        def is_unreachable(error):
+
+            return bool(re.search(r"(?i)connection refused|connect timed out|unknownhost|no route|no answer within", error))
+        EOF
+        cat >starburst_node/decide/drain.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import re
+        from dataclasses import dataclass
+        from enum import Enum, auto
+
+
+        NOTICE = 20
+
+        FIRST_REQUEST = 0.5
+
+
+        @dataclass(frozen=True)
+        class Terms:
+
+
+            limit: int = 1800
+            fails_update: bool = True
+
+            @staticmethod
+            def parse(metadata):
+                limit, _, policy = metadata.strip().partition(" ")
+                return Terms(int(limit) if re.fullmatch("[0-9]{1,9}", limit) else Terms.limit, policy != "terminate")
+
+
+        class Action(Enum):
+            WAIT = auto()
+            LEAVE = auto()
+            FAIL_AND_LEAVE = auto()
+
+
+        @dataclass(frozen=True)
+        class Seen:
+            trino_runs: bool
+
+            queries: int | None
+
+            unused_for: float = 0
+
+            oldest_query: float | None = None
+
+
+        @dataclass(frozen=True)
+        class Decision:
+            action: Action
+
+            reason: str
+
+
+        def decide(role, terms, seen, elapsed):
+            is_late = bool(terms and elapsed >= terms.limit)
+            no_more_work = (seen.unused_for >= FIRST_REQUEST or is_late) if role == "coordinator" else _is_forgotten(seen)
+
+            if not seen.trino_runs or (seen.queries == 0 and no_more_work):
+                return Decision(Action.LEAVE, "drained")
+            if terms and is_late:
+                action = Action.FAIL_AND_LEAVE if terms.fails_update else Action.LEAVE
+                return Decision(action, f"not drained within {terms.limit} seconds")
+            if not seen.queries:
+                return Decision(Action.WAIT, "draining")
+            return Decision(Action.WAIT, f"draining, {seen.queries} {'query' if seen.queries == 1 else 'queries'} left")
+
+
+        def _is_forgotten(seen):
+
+
+
+
+            return seen.oldest_query is not None and seen.unused_for - seen.oldest_query >= NOTICE
+        EOF
+        cat >starburst_node/decide/failover.py <<'EOF'
+
+
+
+
+
+
+        from __future__ import annotations
+
+        from dataclasses import dataclass, replace
+        from enum import Enum, auto
+
+        from starburst_node.facts import Slot
+
+
+        SILENCE = 30
+
+        SILENCE_PER_SLOT = 5
+
+        HANDOVER = 10
+
+        SETTLING = 120
+
+
+        class Action(Enum):
+            NOTHING = auto()
+
+            ASK_EC2 = auto()
+
+            ANSWER = auto()
+
+            TAKE = auto()
+
+            LEAVE = auto()
+
+
+        @dataclass(frozen=True)
+        class State:
+            silent_since: float | None = None
+
+            former_holder: str = ""
+            settled_at: float = 0
+
+
+        @dataclass(frozen=True)
+        class Seen:
+
+            in_metadata: bool | None
+            on_interface: bool
+            active_answers: bool
+            own_answers: bool
+
+            holder: str | None = None
+
+
+        @dataclass(frozen=True)
+        class Decision:
+            state: State
+            action: Action
+            reason: str
+
+
+        def decide(state, seen, slot, now):
+            calm = replace(state, silent_since=None)
+            if seen.in_metadata:
+                return Decision(calm, Action.NOTHING if seen.on_interface else Action.ANSWER, "this coordinator is active")
+            if seen.in_metadata is None:
+                return Decision(calm, Action.NOTHING, "instance metadata does not say who holds the address")
+            if seen.on_interface:
+                return _doubt(calm, seen.holder, slot, now)
+            if seen.active_answers or not seen.own_answers:
+                return Decision(calm, Action.NOTHING, "this coordinator is a standby")
+            return _silence(state, seen.holder, slot, now)
+
+
+        def _doubt(state, holder, slot, now):
+
+            if holder is None:
+                return Decision(state, Action.ASK_EC2, "instance metadata lacks the address")
+            may_be_old = now < state.settled_at and (not state.former_holder or holder in ("", state.former_holder))
+            if holder == slot.interface or may_be_old:
+                return Decision(state, Action.NOTHING, "this coordinator is active")
+            return Decision(state, Action.LEAVE, "this coordinator is a standby")
+
+
+        def _silence(state, holder, slot, now):
+
+            reason = "the active coordinator is silent"
+            silence = 0 if state.silent_since is None else now - state.silent_since
+            is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number
+            if silence >= HANDOVER and not is_due:
+                return Decision(state, Action.NOTHING, reason)
+            if holder is None:
+                return Decision(state, Action.ASK_EC2, reason)
+            taken = State(None, "" if state.silent_since is None else state.former_holder, now + SETTLING)
+            if holder == slot.interface:
+                return Decision(taken, Action.ANSWER, "the address was handed over to this coordinator")
+
+            if state.silent_since is None or holder != state.former_holder:
+                return Decision(State(now, holder, state.settled_at), Action.NOTHING, reason)
+            if not is_due:
+                return Decision(state, Action.NOTHING, reason)
+            return Decision(taken, Action.TAKE, f"{reason}: taking its address")
+        EOF
+        cat >starburst_node/decide/health.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        from dataclasses import dataclass
+
+
+        KILL_AFTER = 180
+
+        PROXIES = {"alluxio-proxy", "client-proxy"}
+        KILL_PROXY_AFTER = 60
+        REPLACE_AFTER = 300
+
+
+        @dataclass(frozen=True)
+        class State:
+
+
+            kill_wait: float
+            replace_wait: float
+
+
+        @dataclass(frozen=True)
+        class Decision:
+            state: State
+            reason: str
+
+            kill: tuple[str, ...] = ()
+            replace_node: bool = False
+
+
+        def decide(state, role, silent, now):
+            if not silent:
+                return Decision(State(now, now), "all services answer")
+            kill = now - state.kill_wait > (KILL_PROXY_AFTER if PROXIES.issuperset(silent) else KILL_AFTER)
+            replace = now - state.replace_wait > REPLACE_AFTER
+            return Decision(
+                State(now if kill else state.kill_wait, now if replace else state.replace_wait),
+                f"no answer from {', '.join(silent)}",
+                tuple(service for service in silent if kill and _may_kill(role, service)),
+                replace,
+            )
+
+
+        def _may_kill(role, service):
+
+            return (role, service) not in {("superset", "superset"), ("coordinator", "alluxio")}
+        EOF
+        cat >starburst_node/decide/query_log.py <<'EOF'
 
-     PROXIES = {"alluxio-proxy", "client-proxy"}
-     KILL_PROXY_AFTER = 60
-     REPLACE_AFTER = 300
 
+        from __future__ import annotations
 
-     @dataclass(frozen=True)
-     class State:
+        from dataclasses import dataclass
 
+        from starburst_node.render.query_log import GIVEN_UP_AFTER
 
-     	kill_wait: float
-     	replace_wait: float
 
+        @dataclass(frozen=True)
+        class State:
 
-     @dataclass(frozen=True)
-     class Decision:
-     	state: State
-     	reason: str
+            looks: tuple[tuple[float, int], ...] = ()
+            completed: int = 0
 
-     	kill: tuple[str, ...] = ()
-     	replace_node: bool = False
+            counted: int = 0
 
+            @property
+            def waiting(self):
 
-     def decide(state, role, silent, now):
-     	if not silent:
-     		return Decision(State(now, now), "all services answer")
-     	kill = now - state.kill_wait > (KILL_PROXY_AFTER if PROXIES.issuperset(silent) else KILL_AFTER)
-     	replace = now - state.replace_wait > REPLACE_AFTER
-     	return Decision(
-     		State(now if kill else state.kill_wait, now if replace else state.replace_wait),
-     		f"no answer from {', '.join(silent)}",
-     		tuple(service for service in silent if kill and _may_kill(role, service)),
-     		replace,
-     	)
+                return max(0, min((missing for _, missing in self.looks[-2:]), default=0) - self.counted)
 
 
-     def _may_kill(role, service):
+        def decide(state, completed, written, now):
 
-     	return (role, service) not in {("superset", "superset"), ("coordinator", "alluxio")}
-     EOF
-     put decide/query_log.py <<'EOF'
+            lost_by_restart = 0
+            if completed < state.completed:
+                state, lost_by_restart = State(), state.waiting
 
+            looks = (*(state.looks or [(now - 1, 0)]), (now, max(0, completed - written)))
+            while looks[1][0] <= now - GIVEN_UP_AFTER:
+                looks = looks[1:]
+            lost = min(missing for _, missing in looks)
+            return State(looks, completed, lost), lost_by_restart + max(0, lost - state.counted)
+        EOF
+  NodeScript6E:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/decide/scaling.py <<'EOF'
 
-     @future
 
-     from dataclasses import dataclass
+        from __future__ import annotations
 
-     from @.render.query_log import GIVEN_UP_AFTER
+        import math
+        import re
+        from collections.abc import Mapping, Sequence
+        from dataclasses import dataclass
 
 
-     @dataclass(frozen=True)
-     class State:
+        TARGET = 0.8
 
-     	looks: tuple[tuple[float, int], ...] = ()
-     	completed: int = 0
+        SATURATED = 0.9
 
-     	counted: int = 0
+        ALARM_WINDOW = 300
 
-     	@property
-     	def waiting(self):
+        POLLS = 8
 
-     		return max(0, min((missing for _, missing in self.looks[-2:]), default=0) - self.counted)
 
+        @dataclass(frozen=True)
+        class Rule:
 
-     def decide(state, completed, written, now):
 
-     	lost_by_restart = 0
-     	if completed < state.completed:
-     		state, lost_by_restart = State(), state.waiting
+            threads_per_worker: int
 
-     	looks = (*(state.looks or [(now - 1, 0)]), (now, max(0, completed - written)))
-     	while looks[1][0] <= now - GIVEN_UP_AFTER:
-     		looks = looks[1:]
-     	lost = min(missing for _, missing in looks)
-     	return State(looks, completed, lost), lost_by_restart + max(0, lost - state.counted)
-     EOF
-     put decide/scaling.py <<'EOF'
+            usual_minimum: int = 0
+            idle_stop: int = 0
 
+            @staticmethod
+            def parse(tag):
 
-     @future
+                if not re.fullmatch(r"[1-9][0-9]{0,8}( [0-9]{1,9}){0,2}", tag.strip()):
+                    return None
+                return Rule(*map(int, tag.split()))
 
-     import math
-     import re
-     from collections.abc import Mapping, Sequence
-     from dataclasses import dataclass
 
+        @dataclass(frozen=True)
+        class Work:
 
-     TARGET = 0.8
 
-     SATURATED = 0.9
+            worked: float
+            age: float
+            waits_for_memory: bool = False
 
-     ALARM_WINDOW = 300
 
-     POLLS = 8
+        @dataclass(frozen=True)
+        class Load:
 
+            workers: int
+            queries: int
+            busy_threads: float
+            idle_for: float
 
-     @dataclass(frozen=True)
-     class Rule:
+            minimum: int = 0
+            waits_for_memory: bool = False
 
 
-     	threads_per_worker: int
+        @dataclass(frozen=True)
+        class Decision:
 
-     	usual_minimum: int = 0
-     	idle_stop: int = 0
+            missing_workers: int
+            reason: str
 
-     	@staticmethod
-     	def parse(tag):
 
-     		if not re.fullmatch(r"[1-9][0-9]{0,8}( [0-9]{1,9}){0,2}", tag.strip()):
-     			return None
-     		return Rule(*map(int, tag.split()))
+        def busy_threads(looks):
 
 
-     @dataclass(frozen=True)
-     class Work:
+            def threads(name, now):
+                before = next((poll[name] for poll in looks[-POLLS : -POLLS // 2] if name in poll), Work(0, 0))
+                return max(0, now.worked - before.worked) / max(1, now.age - before.age)
 
+            return sum(threads(name, now) for name, now in looks[-1].items())
 
-     	worked: float
-     	age: float
-     	waits_for_memory: bool = False
 
+        def decide(rule, load):
+            busy_workers = load.busy_threads / rule.threads_per_worker
+            needs = [(math.ceil(busy_workers / TARGET), "the running work")]
+            if load.queries:
+                one_each = min(load.queries, max(1, 2 * load.workers))
+                needs.append((rule.usual_minimum, "the minimum"))
+                if busy_workers >= SATURATED * load.workers:
+                    needs.append((one_each, "queries that wait"))
+                if load.waits_for_memory:
+                    needs.append((max(one_each, load.workers), "queries that wait for memory"))
+            elif load.idle_for < rule.idle_stop - ALARM_WINDOW:
 
-     @dataclass(frozen=True)
-     class Load:
+                needs.append((min(rule.usual_minimum, load.workers), "the time until the idle stop"))
 
-     	workers: int
-     	queries: int
-     	busy_threads: float
-     	idle_for: float
+            needs.append((min(load.minimum, load.workers), "the minimum"))
+            needed, cause = max(needs, key=lambda need: need[0])
+            return Decision(needed - load.workers, f"{needed} workers are needed for {cause}, and {load.workers} are there")
+        EOF
+        mkdir starburst_node/engines
+        cat >starburst_node/engines/__init__.py <<'EOF'
 
-     	minimum: int = 0
-     	waits_for_memory: bool = False
 
+        from __future__ import annotations
 
-     @dataclass(frozen=True)
-     class Decision:
+        import re
+        from collections.abc import Iterable
 
-     	missing_workers: int
-     	reason: str
+        from starburst_node import tables
+        from starburst_node.engines.base import Engine
+        from starburst_node.engines.prestodb import PrestoDbEngine
+        from starburst_node.engines.prestosql import PrestoSqlEngine
+        from starburst_node.engines.trino import TrinoEngine
+        from starburst_node.errors import NodeError
 
+        CLASSES: dict[str, type[Engine]] = {"trino": TrinoEngine, "prestosql": PrestoSqlEngine, "prestodb": PrestoDbEngine}
 
-     def busy_threads(looks):
 
+        def create(distribution, release):
+            return CLASSES[distribution](distribution, release)
 
-     	def threads(name, now):
-     		before = next((poll[name] for poll in looks[-POLLS : -POLLS // 2] if name in poll), Work(0, 0))
-     		return max(0, now.worked - before.worked) / max(1, now.age - before.age)
 
-     	return sum(threads(name, now) for name, now in looks[-1].items())
+        def detect(libraries):
 
+            names = "\n".join(sorted(libraries))
+            for _, distribution, _, pattern in (row for row in tables.rows("engines") if row[0] == "engine"):
 
-     def decide(rule, load):
-     	busy_workers = load.busy_threads / rule.threads_per_worker
-     	needs = [(math.ceil(busy_workers / TARGET), "the running work")]
-     	if load.queries:
-     		one_each = min(load.queries, max(1, 2 * load.workers))
-     		needs.append((rule.usual_minimum, "the minimum"))
-     		if busy_workers >= SATURATED * load.workers:
-     			needs.append((one_each, "queries that wait"))
-     		if load.waits_for_memory:
-     			needs.append((max(one_each, load.workers), "queries that wait for memory"))
-     	elif load.idle_for < rule.idle_stop - ALARM_WINDOW:
+                if found := re.search(re.escape(pattern.replace("*", "main")) + r"(\d+).*\.jar$", names, re.MULTILINE):
+                    return create(distribution, int(found[1]))
+            raise NodeError("presto.packageUri is not a package of Trino, Starburst, PrestoSQL or PrestoDB")
+        EOF
+        cat >starburst_node/engines/base.py <<'EOF'
 
-     		needs.append((min(rule.usual_minimum, load.workers), "the time until the idle stop"))
 
-     	needs.append((min(load.minimum, load.workers), "the minimum"))
-     	needed, cause = max(needs, key=lambda need: need[0])
-     	return Decision(needed - load.workers, f"{needed} workers are needed for {cause}, and {load.workers} are there")
-     EOF
-     mkdir starburst_node/engines
-     put engines/__init__.py <<'EOF'
+        from __future__ import annotations
 
+        import hashlib
+        from collections.abc import Mapping
+        from dataclasses import dataclass
+        from typing import ClassVar
 
-     @future
+        from starburst_node import tables
+        from starburst_node.errors import NodeError
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
-     import re
-     from collections.abc import Iterable
+        HIVE_CHANGES = ("drop-table", "rename-table", "add-column", "drop-column", "rename-column")
 
-     from @ import tables
-     from @.engines.base import Engine
-     from @.engines.prestodb import PrestoDbEngine
-     from @.engines.prestosql import PrestoSqlEngine
-     from @.engines.trino import TrinoEngine
-     from @.errors import NodeError
+        MYSQL_TLS = {
+            "DISABLED": "&useSSL=false",
+            "REQUIRED": "&useSSL=true&requireSSL=true&enabledTLSProtocols=TLSv1.2&verifyServerCertificate=false",
+            "VERIFY_IDENTITY": "&useSSL=true&requireSSL=true&enabledTLSProtocols=TLSv1.2&verifyServerCertificate=true",
+        }
 
-     CLASSES: dict[str, type[Engine]] = {"trino": TrinoEngine, "prestosql": PrestoSqlEngine, "prestodb": PrestoDbEngine}
 
+        @dataclass(frozen=True)
+        class Engine:
 
-     def create(distribution, release):
-     	return CLASSES[distribution](distribution, release)
 
+            distribution: str
 
-     def detect(libraries):
+            release: int
 
-     	names = "\n".join(sorted(libraries))
-     	for _, distribution, _, pattern in (row for row in tables.rows("engines") if row[0] == "engine"):
 
-     		if found := re.search(re.escape(pattern.replace("*", "main")) + r"(\d+).*\.jar$", names, re.MULTILINE):
-     			return create(distribution, int(found[1]))
-     	raise NodeError("presto.packageUri is not a package of Trino, Starburst, PrestoSQL or PrestoDB")
-     EOF
-     put engines/base.py <<'EOF'
+            header: ClassVar[str] = "X-Presto"
 
+            queries_bean: ClassVar[str] = "presto.execution:name=QueryManager"
+            memory_bean: ClassVar[str] = "presto.memory:type=MemoryPool,name=general"
 
-     @future
+            authorizes_shutdown: ClassVar[bool] = True
 
-     import hashlib
-     from collections.abc import Mapping
-     from dataclasses import dataclass
-     from typing import ClassVar
+            hides_queries: ClassVar[bool] = True
 
-     from @ import tables
-     from @.errors import NodeError
-     from @.settings import CoordinatorSettings, TrinoSettings
+            resolves_secrets: ClassVar[bool] = True
 
-     HIVE_CHANGES = ("drop-table", "rename-table", "add-column", "drop-column", "rename-column")
+            def jvm_options(self):
 
-     MYSQL_TLS = {
-     	"DISABLED": "&useSSL=false",
-     	"REQUIRED": "&useSSL=true&requireSSL=true&enabledTLSProtocols=TLSv1.2&verifyServerCertificate=false",
-     	"VERIFY_IDENTITY": "&useSSL=true&requireSSL=true&enabledTLSProtocols=TLSv1.2&verifyServerCertificate=true",
-     }
+                return []
 
+            def coordinator_properties(self):
+                return {"discovery-server.enabled": "true"}
 
-     @dataclass(frozen=True)
-     class Engine:
+            def worker_properties(self):
 
+                return {
+                    "discovery.http-client.connect-timeout": "2s",
+                    "discovery.http-client.idle-timeout": "4s",
+                    "discovery.http-client.request-timeout": "4s",
+                }
 
-     	distribution: str
+            def catalog(self, config):
 
-     	release: int
+                connector, translated = config.get("connector.name"), dict(config)
+                if connector == "hive":
+                    translated["connector.name"] = "hive-hadoop2"
+                    if config.get("hive.security", "legacy") == "legacy":
+                        return {f"hive.allow-{change}": "true" for change in HIVE_CHANGES} | translated
+                if connector == "mysql":
+                    mode = config.get("connection-url", "").partition("?sslMode=")[2]
+                    if mode in MYSQL_TLS:
+                        translated["connection-url"] += MYSQL_TLS[mode]
+                return ({"allow-drop-table": "true"} if connector in ("mysql", "postgresql") else {}) | translated
 
+            def workers_path(self):
 
-     	header: ClassVar[str] = "X-Presto"
+                return "/v1/node"
 
-     	queries_bean: ClassVar[str] = "presto.execution:name=QueryManager"
-     	memory_bean: ClassVar[str] = "presto.memory:type=MemoryPool,name=general"
+            def token_key(self, shared_secret):
 
-     	authorizes_shutdown: ClassVar[bool] = True
+                return hashlib.sha256(shared_secret).digest()
 
-     	hides_queries: ClassVar[bool] = True
+            @property
+            def title(self):
+                return next(row[2] for row in tables.rows("engines") if row[:2] == ["engine", self.distribution])
 
-     	resolves_secrets: ClassVar[bool] = True
+            @property
+            def java(self):
+                return int(self._values("java")[0])
 
-     	def jvm_options(self):
+            @property
+            def sha256(self):
 
-     		return []
+                return "".join(self._values("sha256"))
 
-     	def coordinator_properties(self):
-     		return {"discovery-server.enabled": "true"}
+            @property
+            def file_systems(self):
+                return self._values("file-system")
 
-     	def worker_properties(self):
+            def supports(self, capability):
+                return capability in self._values("capability")
 
-     		return {
-     			"discovery.http-client.connect-timeout": "2s",
-     			"discovery.http-client.idle-timeout": "4s",
-     			"discovery.http-client.request-timeout": "4s",
-     		}
+            def check(self, settings):
 
-     	def catalog(self, config):
+                if settings.distribution not in ("", self.distribution):
+                    raise NodeError(f"presto.distribution is {settings.distribution}, but the package contains {self.title}")
+                needs = [
+                    (f"alluxio.mode {settings.mode}", settings.has_trino_cache, "file-cache"),
+                    ("presto.exchangeUri", bool(settings.exchange), "exchange"),
+                    ("presto.internalTls", settings.internal_tls, "internal-tls"),
+                ]
+                if isinstance(settings, CoordinatorSettings):
+                    needs += [
+                        ("presto.authentication", settings.login, "passwords"),
+                        ("presto.authentication.oidc", bool(settings.oidc_issuer), "oidc"),
+                        ("presto.accessControl", settings.rules and not settings.login, "access-control"),
+                        ("monitoring.queryLog", bool(settings.query_log), "query-log"),
+                    ]
+                if refused := [name for name, is_used, capability in needs if is_used and not self.supports(capability)]:
+                    raise NodeError(f"{', '.join(refused)}: not supported with this release of {self.title}")
 
-     		connector, translated = config.get("connector.name"), dict(config)
-     		if connector == "hive":
-     			translated["connector.name"] = "hive-hadoop2"
-     			if config.get("hive.security", "legacy") == "legacy":
-     				return {f"hive.allow-{change}": "true" for change in HIVE_CHANGES} | translated
-     		if connector == "mysql":
-     			mode = config.get("connection-url", "").partition("?sslMode=")[2]
-     			if mode in MYSQL_TLS:
-     				translated["connection-url"] += MYSQL_TLS[mode]
-     		return ({"allow-drop-table": "true"} if connector in ("mysql", "postgresql") else {}) | translated
+            def _values(self, kind):
+                return [row[1] for row in tables.rows("engines") if row[0] == kind and any(map(self._is_in, row[2:]))]
 
-     	def workers_path(self):
+            def _is_in(self, releases):
+                distribution, _, bounds = releases.partition(":")
+                first, _, last = bounds.partition("-")
+                return distribution == self.distribution and int(first or 0) <= self.release <= int(last or self.release)
+        EOF
+        cat >starburst_node/engines/prestodb.py <<'EOF'
 
-     		return "/v1/node"
 
-     	def token_key(self, shared_secret):
+        from __future__ import annotations
 
-     		return hashlib.sha256(shared_secret).digest()
+        from collections.abc import Mapping
 
-     	@property
-     	def title(self):
-     		return next(row[2] for row in tables.rows("engines") if row[:2] == ["engine", self.distribution])
+        from starburst_node.engines.base import Engine
+        from starburst_node.render.java import OPENS, opens
 
-     	@property
-     	def java(self):
-     		return int(self._values("java")[0])
 
-     	@property
-     	def sha256(self):
+        JWT = {"internal-communication.jwt.enabled": "true"}
 
-     		return "".join(self._values("sha256"))
+        MORE_OPENS = (
+            "java.io java.lang.ref java.lang.reflect java.net java.security java.text java.util.concurrent "
+            "java.util.concurrent.atomic java.util.regex javax.security.auth javax.security.auth.login jdk.internal.loader "
+            "sun.security.action"
+        )
+        KERBEROS = "--add-opens=java.security.jgss/sun.security.krb5=ALL-UNNAMED"
 
-     	@property
-     	def file_systems(self):
-     		return self._values("file-system")
 
-     	def supports(self, capability):
-     		return capability in self._values("capability")
+        class PrestoDbEngine(Engine):
+            queries_bean = "com.facebook.presto.dispatcher:name=DispatchManager"
+            memory_bean = "com.facebook.presto.memory:type=MemoryPool,name=general"
+            authorizes_shutdown = False
+            hides_queries = False
+            resolves_secrets = False
 
-     	def check(self, settings):
+            def jvm_options(self):
+                return [*OPENS, *opens(MORE_OPENS), KERBEROS] if self.java >= 17 else []
 
-     		if settings.distribution not in ("", self.distribution):
-     			raise NodeError(f"presto.distribution is {settings.distribution}, but the package contains {self.title}")
-     		needs = [
-     			(f"alluxio.mode {settings.mode}", settings.has_trino_cache, "file-cache"),
-     			("presto.exchangeUri", bool(settings.exchange), "exchange"),
-     			("presto.internalTls", settings.internal_tls, "internal-tls"),
-     		]
-     		if isinstance(settings, CoordinatorSettings):
-     			needs += [
-     				("presto.authentication", settings.login, "passwords"),
-     				("presto.authentication.oidc", bool(settings.oidc_issuer), "oidc"),
-     				("presto.accessControl", settings.rules and not settings.login, "access-control"),
-     				("monitoring.queryLog", bool(settings.query_log), "query-log"),
-     			]
-     		if refused := [name for name, is_used, capability in needs if is_used and not self.supports(capability)]:
-     			raise NodeError(f"{', '.join(refused)}: not supported with this release of {self.title}")
+            def coordinator_properties(self):
 
-     	def _values(self, kind):
-     		return [row[1] for row in tables.rows("engines") if row[0] == kind and any(map(self._is_in, row[2:]))]
+                hashing = {"node-scheduler.node-selection-hash-strategy": "CONSISTENT_HASHING"}
+                return {**super().coordinator_properties(), **JWT, **hashing}
 
-     	def _is_in(self, releases):
-     		distribution, _, bounds = releases.partition(":")
-     		first, _, last = bounds.partition("-")
-     		return distribution == self.distribution and int(first or 0) <= self.release <= int(last or self.release)
-     EOF
-     put engines/prestodb.py <<'EOF'
+            def worker_properties(self):
+                return {**super().worker_properties(), **JWT}
 
+            def catalog(self, config):
+                translated = super().catalog(config)
+                if config.get("connector.name") == "delta_lake":
+                    translated["connector.name"] = "delta"
+                if config.get("iceberg.catalog.type") == "glue":
+                    translated |= {"iceberg.catalog.type": "hive", "hive.metastore": "glue"}
+                if uri := translated.pop("iceberg.rest-catalog.uri", ""):
+                    translated["iceberg.rest.uri"] = uri
+                return translated
+        EOF
+        cat >starburst_node/engines/prestosql.py <<'EOF'
 
-     @future
 
-     from collections.abc import Mapping
+        from __future__ import annotations
 
-     from @.engines.base import Engine
-     from @.render.java import OPENS, opens
+        from starburst_node.engines.base import Engine
+        from starburst_node.render.java import OPENS
 
 
-     JWT = {"internal-communication.jwt.enabled": "true"}
+        class PrestoSqlEngine(Engine):
+            def jvm_options(self):
+                return OPENS
+        EOF
+        cat >starburst_node/engines/trino.py <<'EOF'
 
-     MORE_OPENS = (
-     	"java.io java.lang.ref java.lang.reflect java.net java.security java.text java.util.concurrent "
-     	"java.util.concurrent.atomic java.util.regex javax.security.auth javax.security.auth.login jdk.internal.loader "
-     	"sun.security.action"
-     )
-     KERBEROS = "--add-opens=java.security.jgss/sun.security.krb5=ALL-UNNAMED"
 
+        from __future__ import annotations
 
-     class PrestoDbEngine(Engine):
-     	queries_bean = "com.facebook.presto.dispatcher:name=DispatchManager"
-     	memory_bean = "com.facebook.presto.memory:type=MemoryPool,name=general"
-     	authorizes_shutdown = False
-     	hides_queries = False
-     	resolves_secrets = False
+        import hmac
+        from collections.abc import Mapping
 
-     	def jvm_options(self):
-     		return [*OPENS, *opens(MORE_OPENS), KERBEROS] if self.java >= 17 else []
+        from starburst_node.engines.base import Engine
 
-     	def coordinator_properties(self):
 
-     		hashing = {"node-scheduler.node-selection-hash-strategy": "CONSISTENT_HASHING"}
-     		return {**super().coordinator_properties(), **JWT, **hashing}
+        class TrinoEngine(Engine):
+            header = "X-Trino"
 
-     	def worker_properties(self):
-     		return {**super().worker_properties(), **JWT}
+            def jvm_options(self):
+                return ["--add-modules=jdk.incubator.vector"] if self.java >= 25 else []
 
-     	def catalog(self, config):
-     		translated = super().catalog(config)
-     		if config.get("connector.name") == "delta_lake":
-     			translated["connector.name"] = "delta"
-     		if config.get("iceberg.catalog.type") == "glue":
-     			translated |= {"iceberg.catalog.type": "hive", "hive.metastore": "glue"}
-     		if uri := translated.pop("iceberg.rest-catalog.uri", ""):
-     			translated["iceberg.rest.uri"] = uri
-     		return translated
-     EOF
-     put engines/prestosql.py <<'EOF'
+            def coordinator_properties(self):
+                return {}
 
+            def worker_properties(self):
 
-     @future
+                return {} if self.supports("announce") else super().worker_properties()
 
-     from @.engines.base import Engine
-     from @.render.java import OPENS
+            def catalog(self, config):
+                return dict(config)
 
+            def workers_path(self):
+                return "/v1/announce" if self.supports("announce") else super().workers_path()
 
-     class PrestoSqlEngine(Engine):
-     	def jvm_options(self):
-     		return OPENS
-     EOF
-     put engines/trino.py <<'EOF'
+            def token_key(self, shared_secret):
+                if not self.supports("hkdf-token-key"):
+                    return super().token_key(shared_secret)
+                return hmac.digest(hmac.digest(b"", shared_secret, "sha256"), b"internal-communication\1", "sha256")
+        EOF
+        cat >starburst_node/errors.py <<'EOF'
 
 
-     @future
 
-     import hmac
-     from collections.abc import Mapping
+        class NodeError(Exception):
+            ''
 
-     from @.engines.base import Engine
 
+        class ServiceError(NodeError):
 
-     class TrinoEngine(Engine):
-     	header = "X-Trino"
 
-     	def jvm_options(self):
-     		return ["--add-modules=jdk.incubator.vector"] if self.java >= 25 else []
+            def __init__(self, service, text):
+                super().__init__(text)
+                self.service = service
+        EOF
+        cat >starburst_node/facts.py <<'EOF'
 
-     	def coordinator_properties(self):
-     		return {}
 
-     	def worker_properties(self):
+        from __future__ import annotations
 
-     		return {} if self.supports("announce") else super().worker_properties()
+        from collections.abc import Mapping
+        from dataclasses import dataclass, field
 
-     	def catalog(self, config):
-     		return dict(config)
 
-     	def workers_path(self):
-     		return "/v1/announce" if self.supports("announce") else super().workers_path()
+        @dataclass(frozen=True)
+        class Slot:
 
-     	def token_key(self, shared_secret):
-     		if not self.supports("hkdf-token-key"):
-     			return super().token_key(shared_secret)
-     		return hmac.digest(hmac.digest(b"", shared_secret, "sha256"), b"internal-communication\1", "sha256")
-     EOF
-     put errors.py <<'EOF'
 
+            number: int
+            interface: str
+            volume: str
+            address: str
 
+            second_address: str = ""
 
-     class NodeError(Exception):
-     	''
 
+        @dataclass(frozen=True)
+        class Place:
 
-     class ServiceError(NodeError):
 
+            instance: str
+            region: str
+            address: str
+            coordinators: tuple[str, ...]
+            client_address: str
+            metastore_address: str = ""
 
-     	def __init__(self, service, text):
-     		super().__init__(text)
-     		self.service = service
-     EOF
-     put facts.py <<'EOF'
+            root_region: str = ""
 
+            generation: int = 0
 
-     @future
+            old_coordinators: tuple[str, ...] = ()
+            awaits_handover: bool = False
 
-     from collections.abc import Mapping
-     from dataclasses import dataclass, field
 
+        @dataclass(frozen=True)
+        class CacheCounts:
 
-     @dataclass(frozen=True)
-     class Slot:
 
+            hit: Mapping[str, int]
+            fetched: Mapping[str, int]
+            used: int
 
-     	number: int
-     	interface: str
-     	volume: str
-     	address: str
 
-     	second_address: str = ""
+        @dataclass(frozen=True)
+        class S3Secrets:
 
 
-     @dataclass(frozen=True)
-     class Place:
+            access_key: str = field(default="", repr=False)
+            secret_key: str = field(default="", repr=False)
+            properties: str = field(default="", repr=False)
 
 
-     	instance: str
-     	region: str
-     	address: str
-     	coordinators: tuple[str, ...]
-     	client_address: str
-     	metastore_address: str = ""
+        @dataclass(frozen=True)
+        class Provider:
 
-     	root_region: str = ""
 
-     	generation: int = 0
+            client: str
+            secret: str = field(repr=False)
 
-     	old_coordinators: tuple[str, ...] = ()
-     	awaits_handover: bool = False
+            audiences: list[str]
+            issuer: str = ""
+            token_url: str = ""
+            userinfo_url: str = ""
+            jwks_url: str = ""
+            introspection_url: str = ""
+            token_info_url: str = ""
+            jwt_type: str = ""
+            clock_skew: float = 60
 
 
-     @dataclass(frozen=True)
-     class CacheCounts:
+        @dataclass(frozen=True)
+        class Download:
 
 
-     	hit: Mapping[str, int]
-     	fetched: Mapping[str, int]
-     	used: int
+            input: str
+            uri: str
+            sha256: str = ""
 
+            @property
+            def name(self):
 
-     @dataclass(frozen=True)
-     class S3Secrets:
+                return self.uri.partition("?")[0].rpartition("/")[2]
+        EOF
+        cat >starburst_node/node.py <<'EOF'
 
 
-     	access_key: str = field(default="", repr=False)
-     	secret_key: str = field(default="", repr=False)
-     	properties: str = field(default="", repr=False)
+        from __future__ import annotations
 
+        import contextlib
+        import json
+        from collections.abc import Iterator
+        from dataclasses import asdict, dataclass
+        from pathlib import Path
 
-     @dataclass(frozen=True)
-     class Provider:
+        from starburst_node import engines, paths
+        from starburst_node.constants import LOG_TAG_COUNT, LOG_TAG_PREFIX, STATUS_TAG
+        from starburst_node.engines.base import Engine
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Place, Slot
+        from starburst_node.render import log_excerpt, properties
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
+        from starburst_node.system import files
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.log import log, redact
+        from starburst_node.system.metadata import Metadata
+        from starburst_node.system.trino import Trino
 
+        CONSOLE_LINES = 50
 
-     	client: str
-     	secret: str = field(repr=False)
 
-     	audiences: list[str]
-     	issuer: str = ""
-     	token_url: str = ""
-     	userinfo_url: str = ""
-     	jwks_url: str = ""
-     	introspection_url: str = ""
-     	token_info_url: str = ""
-     	jwt_type: str = ""
-     	clock_skew: float = 60
+        @contextlib.contextmanager
+        def tolerated(consequence):
 
+            try:
+                yield
+            except (NodeError, OSError) as error:
+                log.info("%s: %s", consequence, error)
 
-     @dataclass(frozen=True)
-     class Download:
 
+        @dataclass
+        class Node:
+            aws: Aws
+            metadata: Metadata
+            home: Path = paths.HOME
+            console: Path = Path("/dev/console")
 
-     	input: str
-     	uri: str
-     	sha256: str = ""
+            step: str = "start"
 
-     	@property
-     	def name(self):
+            @property
+            def is_booted(self):
+                return (self.home / "booted").exists()
 
-     		return self.uri.partition("?")[0].rpartition("/")[2]
-     EOF
-     put node.py <<'EOF'
+            def begin(self, step):
+                self.step = step
+                log.info("step: %s", step)
 
+            def report(self, status):
 
-     @future
+                status = redact(status)
+                log.info("status: %s", status)
+                self._write_to_console([status])
 
-     import contextlib
-     import json
-     from collections.abc import Iterator
-     from dataclasses import asdict, dataclass
-     from pathlib import Path
+                with tolerated("the status tag was not set"):
+                    self.aws.tag(STATUS_TAG, status)
 
-     from @ import engines, paths
-     from @.constants import LOG_TAG_COUNT, LOG_TAG_PREFIX, STATUS_TAG
-     from @.engines.base import Engine
-     from @.errors import NodeError
-     from @.facts import Place, Slot
-     from @.render import log_excerpt, properties
-     from @.settings import CoordinatorSettings, TrinoSettings
-     from @.system import files
-     from @.system.aws import Aws
-     from @.system.log import log, redact
-     from @.system.metadata import Metadata
-     from @.system.trino import Trino
+            def keep_end_of_log(self, text):
 
-     CONSOLE_LINES = 50
+                lines = log_excerpt.last_lines(redact(text), CONSOLE_LINES)
+                self._write_to_console(lines)
 
+                for count in (LOG_TAG_COUNT, 1):
+                    with tolerated("the end of the log was not put into tags"):
+                        self.aws.tags({f"{LOG_TAG_PREFIX}{at}": line for at, line in enumerate(lines[-count:])})
+                        return
 
-     @contextlib.contextmanager
-     def tolerated(consequence):
+            def _write_to_console(self, lines):
+                with contextlib.suppress(OSError), self.console.open("a") as console:
+                    console.writelines(f"starburst: {line}\n" for line in lines)
 
-     	try:
-     		yield
-     	except (NodeError, OSError) as error:
-     		log.info("%s: %s", consequence, error)
+            def signal(self, status):
 
+                with tolerated(f"CloudFormation did not take the signal {status}"):
+                    self.aws.signal(status)
+                    return True
+                return False
 
-     @dataclass
-     class Node:
-     	aws: Aws
-     	metadata: Metadata
-     	home: Path = paths.HOME
-     	console: Path = Path("/dev/console")
+            def ask_for_replacement(self):
+                with tolerated("the group did not take that this node is unhealthy"):
+                    self.aws.set_unhealthy()
 
-     	step: str = "start"
 
-     	@property
-     	def is_booted(self):
-     		return (self.home / "booted").exists()
+        @dataclass(frozen=True)
+        class Cluster:
 
-     	def begin(self, step):
-     		self.step = step
-     		log.info("step: %s", step)
 
-     	def report(self, status):
+            place: Place
+            engine: Engine
 
-     		status = redact(status)
-     		log.info("status: %s", status)
-     		self._write_to_console([status])
+            slots: list[Slot]
+            has_keys: bool
 
-     		with tolerated("the status tag was not set"):
-     			self.aws.tag(STATUS_TAG, status)
+            @property
+            def own_slot(self):
+                return next((slot for slot in self.slots if slot.address == self.place.address), None)
 
-     	def keep_end_of_log(self, text):
+            def save(self, home):
+                files.write(home / "cluster.json", json.dumps(asdict(self), indent=2))
 
-     		lines = log_excerpt.last_lines(redact(text), CONSOLE_LINES)
-     		self._write_to_console(lines)
+            @staticmethod
+            def load(home):
+                saved = json.loads(files.read(home / "cluster.json"))
+                slots = [Slot(**slot) for slot in saved["slots"]]
+                place, engine = Place(**saved["place"]), engines.create(**saved["engine"])
+                return Cluster(place, engine, slots, saved["has_keys"])
 
-     		for count in (LOG_TAG_COUNT, 1):
-     			with tolerated("the end of the log was not put into tags"):
-     				self.aws.tags({f"{LOG_TAG_PREFIX}{at}": line for at, line in enumerate(lines[-count:])})
-     				return
+            def trino(self, settings):
 
-     	def _write_to_console(self, lines):
-     		with contextlib.suppress(OSError), self.console.open("a") as console:
-     			console.writelines(f"starburst: {line}\n" for line in lines)
+                config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+                secret = config.get("internal-communication.shared-secret", "").strip()
+                has_login = isinstance(settings, CoordinatorSettings) and settings.login
+                https = (settings.https_port, settings.internal_tls, has_login)
+                return Trino(self.engine, self.place.instance, self.place.address, settings.port, secret, *https)
+        EOF
+        cat >starburst_node/node_rules.py <<'EOF'
 
-     	def signal(self, status):
 
-     		with tolerated(f"CloudFormation did not take the signal {status}"):
-     			self.aws.signal(status)
-     			return True
-     		return False
+        import json
+        import threading
 
-     	def ask_for_replacement(self):
-     		with tolerated("the group did not take that this node is unhealthy"):
-     			self.aws.set_unhealthy()
+        from starburst_node import paths
+        from starburst_node.engines.base import Engine
+        from starburst_node.render import access, prestodb_login
+        from starburst_node.system import files
 
+        FILE = paths.TRINO_ETC / access.NODE_RULES
 
-     @dataclass(frozen=True)
-     class Cluster:
+        REFUSING = paths.RUN / "refuses-queries"
 
+        DELAY = 2
+        _writing = threading.Lock()
 
-     	place: Place
-     	engine: Engine
 
-     	slots: list[Slot]
-     	has_keys: bool
+        def let_manage_catalogs(user):
+            with _writing:
+                of_limits = json.loads(files.read(FILE) or "{}").get(access.SESSION_RULES, ())
+                files.write(FILE, access.catalog_rules(user, of_limits, takes_queries=not REFUSING.exists()), reader="presto")
 
-     	@property
-     	def own_slot(self):
-     		return next((slot for slot in self.slots if slot.address == self.place.address), None)
 
-     	def save(self, home):
-     		files.write(home / "cluster.json", json.dumps(asdict(self), indent=2))
+        def refuse_queries(engine):
 
-     	@staticmethod
-     	def load(home):
-     		saved = json.loads(files.read(home / "cluster.json"))
-     		slots = [Slot(**slot) for slot in saved["slots"]]
-     		place, engine = Place(**saved["place"]), engines.create(**saved["engine"])
-     		return Cluster(place, engine, slots, saved["has_keys"])
+            files.write(REFUSING, "")
+            if engine.distribution == "prestodb":
+                files.write(FILE, prestodb_login.rules(takes_queries=False), reader="presto")
+            else:
+                let_manage_catalogs(access.NOBODY)
+        EOF
+        mkdir starburst_node/packages
+        cat >starburst_node/packages/alluxio-client.txt <<'EOF'
+        # The metastore's client for tables at alluxio://. Maven Central has none of 2.9.4.
+        https://repo1.maven.org/maven2/org/alluxio/alluxio-shaded-client/2.9.3/alluxio-shaded-client-2.9.3.jar adaff4fb8daf23d542719e6974e4146af686657cf4172b08fc6500a8037be754
+        EOF
+        cat >starburst_node/packages/alluxio.txt <<'EOF'
+        # Default Alluxio package: URI and SHA-256. Upstream publishes no checksum; this one is from Homebrew's formula.
+        https://downloads.alluxio.io/downloads/files/2.9.4/alluxio-2.9.4-bin.tar.gz 21ec1fbe838a998d3bfd1072b07fbcac0919052c810df49d006f89b52d471b4b
+        EOF
+        cat >starburst_node/packages/engines.txt <<'EOF'
+        # The query engines, and what each of their releases needs and supports. The plugin and the nodes both read this table.
+        # Sources: the engines' release notes and source code.
+        #
+        # engine NAME TITLE PATTERN
+        # The pattern is the start of a file name, up to the release number. `*` is `server` in the archive's name, which the
+        # plugin sees, and `main` in the name of a jar, which the node sees. The first match counts.
+        # Starburst is PrestoSQL before its release 354, and Trino from then on.
+        engine trino Trino trino-*-
+        engine prestodb PrestoDB presto-*-0.
+        engine prestosql PrestoSQL presto-*-
 
-     	def trino(self, settings):
+        # All other rows are KIND VALUE RELEASES..., where releases are ENGINE, ENGINE:FIRST- or ENGINE:FIRST-LAST.
+        java 11 prestodb:0-294
+        java 17 prestodb:295- prestosql trino:0-425
+        java 21 trino:426-446
+        java 25 trino:447-
 
-     		config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
-     		secret = config.get("internal-communication.shared-secret", "").strip()
-     		has_login = isinstance(settings, CoordinatorSettings) and settings.login
-     		https = (settings.https_port, settings.internal_tls, has_login)
-     		return Trino(self.engine, self.place.instance, self.place.address, settings.port, secret, *https)
-     EOF
-     put node_rules.py <<'EOF'
+        # Server archive checksums. Source: Homebrew's formula.
+        sha256 4f3978428f26f36398c94b85a3e03b5301394919c8a4271b497b0fcd1698d0cb trino:483-483
+        sha256 4b2d05f2e52fcc156b2f137cabc886353e5dde782d12bf71e290ffc13463b81a trino:484-484
 
+        # File systems enabled for catalogs on S3.
+        file-system hadoop trino:458-463
+        file-system alluxio trino:464-481
+        file-system native-s3 trino:464-
 
-     import json
-     import threading
+        # Capabilities that inputs need. Workers of Trino 477 and 478 cannot register over TLS.
+        capability passwords trino prestodb
+        capability oidc trino
+        capability access-control trino
+        capability ldap-groups trino:475-
+        capability query-log trino
+        capability internal-tls trino:0-476 trino:479-
+        capability exchange trino
+        # Older releases of PrestoDB cache a file by its path alone, so an overwritten file stays stale.
+        capability file-cache trino:464- prestodb:288-
+        capability delta trino prestodb
+        capability iceberg-glue trino prestodb
+        capability iceberg-rest trino prestodb:288-
+        # MySQL Connector/J 5.1 does not check the server's name.
+        capability mysql-verify trino
 
-     from @ import paths
-     from @.engines.base import Engine
-     from @.render import access, prestodb_login
-     from @.system import files
+        # Capabilities that change the configuration or the calls of a node.
+        capability openmetrics trino
+        capability certificate-reload trino prestosql
+        capability sni-host-check prestodb:287-
+        capability live-catalogs trino:476-
+        capability alluxio-client trino:0-481 prestosql
+        capability s3-cross-region-access trino:476-
+        capability s3-socket-timeout trino:477-
+        capability sigv4-security trino:477-
+        capability s3-auth-type trino:483-
+        # Workers register at /v1/announce, and no longer through `discovery.http-client`.
+        capability announce trino:477-
+        capability hkdf-token-key trino:480-
+        # The coordinator sets how many workers cache a file, and no longer each catalog.
+        capability scheduler-preferred-hosts trino:481-
+        # All catalogs of a node share one file cache.
+        capability shared-file-cache trino:484-
+        EOF
+        cat >starburst_node/packages/metastore.txt <<'EOF'
+        # Hive metastore files from Maven Central: one URI and SHA-256 per line.
+        # The archive brings Guava 19 and Derby 10.10; both are deleted from its lib/ before the jars are added.
+        https://repo1.maven.org/maven2/org/apache/hive/hive-standalone-metastore/3.1.3/hive-standalone-metastore-3.1.3-bin.tar.gz 83ddf76717eeb789091d845c069a631c25cad561c3d31ec0843a1ddf21f29409
+        https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-client-api/3.3.6/hadoop-client-api-3.3.6.jar f3d2347a6e1c6885d5bcfd4f60c3ac3810ec11068fc161e04329baabf412d963
+        https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-client-runtime/3.3.6/hadoop-client-runtime-3.3.6.jar 15f01bc804294df06d2effc87de363a83cf589f50558bdbf48f72541ad8de854
+        https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-aws/3.3.6/hadoop-aws-3.3.6.jar fba9eb73e6f0f5458355627fe095f5124705d4048551f4d6aa4084777b824c13
+        https://repo1.maven.org/maven2/com/google/guava/guava/31.0.1-jre/guava-31.0.1-jre.jar d5be94d65e87bd219fb3193ad1517baa55a3b88fc91d21cf735826ab5af087b9
+        https://repo1.maven.org/maven2/com/google/guava/failureaccess/1.0.1/failureaccess-1.0.1.jar a171ee4c734dd2da837e4b16be9df4661afab72a41adaf31eb84dfdaf936ca26
+        https://repo1.maven.org/maven2/org/postgresql/postgresql/42.7.4/postgresql-42.7.4.jar 188976721ead8e8627eb6d8389d500dccc0c9bebd885268a3047180274a6031e
+        https://repo1.maven.org/maven2/com/mysql/mysql-connector-j/8.4.0/mysql-connector-j-8.4.0.jar d77962877d010777cff997015da90ee689f0f4bb76848340e1488f2b83332af5
+        https://repo1.maven.org/maven2/org/apache/derby/derby/10.14.2.0/derby-10.14.2.0.jar 2c40eb581e5221ab33c7c796979b49ce404e7e393357c58f7bcdb30a09efca72
+        https://repo1.maven.org/maven2/commons-logging/commons-logging/1.2/commons-logging-1.2.jar daddea1ea0be0f56978ab3006b8ac92834afeefbd9b7e4e6316fca57df0fa636
+        https://repo1.maven.org/maven2/com/amazonaws/aws-java-sdk-bundle/1.12.367/aws-java-sdk-bundle-1.12.367.jar 5e51f896c86c922c254c0184d91a1957929d12c3f1d6fe17aae65909230bc125
+        https://repo1.maven.org/maven2/org/slf4j/slf4j-api/1.7.36/slf4j-api-1.7.36.jar d3ef575e3e4979678dc01bf1dcce51021493b4d11fb7f1be8ad982877c16a1c0
+        https://repo1.maven.org/maven2/commons-cli/commons-cli/1.2/commons-cli-1.2.jar e7cd8951956d349b568b7ccfd4f5b2529a8c113e67c32b028f52ffda371259d9
+        https://repo1.maven.org/maven2/commons-codec/commons-codec/1.15/commons-codec-1.15.jar b3e9f6d63a790109bf0d056611fbed1cf69055826defeb9894a71369d246ed63
+        https://repo1.maven.org/maven2/com/lmax/disruptor/3.3.7/disruptor-3.3.7.jar d5135e76ee238c2f3a5da905115de15ca4c1f1338a3c8869d6947cf108acdb9c
+        https://repo1.maven.org/maven2/commons-collections/commons-collections/3.2.2/commons-collections-3.2.2.jar eeeae917917144a68a741d4c0dff66aa5c5c5fd85593ff217bced3fc8ca783b8
+        EOF
+        cat >starburst_node/packages/prestodb.txt <<'EOF'
+        # PrestoDB without `presto.release`: URI and SHA-256.
+        https://repo1.maven.org/maven2/com/facebook/presto/presto-server/0.287/presto-server-0.287.tar.gz c16ef78d56820a16fec6918a439b26121a78eb3cc50fdcd7bee93a1211347f8f
+        EOF
+        cat >starburst_node/packages/pyhive.txt <<'EOF'
+        # Superset's driver for PrestoDB and PrestoSQL, and its one missing dependency: URI and SHA-256.
+        https://files.pythonhosted.org/packages/f6/ec/5c658b3a4d99a6d9145030cc8e003c3f7efc668d866e88544812ab0af310/PyHive-0.7.0.tar.gz 585beff9578a61b99aed47140fec97e26323e8c685a5b5d0c8550a8ebf8a24e0
+        https://files.pythonhosted.org/packages/da/71/ae30dadffc90b9006d77af76b393cb9dfbfc9629f339fc1574a1c52e6806/future-1.0.0-py3-none-any.whl 929292d34f5872e70396626ef385ec22355a1fae8ad29e1a734c3e43f9fbc216
+        EOF
+        cat >starburst_node/packages/reserved.txt <<'EOF'
+        # Properties and files that a configuration folder cannot override. The preview lists those that a folder sets.
+        # All its other lines take effect.
+        #
+        # Columns: when they are reserved, the input to use instead or `-`, and their names. `*` matches any suffix.
+        always - coordinator discovery.uri discovery-server.enabled node.id node.data-dir node.internal-address
+        always - etc/starburst-node/*
+        https presto.https etc/tls.pem
+        login presto.authentication http-server.authentication.type http-server.authentication.allow-insecure-over-http
+        login presto.authentication password-authenticator.config-files web-ui.authentication.type
+        oidc presto.authentication.oidc.issuer http-server.authentication.oauth2.issuer
+        oidc presto.authentication.oidc.clientId http-server.authentication.oauth2.client-id
+        oidc presto.authentication.oidc.clientSecretArn http-server.authentication.oauth2.client-secret
+        oidc presto.authentication.oidc.principalField http-server.authentication.oauth2.principal-field
+        oidc presto.authentication.oidc.scopes http-server.authentication.oauth2.scopes
+        oidc - http-server.authentication.oauth2.oidc.*
+        EOF
+  NodeScript6F:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/packages/superset.txt <<'EOF'
+        # The packages of Superset, as uv resolves them for the day in boot/superset.py. Exact versions also work if yanked.
+        alembic==1.18.4
+        amqp==5.3.1
+        annotated-types==0.7.0
+        apache-superset==6.1.0
+        apache-superset-core==0.1.0
+        apispec==6.10.0
+        apsw==3.53.1.0
+        async-timeout==5.0.1
+        attrs==26.1.0
+        babel==2.18.0
+        backoff==2.2.1
+        backports-zstd==1.5.0
+        bcrypt==5.0.0
+        billiard==4.2.4
+        blinker==1.9.0
+        bottleneck==1.6.0
+        brotli==1.2.0
+        cachelib==0.14.0
+        cachetools==7.1.1
+        cattrs==26.1.0
+        celery==5.6.3
+        certifi==2026.4.22
+        cffi==2.0.0
+        charset-normalizer==3.4.7
+        click==8.3.3
+        click-didyoumean==0.3.1
+        click-option-group==0.5.9
+        click-plugins==1.1.1.2
+        click-repl==0.3.0
+        colorama==0.4.6
+        cron-descriptor==2.0.8
+        croniter==6.2.2
+        cryptography==46.0.7
+        defusedxml==0.7.1
+        deprecated==1.3.1
+        deprecation==2.1.0
+        dnspython==2.8.0
+        email-validator==2.3.0
+        et-xmlfile==2.0.0
+        flask==3.1.3
+        flask-appbuilder==5.2.1
+        flask-babel==4.0.0
+        flask-caching==2.4.0
+        flask-compress==1.24
+        flask-cors==6.0.2
+        flask-jwt-extended==4.7.4
+        flask-limiter==3.12
+        flask-login==0.6.3
+        flask-migrate==3.1.0
+        flask-session==0.8.0
+        flask-sqlalchemy==3.0.5
+        flask-talisman==1.1.0
+        flask-wtf==1.3.0
+        geographiclib==2.1
+        geopy==2.4.1
+        google-auth==2.52.0
+        greenlet==3.1.1
+        gunicorn==26.0.0
+        h11==0.16.0
+        hashids==1.3.1
+        holidays==0.96
+        humanize==4.15.0
+        idna==3.15
+        invoke==3.0.3
+        isodate==0.7.2
+        itsdangerous==2.2.0
+        jinja2==3.1.6
+        jsonpath-ng==1.8.0
+        jsonschema==4.26.0
+        jsonschema-specifications==2025.9.1
+        kombu==5.6.2
+        limits==5.8.0
+        lz4==4.4.5
+        mako==1.3.12
+        markdown==3.10.2
+        markdown-it-py==4.2.0
+        markupsafe==3.0.3
+        marshmallow==3.26.2
+        marshmallow-sqlalchemy==1.5.0
+        marshmallow-union==0.1.15.post1
+        mdurl==0.1.2
+        msgpack==1.0.8
+        msgspec==0.21.1
+        nh3==0.2.22
+        numpy==1.26.4
+        odfpy==1.4.1
+        openpyxl==3.1.5
+        ordered-set==4.1.0
+        orjson==3.11.9
+        outcome==1.3.0.post0
+        packaging==26.2
+        pandas==2.1.4
+        paramiko==5.0.0
+        parsedatetime==2.6
+        pgsanity==0.3.0
+        pillow==12.2.0
+        platformdirs==4.9.6
+        polyline==2.0.4
+        prison==0.2.1
+        prompt-toolkit==3.0.52
+        pyarrow==18.1.0
+        pyasn1==0.6.3
+        pyasn1-modules==0.4.2
+        pycparser==3.0
+        pydantic==2.13.4
+        pydantic-core==2.46.4
+        pygeohash==3.2.2
+        pygments==2.20.0
+        pyjwt==2.12.1
+        pynacl==1.6.2
+        pyopenssl==26.2.0
+        pyparsing==3.3.2
+        pysocks==1.7.1
+        python-dateutil==2.9.0.post0
+        python-dotenv==1.2.2
+        pytz==2026.2
+        pyxlsb==1.0.10
+        pyyaml==6.0.3
+        redis==5.3.1
+        referencing==0.37.0
+        requests==2.34.2
+        requests-cache==1.3.2
+        rich==13.9.4
+        rpds-py==0.30.0
+        selenium==4.44.0
+        shillelagh==1.4.4
+        simplejson==4.1.1
+        six==1.17.0
+        slack-sdk==3.41.0
+        sniffio==1.3.1
+        sortedcontainers==2.4.0
+        sqlalchemy==1.4.54
+        sqlalchemy-utils==0.42.1
+        sqlglot==28.10.1
+        sshtunnel==0.4.0
+        tabulate==0.10.0
+        trino==0.337.0
+        trio==0.33.0
+        trio-websocket==0.12.2
+        typing-extensions==4.15.0
+        typing-inspection==0.4.2
+        tzdata==2026.2
+        tzlocal==5.3.1
+        url-normalize==3.0.0
+        urllib3==2.7.0
+        vine==5.1.0
+        watchdog==6.0.0
+        wcwidth==0.7.0
+        websocket-client==1.9.0
+        werkzeug==3.1.8
+        wrapt==2.1.2
+        wsproto==1.3.2
+        wtforms==3.2.2
+        wtforms-json==0.3.5
+        xlrd==2.0.2
+        xlsxwriter==3.0.9
+        zstandard==0.25.0
+        EOF
+        cat >starburst_node/packages/trino.txt <<'EOF'
+        # The engine of nodes without `presto.version` and `presto.packageUri`: URI and SHA-256.
+        https://repo1.maven.org/maven2/io/trino/trino-server/476/trino-server-476.tar.gz cfd5accde17e8ebd251eeeb78aed1f490e77bb3a164d95a0f454bf8a7c1cbd3f
+        EOF
+        cat >starburst_node/paths.py <<'EOF'
+
+
+        from pathlib import Path
+
+        HOME = Path("/opt/starburst")
+        TRINO = HOME / "presto"
+        TRINO_ETC = TRINO / "etc"
+
+        TRINO_DATA = HOME / "data"
+        TRINO_UPLOADS = TRINO_DATA / "uploads"
+        KEYSTORE = TRINO_ETC / "tls.pem"
+        S3_MAPPING = TRINO_ETC / "s3.json"
+
+        OWN_ETC = "starburst-node"
+        ALLUXIO = HOME / "alluxio"
+        METASTORE = HOME / "metastore"
+        SUPERSET = HOME / "superset"
+
+        DATA = Path("/var/lib/starburst")
+        LOGS = Path("/var/log/starburst")
+
+        RUN = Path("/run/starburst")
+        RAMDISK = Path("/mnt/ramdisk")
+
+        CACHE = HOME / "cache"
+
+        TRUSTED = HOME / "trusted.pem"
+        COMMAND = Path("/usr/local/bin/starburst-node")
+        EOF
+        mkdir starburst_node/preload
+        cat >starburst_node/preload/__init__.py <<'EOF'
+
+        EOF
+        cat >starburst_node/preload/loader.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import time
+        from collections import Counter, defaultdict
+        from collections.abc import Callable, Iterable, Mapping
+        from dataclasses import dataclass
+        from functools import partial
+
+        from starburst_node.constants import MAX_PRELOAD_FILES, PRELOAD_FILL_PERCENT
+        from starburst_node.errors import NodeError
+        from starburst_node.node import tolerated
+        from starburst_node.preload import routes, warming
+        from starburst_node.preload.progress import Folder
+        from starburst_node.preload.queries import OwnQueries
+        from starburst_node.render.catalogs import short_cause
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import alluxio
+        from starburst_node.system.s3 import S3File
+
+        LIST_SECONDS = 60
+
+        LISTED_FILES_PER_SECOND = 100
+
+        RELOAD_SECONDS = 900
+
+        SLOWEST_BYTES_PER_SECOND = 5 * 2**20
+        LONGEST_WARM_PAUSE = 3600
+
+
+        @dataclass(frozen=True)
+        class Loader:
+
+
+            settings: TrinoSettings
+            folders: Mapping[str, Folder]
+
+            workers: Mapping[str, int]
+
+            catalogs: Mapping[str, int]
+            list_folder: Callable[[str, int], list[S3File]]
+            queries: OwnQueries
+
+            check_current: Callable[[], None]
+
+            def run(self):
+                due = {name for name, folder in self.folders.items() if time.monotonic() >= folder.list_at}
+                listed = {
+                    name for name in due if self._attempt(self.folders[name], "cannot be listed", partial(self._list, name))
+                }
+                room = sum(self.workers.values()) * PRELOAD_FILL_PERCENT // 100
+                for name, folder in self.folders.items():
+                    refusal = _refusal(folder, room)
+                    room -= 0 if refusal else folder.size
+                    if name in listed and refusal:
+                        folder.problem, folder.is_loaded, folder.loaded_bytes, folder.load_at = refusal, False, 0, 0
+                    elif name in listed and self._attempt(folder, "is not loaded", partial(self._load, name)):
+                        self._attempt(folder, "is not fully in Trino's cache", partial(self._warm, folder))
+                    if name in due:
+                        folder.is_done = True
+                        folder.list_at = time.monotonic() + max(LIST_SECONDS, len(folder.files) / LISTED_FILES_PER_SECOND)
+
+            def _attempt(self, folder, consequence, step):
+                self.check_current()
+                try:
+                    step()
+                except NodeError as error:
+                    self.check_current()
+                    folder.problem = f"{consequence}: {short_cause(str(error))}"
+                    return False
+                return True
+
+            def _list(self, name):
+                folder = self.folders[name]
+                try:
+                    files = frozenset(self.list_folder(name, MAX_PRELOAD_FILES + 1))
+                except NodeError:
+
+                    folder.load_at = 0
+                    raise
+                if not files <= folder.files:
+                    folder.load_at = folder.warm_at = folder.warm_attempts = 0
+                folder.loaded_bytes = min(folder.loaded_bytes, sum(file.size for file in files & folder.files))
+                folder.warm = {file: catalog for file, catalog in folder.warm.items() if file in files}
+                folder.files, folder.size = files, sum(file.size for file in files)
+
+            def _load(self, name):
+                folder, began = self.folders[name], time.monotonic()
+                if began < folder.load_at:
+                    return
+                path, before = f"{self.settings.root.removeprefix('s3:/')}/{name}", folder.loaded_bytes
+                alluxio.start_load(path)
+                try:
+                    while (fetched := alluxio.load_progress(path)) is not None:
+                        folder.loaded_bytes, spent = min(folder.size, before + fetched), time.monotonic() - began
+                        if spent > RELOAD_SECONDS + folder.size / SLOWEST_BYTES_PER_SECOND:
+                            raise NodeError("Alluxio's load job does not end")
+
+                        time.sleep(min(15, spent / 4))
+                        self.check_current()
+                except Exception:
+                    with tolerated("the load job was not stopped"):
+                        alluxio.stop_load(path)
+                    raise
+                was_loaded, folder.is_loaded = folder.is_loaded, True
+                folder.loaded_bytes, folder.load_at = folder.size, time.monotonic() + RELOAD_SECONDS
+                if folder.problem:
+                    folder.problem, folder.warm_at = "", 0
+                if self.catalogs and not was_loaded:
+
+                    time.sleep(routes.DELAY)
+
+            def _warm(self, folder):
+                if not self.catalogs or time.monotonic() < folder.warm_at:
+                    return
+                try:
+                    self._read_new_files(folder)
+                except NodeError:
+                    folder.tables.clear()
+                    _retry_later(folder)
+                    raise
+                folder.problem = ""
+                _retry_later(folder)
+
+            def _read_new_files(self, folder):
+                query = partial(self.queries.rows, check_current=self.check_current)
+
+                folder.tables = {prefix: table for prefix, table in folder.tables.items() if table.catalog in self.catalogs}
+                folder.warm = {file: catalog for file, catalog in folder.warm.items() if catalog in self.catalogs}
+                files = sorted(filter(warming.is_data, folder.files - folder.warm.keys()))
+                why_not_found = "no table that the node may read is named like its folder"
+                for catalog in self.catalogs:
+                    try:
+                        found = warming.find_tables(query, catalog, self.settings.bucket, _by_table(folder, files)[None])
+                        folder.tables = {table.prefix: table for table in found} | folder.tables
+                    except NodeError as error:
+                        why_not_found = str(error)
+                by_table = _by_table(folder, files)
+                problem = why_not_found if by_table[None] else ""
+                used: Counter[str] = sum((one.warm_bytes() for one in self.folders.values()), Counter())
+                for table, own in by_table.items():
+                    if table is None:
+                        continue
+                    if used[table.catalog] + sum(file.size for file in own) > self.catalogs[table.catalog]:
+                        problem = f"the share of the catalog {table.catalog} is too small"
+                        continue
+                    for file in warming.read(query, table, own, len(self.workers)):
+                        folder.warm[file] = table.catalog
+                        used[table.catalog] += file.size
+                if problem:
+                    raise NodeError(problem)
+
+
+        def _refusal(folder, room):
+            if len(folder.files) > MAX_PRELOAD_FILES:
+                return f"has more than {MAX_PRELOAD_FILES} files"
+            if folder.size > room:
+                return f"does not fit: it has {folder.size >> 20} MiB, and {room >> 20} MiB are left"
+            return "" if folder.size else "has no files"
+
+
+        def _retry_later(folder):
+
+            folder.warm_at = time.monotonic() + min(LONGEST_WARM_PAUSE, LIST_SECONDS * folder.warm_attempts**2)
+            folder.warm_attempts += 1
+
+
+        def _by_table(folder, files):
+
+            groups: defaultdict[warming.Table | None, list[S3File]] = defaultdict(list)
+            for file in files:
+                parent = file.key.rpartition("/")[0]
+                while parent and f"{parent}/" not in folder.tables:
+                    parent = parent.rpartition("/")[0]
+                groups[folder.tables.get(f"{parent}/")].append(file)
+            return groups
+        EOF
+        cat >starburst_node/preload/progress.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        from collections import Counter
+        from collections.abc import Mapping
+        from dataclasses import dataclass, field
+
+        from starburst_node.preload.warming import Table
+        from starburst_node.system.s3 import S3File
+
+
+        @dataclass
+        class Folder:
+
+
+            files: frozenset[S3File] = frozenset()
+            size: int = 0
+            list_at: float = 0
+
+            is_done: bool = False
+            problem: str = ""
+
+
+            is_loaded: bool = False
+            loaded_bytes: int = 0
+            load_at: float = 0
+
+
+            tables: dict[str, Table] = field(default_factory=dict)
+            warm: dict[S3File, str] = field(default_factory=dict)
+            warm_at: float = 0
+            warm_attempts: int = 0
+
+            def warm_bytes(self):
+                sizes: Counter[str] = Counter()
+                for file, catalog in self.warm.items():
+                    sizes[catalog] += file.size
+                return sizes
+
+
+        def percent(folders):
+
+            return 100 * sum(one.loaded_bytes for one in folders.values()) // max(1, sum(one.size for one in folders.values()))
+
+
+        def problems(folders):
+            return [f"{name} {one.problem}".replace(";", ",") for name, one in folders.items() if one.problem]
+
+
+        def summary(folders):
+
+            done = sum(one.is_done for one in folders.values())
+            return ";".join([f"{done}/{len(folders)} {percent(folders)}", *problems(folders)])
+        EOF
+        cat >starburst_node/preload/queries.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import time
+        from collections.abc import Callable
+        from contextlib import closing
+        from typing import Any
+
+        from starburst_node.constants import NODE_USER
+        from starburst_node.errors import NodeError
+        from starburst_node.system.trino import Trino
+
+
+        QUERY_SECONDS = 600
+
+
+        class OutdatedError(Exception):
+            ''
+
+
+        class QueryError(NodeError):
+            ''
+
+
+        class OwnQueries:
+
+
+            def __init__(self, trino):
+                self._trino = trino
+                self.submitted = 0
+                self.completed = 0
+                self.latest_id = ""
+
+            def rows(self, sql, check_current):
+
+                check_current()
+                with closing(self._trino.responses(NODE_USER, sql)) as responses:
+
+                    self.latest_id = next(responses)["id"]
+                    self.submitted += 1
+                    rows, deadline = [], time.monotonic() + QUERY_SECONDS
+                    try:
+                        for response in responses:
+                            if "error" in response:
+                                raise QueryError(str(response["error"].get("message", "the query failed")))
+                            rows += response.get("data", [])
+                            check_current()
+                            if time.monotonic() > deadline:
+                                raise NodeError("a query did not end within ten minutes")
+                    finally:
+                        self.completed += 1
+                return rows
+        EOF
+        cat >starburst_node/preload/routes.py <<'EOF'
+
+
+
+
+
+        from __future__ import annotations
+
+        import contextlib
+        import json
+        from collections.abc import Iterable
+        from pathlib import Path
+
+        from starburst_node import paths
+        from starburst_node.catalog_files import LIST_PORT
+        from starburst_node.facts import Place
+        from starburst_node.render import catalogs
+        from starburst_node.system import alluxio, files, web
+        from starburst_node.watch.duty import PollResult
+
+        POLL_SECONDS = 2
+
+        DELAY = 2 * POLL_SECONDS + catalogs.MAPPING_SECONDS
+
+
+        def offer(home, folders):
+
+            files.update(home / "public/preloaded", ",".join(folders), reader="")
+
+
+        def follow(root, place):
+
+            if not is_generated(files.read(paths.S3_MAPPING), place.region):
+                return PollResult("a custom s3.json", "keep the custom s3.json, so no folder is read through Alluxio", 60)
+            offered = web.answer(f"http://{place.client_address}:{LIST_PORT}/preloaded", 3)
+            folders = offered.split(",") if offered and alluxio.proxy_answers() else []
+            mapping = catalogs.mapping_of((f"{root}/{folder}/" for folder in folders), place.region)
+            files.update(paths.S3_MAPPING, mapping, reader="presto")
+            return PollResult(folders, f"read {len(folders)} folders through Alluxio", POLL_SECONDS)
+
+
+        def is_generated(text, region):
+
+            with contextlib.suppress(ValueError, LookupError, TypeError):
+                return text == catalogs.mapping_of([one["prefix"] for one in json.loads(text)["mappings"][:-1]], region)
+            return False
+        EOF
+        cat >starburst_node/preload/warming.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import re
+        from collections.abc import Callable, Iterable, Iterator
+        from dataclasses import dataclass
+        from typing import Any
+
+        from starburst_node.preload.queries import QueryError
+        from starburst_node.render.catalogs import quoted
+        from starburst_node.system.s3 import S3File
+
+
+        MAX_LIST = 800
+
+        BYTES_PER_WORKER = 2**30
+        NOT_DATA = re.compile(r"/[._][^/]*$|/_delta_log/|/metadata/[^/]*$")
+
+        Query = Callable[[str], list[Any]]
+
+
+        @dataclass(frozen=True)
+        class Table:
+            catalog: str
+
+            name: str
+
+            bucket_uri: str
+            prefix: str
+
+
+        def is_data(file):
+            return file.size > 0 and not NOT_DATA.search(file.key)
+
+
+        def table_name(folder):
+
+            return re.sub(r"-[0-9a-f]{32}$", "", folder.lower()).replace("-", "_")
+
+
+        def find_tables(query, catalog, bucket, files):
+
+            folders = {(depth, part) for file in files for depth, part in enumerate(file.key.split("/")[:-1])}
+            names = list(dict.fromkeys(table_name(part) for _, part in sorted(folders) if "=" not in part))[:MAX_LIST]
+            if not names:
+                return
+            candidates = query(
+                f"SELECT table_schema, table_name FROM {quoted(catalog)}.information_schema.tables "
+                f"WHERE table_type = 'BASE TABLE' AND table_name IN ({_literals(names)})"
+            )
+            for schema, table in candidates:
+                name = ".".join(map(quoted, (catalog, schema, table)))
+                try:
+                    sample = query(f'SELECT "$path" FROM {name} LIMIT 1')
+                except QueryError:
+
+                    continue
+                parts = sample[0][0].split("/")[:-1] if sample else []
+                depths = [depth for depth in range(3, len(parts)) if table_name(parts[depth]) == table]
+                if depths and parts[2] == bucket:
+                    yield Table(catalog, name, "/".join(parts[:3]) + "/", "/".join(parts[3 : depths[-1] + 1]) + "/")
+
+
+        def read(query, table, files, workers):
+
+            counts = ", ".join(f"count({quoted(row[0])})" for row in query(f"SHOW COLUMNS FROM {table.name}"))
+            for batch in _batches(files, workers * BYTES_PER_WORKER):
+                by_path = {table.bucket_uri + file.key: file for file in batch}
+                rows = query(f'SELECT "$path", {counts} FROM {table.name} WHERE "$path" IN ({_literals(by_path)}) GROUP BY 1')
+                yield from (by_path[row[0]] for row in rows)
+
+
+        def _batches(files, max_bytes):
+            batch: list[S3File] = []
+            size = 0
+            for file in files:
+                batch.append(file)
+                size += file.size
+                if size >= max_bytes or len(batch) == MAX_LIST:
+                    yield batch
+                    batch, size = [], 0
+            if batch:
+                yield batch
+
+
+        def _literals(texts):
+            return ", ".join(quoted(text, "'") for text in texts)
+        EOF
+        mkdir starburst_node/proxy
+        cat >starburst_node/proxy/__init__.py <<'EOF'
+
+        EOF
+        cat >starburst_node/proxy/client_path.py <<'EOF'
+
+
+
+
+
+        from __future__ import annotations
+
+        import time
+
+        from starburst_node.errors import NodeError, ServiceError
+        from starburst_node.facts import Place
+        from starburst_node.proxy import config
+        from starburst_node.proxy import service as proxy
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import web
+        from starburst_node.system.log import log
+
+        BOOT_SECONDS = 30
+
+
+        class ClientPath:
+            def __init__(self, settings, place):
+                self._settings = settings
+                self._place = place
+                self._logged = ""
+
+            def problem(self):
+
+                for listener in proxy.listeners(self._settings):
+                    url = f"{listener.scheme}://{self._place.client_address}:{listener.port}"
+
+                    if error := _error(url + config.STATUS_PATH):
+                        return f"the proxy (HAProxy) does not serve clients: {error}"
+                    error = _error(f"{url}/v1/info")
+                    if error and web.answer(f"{listener.scheme}://127.0.0.1:{listener.port}/v1/info"):
+                        return f"the proxy (HAProxy) does not reach the query engine: {error}"
+                return ""
+
+            def wait(self):
+
+                deadline = time.monotonic() + BOOT_SECONDS
+                while problem := self.problem():
+                    if time.monotonic() >= deadline:
+                        raise ServiceError(proxy.SERVICE, problem)
+                    time.sleep(0.1)
+
+            def is_healthy(self):
+
+                try:
+                    if proxy.redirect_clients(self._settings, self._place):
+                        log.info("restored the NAT rules of the proxy")
+                    problem = self.problem()
+                except NodeError as error:
+                    problem = f"the NAT rules of the proxy cannot be restored: {error}"
+                if problem and not self._logged:
+                    log.info("%s", problem)
+                self._logged = problem
+                return not problem
+
+
+        def _error(url):
+            try:
+                web.request(url, source=config.ENGINE)
+            except NodeError as error:
+                return str(error)
+            return ""
+        EOF
+        cat >starburst_node/proxy/config.py <<'EOF'
+
+
+
+
+
+
+        from __future__ import annotations
+
+        from collections.abc import Mapping
+        from dataclasses import dataclass
+
+        from starburst_node import paths
+        from starburst_node.constants import PROXY_FIRST_PORT
+        from starburst_node.facts import Place
+        from starburst_node.render import properties
+
+        FOLDER = paths.RUN / "proxy"
+        CERTIFICATE = FOLDER / "tls.pem"
+
+        ROUTES = FOLDER / "routes.map"
+        SOCKETS = FOLDER / "sockets"
+        DEFAULT = "default"
+
+        LOCAL, LEAVING, REFUSE = "local", "leaving", "refuse"
+
+        WAITING = "waiting"
+
+        NEXT = "next"
+
+        ENGINE = "127.0.0.77"
+        STATUS_PATH = "/starburst-proxy"
+        RESULT = "^/v1/statement/(queued|executing)/([0-9]+_){3}[a-z0-9]{5}(/[a-z0-9]+){1,2}$"
+        HOLD_SECONDS = 300
+        STOP_SECONDS = 10
+        REFUSAL = "The coordinator is being replaced, and no standby is ready. Try again in a few minutes."
+
+
+        @dataclass(frozen=True)
+        class Listener:
+            scheme: str
+
+            port: int
+
+            @property
+            def client_port(self):
+                return PROXY_FIRST_PORT + (self.scheme == "https")
+
+            @property
+            def peer_port(self):
+
+                return self.client_port + 2
+
+
+        def own_tls_setting(config, port):
+
+            usual = {"enabled": "true", "port": str(port), "keystore.path": str(paths.KEYSTORE)}
+            for name, value in config.items():
+                setting = name.removeprefix("http-server.https.")
+                if setting not in (name, "ssl-context.refresh-time", "sni-host-check") and usual.get(setting) != value.strip():
+                    return name
+                if name.endswith("authentication.type") and "certificate" in value.lower():
+                    return name
+            return ""
+
+
+        def target(address, *, has_proxy):
+
+            return f"to-{address}-{'proxy' if has_proxy else 'engine'}"
+
+
+        def render(place, listeners, *, has_internal_tls):
+            lines = [
+                "global",
+
+                "tune.bufsize 2097152",
+                "tune.http.maxhdr 2000",
+                f"stats socket {SOCKETS}/admin mode 600 level admin",
+                f"hard-stop-after {STOP_SECONDS}s",
+                "defaults",
+                "mode http",
+                "option abortonclose",
+                "timeout connect 5s",
+                "timeout check 30s",
+                "timeout client 10m",
+                "timeout server 10m",
+                "timeout http-request 1m",
+                "timeout http-keep-alive 3m",
+                "frontend hold",
+                "mode tcp",
+                f"bind {SOCKETS}/hold mode 600",
+                "tcp-request inspect-delay 10ms",
+                "tcp-request content reject if WAIT_END",
+            ]
+            for listener in listeners:
+                lines += _frontend(place, listener, has_internal_tls=has_internal_tls and listener.scheme == "https")
+                lines += _routing(listener.scheme, listeners[-1].scheme)
+                lines += _backends(place, listener, listeners[0].port)
+            return properties.lines(lines)
+
+
+        def _frontend(place, listener, *, has_internal_tls):
+            tls = f" ssl crt {CERTIFICATE} alpn http/1.1" if listener.scheme == "https" else ""
+
+            clients = f"bind :{listener.client_port} name clients"
+
+            only_redirected = f"tcp-request connection reject if {{ so_name clients }} !{{ dst_port {listener.port} }}"
+            peers = " ".join([*place.coordinators, *place.old_coordinators])
+            frontend = [
+                f"frontend {listener.scheme}",
+
+                f"bind {place.address}:{listener.peer_port} transparent name peers accept-proxy{tls}",
+                "acl from_peer so_name peers",
+                f"tcp-request connection reject if from_peer !{{ src {peers} }}",
+            ]
+            if not has_internal_tls:
+                return [*frontend, clients + tls, only_redirected]
+
+            return [
+                "listen tls",
+                "mode tcp",
+                clients,
+                only_redirected,
+                "tcp-request inspect-delay 5s",
+                "tcp-request content accept if { req.ssl_hello_type 1 }",
+                "use-server workers if { req.ssl_sni -m end .ip }",
+                f"server workers {ENGINE}:{listener.port} weight 0 source 0.0.0.0 usesrc clientip",
+                f"server clients {SOCKETS}/https send-proxy-v2",
+                *frontend,
+                f"bind {SOCKETS}/https mode 600 accept-proxy{tls}",
+            ]
+
+
+        def _routing(scheme, best_scheme):
+            respond = "http-request return content-type text/plain status"
+            has_result = "{ var(txn.is_result) -m found } { status 200 }"
+            return [
+                "acl is_new path /v1/statement /v1/statement/",
+
+                "acl is_of_client path_beg /v1/statement /v1/query/ /v1/stage/ /ui /oauth2",
+                f"http-request set-var(txn.target) str({DEFAULT}),map({ROUTES})",
+                "http-request set-var(txn.suffix) path,field(4,_),field(1,/.)",
+                f"http-request set-var(txn.target) var(txn.suffix),map({ROUTES})",
+
+                f"http-request set-var(txn.is_result) bool(1) if {{ method GET }} {{ path_reg '{RESULT}' }}",
+                f"http-response set-map({ROUTES}) %[var(txn.suffix)] %[var(txn.target)] if {has_result}",
+                f"acl is_status path {STATUS_PATH}",
+                f'{respond} 200 lf-string "%[var(txn.target)] {best_scheme}" if is_status from_peer',
+                f"{respond} 200 string proxy if is_status {{ src {ENGINE} }}",
+                f"http-request set-var(txn.target) str({LOCAL}) if from_peer",
+                f'{respond} 503 string "{REFUSAL}" if is_new {{ var(txn.target) -m str {REFUSE} }}',
+                f"use_backend %[var(txn.target)]-{scheme} if is_of_client {{ var(txn.target) -m beg to- }}",
+                f"use_backend new-{scheme} if is_new",
+                f"default_backend engine-{scheme}",
+            ]
+
+
+        def _backends(place, listener, http_port):
+
+            tls = " ssl verify none" if listener.scheme == "https" else ""
+            engine = f"server engine {ENGINE}:{listener.port}{tls} source 0.0.0.0 usesrc clientip"
+            lines = [
+                f"backend engine-{listener.scheme}",
+                engine,
+
+                f"backend new-{listener.scheme}",
+                f"retries {HOLD_SECONDS}",
+                "option redispatch 1",
+                "balance first",
+                "option httpchk GET /v1/info",
+                "http-check expect string '\"starting\":false'",
+                f"{engine} check port {http_port} inter 1s fastinter 500 fall 1 rise 3",
+                f"server hold {SOCKETS}/hold backup ssl verify none",
+            ]
+            for peer in [*sorted(set(place.coordinators) - {place.address}), NEXT]:
+                server = f"{NEXT} 127.0.0.1" if peer == NEXT else f"peer {peer}"
+                for has_proxy, port in ((True, f"{listener.peer_port} send-proxy-v2"), (False, str(listener.port))):
+                    lines.append(f"backend {target(peer, has_proxy=has_proxy)}-{listener.scheme}")
+                    lines.append(f"server {server}:{port}{tls} source {place.address}")
+            return lines
+        EOF
+        cat >starburst_node/proxy/restart.py <<'EOF'
+
+
+        import contextlib
+        import threading
+        import time
+        from collections.abc import Iterator
+
+        from starburst_node.errors import NodeError
+        from starburst_node.proxy import service as proxy
+        from starburst_node.system import machine
+        from starburst_node.system.trino import Trino
+
+
+        QUIET_SECONDS = 2
+        _restarting = threading.Lock()
+
+
+        @contextlib.contextmanager
+        def if_idle(trino):
+
+            with _restarting:
+                try:
+                    proxy.hold_new_queries(hold=True)
+                    time.sleep(QUIET_SECONDS)
+                    if trino.counts().running:
+                        raise NodeError("a query has started, so the restart is postponed")
+                    yield
+                    machine.restart("presto")
+                finally:
+
+                    proxy.hold_new_queries(hold=False)
+        EOF
+  NodeScript6G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/proxy/service.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import contextlib
+        import itertools
+        import re
+        import socket
+        import time
+        from collections.abc import Iterator, Mapping
+        from dataclasses import dataclass
+
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Place
+        from starburst_node.proxy import config
+        from starburst_node.proxy.config import CERTIFICATE, ROUTES, Listener
+        from starburst_node.render import properties
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import files, machine, network, process, waiting
+        from starburst_node.system.log import log
+
+
+        SERVICE = "client-proxy"
+        USER = "client-proxy"
+        CONFIG = config.FOLDER / "haproxy.cfg"
+        COMMAND = ("/usr/sbin/haproxy", "-db", "-f", str(CONFIG))
+        HTTP, HTTPS = Listener("http", 0), Listener("https", 0)
+
+
+        @dataclass(frozen=True)
+        class Status:
+            takes_queries: bool
+            serves_https: bool
+
+            @property
+            def serves_all_schemes(self):
+
+                return self.serves_https or not serves_https()
+
+
+        def start(settings, place, engine_config, keystore):
+
+            machine.add_user(USER, config.FOLDER)
+            files.give(USER, config.SOCKETS)
+            files.write(ROUTES, f"{config.DEFAULT} {config.WAITING if place.awaits_handover else config.LOCAL}\n")
+            if settings.has_https:
+                try:
+                    if setting := config.own_tls_setting(engine_config, settings.https_port):
+                        raise NodeError(f"config.properties sets {setting}")
+                    files.write(CERTIFICATE, _pem(keystore), reader=USER)
+                    _configure(place, listeners(settings), engine_config)
+                except NodeError as error:
+                    log.info("the proxy does not serve HTTPS, so a drain refuses new queries: %s", error)
+                    CERTIFICATE.unlink(missing_ok=True)
+            if not serves_https():
+                _configure(place, listeners(settings), engine_config)
+            network.keep_replies_local(config.ENGINE)
+
+            machine.start(SERVICE, USER, COMMAND, capability="CAP_NET_RAW")
+            redirect_clients(settings, place)
+
+
+        def listeners(settings):
+            return [Listener("http", settings.port), *([Listener("https", settings.https_port)] if serves_https() else [])]
+
+
+        def redirect_clients(settings, place):
+
+            added = [
+                network.redirect(place.client_address, one.port, f"{place.address}:{one.client_port}")
+                for one in listeners(settings)
+            ]
+            return any(added)
+
+
+        def _configure(place, served, engine_config):
+            has_internal_tls = engine_config.get("internal-communication.https.required", "").strip().lower() == "true"
+            files.write(CONFIG, config.render(place, served, has_internal_tls=has_internal_tls))
+            process.run(*COMMAND, "-c")
+
+
+        def serves_https():
+            return CERTIFICATE.exists()
+
+
+        def status(own_address, address):
+
+            request = f"PROXY UNKNOWN\r\nGET {config.STATUS_PATH} HTTP/1.0\r\n\r\n"
+            try:
+                with socket.create_connection((address, HTTP.peer_port), 2, (own_address, 0)) as connection:
+                    target, scheme = _exchange(connection, request).rpartition("\n")[2].split()
+            except (OSError, ValueError):
+                return None
+            return Status(target == config.LOCAL, scheme == "https")
+
+
+        def answers(own_address):
+            return status(own_address, own_address) is not None
+
 
-     FILE = paths.TRINO_ETC / access.NODE_RULES
+        def route_new_queries(target):
 
-     REFUSING = paths.RUN / "refuses-queries"
+            if error := _command(f"set map {ROUTES} {config.DEFAULT} {target}"):
+                raise NodeError(f"HAProxy refuses a route: {error}")
+            entries = _command(f"show map {ROUTES}").splitlines()
+            files.update(ROUTES, properties.lines(entry.partition(" ")[2] for entry in entries), reader="")
 
-     DELAY = 2
-     _writing = threading.Lock()
 
+        def default_route():
+            return dict(line.split() for line in files.read(ROUTES).splitlines()).get(config.DEFAULT, "")
 
-     def let_manage_catalogs(user):
-     	with _writing:
-     		of_limits = json.loads(files.read(FILE) or "{}").get(access.SESSION_RULES, ())
-     		files.write(FILE, access.catalog_rules(user, of_limits, takes_queries=not REFUSING.exists()), reader="presto")
 
+        def set_next_address(address):
 
-     def refuse_queries(engine):
+            text = re.sub(f"(?<=server {config.NEXT} )[0-9.]+", address, files.read(CONFIG))
+            files.update(CONFIG, text, reader="")
+            for backend in re.findall(f"backend (.*)\nserver {config.NEXT} ", text):
+                _command(f"set server {backend}/{config.NEXT} addr {address}")
 
-     	files.write(REFUSING, "")
-     	if engine.distribution == "prestodb":
-     		files.write(FILE, prestodb_login.rules(takes_queries=False), reader="presto")
-     	else:
-     		let_manage_catalogs(access.NOBODY)
-     EOF
-     mkdir starburst_node/packages
-     put packages/alluxio-client.txt <<'EOF'
-     # The metastore's client for tables at alluxio://. Maven Central has none of 2.9.4.
-     https://repo1.maven.org/maven2/org/alluxio/alluxio-shaded-client/2.9.3/alluxio-shaded-client-2.9.3.jar adaff4fb8daf23d542719e6974e4146af686657cf4172b08fc6500a8037be754
-     EOF
-     put packages/alluxio.txt <<'EOF'
-     # Default Alluxio package: URI and SHA-256. Upstream publishes no checksum; this one is from Homebrew's formula.
-     https://downloads.alluxio.io/downloads/files/2.9.4/alluxio-2.9.4-bin.tar.gz 21ec1fbe838a998d3bfd1072b07fbcac0919052c810df49d006f89b52d471b4b
-     EOF
-  NodeScript5E:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     put packages/engines.txt <<'EOF'
-     # The query engines, and what each of their releases needs and supports. The plugin and the nodes both read this table.
-     # Sources: the engines' release notes and source code.
-     #
-     # engine NAME TITLE PATTERN
-     # The pattern is the start of a file name, up to the release number. `*` is `server` in the archive's name, which the
-     # plugin sees, and `main` in the name of a jar, which the node sees. The first match counts.
-     # Starburst is PrestoSQL before its release 354, and Trino from then on.
-     engine trino Trino trino-*-
-     engine prestodb PrestoDB presto-*-0.
-     engine prestosql PrestoSQL presto-*-
 
-     # All other rows are KIND VALUE RELEASES..., where releases are ENGINE, ENGINE:FIRST- or ENGINE:FIRST-LAST.
-     java 11 prestodb:0-294
-     java 17 prestodb:295- prestosql trino:0-425
-     java 21 trino:426-446
-     java 25 trino:447-
+        def hold_new_queries(*, hold):
+            for scheme in ("http", "https") if serves_https() else ("http",):
+                _command(f"{'disable' if hold else 'enable'} server new-{scheme}/engine")
 
-     # Server archive checksums. Source: Homebrew's formula.
-     sha256 4f3978428f26f36398c94b85a3e03b5301394919c8a4271b497b0fcd1698d0cb trino:483-483
-     sha256 4b2d05f2e52fcc156b2f137cabc886353e5dde782d12bf71e290ffc13463b81a trino:484-484
 
-     # File systems enabled for catalogs on S3.
-     file-system hadoop trino:458-463
-     file-system alluxio trino:464-481
-     file-system native-s3 trino:464-
+        def set_certificate(keystore):
+            pem = _pem(keystore)
+            if not serves_https() or files.read(CERTIFICATE) == pem:
+                return
+            response = _command(f"set ssl cert {CERTIFICATE} <<\n{pem}")
+            if response.startswith("Transaction"):
+                response = _command(f"commit ssl cert {CERTIFICATE}")
+            if "Success!" not in response:
+                raise NodeError(f"HAProxy refuses the certificate: {' '.join(response.split())}")
+            files.write(CERTIFICATE, pem, reader=USER)
 
-     # Capabilities that inputs need. Workers of Trino 477 and 478 cannot register over TLS.
-     capability passwords trino prestodb
-     capability oidc trino
-     capability access-control trino
-     capability ldap-groups trino:475-
-     capability query-log trino
-     capability internal-tls trino:0-476 trino:479-
-     capability exchange trino
-     # Older releases of PrestoDB cache a file by its path alone, so an overwritten file stays stale.
-     capability file-cache trino:464- prestodb:288-
-     capability delta trino prestodb
-     capability iceberg-glue trino prestodb
-     capability iceberg-rest trino prestodb:288-
-     # MySQL Connector/J 5.1 does not check the server's name.
-     capability mysql-verify trino
 
-     # Capabilities that change the configuration or the calls of a node.
-     capability openmetrics trino
-     capability certificate-reload trino prestosql
-     capability sni-host-check prestodb:287-
-     capability live-catalogs trino:476-
-     capability alluxio-client trino:0-481 prestosql
-     capability s3-cross-region-access trino:476-
-     capability s3-socket-timeout trino:477-
-     capability sigv4-security trino:477-
-     capability s3-auth-type trino:483-
-     # Workers register at /v1/announce, and no longer through `discovery.http-client`.
-     capability announce trino:477-
-     capability hkdf-token-key trino:480-
-     # The coordinator sets how many workers cache a file, and no longer each catalog.
-     capability scheduler-preferred-hosts trino:481-
-     # All catalogs of a node share one file cache.
-     capability shared-file-cache trino:484-
-     EOF
-     put packages/metastore.txt <<'EOF'
-     # Hive metastore files from Maven Central: one URI and SHA-256 per line.
-     # The archive brings Guava 19 and Derby 10.10; both are deleted from its lib/ before the jars are added.
-     https://repo1.maven.org/maven2/org/apache/hive/hive-standalone-metastore/3.1.3/hive-standalone-metastore-3.1.3-bin.tar.gz 83ddf76717eeb789091d845c069a631c25cad561c3d31ec0843a1ddf21f29409
-     https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-client-api/3.3.6/hadoop-client-api-3.3.6.jar f3d2347a6e1c6885d5bcfd4f60c3ac3810ec11068fc161e04329baabf412d963
-     https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-client-runtime/3.3.6/hadoop-client-runtime-3.3.6.jar 15f01bc804294df06d2effc87de363a83cf589f50558bdbf48f72541ad8de854
-     https://repo1.maven.org/maven2/org/apache/hadoop/hadoop-aws/3.3.6/hadoop-aws-3.3.6.jar fba9eb73e6f0f5458355627fe095f5124705d4048551f4d6aa4084777b824c13
-     https://repo1.maven.org/maven2/com/google/guava/guava/31.0.1-jre/guava-31.0.1-jre.jar d5be94d65e87bd219fb3193ad1517baa55a3b88fc91d21cf735826ab5af087b9
-     https://repo1.maven.org/maven2/com/google/guava/failureaccess/1.0.1/failureaccess-1.0.1.jar a171ee4c734dd2da837e4b16be9df4661afab72a41adaf31eb84dfdaf936ca26
-     https://repo1.maven.org/maven2/org/postgresql/postgresql/42.7.4/postgresql-42.7.4.jar 188976721ead8e8627eb6d8389d500dccc0c9bebd885268a3047180274a6031e
-     https://repo1.maven.org/maven2/com/mysql/mysql-connector-j/8.4.0/mysql-connector-j-8.4.0.jar d77962877d010777cff997015da90ee689f0f4bb76848340e1488f2b83332af5
-     https://repo1.maven.org/maven2/org/apache/derby/derby/10.14.2.0/derby-10.14.2.0.jar 2c40eb581e5221ab33c7c796979b49ce404e7e393357c58f7bcdb30a09efca72
-     https://repo1.maven.org/maven2/commons-logging/commons-logging/1.2/commons-logging-1.2.jar daddea1ea0be0f56978ab3006b8ac92834afeefbd9b7e4e6316fca57df0fa636
-     https://repo1.maven.org/maven2/com/amazonaws/aws-java-sdk-bundle/1.12.367/aws-java-sdk-bundle-1.12.367.jar 5e51f896c86c922c254c0184d91a1957929d12c3f1d6fe17aae65909230bc125
-     https://repo1.maven.org/maven2/org/slf4j/slf4j-api/1.7.36/slf4j-api-1.7.36.jar d3ef575e3e4979678dc01bf1dcce51021493b4d11fb7f1be8ad982877c16a1c0
-     https://repo1.maven.org/maven2/commons-cli/commons-cli/1.2/commons-cli-1.2.jar e7cd8951956d349b568b7ccfd4f5b2529a8c113e67c32b028f52ffda371259d9
-     https://repo1.maven.org/maven2/commons-codec/commons-codec/1.15/commons-codec-1.15.jar b3e9f6d63a790109bf0d056611fbed1cf69055826defeb9894a71369d246ed63
-     https://repo1.maven.org/maven2/com/lmax/disruptor/3.3.7/disruptor-3.3.7.jar d5135e76ee238c2f3a5da905115de15ca4c1f1338a3c8869d6947cf108acdb9c
-     https://repo1.maven.org/maven2/commons-collections/commons-collections/3.2.2/commons-collections-3.2.2.jar eeeae917917144a68a741d4c0dff66aa5c5c5fd85593ff217bced3fc8ca783b8
-     EOF
-     put packages/prestodb.txt <<'EOF'
-     # PrestoDB without `presto.release`: URI and SHA-256.
-     https://repo1.maven.org/maven2/com/facebook/presto/presto-server/0.287/presto-server-0.287.tar.gz c16ef78d56820a16fec6918a439b26121a78eb3cc50fdcd7bee93a1211347f8f
-     EOF
-     put packages/pyhive.txt <<'EOF'
-     # Superset's driver for PrestoDB and PrestoSQL, and its one missing dependency: URI and SHA-256.
-     https://files.pythonhosted.org/packages/f6/ec/5c658b3a4d99a6d9145030cc8e003c3f7efc668d866e88544812ab0af310/PyHive-0.7.0.tar.gz 585beff9578a61b99aed47140fec97e26323e8c685a5b5d0c8550a8ebf8a24e0
-     https://files.pythonhosted.org/packages/da/71/ae30dadffc90b9006d77af76b393cb9dfbfc9629f339fc1574a1c52e6806/future-1.0.0-py3-none-any.whl 929292d34f5872e70396626ef385ec22355a1fae8ad29e1a734c3e43f9fbc216
-     EOF
-     put packages/reserved.txt <<'EOF'
-     # Properties and files that a configuration folder cannot override. The preview lists those that a folder sets.
-     # All its other lines take effect.
-     #
-     # Columns: when they are reserved, the input to use instead or `-`, and their names. `*` matches any suffix.
-     always - coordinator discovery.uri discovery-server.enabled node.id node.data-dir node.internal-address
-     always - etc/starburst-node/*
-     https presto.https etc/tls.pem
-     login presto.authentication http-server.authentication.type http-server.authentication.allow-insecure-over-http
-     login presto.authentication password-authenticator.config-files web-ui.authentication.type
-     oidc presto.authentication.oidc.issuer http-server.authentication.oauth2.issuer
-     oidc presto.authentication.oidc.clientId http-server.authentication.oauth2.client-id
-     oidc presto.authentication.oidc.clientSecretArn http-server.authentication.oauth2.client-secret
-     oidc presto.authentication.oidc.principalField http-server.authentication.oauth2.principal-field
-     oidc presto.authentication.oidc.scopes http-server.authentication.oauth2.scopes
-     oidc - http-server.authentication.oauth2.oidc.*
-     EOF
-     put packages/trino.txt <<'EOF'
-     # The engine of nodes without `presto.version` and `presto.packageUri`: URI and SHA-256.
-     https://repo1.maven.org/maven2/io/trino/trino-server/476/trino-server-476.tar.gz cfd5accde17e8ebd251eeeb78aed1f490e77bb3a164d95a0f454bf8a7c1cbd3f
-     EOF
-     put paths.py <<'EOF'
+        def stop():
 
+            network.ignore_new_connections(HTTP.client_port, HTTPS.client_port)
 
-     from pathlib import Path
+            time.sleep(0.1)
 
-     HOME = Path("/opt/starburst")
-     TRINO = HOME / "presto"
-     TRINO_ETC = TRINO / "etc"
+            with _admin() as connection, connection.makefile(errors="replace") as responses:
 
-     TRINO_DATA = HOME / "data"
-     TRINO_UPLOADS = TRINO_DATA / "uploads"
-     KEYSTORE = TRINO_ETC / "tls.pem"
-     S3_MAPPING = TRINO_ETC / "s3.json"
+                def is_idle():
+                    connection.sendall(b"show sess\n")
+                    streams = "".join(itertools.takewhile(lambda line: line != "\n", responses))
+                    return " fe=http" not in streams and not network.has_unsent_data(HTTP.client_port, HTTPS.client_port)
 
-     OWN_ETC = "starburst-node"
-     ALLUXIO = HOME / "alluxio"
-     METASTORE = HOME / "metastore"
-     SUPERSET = HOME / "superset"
 
-     DATA = Path("/var/lib/starburst")
-     LOGS = Path("/var/log/starburst")
+                connection.sendall(b"prompt\n")
+                responses.readline()
+                machine.kill(SERVICE, "USR1")
+                waiting.until(is_idle, config.STOP_SECONDS, "a request takes long", 0.05)
+                machine.kill(SERVICE, "TERM")
 
-     RUN = Path("/run/starburst")
-     RAMDISK = Path("/mnt/ramdisk")
 
-     CACHE = HOME / "cache"
+        def resume():
 
-     TRUSTED = HOME / "trusted.pem"
-     COMMAND = Path("/usr/local/bin/starburst-node")
-     EOF
-     mkdir starburst_node/preload
-     put preload/__init__.py <<'EOF'
+            if not machine.runs(SERVICE):
+                machine.restart(SERVICE)
+            network.ignore_new_connections(HTTP.client_port, HTTPS.client_port, ignore=False)
 
-     EOF
-     put preload/loader.py <<'EOF'
 
+        def _pem(keystore):
+
+            blocks = keystore[: keystore.rfind("-----") + len("-----")]
+            return properties.lines(filter(None, map(str.strip, blocks.splitlines())))
+
+
+        def _command(text):
+            with _admin() as connection:
+                return _exchange(connection, f"{text}\n")
+
+
+        @contextlib.contextmanager
+        def _admin():
+            try:
+                with socket.socket(socket.AF_UNIX) as connection:
+                    connection.settimeout(10)
+                    connection.connect(str(config.SOCKETS / "admin"))
+                    yield connection
+            except OSError as error:
+                raise NodeError(f"HAProxy does not answer: {error}") from None
 
-     @future
+
+        def _exchange(connection, request):
+            connection.sendall(request.encode())
+            with connection.makefile(errors="replace") as response:
+                return response.read(2**20).strip()
+        EOF
+        mkdir starburst_node/relay
+        cat >starburst_node/relay/__init__.py <<'EOF'
+
 
-     import time
-     from collections import Counter, defaultdict
-     from collections.abc import Callable, Iterable, Mapping
-     from dataclasses import dataclass
-     from functools import partial
 
-     from @.constants import MAX_PRELOAD_FILES, PRELOAD_FILL_PERCENT
-     from @.errors import NodeError
-     from @.node import tolerated
-     from @.preload import routes, warming
-     from @.preload.progress import Folder
-     from @.preload.queries import OwnQueries
-     from @.render.catalogs import short_cause
-     from @.settings import TrinoSettings
-     from @.system import alluxio
-     from @.system.s3 import S3File
 
-     LIST_SECONDS = 60
 
-     LISTED_FILES_PER_SECOND = 100
+        EOF
+        cat >starburst_node/relay/jwt.py <<'EOF'
 
-     RELOAD_SECONDS = 900
 
-     SLOWEST_BYTES_PER_SECOND = 5 * 2**20
-     LONGEST_WARM_PAUSE = 3600
+        from __future__ import annotations
 
+        import base64
+        import json
+        import re
+        import tempfile
+        from collections.abc import Mapping
+        from dataclasses import dataclass
+        from pathlib import Path
+        from typing import Any
 
-     @dataclass(frozen=True)
-     class Loader:
+        from starburst_node.system import process
 
 
-     	settings: TrinoSettings
-     	folders: Mapping[str, Folder]
+        ALGORITHM = re.compile("(RS|PS|ES)(256|384|512)")
 
-     	workers: Mapping[str, int]
+        RSA = bytes.fromhex("300d06092a864886f70d0101010500")
+        CURVES = {
+            "P-256": bytes.fromhex("301306072a8648ce3d020106082a8648ce3d030107"),
+            "P-384": bytes.fromhex("301006072a8648ce3d020106052b81040022"),
+            "P-521": bytes.fromhex("301006072a8648ce3d020106052b81040023"),
+        }
+        INTEGER, BIT_STRING, SEQUENCE = 0x02, 0x03, 0x30
 
-     	catalogs: Mapping[str, int]
-     	list_folder: Callable[[str, int], list[S3File]]
-     	queries: OwnQueries
 
-     	check_current: Callable[[], None]
+        @dataclass(frozen=True)
+        class Jwt:
 
-     	def run(self):
-     		due = {name for name, folder in self.folders.items() if time.monotonic() >= folder.list_at}
-     		listed = {
-     			name for name in due if self._attempt(self.folders[name], "cannot be listed", partial(self._list, name))
-     		}
-     		room = sum(self.workers.values()) * PRELOAD_FILL_PERCENT // 100
-     		for name, folder in self.folders.items():
-     			refusal = _refusal(folder, room)
-     			room -= 0 if refusal else folder.size
-     			if name in listed and refusal:
-     				folder.problem, folder.is_loaded, folder.loaded_bytes, folder.load_at = refusal, False, 0, 0
-     			elif name in listed and self._attempt(folder, "is not loaded", partial(self._load, name)):
-     				self._attempt(folder, "is not fully in Trino's cache", partial(self._warm, folder))
-     			if name in due:
-     				folder.is_done = True
-     				folder.list_at = time.monotonic() + max(LIST_SECONDS, len(folder.files) / LISTED_FILES_PER_SECOND)
 
-     	def _attempt(self, folder, consequence, step):
-     		self.check_current()
-     		try:
-     			step()
-     		except NodeError as error:
-     			self.check_current()
-     			folder.problem = f"{consequence}: {short_cause(str(error))}"
-     			return False
-     		return True
+            header: dict[str, Any]
+            claims: dict[str, Any]
+            signed: str
+            signature: bytes
 
-     	def _list(self, name):
-     		folder = self.folders[name]
-     		try:
-     			files = frozenset(self.list_folder(name, MAX_PRELOAD_FILES + 1))
-     		except NodeError:
+            @staticmethod
+            def parse(token):
 
-     			folder.load_at = 0
-     			raise
-     		if not files <= folder.files:
-     			folder.load_at = folder.warm_at = folder.warm_attempts = 0
-     		folder.loaded_bytes = min(folder.loaded_bytes, sum(file.size for file in files & folder.files))
-     		folder.warm = {file: catalog for file, catalog in folder.warm.items() if file in files}
-     		folder.files, folder.size = files, sum(file.size for file in files)
+                if not (parts := re.fullmatch(r"(([\w-]+)\.([\w-]+))\.([\w-]+)", token, re.ASCII)):
+                    return None
+                try:
+                    header, claims, signature = json.loads(_bytes(parts[2])), json.loads(_bytes(parts[3])), _bytes(parts[4])
+                except (ValueError, RecursionError):
+                    return None
+                is_signed = isinstance(header, dict) and str(header.get("alg", "none")).lower() != "none"
+                return Jwt(header, claims, parts[1], signature) if is_signed and isinstance(claims, dict) else None
 
-     	def _load(self, name):
-     		folder, began = self.folders[name], time.monotonic()
-     		if began < folder.load_at:
-     			return
-     		path, before = f"{self.settings.root.removeprefix('s3:/')}/{name}", folder.loaded_bytes
-     		alluxio.start_load(path)
-     		try:
-     			while (fetched := alluxio.load_progress(path)) is not None:
-     				folder.loaded_bytes, spent = min(folder.size, before + fetched), time.monotonic() - began
-     				if spent > RELOAD_SECONDS + folder.size / SLOWEST_BYTES_PER_SECOND:
-     					raise NodeError("Alluxio's load job does not end")
+            def fits(self, key):
 
-     				time.sleep(min(15, spent / 4))
-     				self.check_current()
-     		except Exception:
-     			with tolerated("the load job was not stopped"):
-     				alluxio.stop_load(path)
-     			raise
-     		was_loaded, folder.is_loaded = folder.is_loaded, True
-     		folder.loaded_bytes, folder.load_at = folder.size, time.monotonic() + RELOAD_SECONDS
-     		if folder.problem:
-     			folder.problem, folder.warm_at = "", 0
-     		if self.catalogs and not was_loaded:
+                algorithm = str(self.header["alg"])
+                return (
+                    bool(ALGORITHM.fullmatch(algorithm))
+                    and "crit" not in self.header
+                    and key.get("kty") == ("EC" if algorithm.startswith("ES") else "RSA")
+                    and (key.get("use", "sig"), key.get("alg", algorithm)) == ("sig", algorithm)
+                    and self.header.get("kid", key.get("kid")) == key.get("kid")
+                )
 
-     			time.sleep(routes.DELAY)
+            def is_signed_by(self, key):
+                if not self.fits(key):
+                    return False
+                family, bits, signature = self.header["alg"][:2], self.header["alg"][2:], self.signature
+                options = ["-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:digest"] if family == "PS" else []
+                if family == "ES":
+                    signature = _integers(signature[: len(signature) // 2], signature[len(signature) // 2 :])
+                with tempfile.TemporaryDirectory() as folder:
+                    try:
+                        Path(folder, "key").write_bytes(_public_key(key))
+                        Path(folder, "signature").write_bytes(signature)
+                        files = ["-keyform", "DER", "-verify", f"{folder}/key", "-signature", f"{folder}/signature"]
+                        process.run("openssl", "dgst", f"-sha{bits}", *files, *options, stdin=self.signed)
+                    except (KeyError, ValueError, process.ProcessError):
+                        return False
+                return True
 
-     	def _warm(self, folder):
-     		if not self.catalogs or time.monotonic() < folder.warm_at:
-     			return
-     		try:
-     			self._read_new_files(folder)
-     		except NodeError:
-     			folder.tables.clear()
-     			_retry_later(folder)
-     			raise
-     		folder.problem = ""
-     		_retry_later(folder)
 
-     	def _read_new_files(self, folder):
-     		query = partial(self.queries.rows, check_current=self.check_current)
+        def _bytes(text):
+            return base64.urlsafe_b64decode(f"{text}==")
 
-     		folder.tables = {prefix: table for prefix, table in folder.tables.items() if table.catalog in self.catalogs}
-     		folder.warm = {file: catalog for file, catalog in folder.warm.items() if catalog in self.catalogs}
-     		files = sorted(filter(warming.is_data, folder.files - folder.warm.keys()))
-     		why_not_found = "no table that the node may read is named like its folder"
-     		for catalog in self.catalogs:
-     			try:
-     				found = warming.find_tables(query, catalog, self.settings.bucket, _by_table(folder, files)[None])
-     				folder.tables = {table.prefix: table for table in found} | folder.tables
-     			except NodeError as error:
-     				why_not_found = str(error)
-     		by_table = _by_table(folder, files)
-     		problem = why_not_found if by_table[None] else ""
-     		used: Counter[str] = sum((one.warm_bytes() for one in self.folders.values()), Counter())
-     		for table, own in by_table.items():
-     			if table is None:
-     				continue
-     			if used[table.catalog] + sum(file.size for file in own) > self.catalogs[table.catalog]:
-     				problem = f"the share of the catalog {table.catalog} is too small"
-     				continue
-     			for file in warming.read(query, table, own, len(self.workers)):
-     				folder.warm[file] = table.catalog
-     				used[table.catalog] += file.size
-     		if problem:
-     			raise NodeError(problem)
 
+        def _public_key(key):
 
-     def _refusal(folder, room):
-     	if len(folder.files) > MAX_PRELOAD_FILES:
-     		return f"has more than {MAX_PRELOAD_FILES} files"
-     	if folder.size > room:
-     		return f"does not fit: it has {folder.size >> 20} MiB, and {room >> 20} MiB are left"
-     	return "" if folder.size else "has no files"
+            if key["kty"] == "RSA":
+                kind, numbers = RSA, _integers(_bytes(key["n"]), _bytes(key["e"]))
+            else:
+                kind, numbers = CURVES[key["crv"]], b"\4" + _bytes(key["x"]) + _bytes(key["y"])
+            return _der(SEQUENCE, kind + _der(BIT_STRING, b"\0" + numbers))
+
+
+        def _integers(*unsigned):
+            numbers = (int.from_bytes(number, "big") for number in unsigned)
+            return _der(SEQUENCE, b"".join(_der(INTEGER, one.to_bytes(one.bit_length() // 8 + 1, "big")) for one in numbers))
 
 
-     def _retry_later(folder):
+        def _der(tag, content):
+            length = len(content).to_bytes(max(1, (len(content).bit_length() + 7) // 8), "big")
+            return bytes([tag] if len(content) < 0x80 else [tag, 0x80 + len(length)]) + length + content
+        EOF
+        cat >starburst_node/relay/records.py <<'EOF'
 
-     	folder.warm_at = time.monotonic() + min(LONGEST_WARM_PAUSE, LIST_SECONDS * folder.warm_attempts**2)
-     	folder.warm_attempts += 1
 
+        from __future__ import annotations
 
-     def _by_table(folder, files):
+        import contextlib
+        import os
+        import threading
+        from pathlib import Path
+        from typing import Any
 
-     	groups: defaultdict[warming.Table | None, list[S3File]] = defaultdict(list)
-     	for file in files:
-     		parent = file.key.rpartition("/")[0]
-     		while parent and f"{parent}/" not in folder.tables:
-     			parent = parent.rpartition("/")[0]
-     		groups[folder.tables.get(f"{parent}/")].append(file)
-     	return groups
-     EOF
-     put preload/progress.py <<'EOF'
+        from starburst_node.render import query_log
+        from starburst_node.system import files
 
+        LARGEST_FILE = 64 * 2**20
+        OLDER_FILES = 3
 
-     @future
+        REMEMBERED_QUERIES = 10_000
 
-     from collections import Counter
-     from collections.abc import Mapping
-     from dataclasses import dataclass, field
 
-     from @.preload.warming import Table
-     from @.system.s3 import S3File
+        def count(file):
 
+            trino, _, number = files.read(file).partition(" ")
+            return trino, int(number) if number.isdigit() else 0
 
-     @dataclass
-     class Folder:
 
+        class Records:
+            def __init__(self, file, count_file):
+                self._file = file
+                self._count_file = count_file
+                self._lock = threading.Lock()
+                self._written: dict[str, None] = {}
 
-     	files: frozenset[S3File] = frozenset()
-     	size: int = 0
-     	list_at: float = 0
+            def add(self, event):
+
+                query, line = event["metadata"]["queryId"], query_log.record(event)
+                with self._lock:
+                    if query in self._written:
+                        return
+
+                    trino, (counted, number) = query.rpartition("_")[2], count(self._count_file)
+                    number = number if trino == counted else 0
+                    try:
+                        self._append(f"{line}\n".encode(errors="replace"))
+                        number += 1
+                    finally:
+                        with contextlib.suppress(OSError):
+                            files.write(self._count_file, f"{trino} {number}")
+                    self._written[query] = None
+                    if len(self._written) > REMEMBERED_QUERIES:
+                        del self._written[next(iter(self._written))]
+
+            def _append(self, line):
+                if self._file.exists() and self._file.stat().st_size + len(line) > LARGEST_FILE:
+                    self._rotate()
+                with self._file.open("ab", buffering=0) as file:
+                    size = file.tell()
+                    if os.write(file.fileno(), line) < len(line):
+
+                        file.truncate(size)
+                        raise OSError("the disk is full")
+
+            def _rotate(self):
+                names = [self._file, *(Path(f"{self._file}.{number}") for number in range(1, OLDER_FILES + 1))]
+                for newer, older in reversed(list(zip(names, names[1:]))):
+                    if newer.exists():
+                        newer.replace(older)
+        EOF
+        cat >starburst_node/relay/server.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import base64
+        import hmac
+        import json
+        import re
+        from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+        from pathlib import Path
+
+        from starburst_node import engines
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Provider
+        from starburst_node.relay import service
+        from starburst_node.relay.records import Records
+        from starburst_node.relay.tokens import RefusedError, Tokens
+        from starburst_node.render import query_log
+        from starburst_node.render.login import RELAY_PORT
+        from starburst_node.system import files
+        from starburst_node.system.trino import Trino
+
+        METRICS_TYPE = "application/openmetrics-text; version=1.0.0; charset=utf-8"
+
+
+        def run():
+            Relay(RELAY_PORT, service.FOLDER, Records(query_log.FILE, service.COUNT)).serve_forever()
+            return 0
+
+
+        class Relay(ThreadingHTTPServer):
+
+            request_queue_size = 1024
+
+            def __init__(self, port, folder, records):
+                super().__init__(("127.0.0.1", port), _Request)
+                self.key = files.read(folder / "key").encode()
+                self.records = records
+                self.tokens = Tokens()
+                self._folder = folder
+
+            def provider(self):
+                return Provider(**json.loads(files.read(self._folder / "provider.json")))
+
+            def metrics(self):
+                saved = json.loads(files.read(self._folder / "trino.json"))
+                trino = Trino(**{**saved, "engine": engines.create(**saved["engine"])})
+                return trino.metrics().encode() if trino.engine.supports("openmetrics") else b"# EOF\n"
+
+
+        class _Request(BaseHTTPRequestHandler):
+            server: Relay
+            protocol_version = "HTTP/1.1"
+            timeout = 300
+            disable_nagle_algorithm = True
+
+            def do_GET(self):
+                try:
+                    if self.path == "/metrics":
+                        self._answer(200, self.server.metrics(), METRICS_TYPE)
+                    elif self.path == "/userinfo":
+                        self._answer(200, self.server.tokens.identity(self.server.provider(), self._credential("Bearer")))
+                    else:
+                        self._answer(200 if self.path == "/alive" else 404, b"{}")
+                except RefusedError as error:
+                    self._fail(401, f"a token is refused: {error}")
+                except NodeError as error:
+                    self._fail(502, str(error))
+
+            def do_POST(self):
+                try:
+                    if self.path == "/queries" and self._is_key(self.headers.get(query_log.KEY_HEADER, "").encode()):
+                        self.server.records.add(json.loads(self._body()))
+                        self._answer(200)
+                    elif self.path == "/token" and self._is_key(base64.b64decode(self._credential("Basic")).partition(b":")[2]):
+                        self._answer(*self.server.tokens.fetch(self.server.provider(), self._body()))
+                    else:
+                        raise RefusedError("it lacks the key")
+                except RefusedError as error:
+                    self.close_connection = True
+                    self._fail(404, f"a request is refused: {error}")
+                except NodeError as error:
+                    self._fail(502, str(error))
+                except OSError as error:
+
+                    self._fail(503, f"a record was not written: {error}")
+
+            def log_request(self, code= "", size= ""):
+                ''
+
+            def _credential(self, scheme):
+                if not (found := re.fullmatch(rf"{scheme} ([!-~]+)", self.headers.get("Authorization", ""))):
+                    raise RefusedError(f"it has no credential of the kind {scheme}")
+                return found[1]
+
+            def _is_key(self, shown):
+                return bool(shown) and hmac.compare_digest(shown, self.server.key)
+
+            def _body(self):
+                if self.headers.get("Transfer-Encoding") != "chunked":
+                    return self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                chunks = []
+                while size := int(self.rfile.readline().partition(b";")[0], 16):
+                    chunks.append(self.rfile.read(size))
+                    self.rfile.readline()
+                self.rfile.readline()
+                return b"".join(chunks)
 
-     	is_done: bool = False
-     	problem: str = ""
+            def _fail(self, status, reason):
 
+                self._answer(status)
+                self.log_error("%s", reason)
 
-     	is_loaded: bool = False
-     	loaded_bytes: int = 0
-     	load_at: float = 0
+            def _answer(self, status, body= b"", kind= "application/json"):
+                self.send_response(status)
+                if status == 401:
+                    self.send_header("WWW-Authenticate", 'Bearer error="invalid_token"')
+                self.send_header("Content-Type", kind)
+                self.send_header("Content-Length", str(len(body)))
+                self.end_headers()
+                self.wfile.write(body)
+        EOF
+        cat >starburst_node/relay/service.py <<'EOF'
 
 
-     	tables: dict[str, Table] = field(default_factory=dict)
-     	warm: dict[S3File, str] = field(default_factory=dict)
-     	warm_at: float = 0
-     	warm_attempts: int = 0
+        from __future__ import annotations
 
-     	def warm_bytes(self):
-     		sizes: Counter[str] = Counter()
-     		for file, catalog in self.warm.items():
-     			sizes[catalog] += file.size
-     		return sizes
+        import json
+        from dataclasses import asdict
+        from secrets import token_hex
 
+        from starburst_node import paths
+        from starburst_node.facts import Provider
+        from starburst_node.render import query_log
+        from starburst_node.render.login import RELAY
+        from starburst_node.system import files, machine, web
+        from starburst_node.system.trino import Trino
 
-     def percent(folders):
+        USER = "relay"
+        FOLDER = paths.HOME / "relay"
 
-     	return 100 * sum(one.loaded_bytes for one in folders.values()) // max(1, sum(one.size for one in folders.values()))
+        COUNT = paths.RUN / "relay/count"
 
 
-     def problems(folders):
-     	return [f"{name} {one.problem}".replace(";", ",") for name, one in folders.items() if one.problem]
+        def prepare():
 
+            machine.add_user(USER, FOLDER)
+            key = files.read(FOLDER / "key") or token_hex(16)
+            files.update(FOLDER / "key", key, reader=USER)
+            return key
 
-     def summary(folders):
 
-     	done = sum(one.is_done for one in folders.values())
-     	return ";".join([f"{done}/{len(folders)} {percent(folders)}", *problems(folders)])
-     EOF
-     put preload/queries.py <<'EOF'
+        def set_provider(provider):
+            files.update(FOLDER / "provider.json", json.dumps(asdict(provider)), reader=USER)
 
 
-     @future
+        def start(trino):
+            prepare()
+            files.write(FOLDER / "trino.json", json.dumps(asdict(trino)), reader=USER)
+            files.give(USER, query_log.FILE.parent, COUNT.parent)
+            query_log.FILE.parent.chmod(0o700)
+            machine.start("relay", USER, [str(paths.COMMAND), "relay"])
 
-     import time
-     from collections.abc import Callable
-     from contextlib import closing
-     from typing import Any
 
-     from @.constants import NODE_USER
-     from @.errors import NodeError
-     from @.system.trino import Trino
+        def answers():
+            return bool(web.answer(f"{RELAY}/alive"))
+        EOF
+        cat >starburst_node/relay/tokens.py <<'EOF'
 
 
-     QUERY_SECONDS = 600
+        from __future__ import annotations
 
+        import base64
+        import contextlib
+        import hashlib
+        import json
+        import threading
+        import time
+        from collections.abc import Mapping
+        from typing import Any, Generic, TypeVar
+        from urllib.parse import quote_plus, urlencode
 
-     class OutdatedError(Exception):
-     	''
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Provider
+        from starburst_node.relay.jwt import Jwt
+        from starburst_node.system import login_server
 
+        Value = TypeVar("Value")
+        FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 
-     class QueryError(NodeError):
-     	''
+        CLIENT_CLAIMS = ("client_id", "azp", "cid", "appid")
+        REMEMBERED_TOKENS = 50_000
 
+        IDENTITY_SECONDS = 10
+        KEYS_SECONDS = 300
 
-     class OwnQueries:
+        NEW_KEYS_SECONDS = 10
 
 
-     	def __init__(self, trino):
-     		self._trino = trino
-     		self.submitted = 0
-     		self.completed = 0
-     		self.latest_id = ""
+        class RefusedError(NodeError):
+            ''
 
-     	def rows(self, sql, check_current):
 
-     		check_current()
-     		with closing(self._trino.responses(NODE_USER, sql)) as responses:
+        class _Memory(Generic[Value]):
 
-     			self.latest_id = next(responses)["id"]
-     			self.submitted += 1
-     			rows, deadline = [], time.monotonic() + QUERY_SECONDS
-     			try:
-     				for response in responses:
-     					if "error" in response:
-     						raise QueryError(str(response["error"].get("message", "the query failed")))
-     					rows += response.get("data", [])
-     					check_current()
-     					if time.monotonic() > deadline:
-     						raise NodeError("a query did not end within ten minutes")
-     			finally:
-     				self.completed += 1
-     		return rows
-     EOF
-     put preload/routes.py <<'EOF'
 
+            def __init__(self):
+                self._lock = threading.Lock()
+                self._values: dict[bytes, Value] = {}
 
+            def get(self, token):
+                return self._values.get(hashlib.sha256(token.encode()).digest())
 
+            def set(self, token, value):
+                with self._lock:
+                    self._values[hashlib.sha256(token.encode()).digest()] = value
+                    if len(self._values) > REMEMBERED_TOKENS:
+                        del self._values[next(iter(self._values))]
 
 
-     @future
+        class Tokens:
+            def __init__(self):
+                self._own: _Memory[bool] = _Memory()
+                self._identities: _Memory[tuple[float, bytes]] = _Memory()
+                self._keys: tuple[float, list[Any]] = (-KEYS_SECONDS, [])
 
-     import contextlib
-     import json
-     from collections.abc import Iterable
-     from pathlib import Path
+            def fetch(self, provider, form):
 
-     from @ import paths
-     from @.catalog_files import LIST_PORT
-     from @.facts import Place
-     from @.render import catalogs
-     from @.system import alluxio, files, web
-     from @.watch.duty import PollResult
+                status, body = login_server.ask(provider.token_url, form, _as_client(provider))
+                if isinstance(token := _members(status, body).get("access_token"), str):
+                    self._own.set(token, True)
+                return status, body
 
-     POLL_SECONDS = 2
+            def identity(self, provider, token):
 
-     DELAY = 2 * POLL_SECONDS + catalogs.MAPPING_SECONDS
+                until, claims = self._identities.get(token) or (0, b"")
+                if time.monotonic() >= until:
+                    claims = self._userinfo(provider, token) if provider.userinfo_url else self._claims(provider, token)
+                    self._identities.set(token, (time.monotonic() + IDENTITY_SECONDS, claims))
+                return claims
 
+            def _userinfo(self, provider, token):
 
-     def offer(home, folders):
+                jwt = Jwt.parse(token)
+                if not (self._own.get(token) or (jwt and _is_for(provider, jwt.claims)) or _introspect(provider, token)):
+                    raise RefusedError("it was not issued for this cluster's client")
+                status, body = login_server.ask(provider.userinfo_url, None, {"Authorization": f"Bearer {token}"})
+                if status != 200:
+                    raise RefusedError(f"the userinfo endpoint answers with status {status}")
+                self._own.set(token, True)
+                return body
 
-     	files.update(home / "public/preloaded", ",".join(folders), reader="")
+            def _claims(self, provider, token):
 
+                jwt = Jwt.parse(token)
+                if not jwt or not any(map(jwt.is_signed_by, self._keys_for(provider, jwt))):
+                    raise RefusedError("it is no JWT with a signature of the identity provider")
+                claims, now = jwt.claims, time.time()
+                types = [provider.jwt_type.lower()] if provider.jwt_type else ["jwt", "at+jwt"]
+                if claims.get("iss") != provider.issuer or str(jwt.header.get("typ", "jwt")).lower() not in types:
+                    raise RefusedError("it has another issuer or type")
+                if not claims.get("nbf", now) - provider.clock_skew <= now < claims.get("exp", now + 1) + provider.clock_skew:
+                    raise RefusedError("it has expired, or is not valid yet")
+                is_own = self._own.get(token) or _is_for(provider, claims)
+                if not (_is_for(provider, {"aud": claims["aud"]}) if claims.get("aud") else is_own):
+                    raise RefusedError("it was not issued for this cluster's client")
 
-     def follow(root, place):
+                return json.dumps({"sub": "unknown", **claims}).encode()
 
-     	if not is_generated(files.read(paths.S3_MAPPING), place.region):
-     		return PollResult("a custom s3.json", "keep the custom s3.json, so no folder is read through Alluxio", 60)
-     	offered = web.answer(f"http://{place.client_address}:{LIST_PORT}/preloaded", 3)
-     	folders = offered.split(",") if offered and alluxio.proxy_answers() else []
-     	mapping = catalogs.mapping_of((f"{root}/{folder}/" for folder in folders), place.region)
-     	files.update(paths.S3_MAPPING, mapping, reader="presto")
-     	return PollResult(folders, f"read {len(folders)} folders through Alluxio", POLL_SECONDS)
+            def _keys_for(self, provider, jwt):
+                fetched_at, keys = self._keys
+                if time.monotonic() - fetched_at >= (KEYS_SECONDS if any(map(jwt.fits, keys)) else NEW_KEYS_SECONDS):
+                    keys = _members(*login_server.ask(provider.jwks_url)).get("keys", keys)
+                    self._keys = (time.monotonic(), keys)
+                return keys
 
 
-     def is_generated(text, region):
+        def _is_for(provider, claims):
+            audiences = claims["aud"] if isinstance(claims.get("aud"), list) else [claims.get("aud")]
+            return any(name in provider.audiences for name in (*audiences, *map(claims.get, CLIENT_CLAIMS)))
 
-     	with contextlib.suppress(ValueError, LookupError, TypeError):
-     		return text == catalogs.mapping_of([one["prefix"] for one in json.loads(text)["mappings"][:-1]], region)
-     	return False
-     EOF
-     put preload/warming.py <<'EOF'
 
+        def _introspect(provider, token):
 
-     @future
+            if provider.introspection_url:
+                form = urlencode({"token": token, "token_type_hint": "access_token"}).encode()
+                about = _members(*login_server.ask(provider.introspection_url, form, _as_client(provider)))
+                return about.get("active") is True and _is_for(provider, about)
+            if provider.token_info_url:
+                form = urlencode({"access_token": token}).encode()
+                return _is_for(provider, _members(*login_server.ask(provider.token_info_url, form, FORM)))
+            return False
 
-     import re
-     from collections.abc import Callable, Iterable, Iterator
-     from dataclasses import dataclass
-     from typing import Any
 
-     from @.preload.queries import QueryError
-     from @.render.catalogs import quoted
-     from @.system.s3 import S3File
+        def _as_client(provider):
 
+            pair = base64.b64encode(f"{quote_plus(provider.client)}:{quote_plus(provider.secret)}".encode()).decode()
+            return {"Authorization": f"Basic {pair}", **FORM}
 
-     MAX_LIST = 800
 
-     BYTES_PER_WORKER = 2**30
-     NOT_DATA = re.compile(r"/[._][^/]*$|/_delta_log/|/metadata/[^/]*$")
+        def _members(status, body):
 
-     Query = Callable[[str], list[Any]]
+            with contextlib.suppress(ValueError):
+                if status == 200 and isinstance(members := json.loads(body), dict):
+                    return members
+            return {}
+        EOF
+        cat >starburst_node/releases.py <<'EOF'
 
 
-     @dataclass(frozen=True)
-     class Table:
-     	catalog: str
+        from __future__ import annotations
 
-     	name: str
+        from starburst_node import engines, tables
+        from starburst_node.constants import PRESTODB_DOWNLOADS, TRINO_DOWNLOADS
+        from starburst_node.engines.base import Engine
+        from starburst_node.facts import Download
+        from starburst_node.settings import TrinoSettings
 
-     	bucket_uri: str
-     	prefix: str
 
+        def pinned(name, of_input):
 
-     def is_data(file):
-     	return file.size > 0 and not NOT_DATA.search(file.key)
+            return [Download(of_input, uri, sha256) for uri, sha256 in tables.rows(name)]
 
 
-     def table_name(folder):
+        def _chosen(default, uri, sha256):
+            if not uri:
+                return default
+            return Download(default.input, uri, sha256 or (default.sha256 if uri == default.uri else ""))
 
-     	return re.sub(r"-[0-9a-f]{32}$", "", folder.lower()).replace("-", "_")
 
+        def trino_package(settings):
+            if settings.distribution == "prestodb" and not settings.presto:
+                return _prestodb_package(settings.release, settings.presto_sha256)
+            version = settings.version
+            [default] = pinned("trino", "presto.version" if version else "presto.packageUri")
+            if not version:
+                return _chosen(default, settings.presto, settings.presto_sha256)
+            if not default.uri.endswith(f"-{version}.tar.gz"):
+                uri = f"{TRINO_DOWNLOADS}/{version}/trino-server-{version}.tar.gz"
+                default = Download(default.input, uri, trino(version).sha256)
+            return _chosen(default, default.uri, settings.presto_sha256)
 
-     def find_tables(query, catalog, bucket, files):
 
-     	folders = {(depth, part) for file in files for depth, part in enumerate(file.key.split("/")[:-1])}
-     	names = list(dict.fromkeys(table_name(part) for _, part in sorted(folders) if "=" not in part))[:MAX_LIST]
-     	if not names:
-     		return
-     	candidates = query(
-     		f"SELECT table_schema, table_name FROM {quoted(catalog)}.information_schema.tables "
-     		f"WHERE table_type = 'BASE TABLE' AND table_name IN ({_literals(names)})"
-     	)
-     	for schema, table in candidates:
-     		name = ".".join(map(quoted, (catalog, schema, table)))
-     		try:
-     			sample = query(f'SELECT "$path" FROM {name} LIMIT 1')
-     		except QueryError:
+        def _prestodb_package(release, sha256):
+            [default] = pinned("prestodb", "presto.release")
+            name = f"presto-server-{release}.tar.gz"
+            is_pinned = not release or name == default.name
+            return _chosen(default, default.uri if is_pinned else f"{PRESTODB_DOWNLOADS}/{release}/{name}", sha256)
 
-     			continue
-     		parts = sample[0][0].split("/")[:-1] if sample else []
-     		depths = [depth for depth in range(3, len(parts)) if table_name(parts[depth]) == table]
-     		if depths and parts[2] == bucket:
-     			yield Table(catalog, name, "/".join(parts[:3]) + "/", "/".join(parts[3 : depths[-1] + 1]) + "/")
 
+        def alluxio_package(settings):
+            [default] = pinned("alluxio", "alluxio.packageUri")
+            return _chosen(default, settings.alluxio, settings.alluxio_sha256)
 
-     def read(query, table, files, workers):
 
-     	counts = ", ".join(f"count({quoted(row[0])})" for row in query(f"SHOW COLUMNS FROM {table.name}"))
-     	for batch in _batches(files, workers * BYTES_PER_WORKER):
-     		by_path = {table.bucket_uri + file.key: file for file in batch}
-     		rows = query(f'SELECT "$path", {counts} FROM {table.name} WHERE "$path" IN ({_literals(by_path)}) GROUP BY 1')
-     		yield from (by_path[row[0]] for row in rows)
+        def trino(release):
+            return engines.create("trino", release)
+        EOF
+        mkdir starburst_node/render
+        cat >starburst_node/render/__init__.py <<'EOF'
 
+        EOF
+  NodeScript6H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/render/access.py <<'EOF'
 
-     def _batches(files, max_bytes):
-     	batch: list[S3File] = []
-     	size = 0
-     	for file in files:
-     		batch.append(file)
-     		size += file.size
-     		if size >= max_bytes or len(batch) == MAX_LIST:
-     			yield batch
-     			batch, size = [], 0
-     	if batch:
-     		yield batch
 
+        from __future__ import annotations
 
-     def _literals(texts):
-     	return ", ".join(quoted(text, "'") for text in texts)
-     EOF
-     mkdir starburst_node/proxy
-     put proxy/__init__.py <<'EOF'
+        import json
+        from collections.abc import Mapping, Sequence
 
-     EOF
-     put proxy/config.py <<'EOF'
+        from starburst_node.paths import OWN_ETC, TRINO_ETC
+        from starburst_node.render import limits, login, properties
+        from starburst_node.settings import CoordinatorSettings
 
+        ACCESS_CONTROL = "access-control.properties"
+        CONFIG_FILES = "access-control.config-files"
+        GROUP_PROVIDER = "group-provider.properties"
+        OF_INPUTS = f"{OWN_ETC}/rules.properties"
+        OF_NODE = f"{OWN_ETC}/node-rules.properties"
+        NODE_RULES = f"{OWN_ETC}/node-rules.json"
+        SESSION_RULES = "system_session_properties"
 
+        NOBODY = "(?!)"
 
 
+        def of_worker(drain_user):
 
+            rules = {"system_information": [{"user": drain_user, "allow": ["read", "write"]}, {"allow": ["read"]}]}
+            return {"drain.json": json.dumps(rules) + "\n", ACCESS_CONTROL: file_rules(str(TRINO_ETC / "drain.json"))}
 
-     @future
 
-     from collections.abc import Mapping
-     from dataclasses import dataclass
+        def of_coordinator(settings, etc):
 
-     from @ import paths
-     from @.constants import PROXY_FIRST_PORT
-     from @.facts import Place
-     from @.render import properties
+            text = etc["config.properties"]
+            config = properties.read(text)
 
-     FOLDER = paths.RUN / "proxy"
-     CERTIFICATE = FOLDER / "tls.pem"
 
-     ROUTES = FOLDER / "routes.map"
-     SOCKETS = FOLDER / "sockets"
-     DEFAULT = "default"
+            has_own_login = settings.has_https and "http-server.authentication.type" in config
+            has_own_rules = ACCESS_CONTROL in etc or CONFIG_FILES in config
+            asks_for_user = settings.metrics and has_own_login and not settings.relays_metrics
+            if asks_for_user and not has_own_rules and "management.user" not in config:
+                text += "management.user=metrics\n"
+            session_rules = limits.session_rules(settings)
+            if settings.catalog_management != "dynamic" and not settings.rules and not session_rules:
+                return {"config.properties": text}
+            files = {OF_NODE: file_rules(str(TRINO_ETC / NODE_RULES), 1), NODE_RULES: catalog_rules(NOBODY, session_rules)}
+            others = config.get(CONFIG_FILES, TRINO_ETC / ACCESS_CONTROL)
+            if settings.rules and not has_own_rules:
+                others = TRINO_ETC / OF_INPUTS
+                files[OF_INPUTS] = file_rules(str(login.RULES), login.REFRESH_SECONDS)
+            elif not has_own_rules:
+                files[ACCESS_CONTROL] = "access-control.name=default\n"
+            if settings.rules and GROUP_PROVIDER not in etc:
+                files[GROUP_PROVIDER] = login.group_provider()
+            return files | {"config.properties": properties.replaced(text, {CONFIG_FILES: f"{others},{TRINO_ETC / OF_NODE}"})}
 
-     LOCAL, LEAVING, REFUSE = "local", "leaving", "refuse"
 
-     WAITING = "waiting"
+        def catalog_rules(owner, session_rules= (), *, takes_queries= True):
 
-     NEXT = "next"
 
-     ENGINE = "127.0.0.77"
-     STATUS_PATH = "/starburst-proxy"
-     RESULT = "^/v1/statement/(queued|executing)/([0-9]+_){3}[a-z0-9]{5}(/[a-z0-9]+){1,2}$"
-     HOLD_SECONDS = 300
-     STOP_SECONDS = 10
-     REFUSAL = "The coordinator is being replaced, and no standby is ready. Try again in a few minutes."
 
 
-     @dataclass(frozen=True)
-     class Listener:
-     	scheme: str
+            hidden = {"queryOwner": limits.OWN_USERS, "allow": []}
+            rules = {
+                "catalogs": [{"user": owner, "allow": "owner"}, {"allow": "all"}],
 
-     	port: int
+                "system_information": [{"allow": ["read", "write"] if owner == NOBODY else []}],
+                "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
+                "procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
+                "queries": [hidden, {"allow": ["execute", "view", "kill"] if takes_queries else ["view", "kill"]}],
+                "impersonation": [{"new_user": ".*"}],
+                "authorization": [{"new_user": ".*", "allow": True}, {"new_role": ".*", "allow": True}],
+            }
+            return json.dumps(rules | ({SESSION_RULES: session_rules} if session_rules else {})) + "\n"
 
-     	@property
-     	def client_port(self):
-     		return PROXY_FIRST_PORT + (self.scheme == "https")
 
-     	@property
-     	def peer_port(self):
+        def file_rules(path, refresh_seconds= 0):
+            refresh = {"security.refresh-period": f"{refresh_seconds}s"} if refresh_seconds else {}
+            return properties.write({"access-control.name": "file", "security.config-file": path, **refresh})
+        EOF
+        cat >starburst_node/render/agent.py <<'EOF'
 
-     		return self.client_port + 2
 
 
-     def own_tls_setting(config, port):
 
-     	usual = {"enabled": "true", "port": str(port), "keystore.path": str(paths.KEYSTORE)}
-     	for name, value in config.items():
-     		setting = name.removeprefix("http-server.https.")
-     		if setting not in (name, "ssl-context.refresh-time", "sni-host-check") and usual.get(setting) != value.strip():
-     			return name
-     		if name.endswith("authentication.type") and "certificate" in value.lower():
-     			return name
-     	return ""
 
+        from __future__ import annotations
 
-     def target(address, *, has_proxy):
+        import json
 
-     	return f"to-{address}-{'proxy' if has_proxy else 'engine'}"
+        from starburst_node import paths
+        from starburst_node.render import query_log
+        from starburst_node.render.login import RELAY_PORT
+        from starburst_node.settings import CoordinatorSettings, Settings, TrinoSettings
 
+        LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay", "client-proxy")
+        SERVICE = "amazon-cloudwatch-agent"
+        DIMENSION = "AutoScalingGroupName"
 
-     def render(place, listeners, *, has_internal_tls):
-     	lines = [
-     		"global",
+        KEPT = (
+            "trino_execution_name_QueryManager_(Running|Queued|Failed)Queries",
+            "trino_memory_type_MemoryPool_name_general_ReservedBytes",
+            "Cluster_(BytesReadCache|BytesReadUfsAll|CapacityUsed|LostWorkers)",
+        )
 
-     		"tune.bufsize 2097152",
-     		"tune.http.maxhdr 2000",
-     		f"stats socket {SOCKETS}/admin mode 600 level admin",
-     		f"hard-stop-after {STOP_SECONDS}s",
-     		"defaults",
-     		"mode http",
-     		"option abortonclose",
-     		"timeout connect 5s",
-     		"timeout check 30s",
-     		"timeout client 10m",
-     		"timeout server 10m",
-     		"timeout http-request 1m",
-     		"timeout http-keep-alive 3m",
-     		"frontend hold",
-     		"mode tcp",
-     		f"bind {SOCKETS}/hold mode 600",
-     		"tcp-request inspect-delay 10ms",
-     		"tcp-request content reject if WAIT_END",
-     	]
-     	for listener in listeners:
-     		lines += _frontend(place, listener, has_internal_tls=has_internal_tls and listener.scheme == "https")
-     		lines += _routing(listener.scheme, listeners[-1].scheme)
-     		lines += _backends(place, listener, listeners[0].port)
-     	return properties.lines(lines)
 
+        def files(settings, instance, group):
+            streams = [
+                {
+                    "file_path": f"{paths.LOGS}/{name}.log",
+                    "log_group_name": settings.logs,
+                    "log_stream_name": f"{name}-{settings.role}-{instance}",
+                }
+                for name in LOGS
+            ]
+            logs: dict[str, object] = {"logs_collected": {"files": {"collect_list": streams}}}
+            if isinstance(settings, CoordinatorSettings) and settings.query_log:
+                file = str(query_log.FILE)
+                streams.append({"file_path": file, "log_group_name": settings.query_log, "log_stream_name": instance})
 
-     def _frontend(place, listener, *, has_internal_tls):
-     	tls = f" ssl crt {CERTIFICATE} alpn http/1.1" if listener.scheme == "https" else ""
+                logs["force_flush_interval"] = 1
+            agent: dict[str, object] = {"agent": {"omit_hostname": True}, "logs": logs}
+            documents = {"agent.json": agent}
+            if settings.metrics:
+                agent["metrics"] = _of_machine(group)
+            if settings.metrics and isinstance(settings, TrinoSettings):
+                logs["metrics_collected"] = {"prometheus": _of_services(settings)}
 
-     	clients = f"bind {place.address}:{listener.client_port} transparent name clients"
+                documents["scrape.yaml"] = {"scrape_configs": [_scrape(settings, instance, group)]}
+            return {name: json.dumps(document, indent=2) for name, document in documents.items()}
 
-     	only_redirected = f"tcp-request connection reject if {{ so_name clients }} !{{ dst_port {listener.port} }}"
-     	peers = " ".join([*place.coordinators, *place.old_coordinators])
-     	frontend = [
-     		f"frontend {listener.scheme}",
-     		f"bind {place.address}:{listener.peer_port} transparent name peers accept-proxy{tls}",
-     		"acl from_peer so_name peers",
-     		f"tcp-request connection reject if from_peer !{{ src {peers} }}",
-     	]
-     	if not has_internal_tls:
-     		return [*frontend, clients + tls, only_redirected]
 
-     	return [
-     		"listen tls",
-     		"mode tcp",
-     		clients,
-     		only_redirected,
-     		"tcp-request inspect-delay 5s",
-     		"tcp-request content accept if { req.ssl_hello_type 1 }",
-     		"use-server workers if { req.ssl_sni -m end .ip }",
-     		f"server workers {ENGINE}:{listener.port} weight 0 source 0.0.0.0 usesrc clientip",
-     		f"server clients {SOCKETS}/https send-proxy-v2",
-     		*frontend,
-     		f"bind {SOCKETS}/https mode 600 accept-proxy{tls}",
-     	]
+        def _of_machine(group):
+            used = {"append_dimensions": {DIMENSION: group}, "measurement": ["used_percent"]}
 
+            disks = {"resources": ["/", "/data", str(paths.DATA)], "drop_original_metrics": ["disk_used_percent"]}
+            return {
+                "namespace": "Starburst",
+                "aggregation_dimensions": [[DIMENSION]],
+                "metrics_collected": {"mem": used, "disk": {**used, **disks}},
+            }
 
-     def _routing(scheme, best_scheme):
-     	respond = "http-request return content-type text/plain status"
-     	has_result = "{ var(txn.is_result) -m found } { status 200 }"
-     	return [
-     		"acl is_new path /v1/statement /v1/statement/",
 
-     		"acl is_of_client path_beg /v1/statement /v1/query/ /v1/stage/ /ui /oauth2",
-     		f"http-request set-var(txn.target) str({DEFAULT}),map({ROUTES})",
-     		"http-request set-var(txn.suffix) path,field(4,_),field(1,/.)",
-     		f"http-request set-var(txn.target) var(txn.suffix),map({ROUTES})",
+        def _of_services(settings):
+            declaration = {
+                "source_labels": ["job"],
+                "label_matcher": ".",
+                "metric_selectors": ["^(trino|Cluster)_"],
+                "dimensions": [[DIMENSION]],
+            }
+            return {
+                "prometheus_config_path": f"{paths.HOME}/scrape.yaml",
+                "log_group_name": settings.logs,
 
-     		f"http-request set-var(txn.is_result) bool(1) if {{ method GET }} {{ path_reg '{RESULT}' }}",
-     		f"http-response set-map({ROUTES}) %[var(txn.suffix)] %[var(txn.target)] if {has_result}",
-     		f'{respond} 200 lf-string "%[var(txn.target)] {best_scheme}" if from_peer {{ path {STATUS_PATH} }}',
-     		f"http-request set-var(txn.target) str({LOCAL}) if from_peer",
-     		f'{respond} 503 string "{REFUSAL}" if is_new {{ var(txn.target) -m str {REFUSE} }}',
-     		f"use_backend %[var(txn.target)]-{scheme} if is_of_client {{ var(txn.target) -m beg to- }}",
-     		f"use_backend new-{scheme} if is_new",
-     		f"default_backend engine-{scheme}",
-     	]
+                "cluster_name": settings.stack,
+                "emf_processor": {"metric_namespace": "Starburst", "metric_declaration": [declaration]},
+            }
 
 
-     def _backends(place, listener, http_port):
+        def _scrape(settings, instance, group):
+            port = RELAY_PORT if isinstance(settings, CoordinatorSettings) and settings.relays_metrics else settings.port
+            targets = [{"targets": [f"127.0.0.1:{port}"], "labels": {DIMENSION: group}}]
+            if settings.role == "coordinator" and settings.has_alluxio:
+                labels = {DIMENSION: group, "__metrics_path__": "/metrics/prometheus/"}
+                targets.append({"targets": ["127.0.0.1:19999"], "labels": labels})
+            return {
+                "job_name": f"metrics-{settings.role}-{instance}",
+                "scrape_interval": "1m",
 
-     	tls = " ssl verify none" if listener.scheme == "https" else ""
-     	engine = f"server engine {ENGINE}:{listener.port}{tls} source 0.0.0.0 usesrc clientip"
-     	lines = [
-     		f"backend engine-{listener.scheme}",
-     		engine,
+                "basic_auth": {"username": "metrics"},
+                "metric_relabel_configs": [{"source_labels": ["__name__"], "action": "keep", "regex": "|".join(KEPT)}],
+                "static_configs": targets,
+            }
+        EOF
+        cat >starburst_node/render/alluxio.py <<'EOF'
 
-     		f"backend new-{listener.scheme}",
-     		f"retries {HOLD_SECONDS}",
-     		"option redispatch 1",
-     		"balance first",
-     		"option httpchk GET /v1/info",
-     		"http-check expect string '\"starting\":false'",
-     		f"{engine} check port {http_port} inter 1s fastinter 500 fall 1 rise 3",
-     		f"server hold {SOCKETS}/hold backup ssl verify none",
-     	]
-     	for peer in [*sorted(set(place.coordinators) - {place.address}), NEXT]:
-     		server = f"{NEXT} 127.0.0.1" if peer == NEXT else f"peer {peer}"
-     		for has_proxy, port in ((True, f"{listener.peer_port} send-proxy-v2"), (False, str(listener.port))):
-     			lines.append(f"backend {target(peer, has_proxy=has_proxy)}-{listener.scheme}")
-     			lines.append(f"server {server}:{port}{tls} source {place.address}")
-     	return lines
-     EOF
-     put proxy/restart.py <<'EOF'
 
+        from __future__ import annotations
 
-     import contextlib
-     import threading
-     import time
-     from collections.abc import Iterator
+        from collections.abc import Iterable, Mapping
+        from pathlib import Path
 
-     from @.errors import NodeError
-     from @.proxy import service as proxy
-     from @.system import machine
-     from @.system.trino import Trino
+        from starburst_node import paths
+        from starburst_node.constants import ALLUXIO_JOURNAL_PORT, ALLUXIO_RPC_PORT
+        from starburst_node.facts import Place, S3Secrets
+        from starburst_node.render import properties
+        from starburst_node.render.java import OPENS
+        from starburst_node.settings import TrinoSettings, WorkerSettings
 
+        JOURNAL = paths.DATA / "journal"
 
-     QUIET_SECONDS = 2
-     _restarting = threading.Lock()
+        BLOCK = "4MB"
+        READS = {
+            "alluxio.user.block.size.bytes.default": BLOCK,
 
 
-     @contextlib.contextmanager
-     def if_idle(trino):
+            "alluxio.user.streaming.reader.chunk.size.bytes": BLOCK,
+            "alluxio.worker.network.reader.max.chunk.size.bytes": BLOCK,
 
-     	with _restarting:
-     		try:
-     			proxy.hold_new_queries(hold=True)
-     			time.sleep(QUIET_SECONDS)
-     			if trino.counts().running:
-     				raise NodeError("a query has started, so the restart is postponed")
-     			yield
-     			machine.restart("presto")
-     		finally:
+            "alluxio.underfs.s3.threads.max": 256,
 
-     			proxy.hold_new_queries(hold=False)
-     EOF
-  NodeScript5F:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     put proxy/service.py <<'EOF'
+            "alluxio.proxy.s3.use.position.read.range.size": BLOCK,
 
+            "alluxio.user.ufs.block.read.location.policy": "alluxio.client.block.policy.DeterministicHashPolicy",
+            "alluxio.user.file.passive.cache.enabled": "false",
+        }
 
-     @future
 
-     import contextlib
-     import itertools
-     import re
-     import socket
-     import time
-     from collections.abc import Iterator, Mapping
-     from dataclasses import dataclass
 
-     from @.errors import NodeError
-     from @.facts import Place
-     from @.proxy import config
-     from @.proxy.config import CERTIFICATE, ROUTES, Listener
-     from @.render import properties
-     from @.settings import CoordinatorSettings
-     from @.system import files, machine, network, process, waiting
-     from @.system.log import log
+        ALWAYS_SYNC = ("-Dalluxio.user.file.metadata.sync.interval=0", "-Dalluxio.user.metadata.cache.enabled=false")
 
+        TIERED = {"alluxio.underfs.object.store.breadcrumbs.enabled": "false"}
 
-     SERVICE = "client-proxy"
-     USER = "client-proxy"
-     CONFIG = config.FOLDER / "haproxy.cfg"
-     COMMAND = ("/usr/sbin/haproxy", "-db", "-f", str(CONFIG))
-     HTTP, HTTPS = Listener("http", 0), Listener("https", 0)
 
+        def class_path(jars):
 
-     @dataclass(frozen=True)
-     class Status:
-     	takes_queries: bool
-     	serves_https: bool
+            ordered = sorted(jars, key=lambda jar: (not jar.name.startswith("alluxio-server-"), jar.name))
+            return ":".join(map(str, [paths.ALLUXIO / "conf", *ordered]))
 
-     	@property
-     	def serves_all_schemes(self):
 
-     		return self.serves_https or not serves_https()
+        def command(java_home, jars, heap, *arguments):
 
+            return [
+                f"{java_home}/bin/java",
+                f"-Xmx{heap}m",
+                f"-Dalluxio.home={paths.ALLUXIO}",
+                f"-Dalluxio.conf.dir={paths.ALLUXIO}/conf",
 
-     def start(settings, place, engine_config, keystore):
+                f"-Dalluxio.logs.dir={paths.HOME}/logs",
+                f"-Dalluxio.work.dir={paths.HOME}/work",
+                "-Dalluxio.logger.type=Console",
+                *OPENS,
+                "-cp",
+                class_path(jars),
+                *arguments,
+            ]
 
-     	machine.add_user(USER, config.FOLDER)
-     	files.give(USER, config.SOCKETS)
-     	files.write(ROUTES, f"{config.DEFAULT} {config.WAITING if place.awaits_handover else config.LOCAL}\n")
-     	listeners = [Listener("http", settings.port)]
-     	if settings.has_https:
-     		both = [*listeners, Listener("https", settings.https_port)]
-     		try:
-     			if setting := config.own_tls_setting(engine_config, settings.https_port):
-     				raise NodeError(f"config.properties sets {setting}")
-     			files.write(CERTIFICATE, _pem(keystore), reader=USER)
-     			_configure(place, both, engine_config)
-     			listeners = both
-     		except NodeError as error:
-     			log.info("the proxy does not serve HTTPS, so a drain refuses new queries: %s", error)
-     			CERTIFICATE.unlink(missing_ok=True)
-     	if not serves_https():
-     		_configure(place, listeners, engine_config)
-     	network.keep_replies_local(config.ENGINE)
 
-     	machine.start(SERVICE, USER, COMMAND, capability="CAP_NET_RAW")
-     	for one in listeners:
-     		network.redirect(place.client_address, one.port, f"{place.address}:{one.client_port}")
+        def site(settings, place, secrets):
 
+            config: dict[str, object] = {
+                "alluxio.master.hostname": place.address if settings.role == "coordinator" else place.coordinators[0],
+                "alluxio.master.mount.table.root.ufs": settings.root_mount,
+                "alluxio.underfs.s3.inherit.acl": "false",
 
-     def _configure(place, listeners, engine_config):
-     	has_internal_tls = engine_config.get("internal-communication.https.required", "").strip().lower() == "true"
-     	files.write(CONFIG, config.render(place, listeners, has_internal_tls=has_internal_tls))
-     	process.run(*COMMAND, "-c")
 
+                "alluxio.underfs.s3.streaming.upload.enabled": "true",
+                "alluxio.underfs.s3.streaming.upload.partition.size": "5GB",
+                "alluxio.user.file.writetype.default": "CACHE_THROUGH",
+                "alluxio.security.authorization.permission.enabled": "false",
 
-     def serves_https():
-     	return CERTIFICATE.exists()
+                "alluxio.user.worker.list.refresh.interval": "20s",
 
+                "alluxio.master.worker.timeout": "30s",
 
-     def status(own_address, address):
+                "alluxio.master.update.check.enabled": "false",
 
-     	request = f"PROXY UNKNOWN\r\nGET {config.STATUS_PATH} HTTP/1.0\r\n\r\n"
-     	try:
-     		with socket.create_connection((address, HTTP.peer_port), 2, (own_address, 0)) as connection:
-     			target, scheme = _exchange(connection, request).rpartition("\n")[2].split()
-     	except (OSError, ValueError):
-     		return None
-     	return Status(target == config.LOCAL, scheme == "https")
+                "alluxio.table.enabled": "false",
 
+                "alluxio.web.file.info.enabled": "false",
+                "alluxio.master.journal.folder": JOURNAL,
+                "alluxio.master.embedded.journal.addresses": ",".join(
+                    f"{host}:{ALLUXIO_JOURNAL_PORT}" for host in place.coordinators
+                ),
+                "alluxio.master.rpc.addresses": ",".join(f"{host}:{ALLUXIO_RPC_PORT}" for host in place.coordinators),
+                "alluxio.master.daily.backup.enabled": "true",
 
-     def answers(own_address):
-     	return status(own_address, own_address) is not None
+                "alluxio.master.backup.directory": Path("/", settings.folder, "alluxio_backups"),
 
+                "alluxio.tmp.dirs": paths.HOME / "tmp",
 
-     def route_new_queries(target):
+                "alluxio.user.file.metadata.sync.interval": "1min",
+                "alluxio.proxy.web.hostname": "127.0.0.1",
+                "alluxio.proxy.web.bind.host": "127.0.0.1",
+                **READS,
+                **(TIERED if settings.is_tiered else {}),
+                **_under_store(settings.s3_endpoint, place.root_region or place.region),
+            }
+            if secrets.access_key:
+                config |= {"s3a.accessKeyId": secrets.access_key, "s3a.secretKey": secrets.secret_key}
+            return properties.write(config)
 
-     	if error := _command(f"set map {ROUTES} {config.DEFAULT} {target}"):
-     		raise NodeError(f"HAProxy refuses a route: {error}")
-     	entries = _command(f"show map {ROUTES}").splitlines()
-     	files.update(ROUTES, properties.lines(entry.partition(" ")[2] for entry in entries), reader="")
 
+        def _under_store(endpoint, region):
 
-     def default_route():
-     	return dict(line.split() for line in files.read(ROUTES).splitlines()).get(config.DEFAULT, "")
+            config = {} if endpoint.startswith("http://") else {"alluxio.underfs.s3.secure.http.enabled": "true"}
+            if not endpoint:
 
+                return config | {"alluxio.underfs.s3.region": region}
+            if ".amazonaws.com" not in endpoint:
+                config["alluxio.underfs.s3.disable.dns.buckets"] = "true"
+            return config | {"alluxio.underfs.s3.endpoint": endpoint}
 
-     def set_next_address(address):
 
-     	text = re.sub(f"(?<=server {config.NEXT} )[0-9.]+", address, files.read(CONFIG))
-     	files.update(CONFIG, text, reader="")
-     	for backend in re.findall(f"backend (.*)\nserver {config.NEXT} ", text):
-     		_command(f"set server {backend}/{config.NEXT} addr {address}")
+        def storage(settings, address, sizes):
 
+            quotas = {folder: settings.share_of_alluxio(size) for folder, size in sizes.items()}
+            return properties.write(
+                {
+                    "alluxio.worker.tieredstore.level0.alias": "MEM" if settings.storage == "memory" else "SSD",
+                    "alluxio.worker.tieredstore.level0.dirs.path": ",".join(map(str, quotas)),
+                    "alluxio.worker.tieredstore.level0.dirs.quota": ",".join(f"{quota}MB" for quota in quotas.values()),
+                    "alluxio.worker.hostname": address,
 
-     def hold_new_queries(*, hold):
-     	for scheme in ("http", "https") if serves_https() else ("http",):
-     		_command(f"{'disable' if hold else 'enable'} server new-{scheme}/engine")
+                    "alluxio.locality.node": address,
+                }
+            )
 
 
-     def set_certificate(keystore):
-     	pem = _pem(keystore)
-     	if not serves_https() or files.read(CERTIFICATE) == pem:
-     		return
-     	response = _command(f"set ssl cert {CERTIFICATE} <<\n{pem}")
-     	if response.startswith("Transaction"):
-     		response = _command(f"commit ssl cert {CERTIFICATE}")
-     	if "Success!" not in response:
-     		raise NodeError(f"HAProxy refuses the certificate: {' '.join(response.split())}")
-     	files.write(CERTIFICATE, pem, reader=USER)
+        def from_pairs(pairs):
 
+            return properties.lines(pair for pair in pairs.split(",") if pair)
+        EOF
+        cat >starburst_node/render/catalogs.py <<'EOF'
 
-     def stop():
 
-     	network.ignore_new_connections(HTTP.client_port, HTTPS.client_port)
 
-     	time.sleep(0.1)
 
-     	with _admin() as connection, connection.makefile(errors="replace") as responses:
 
-     		def is_idle():
-     			connection.sendall(b"show sess\n")
-     			streams = "".join(itertools.takewhile(lambda line: line != "\n", responses))
-     			return " fe=http" not in streams and not network.has_unsent_data(HTTP.client_port, HTTPS.client_port)
+        from __future__ import annotations
 
+        import hashlib
+        import json
+        import re
+        import shlex
+        from collections.abc import Iterable, Mapping, Sequence
+        from dataclasses import dataclass
+        from itertools import product
 
-     		connection.sendall(b"prompt\n")
-     		responses.readline()
-     		machine.kill(SERVICE, "USR1")
-     		waiting.until(is_idle, config.STOP_SECONDS, "a request takes long", 0.05)
-     		machine.kill(SERVICE, "TERM")
+        from starburst_node.constants import CACHE_PORT, LONGEST_TAG, METASTORE_PORT, SHORT_DIGEST_LENGTH
+        from starburst_node.engines.base import Engine
+        from starburst_node.facts import Place
+        from starburst_node.paths import S3_MAPPING, TRINO_ETC, TRINO_UPLOADS
+        from starburst_node.render import prestodb_cache, properties, trino_cache
+        from starburst_node.settings import TrinoSettings
 
 
-     def resume():
+        CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
+        SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
 
-     	if not machine.runs(SERVICE):
-     		machine.restart(SERVICE)
-     	network.ignore_new_connections(HTTP.client_port, HTTPS.client_port, ignore=False)
+        PART_SIZE = "64MB"
+        MAPPING_SECONDS = 1
+        BASE_32 = "0123456789abcdefghijklmnopqrstuv"
 
 
-     def _pem(keystore):
+        @dataclass(frozen=True)
+        class Login:
 
-     	blocks = keystore[: keystore.rfind("-----") + len("-----")]
-     	return properties.lines(filter(None, map(str.strip, blocks.splitlines())))
 
+            file: str
+            secret: str
+            user: str
 
-     def _command(text):
-     	with _admin() as connection:
-     		return _exchange(connection, f"{text}\n")
+            def text(self, password):
+                return properties.write({"connection-user": self.user, "connection-password": properties.escape(password)})
 
 
-     @contextlib.contextmanager
-     def _admin():
-     	try:
-     		with socket.socket(socket.AF_UNIX) as connection:
-     			connection.settimeout(10)
-     			connection.connect(str(config.SOCKETS / "admin"))
-     			yield connection
-     	except OSError as error:
-     		raise NodeError(f"HAProxy does not answer: {error}") from None
+        @dataclass(frozen=True)
+        class Context:
+            settings: TrinoSettings
+            engine: Engine
+            place: Place
+            has_keys: bool
 
+            @property
+            def divides_cache(self):
 
-     def _exchange(connection, request):
-     	connection.sendall(request.encode())
-     	with connection.makefile(errors="replace") as response:
-     		return response.read(2**20).strip()
-     EOF
-     mkdir starburst_node/relay
-     put relay/__init__.py <<'EOF'
+                return self.settings.has_trino_cache and not self.engine.supports("shared-file-cache")
 
+            def caches(self, catalogs):
 
+                if self.engine.distribution == "prestodb":
+                    return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}
+                cached = [name for name, lines in catalogs.items() if trino_cache.is_cached(lines)]
+                return {name: name if self.divides_cache else "" for name in cached}
 
 
+        def digest(text):
 
-     EOF
-     put relay/jwt.py <<'EOF'
+            return hashlib.sha256(text.encode()).hexdigest()[:SHORT_DIGEST_LENGTH]
 
 
-     @future
+        def parse(listed):
 
-     import base64
-     import json
-     import re
-     import tempfile
-     from collections.abc import Mapping
-     from dataclasses import dataclass
-     from pathlib import Path
-     from typing import Any
+            catalogs: dict[str, list[str]] = {}
+            lines: list[str] = []
+            for line in listed.split("|"):
+                if found := re.fullmatch(r"\[([\w-]+)\]", line):
+                    lines = catalogs.setdefault(found[1], [])
+                elif line:
+                    lines.append(line)
+            return catalogs
 
-     from @.system import process
 
+        def own(context):
 
-     ALGORITHM = re.compile("(RS|PS|ES)(256|384|512)")
+            if context.settings.metastore == "none":
+                return {}
+            metastore = ["hive.metastore=glue", "!glue"] if context.settings.metastore == "glue" else ["!metastore"]
+            return {"hive": ["connector.name=hive", "!s3", *metastore]}
 
-     RSA = bytes.fromhex("300d06092a864886f70d0101010500")
-     CURVES = {
-     	"P-256": bytes.fromhex("301306072a8648ce3d020106082a8648ce3d030107"),
-     	"P-384": bytes.fromhex("301006072a8648ce3d020106052b81040022"),
-     	"P-521": bytes.fromhex("301006072a8648ce3d020106052b81040023"),
-     }
-     INTEGER, BIT_STRING, SEQUENCE = 0x02, 0x03, 0x30
 
+        def login(name, lines):
+            for line in lines:
+                if line.startswith("!login "):
+                    secret, _, user = line.removeprefix("!login ").partition(" ")
 
-     @dataclass(frozen=True)
-     class Jwt:
 
+                    version = digest(line + "\n")
+                    return Login(f"{name}.{version}.login", secret, user)
+            return None
 
-     	header: dict[str, Any]
-     	claims: dict[str, Any]
-     	signed: str
-     	signature: bytes
 
-     	@staticmethod
-     	def parse(token):
+        def file(context, name, lines, shares= 1):
 
-     		if not (parts := re.fullmatch(r"(([\w-]+)\.([\w-]+))\.([\w-]+)", token, re.ASCII)):
-     			return None
-     		try:
-     			header, claims, signature = json.loads(_bytes(parts[2])), json.loads(_bytes(parts[3])), _bytes(parts[4])
-     		except (ValueError, RecursionError):
-     			return None
-     		is_signed = isinstance(header, dict) and str(header.get("alg", "none")).lower() != "none"
-     		return Jwt(header, claims, parts[1], signature) if is_signed and isinstance(claims, dict) else None
+            is_delta = "connector.name=delta_lake" in lines
+            has_role = any(line.startswith("s3.iam-role=") for line in lines)
 
-     	def fits(self, key):
 
-     		algorithm = str(self.header["alg"])
-     		return (
-     			bool(ALGORITHM.fullmatch(algorithm))
-     			and "crit" not in self.header
-     			and key.get("kty") == ("EC" if algorithm.startswith("ES") else "RSA")
-     			and (key.get("use", "sig"), key.get("alg", algorithm)) == ("sig", algorithm)
-     			and self.header.get("kid", key.get("kid")) == key.get("kid")
-     		)
+            file_systems = _file_systems(context, is_direct=is_delta or has_role)
+            if has_role and context.engine.supports("s3-auth-type"):
+                file_systems["s3.auth-type"] = "IAM_ROLE"
 
-     	def is_signed_by(self, key):
-     		if not self.fits(key):
-     			return False
-     		family, bits, signature = self.header["alg"][:2], self.header["alg"][2:], self.signature
-     		options = ["-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:digest"] if family == "PS" else []
-     		if family == "ES":
-     			signature = _integers(signature[: len(signature) // 2], signature[len(signature) // 2 :])
-     		with tempfile.TemporaryDirectory() as folder:
-     			try:
-     				Path(folder, "key").write_bytes(_public_key(key))
-     				Path(folder, "signature").write_bytes(signature)
-     				files = ["-keyform", "DER", "-verify", f"{folder}/key", "-signature", f"{folder}/signature"]
-     				process.run("openssl", "dgst", f"-sha{bits}", *files, *options, stdin=self.signed)
-     			except (KeyError, ValueError, process.ProcessError):
-     				return False
-     		return True
+            if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
+                file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
+            if context.engine.distribution == "prestodb":
+                file_systems |= prestodb_cache.of_catalog(name, lines, shares if context.settings.has_trino_cache else 0)
+            elif context.settings.has_trino_cache and trino_cache.is_cached(lines):
+                file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
+            filled = {
+                "!s3": file_systems,
+                "!glue": {
+                    "hive.metastore.glue.region": context.place.region,
+                    "hive.metastore.glue.default-warehouse-dir": f"{context.settings.root}/warehouse",
+                },
+                "!tables": _s3_tables(context.engine),
+                "!metastore": {"hive.metastore.uri": "thrift://{}:{}".format(*metastore(context.settings, context.place))},
+            }
+            if found := login(name, lines):
+                path = str(TRINO_ETC / found.file)
+                filled["!login"] = {"credential-provider.type": "FILE", "connection-credential-file": path}
+            text = "".join(properties.write(filled[line.split()[0]]) if line[0] == "!" else f"{line}\n" for line in lines)
+            return properties.write(context.engine.catalog(dict(line.split("=", 1) for line in text.splitlines())))
 
 
-     def _bytes(text):
-     	return base64.urlsafe_b64decode(f"{text}==")
+        def _s3_tables(engine):
+            signing = {"security": "SIGV4"} if engine.supports("sigv4-security") else {"sigv4-enabled": "true"}
+            rest = {**signing, "signing-name": "s3tables", "view-endpoints-enabled": "false"}
+            return {f"iceberg.rest-catalog.{name}": value for name, value in rest.items()} | {"s3.path-style-access": "false"}
 
 
-     def _public_key(key):
+        def metastore(settings, place):
+            if settings.metastore == "external":
+                return settings.metastore_host, settings.metastore_port or METASTORE_PORT
+            return place.metastore_address, METASTORE_PORT
 
-     	if key["kty"] == "RSA":
-     		kind, numbers = RSA, _integers(_bytes(key["n"]), _bytes(key["e"]))
-     	else:
-     		kind, numbers = CURVES[key["crv"]], b"\4" + _bytes(key["x"]) + _bytes(key["y"])
-     	return _der(SEQUENCE, kind + _der(BIT_STRING, b"\0" + numbers))
 
+        def _file_systems(context, *, is_direct):
+            has_alluxio = context.settings.has_alluxio
+            config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
+            is_native = "native-s3" in context.engine.file_systems
+            prefix = "s3" if is_native else "hive.s3"
+            config[f"{prefix}.path-style-access"] = "true"
+            if is_native and context.engine.supports("s3-cross-region-access") and not context.settings.s3_endpoint:
+                config |= {"s3.region": context.place.region, "s3.cross-region-access": "true"}
+            elif is_native:
+                config["s3.region"] = context.place.root_region or context.place.region
+            elif not (is_direct and context.engine.distribution == "trino"):
+                config |= _hadoop_s3(context.place.root_region or context.place.region, has_alluxio=has_alluxio)
+            if context.settings.s3_endpoint:
+                config[f"{prefix}.endpoint"] = context.settings.s3_endpoint
+            if context.has_keys:
+                config |= key_variables(prefix)
+            if has_alluxio and is_native and not is_direct:
 
-     def _integers(*unsigned):
-     	numbers = (int.from_bytes(number, "big") for number in unsigned)
-     	return _der(SEQUENCE, b"".join(_der(INTEGER, one.to_bytes(one.bit_length() // 8 + 1, "big")) for one in numbers))
+                config[SOCKET_TIMEOUTS[context.engine.supports("s3-socket-timeout")]] = "10m"
 
+                config["s3.streaming.part-size"] = PART_SIZE
+                config["s3.security-mapping.enabled"] = "true"
+                config["s3.security-mapping.config-file"] = str(S3_MAPPING)
+                if context.settings.is_tiered:
+                    config["s3.security-mapping.refresh-period"] = f"{MAPPING_SECONDS}s"
+            return config
 
-     def _der(tag, content):
-     	length = len(content).to_bytes(max(1, (len(content).bit_length() + 7) // 8), "big")
-     	return bytes([tag] if len(content) < 0x80 else [tag, 0x80 + len(length)]) + length + content
-     EOF
-     put relay/records.py <<'EOF'
 
+        def _hadoop_s3(region, *, has_alluxio):
 
-     @future
+            config = {
 
-     import contextlib
-     import os
-     import threading
-     from pathlib import Path
-     from typing import Any
+                "hive.s3.endpoint": f"https://s3.{region}.amazonaws.com{'.cn' if region.startswith('cn-') else ''}",
 
-     from @.render import query_log
-     from @.system import files
+                "hive.s3.staging-directory": str(TRINO_UPLOADS),
+            }
+            return config | ({"hive.s3.socket-timeout": "10m", "hive.s3.multipart.min-file-size": "5GB"} if has_alluxio else {})
 
-     LARGEST_FILE = 64 * 2**20
-     OLDER_FILES = 3
 
-     REMEMBERED_QUERIES = 10_000
+        def key_variables(prefix):
+            return {f"{prefix}.aws-access-key": "${ENV:S3_ACCESS}", f"{prefix}.aws-secret-key": "${ENV:S3_SECRET}"}
 
 
-     def count(file):
+        def s3_mapping(context):
 
-     	trino, _, number = files.read(file).partition(" ")
-     	return trino, int(number) if number.isdigit() else 0
+            return mapping_of([] if context.settings.is_tiered else [f"{context.settings.root}/"], context.place.region)
 
 
-     class Records:
-     	def __init__(self, file, count_file):
-     		self._file = file
-     		self._count_file = count_file
-     		self._lock = threading.Lock()
-     		self._written: dict[str, None] = {}
+        def mapping_of(prefixes, region):
 
-     	def add(self, event):
+            alluxio = {"endpoint": CACHE, "region": region, "accessKey": "presto", "secretKey": "presto"}
+            cached = [{"prefix": prefix, **alluxio} for prefix in prefixes]
+            return json.dumps({"mappings": [*cached, {"useClusterDefault": True}]}) + "\n"
 
-     		query, line = event["metadata"]["queryId"], query_log.record(event)
-     		with self._lock:
-     			if query in self._written:
-     				return
 
-     			trino, (counted, number) = query.rpartition("_")[2], count(self._count_file)
-     			number = number if trino == counted else 0
-     			try:
-     				self._append(f"{line}\n".encode(errors="replace"))
-     				number += 1
-     			finally:
-     				with contextlib.suppress(OSError):
-     					files.write(self._count_file, f"{trino} {number}")
-     			self._written[query] = None
-     			if len(self._written) > REMEMBERED_QUERIES:
-     				del self._written[next(iter(self._written))]
+        def environment(variables):
 
-     	def _append(self, line):
-     		if self._file.exists() and self._file.stat().st_size + len(line) > LARGEST_FILE:
-     			self._rotate()
-     		with self._file.open("ab", buffering=0) as file:
-     			size = file.tell()
-     			if os.write(file.fileno(), line) < len(line):
+            return properties.lines("export " + shlex.quote(f"{name}={value}") for name, value in variables.items())
 
-     				file.truncate(size)
-     				raise OSError("the disk is full")
 
-     	def _rotate(self):
-     		names = [self._file, *(Path(f"{self._file}.{number}") for number in range(1, OLDER_FILES + 1))]
-     		for newer, older in reversed(list(zip(names, names[1:]))):
-     			if newer.exists():
-     				newer.replace(older)
-     EOF
-     put relay/server.py <<'EOF'
+        def with_values(text, variables):
 
 
-     @future
+            def value(reference):
+                return properties.escape(variables[reference[1]]) if reference[1] in variables else reference[0]
 
-     import base64
-     import hmac
-     import json
-     import re
-     from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-     from pathlib import Path
+            return re.sub(r"\$\{ENV:(\w+)\}", value, text)
 
-     from @ import engines
-     from @.errors import NodeError
-     from @.facts import Provider
-     from @.relay import service
-     from @.relay.records import Records
-     from @.relay.tokens import RefusedError, Tokens
-     from @.render import query_log
-     from @.render.login import RELAY_PORT
-     from @.system import files
-     from @.system.trino import Trino
 
-     METRICS_TYPE = "application/openmetrics-text; version=1.0.0; charset=utf-8"
+        def quoted(text, quote= '"') -> str:
+            return quote + text.replace(quote, quote * 2) + quote
 
 
-     def run():
-     	Relay(RELAY_PORT, service.FOLDER, Records(query_log.FILE, service.COUNT)).serve_forever()
-     	return 0
+        def create_statement(name, text):
+            config = dict(line.split("=", 1) for line in text.splitlines())
+            statement = f"CREATE CATALOG {quoted(name)} USING {config.pop('connector.name')}"
+            pairs = ", ".join(quoted(key) + " = " + quoted(properties.unescape(value), "'") for key, value in config.items())
+            return f"{statement} WITH ({pairs})" if pairs else statement
 
 
-     class Relay(ThreadingHTTPServer):
+        def short_cause(error):
 
-     	request_queue_size = 1024
+            error = re.sub(r"(?i)(?<=://)[^/\s]*@|(?<=password=)\S*", "", error).replace(";", ",")
+            numbered = re.search(r"1\) (?:Error: )?(.*)", error)
+            cause = numbered[1] if numbered else re.sub("^Error listing schemas for [^:]*: ", "", error).partition("\n")[0]
+            return cause[:90]
 
-     	def __init__(self, port, folder, records):
-     		super().__init__(("127.0.0.1", port), _Request)
-     		self.key = files.read(folder / "key").encode()
-     		self.records = records
-     		self.tokens = Tokens()
-     		self._folder = folder
 
-     	def provider(self):
-     		return Provider(**json.loads(files.read(self._folder / "provider.json")))
+        def report(listed, names, left_out, silent):
 
-     	def metrics(self):
-     		saved = json.loads(files.read(self._folder / "trino.json"))
-     		trino = Trino(**{**saved, "engine": engines.create(**saved["engine"])})
-     		return trino.metrics().encode() if trino.engine.supports("openmetrics") else b"# EOF\n"
 
 
-     class _Request(BaseHTTPRequestHandler):
-     	server: Relay
-     	protocol_version = "HTTP/1.1"
-     	timeout = 300
-     	disable_nagle_algorithm = True
 
-     	def do_GET(self):
-     		try:
-     			if self.path == "/metrics":
-     				self._answer(200, self.server.metrics(), METRICS_TYPE)
-     			elif self.path == "/userinfo":
-     				self._answer(200, self.server.tokens.identity(self.server.provider(), self._credential("Bearer")))
-     			else:
-     				self._answer(200 if self.path == "/alive" else 404, b"{}")
-     		except RefusedError as error:
-     			self._fail(401, f"a token is refused: {error}")
-     		except NodeError as error:
-     			self._fail(502, str(error))
+            refused = sorted(left_out)
+            problems = [(f"{name} is left out", left_out[name]) for name in refused]
+            problems += sorted(silent.items())
 
-     	def do_POST(self):
-     		try:
-     			if self.path == "/queries" and self._is_key(self.headers.get(query_log.KEY_HEADER, "").encode()):
-     				self.server.records.add(json.loads(self._body()))
-     				self._answer(200)
-     			elif self.path == "/token" and self._is_key(base64.b64decode(self._credential("Basic")).partition(b":")[2]):
-     				self._answer(*self.server.tokens.fetch(self.server.provider(), self._body()))
-     			else:
-     				raise RefusedError("it lacks the key")
-     		except RefusedError as error:
-     			self.close_connection = True
-     			self._fail(404, f"a request is refused: {error}")
-     		except NodeError as error:
-     			self._fail(502, str(error))
-     		except OSError as error:
+            for shown, width in product(range(min(len(problems), 20), -1, -1), (LONGEST_TAG, 70, 60, 50)):
+                named = [f"catalogs.{subject}: {cause[:width]}" for subject, cause in problems[:shown]]
+                marked, unnamed = set(refused[shown:]), len(problems) - max(shown, len(refused))
+                bits = sum(1 << at for at, name in enumerate(names) if name in marked)
+                digits = "".join(BASE_32[bits >> at & 31] for at in range(0, bits.bit_length(), 5))
+                rest = [digits and f"#{digits}", f"catalogs: {unnamed} more do not answer" if unnamed else ""]
+                text = f"{digest(listed)}: {';'.join(filter(None, named + rest))}".removesuffix(": ")
+                if len(text) <= LONGEST_TAG:
+                    break
+            return text
+        EOF
+        cat >starburst_node/render/folder.py <<'EOF'
 
-     			self._fail(503, f"a record was not written: {error}")
 
-     	def log_request(self, code= "", size= ""):
-     		''
+        from __future__ import annotations
 
-     	def _credential(self, scheme):
-     		if not (found := re.fullmatch(rf"{scheme} ([!-~]+)", self.headers.get("Authorization", ""))):
-     			raise RefusedError(f"it has no credential of the kind {scheme}")
-     		return found[1]
+        import json
+        import re
+        from collections.abc import Mapping
+        from fnmatch import fnmatchcase
 
-     	def _is_key(self, shown):
-     		return bool(shown) and hmac.compare_digest(shown, self.server.key)
+        from starburst_node import tables
+        from starburst_node.errors import NodeError
+        from starburst_node.paths import S3_MAPPING
+        from starburst_node.render import prestodb_cache, properties
+        from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
+        from starburst_node.render.limits import ANY_MEMORY
+        from starburst_node.render.trino_cache import SECURITY_MAPPING
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
-     	def _body(self):
-     		if self.headers.get("Transfer-Encoding") != "chunked":
-     			return self.rfile.read(int(self.headers.get("Content-Length", 0)))
-     		chunks = []
-     		while size := int(self.rfile.readline().partition(b";")[0], 16):
-     			chunks.append(self.rfile.read(size))
-     			self.rfile.readline()
-     		self.rfile.readline()
-     		return b"".join(chunks)
 
-     	def _fail(self, status, reason):
+        OF_SERVER = ("config.properties", "node.properties")
 
-     		self._answer(status)
-     		self.log_error("%s", reason)
 
-     	def _answer(self, status, body= b"", kind= "application/json"):
-     		self.send_response(status)
-     		if status == 401:
-     			self.send_header("WWW-Authenticate", 'Bearer error="invalid_token"')
-     		self.send_header("Content-Type", kind)
-     		self.send_header("Content-Length", str(len(body)))
-     		self.end_headers()
-     		self.wfile.write(body)
-     EOF
-     put relay/service.py <<'EOF'
+        def ignored(settings, folder):
 
+            applies = {"always": True}
+            if isinstance(settings, CoordinatorSettings):
+                applies |= {"https": settings.has_https, "login": settings.login, "oidc": bool(settings.oidc_issuer)}
+            reserved = [name for when, _, *names in tables.rows("reserved") if applies.get(when) for name in names]
+            written = {name: value for file in OF_SERVER for name, value in properties.read(folder.get(file, "")).items()}
 
-     @future
+            if "https:" in written.get("discovery.uri", ""):
+                del written["discovery.uri"]
+            names = [*written, *(f"etc/{file}" for file in folder)]
+            return [name for name in names if any(fnmatchcase(name, pattern) for pattern in reserved)]
 
-     import json
-     from dataclasses import asdict
-     from secrets import token_hex
 
-     from @ import paths
-     from @.facts import Provider
-     from @.render import query_log
-     from @.render.login import RELAY
-     from @.system import files, machine, web
-     from @.system.trino import Trino
+        def with_inline_properties(settings, folder):
 
-     USER = "relay"
-     FOLDER = paths.HOME / "relay"
+            inline: dict[str, str] = json.loads(settings.config or "{}") | json.loads(settings.role_config or "{}")
+            if not inline:
+                return dict(folder)
+            escaped = {name: re.sub(r"\\|^ |[^ -~]", _escaped, inline[name]) for name in inline}
+            return {
+                **folder,
+                "config.properties": properties.write(escaped)
+                + properties.without(folder.get("config.properties", ""), inline),
+            }
 
-     COUNT = paths.RUN / "relay/count"
 
+        def _escaped(found):
+            return properties.escape(found[0])
 
-     def prepare():
 
-     	machine.add_user(USER, FOLDER)
-     	key = files.read(FOLDER / "key") or token_hex(16)
-     	files.update(FOLDER / "key", key, reader=USER)
-     	return key
+        def merge(settings, own, folder):
 
+            left_out = ignored(settings, folder)
+            kept = {name: text for name, text in folder.items() if f"etc/{name}" not in left_out}
+            kept |= {name: properties.without(kept[name], left_out) for name in OF_SERVER if name in kept}
+            own = {
+                name: _without_conflicting_cache(text, kept.get(name, ""), has_own_mapping=S3_MAPPING.name in kept)
+                for name, text in own.items()
+            }
+            merged = {**own, **{name: _merge_file(name, own.get(name, ""), text) for name, text in kept.items()}}
+            config = properties.read(merged["config.properties"])
+            if config.get("query.max-memory") == ANY_MEMORY and (total := config.get("query.max-total-memory")):
 
-     def set_provider(provider):
-     	files.update(FOLDER / "provider.json", json.dumps(asdict(provider)), reader=USER)
+                merged["config.properties"] = merged["config.properties"].replace(
+                    f"max-memory={ANY_MEMORY}", f"max-memory={total}"
+                )
+            name = f"presto.{settings.role}Configuration"
+            if config.get("http-server.http.enabled", "").strip() == "false":
+                raise NodeError(f"{name} sets http-server.http.enabled=false, but health checks need HTTP")
+            if config["http-server.http.port"].strip() != str(settings.port):
+                raise NodeError(f"{name} sets http-server.http.port: set presto.httpPort instead")
+            if ACCESS_CONTROL in own and (merged[ACCESS_CONTROL] != own[ACCESS_CONTROL] or CONFIG_FILES in config):
+                raise NodeError(
+                    f"{name} sets access control, which breaks draining: move it to presto.coordinatorConfiguration"
+                )
+            return merged
 
 
-     def start(trino):
-     	prepare()
-     	files.write(FOLDER / "trino.json", json.dumps(asdict(trino)), reader=USER)
-     	files.give(USER, query_log.FILE.parent, COUNT.parent)
-     	query_log.FILE.parent.chmod(0o700)
-     	machine.start("relay", USER, [str(paths.COMMAND), "relay"])
+        def _merge_file(name, own, text):
+            if name == "jvm.config":
+                return own + text
+            if not name.endswith(".properties"):
+                return text
+            if properties.read(text).get("hive.security", "legacy").strip().lower() != "legacy":
 
+                own = properties.without(own, [key for key in properties.read(own) if key.startswith("hive.allow-")])
+            return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
 
-     def answers():
-     	return bool(web.answer(f"{RELAY}/alive"))
-     EOF
-     put relay/tokens.py <<'EOF'
 
+        def _without_conflicting_cache(own, of_user, *, has_own_mapping):
 
-     @future
+            written, settings = properties.read(of_user), [name for name in properties.read(own) if "fs.cache." in name]
+            enabled = written.get("fs.cache.enabled", "").strip()
+            is_mapped = (has_own_mapping and SECURITY_MAPPING in own) or any(
+                key.startswith(SECURITY_MAPPING) for key in written
+            )
+            if settings and (enabled == "false" or (is_mapped and not enabled)):
+                return properties.without(own, settings)
+            if "cache.type" in properties.read(own) and any(key.startswith(prestodb_cache.OWN_ACCESS) for key in written):
+                return properties.replaced(own, {"cache.enabled": "false"})
+            if "fs.cache.max-disk-usage-percentages" in written:
+                return properties.without(own, ["fs.cache.max-sizes"])
+            return own
 
-     import base64
-     import contextlib
-     import hashlib
-     import json
-     import threading
-     import time
-     from collections.abc import Mapping
-     from typing import Any, Generic, TypeVar
-     from urllib.parse import quote_plus, urlencode
 
-     from @.errors import NodeError
-     from @.facts import Provider
-     from @.relay.jwt import Jwt
-     from @.system import login_server
+        def agent(option):
 
-     Value = TypeVar("Value")
-     FORM = {"Content-Type": "application/x-www-form-urlencoded"}
+            found = re.match(r" *-(?:agentpath|javaagent):(/[^=\s]*)", option)
+            return found[1] if found else None
+        EOF
+  NodeScript6I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/render/grants.py <<'EOF'
 
-     CLIENT_CLAIMS = ("client_id", "azp", "cid", "appid")
-     REMEMBERED_TOKENS = 50_000
 
-     IDENTITY_SECONDS = 10
-     KEYS_SECONDS = 300
 
-     NEW_KEYS_SECONDS = 10
 
 
-     class RefusedError(NodeError):
-     	''
+        from __future__ import annotations
 
+        import re
+        from collections.abc import Iterable, Mapping
+        from typing import Any
 
-     class _Memory(Generic[Value]):
+        from starburst_node.constants import MAX_LIST_BYTES, NODE_USER
+        from starburst_node.errors import NodeError
+        from starburst_node.render import properties
 
+        Rules = dict[str, Any]
 
-     	def __init__(self):
-     		self._lock = threading.Lock()
-     		self._values: dict[bytes, Value] = {}
+        WRITE = ["SELECT", "INSERT", "UPDATE", "DELETE", "OWNERSHIP", "GRANT_SELECT"]
+        PART = r'("(?:[^"]|"")+"|[^."]+)'
+        ANY = ".*"
 
-     	def get(self, token):
-     		return self._values.get(hashlib.sha256(token.encode()).digest())
+        METADATA_TABLES = (
+            *("all_entries", "all_manifests", "data", "entries", "files", "history", "manifests", "materialized_view_storage"),
+            *("metadata_log_entries", "partitions", "properties", "refs", "snapshots", "timeline", "transactions"),
+        )
 
-     	def set(self, token, value):
-     		with self._lock:
-     			self._values[hashlib.sha256(token.encode()).digest()] = value
-     			if len(self._values) > REMEMBERED_TOKENS:
-     				del self._values[next(iter(self._values))]
+        OPEN: Rules = {
+            "system_information": [{"allow": ["read"]}],
+            "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
+            "procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
+        }
 
+        FOR_EVERYBODY: Rules = {
+            "tables": [
+                {"catalog": "system", "schema": "jdbc|metadata", "privileges": ["SELECT"]},
+                {"catalog": "system", "schema": "runtime", "table": "queries", "privileges": ["SELECT"]},
+            ],
+            "procedures": [
+                {"catalog": "system", "schema": "builtin", "privileges": ["EXECUTE", "GRANT_EXECUTE"]},
+                {"catalog": "system", "schema": "runtime", "procedure": "kill_query", "privileges": ["EXECUTE"]},
+            ],
+        }
 
-     class Tokens:
-     	def __init__(self):
-     		self._own: _Memory[bool] = _Memory()
-     		self._identities: _Memory[tuple[float, bytes]] = _Memory()
-     		self._keys: tuple[float, list[Any]] = (-KEYS_SECONDS, [])
 
-     	def fetch(self, provider, form):
+        def literal(text):
 
-     		status, body = login_server.ask(provider.token_url, form, _as_client(provider))
-     		if isinstance(token := _members(status, body).get("access_token"), str):
-     			self._own.set(token, True)
-     		return status, body
+            return re.sub(r"[!-/:-@\[-^`{-~ ]", r"\\\g<0>", text)
 
-     	def identity(self, provider, token):
 
-     		until, claims = self._identities.get(token) or (0, b"")
-     		if time.monotonic() >= until:
-     			claims = self._userinfo(provider, token) if provider.userinfo_url else self._claims(provider, token)
-     			self._identities.set(token, (time.monotonic() + IDENTITY_SECONDS, claims))
-     		return claims
+        def patterns(tables):
 
-     	def _userinfo(self, provider, token):
+            found = re.fullmatch(rf"{PART}\.{PART}\.{PART}", tables.lower())
+            if not found:
+                raise NodeError(f"{tables} is not CATALOG.SCHEMA.TABLE")
+            return [
+                literal(part[1:-1].replace('""', '"')) if part[0] == '"' else ANY.join(map(literal, re.split(r"\*+", part)))
+                for part in found.groups()
+            ]
 
-     		jwt = Jwt.parse(token)
-     		if not (self._own.get(token) or (jwt and _is_for(provider, jwt.claims)) or _introspect(provider, token)):
-     			raise RefusedError("it was not issued for this cluster's client")
-     		status, body = login_server.ask(provider.userinfo_url, None, {"Authorization": f"Bearer {token}"})
-     		if status != 200:
-     			raise RefusedError(f"the userinfo endpoint answers with status {status}")
-     		self._own.set(token, True)
-     		return body
 
-     	def _claims(self, provider, token):
+        def rules(grants):
 
-     		jwt = Jwt.parse(token)
-     		if not jwt or not any(map(jwt.is_signed_by, self._keys_for(provider, jwt))):
-     			raise RefusedError("it is no JWT with a signature of the identity provider")
-     		claims, now = jwt.claims, time.time()
-     		types = [provider.jwt_type.lower()] if provider.jwt_type else ["jwt", "at+jwt"]
-     		if claims.get("iss") != provider.issuer or str(jwt.header.get("typ", "jwt")).lower() not in types:
-     			raise RefusedError("it has another issuer or type")
-     		if not claims.get("nbf", now) - provider.clock_skew <= now < claims.get("exp", now + 1) + provider.clock_skew:
-     			raise RefusedError("it has expired, or is not valid yet")
-     		is_own = self._own.get(token) or _is_for(provider, claims)
-     		if not (_is_for(provider, {"aud": claims["aud"]}) if claims.get("aud") else is_own):
-     			raise RefusedError("it was not issued for this cluster's client")
+            made: Rules = {"catalogs": [], "schemas": [], "tables": [], "procedures": [], "queries": [{"allow": ["execute"]}]}
 
-     		return json.dumps({"sub": "unknown", **claims}).encode()
+            for grant in sorted(grants, key=lambda grant: grant["allow"] != "write"):
+                _add(made, grant)
+            for section, more in FOR_EVERYBODY.items():
+                made[section] += more
 
-     	def _keys_for(self, provider, jwt):
-     		fetched_at, keys = self._keys
-     		if time.monotonic() - fetched_at >= (KEYS_SECONDS if any(map(jwt.fits, keys)) else NEW_KEYS_SECONDS):
-     			keys = _members(*login_server.ask(provider.jwks_url)).get("keys", keys)
-     			self._keys = (time.monotonic(), keys)
-     		return keys
+            made["catalogs"].insert(0, {"catalog": "system", "allow": "all"})
+            return made
 
 
-     def _is_for(provider, claims):
-     	audiences = claims["aud"] if isinstance(claims.get("aud"), list) else [claims.get("aud")]
-     	return any(name in provider.audiences for name in (*audiences, *map(claims.get, CLIENT_CLAIMS)))
+        def _add(made, grant):
+            catalog, schema, table = patterns(grant["tables"])
+            kind = "group" if "group" in grant else "user"
+            who = {kind: literal(grant[kind]), "catalog": catalog}
+            tables = {**who, "schema": schema, "table": rf"{table}(\$({'|'.join(METADATA_TABLES)}))?"}
+            if grant["allow"] != "write":
+                made["catalogs"].append({**who, "allow": "read-only"})
 
+                made["tables"].append({**tables, "privileges": ["SELECT"], "filter": "true"})
+                return
+            made["catalogs"].append({**who, "allow": "all"})
+            made["tables"].append({**tables, "privileges": WRITE})
+            if table == ANY:
+                made["schemas"].append({**who, "schema": schema, "owner": True})
+            if table == schema == ANY:
+                made["procedures"].append({**who, "privileges": ["EXECUTE"]})
 
-     def _introspect(provider, token):
 
-     	if provider.introspection_url:
-     		form = urlencode({"token": token, "token_type_hint": "access_token"}).encode()
-     		about = _members(*login_server.ask(provider.introspection_url, form, _as_client(provider)))
-     		return about.get("active") is True and _is_for(provider, about)
-     	if provider.token_info_url:
-     		form = urlencode({"access_token": token}).encode()
-     		return _is_for(provider, _members(*login_server.ask(provider.token_info_url, form, FORM)))
-     	return False
+        def with_node_user(of_users):
 
+            node = {"user": literal(NODE_USER)}
+            first: Rules = {
+                "queries": {**node, "allow": ["execute"]},
+                "tables": {**node, "catalog": "system", "schema": "runtime", "privileges": ["SELECT"]},
+                "impersonation": {"new_user": NODE_USER, "allow": False},
+            }
+            present = {name: [rule, *of_users[name]] for name, rule in first.items() if of_users.get(name) is not None}
+            catalogs = [{"allow": "all"}] if of_users.get("catalogs") is None else of_users["catalogs"]
+            return {**of_users, **present, "catalogs": [{**node, "allow": "owner"}, *catalogs]}
 
-     def _as_client(provider):
 
-     	pair = base64.b64encode(f"{quote_plus(provider.client)}:{quote_plus(provider.secret)}".encode()).decode()
-     	return {"Authorization": f"Basic {pair}", **FORM}
+        def checked_groups(text):
 
+            if len(text) > MAX_LIST_BYTES:
+                raise NodeError(f"the file has more than {MAX_LIST_BYTES} bytes")
+            lines = [line.strip() for line in re.split("\r\n?|\n", text)]
+            for number, line in enumerate(lines, 1):
+                if line[:1] not in "#" and (":" not in line or re.search("[\ud800-\udfff]", line)):
+                    raise NodeError(f"line {number} is not GROUP:USER,USER in UTF-8")
+            return properties.lines(line for line in lines if line[:1] not in "#")
 
-     def _members(status, body):
 
-     	with contextlib.suppress(ValueError):
-     		if status == 200 and isinstance(members := json.loads(body), dict):
-     			return members
-     	return {}
-     EOF
-     put releases.py <<'EOF'
+        def group_file(groups):
+            return properties.lines(f"{name}:{','.join(members)}" for name, members in groups.items() if members)
+        EOF
+        cat >starburst_node/render/java.py <<'EOF'
 
 
-     @future
 
-     from @ import engines, tables
-     from @.constants import PRESTODB_DOWNLOADS, TRINO_DOWNLOADS
-     from @.engines.base import Engine
-     from @.facts import Download
-     from @.settings import TrinoSettings
+        def opens(packages):
 
+            return [f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in packages.split()]
 
-     def pinned(name, of_input):
 
-     	return [Download(of_input, uri, sha256) for uri, sha256 in tables.rows(name)]
+        OPENS = opens("java.lang java.nio java.util sun.nio.ch")
+        EOF
+        cat >starburst_node/render/limits.py <<'EOF'
 
 
-     def _chosen(default, uri, sha256):
-     	if not uri:
-     		return default
-     	return Download(default.input, uri, sha256 or (default.sha256 if uri == default.uri else ""))
+        from __future__ import annotations
 
+        import json
+        from typing import Any
 
-     def trino_package(settings):
-     	if settings.distribution == "prestodb" and not settings.presto:
-     		return _prestodb_package(settings.release, settings.presto_sha256)
-     	version = settings.version
-     	[default] = pinned("trino", "presto.version" if version else "presto.packageUri")
-     	if not version:
-     		return _chosen(default, settings.presto, settings.presto_sha256)
-     	if not default.uri.endswith(f"-{version}.tar.gz"):
-     		uri = f"{TRINO_DOWNLOADS}/{version}/trino-server-{version}.tar.gz"
-     		default = Download(default.input, uri, trino(version).sha256)
-     	return _chosen(default, default.uri, settings.presto_sha256)
+        from starburst_node.constants import DEFAULT_MAX_QUEUED, NODE_USER
+        from starburst_node.paths import OWN_ETC, TRINO_ETC
+        from starburst_node.render import grants, properties
+        from starburst_node.settings import CoordinatorSettings
 
 
-     def _prestodb_package(release, sha256):
-     	[default] = pinned("prestodb", "presto.release")
-     	name = f"presto-server-{release}.tar.gz"
-     	is_pinned = not release or name == default.name
-     	return _chosen(default, default.uri if is_pinned else f"{PRESTODB_DOWNLOADS}/{release}/{name}", sha256)
+        OWN_USERS = f"catalogs-[0-9a-f]{{32}}|{NODE_USER}"
+        GROUPS = f"{OWN_ETC}/queues.json"
+        LIFT_MEMORY = ("resource_overcommit", "retry_policy")
+        ANY_MEMORY = "100TB"
 
+        UNLIMITED = {"maxRunning": 1000, "maxQueued": 5000}
 
-     def alluxio_package(settings):
-     	[default] = pinned("alluxio", "alluxio.packageUri")
-     	return _chosen(default, settings.alluxio, settings.alluxio_sha256)
 
+        def config(settings):
 
-     def trino(release):
-     	return engines.create("trino", release)
-     EOF
-     mkdir starburst_node/render
-     put render/__init__.py <<'EOF'
+            memory = {"query.max-memory": f"{settings.max_gib}GB" if settings.max_gib else ANY_MEMORY}
+            return memory | ({"query.max-run-time": f"{settings.max_seconds}s"} if settings.max_seconds else {})
 
-     EOF
-     put render/access.py <<'EOF'
 
+        def session_rules(settings):
 
-     @future
+            limits = {"query_max_run_time": settings.max_seconds} | dict.fromkeys(LIFT_MEMORY, settings.max_gib)
+            denied = [{"property": name, "allow": False} for name, limit in limits.items() if limit]
+            return [*denied, {"allow": True}] if denied else []
 
-     import json
-     from collections.abc import Mapping, Sequence
 
-     from @.paths import OWN_ETC, TRINO_ETC
-     from @.render import limits, login, properties
-     from @.settings import CoordinatorSettings
+        def files(settings):
+            if not settings.queues:
+                return {}
+            groups, selectors = [_group("default", UNLIMITED)], [{"user": OWN_USERS, "group": "default"}]
+            for number, queue in enumerate(json.loads(settings.queues)):
+                who = {
+                    key: grants.literal(queue[own]) for own, key in (("user", "user"), ("group", "userGroup")) if own in queue
+                }
+                name = f"queue-{number}" if who else "user-${USER}"
+                groups.append(_group(name, queue))
+                selectors.append({**who, "group": name})
+            manager = {"resource-groups.configuration-manager": "file", "resource-groups.config-file": TRINO_ETC / GROUPS}
+            document = {"rootGroups": groups, "selectors": [*selectors, {"group": "default"}]}
+            return {"resource-groups.properties": properties.write(manager), GROUPS: json.dumps(document)}
 
-     ACCESS_CONTROL = "access-control.properties"
-     CONFIG_FILES = "access-control.config-files"
-     GROUP_PROVIDER = "group-provider.properties"
-     OF_INPUTS = f"{OWN_ETC}/rules.properties"
-     OF_NODE = f"{OWN_ETC}/node-rules.properties"
-     NODE_RULES = f"{OWN_ETC}/node-rules.json"
-     SESSION_RULES = "system_session_properties"
 
-     NOBODY = "(?!)"
+        def _group(name, queue):
+            queued = queue.get("maxQueued", DEFAULT_MAX_QUEUED)
+            return {"name": name, "softMemoryLimit": "100%", "hardConcurrencyLimit": queue["maxRunning"], "maxQueued": queued}
+        EOF
+        cat >starburst_node/render/log_excerpt.py <<'EOF'
 
 
-     def of_worker(drain_user):
+        from __future__ import annotations
 
-     	rules = {"system_information": [{"user": drain_user, "allow": ["read", "write"]}, {"allow": ["read"]}]}
-     	return {"drain.json": json.dumps(rules) + "\n", ACCESS_CONTROL: file_rules(str(TRINO_ETC / "drain.json"))}
+        import re
 
+        STACK_FRAME = re.compile(r"\s+(at |\.\.\. \d+ |File \")|\s*[=-]*$")
 
-     def of_coordinator(settings, etc):
+        ERROR = re.compile(r"\b(ERROR|FATAL)\b|^Exception in thread|^Error:|^Traceback ")
 
-     	text = etc["config.properties"]
-     	config = properties.read(text)
+        FATAL = re.compile(r'Uncaught exception while running|Fatal error:|^Exception in thread "main"')
+        TIME = re.compile(r"^\[?\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\s*")
 
+        JAVA_GIVES_UP = ("Error: Could not create the Java Virtual Machine", "Error: A fatal exception has occurred")
 
-     	has_own_login = settings.has_https and "http-server.authentication.type" in config
-     	has_own_rules = ACCESS_CONTROL in etc or CONFIG_FILES in config
-     	asks_for_user = settings.metrics and has_own_login and not settings.relays_metrics
-     	if asks_for_user and not has_own_rules and "management.user" not in config:
-     		text += "management.user=metrics\n"
-     	session_rules = limits.session_rules(settings)
-     	if settings.catalog_management != "dynamic" and not settings.rules and not session_rules:
-     		return {"config.properties": text}
-     	files = {OF_NODE: file_rules(str(TRINO_ETC / NODE_RULES), 1), NODE_RULES: catalog_rules(NOBODY, session_rules)}
-     	others = config.get(CONFIG_FILES, TRINO_ETC / ACCESS_CONTROL)
-     	if settings.rules and not has_own_rules:
-     		others = TRINO_ETC / OF_INPUTS
-     		files[OF_INPUTS] = file_rules(str(login.RULES), login.REFRESH_SECONDS)
-     	elif not has_own_rules:
-     		files[ACCESS_CONTROL] = "access-control.name=default\n"
-     	if settings.rules and GROUP_PROVIDER not in etc:
-     		files[GROUP_PROVIDER] = login.group_provider()
-     	return files | {"config.properties": properties.replaced(text, {CONFIG_FILES: f"{others},{TRINO_ETC / OF_NODE}"})}
+        CAUSES = (re.compile(r"^1\) (?:Error: )?(.+)"), re.compile(r"^(?:Caused by: )?([\w.$]+(?:Exception|Error)\b.*)"))
+        JAVA_PACKAGE = re.compile(r"\b(?:[a-z]\w*\.)+(?=[A-Z]\w*(?:Exception|Error)\b)")
+        CREDENTIALS = re.compile(r"(?i)(://)[^/\s]*(?=@)|((?:password|passwd|secret|token|key)[\w.-]*=)[^\s&;,]+")
 
 
-     def catalog_rules(owner, session_rules= (), *, takes_queries= True):
+        def last_lines(log, count):
 
+            return [" ".join(line.split()) for line in log.splitlines() if not STACK_FRAME.match(line)][-count:]
 
 
+        def cause(log):
 
-     	hidden = {"queryOwner": limits.OWN_USERS, "allow": []}
-     	rules = {
-     		"catalogs": [{"user": owner, "allow": "owner"}, {"allow": "all"}],
+            errors: list[list[str]] = []
+            lines = [line for line in last_lines(log, len(log)) if not line.startswith(JAVA_GIVES_UP)]
+            is_in_error = False
+            for line in lines:
+                if ERROR.search(line):
+                    errors.append([])
 
-     		"system_information": [{"allow": ["read", "write"] if owner == NOBODY else []}],
-     		"functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
-     		"procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
-     		"queries": [hidden, {"allow": ["execute", "view", "kill"] if takes_queries else ["view", "kill"]}],
-     		"impersonation": [{"new_user": ".*"}],
-     		"authorization": [{"new_user": ".*", "allow": True}, {"new_role": ".*", "allow": True}],
-     	}
-     	return json.dumps(rules | ({SESSION_RULES: session_rules} if session_rules else {})) + "\n"
+                is_in_error = bool(ERROR.search(line)) or (is_in_error and not TIME.match(line) and line != "Warnings:")
+                if is_in_error:
+                    errors[-1].append(line)
+            if fatal := [at for at, error in enumerate(errors) if FATAL.search(error[0])]:
+                errors = errors[: fatal[-1] + 1]
+            causes = (found[1] for error in errors for pattern in CAUSES[::-1] for found in map(pattern.match, error) if found)
+            best = [*causes] or [error[0] for error in errors] or lines or [""]
+            return JAVA_PACKAGE.sub("", TIME.sub("", best[-1]))
 
 
-     def file_rules(path, refresh_seconds= 0):
-     	refresh = {"security.refresh-period": f"{refresh_seconds}s"} if refresh_seconds else {}
-     	return properties.write({"access-control.name": "file", "security.config-file": path, **refresh})
-     EOF
-  NodeScript5G:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     put render/agent.py <<'EOF'
+        def without_credentials(text):
 
+            return CREDENTIALS.sub(r"\1\2***", text)
+        EOF
+        cat >starburst_node/render/login.py <<'EOF'
 
 
+        from __future__ import annotations
 
+        import base64
+        import hashlib
+        import hmac
+        import re
+        from collections.abc import Mapping
+        from functools import lru_cache
 
-     @future
+        from starburst_node.constants import NODE_USER, SUPERSET_USER
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Provider
+        from starburst_node.paths import OWN_ETC, TRINO_ETC
+        from starburst_node.render import properties, user_mapping
+        from starburst_node.settings import CoordinatorSettings
 
-     import json
+        PASSWORDS = TRINO_ETC / OWN_ETC / "passwords"
+        GROUPS = TRINO_ETC / OWN_ETC / "groups"
+        RULES = TRINO_ETC / OWN_ETC / "rules.json"
+        AUTHENTICATOR = f"{OWN_ETC}/passwords.properties"
 
-     from @ import paths
-     from @.render import query_log
-     from @.render.login import RELAY_PORT
-     from @.settings import CoordinatorSettings, Settings, TrinoSettings
+        OF_FOLDER = f"{OWN_ETC}/oauth2.properties"
+        RELAY_PORT = 39997
+        RELAY = f"http://127.0.0.1:{RELAY_PORT}"
 
-     LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "relay", "client-proxy")
-     SERVICE = "amazon-cloudwatch-agent"
-     DIMENSION = "AutoScalingGroupName"
+        REFRESH_SECONDS = 2
 
-     KEPT = (
-     	"trino_execution_name_QueryManager_(Running|Queued|Failed)Queries",
-     	"trino_memory_type_MemoryPool_name_general_ReservedBytes",
-     	"Cluster_(BytesReadCache|BytesReadUfsAll|CapacityUsed|LostWorkers)",
-     )
+        ITERATIONS = 20_000
+        OAUTH = "http-server.authentication.oauth2"
 
+        ADDRESSES = {
+            "authorization_endpoint": "auth-url",
+            "token_endpoint": "token-url",
+            "jwks_uri": "jwks-url",
+            "userinfo_endpoint": "userinfo-url",
+            "end_session_endpoint": "end-session-url",
+            "access_token_issuer": "access-token-issuer",
+        }
 
-     def files(settings, instance, group):
-     	streams = [
-     		{
-     			"file_path": f"{paths.LOGS}/{name}.log",
-     			"log_group_name": settings.logs,
-     			"log_stream_name": f"{name}-{settings.role}-{instance}",
-     		}
-     		for name in LOGS
-     	]
-     	logs: dict[str, object] = {"logs_collected": {"files": {"collect_list": streams}}}
-     	if isinstance(settings, CoordinatorSettings) and settings.query_log:
-     		file = str(query_log.FILE)
-     		streams.append({"file_path": file, "log_group_name": settings.query_log, "log_stream_name": instance})
+        TOKEN_INFO = {"https://accounts.google.com": "https://oauth2.googleapis.com/tokeninfo"}
+        SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400}
+        SCOPE_OF_CLAIM = {"email": "email", "preferred_username": "profile"}
 
-     		logs["force_flush_interval"] = 1
-     	agent: dict[str, object] = {"agent": {"omit_hostname": True}, "logs": logs}
-     	documents = {"agent.json": agent}
-     	if settings.metrics:
-     		agent["metrics"] = _of_machine(group)
-     	if settings.metrics and isinstance(settings, TrinoSettings):
-     		logs["metrics_collected"] = {"prometheus": _of_services(settings)}
 
-     		documents["scrape.yaml"] = {"scrape_configs": [_scrape(settings, instance, group)]}
-     	return {name: json.dumps(document, indent=2) for name, document in documents.items()}
+        def key(shared_secret, purpose):
 
+            return base64.b64encode(hmac.digest(shared_secret.encode(), purpose.encode(), "sha256")).decode()
 
-     def _of_machine(group):
-     	used = {"append_dimensions": {DIMENSION: group}, "measurement": ["used_percent"]}
 
-     	disks = {"resources": ["/", "/data", str(paths.DATA)], "drop_original_metrics": ["disk_used_percent"]}
-     	return {
-     		"namespace": "Starburst",
-     		"aggregation_dimensions": [[DIMENSION]],
-     		"metrics_collected": {"mem": used, "disk": {**used, **disks}},
-     	}
+        @lru_cache(maxsize=2048)
+        def password_hash(shared_secret, user, password):
 
+            salt = hmac.digest(shared_secret.encode(), f"salt of {user}".encode(), "sha256")[:16]
+            return f"{ITERATIONS}:{salt.hex()}:{hashlib.pbkdf2_hmac('sha1', password.encode(), salt, ITERATIONS).hex()}"
 
-     def _of_services(settings):
-     	declaration = {
-     		"source_labels": ["job"],
-     		"label_matcher": ".",
-     		"metric_selectors": ["^(trino|Cluster)_"],
-     		"dimensions": [[DIMENSION]],
-     	}
-     	return {
-     		"prometheus_config_path": f"{paths.HOME}/scrape.yaml",
-     		"log_group_name": settings.logs,
 
-     		"cluster_name": settings.stack,
-     		"emf_processor": {"metric_namespace": "Starburst", "metric_declaration": [declaration]},
-     	}
+        def password_file(hashes):
+            return properties.lines(f"{user}:{hashed}" for user, hashed in hashes.items())
 
 
-     def _scrape(settings, instance, group):
-     	port = RELAY_PORT if isinstance(settings, CoordinatorSettings) and settings.relays_metrics else settings.port
-     	targets = [{"targets": [f"127.0.0.1:{port}"], "labels": {DIMENSION: group}}]
-     	if settings.role == "coordinator" and settings.has_alluxio:
-     		labels = {DIMENSION: group, "__metrics_path__": "/metrics/prometheus/"}
-     		targets.append({"targets": ["127.0.0.1:19999"], "labels": labels})
-     	return {
-     		"job_name": f"metrics-{settings.role}-{instance}",
-     		"scrape_interval": "1m",
+        def authenticator():
+            return _of_file("password-authenticator.name", "file.password-file", str(PASSWORDS))
 
-     		"basic_auth": {"username": "metrics"},
-     		"metric_relabel_configs": [{"source_labels": ["__name__"], "action": "keep", "regex": "|".join(KEPT)}],
-     		"static_configs": targets,
-     	}
-     EOF
-     put render/alluxio.py <<'EOF'
 
+        def group_provider():
+            return _of_file("group-provider.name", "file.group-file", str(GROUPS))
 
-     @future
 
-     from collections.abc import Iterable, Mapping
-     from pathlib import Path
+        def ldap_group_provider(settings, password):
+            config = {
+                "url": settings.ldap_url,
+                "allow-insecure": str(settings.ldap_url.startswith("ldap://")).lower(),
+                "admin-user": settings.ldap_user,
+                "admin-password": password,
+                "user-base-dn": settings.ldap_users,
+                "user-search-filter": settings.ldap_filter,
+                "use-group-filter": settings.ldap_groups and "true",
+                "group-base-dn": settings.ldap_groups,
 
-     from @ import paths
-     from @.constants import ALLUXIO_JOURNAL_PORT, ALLUXIO_RPC_PORT
-     from @.facts import Place, S3Secrets
-     from @.render import properties
-     from @.render.java import OPENS
-     from @.settings import TrinoSettings, WorkerSettings
+                "timeout.connect": "5s",
+                "timeout.read": "10s",
+            }
+            lines = {f"ldap.{name}": properties.escape(value) for name, value in config.items() if value}
+            return properties.write({"group-provider.name": "ldap", **lines})
 
-     JOURNAL = paths.DATA / "journal"
 
-     BLOCK = "4MB"
-     READS = {
-     	"alluxio.user.block.size.bytes.default": BLOCK,
+        def _of_file(kind, name, path):
+            return properties.write({kind: "file", name: path, "file.refresh-period": f"{REFRESH_SECONDS}s"})
 
 
-     	"alluxio.user.streaming.reader.chunk.size.bytes": BLOCK,
-     	"alluxio.worker.network.reader.max.chunk.size.bytes": BLOCK,
+        def take_oauth(text):
 
-     	"alluxio.underfs.s3.threads.max": 256,
+            oauth = {name: value for name, value in properties.read(text).items() if name.startswith(f"{OAUTH}.")}
+            if f"{OAUTH}.user-mapping.file" in oauth:
+                raise NodeError(f"presto.coordinatorConfiguration sets {OAUTH}.user-mapping.file: use user-mapping.pattern")
+            return properties.write(oauth), properties.without(text, oauth)
 
-     	"alluxio.proxy.s3.use.position.read.range.size": BLOCK,
 
-     	"alluxio.user.ufs.block.read.location.policy": "alluxio.client.block.policy.DeterministicHashPolicy",
-     	"alluxio.user.file.passive.cache.enabled": "false",
-     }
+        def with_passwords(text, shared_secret):
 
+            config = {
+                "http-server.authentication.type": "PASSWORD",
+                "http-server.authentication.allow-insecure-over-http": "false",
+                "password-authenticator.config-files": str(TRINO_ETC / AUTHENTICATOR),
+            }
+            if "web-ui.shared-secret" not in properties.read(text):
+                config["web-ui.shared-secret"] = key(shared_secret, "web interface")
+            return properties.replaced(text, config)
 
 
-     ALWAYS_SYNC = ("-Dalluxio.user.file.metadata.sync.interval=0", "-Dalluxio.user.metadata.cache.enabled=false")
+        def with_oidc(text, oauth):
 
-     TIERED = {"alluxio.underfs.object.store.breadcrumbs.enabled": "false"}
 
+            types = {"http-server.authentication.type": "PASSWORD,oauth2", "web-ui.authentication.type": "oauth2"}
 
-     def class_path(jars):
+            rest = properties.without(text, ["web-ui.shared-secret"])
+            return properties.replaced(rest, types | {f"{OAUTH}.{name}": value for name, value in oauth.items()})
 
-     	ordered = sorted(jars, key=lambda jar: (not jar.name.startswith("alluxio-server-"), jar.name))
-     	return ":".join(map(str, [paths.ALLUXIO / "conf", *ordered]))
 
+        def oauth(
+            settings, shared_secret, metadata, of_folder, relay_key
+        ):
 
-     def command(java_home, jars, heap, *arguments):
+            scopes = settings.oidc_scopes or ",".join(filter(None, ["openid", SCOPE_OF_CLAIM.get(settings.oidc_principal)]))
+            defaults = {"state-key": key(shared_secret, "state")}
+            if "offline_access" in scopes.split(","):
+                defaults["refresh-tokens"] = "true"
+            chosen = defaults | _chosen(metadata, of_folder)
+            if chosen.get("refresh-tokens", "").strip().lower() == "true":
+                chosen.setdefault("refresh-tokens.secret-key", key(shared_secret, "refresh tokens"))
+            of_inputs = {
+                "issuer": settings.oidc_issuer,
+                "client-id": settings.oidc_client,
+                "principal-field": settings.oidc_principal,
+                "scopes": scopes,
+            }
+            mapping = user_mapping.pattern(chosen.get("user-mapping.pattern", ""), [NODE_USER, SUPERSET_USER])
+            return {
+                **chosen,
+                **{name: properties.escape(text) for name, text in of_inputs.items()},
 
-     	return [
-     		f"{java_home}/bin/java",
-     		f"-Xmx{heap}m",
-     		f"-Dalluxio.home={paths.ALLUXIO}",
-     		f"-Dalluxio.conf.dir={paths.ALLUXIO}/conf",
+                "oidc.discovery": "false",
 
-     		f"-Dalluxio.logs.dir={paths.HOME}/logs",
-     		f"-Dalluxio.work.dir={paths.HOME}/work",
-     		"-Dalluxio.logger.type=Console",
-     		*OPENS,
-     		"-cp",
-     		class_path(jars),
-     		*arguments,
-     	]
+                "token-url": f"{RELAY}/token",
+                "client-secret": relay_key,
 
+                "userinfo-url": f"{RELAY}/userinfo",
+                "user-mapping.pattern": mapping,
+            }
 
-     def site(settings, place, secrets):
 
-     	config: dict[str, object] = {
-     		"alluxio.master.hostname": place.address if settings.role == "coordinator" else place.coordinators[0],
-     		"alluxio.master.mount.table.root.ufs": settings.root_mount,
-     		"alluxio.underfs.s3.inherit.acl": "false",
+        def provider(settings, metadata, of_folder, secret):
 
+            chosen = {name: properties.unescape(value).strip() for name, value in _chosen(metadata, of_folder).items()}
+            audiences = f"{settings.oidc_client},{settings.oidc_audiences},{chosen.get('additional-audiences', '')}"
+            has_userinfo = settings.oidc_userinfo or f"{OAUTH}.userinfo-url" in properties.read(of_folder)
+            skew = re.fullmatch(r"([0-9.]+) *(ms|s|m|h|d)", chosen.get("max-clock-skew", "1m"))
+            return Provider(
+                client=settings.oidc_client,
+                secret=secret,
+                audiences=[audience.strip() for audience in audiences.split(",") if audience.strip()],
+                issuer=chosen.get("access-token-issuer", settings.oidc_issuer),
+                token_url=chosen.get("token-url", ""),
+                userinfo_url=chosen.get("userinfo-url", "") if has_userinfo else "",
+                jwks_url=chosen.get("jwks-url", ""),
+                introspection_url=metadata.get("introspection_endpoint", ""),
+                token_info_url=TOKEN_INFO.get(settings.oidc_issuer, ""),
+                jwt_type=chosen.get("jwt-type", ""),
+                clock_skew=float(skew[1]) * SECONDS[skew[2]] if skew else 0,
+            )
 
-     		"alluxio.underfs.s3.streaming.upload.enabled": "true",
-     		"alluxio.underfs.s3.streaming.upload.partition.size": "5GB",
-     		"alluxio.user.file.writetype.default": "CACHE_THROUGH",
-     		"alluxio.security.authorization.permission.enabled": "false",
 
-     		"alluxio.user.worker.list.refresh.interval": "20s",
+        def _chosen(metadata, of_folder):
 
-     		"alluxio.master.worker.timeout": "30s",
+            addresses = {name: properties.escape(metadata[field]) for field, name in ADDRESSES.items() if field in metadata}
+            return addresses | {name.removeprefix(f"{OAUTH}."): value for name, value in properties.read(of_folder).items()}
+        EOF
+        cat >starburst_node/render/memory.py <<'EOF'
 
-     		"alluxio.master.update.check.enabled": "false",
 
-     		"alluxio.table.enabled": "false",
+        from dataclasses import dataclass
 
-     		"alluxio.web.file.info.enabled": "false",
-     		"alluxio.master.journal.folder": JOURNAL,
-     		"alluxio.master.embedded.journal.addresses": ",".join(
-     			f"{host}:{ALLUXIO_JOURNAL_PORT}" for host in place.coordinators
-     		),
-     		"alluxio.master.rpc.addresses": ",".join(f"{host}:{ALLUXIO_RPC_PORT}" for host in place.coordinators),
-     		"alluxio.master.daily.backup.enabled": "true",
+        from starburst_node.constants import DEFAULT_CACHE_PERCENT, MIN_HEAP_MIB
+        from starburst_node.errors import NodeError
+        from starburst_node.settings import TrinoSettings, WorkerSettings
 
-     		"alluxio.master.backup.directory": Path("/", settings.folder, "alluxio_backups"),
 
-     		"alluxio.tmp.dirs": paths.HOME / "tmp",
+        LARGEST_HEAP_PERCENT = 85
 
-     		"alluxio.user.file.metadata.sync.interval": "1min",
-     		"alluxio.proxy.web.hostname": "127.0.0.1",
-     		"alluxio.proxy.web.bind.host": "127.0.0.1",
-     		**READS,
-     		**(TIERED if settings.is_tiered else {}),
-     		**_under_store(settings.s3_endpoint, place.root_region or place.region),
-     	}
-     	if secrets.access_key:
-     		config |= {"s3a.accessKeyId": secrets.access_key, "s3a.secretKey": secrets.secret_key}
-     	return properties.write(config)
 
+        @dataclass(frozen=True)
+        class Shares:
+            trino: int
+            alluxio: int
+            proxy: int
+            cache: int
 
-     def _under_store(endpoint, region):
 
-     	config = {} if endpoint.startswith("http://") else {"alluxio.underfs.s3.secure.http.enabled": "true"}
-     	if not endpoint:
+        def share(settings, total):
 
-     		return config | {"alluxio.underfs.s3.region": region}
-     	if ".amazonaws.com" not in endpoint:
-     		config["alluxio.underfs.s3.disable.dns.buckets"] = "true"
-     	return config | {"alluxio.underfs.s3.endpoint": endpoint}
+            cache = 0
+            if isinstance(settings, WorkerSettings) and settings.storage == "memory":
+                cache = total * (settings.storage_percent or DEFAULT_CACHE_PERCENT) // 100
+            alluxio, proxy = (total // 16 + 512, total // 32 + 128) if settings.has_alluxio else (0, 0)
+            if isinstance(settings, WorkerSettings) and settings.is_tiered:
+                alluxio = min(alluxio, 1024 + settings.share_of_alluxio(total // 16))
+                proxy = min(proxy, 512 + settings.share_of_alluxio(total // 32))
+            trino = min(total - total // 8 - 1024 - cache - alluxio - proxy, total * LARGEST_HEAP_PERCENT // 100)
+            if trino < MIN_HEAP_MIB:
+                raise NodeError(
+                    f"{total} MiB of memory leave {trino} MiB for the query engine, which needs {MIN_HEAP_MIB}: "
+                    "choose a larger instance type or a smaller alluxio.workerStorage.percent"
+                )
+            return Shares(trino, alluxio, proxy, cache)
+        EOF
+        cat >starburst_node/render/metastore.py <<'EOF'
 
 
-     def storage(settings, address, sizes):
+        from __future__ import annotations
 
-     	quotas = {folder: settings.share_of_alluxio(size) for folder, size in sizes.items()}
-     	return properties.write(
-     		{
-     			"alluxio.worker.tieredstore.level0.alias": "MEM" if settings.storage == "memory" else "SSD",
-     			"alluxio.worker.tieredstore.level0.dirs.path": ",".join(map(str, quotas)),
-     			"alluxio.worker.tieredstore.level0.dirs.quota": ",".join(f"{quota}MB" for quota in quotas.values()),
-     			"alluxio.worker.hostname": address,
+        import re
+        from dataclasses import dataclass
+        from xml.sax.saxutils import escape
 
-     			"alluxio.locality.node": address,
-     		}
-     	)
+        from starburst_node import paths
+        from starburst_node.facts import S3Secrets
+        from starburst_node.render import properties
+        from starburst_node.settings import MetastoreSettings
 
+        SCHEMA = "3.1.0"
 
-     def from_pairs(pairs):
 
-     	return properties.lines(pair for pair in pairs.split(",") if pair)
-     EOF
-     put render/catalogs.py <<'EOF'
+        @dataclass(frozen=True)
+        class Dialect:
 
+            name: str
+            driver: str
+            default_port: int
+            user_tables: str
+            quote: str = ""
 
 
+        DIALECTS = {
+            "standalone": Dialect("derby", "org.apache.derby.jdbc.EmbeddedDriver", 0, "sys.systables where tabletype='T'"),
+            "postgresql": Dialect(
+                "postgres",
+                "org.postgresql.Driver",
+                5432,
+                "pg_tables where schemaname not in ('pg_catalog','information_schema')",
+                quote='"',
+            ),
+            "mysql": Dialect(
+                "mysql", "com.mysql.cj.jdbc.Driver", 3306, "information_schema.tables where table_schema=database()"
+            ),
+        }
 
 
-     @future
+        TLS = {
+            "postgresql": {
+                "verify": "sslmode=verify-full&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory",
+                "require": "sslmode=require",
+                "off": "sslmode=disable",
+            },
+            "mysql": {"verify": "sslMode=VERIFY_IDENTITY", "require": "sslMode=REQUIRED", "off": "sslMode=DISABLED"},
+        }
 
-     import hashlib
-     import json
-     import re
-     import shlex
-     from collections.abc import Iterable, Mapping, Sequence
-     from dataclasses import dataclass
-     from itertools import product
 
-     from @.constants import CACHE_PORT, LONGEST_TAG, METASTORE_PORT, SHORT_DIGEST_LENGTH
-     from @.engines.base import Engine
-     from @.facts import Place
-     from @.paths import S3_MAPPING, TRINO_ETC, TRINO_UPLOADS
-     from @.render import prestodb_cache, properties, trino_cache
-     from @.settings import TrinoSettings
+        def port(settings):
+            return settings.metastore_port or DIALECTS[settings.metastore].default_port
 
 
-     CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
-     SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
+        def _connection(settings):
+            driver = DIALECTS[settings.metastore].driver
+            if settings.metastore == "standalone":
+                return {"url": f"jdbc:derby:{paths.DATA}/metastore;create=true", "driver": driver, "user": "APP"}
+            url = f"jdbc:{settings.metastore}://{settings.metastore_host}:{port(settings)}/{settings.database}"
+            if settings.tls:
+                url += f"?{TLS[settings.metastore][settings.tls]}"
+            return {"url": url, "driver": driver, "user": settings.user}
 
-     PART_SIZE = "64MB"
-     MAPPING_SECONDS = 1
-     BASE_32 = "0123456789abcdefghijklmnopqrstuv"
 
+        def site(settings, region, password, secrets):
+            connection = _connection(settings)
+            config = {
+                "javax.jdo.option.ConnectionURL": connection["url"],
+                "javax.jdo.option.ConnectionDriverName": connection["driver"],
+                "javax.jdo.option.ConnectionUserName": connection["user"],
+                "javax.jdo.option.ConnectionPassword": password,
+                "metastore.warehouse.dir": f"{settings.root}/warehouse",
 
-     @dataclass(frozen=True)
-     class Login:
+                "metastore.expression.proxy": "org.apache.hadoop.hive.metastore.DefaultPartitionExpressionProxy",
+                "metastore.task.threads.always": "org.apache.hadoop.hive.metastore.events.EventCleanerTask",
+                "fs.s3.impl": "org.apache.hadoop.fs.s3a.S3AFileSystem",
+                "fs.s3a.endpoint.region": region,
+                "fs.alluxio.impl": "alluxio.hadoop.FileSystem",
+                "alluxio.security.login.impersonation.username": "_NONE_",
+            }
+            if settings.s3_endpoint:
+                config["fs.s3a.endpoint"] = settings.s3_endpoint
+                if "amazonaws.com" not in settings.s3_endpoint:
+                    config["fs.s3a.path.style.access"] = "true"
+            if secrets.access_key:
+                config |= {"fs.s3a.access.key": secrets.access_key, "fs.s3a.secret.key": secrets.secret_key}
+            entries = (
+                f"<property><name>{name}</name><value>{escape(text)}</value></property>" for name, text in config.items()
+            )
+            return properties.lines(["<configuration>", *entries, "</configuration>"])
 
 
-     	file: str
-     	secret: str
-     	user: str
+        def sqlline_login(settings, password):
+            return properties.write(_connection(settings) | {"password": properties.escape(password)})
 
-     	def text(self, password):
-     		return properties.write({"connection-user": self.user, "connection-password": properties.escape(password)})
 
+        def schema_queries(dialect):
+            quote = dialect.quote
+            return [
+                f"select 'tables' a, count(*) b from {dialect.user_tables};",
+                f"select 'version' a, {quote}SCHEMA_VERSION{quote} b from {quote}VERSION{quote};",
+            ]
 
-     @dataclass(frozen=True)
-     class Context:
-     	settings: TrinoSettings
-     	engine: Engine
-     	place: Place
-     	has_keys: bool
 
-     	@property
-     	def divides_cache(self):
+        def schema_creation(dialect):
 
-     		return self.settings.has_trino_cache and not self.engine.supports("shared-file-cache")
+            script = paths.METASTORE / f"scripts/metastore/upgrade/{dialect.name}/hive-schema-{SCHEMA}.{dialect.name}.sql"
+            return ["!autocommit off", f"!run {script}", "!commit"]
 
-     	def caches(self, catalogs):
 
-     		if self.engine.distribution == "prestodb":
-     			return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}
-     		cached = [name for name, lines in catalogs.items() if trino_cache.is_cached(lines)]
-     		return {name: name if self.divides_cache else "" for name in cached}
+        def schema_problem(settings, answer):
 
+            host = f"hiveMetastore.host {settings.metastore_host}:{port(settings)}"
+            database = f"hiveMetastore.databaseName {settings.database}"
+            if settings.metastore == "standalone":
+                host = database = "the metastore's volume"
+            if version := re.search("'version','(.*)'", answer):
+                return None if version[1] == SCHEMA else f"{database} has a schema of version {version[1]}, not {SCHEMA}"
+            if re.search("'tables','[1-9]", answer):
+                return f"{database} has tables, but no schema of a metastore: name an empty database"
+            if re.search('to database|Unknown database|database ".*does not exist', answer):
+                return f"{database} does not exist, or hiveMetastore.userName may not use it"
+            if re.search("authentication failed|Access denied", answer):
+                return f"{host} refuses hiveMetastore.userName {settings.user} or its password"
+            if settings.tls and re.search("SSL|PKIX|certificate|Communications link failure", answer):
+                return f"{host} does not meet hiveMetastore.tls {settings.tls}: see network.trustedCertificatesSecretArn"
+            error = next((line for line in answer.splitlines() if "Error" in line), "no answer")
+            return f"{host}: {error[:120]}"
+        EOF
+        cat >starburst_node/render/pem.py <<'EOF'
 
-     def digest(text):
 
-     	return hashlib.sha256(text.encode()).hexdigest()[:SHORT_DIGEST_LENGTH]
+        from __future__ import annotations
 
+        import base64
+        import re
 
-     def parse(listed):
+        BLOCK = re.compile(r"-----BEGIN ([A-Z ]+)-----([^-]*|\s*Proc-Type:.{0,16384}?)-----END \1-----", re.DOTALL)
+        BASE64 = re.compile(r"[A-Za-z0-9+/][A-Za-z0-9+/\s]{100,}")
 
-     	catalogs: dict[str, list[str]] = {}
-     	lines: list[str] = []
-     	for line in listed.split("|"):
-     		if found := re.fullmatch(r"\[([\w-]+)\]", line):
-     			lines = catalogs.setdefault(found[1], [])
-     		elif line:
-     			lines.append(line)
-     	return catalogs
+        MAX_DEPTH = 2
 
 
-     def own(context):
+        def normalized(text):
 
-     	if context.settings.metastore == "none":
-     		return {}
-     	metastore = ["hive.metastore=glue", "!glue"] if context.settings.metastore == "glue" else ["!metastore"]
-     	return {"hive": ["connector.name=hive", "!s3", *metastore]}
+            return "".join(dict.fromkeys(_blocks(text, MAX_DEPTH)))
 
 
-     def login(name, lines):
-     	for line in lines:
-     		if line.startswith("!login "):
-     			secret, _, user = line.removeprefix("!login ").partition(" ")
+        def _blocks(text, depth):
 
+            text = re.sub(r"\\u(00[0-9a-fA-F]{2})", lambda found: chr(int(found[1], 16)), text)
+            text = re.sub(r"\\[nrt]", " ", text).replace("\\", "")
+            found = []
+            for label, body in BLOCK.findall(text):
+                lines = "\n".join(re.findall(".{1,64}", "".join(body.split())))
+                found.append(f"-----BEGIN {label}-----\n{lines}\n-----END {label}-----\n")
+            for encoded in BASE64.findall(BLOCK.sub(",", text)) if depth else ():
 
-     			version = digest(line + "\n")
-     			return Login(f"{name}.{version}.login", secret, user)
-     	return None
+                found += _blocks(
+                    base64.b64decode("".join(encoded.split()).ljust(len(encoded) // 4 * 4 + 4, "A")).decode("latin-1"),
+                    depth - 1,
+                )
+            return found
+        EOF
+        cat >starburst_node/render/prestodb_cache.py <<'EOF'
 
 
-     def file(context, name, lines, shares= 1):
 
-     	is_delta = "connector.name=delta_lake" in lines
-     	has_role = any(line.startswith("s3.iam-role=") for line in lines)
 
 
-     	file_systems = _file_systems(context, is_direct=is_delta or has_role)
-     	if has_role and context.engine.supports("s3-auth-type"):
-     		file_systems["s3.auth-type"] = "IAM_ROLE"
+        from __future__ import annotations
 
-     	if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
-     		file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
-     	if context.engine.distribution == "prestodb":
-     		file_systems |= prestodb_cache.of_catalog(name, lines, shares if context.settings.has_trino_cache else 0)
-     	elif context.settings.has_trino_cache and trino_cache.is_cached(lines):
-     		file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
-     	filled = {
-     		"!s3": file_systems,
-     		"!glue": {
-     			"hive.metastore.glue.region": context.place.region,
-     			"hive.metastore.glue.default-warehouse-dir": f"{context.settings.root}/warehouse",
-     		},
-     		"!tables": _s3_tables(context.engine),
-     		"!metastore": {"hive.metastore.uri": "thrift://{}:{}".format(*metastore(context.settings, context.place))},
-     	}
-     	if found := login(name, lines):
-     		path = str(TRINO_ETC / found.file)
-     		filled["!login"] = {"credential-provider.type": "FILE", "connection-credential-file": path}
-     	text = "".join(properties.write(filled[line.split()[0]]) if line[0] == "!" else f"{line}\n" for line in lines)
-     	return properties.write(context.engine.catalog(dict(line.split("=", 1) for line in text.splitlines())))
+        from starburst_node import paths
 
+        CONNECTORS = ("hive", "iceberg")
 
-     def _s3_tables(engine):
-     	signing = {"security": "SIGV4"} if engine.supports("sigv4-security") else {"sigv4-enabled": "true"}
-     	rest = {**signing, "signing-name": "s3tables", "view-endpoints-enabled": "false"}
-     	return {f"iceberg.rest-catalog.{name}": value for name, value in rest.items()} | {"s3.path-style-access": "false"}
+        OWN_ACCESS = ("hive.s3.iam-role", "hive.s3.aws-access-key", "hive.s3.security-mapping", "hive.aws.security-mapping")
 
 
-     def metastore(settings, place):
-     	if settings.metastore == "external":
-     		return settings.metastore_host, settings.metastore_port or METASTORE_PORT
-     	return place.metastore_address, METASTORE_PORT
+        def name_for(lines):
 
+            if "!s3" not in lines or any(line.startswith(("cache.enabled=", *OWN_ACCESS)) for line in lines):
+                return ""
+            return next((name for name in CONNECTORS if f"connector.name={name}" in lines), "")
 
-     def _file_systems(context, *, is_direct):
-     	has_alluxio = context.settings.has_alluxio
-     	config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
-     	is_native = "native-s3" in context.engine.file_systems
-     	prefix = "s3" if is_native else "hive.s3"
-     	config[f"{prefix}.path-style-access"] = "true"
-     	if is_native and context.engine.supports("s3-cross-region-access") and not context.settings.s3_endpoint:
-     		config |= {"s3.region": context.place.region, "s3.cross-region-access": "true"}
-     	elif is_native:
-     		config["s3.region"] = context.place.root_region or context.place.region
-     	elif not (is_direct and context.engine.distribution == "trino"):
-     		config |= _hadoop_s3(context.place.root_region or context.place.region, has_alluxio=has_alluxio)
-     	if context.settings.s3_endpoint:
-     		config[f"{prefix}.endpoint"] = context.settings.s3_endpoint
-     	if context.has_keys:
-     		config |= key_variables(prefix)
-     	if has_alluxio and is_native and not is_direct:
 
-     		config[SOCKET_TIMEOUTS[context.engine.supports("s3-socket-timeout")]] = "10m"
+        def of_catalog(catalog, lines, shares):
 
-     		config["s3.streaming.part-size"] = PART_SIZE
-     		config["s3.security-mapping.enabled"] = "true"
-     		config["s3.security-mapping.config-file"] = str(S3_MAPPING)
-     		if context.settings.is_tiered:
-     			config["s3.security-mapping.refresh-period"] = f"{MAPPING_SECONDS}s"
-     	return config
+            if not (name := name_for(lines)):
+                return {}
+            footers = {
+                "hive.node-selection-strategy": "SOFT_AFFINITY",
+                f"{catalog}.parquet.metadata-cache-enabled": "true",
+                f"{catalog}.parquet.metadata-cache-size": "16MB",
+                f"{catalog}.parquet.metadata-cache-ttl-since-last-access": "6h",
+            }
+            data = {
+                "cache.enabled": "true",
+                "cache.type": "ALLUXIO",
+                "cache.base-directory": f"file://{paths.CACHE / name}",
+                "cache.alluxio.max-cache-size": f"${{ENV:CACHE_SHARE_{shares}}}",
+                "cache.last-modified-time-check-enabled": "true",
+            }
+            return footers | (data if shares else {})
+        EOF
+        cat >starburst_node/render/prestodb_login.py <<'EOF'
 
 
-     def _hadoop_s3(region, *, has_alluxio):
+        from __future__ import annotations
 
-     	config = {
+        import json
+        from collections.abc import Mapping
 
-     		"hive.s3.endpoint": f"https://s3.{region}.amazonaws.com{'.cn' if region.startswith('cn-') else ''}",
+        from starburst_node.errors import NodeError
+        from starburst_node.paths import TRINO_ETC
+        from starburst_node.render import access, login, properties
 
-     		"hive.s3.staging-directory": str(TRINO_UPLOADS),
-     	}
-     	return config | ({"hive.s3.socket-timeout": "10m", "hive.s3.multipart.min-file-size": "5GB"} if has_alluxio else {})
+        AUTHENTICATOR = "password-authenticator.properties"
 
 
-     def key_variables(prefix):
-     	return {f"{prefix}.aws-access-key": "${ENV:S3_ACCESS}", f"{prefix}.aws-secret-key": "${ENV:S3_SECRET}"}
+        def files(etc):
 
+            if taken := [name for name in (AUTHENTICATOR, access.ACCESS_CONTROL) if name in etc and not _is_own(etc[name])]:
+                raise NodeError(f"presto.authentication needs etc/{taken[0]}: remove it from presto.coordinatorConfiguration")
+            return {
+                "config.properties": properties.replaced(
+                    etc["config.properties"], {"http-server.authentication.type": "PASSWORD"}
+                ),
+                AUTHENTICATOR: login.authenticator(),
+                access.ACCESS_CONTROL: _access_control(),
+                access.NODE_RULES: rules(takes_queries=True),
+            }
 
-     def s3_mapping(context):
 
-     	return mapping_of([] if context.settings.is_tiered else [f"{context.settings.root}/"], context.place.region)
+        def rules(*, takes_queries):
 
+            own_name = {"principal": "(.+)", "principal_to_user": "$1", "allow": takes_queries}
+            return json.dumps({"catalogs": [{"allow": "all"}], "principals": [own_name]}) + "\n"
 
-     def mapping_of(prefixes, region):
 
-     	alluxio = {"endpoint": CACHE, "region": region, "accessKey": "presto", "secretKey": "presto"}
-     	cached = [{"prefix": prefix, **alluxio} for prefix in prefixes]
-     	return json.dumps({"mappings": [*cached, {"useClusterDefault": True}]}) + "\n"
+        def _access_control():
+            return access.file_rules(str(TRINO_ETC / access.NODE_RULES), 1)
 
 
-     def environment(variables):
+        def _is_own(text):
 
-     	return properties.lines("export " + shlex.quote(f"{name}={value}") for name, value in variables.items())
+            return text in (login.authenticator(), _access_control())
+        EOF
+        cat >starburst_node/render/properties.py <<'EOF'
 
 
-     def with_values(text, variables):
+        from __future__ import annotations
 
+        import re
+        from collections.abc import Iterable, Mapping
 
-     	def value(reference):
-     		return properties.escape(variables[reference[1]]) if reference[1] in variables else reference[0]
 
-     	return re.sub(r"\$\{ENV:(\w+)\}", value, text)
+        def lines(items):
+            return "".join(f"{item}\n" for item in items)
 
 
-     def quoted(text, quote= '"') -> str:
-     	return quote + text.replace(quote, quote * 2) + quote
+        def write(properties):
+            return lines(f"{name}={value}" for name, value in properties.items())
 
 
-     def create_statement(name, text):
-     	config = dict(line.split("=", 1) for line in text.splitlines())
-     	statement = f"CREATE CATALOG {quoted(name)} USING {config.pop('connector.name')}"
-     	pairs = ", ".join(quoted(key) + " = " + quoted(properties.unescape(value), "'") for key, value in config.items())
-     	return f"{statement} WITH ({pairs})" if pairs else statement
+        def read(text):
 
+            joined = re.sub(r"(?<!\\)\\\r?\n[ \t]*", "", text)
+            return dict(re.findall(r"^[ \t]*([^#!=:\s][^=:\s]*)[ \t]*[=:]?[ \t]*(.*?)\r?$", joined, re.MULTILINE))
 
-     def short_cause(error):
 
-     	error = re.sub(r"(?i)(?<=://)[^/\s]*@|(?<=password=)\S*", "", error).replace(";", ",")
-     	numbered = re.search(r"1\) (?:Error: )?(.*)", error)
-     	cause = numbered[1] if numbered else re.sub("^Error listing schemas for [^:]*: ", "", error).partition("\n")[0]
-     	return cause[:90]
+        def without(text, names):
 
+            unwanted = set(names)
 
-     def report(listed, names, left_out, silent):
+            entries = re.split(r"(?<!\\)\n", text.removesuffix("\n"))
+            return lines(entry for entry in entries if unwanted.isdisjoint(read(entry)))
 
 
+        def replaced(text, properties):
+            return without(text, properties) + write(properties)
 
 
-     	refused = sorted(left_out)
-     	problems = [(f"{name} is left out", left_out[name]) for name in refused]
-     	problems += sorted(silent.items())
+        def escape(text):
 
-     	for shown, width in product(range(min(len(problems), 20), -1, -1), (LONGEST_TAG, 70, 60, 50)):
-     		named = [f"catalogs.{subject}: {cause[:width]}" for subject, cause in problems[:shown]]
-     		marked, unnamed = set(refused[shown:]), len(problems) - max(shown, len(refused))
-     		bits = sum(1 << at for at, name in enumerate(names) if name in marked)
-     		digits = "".join(BASE_32[bits >> at & 31] for at in range(0, bits.bit_length(), 5))
-     		rest = [digits and f"#{digits}", f"catalogs: {unnamed} more do not answer" if unnamed else ""]
-     		text = f"{digest(listed)}: {';'.join(filter(None, named + rest))}".removesuffix(": ")
-     		if len(text) <= LONGEST_TAG:
-     			break
-     	return text
-     EOF
-     put render/folder.py <<'EOF'
+            return re.sub("....", r"\\u\g<0>", text.encode("utf-16-be").hex())
 
 
-     @future
+        def unescape(value):
+            units = re.sub(r"\\(?:u(....)|(.))", lambda found: found[2] or chr(int(found[1], 16)), value)
+            return units.encode("utf-16", "surrogatepass").decode("utf-16")
+        EOF
+  NodeScript6J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/render/query_log.py <<'EOF'
 
-     import json
-     import re
-     from collections.abc import Mapping
-     from fnmatch import fnmatchcase
 
-     from @ import tables
-     from @.errors import NodeError
-     from @.paths import S3_MAPPING
-     from @.render import prestodb_cache, properties
-     from @.render.access import ACCESS_CONTROL, CONFIG_FILES
-     from @.render.limits import ANY_MEMORY
-     from @.render.trino_cache import SECURITY_MAPPING
-     from @.settings import CoordinatorSettings, TrinoSettings
+        from __future__ import annotations
 
+        import json
+        from collections.abc import Mapping
+        from typing import Any
 
-     OF_SERVER = ("config.properties", "node.properties")
+        from starburst_node import paths
+        from starburst_node.render import properties
+        from starburst_node.render.login import RELAY
 
+        FILE = paths.LOGS / "queries/queries.jsonl"
+        LISTENER = f"{paths.OWN_ETC}/query-log.properties"
+        LISTENERS = "event-listener.config-files"
+        DEFAULT_LISTENER = "event-listener.properties"
 
-     def ignored(settings, folder):
+        LONGEST_TEXT = 16_000
+        LONGEST_ERROR = 1_000
+        MOST_TABLES = 100
+        MOST_GROUPS = 50
+        KEY_HEADER = "X-Relay-Key"
 
-     	applies = {"always": True}
-     	if isinstance(settings, CoordinatorSettings):
-     		applies |= {"https": settings.has_https, "login": settings.login, "oidc": bool(settings.oidc_issuer)}
-     	reserved = [name for when, _, *names in tables.rows("reserved") if applies.get(when) for name in names]
-     	written = {name: value for file in OF_SERVER for name, value in properties.read(folder.get(file, "")).items()}
+        RETRIES = 10
+        GIVEN_UP_AFTER = 360
 
-     	if "https:" in written.get("discovery.uri", ""):
-     		del written["discovery.uri"]
-     	names = [*written, *(f"etc/{file}" for file in folder)]
-     	return [name for name in names if any(fnmatchcase(name, pattern) for pattern in reserved)]
+        FLUSH_SECONDS = 15
 
 
-     def with_inline_properties(settings, folder):
+        def files(etc, relay_key):
 
-     	inline: dict[str, str] = json.loads(settings.config or "{}") | json.loads(settings.role_config or "{}")
-     	if not inline:
-     		return dict(folder)
-     	escaped = {name: re.sub(r"\\|^ |[^ -~]", _escaped, inline[name]) for name in inline}
-     	return {
-     		**folder,
-     		"config.properties": properties.write(escaped)
-     		+ properties.without(folder.get("config.properties", ""), inline),
-     	}
+            text = etc["config.properties"]
+            others = properties.read(text).get(
+                LISTENERS, str(paths.TRINO_ETC / DEFAULT_LISTENER) if DEFAULT_LISTENER in etc else ""
+            )
+            listeners = ",".join(filter(None, [others, str(paths.TRINO_ETC / LISTENER)]))
+            listener = {
+                "event-listener.name": "http",
+                "http-event-listener.log-completed": "true",
+                "http-event-listener.connect-ingest-uri": f"{RELAY}/queries",
 
+                "http-event-listener.connect-http-headers": f"{KEY_HEADER}:{relay_key}",
 
-     def _escaped(found):
-     	return properties.escape(found[0])
+                "http-event-listener.connect-retry-count": RETRIES,
+            }
+            return {
+                "config.properties": properties.replaced(text, {LISTENERS: listeners}),
+                LISTENER: properties.write(listener),
+            }
 
 
-     def merge(settings, own, folder):
+        def record(event):
 
-     	left_out = ignored(settings, folder)
-     	kept = {name: text for name, text in folder.items() if f"etc/{name}" not in left_out}
-     	kept |= {name: properties.without(kept[name], left_out) for name in OF_SERVER if name in kept}
-     	own = {
-     		name: _without_conflicting_cache(text, kept.get(name, ""), has_own_mapping=S3_MAPPING.name in kept)
-     		for name, text in own.items()
-     	}
-     	merged = {**own, **{name: _merge_file(name, own.get(name, ""), text) for name, text in kept.items()}}
-     	config = properties.read(merged["config.properties"])
-     	if config.get("query.max-memory") == ANY_MEMORY and (total := config.get("query.max-total-memory")):
+            about, context, statistics = event["metadata"], event["context"], event["statistics"]
+            failure, output = event.get("failureInfo") or {}, event["ioMetadata"].get("output")
+            read = {f"{one['catalog']}.{one['schema']}.{one['table']}" for one in about.get("tables", [])}
+            error = failure.get("errorCode", {}).get("name")
+            fields = {
+                "queryId": about["queryId"],
+                "user": context["user"],
+                "groups": sorted(context.get("groups", []))[:MOST_GROUPS] or None,
+                "principal": context.get("principal"),
+                "address": context.get("remoteClientAddress"),
+                "source": context.get("source", "")[:LONGEST_ERROR] or None,
+                "text": about["query"][:LONGEST_TEXT],
+                "preparedText": about.get("preparedQuery", "")[:LONGEST_TEXT] or None,
+                "isCut": max(len(about["query"]), len(about.get("preparedQuery", ""))) > LONGEST_TEXT
+                or len(read) > MOST_TABLES
+                or None,
+                "tables": sorted(read)[:MOST_TABLES],
+                "writtenTable": output and f"{output['catalogName']}.{output['schema']}.{output['table']}",
+                "result": "refused" if error == "PERMISSION_DENIED" else about["queryState"].lower(),
+                "error": error,
+                "message": failure.get("failureMessage", "")[:LONGEST_ERROR] or None,
+                "created": event["createTime"],
+                "ended": event["endTime"],
+                "queuedSeconds": statistics["queuedTime"],
+                "cpuSeconds": statistics["cpuTime"],
+                "readBytes": statistics["physicalInputBytes"],
+                "returnedBytes": statistics["outputBytes"],
+                "writtenBytes": statistics["writtenBytes"],
+            }
+            kept = {name: value for name, value in fields.items() if value is not None}
+            return json.dumps(kept, ensure_ascii=False, separators=(",", ":"))
+        EOF
+        cat >starburst_node/render/superset.py <<'EOF'
 
-     		merged["config.properties"] = merged["config.properties"].replace(
-     			f"max-memory={ANY_MEMORY}", f"max-memory={total}"
-     		)
-     	name = f"presto.{settings.role}Configuration"
-     	if config.get("http-server.http.enabled", "").strip() == "false":
-     		raise NodeError(f"{name} sets http-server.http.enabled=false, but health checks need HTTP")
-     	if config["http-server.http.port"].strip() != str(settings.port):
-     		raise NodeError(f"{name} sets http-server.http.port: set presto.httpPort instead")
-     	if ACCESS_CONTROL in own and (merged[ACCESS_CONTROL] != own[ACCESS_CONTROL] or CONFIG_FILES in config):
-     		raise NodeError(
-     			f"{name} sets access control, which breaks draining: move it to presto.coordinatorConfiguration"
-     		)
-     	return merged
 
+        from starburst_node.constants import SUPERSET_USER
+        from starburst_node.paths import DATA
+        from starburst_node.settings import SupersetSettings
 
-     def _merge_file(name, own, text):
-     	if name == "jvm.config":
-     		return own + text
-     	if not name.endswith(".properties"):
-     		return text
-     	if properties.read(text).get("hive.security", "legacy").strip().lower() != "legacy":
+        PASSWORD_MASK = "X" * 10
 
-     		own = properties.without(own, [key for key in properties.read(own) if key.startswith("hive.allow-")])
-     	return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
 
+        def config():
 
-     def _without_conflicting_cache(own, of_user, *, has_own_mapping):
+            return (
+                f"SECRET_KEY = open('{DATA}/key').read().strip()\n"
+                f"SQLALCHEMY_DATABASE_URI = 'sqlite:///{DATA}/superset.db?check_same_thread=false'\n"
+            )
 
-     	written, settings = properties.read(of_user), [name for name in properties.read(own) if "fs.cache." in name]
-     	enabled = written.get("fs.cache.enabled", "").strip()
-     	is_mapped = (has_own_mapping and SECURITY_MAPPING in own) or any(
-     		key.startswith(SECURITY_MAPPING) for key in written
-     	)
-     	if settings and (enabled == "false" or (is_mapped and not enabled)):
-     		return properties.without(own, settings)
-     	if "cache.type" in properties.read(own) and any(key.startswith(prestodb_cache.OWN_ACCESS) for key in written):
-     		return properties.replaced(own, {"cache.enabled": "false"})
-     	if "fs.cache.max-disk-usage-percentages" in written:
-     		return properties.without(own, ["fs.cache.max-sizes"])
-     	return own
 
+        def connection(settings, client_address):
 
-     def agent(option):
+            catalog = "" if settings.metastore == "none" else "/hive"
+            driver = "trino" if settings.is_for_trino else "presto"
+            if not settings.login_secret:
+                return f"{driver}://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
+            name, _, port = settings.https.partition(":")
+            return f"{driver}://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
+        EOF
+        cat >starburst_node/render/text.py <<'EOF'
 
-     	found = re.match(r" *-(?:agentpath|javaagent):(/[^=\s]*)", option)
-     	return found[1] if found else None
-     EOF
-     put render/grants.py <<'EOF'
 
+        from __future__ import annotations
 
+        import codecs
+        import contextlib
 
 
+        def tidy(content):
 
-     @future
+            if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+                with contextlib.suppress(UnicodeError):
+                    content = content.decode("utf-16").encode()
+            if b"\0" not in content:
+                content = content.removeprefix(codecs.BOM_UTF8).replace(b"\r\n" if b"\n" in content else b"\r", b"\n")
+            return content.decode(errors="surrogateescape")
+        EOF
+        cat >starburst_node/render/trino.py <<'EOF'
 
-     import re
-     from collections.abc import Iterable, Mapping
-     from typing import Any
 
-     from @.constants import MAX_LIST_BYTES, NODE_USER
-     from @.errors import NodeError
-     from @.render import properties
+        from __future__ import annotations
 
-     Rules = dict[str, Any]
+        from starburst_node import paths
+        from starburst_node.engines.base import Engine
+        from starburst_node.facts import Place
+        from starburst_node.render import limits, login, properties, trino_cache
+        from starburst_node.render.catalogs import key_variables
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
-     WRITE = ["SELECT", "INSERT", "UPDATE", "DELETE", "OWNERSHIP", "GRANT_SELECT"]
-     PART = r'("(?:[^"]|"")+"|[^."]+)'
-     ANY = ".*"
 
-     METADATA_TABLES = (
-     	*("all_entries", "all_manifests", "data", "entries", "files", "history", "manifests", "materialized_view_storage"),
-     	*("metadata_log_entries", "partitions", "properties", "refs", "snapshots", "timeline", "transactions"),
-     )
+        def node_properties(settings, place):
 
-     OPEN: Rules = {
-     	"system_information": [{"allow": ["read"]}],
-     	"functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
-     	"procedures": [{"privileges": ["EXECUTE", "GRANT_EXECUTE"]}],
-     }
+            address = f"{place.address.replace('.', '-')}.ip" if settings.internal_tls else place.address
+            return properties.write(
+                {
+                    "node.environment": "cluster",
+                    "node.id": place.instance,
+                    "node.internal-address": address,
+                    "node.data-dir": paths.TRINO_DATA,
+                }
+            )
 
-     FOR_EVERYBODY: Rules = {
-     	"tables": [
-     		{"catalog": "system", "schema": "jdbc|metadata", "privileges": ["SELECT"]},
-     		{"catalog": "system", "schema": "runtime", "table": "queries", "privileges": ["SELECT"]},
-     	],
-     	"procedures": [
-     		{"catalog": "system", "schema": "builtin", "privileges": ["EXECUTE", "GRANT_EXECUTE"]},
-     		{"catalog": "system", "schema": "runtime", "procedure": "kill_query", "privileges": ["EXECUTE"]},
-     	],
-     }
 
+        def jvm_config(engine, heap):
 
-     def literal(text):
+            options = [
+                "-server",
+                f"-Xmx{heap}M",
+                "-XX:+UseG1GC",
+                "-XX:G1HeapRegionSize=32M",
+                "-XX:+ExplicitGCInvokesConcurrent",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:-OmitStackTraceInFastThrow",
+                "-XX:ReservedCodeCacheSize=512M",
+                "-XX:PerMethodRecompilationCutoff=10000",
+                "-XX:PerBytecodeRecompilationCutoff=10000",
+                "-Djdk.attach.allowAttachSelf=true",
+                "-Djdk.nio.maxCachedBufferSize=2000000",
+            ]
+            return properties.lines(options + engine.jvm_options())
 
-     	return re.sub(r"[!-/:-@\[-^`{-~ ]", r"\\\g<0>", text)
 
+        def config_properties(settings, engine, place, shared_secret):
+            is_coordinator = settings.role == "coordinator"
 
-     def patterns(tables):
+            discovery = place.address if is_coordinator else place.client_address
+            config: dict[str, object] = {
+                "coordinator": "true" if is_coordinator else "false",
+                "http-server.http.port": settings.port,
+                "discovery.uri": f"http://{discovery}:{settings.port}",
+                "internal-communication.shared-secret": shared_secret,
+            }
+            if settings.catalog_management == "dynamic":
+                config["catalog.management"] = "dynamic"
+            config |= (
+                _of_coordinator(settings, engine) if isinstance(settings, CoordinatorSettings) else engine.worker_properties()
+            )
+            if settings.internal_tls:
+                config |= _internal_tls(settings, discovery)
+            if settings.has_trino_cache and engine.distribution == "trino":
+                config |= trino_cache.of_server(engine, settings.role)
+            if settings.exchange:
+                config["retry-policy"] = "TASK"
+            return properties.write(config)
 
-     	found = re.fullmatch(rf"{PART}\.{PART}\.{PART}", tables.lower())
-     	if not found:
-     		raise NodeError(f"{tables} is not CATALOG.SCHEMA.TABLE")
-     	return [
-     		literal(part[1:-1].replace('""', '"')) if part[0] == '"' else ANY.join(map(literal, re.split(r"\*+", part)))
-     		for part in found.groups()
-     	]
 
+        def _of_coordinator(settings, engine):
+            config: dict[str, object] = {
+                "node-scheduler.include-coordinator": "false",
+                **limits.config(settings),
 
-     def rules(grants):
+                "query-manager.required-workers-max-wait": "15m",
+            }
+            config |= engine.coordinator_properties()
+            if settings.has_https:
 
-     	made: Rules = {"catalogs": [], "schemas": [], "tables": [], "procedures": [], "queries": [{"allow": ["execute"]}]}
+                config["http-server.https.enabled"] = "true"
+                config["http-server.https.port"] = settings.https_port
+                config["http-server.https.keystore.path"] = paths.KEYSTORE
+            if settings.has_https and engine.supports("sni-host-check"):
 
-     	for grant in sorted(grants, key=lambda grant: grant["allow"] != "write"):
-     		_add(made, grant)
-     	for section, more in FOR_EVERYBODY.items():
-     		made[section] += more
+                config["http-server.https.sni-host-check"] = "false"
+            if settings.has_https and engine.supports("certificate-reload"):
+                config["http-server.https.ssl-context.refresh-time"] = f"{login.REFRESH_SECONDS}s"
+            return config
 
-     	made["catalogs"].insert(0, {"catalog": "system", "allow": "all"})
-     	return made
 
+        def _internal_tls(settings, discovery):
 
-     def _add(made, grant):
-     	catalog, schema, table = patterns(grant["tables"])
-     	kind = "group" if "group" in grant else "user"
-     	who = {kind: literal(grant[kind]), "catalog": catalog}
-     	tables = {**who, "schema": schema, "table": rf"{table}(\$({'|'.join(METADATA_TABLES)}))?"}
-     	if grant["allow"] != "write":
-     		made["catalogs"].append({**who, "allow": "read-only"})
+            return {
+                "http-server.https.enabled": "true",
+                "http-server.https.port": settings.https_port,
+                "internal-communication.https.required": "true",
+                "discovery.uri": f"https://{discovery}:{settings.https_port}",
+            }
 
-     		made["tables"].append({**tables, "privileges": ["SELECT"], "filter": "true"})
-     		return
-     	made["catalogs"].append({**who, "allow": "all"})
-     	made["tables"].append({**tables, "privileges": WRITE})
-     	if table == ANY:
-     		made["schemas"].append({**who, "schema": schema, "owner": True})
-     	if table == schema == ANY:
-     		made["procedures"].append({**who, "privileges": ["EXECUTE"]})
 
+        def exchange_manager(settings, region, *, has_keys):
 
-     def with_node_user(of_users):
+            config = {
+                "exchange-manager.name": "filesystem",
+                "exchange.base-directories": settings.exchange.removesuffix("/"),
+                "exchange.s3.region": region,
+                "exchange.s3.path-style-access": "true",
+            }
+            if settings.s3_endpoint:
+                config["exchange.s3.endpoint"] = settings.s3_endpoint
+            if has_keys:
+                config |= key_variables("exchange.s3")
+            return properties.write(config)
+        EOF
+        cat >starburst_node/render/trino_cache.py <<'EOF'
 
-     	node = {"user": literal(NODE_USER)}
-     	first: Rules = {
-     		"queries": {**node, "allow": ["execute"]},
-     		"tables": {**node, "catalog": "system", "schema": "runtime", "privileges": ["SELECT"]},
-     		"impersonation": {"new_user": NODE_USER, "allow": False},
-     	}
-     	present = {name: [rule, *of_users[name]] for name, rule in first.items() if of_users.get(name) is not None}
-     	catalogs = [{"allow": "all"}] if of_users.get("catalogs") is None else of_users["catalogs"]
-     	return {**of_users, **present, "catalogs": [{**node, "allow": "owner"}, *catalogs]}
 
 
-     def checked_groups(text):
 
-     	if len(text) > MAX_LIST_BYTES:
-     		raise NodeError(f"the file has more than {MAX_LIST_BYTES} bytes")
-     	lines = [line.strip() for line in re.split("\r\n?|\n", text)]
-     	for number, line in enumerate(lines, 1):
-     		if line[:1] not in "#" and (":" not in line or re.search("[\ud800-\udfff]", line)):
-     			raise NodeError(f"line {number} is not GROUP:USER,USER in UTF-8")
-     	return properties.lines(line for line in lines if line[:1] not in "#")
 
+        from __future__ import annotations
 
-     def group_file(groups):
-     	return properties.lines(f"{name}:{','.join(members)}" for name, members in groups.items() if members)
-     EOF
-     put render/java.py <<'EOF'
+        from starburst_node import paths
+        from starburst_node.engines.base import Engine
+        from starburst_node.render import properties
 
 
+        OF_COORDINATOR = 1024
 
-     def opens(packages):
+        MOST_SHARES = 1001
 
-     	return [f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in packages.split()]
+        PREFERRED_HOSTS = "1"
+        SECURITY_MAPPING = "s3.security-mapping."
+        MANAGERS = ("cache-manager-alluxio.properties", "cache-manager-memory.properties")
 
 
-     OPENS = opens("java.lang java.nio java.util sun.nio.ch")
-     EOF
-  NodeScript5H:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     put render/limits.py <<'EOF'
+        def is_cached(lines):
 
 
-     @future
 
-     import json
-     from typing import Any
 
-     from @.constants import DEFAULT_MAX_QUEUED, NODE_USER
-     from @.paths import OWN_ETC, TRINO_ETC
-     from @.render import grants, properties
-     from @.settings import CoordinatorSettings
+            return "!s3" in lines and not any(line.startswith(("fs.cache.enabled=", SECURITY_MAPPING)) for line in lines)
 
 
-     OWN_USERS = f"catalogs-[0-9a-f]{{32}}|{NODE_USER}"
-     GROUPS = f"{OWN_ETC}/queues.json"
-     LIFT_MEMORY = ("resource_overcommit", "retry_policy")
-     ANY_MEMORY = "100TB"
+        def of_catalog(engine, name, number_of_shares, *, is_delta):
+            config = {"fs.cache.enabled": "true"}
+            if not engine.supports("shared-file-cache"):
+                config["fs.cache.directories"] = str(paths.CACHE / name)
+                config["fs.cache.max-sizes"] = f"${{ENV:CACHE_SHARE_{number_of_shares}}}"
+            if not engine.supports("scheduler-preferred-hosts"):
+                config["fs.cache.preferred-hosts-count"] = PREFERRED_HOSTS
+            if is_delta:
 
-     UNLIMITED = {"maxRunning": 1000, "maxQueued": 5000}
+                config["delta.fs.cache.disable-transaction-log-caching"] = "true"
+            return config
 
 
-     def config(settings):
+        def variables(engine, size):
 
-     	memory = {"query.max-memory": f"{settings.max_gib}GB" if settings.max_gib else ANY_MEMORY}
-     	return memory | ({"query.max-run-time": f"{settings.max_seconds}s"} if settings.max_seconds else {})
+            numbers = () if engine.supports("shared-file-cache") else range(1, MOST_SHARES + 1)
+            return {f"CACHE_SHARE_{number}": f"{size * 1024 // number}kB" for number in numbers}
 
 
-     def session_rules(settings):
+        def of_server(engine, role):
 
-     	limits = {"query_max_run_time": settings.max_seconds} | dict.fromkeys(LIFT_MEMORY, settings.max_gib)
-     	denied = [{"property": name, "allow": False} for name, limit in limits.items() if limit]
-     	return [*denied, {"allow": True}] if denied else []
+            config = {"openmetrics.jmx-object-names": "io.trino.*:type=AlluxioCacheStats,*"}
+            if role == "coordinator" and engine.supports("scheduler-preferred-hosts"):
+                config["node-scheduler.cache-preferred-hosts-count"] = PREFERRED_HOSTS
+            if engine.supports("shared-file-cache"):
+                config["cache-manager.config-files"] = ",".join(str(paths.TRINO_ETC / name) for name in MANAGERS)
+            return config
 
 
-     def files(settings):
-     	if not settings.queues:
-     		return {}
-     	groups, selectors = [_group("default", UNLIMITED)], [{"user": OWN_USERS, "group": "default"}]
-     	for number, queue in enumerate(json.loads(settings.queues)):
-     		who = {
-     			key: grants.literal(queue[own]) for own, key in (("user", "user"), ("group", "userGroup")) if own in queue
-     		}
-     		name = f"queue-{number}" if who else "user-${USER}"
-     		groups.append(_group(name, queue))
-     		selectors.append({**who, "group": name})
-     	manager = {"resource-groups.configuration-manager": "file", "resource-groups.config-file": TRINO_ETC / GROUPS}
-     	document = {"rootGroups": groups, "selectors": [*selectors, {"group": "default"}]}
-     	return {"resource-groups.properties": properties.write(manager), GROUPS: json.dumps(document)}
+        def managers(engine, size):
 
+            if not engine.supports("shared-file-cache"):
+                return {}
+            shared = {
+                "cache-manager.name": "alluxio",
+                "fs.cache.directories": paths.CACHE / "_all",
+                "fs.cache.max-sizes": f"{size}MB",
+            }
+            return dict(zip(MANAGERS, (properties.write(shared), "cache-manager.name=memory\n")))
+        EOF
+        cat >starburst_node/render/unit.py <<'EOF'
 
-     def _group(name, queue):
-     	queued = queue.get("maxQueued", DEFAULT_MAX_QUEUED)
-     	return {"name": name, "softMemoryLimit": "100%", "hardConcurrencyLimit": queue["maxRunning"], "maxQueued": queued}
-     EOF
-     put render/log_excerpt.py <<'EOF'
 
+        from __future__ import annotations
 
-     @future
+        import shlex
+        from collections.abc import Mapping, Sequence
 
-     import re
+        from starburst_node.paths import LOGS
+        from starburst_node.render.properties import lines
 
-     STACK_FRAME = re.compile(r"\s+(at |\.\.\. \d+ |File \")|\s*[=-]*$")
 
-     ERROR = re.compile(r"\b(ERROR|FATAL)\b|^Exception in thread|^Error:|^Traceback ")
+        def service(name, user, command, environment, capability= ""):
+            return lines(
+                [
+                    "[Unit]",
+                    "After=network-online.target",
+                    "[Service]",
+                    f"User={user}",
+                    *([f"AmbientCapabilities={capability}"] if capability else []),
+                    f"ExecStart={shlex.join(command)}",
 
-     FATAL = re.compile(r'Uncaught exception while running|Fatal error:|^Exception in thread "main"')
-     TIME = re.compile(r"^\[?\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\s*")
+                    f"StandardOutput=append:{LOGS}/{name}.log",
+                    *(f"Environment={variable}={value}" for variable, value in environment.items()),
+                    "Restart=on-failure",
+                    "RestartSec=10",
+                    "LimitNOFILE=131072",
+                    "[Install]",
+                    "WantedBy=multi-user.target",
+                ]
+            )
+        EOF
+        cat >starburst_node/render/user_mapping.py <<'EOF'
 
-     JAVA_GIVES_UP = ("Error: Could not create the Java Virtual Machine", "Error: A fatal exception has occurred")
 
-     CAUSES = (re.compile(r"^1\) (?:Error: )?(.+)"), re.compile(r"^(?:Caused by: )?([\w.$]+(?:Exception|Error)\b.*)"))
-     JAVA_PACKAGE = re.compile(r"\b(?:[a-z]\w*\.)+(?=[A-Z]\w*(?:Exception|Error)\b)")
-     CREDENTIALS = re.compile(r"(?i)(://)[^/\s]*(?=@)|((?:password|passwd|secret|token|key)[\w.-]*=)[^\s&;,]+")
+        from __future__ import annotations
 
+        from collections.abc import Iterable
 
-     def last_lines(log, count):
+        END = r"(?![\s\S])"
 
-     	return [" ".join(line.split()) for line in log.splitlines() if not STACK_FRAME.match(line)][-count:]
+        BLANK = r"[\x00-\x20]"
 
 
-     def cause(log):
+        def pattern(of_folder, reserved):
 
-     	errors: list[list[str]] = []
-     	lines = [line for line in last_lines(log, len(log)) if not line.startswith(JAVA_GIVES_UP)]
-     	is_in_error = False
-     	for line in lines:
-     		if ERROR.search(line):
-     			errors.append([])
 
-     		is_in_error = bool(ERROR.search(line)) or (is_in_error and not TIME.match(line) and line != "Warnings:")
-     		if is_in_error:
-     			errors[-1].append(line)
-     	if fatal := [at for at, error in enumerate(errors) if FATAL.search(error[0])]:
-     		errors = errors[: fatal[-1] + 1]
-     	causes = (found[1] for error in errors for pattern in CAUSES[::-1] for found in map(pattern.match, error) if found)
-     	best = [*causes] or [error[0] for error in errors] or lines or [""]
-     	return JAVA_PACKAGE.sub("", TIME.sub("", best[-1]))
 
 
-     def without_credentials(text):
 
-     	return CREDENTIALS.sub(r"\1\2***", text)
-     EOF
-     put render/login.py <<'EOF'
+            refused = [rf"(?={name})\1(?<={name})" for name in reserved] + [rf"(?={BLANK})\1", rf"\1(?<={BLANK})"]
+            after = rf"){END})(?![\s\S]*?(?:{'|'.join(refused)}))[\s\S]+"
+            return "(?=(?:" + (of_folder.strip() or "(.+)") + after.replace("\\", "\\\\")
+        EOF
+        cat >starburst_node/settings.py <<'EOF'
 
 
-     @future
+        from __future__ import annotations
 
-     import base64
-     import hashlib
-     import hmac
-     import re
-     from collections.abc import Mapping
-     from functools import lru_cache
+        import dataclasses
+        import re
+        from dataclasses import dataclass
+        from typing import Any
 
-     from @.constants import NODE_USER, SUPERSET_USER
-     from @.errors import NodeError
-     from @.facts import Provider
-     from @.paths import OWN_ETC, TRINO_ETC
-     from @.render import properties, user_mapping
-     from @.settings import CoordinatorSettings
+        from starburst_node.constants import DEFAULT_DISK_PERCENT, IDLE_ALLUXIO_PERCENT, PRELOAD_ALLUXIO_PERCENT
+        from starburst_node.errors import NodeError
 
-     PASSWORDS = TRINO_ETC / OWN_ETC / "passwords"
-     GROUPS = TRINO_ETC / OWN_ETC / "groups"
-     RULES = TRINO_ETC / OWN_ETC / "rules.json"
-     AUTHENTICATOR = f"{OWN_ETC}/passwords.properties"
 
-     OF_FOLDER = f"{OWN_ETC}/oauth2.properties"
-     RELAY_PORT = 39997
-     RELAY = f"http://127.0.0.1:{RELAY_PORT}"
+        @dataclass(frozen=True)
+        class Membership:
 
-     REFRESH_SECONDS = 2
 
-     ITERATIONS = 20_000
-     OAUTH = "http-server.authentication.oauth2"
+            role: str
+            resource: str
+            stack: str
 
-     ADDRESSES = {
-     	"authorization_endpoint": "auth-url",
-     	"token_endpoint": "token-url",
-     	"jwks_uri": "jwks-url",
-     	"userinfo_endpoint": "userinfo-url",
-     	"end_session_endpoint": "end-session-url",
-     	"access_token_issuer": "access-token-issuer",
-     }
 
-     TOKEN_INFO = {"https://accounts.google.com": "https://oauth2.googleapis.com/tokeninfo"}
-     SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400}
-     SCOPE_OF_CLAIM = {"email": "email", "preferred_username": "profile"}
+        @dataclass(frozen=True)
+        class Settings(Membership):
 
 
-     def key(shared_secret, purpose):
+            logs: str = ""
+            metrics: bool = False
+            mirror: str = ""
+            metastore: str = "none"
+            trusted: str = ""
 
-     	return base64.b64encode(hmac.digest(shared_secret.encode(), purpose.encode(), "sha256")).decode()
 
+        @dataclass(frozen=True)
+        class StorageSettings(Settings):
 
-     @lru_cache(maxsize=2048)
-     def password_hash(shared_secret, user, password):
 
-     	salt = hmac.digest(shared_secret.encode(), f"salt of {user}".encode(), "sha256")[:16]
-     	return f"{ITERATIONS}:{salt.hex()}:{hashlib.pbkdf2_hmac('sha1', password.encode(), salt, ITERATIONS).hex()}"
+            root_mount: str = ""
+            s3_endpoint: str = ""
+            s3_access_key_secret: str = ""
+            s3_secret_key_secret: str = ""
+            node_secrets: str = ""
+            metastore_host: str = ""
+            metastore_port: int = 0
 
+            @property
+            def root(self):
 
-     def password_file(hashes):
-     	return properties.lines(f"{user}:{hashed}" for user, hashed in hashes.items())
+                return self.root_mount.removesuffix("/")
 
+            @property
+            def bucket(self):
+                return self.root.removeprefix("s3://").partition("/")[0]
 
-     def authenticator():
-     	return _of_file("password-authenticator.name", "file.password-file", str(PASSWORDS))
+            @property
+            def folder(self):
 
+                return self.root.removeprefix("s3://").partition("/")[2]
 
-     def group_provider():
-     	return _of_file("group-provider.name", "file.group-file", str(GROUPS))
 
+        @dataclass(frozen=True)
+        class TrinoSettings(StorageSettings):
 
-     def ldap_group_provider(settings, password):
-     	config = {
-     		"url": settings.ldap_url,
-     		"allow-insecure": str(settings.ldap_url.startswith("ldap://")).lower(),
-     		"admin-user": settings.ldap_user,
-     		"admin-password": password,
-     		"user-base-dn": settings.ldap_users,
-     		"user-search-filter": settings.ldap_filter,
-     		"use-group-filter": settings.ldap_groups and "true",
-     		"group-base-dn": settings.ldap_groups,
 
-     		"timeout.connect": "5s",
-     		"timeout.read": "10s",
-     	}
-     	lines = {f"ldap.{name}": properties.escape(value) for name, value in config.items() if value}
-     	return properties.write({"group-provider.name": "ldap", **lines})
+            port: int = 0
+            mode: str = "cluster"
 
+            distribution: str = ""
+            release: str = ""
+            version: int = 0
+            presto: str = ""
+            presto_sha256: str = ""
+            alluxio: str = ""
+            alluxio_sha256: str = ""
+            properties: str = ""
+            properties_secret: str = ""
+            shared_secret: str = ""
+            license: str = ""
+            license_sha256: str = ""
+            exchange: str = ""
+            script: str = ""
+            script_sha256: str = ""
+            configuration: str = ""
+            configuration_sha256: str = ""
 
-     def _of_file(kind, name, path):
-     	return properties.write({kind: "file", name: path, "file.refresh-period": f"{REFRESH_SECONDS}s"})
+            config: str = ""
+            role_config: str = ""
+            catalog_management: str = "static"
+            catalog_secrets: str = ""
+            catalogs: str = ""
+            passwords: str = ""
+            internal_tls: bool = False
 
+            https_port: int = 0
 
-     def take_oauth(text):
+            @property
+            def has_alluxio(self):
 
-     	oauth = {name: value for name, value in properties.read(text).items() if name.startswith(f"{OAUTH}.")}
-     	if f"{OAUTH}.user-mapping.file" in oauth:
-     		raise NodeError(f"presto.coordinatorConfiguration sets {OAUTH}.user-mapping.file: use user-mapping.pattern")
-     	return properties.write(oauth), properties.without(text, oauth)
+                return self.mode != "embedded"
 
+            @property
+            def has_trino_cache(self):
+                return self.mode != "cluster"
 
-     def with_passwords(text, shared_secret):
+            @property
+            def is_tiered(self):
+                return self.mode == "tiered"
 
-     	config = {
-     		"http-server.authentication.type": "PASSWORD",
-     		"http-server.authentication.allow-insecure-over-http": "false",
-     		"password-authenticator.config-files": str(TRINO_ETC / AUTHENTICATOR),
-     	}
-     	if "web-ui.shared-secret" not in properties.read(text):
-     		config["web-ui.shared-secret"] = key(shared_secret, "web interface")
-     	return properties.replaced(text, config)
+            @property
+            def has_live_catalogs(self):
 
+                return self.catalogs.startswith("arn:")
 
-     def with_oidc(text, oauth):
 
+        @dataclass(frozen=True)
+        class CoordinatorSettings(TrinoSettings):
 
-     	types = {"http-server.authentication.type": "PASSWORD,oauth2", "web-ui.authentication.type": "oauth2"}
+            access_list: str = ""
+            login: bool = False
 
-     	rest = properties.without(text, ["web-ui.shared-secret"])
-     	return properties.replaced(rest, types | {f"{OAUTH}.{name}": value for name, value in oauth.items()})
+            rules: bool = False
+            oidc_issuer: str = ""
+            oidc_client: str = ""
+            oidc_principal: str = "sub"
+            oidc_scopes: str = ""
+            oidc_userinfo: bool = True
+            oidc_audiences: str = ""
+            ldap_url: str = ""
+            ldap_user: str = ""
+            ldap_secret: str = ""
+            ldap_users: str = ""
+            ldap_filter: str = ""
+            ldap_groups: str = ""
 
+            query_log: str = ""
 
-     def oauth(
-     	settings, shared_secret, metadata, of_folder, relay_key
-     ):
+            max_seconds: int = 0
+            max_gib: int = 0
+            queues: str = ""
 
-     	scopes = settings.oidc_scopes or ",".join(filter(None, ["openid", SCOPE_OF_CLAIM.get(settings.oidc_principal)]))
-     	defaults = {"state-key": key(shared_secret, "state")}
-     	if "offline_access" in scopes.split(","):
-     		defaults["refresh-tokens"] = "true"
-     	chosen = defaults | _chosen(metadata, of_folder)
-     	if chosen.get("refresh-tokens", "").strip().lower() == "true":
-     		chosen.setdefault("refresh-tokens.secret-key", key(shared_secret, "refresh tokens"))
-     	of_inputs = {
-     		"issuer": settings.oidc_issuer,
-     		"client-id": settings.oidc_client,
-     		"principal-field": settings.oidc_principal,
-     		"scopes": scopes,
-     	}
-     	mapping = user_mapping.pattern(chosen.get("user-mapping.pattern", ""), [NODE_USER, SUPERSET_USER])
-     	return {
-     		**chosen,
-     		**{name: properties.escape(text) for name, text in of_inputs.items()},
+            @property
+            def has_https(self):
+                return bool(self.access_list)
 
-     		"oidc.discovery": "false",
+            @property
+            def relays_metrics(self):
 
-     		"token-url": f"{RELAY}/token",
-     		"client-secret": relay_key,
+                return self.metrics and self.rules
 
-     		"userinfo-url": f"{RELAY}/userinfo",
-     		"user-mapping.pattern": mapping,
-     	}
+            @property
+            def has_relay(self):
+                return bool(self.relays_metrics or self.oidc_issuer or self.query_log)
 
 
-     def provider(settings, metadata, of_folder, secret):
+        @dataclass(frozen=True)
+        class WorkerSettings(TrinoSettings):
+            storage: str = "memory"
+            storage_percent: int = 0
+            volume: bool = False
 
-     	chosen = {name: properties.unescape(value).strip() for name, value in _chosen(metadata, of_folder).items()}
-     	audiences = f"{settings.oidc_client},{settings.oidc_audiences},{chosen.get('additional-audiences', '')}"
-     	has_userinfo = settings.oidc_userinfo or f"{OAUTH}.userinfo-url" in properties.read(of_folder)
-     	skew = re.fullmatch(r"([0-9.]+) *(ms|s|m|h|d)", chosen.get("max-clock-skew", "1m"))
-     	return Provider(
-     		client=settings.oidc_client,
-     		secret=secret,
-     		audiences=[audience.strip() for audience in audiences.split(",") if audience.strip()],
-     		issuer=chosen.get("access-token-issuer", settings.oidc_issuer),
-     		token_url=chosen.get("token-url", ""),
-     		userinfo_url=chosen.get("userinfo-url", "") if has_userinfo else "",
-     		jwks_url=chosen.get("jwks-url", ""),
-     		introspection_url=metadata.get("introspection_endpoint", ""),
-     		token_info_url=TOKEN_INFO.get(settings.oidc_issuer, ""),
-     		jwt_type=chosen.get("jwt-type", ""),
-     		clock_skew=float(skew[1]) * SECONDS[skew[2]] if skew else 0,
-     	)
+            alluxio_percent: int = 0
+            preloads: bool = False
 
+            def share_of_alluxio(self, size):
 
-     def _chosen(metadata, of_folder):
+                if not self.is_tiered:
+                    return size if self.has_alluxio else 0
+                default = PRELOAD_ALLUXIO_PERCENT if self.preloads else IDLE_ALLUXIO_PERCENT
+                return max(1, size * (self.alluxio_percent or default) // 100)
 
-     	addresses = {name: properties.escape(metadata[field]) for field, name in ADDRESSES.items() if field in metadata}
-     	return addresses | {name.removeprefix(f"{OAUTH}."): value for name, value in properties.read(of_folder).items()}
-     EOF
-     put render/memory.py <<'EOF'
+            def share_of_disk(self, free):
 
+                return free * (self.storage_percent or DEFAULT_DISK_PERCENT) // 100
 
-     from dataclasses import dataclass
 
-     from @.constants import DEFAULT_CACHE_PERCENT, MIN_HEAP_MIB
-     from @.errors import NodeError
-     from @.settings import TrinoSettings, WorkerSettings
+        @dataclass(frozen=True)
+        class MetastoreSettings(StorageSettings):
+            user: str = ""
+            database: str = ""
+            password_secret: str = ""
+            driver: str = ""
+            driver_sha256: str = ""
+            tls: str = ""
 
 
-     LARGEST_HEAP_PERCENT = 85
+        @dataclass(frozen=True)
+        class SupersetSettings(Settings):
+            port: int = 0
+            distribution: str = ""
+            superset_sha256: str = ""
+            password_secret: str = ""
 
+            login_secret: str = ""
+            https: str = ""
 
-     @dataclass(frozen=True)
-     class Shares:
-     	trino: int
-     	alluxio: int
-     	proxy: int
-     	cache: int
+            @property
+            def is_for_trino(self):
+                return self.distribution in ("", "trino")
 
 
-     def share(settings, total):
+        ROLES: dict[str, type[Settings]] = {
+            "coordinator": CoordinatorSettings,
+            "worker": WorkerSettings,
+            "metastore": MetastoreSettings,
+            "superset": SupersetSettings,
+        }
 
-     	cache = 0
-     	if isinstance(settings, WorkerSettings) and settings.storage == "memory":
-     		cache = total * (settings.storage_percent or DEFAULT_CACHE_PERCENT) // 100
-     	alluxio, proxy = (total // 16 + 512, total // 32 + 128) if settings.has_alluxio else (0, 0)
-     	if isinstance(settings, WorkerSettings) and settings.is_tiered:
-     		alluxio = min(alluxio, 1024 + settings.share_of_alluxio(total // 16))
-     		proxy = min(proxy, 512 + settings.share_of_alluxio(total // 32))
-     	trino = min(total - total // 8 - 1024 - cache - alluxio - proxy, total * LARGEST_HEAP_PERCENT // 100)
-     	if trino < MIN_HEAP_MIB:
-     		raise NodeError(
-     			f"{total} MiB of memory leave {trino} MiB for the query engine, which needs {MIN_HEAP_MIB}: "
-     			"choose a larger instance type or a smaller alluxio.workerStorage.percent"
-     		)
-     	return Shares(trino, alluxio, proxy, cache)
-     EOF
-     put render/metastore.py <<'EOF'
+        UNREAD = re.compile(r"session_manager|count|market|(\w+_)?revision")
 
 
-     @future
+        def membership(text):
 
-     import re
-     from dataclasses import dataclass
-     from xml.sax.saxutils import escape
+            return Membership(*(line.partition("=")[2] for line in text.split("\n")[:3]))
 
-     from @ import paths
-     from @.facts import S3Secrets
-     from @.render import properties
-     from @.settings import MetastoreSettings
 
-     SCHEMA = "3.1.0"
+        def parse(text):
 
 
-     @dataclass(frozen=True)
-     class Dialect:
 
-     	name: str
-     	driver: str
-     	default_port: int
-     	user_tables: str
-     	quote: str = ""
 
+            kind = ROLES[membership(text).role]
+            types = {field.name: field.type for field in dataclasses.fields(kind)}
+            lines = [line.partition("=") for line in text.removesuffix("\n").split("\n")]
+            names = [name for name, _, _ in lines if not UNREAD.fullmatch(name)]
+            if sorted(names) != sorted(types) or re.search(r"[\x00-\x09\x0b-\x1f\x7f]", text):
+                raise NodeError("an input contains a line break or another control character")
+            return kind(**{name: _typed(name, types[name], value) for name, _, value in lines if name in types})
 
-     DIALECTS = {
-     	"standalone": Dialect("derby", "org.apache.derby.jdbc.EmbeddedDriver", 0, "sys.systables where tabletype='T'"),
-     	"postgresql": Dialect(
-     		"postgres",
-     		"org.postgresql.Driver",
-     		5432,
-     		"pg_tables where schemaname not in ('pg_catalog','information_schema')",
-     		quote='"',
-     	),
-     	"mysql": Dialect(
-     		"mysql", "com.mysql.cj.jdbc.Driver", 3306, "information_schema.tables where table_schema=database()"
-     	),
-     }
 
+        def _typed(name, kind, value):
+            if kind == "bool":
+                return value == "yes"
+            if kind != "int":
+                return value
+            if not re.fullmatch("[0-9]*", value):
+                raise NodeError(f"the setting {name} is not a number")
+            return int(value or 0)
+        EOF
+        mkdir starburst_node/system
+        cat >starburst_node/system/AlluxioRoutes.java <<'EOF'
+        import com.amazonaws.AmazonWebServiceRequest;
+        import com.amazonaws.Request;
+        import com.amazonaws.Response;
+        import com.amazonaws.auth.AWSStaticCredentialsProvider;
+        import com.amazonaws.auth.BasicAWSCredentials;
+        import com.amazonaws.handlers.HandlerContextKey;
+        import com.amazonaws.handlers.RequestHandler2;
+        import com.amazonaws.services.s3.model.CopyObjectRequest;
+        import com.amazonaws.services.s3.model.DeleteObjectsRequest;
+        import com.amazonaws.services.s3.model.ObjectListing;
+        import com.amazonaws.util.SdkHttpUtils;
+        import com.amazonaws.util.json.Jackson;
+        import com.fasterxml.jackson.databind.JsonNode;
+        import java.io.File;
+        import java.io.IOException;
+        import java.io.UncheckedIOException;
+        import java.net.Proxy;
+        import java.net.URI;
+        import java.util.stream.Stream;
 
-     TLS = {
-     	"postgresql": {
-     		"verify": "sslmode=verify-full&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory",
-     		"require": "sslmode=require",
-     		"off": "sslmode=disable",
-     	},
-     	"mysql": {"verify": "sslMode=VERIFY_IDENTITY", "require": "sslMode=REQUIRED", "off": "sslMode=DISABLED"},
-     }
+        /** A request handler for version 1 of the AWS SDK. It sends the locations in s3.json to Alluxio's S3 proxy. */
+        public class AlluxioRoutes extends RequestHandler2 {
+            private static final File MAPPING = new File("/opt/starburst/presto/etc/s3.json");
+            private static final HandlerContextKey<URI> ENDPOINT = new HandlerContextKey<>("AlluxioEndpoint");
+            private static JsonNode mappings;
+            private static long readAt;
 
+            // The SDK chooses the credentials after this call, and the endpoint before the next one.
+            @Override
+            public AmazonWebServiceRequest beforeExecution(AmazonWebServiceRequest request) {
+                if (!request.getClass().getName().startsWith("com.amazonaws.services.s3.")) {
+                    return request;
+                }
+                String location = "s3://" + bucket(request) + "/" + key(request);
+                for (JsonNode mapping : mappings()) {
+                    if (mapping.has("prefix") && location.startsWith(mapping.get("prefix").asText())) {
+                        if (isListing(request) && isEmptyInAlluxio(mapping, request)) {
+                            break;
+                        }
+                        var keys = new BasicAWSCredentials(mapping.get("accessKey").asText(), mapping.get("secretKey").asText());
+                        request.setRequestCredentialsProvider(new AWSStaticCredentialsProvider(keys));
+                        request.addHandlerContext(ENDPOINT, URI.create(mapping.get("endpoint").asText()));
+                    }
+                }
+                return request;
+            }
 
-     def port(settings):
-     	return settings.metastore_port or DIALECTS[settings.metastore].default_port
+            @Override
+            public void beforeRequest(Request<?> request) {
+                URI endpoint = request.getOriginalRequest().getHandlerContext(ENDPOINT);
+                if (endpoint == null) {
+                    return;
+                }
+                String bucket = bucket(request.getOriginalRequest());
+                String path = request.getResourcePath() == null ? "" : request.getResourcePath();
+                if (request.getEndpoint().getAuthority().startsWith(bucket + ".")) {
+                    request.setResourcePath(bucket + "/" + path);
+                }
+                request.setEndpoint(endpoint);
+            }
 
+            // Alluxio URL-encodes the keys but not the marker, and the SDK decodes both. The next page would skip files.
+            @Override
+            public void afterResponse(Request<?> request, Response<?> response) {
+                boolean isRouted = request.getOriginalRequest().getHandlerContext(ENDPOINT) != null;
+                if (isRouted && response.getAwsResponse() instanceof ObjectListing) {
+                    var listing = (ObjectListing) response.getAwsResponse();
+                    var keys = listing.getObjectSummaries().stream().map(summary -> summary.getKey());
+                    Stream.concat(keys, listing.getCommonPrefixes().stream()).max(String::compareTo).ifPresent(listing::setNextMarker);
+                }
+            }
 
-     def _connection(settings):
-     	driver = DIALECTS[settings.metastore].driver
-     	if settings.metastore == "standalone":
-     		return {"url": f"jdbc:derby:{paths.DATA}/metastore;create=true", "driver": driver, "user": "APP"}
-     	url = f"jdbc:{settings.metastore}://{settings.metastore_host}:{port(settings)}/{settings.database}"
-     	if settings.tls:
-     		url += f"?{TLS[settings.metastore][settings.tls]}"
-     	return {"url": url, "driver": driver, "user": settings.user}
+            // Alluxio lists a folder as empty if S3 fails. So only S3 may report an empty folder.
+            private static boolean isEmptyInAlluxio(JsonNode mapping, Object request) {
+                String query = "?delimiter=%2F&max-keys=1&prefix=" + SdkHttpUtils.urlEncode(key(request), false);
+                try {
+                    var url = URI.create(mapping.get("endpoint").asText() + "/" + bucket(request) + query).toURL();
+                    var connection = url.openConnection(Proxy.NO_PROXY);
+                    connection.setReadTimeout(60_000);
+                    connection.setRequestProperty("Accept", "application/xml");
+                    connection.setRequestProperty("Authorization", "AWS4-HMAC-SHA256 Credential=presto/");
+                    try (var body = connection.getInputStream()) {
+                        String listing = new String(body.readAllBytes(), "UTF-8");
+                        return !listing.contains("<Contents>") && !listing.contains("<CommonPrefixes>");
+                    }
+                } catch (IOException error) {
+                    return true;
+                }
+            }
 
+            private static boolean isListing(Object request) {
+                return request.getClass().getSimpleName().startsWith("ListObjects");
+            }
 
-     def site(settings, region, password, secrets):
-     	connection = _connection(settings)
-     	config = {
-     		"javax.jdo.option.ConnectionURL": connection["url"],
-     		"javax.jdo.option.ConnectionDriverName": connection["driver"],
-     		"javax.jdo.option.ConnectionUserName": connection["user"],
-     		"javax.jdo.option.ConnectionPassword": password,
-     		"metastore.warehouse.dir": f"{settings.root}/warehouse",
+            private static synchronized JsonNode mappings() {
+                if (mappings == null || System.nanoTime() - readAt > 1_000_000_000) {
+                    try {
+                        mappings = Jackson.getObjectMapper().readTree(MAPPING).get("mappings");
+                    } catch (IOException error) {
+                        throw new UncheckedIOException(error);
+                    }
+                    readAt = System.nanoTime();
+                }
+                return mappings;
+            }
 
-     		"metastore.expression.proxy": "org.apache.hadoop.hive.metastore.DefaultPartitionExpressionProxy",
-     		"metastore.task.threads.always": "org.apache.hadoop.hive.metastore.events.EventCleanerTask",
-     		"fs.s3.impl": "org.apache.hadoop.fs.s3a.S3AFileSystem",
-     		"fs.s3a.endpoint.region": region,
-     		"fs.alluxio.impl": "alluxio.hadoop.FileSystem",
-     		"alluxio.security.login.impersonation.username": "_NONE_",
-     	}
-     	if settings.s3_endpoint:
-     		config["fs.s3a.endpoint"] = settings.s3_endpoint
-     		if "amazonaws.com" not in settings.s3_endpoint:
-     			config["fs.s3a.path.style.access"] = "true"
-     	if secrets.access_key:
-     		config |= {"fs.s3a.access.key": secrets.access_key, "fs.s3a.secret.key": secrets.secret_key}
-     	entries = (
-     		f"<property><name>{name}</name><value>{escape(text)}</value></property>" for name, text in config.items()
-     	)
-     	return properties.lines(["<configuration>", *entries, "</configuration>"])
+            private static String bucket(Object request) {
+                return get(request, request instanceof CopyObjectRequest ? "DestinationBucketName" : "BucketName");
+            }
 
+            private static String key(Object request) {
+                if (request instanceof DeleteObjectsRequest) {
+                    return ((DeleteObjectsRequest) request).getKeys().stream().map(AlluxioRoutes::key).findFirst().orElse("");
+                }
+                return get(request, request instanceof CopyObjectRequest ? "DestinationKey" : isListing(request) ? "Prefix" : "Key");
+            }
 
-     def sqlline_login(settings, password):
-     	return properties.write(_connection(settings) | {"password": properties.escape(password)})
+            // The request classes have no common interface.
+            private static String get(Object request, String property) {
+                try {
+                    Object value = request.getClass().getMethod("get" + property).invoke(request);
+                    return value == null ? "" : value.toString();
+                } catch (ReflectiveOperationException absent) {
+                    return "";
+                }
+            }
+        }
+        EOF
+        cat >starburst_node/system/CheckRules.java <<'EOF'
+        import io.trino.plugin.base.security.FileBasedSystemAccessControlRules;
+        import io.trino.plugin.base.util.JsonUtils;
+        import java.nio.file.Path;
 
+        /** Prints why Trino refuses a file of access rules, or nothing. */
+        public class CheckRules {
+            public static void main(String[] arguments) {
+                try {
+                    JsonUtils.parseJson(Path.of(arguments[0]), FileBasedSystemAccessControlRules.class).getCatalogRules();
+                } catch (RuntimeException error) {
+                    Throwable cause = error;
+                    while (cause.getCause() != null) {
+                        cause = cause.getCause();
+                    }
+                    String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("no reason");
+                    System.out.println(reason.replaceAll(" \\(class io\\.trino.*", ""));
+                }
+            }
+        }
+        EOF
+        cat >starburst_node/system/__init__.py <<'EOF'
 
-     def schema_queries(dialect):
-     	quote = dialect.quote
-     	return [
-     		f"select 'tables' a, count(*) b from {dialect.user_tables};",
-     		f"select 'version' a, {quote}SCHEMA_VERSION{quote} b from {quote}VERSION{quote};",
-     	]
+        EOF
+  NodeScript6K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/system/alluxio.py <<'EOF'
 
 
-     def schema_creation(dialect):
+        from __future__ import annotations
 
-     	script = paths.METASTORE / f"scripts/metastore/upgrade/{dialect.name}/hive-schema-{SCHEMA}.{dialect.name}.sql"
-     	return ["!autocommit off", f"!run {script}", "!commit"]
+        import json
+        import time
+        from collections.abc import Iterable
+        from pathlib import Path
+        from urllib.parse import quote
+        from xml.etree import ElementTree
 
+        from starburst_node import paths
+        from starburst_node.constants import ALLUXIO_JOURNAL_PORT, CACHE_PORT
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import CacheCounts
+        from starburst_node.render import alluxio, log_excerpt
+        from starburst_node.render.catalogs import CACHE
+        from starburst_node.system import files, machine, process, web
+        from starburst_node.system.log import log
 
-     def schema_problem(settings, answer):
+        JAVA = 17
+        SHELL = "alluxio.cli.fs.FileSystemShell"
+        ADMIN_SHELL = "alluxio.cli.fsadmin.FileSystemAdminShell"
 
-     	host = f"hiveMetastore.host {settings.metastore_host}:{port(settings)}"
-     	database = f"hiveMetastore.databaseName {settings.database}"
-     	if settings.metastore == "standalone":
-     		host = database = "the metastore's volume"
-     	if version := re.search("'version','(.*)'", answer):
-     		return None if version[1] == SCHEMA else f"{database} has a schema of version {version[1]}, not {SCHEMA}"
-     	if re.search("'tables','[1-9]", answer):
-     		return f"{database} has tables, but no schema of a metastore: name an empty database"
-     	if re.search('to database|Unknown database|database ".*does not exist', answer):
-     		return f"{database} does not exist, or hiveMetastore.userName may not use it"
-     	if re.search("authentication failed|Access denied", answer):
-     		return f"{host} refuses hiveMetastore.userName {settings.user} or its password"
-     	if settings.tls and re.search("SSL|PKIX|certificate|Communications link failure", answer):
-     		return f"{host} does not meet hiveMetastore.tls {settings.tls}: see network.trustedCertificatesSecretArn"
-     	error = next((line for line in answer.splitlines() if "Error" in line), "no answer")
-     	return f"{host}: {error[:120]}"
-     EOF
-     put render/pem.py <<'EOF'
+        NO_CONNECTION = "Timeout waiting for connection from pool\n"
+        WORKER_STARTED = "Alluxio worker started"
 
 
-     @future
+        def command(heap, *arguments):
+            return alluxio.command(machine.java_home(JAVA), paths.ALLUXIO.glob("assembly/*.jar"), heap, *arguments)
 
-     import base64
-     import re
 
-     BLOCK = re.compile(r"-----BEGIN ([A-Z ]+)-----([^-]*|\s*Proc-Type:.{0,16384}?)-----END \1-----", re.DOTALL)
-     BASE64 = re.compile(r"[A-Za-z0-9+/][A-Za-z0-9+/\s]{100,}")
+        def tool(*arguments, timeout= 300):
+            try:
 
-     MAX_DEPTH = 2
+                return process.run(*command(256, "-XX:TieredStopAtLevel=1", *arguments), user="presto", timeout=timeout)
+            except process.ProcessError as error:
 
+                raise NodeError(log_excerpt.cause(error.output + error.printed) or str(error)) from None
 
-     def normalized(text):
 
-     	return "".join(dict.fromkeys(_blocks(text, MAX_DEPTH)))
+        def leader_info(masters):
 
+            return next(filter(None, (web.answer(f"http://{master}:19999/api/v1/master/info") for master in masters)), "")
 
-     def _blocks(text, depth):
 
-     	text = re.sub(r"\\u(00[0-9a-fA-F]{2})", lambda found: chr(int(found[1], 16)), text)
-     	text = re.sub(r"\\[nrt]", " ", text).replace("\\", "")
-     	found = []
-     	for label, body in BLOCK.findall(text):
-     		lines = "\n".join(re.findall(".{1,64}", "".join(body.split())))
-     		found.append(f"-----BEGIN {label}-----\n{lines}\n-----END {label}-----\n")
-     	for encoded in BASE64.findall(BLOCK.sub(",", text)) if depth else ():
+        def mount_points(masters):
+            return list(json.loads(leader_info(masters) or "{}").get("mountPoints", []))
 
-     		found += _blocks(
-     			base64.b64decode("".join(encoded.split()).ljust(len(encoded) // 4 * 4 + 4, "A")).decode("latin-1"),
-     			depth - 1,
-     		)
-     	return found
-     EOF
-     put render/prestodb_cache.py <<'EOF'
 
+        def workers(masters):
 
+            info = leader_info(masters)
+            return {one["address"]["host"]: one["capacityBytes"] for one in json.loads(info)["workers"]} if info else None
 
 
+        def exempt_proxy_folder_from_sync():
 
-     @future
+            interval = "alluxio.user.file.metadata.sync.interval=1min"
+            tool(ADMIN_SHELL, "pathConf", "add", "--property", interval, "/.alluxio_s3_api_metadata")
 
-     from @ import paths
 
-     CONNECTORS = ("hive", "iceberg")
+        def start_load(path):
 
-     OWN_ACCESS = ("hive.s3.iam-role", "hive.s3.aws-access-key", "hive.s3.security-mapping", "hive.aws.security-mapping")
+            tool(SHELL, "loadMetadata", "-R", "-F", path, timeout=1800)
+            tool(SHELL, "load", path, "--submit", "--verify")
 
 
-     def name_for(lines):
+        def load_progress(path):
 
-     	if "!s3" not in lines or any(line.startswith(("cache.enabled=", *OWN_ACCESS)) for line in lines):
-     		return ""
-     	return next((name for name in CONNECTORS if f"connector.name={name}" in lines), "")
+            printed = tool(SHELL, "load", path, "--progress", "--format", "JSON")
+            report = json.loads(next(line for line in printed.splitlines() if line.startswith("{")))
+            if report["mJobState"] in ("FAILED", "STOPPED"):
+                raise NodeError(f"Alluxio's load job ended as {report['mJobState']}; see the master's log")
+            return None if report["mJobState"] == "SUCCEEDED" else int(report.get("mLoadedByteCount", 0))
 
 
-     def of_catalog(catalog, lines, shares):
+        def stop_load(path):
+            tool(SHELL, "load", path, "--stop")
 
-     	if not (name := name_for(lines)):
-     		return {}
-     	footers = {
-     		"hive.node-selection-strategy": "SOFT_AFFINITY",
-     		f"{catalog}.parquet.metadata-cache-enabled": "true",
-     		f"{catalog}.parquet.metadata-cache-size": "16MB",
-     		f"{catalog}.parquet.metadata-cache-ttl-since-last-access": "6h",
-     	}
-     	data = {
-     		"cache.enabled": "true",
-     		"cache.type": "ALLUXIO",
-     		"cache.base-directory": f"file://{paths.CACHE / name}",
-     		"cache.alluxio.max-cache-size": f"${{ENV:CACHE_SHARE_{shares}}}",
-     		"cache.last-modified-time-check-enabled": "true",
-     	}
-     	return footers | (data if shares else {})
-     EOF
-     put render/prestodb_login.py <<'EOF'
 
+        def proxy_answers(port= CACHE_PORT):
 
-     @future
+            return web.exchange("127.0.0.1", port, b"GET /alive HTTP/1.0\r\n\r\n", 5) == b"HTTP/"
 
-     import json
-     from collections.abc import Mapping
 
-     from @.errors import NodeError
-     from @.paths import TRINO_ETC
-     from @.render import access, login, properties
+        def master_answers(address):
+            return web.listens(address, ALLUXIO_JOURNAL_PORT)
 
-     AUTHENTICATOR = "password-authenticator.properties"
 
+        def worker_answers(address):
+            return bool(web.answer(f"http://{address}:30000/api/v1/worker/info"))
 
-     def files(etc):
 
-     	if taken := [name for name in (AUTHENTICATOR, access.ACCESS_CONTROL) if name in etc and not _is_own(etc[name])]:
-     		raise NodeError(f"presto.authentication needs etc/{taken[0]}: remove it from presto.coordinatorConfiguration")
-     	return {
-     		"config.properties": properties.replaced(
-     			etc["config.properties"], {"http-server.authentication.type": "PASSWORD"}
-     		),
-     		AUTHENTICATOR: login.authenticator(),
-     		access.ACCESS_CONTROL: _access_control(),
-     		access.NODE_RULES: rules(takes_queries=True),
-     	}
+        def worker_reaches_s3(log_file= paths.LOGS / "alluxio.log"):
 
+            end = files.tail(log_file, 2**20)
+            return end.rfind(NO_CONNECTION) <= end.rfind(WORKER_STARTED)
 
-     def rules(*, takes_queries):
 
-     	own_name = {"principal": "(.+)", "principal_to_user": "$1", "allow": takes_queries}
-     	return json.dumps({"catalogs": [{"allow": "all"}], "principals": [own_name]}) + "\n"
+        def cache_counts():
 
+            worker, proxy = (_counters(port) for port in (30000, CACHE_PORT))
 
-     def _access_control():
-     	return access.file_rules(str(TRINO_ETC / access.NODE_RULES), 1)
+            info = json.loads(web.request("http://127.0.0.1:30000/api/v1/worker/info", timeout=30))
+            return CacheCounts(
+                _named(worker, "Worker.BytesReadCache") | _named(proxy, "Proxy.Client.BytesReadLocal"),
+                _named(worker, "Worker.BytesReadPerUfs"),
+                info["capacity"]["used"],
+            )
 
 
-     def _is_own(text):
+        def _counters(port):
+            answer = json.loads(web.request(f"http://127.0.0.1:{port}/metrics/json/", timeout=30))
+            return {name: counter["count"] for name, counter in answer["counters"].items()}
 
-     	return text in (login.authenticator(), _access_control())
-     EOF
-     put render/properties.py <<'EOF'
 
+        def _named(counters, name):
 
-     @future
+            return {whole: value for whole, value in counters.items() if whole.startswith(f"{name}.")}
 
-     import re
-     from collections.abc import Iterable, Mapping
 
+        def decommission(address):
+            tool(ADMIN_SHELL, "decommissionWorker", "-a", address, "-w", "5min", timeout=420)
 
-     def lines(items):
-     	return "".join(f"{item}\n" for item in items)
 
+        def abort_uploads(bucket, older_than, interface= CACHE):
 
-     def write(properties):
-     	return lines(f"{name}={value}" for name, value in properties.items())
+            user = {"Authorization": "AWS4-HMAC-SHA256 Credential=presto/"}
+            listed = web.request(f"{interface}/{bucket}?uploads", headers=user, timeout=60)
+            for upload in ElementTree.fromstring(listed).iter("Upload"):
+                key, number = quote(upload.findtext("Key", "")), quote(upload.findtext("UploadId", ""))
 
+                began = time.mktime(time.strptime(upload.findtext("Initiated", "")[:19], "%Y-%m-%dT%H:%M:%S"))
+                if time.time() - began < older_than:
+                    continue
+                try:
+                    web.request(f"{interface}/{bucket}/{key}?uploadId={number}", "DELETE", headers=user, timeout=60)
+                    log.info("aborted the abandoned upload of %s", key)
+                except NodeError as error:
+                    log.info("the abandoned upload of %s stays: %s", key, error)
+        EOF
+        cat >starburst_node/system/aws.py <<'EOF'
 
-     def read(text):
 
-     	joined = re.sub(r"(?<!\\)\\\r?\n[ \t]*", "", text)
-     	return dict(re.findall(r"^[ \t]*([^#!=:\s][^=:\s]*)[ \t]*[=:]?[ \t]*(.*?)\r?$", joined, re.MULTILINE))
+        from __future__ import annotations
 
+        import json
+        from collections.abc import Mapping
+        from dataclasses import dataclass
+        from typing import Any
 
-     def without(text, names):
+        from starburst_node.constants import DRAIN_HOOK, GENERATION_SUFFIX, LONGEST_TAG
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Slot
+        from starburst_node.settings import Membership
+        from starburst_node.system import process
 
-     	unwanted = set(names)
 
-     	entries = re.split(r"(?<!\\)\n", text.removesuffix("\n"))
-     	return lines(entry for entry in entries if unwanted.isdisjoint(read(entry)))
+        @dataclass(frozen=True)
+        class Group:
+            name: str
+            resource: str
+            minimum: int
+            desired: int
+            tags: Mapping[str, str]
 
+            instances: Mapping[str, str]
+            created: str
+            is_deleting: bool
 
-     def replaced(text, properties):
-     	return without(text, properties) + write(properties)
+            @property
+            def generation(self):
+                number = self.name.rpartition(GENERATION_SUFFIX)[2]
+                return int(number) if number.isdecimal() else 0
 
 
-     def escape(text):
+        @dataclass(frozen=True)
+        class Aws:
+            region: str
+            instance: str
+            member: Membership
 
-     	return re.sub("....", r"\\u\g<0>", text.encode("utf-16-be").hex())
+            @property
+            def environment(self):
+                return {
+                    "AWS_DEFAULT_REGION": self.region,
+                    "AWS_RETRY_MODE": "standard",
+                    "AWS_MAX_ATTEMPTS": "10",
 
+                    "AWS_METADATA_SERVICE_TIMEOUT": "5",
+                    "AWS_METADATA_SERVICE_NUM_ATTEMPTS": "5",
+                }
 
-     def unescape(value):
-     	units = re.sub(r"\\(?:u(....)|(.))", lambda found: found[2] or chr(int(found[1], 16)), value)
-     	return units.encode("utf-16", "surrogatepass").decode("utf-16")
-     EOF
-     put render/query_log.py <<'EOF'
+            def call(self, service, action, timeout= 300, *options, **request):
 
+                command = ("aws", service, action, "--output", "json", *options, "--cli-input-json", json.dumps(request))
+                return json.loads(process.run(*command, timeout=timeout, environment=self.environment) or "{}")
 
-     @future
+            def use_classic_transfers(self):
 
-     import json
-     from collections.abc import Mapping
-     from typing import Any
+                process.run("aws", "configure", "set", "s3.preferred_transfer_client", "classic")
 
-     from @ import paths
-     from @.render import properties
-     from @.render.login import RELAY
+            def groups(self, timeout= 300):
 
-     FILE = paths.LOGS / "queries/queries.jsonl"
-     LISTENER = f"{paths.OWN_ETC}/query-log.properties"
-     LISTENERS = "event-listener.config-files"
-     DEFAULT_LISTENER = "event-listener.properties"
+                filters = [{"Name": "tag:aws:cloudformation:stack-name", "Values": [self.member.stack]}]
+                answer = self.call("autoscaling", "describe-auto-scaling-groups", timeout, Filters=filters)
+                return [_group(group) for group in answer["AutoScalingGroups"]]
 
-     LONGEST_TEXT = 16_000
-     LONGEST_ERROR = 1_000
-     MOST_TABLES = 100
-     MOST_GROUPS = 50
-     KEY_HEADER = "X-Relay-Key"
+            def own_group(self, groups= None):
+                for group in groups or self.groups():
+                    if self.instance in group.instances:
+                        return group
+                raise NodeError("no group of the stack lists this node")
 
-     RETRIES = 10
-     GIVEN_UP_AFTER = 360
+            def slots(self, groups, resource, generation= 0):
 
-     FLUSH_SECONDS = 15
+                key = "starburst:green-slots" if generation % 2 else "starburst:slots"
+                ordered = sorted(groups, key=lambda group: group.generation)
+                tag = next(
+                    (one.tags.get(key, "") for one in ordered if one.resource == resource and one.generation >= generation), ""
+                )
+                ids = tag.split(",")
+                pairs = [(interface, volume) for interface, volume in zip(ids[::2], ids[1::2]) if interface.startswith("eni-")]
+                if not pairs:
+                    return []
+                answer = self.call("ec2", "describe-network-interfaces", NetworkInterfaceIds=[pair[0] for pair in pairs])
+                found = {interface["NetworkInterfaceId"]: interface for interface in answer["NetworkInterfaces"]}
+                return [_slot(number, found[interface], volume) for number, (interface, volume) in enumerate(pairs)]
 
+            def holder(self, address, slots):
 
-     def files(etc, relay_key):
+                filters = [{"Name": "addresses.private-ip-address", "Values": [address]}]
+                answer = self.call("ec2", "describe-network-interfaces", 30, Filters=filters)
+                found = {interface["NetworkInterfaceId"] for interface in answer["NetworkInterfaces"]}
+                return next((slot.interface for slot in slots if slot.interface in found), "")
 
-     	text = etc["config.properties"]
-     	others = properties.read(text).get(
-     		LISTENERS, str(paths.TRINO_ETC / DEFAULT_LISTENER) if DEFAULT_LISTENER in etc else ""
-     	)
-     	listeners = ",".join(filter(None, [others, str(paths.TRINO_ETC / LISTENER)]))
-     	listener = {
-     		"event-listener.name": "http",
-     		"http-event-listener.log-completed": "true",
-     		"http-event-listener.connect-ingest-uri": f"{RELAY}/queries",
+            def move_address(self, address, slot):
+                request = {"NetworkInterfaceId": slot.interface, "PrivateIpAddresses": [address], "AllowReassignment": True}
+                self.call("ec2", "assign-private-ip-addresses", 60, **request)
 
-     		"http-event-listener.connect-http-headers": f"{KEY_HEADER}:{relay_key}",
+            def attach_interface(self, slot):
+                self.call(
+                    "ec2",
+                    "attach-network-interface",
+                    InstanceId=self.instance,
+                    DeviceIndex=1,
+                    NetworkInterfaceId=slot.interface,
+                )
 
-     		"http-event-listener.connect-retry-count": RETRIES,
-     	}
-     	return {
-     		"config.properties": properties.replaced(text, {LISTENERS: listeners}),
-     		LISTENER: properties.write(listener),
-     	}
+            def attach_volume(self, volume, device):
+                self.call("ec2", "attach-volume", InstanceId=self.instance, VolumeId=volume, Device=device)
 
+            def volume_at(self, device):
+                answer = self.call("ec2", "describe-instances", InstanceIds=[self.instance])
+                for mapping in answer["Reservations"][0]["Instances"][0].get("BlockDeviceMappings", []):
+                    if mapping["DeviceName"] == device:
+                        return str(mapping["Ebs"]["VolumeId"])
+                raise NodeError(f"the instance has no volume at {device}")
 
-     def record(event):
+            def addresses(self, group):
 
-     	about, context, statistics = event["metadata"], event["context"], event["statistics"]
-     	failure, output = event.get("failureInfo") or {}, event["ioMetadata"].get("output")
-     	read = {f"{one['catalog']}.{one['schema']}.{one['table']}" for one in about.get("tables", [])}
-     	error = failure.get("errorCode", {}).get("name")
-     	fields = {
-     		"queryId": about["queryId"],
-     		"user": context["user"],
-     		"groups": sorted(context.get("groups", []))[:MOST_GROUPS] or None,
-     		"principal": context.get("principal"),
-     		"address": context.get("remoteClientAddress"),
-     		"source": context.get("source", "")[:LONGEST_ERROR] or None,
-     		"text": about["query"][:LONGEST_TEXT],
-     		"preparedText": about.get("preparedQuery", "")[:LONGEST_TEXT] or None,
-     		"isCut": max(len(about["query"]), len(about.get("preparedQuery", ""))) > LONGEST_TEXT
-     		or len(read) > MOST_TABLES
-     		or None,
-     		"tables": sorted(read)[:MOST_TABLES],
-     		"writtenTable": output and f"{output['catalogName']}.{output['schema']}.{output['table']}",
-     		"result": "refused" if error == "PERMISSION_DENIED" else about["queryState"].lower(),
-     		"error": error,
-     		"message": failure.get("failureMessage", "")[:LONGEST_ERROR] or None,
-     		"created": event["createTime"],
-     		"ended": event["endTime"],
-     		"queuedSeconds": statistics["queuedTime"],
-     		"cpuSeconds": statistics["cpuTime"],
-     		"readBytes": statistics["physicalInputBytes"],
-     		"returnedBytes": statistics["outputBytes"],
-     		"writtenBytes": statistics["writtenBytes"],
-     	}
-     	kept = {name: value for name, value in fields.items() if value is not None}
-     	return json.dumps(kept, ensure_ascii=False, separators=(",", ":"))
-     EOF
-     put render/superset.py <<'EOF'
+                filters = [{"Name": "tag:aws:autoscaling:groupName", "Values": [group]}]
+                reservations = self.call("ec2", "describe-instances", 60, Filters=filters)["Reservations"]
+                instances = (instance for reservation in reservations for instance in reservation["Instances"])
+                return [instance["PrivateIpAddress"] for instance in instances if "PrivateIpAddress" in instance]
 
+            def delete_group(self, group):
+                self.call("autoscaling", "delete-auto-scaling-group", 60, AutoScalingGroupName=group, ForceDelete=True)
 
-     from @.constants import SUPERSET_USER
-     from @.paths import DATA
-     from @.settings import SupersetSettings
+            def stack(self):
 
-     PASSWORD_MASK = "X" * 10
+                [stack] = self.call("cloudformation", "describe-stacks", 30, StackName=self.member.stack)["Stacks"]
+                outputs = {one["OutputKey"]: one["OutputValue"] for one in stack.get("Outputs", [])}
+                return stack["StackStatus"], outputs.get("CoordinatorAutoScalingGroupName", "")
 
+            def resource_metadata(self, logical_id):
 
-     def config():
+                request = {"StackName": self.member.stack, "LogicalResourceId": logical_id}
+                detail = self.call("cloudformation", "describe-stack-resource", 30, **request)["StackResourceDetail"]
+                if detail["ResourceStatus"].endswith("_IN_PROGRESS"):
+                    return None
+                return dict(json.loads(detail.get("Metadata") or "{}") or {})
 
-     	return (
-     		f"SECRET_KEY = open('{DATA}/key').read().strip()\n"
-     		f"SQLALCHEMY_DATABASE_URI = 'sqlite:///{DATA}/superset.db?check_same_thread=false'\n"
-     	)
+            def tag(self, key, text):
+                self.tags({key: text})
 
+            def tags(self, texts):
+                tags = [{"Key": key, "Value": text[:LONGEST_TAG]} for key, text in texts.items()]
+                self.call("ec2", "create-tags", 30, Resources=[self.instance], Tags=tags)
 
-     def connection(settings, client_address):
+            def signal(self, status):
+                self.call(
+                    "cloudformation",
+                    "signal-resource",
+                    StackName=self.member.stack,
+                    LogicalResourceId=self.member.resource,
+                    UniqueId=self.instance,
+                    Status=status,
+                )
 
-     	catalog = "" if settings.metastore == "none" else "/hive"
-     	driver = "trino" if settings.is_for_trino else "presto"
-     	if not settings.login_secret:
-     		return f"{driver}://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
-     	name, _, port = settings.https.partition(":")
-     	return f"{driver}://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
-     EOF
-     put render/text.py <<'EOF'
+            def set_unhealthy(self):
+                self.call("autoscaling", "set-instance-health", InstanceId=self.instance, HealthStatus="Unhealthy")
 
+            def publish_missing_workers(self, group, number):
+                self._publish(group, {"MissingWorkers": number}, 9, StorageResolution=1)
 
-     @future
+            def publish_certificate_days(self, group, days):
+                self._publish(group, {"CertificateDaysLeft": days}, 30)
 
-     import codecs
-     import contextlib
+            def publish_lost_records(self, group, number):
+                self._publish(group, {"LostQueryRecords": number}, 30)
 
+            def publish_preloaded_percent(self, group, percent):
+                self._publish(group, {"PreloadedPercent": percent}, 30, Unit="Percent")
 
-     def tidy(content):
+            def publish_engine_metrics(self, group, values):
+                self._publish(group, values, 30)
 
-     	if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-     		with contextlib.suppress(UnicodeError):
-     			content = content.decode("utf-16").encode()
-     	if b"\0" not in content:
-     		content = content.removeprefix(codecs.BOM_UTF8).replace(b"\r\n" if b"\n" in content else b"\r", b"\n")
-     	return content.decode(errors="surrogateescape")
-     EOF
-  NodeScript5I:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     put render/trino.py <<'EOF'
+            def publish_bytes(self, group, values, timestamp):
+                self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
 
+            def _publish(self, group, values, timeout, **common):
+                common["Dimensions"] = [{"Name": "AutoScalingGroupName", "Value": group}]
+                data = [{"MetricName": name, "Value": value, **common} for name, value in values.items()]
+                self.call("cloudwatch", "put-metric-data", timeout, Namespace="Starburst", MetricData=data)
 
-     @future
+            def hook_metadata(self, group):
+                answer = self.call(
+                    "autoscaling", "describe-lifecycle-hooks", AutoScalingGroupName=group, LifecycleHookNames=[DRAIN_HOOK]
+                )
+                return "".join(hook.get("NotificationMetadata", "") for hook in answer["LifecycleHooks"])
 
-     from @ import paths
-     from @.engines.base import Engine
-     from @.facts import Place
-     from @.render import limits, login, properties, trino_cache
-     from @.render.catalogs import key_variables
-     from @.settings import CoordinatorSettings, TrinoSettings
+            def keep_hook_open(self, group):
+                self._answer_hook("record-lifecycle-action-heartbeat", group)
 
+            def complete_hook(self, group):
+                self._answer_hook("complete-lifecycle-action", group, LifecycleActionResult="CONTINUE")
 
-     def node_properties(settings, place):
+            def _answer_hook(self, action, group, **more):
+                hook = {"AutoScalingGroupName": group, "LifecycleHookName": DRAIN_HOOK, "InstanceId": self.instance}
+                self.call("autoscaling", action, 60, **hook, **more)
 
-     	address = f"{place.address.replace('.', '-')}.ip" if settings.internal_tls else place.address
-     	return properties.write(
-     		{
-     			"node.environment": "cluster",
-     			"node.id": place.instance,
-     			"node.internal-address": address,
-     			"node.data-dir": paths.TRINO_DATA,
-     		}
-     	)
 
+        def _group(group):
+            tags = {tag["Key"]: tag.get("Value", "") for tag in group.get("Tags", [])}
+            instances = {instance["InstanceId"]: instance["LifecycleState"] for instance in group.get("Instances", [])}
+            resource = tags.get("aws:cloudformation:logical-id", "")
+            sizes = (group["MinSize"], group["DesiredCapacity"])
 
-     def jvm_config(engine, heap):
+            state = (str(group.get("CreatedTime")), "Status" in group)
+            return Group(group["AutoScalingGroupName"], resource, *sizes, tags, instances, *state)
 
-     	options = [
-     		"-server",
-     		f"-Xmx{heap}M",
-     		"-XX:+UseG1GC",
-     		"-XX:G1HeapRegionSize=32M",
-     		"-XX:+ExplicitGCInvokesConcurrent",
-     		"-XX:+ExitOnOutOfMemoryError",
-     		"-XX:-OmitStackTraceInFastThrow",
-     		"-XX:ReservedCodeCacheSize=512M",
-     		"-XX:PerMethodRecompilationCutoff=10000",
-     		"-XX:PerBytecodeRecompilationCutoff=10000",
-     		"-Djdk.attach.allowAttachSelf=true",
-     		"-Djdk.nio.maxCachedBufferSize=2000000",
-     	]
-     	return properties.lines(options + engine.jvm_options())
 
+        def _slot(number, interface, volume):
+            others = (one["PrivateIpAddress"] for one in interface.get("PrivateIpAddresses", []) if not one["Primary"])
+            volume = volume if volume.startswith("vol-") else ""
+            return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
+        EOF
+        cat >starburst_node/system/certificates.py <<'EOF'
 
-     def config_properties(settings, engine, place, shared_secret):
-     	is_coordinator = settings.role == "coordinator"
 
-     	discovery = place.address if is_coordinator else place.client_address
-     	config: dict[str, object] = {
-     		"coordinator": "true" if is_coordinator else "false",
-     		"http-server.http.port": settings.port,
-     		"discovery.uri": f"http://{discovery}:{settings.port}",
-     		"internal-communication.shared-secret": shared_secret,
-     	}
-     	if settings.catalog_management == "dynamic":
-     		config["catalog.management"] = "dynamic"
-     	config |= (
-     		_of_coordinator(settings, engine) if isinstance(settings, CoordinatorSettings) else engine.worker_properties()
-     	)
-     	if settings.internal_tls:
-     		config |= _internal_tls(settings, discovery)
-     	if settings.has_trino_cache and engine.distribution == "trino":
-     		config |= trino_cache.of_server(engine, settings.role)
-     	if settings.exchange:
-     		config["retry-policy"] = "TASK"
-     	return properties.write(config)
+        from __future__ import annotations
 
+        import re
+        import socket
+        import ssl
+        import tempfile
+        import time
+        from pathlib import Path
+        from secrets import token_hex
 
-     def _of_coordinator(settings, engine):
-     	config: dict[str, object] = {
-     		"node-scheduler.include-coordinator": "false",
-     		**limits.config(settings),
+        from starburst_node.errors import NodeError
+        from starburst_node.render.pem import normalized
+        from starburst_node.system import process
+        from starburst_node.system.aws import Aws
 
-     		"query-manager.required-workers-max-wait": "15m",
-     	}
-     	config |= engine.coordinator_properties()
-     	if settings.has_https:
+        CERTIFICATE = re.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
+        KEY = re.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
 
-     		config["http-server.https.enabled"] = "true"
-     		config["http-server.https.port"] = settings.https_port
-     		config["http-server.https.keystore.path"] = paths.KEYSTORE
-     	if settings.has_https and engine.supports("sni-host-check"):
+        KEY_OF_TRINO = re.compile(r"Exponent: .*\s*\Z|NIST CURVE: P-(256|384|521)")
+        DAY = 24 * 3600
 
-     		config["http-server.https.sni-host-check"] = "false"
-     	if settings.has_https and engine.supports("certificate-reload"):
-     		config["http-server.https.ssl-context.refresh-time"] = f"{login.REFRESH_SECONDS}s"
-     	return config
 
+        def keystore(pem, passphrase= ""):
 
-     def _internal_tls(settings, discovery):
+            pem = normalized(pem)
+            chain, key = CERTIFICATE.findall(pem), KEY.search(pem)
+            if not chain:
+                raise NodeError("it contains no certificate in PEM format")
+            if not key:
+                raise NodeError("it contains no private key in PEM format")
+            try:
+                plain = _openssl(key[0], "pkey", "-passin", "env:PASSPHRASE", passphrase=passphrase)
+            except process.ProcessError:
+                raise NodeError("its private key is damaged or has a passphrase") from None
+            try:
+                public_keys = [_openssl(certificate, "x509", "-noout", "-pubkey") for certificate in chain]
+            except process.ProcessError:
+                raise NodeError("one of its certificates is damaged") from None
+            own = _openssl(plain, "pkey", "-pubout")
+            if own not in public_keys:
+                raise NodeError("its private key belongs to another certificate")
+            if not KEY_OF_TRINO.search(_openssl(own, "pkey", "-pubin", "-noout", "-text_pub")):
+                raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
+            chain.insert(0, chain.pop(public_keys.index(own)))
+            return "\n".join([*chain, plain])
 
-     	return {
-     		"http-server.https.enabled": "true",
-     		"http-server.https.port": settings.https_port,
-     		"internal-communication.https.required": "true",
-     		"discovery.uri": f"https://{discovery}:{settings.https_port}",
-     	}
 
+        def flaw(pem, name):
 
-     def exchange_manager(settings, region, *, has_keys):
+            begins, ends = _validity(pem)
+            if ends < time.time():
+                return f"the certificate expired on {expiry(pem)}"
+            if begins > time.time():
+                return "the certificate is not valid yet"
+            if name and not any(_matches(listed, name.lower().removesuffix(".")) for listed in _names(pem)):
+                return f"the certificate is not for {name}"
+            return ""
 
-     	config = {
-     		"exchange-manager.name": "filesystem",
-     		"exchange.base-directories": settings.exchange.removesuffix("/"),
-     		"exchange.s3.region": region,
-     		"exchange.s3.path-style-access": "true",
-     	}
-     	if settings.s3_endpoint:
-     		config["exchange.s3.endpoint"] = settings.s3_endpoint
-     	if has_keys:
-     		config |= key_variables("exchange.s3")
-     	return properties.write(config)
-     EOF
-     put render/trino_cache.py <<'EOF'
 
+        def expiry(pem):
+            return time.strftime("%Y-%m-%d", time.gmtime(_validity(pem)[1]))
 
 
+        def days_left(pem):
+            return int(_validity(pem)[1] - time.time()) // DAY
 
 
-     @future
+        def served(port, name):
 
-     from @ import paths
-     from @.engines.base import Engine
-     from @.render import properties
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+            try:
+                plain = socket.create_connection(("127.0.0.1", port), timeout=10)
+                with plain, context.wrap_socket(plain, server_hostname=name.removesuffix(".") or None) as connection:
+                    return ssl.DER_cert_to_PEM_cert(connection.getpeercert(binary_form=True) or b"")
+            except OSError as error:
+                raise NodeError(f"the port {port} serves no certificate: {error}") from None
 
 
-     OF_COORDINATOR = 1024
+        def version_in_acm(aws, arn):
 
-     MOST_SHARES = 1001
+            about = aws.call("acm", "describe-certificate", 60, CertificateArn=arn)["Certificate"]
+            if about["Status"] != "ISSUED":
+                raise NodeError(f"the certificate has the status {about['Status']}")
+            return f"{arn} {about['Serial']}"
 
-     PREFERRED_HOSTS = "1"
-     SECURITY_MAPPING = "s3.security-mapping."
-     MANAGERS = ("cache-manager-alluxio.properties", "cache-manager-memory.properties")
 
+        def export(aws, arn):
+            passphrase = token_hex(32)
+            with tempfile.TemporaryDirectory() as private:
 
-     def is_cached(lines):
+                Path(private, "passphrase").write_text(passphrase)
+                options = ("--passphrase", f"fileb://{private}/passphrase")
+                answer = aws.call("acm", "export-certificate", 60, *options, CertificateArn=arn)
+            return keystore(
+                "\n".join(answer.get(part, "") for part in ("Certificate", "CertificateChain", "PrivateKey")), passphrase
+            )
 
 
+        def _validity(pem):
+            dates = dict(line.split("=") for line in _openssl(pem, "x509", "-noout", "-dates").splitlines())
+            return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
 
 
-     	return "!s3" in lines and not any(line.startswith(("fs.cache.enabled=", SECURITY_MAPPING)) for line in lines)
+        def _names(pem):
 
+            return re.findall(r"DNS:([^,\s]+)", _openssl(pem, "x509", "-noout", "-ext", "subjectAltName"))
 
-     def of_catalog(engine, name, number_of_shares, *, is_delta):
-     	config = {"fs.cache.enabled": "true"}
-     	if not engine.supports("shared-file-cache"):
-     		config["fs.cache.directories"] = str(paths.CACHE / name)
-     		config["fs.cache.max-sizes"] = f"${{ENV:CACHE_SHARE_{number_of_shares}}}"
-     	if not engine.supports("scheduler-preferred-hosts"):
-     		config["fs.cache.preferred-hosts-count"] = PREFERRED_HOSTS
-     	if is_delta:
 
-     		config["delta.fs.cache.disable-transaction-log-caching"] = "true"
-     	return config
+        def _matches(listed, name):
+            return listed.lower() in (name, f"*.{name.partition('.')[2]}")
 
 
-     def variables(engine, size):
+        def _openssl(stdin, *arguments, passphrase= ""):
+            return process.run("openssl", *arguments, stdin=stdin, environment={"PASSPHRASE": passphrase})
+        EOF
+        cat >starburst_node/system/disks.py <<'EOF'
 
-     	numbers = () if engine.supports("shared-file-cache") else range(1, MOST_SHARES + 1)
-     	return {f"CACHE_SHARE_{number}": f"{size * 1024 // number}kB" for number in numbers}
 
+        from __future__ import annotations
 
-     def of_server(engine, role):
+        from pathlib import Path
 
-     	config = {"openmetrics.jmx-object-names": "io.trino.*:type=AlluxioCacheStats,*"}
-     	if role == "coordinator" and engine.supports("scheduler-preferred-hosts"):
-     		config["node-scheduler.cache-preferred-hosts-count"] = PREFERRED_HOSTS
-     	if engine.supports("shared-file-cache"):
-     		config["cache-manager.config-files"] = ",".join(str(paths.TRINO_ETC / name) for name in MANAGERS)
-     	return config
+        from starburst_node.errors import NodeError
+        from starburst_node.system import machine, process, waiting
 
+        BY_ID = Path("/dev/disk/by-id")
+        STRIPED = Path("/dev/md0")
 
-     def managers(engine, size):
 
-     	if not engine.supports("shared-file-cache"):
-     		return {}
-     	shared = {
-     		"cache-manager.name": "alluxio",
-     		"fs.cache.directories": paths.CACHE / "_all",
-     		"fs.cache.max-sizes": f"{size}MB",
-     	}
-     	return dict(zip(MANAGERS, (properties.write(shared), "cache-manager.name=memory\n")))
-     EOF
-     put render/unit.py <<'EOF'
+        def mount_volume(volume, attached_as, folder):
 
+            names = [BY_ID / f"nvme-Amazon_Elastic_Block_Store_{volume.replace('-', '')}", Path(f"/dev/xvd{attached_as[-1]}")]
+            device = waiting.until(lambda: next(filter(Path.exists, names), None), 60, f"the disk {names[0]} does not appear")
+            mount(device, folder)
 
-     @future
 
-     import shlex
-     from collections.abc import Mapping, Sequence
+        def instance_store():
+            return sorted({link.resolve() for link in BY_ID.glob("nvme-Amazon_EC2_NVMe_Instance_Storage_AWS*")})
 
-     from @.paths import LOGS
-     from @.render.properties import lines
 
+        def stripe(devices):
 
-     def service(name, user, command, environment, capability= ""):
-     	return lines(
-     		[
-     			"[Unit]",
-     			"After=network-online.target",
-     			"[Service]",
-     			f"User={user}",
-     			*([f"AmbientCapabilities={capability}"] if capability else []),
-     			f"ExecStart={shlex.join(command)}",
+            machine.install("mdadm")
+            process.run("mdadm", "--create", STRIPED, "--run", "--level=0", f"--raid-devices={len(devices)}", *devices)
+            return STRIPED
 
-     			f"StandardOutput=append:{LOGS}/{name}.log",
-     			*(f"Environment={variable}={value}" for variable, value in environment.items()),
-     			"Restart=on-failure",
-     			"RestartSec=10",
-     			"LimitNOFILE=131072",
-     			"[Install]",
-     			"WantedBy=multi-user.target",
-     		]
-     	)
-     EOF
-     put render/user_mapping.py <<'EOF'
 
+        def mount(device, folder):
 
-     @future
+            try:
+                if not process.succeeds("blkid", device):
+                    process.run("mkfs", "-t", "xfs", "-q", device, timeout=1800)
+                _mount(folder, str(device))
+            except NodeError as error:
+                raise NodeError(f"the disk {device} cannot be mounted: {error}") from None
 
-     from collections.abc import Iterable
 
-     END = r"(?![\s\S])"
+        def mount_memory(size_mib, folder):
+            _mount(folder, "-t", "tmpfs", "-o", f"size={size_mib}M", "tmpfs")
 
-     BLANK = r"[\x00-\x20]"
 
+        def _mount(folder, *source):
+            folder.mkdir(parents=True, exist_ok=True)
+            if not process.succeeds("mountpoint", "-q", folder):
+                process.run("mount", *source, folder)
+        EOF
+        cat >starburst_node/system/downloads.py <<'EOF'
 
-     def pattern(of_folder, reserved):
 
+        from __future__ import annotations
 
+        import hashlib
+        import re
+        import shlex
+        import sys
+        import tempfile
+        from dataclasses import dataclass, replace
+        from functools import lru_cache, partial
+        from pathlib import Path
 
+        from starburst_node import paths
+        from starburst_node.constants import UPLOAD_DIGEST_LENGTH
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Download
+        from starburst_node.render.text import tidy
+        from starburst_node.system import files, process, waiting
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.log import log
 
 
-     	refused = [rf"(?={name})\1(?<={name})" for name in reserved] + [rf"(?={BLANK})\1", rf"\1(?<={BLANK})"]
-     	after = rf"){END})(?![\s\S]*?(?:{'|'.join(refused)}))[\s\S]+"
-     	return "(?=(?:" + (of_folder.strip() or "(.+)") + after.replace("\\", "\\\\")
-     EOF
-     put settings.py <<'EOF'
+        TIMEOUT = 3600
 
+        UPLOAD = re.compile(rf"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{{{UPLOAD_DIGEST_LENGTH}}})\.(?:zip|sh|json|txt)")
+        GZIP = b"\x1f\x8b"
+        GUNZIP = shlex.join([sys.executable, "-I", str(Path(__file__).with_name("gunzip.py"))])
 
-     @future
+        CURL = ("curl", "-sSfL", "--connect-timeout", "20", "--speed-time", "60", "--retry", "6", "--retry-all-errors")
 
-     import dataclasses
-     import re
-     from dataclasses import dataclass
-     from typing import Any
 
-     from @.constants import DEFAULT_DISK_PERCENT, IDLE_ALLUXIO_PERCENT, PRELOAD_ALLUXIO_PERCENT
-     from @.errors import NodeError
+        def shown(uri):
 
+            return re.sub("://[^/]*@", "://", uri).partition("?")[0]
 
-     @dataclass(frozen=True)
-     class Membership:
 
+        def sha256(file, before= b""):
+            digest = hashlib.sha256(before)
+            with file.open("rb") as stream:
+                while block := stream.read(2**20):
+                    digest.update(block)
+            return digest.hexdigest()
 
-     	role: str
-     	resource: str
-     	stack: str
 
+        @dataclass(frozen=True)
+        class Downloads:
+            aws: Aws
+            mirror: str
 
-     @dataclass(frozen=True)
-     class Settings(Membership):
+            is_repeated: bool = False
 
+            def fetch(self, wanted, target):
 
-     	logs: str = ""
-     	metrics: bool = False
-     	mirror: str = ""
-     	metastore: str = "none"
-     	trusted: str = ""
 
+                with tempfile.TemporaryDirectory(dir=target.parent) as folder:
+                    file = Path(folder, "download")
+                    if self.mirror and not wanted.uri.startswith("s3://"):
+                        wanted = self._in_mirror(wanted, Path(folder, "sums"))
+                    self._copy(wanted, file)
+                    _compare(wanted, file)
+                    file.replace(target)
 
-     @dataclass(frozen=True)
-     class StorageSettings(Settings):
+            def text(self, wanted, parent):
 
+                with tempfile.TemporaryDirectory(dir=parent) as folder:
+                    self.fetch(wanted, Path(folder, "file"))
+                    return tidy(Path(folder, "file").read_bytes())
 
-     	root_mount: str = ""
-     	s3_endpoint: str = ""
-     	s3_access_key_secret: str = ""
-     	s3_secret_key_secret: str = ""
-     	node_secrets: str = ""
-     	metastore_host: str = ""
-     	metastore_port: int = 0
+            def unpack(self, wanted, target, top_folders= 1):
 
-     	@property
-     	def root(self):
+                archive = target.with_name(f"{target.name}.download")
+                self.fetch(wanted, archive)
+                files.remove(target)
+                target.mkdir()
+                options = [f"--strip-components={top_folders}", "--no-same-owner"]
+                with archive.open("rb") as stream:
+                    if stream.read(len(GZIP)) == GZIP:
+                        options.append(f"--use-compress-program={GUNZIP}")
+                try:
+                    process.run("tar", "-xf", archive, "-C", target, *options, timeout=TIMEOUT)
+                except NodeError as error:
+                    raise _unreadable(wanted, target, error) from None
+                archive.unlink()
 
-     		return self.root_mount.removesuffix("/")
+            def ensure_listed(self, wanted, parent):
 
-     	@property
-     	def bucket(self):
-     		return self.root.removeprefix("s3://").partition("/")[0]
+                if self.mirror:
+                    with tempfile.TemporaryDirectory(dir=parent) as folder:
+                        self._in_mirror(replace(wanted, sha256=""), Path(folder, "sums"))
 
-     	@property
-     	def folder(self):
+            def _in_mirror(self, wanted, sums):
 
-     		return self.root.removeprefix("s3://").partition("/")[2]
+                mirror = self.mirror.removesuffix("/")
+                mirrored = replace(wanted, uri=f"{mirror}/{wanted.name}")
+                if wanted.sha256:
+                    return mirrored
+                self._copy(Download("packages.mirrorUri", f"{mirror}/SHA256SUMS"), sums)
+                for words in map(str.split, files.read(sums).splitlines()):
+                    if words[1:] == [wanted.name]:
+                        return replace(mirrored, sha256=words[0])
+                raise NodeError(f"the mirror has no checksum of {wanted.name}")
 
+            def _copy(self, wanted, file):
+                if not self.is_repeated:
+                    log.info("fetching %s", shown(wanted.uri))
+                try:
+                    if wanted.uri.startswith("s3://"):
 
-     @dataclass(frozen=True)
-     class TrinoSettings(StorageSettings):
+                        command = ("aws", "s3", "cp", "--only-show-errors", wanted.uri, file)
+                        copy = partial(process.run, *command, timeout=TIMEOUT, environment=self.aws.environment)
+                        waiting.retry(copy, 15 if self.is_repeated else 150)
+                    else:
+                        process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=TIMEOUT)
+                except NodeError as error:
+                    raise _unreadable(wanted, file.parent, error) from None
 
 
-     	port: int = 0
-     	mode: str = "cluster"
+        def long_list(aws, name, value):
 
-     	distribution: str = ""
-     	release: str = ""
-     	version: int = 0
-     	presto: str = ""
-     	presto_sha256: str = ""
-     	alluxio: str = ""
-     	alluxio_sha256: str = ""
-     	properties: str = ""
-     	properties_secret: str = ""
-     	shared_secret: str = ""
-     	license: str = ""
-     	license_sha256: str = ""
-     	exchange: str = ""
-     	script: str = ""
-     	script_sha256: str = ""
-     	configuration: str = ""
-     	configuration_sha256: str = ""
+            return _upload(aws, name, value.rstrip("|")) if value.startswith("s3://") else value
 
-     	config: str = ""
-     	role_config: str = ""
-     	catalog_management: str = "static"
-     	catalog_secrets: str = ""
-     	catalogs: str = ""
-     	passwords: str = ""
-     	internal_tls: bool = False
 
-     	https_port: int = 0
+        @lru_cache(maxsize=16)
+        def _upload(aws, name, uri):
+            if not UPLOAD.fullmatch(uri):
+                raise NodeError(f"{name}: the name of its object has no checksum")
 
-     	@property
-     	def has_alluxio(self):
+            return Downloads(aws, "", is_repeated=name != "catalogs").text(Download(name, uri, ""), paths.HOME)
 
-     		return self.mode != "embedded"
 
-     	@property
-     	def has_trino_cache(self):
-     		return self.mode != "cluster"
+        def _compare(wanted, file):
+            if wanted.sha256 and sha256(file) != wanted.sha256.lower():
+                raise NodeError(f"{wanted.input}: {wanted.name} has another checksum than {wanted.sha256[:12]}...")
+            upload = UPLOAD.fullmatch(wanted.uri)
+            if upload and not sha256(file, file.stat().st_size.to_bytes(8, "big")).startswith(upload[1]):
+                raise NodeError(f"{wanted.input}: {wanted.name} was changed in the bucket after its upload")
 
-     	@property
-     	def is_tiered(self):
-     		return self.mode == "tiered"
 
-     	@property
-     	def has_live_catalogs(self):
+        def _unreadable(wanted, folder, cause):
+            if files.free_mib(folder) < 64:
+                return NodeError(f"the disk is full: {wanted.name} does not fit; raise ec2.rootVolume.sizeGiB")
+            return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}")
+        EOF
+        cat >starburst_node/system/files.py <<'EOF'
 
-     		return self.catalogs.startswith("arn:")
 
+        from __future__ import annotations
 
-     @dataclass(frozen=True)
-     class CoordinatorSettings(TrinoSettings):
+        import os
+        import pwd
+        import shutil
+        import tempfile
+        from pathlib import Path
 
-     	access_list: str = ""
-     	login: bool = False
+        from starburst_node.system import process
 
-     	rules: bool = False
-     	oidc_issuer: str = ""
-     	oidc_client: str = ""
-     	oidc_principal: str = "sub"
-     	oidc_scopes: str = ""
-     	oidc_userinfo: bool = True
-     	oidc_audiences: str = ""
-     	ldap_url: str = ""
-     	ldap_user: str = ""
-     	ldap_secret: str = ""
-     	ldap_users: str = ""
-     	ldap_filter: str = ""
-     	ldap_groups: str = ""
 
-     	query_log: str = ""
+        def read(path):
 
-     	max_seconds: int = 0
-     	max_gib: int = 0
-     	queues: str = ""
+            try:
+                return path.read_bytes().decode(errors="surrogateescape")
+            except FileNotFoundError:
+                return ""
 
-     	@property
-     	def has_https(self):
-     		return bool(self.access_list)
 
-     	@property
-     	def relays_metrics(self):
+        def tail(path, length):
 
-     		return self.metrics and self.rules
+            try:
+                with path.open("rb") as file:
+                    file.seek(max(0, file.seek(0, os.SEEK_END) - length))
+                    return file.read(length).decode(errors="replace")
+            except FileNotFoundError:
+                return ""
 
-     	@property
-     	def has_relay(self):
-     		return bool(self.relays_metrics or self.oidc_issuer or self.query_log)
 
+        def write(path, text, *, reader= "", executable= False):
 
-     @dataclass(frozen=True)
-     class WorkerSettings(TrinoSettings):
-     	storage: str = "memory"
-     	storage_percent: int = 0
-     	volume: bool = False
 
-     	alluxio_percent: int = 0
-     	preloads: bool = False
 
-     	def share_of_alluxio(self, size):
 
-     		if not self.is_tiered:
-     			return size if self.has_alluxio else 0
-     		default = PRELOAD_ALLUXIO_PERCENT if self.preloads else IDLE_ALLUXIO_PERCENT
-     		return max(1, size * (self.alluxio_percent or default) // 100)
+            path.parent.mkdir(parents=True, exist_ok=True)
+            descriptor, name = tempfile.mkstemp(dir=path.parent, prefix=".")
+            try:
+                with os.fdopen(descriptor, "wb") as file:
+                    file.write(text.encode(errors="surrogateescape"))
+                    if reader:
+                        os.fchown(descriptor, -1, pwd.getpwnam(reader).pw_gid)
+                    os.fchmod(descriptor, (0o755 if executable else 0o644) & (0o770 if reader else 0o777))
+                Path(name).replace(path)
+            finally:
+                Path(name).unlink(missing_ok=True)
 
-     	def share_of_disk(self, free):
 
-     		return free * (self.storage_percent or DEFAULT_DISK_PERCENT) // 100
+        def update(path, text, *, reader):
 
+            if not path.exists() or read(path) != text:
+                write(path, text, reader=reader)
 
-     @dataclass(frozen=True)
-     class MetastoreSettings(StorageSettings):
-     	user: str = ""
-     	database: str = ""
-     	password_secret: str = ""
-     	driver: str = ""
-     	driver_sha256: str = ""
-     	tls: str = ""
 
+        def read_as(user, path):
+            return process.run("cat", path, user=user)
 
-     @dataclass(frozen=True)
-     class SupersetSettings(Settings):
-     	port: int = 0
-     	distribution: str = ""
-     	superset_sha256: str = ""
-     	password_secret: str = ""
 
-     	login_secret: str = ""
-     	https: str = ""
+        def write_as(user, path, text):
 
-     	@property
-     	def is_for_trino(self):
-     		return self.distribution in ("", "trino")
+            process.run("install", "-T", "-m", "600", "/dev/null", path, user=user)
+            process.run("tee", path, stdin=text, user=user)
 
 
-     ROLES: dict[str, type[Settings]] = {
-     	"coordinator": CoordinatorSettings,
-     	"worker": WorkerSettings,
-     	"metastore": MetastoreSettings,
-     	"superset": SupersetSettings,
-     }
+        def remove_as(user, path):
+            process.run("rm", "-rf", path, user=user)
 
-     UNREAD = re.compile(r"session_manager|count|market|(\w+_)?revision")
 
+        def remove(folder):
+            if folder.is_symlink():
+                folder.unlink()
+            elif folder.exists():
+                shutil.rmtree(folder)
 
-     def membership(text):
 
-     	return Membership(*(line.partition("=")[2] for line in text.split("\n")[:3]))
+        def link(path, target):
+            process.run("ln", "-sfn", target, path)
 
 
-     def parse(text):
+        def give(user, *folders):
 
+            for folder in folders:
+                folder.mkdir(parents=True, exist_ok=True)
+            process.run("chown", "-R", user, *folders)
 
 
+        def restrict(reader, folder):
 
-     	kind = ROLES[membership(text).role]
-     	types = {field.name: field.type for field in dataclasses.fields(kind)}
-     	lines = [line.partition("=") for line in text.removesuffix("\n").split("\n")]
-     	names = [name for name, _, _ in lines if not UNREAD.fullmatch(name)]
-     	if sorted(names) != sorted(types) or re.search(r"[\x00-\x09\x0b-\x1f\x7f]", text):
-     		raise NodeError("an input contains a line break or another control character")
-     	return kind(**{name: _typed(name, types[name], value) for name, _, value in lines if name in types})
+            process.run("chown", "-R", f"root:{pwd.getpwnam(reader).pw_gid}", folder)
+            process.run("chmod", "-R", "g=rX,o=", folder)
 
 
-     def _typed(name, kind, value):
-     	if kind == "bool":
-     		return value == "yes"
-     	if kind != "int":
-     		return value
-     	if not re.fullmatch("[0-9]*", value):
-     		raise NodeError(f"the setting {name} is not a number")
-     	return int(value or 0)
-     EOF
-     mkdir starburst_node/system
-     put system/AlluxioRoutes.java <<'EOF'
-     import com.amazonaws.AmazonWebServiceRequest;
-     import com.amazonaws.Request;
-     import com.amazonaws.Response;
-     import com.amazonaws.auth.AWSStaticCredentialsProvider;
-     import com.amazonaws.auth.BasicAWSCredentials;
-     import com.amazonaws.handlers.HandlerContextKey;
-     import com.amazonaws.handlers.RequestHandler2;
-     import com.amazonaws.services.s3.model.CopyObjectRequest;
-     import com.amazonaws.services.s3.model.DeleteObjectsRequest;
-     import com.amazonaws.services.s3.model.ObjectListing;
-     import com.amazonaws.util.SdkHttpUtils;
-     import com.amazonaws.util.json.Jackson;
-     import com.fasterxml.jackson.databind.JsonNode;
-     import java.io.File;
-     import java.io.IOException;
-     import java.io.UncheckedIOException;
-     import java.net.Proxy;
-     import java.net.URI;
-     import java.util.stream.Stream;
+        def free_mib(folder):
+            return shutil.disk_usage(folder).free // 2**20
 
-     /** A request handler for version 1 of the AWS SDK. It sends the locations in s3.json to Alluxio's S3 proxy. */
-     public class AlluxioRoutes extends RequestHandler2 {
-     	private static final File MAPPING = new File("/opt/starburst/presto/etc/s3.json");
-     	private static final HandlerContextKey<URI> ENDPOINT = new HandlerContextKey<>("AlluxioEndpoint");
-     	private static JsonNode mappings;
-     	private static long readAt;
 
-     	// The SDK chooses the credentials after this call, and the endpoint before the next one.
-     	@Override
-     	public AmazonWebServiceRequest beforeExecution(AmazonWebServiceRequest request) {
-     		if (!request.getClass().getName().startsWith("com.amazonaws.services.s3.")) {
-     			return request;
-     		}
-     		String location = "s3://" + bucket(request) + "/" + key(request);
-     		for (JsonNode mapping : mappings()) {
-     			if (mapping.has("prefix") && location.startsWith(mapping.get("prefix").asText())) {
-     				if (isListing(request) && isEmptyInAlluxio(mapping, request)) {
-     					break;
-     				}
-     				var keys = new BasicAWSCredentials(mapping.get("accessKey").asText(), mapping.get("secretKey").asText());
-     				request.setRequestCredentialsProvider(new AWSStaticCredentialsProvider(keys));
-     				request.addHandlerContext(ENDPOINT, URI.create(mapping.get("endpoint").asText()));
-     			}
-     		}
-     		return request;
-     	}
+        def used_bytes(folder):
+            return shutil.disk_usage(folder).used
+        EOF
+  NodeScript6L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/system/gunzip.py <<'EOF'
 
-     	@Override
-     	public void beforeRequest(Request<?> request) {
-     		URI endpoint = request.getOriginalRequest().getHandlerContext(ENDPOINT);
-     		if (endpoint == null) {
-     			return;
-     		}
-     		String bucket = bucket(request.getOriginalRequest());
-     		String path = request.getResourcePath() == null ? "" : request.getResourcePath();
-     		if (request.getEndpoint().getAuthority().startsWith(bucket + ".")) {
-     			request.setResourcePath(bucket + "/" + path);
-     		}
-     		request.setEndpoint(endpoint);
-     	}
 
-     	// Alluxio URL-encodes the keys but not the marker, and the SDK decodes both. The next page would skip files.
-     	@Override
-     	public void afterResponse(Request<?> request, Response<?> response) {
-     		boolean isRouted = request.getOriginalRequest().getHandlerContext(ENDPOINT) != null;
-     		if (isRouted && response.getAwsResponse() instanceof ObjectListing) {
-     			var listing = (ObjectListing) response.getAwsResponse();
-     			var keys = listing.getObjectSummaries().stream().map(summary -> summary.getKey());
-     			Stream.concat(keys, listing.getCommonPrefixes().stream()).max(String::compareTo).ifPresent(listing::setNextMarker);
-     		}
-     	}
+        import gzip
+        import shutil
+        import sys
 
-     	// Alluxio lists a folder as empty if S3 fails. So only S3 may report an empty folder.
-     	private static boolean isEmptyInAlluxio(JsonNode mapping, Object request) {
-     		String query = "?delimiter=%2F&max-keys=1&prefix=" + SdkHttpUtils.urlEncode(key(request), false);
-     		try {
-     			var url = URI.create(mapping.get("endpoint").asText() + "/" + bucket(request) + query).toURL();
-     			var connection = url.openConnection(Proxy.NO_PROXY);
-     			connection.setReadTimeout(60_000);
-     			connection.setRequestProperty("Accept", "application/xml");
-     			connection.setRequestProperty("Authorization", "AWS4-HMAC-SHA256 Credential=presto/");
-     			try (var body = connection.getInputStream()) {
-     				String listing = new String(body.readAllBytes(), "UTF-8");
-     				return !listing.contains("<Contents>") && !listing.contains("<CommonPrefixes>");
-     			}
-     		} catch (IOException error) {
-     			return true;
-     		}
-     	}
+        with gzip.open(sys.stdin.buffer) as archive:
+            shutil.copyfileobj(archive, sys.stdout.buffer, 2**20)
+        EOF
+        cat >starburst_node/system/log.py <<'EOF'
 
-     	private static boolean isListing(Object request) {
-     		return request.getClass().getSimpleName().startsWith("ListObjects");
-     	}
 
-     	private static synchronized JsonNode mappings() {
-     		if (mappings == null || System.nanoTime() - readAt > 1_000_000_000) {
-     			try {
-     				mappings = Jackson.getObjectMapper().readTree(MAPPING).get("mappings");
-     			} catch (IOException error) {
-     				throw new UncheckedIOException(error);
-     			}
-     			readAt = System.nanoTime();
-     		}
-     		return mappings;
-     	}
+        import contextlib
+        import logging
+        import sys
+        import time
+        from pathlib import Path
 
-     	private static String bucket(Object request) {
-     		return get(request, request instanceof CopyObjectRequest ? "DestinationBucketName" : "BucketName");
-     	}
+        from starburst_node.render.log_excerpt import without_credentials
 
-     	private static String key(Object request) {
-     		if (request instanceof DeleteObjectsRequest) {
-     			return ((DeleteObjectsRequest) request).getKeys().stream().map(AlluxioRoutes::key).findFirst().orElse("");
-     		}
-     		return get(request, request instanceof CopyObjectRequest ? "DestinationKey" : isListing(request) ? "Prefix" : "Key");
-     	}
+        log = logging.getLogger("starburst")
 
-     	// The request classes have no common interface.
-     	private static String get(Object request, String property) {
-     		try {
-     			Object value = request.getClass().getMethod("get" + property).invoke(request);
-     			return value == null ? "" : value.toString();
-     		} catch (ReflectiveOperationException absent) {
-     			return "";
-     		}
-     	}
-     }
-     EOF
-     put system/CheckRules.java <<'EOF'
-     import io.trino.plugin.base.security.FileBasedSystemAccessControlRules;
-     import io.trino.plugin.base.util.JsonUtils;
-     import java.nio.file.Path;
+        SHORTEST_SECRET = 5
+        _secrets: set[str] = set()
 
-     /** Prints why Trino refuses a file of access rules, or nothing. */
-     public class CheckRules {
-     	public static void main(String[] arguments) {
-     		try {
-     			JsonUtils.parseJson(Path.of(arguments[0]), FileBasedSystemAccessControlRules.class).getCatalogRules();
-     		} catch (RuntimeException error) {
-     			Throwable cause = error;
-     			while (cause.getCause() != null) {
-     				cause = cause.getCause();
-     			}
-     			String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("no reason");
-     			System.out.println(reason.replaceAll(" \\(class io\\.trino.*", ""));
-     		}
-     	}
-     }
-     EOF
-     put system/__init__.py <<'EOF'
 
-     EOF
-     put system/alluxio.py <<'EOF'
+        def keep_secret(value):
 
+            if len(value) >= SHORTEST_SECRET:
+                _secrets.add(value)
 
-     @future
 
-     import json
-     import time
-     from collections.abc import Iterable
-     from pathlib import Path
-     from urllib.parse import quote
-     from xml.etree import ElementTree
+        def redact(text):
 
-     from @ import paths
-     from @.constants import ALLUXIO_JOURNAL_PORT, CACHE_PORT
-     from @.errors import NodeError
-     from @.facts import CacheCounts
-     from @.render import alluxio, log_excerpt
-     from @.render.catalogs import CACHE
-     from @.system import files, machine, process, web
-     from @.system.log import log
+            for value in sorted(_secrets.copy(), key=len, reverse=True):
+                text = text.replace(value, "***")
+            return without_credentials(text)
 
-     JAVA = 17
-     SHELL = "alluxio.cli.fs.FileSystemShell"
-     ADMIN_SHELL = "alluxio.cli.fsadmin.FileSystemAdminShell"
 
-     NO_CONNECTION = "Timeout waiting for connection from pool\n"
-     WORKER_STARTED = "Alluxio worker started"
+        def start(file):
 
+            logging.raiseExceptions = False
+            log.addHandler(logging.StreamHandler(sys.stdout))
+            with contextlib.suppress(OSError):
+                log.addHandler(logging.FileHandler(file, errors="replace"))
+            form = logging.Formatter("%(asctime)s %(message)s", "%Y-%m-%dT%H:%M:%SZ")
+            form.converter = time.gmtime
+            for handler in log.handlers:
+                handler.setFormatter(form)
+            log.setLevel(logging.INFO)
+        EOF
+        cat >starburst_node/system/login_server.py <<'EOF'
 
-     def command(heap, *arguments):
-     	return alluxio.command(machine.java_home(JAVA), paths.ALLUXIO.glob("assembly/*.jar"), heap, *arguments)
 
+        from __future__ import annotations
 
-     def tool(*arguments, timeout= 300):
-     	try:
+        import http.client
+        import json
+        import ssl
+        from collections.abc import Mapping
+        from contextlib import closing
+        from functools import cache
+        from urllib.parse import urlsplit
 
-     		return process.run(*command(256, "-XX:TieredStopAtLevel=1", *arguments), user="presto", timeout=timeout)
-     	except process.ProcessError as error:
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
 
-     		raise NodeError(log_excerpt.cause(error.output + error.printed) or str(error)) from None
+        TIMEOUT = 10
+        LARGEST_ANSWER = 2**20
+        REQUIRED = ("authorization_endpoint", "token_endpoint", "jwks_uri")
 
 
-     def leader_info(masters):
+        def metadata(issuer):
 
-     	return next(filter(None, (web.answer(f"http://{master}:19999/api/v1/master/info") for master in masters)), "")
+            status, body = ask(f"{issuer.removesuffix('/')}/.well-known/openid-configuration")
+            try:
+                document = {name: value for name, value in json.loads(body).items() if isinstance(value, str)}
+            except (ValueError, AttributeError):
+                document = {}
+            if status != 200 or not all(document.get(name, "").startswith("https://") for name in REQUIRED):
+                raise NodeError(f"the identity provider has no OpenID Connect metadata at this URL (status {status})")
+            if document.get("issuer") != issuer:
+                raise NodeError(f"the identity provider reports the issuer {document.get('issuer')}")
+            return document
 
 
-     def mount_points(masters):
-     	return list(json.loads(leader_info(masters) or "{}").get("mountPoints", []))
+        def ask(url, form= None, headers= None):
+            parts = urlsplit(url)
+            try:
+                with closing(http.client.HTTPSConnection(parts.netloc, timeout=TIMEOUT, context=_context())) as connection:
+                    target = f"{parts.path}?{parts.query}".removesuffix("?")
+                    all_headers = {"Accept": "application/json", **(headers or {})}
+                    connection.request("GET" if form is None else "POST", target, form, all_headers)
+                    answer = connection.getresponse()
+                    return answer.status, answer.read(LARGEST_ANSWER)
+            except ssl.SSLCertVerificationError as error:
+                hint = "see network.trustedCertificatesSecretArn"
+                raise NodeError(f"the certificate of {parts.netloc} is refused ({error.verify_message}): {hint}") from None
+            except (OSError, http.client.HTTPException) as error:
+                raise NodeError(f"{parts.netloc} does not answer: {error}") from None
 
 
-     def workers(masters):
+        @cache
+        def _context():
 
-     	info = leader_info(masters)
-     	return {one["address"]["host"]: one["capacityBytes"] for one in json.loads(info)["workers"]} if info else None
+            context = ssl.create_default_context()
+            if paths.TRUSTED.exists():
+                context.load_verify_locations(paths.TRUSTED)
+            return context
+        EOF
+        cat >starburst_node/system/machine.py <<'EOF'
 
 
-     def exempt_proxy_folder_from_sync():
+        from __future__ import annotations
 
-     	interval = "alluxio.user.file.metadata.sync.interval=1min"
-     	tool(ADMIN_SHELL, "pathConf", "add", "--property", interval, "/.alluxio_s3_api_metadata")
+        from collections.abc import Mapping, Sequence
+        from pathlib import Path
 
+        from starburst_node.errors import NodeError
+        from starburst_node.render import properties, unit
+        from starburst_node.system import files, process, waiting
 
-     def start_load(path):
 
-     	tool(SHELL, "loadMetadata", "-R", "-F", path, timeout=1800)
-     	tool(SHELL, "load", path, "--submit", "--verify")
+        started: list[str] = []
 
 
-     def load_progress(path):
+        def install(*packages):
+            try:
+                waiting.retry(lambda: process.run("dnf", "-y", "-q", "install", *packages, timeout=1800), 150)
+            except NodeError as error:
+                raise NodeError(f"the system packages {' '.join(packages)} cannot be installed: {error}") from None
 
-     	printed = tool(SHELL, "load", path, "--progress", "--format", "JSON")
-     	report = json.loads(next(line for line in printed.splitlines() if line.startswith("{")))
-     	if report["mJobState"] in ("FAILED", "STOPPED"):
-     		raise NodeError(f"Alluxio's load job ended as {report['mJobState']}; see the master's log")
-     	return None if report["mJobState"] == "SUCCEEDED" else int(report.get("mLoadedByteCount", 0))
 
+        def java_package(release):
+            return f"java-{release}-amazon-corretto-headless"
 
-     def stop_load(path):
-     	tool(SHELL, "load", path, "--stop")
 
+        def java_home(release):
+            for java in sorted(Path("/usr/lib/jvm").glob(f"java-{release}-amazon-corretto*/bin/java")):
+                return java.parent.parent
+            raise NodeError(f"Java {release} was not found in /usr/lib/jvm")
 
-     def proxy_answers(port= CACHE_PORT):
 
-     	return web.exchange("127.0.0.1", port, b"GET /alive HTTP/1.0\r\n\r\n", 5) == b"HTTP/"
+        def add_user(name, home):
+            if not process.succeeds("id", name):
+                process.run("useradd", "--system", "--home-dir", home, name)
 
 
-     def master_answers(address):
-     	return web.listens(address, ALLUXIO_JOURNAL_PORT)
+        def memory_mib():
+            return int(Path("/proc/meminfo").read_text().partition("MemTotal:")[2].split()[0]) // 1024
 
 
-     def worker_answers(address):
-     	return bool(web.answer(f"http://{address}:30000/api/v1/worker/info"))
+        def start(
+            service, user, command, environment= None, capability= ""
+        ):
 
+            text = unit.service(service, user, command, environment or {}, capability)
+            files.write(Path(f"/etc/systemd/system/{service}.service"), text)
+            process.run("systemctl", "daemon-reload")
+            restart(service)
+            started.append(service)
 
-     def worker_reaches_s3(log_file= paths.LOGS / "alluxio.log"):
 
-     	end = files.tail(log_file, 2**20)
-     	return end.rfind(NO_CONNECTION) <= end.rfind(WORKER_STARTED)
+        def enable(service):
+            process.run("systemctl", "enable", service)
 
 
-     def cache_counts():
+        def restart(service):
+            process.run("systemctl", "restart", service, timeout=300)
 
-     	worker, proxy = (_counters(port) for port in (30000, CACHE_PORT))
 
-     	info = json.loads(web.request("http://127.0.0.1:30000/api/v1/worker/info", timeout=30))
-     	return CacheCounts(
-     		_named(worker, "Worker.BytesReadCache") | _named(proxy, "Proxy.Client.BytesReadLocal"),
-     		_named(worker, "Worker.BytesReadPerUfs"),
-     		info["capacity"]["used"],
-     	)
+        def kill(service, signal= "KILL"):
+            process.run("systemctl", "kill", "-s", signal, service)
 
 
-     def _counters(port):
-     	answer = json.loads(web.request(f"http://127.0.0.1:{port}/metrics/json/", timeout=30))
-     	return {name: counter["count"] for name, counter in answer["counters"].items()}
+        def runs(service):
+            return process.succeeds("systemctl", "is-active", "-q", service)
 
 
-     def _named(counters, name):
+        def ending(service):
 
-     	return {whole: value for whole, value in counters.items() if whole.startswith(f"{name}.")}
+            names = "--property=ActiveState,NRestarts,ExecMainCode,ExecMainStatus"
+            shown = properties.read(process.run("systemctl", "show", names, service))
+            if shown["ActiveState"] == "active":
+                return "exited" if shown["NRestarts"] != "0" else ""
 
+            return (
+                f"{'exited with status' if shown['ExecMainCode'] == '1' else 'was ended by signal'} {shown['ExecMainStatus']}"
+            )
+        EOF
+        cat >starburst_node/system/metadata.py <<'EOF'
 
-     def decommission(address):
-     	tool(ADMIN_SHELL, "decommissionWorker", "-a", address, "-w", "5min", timeout=420)
 
+        from __future__ import annotations
 
-     def abort_uploads(bucket, older_than, interface= CACHE):
+        import time
 
-     	user = {"Authorization": "AWS4-HMAC-SHA256 Credential=presto/"}
-     	listed = web.request(f"{interface}/{bucket}?uploads", headers=user, timeout=60)
-     	for upload in ElementTree.fromstring(listed).iter("Upload"):
-     		key, number = quote(upload.findtext("Key", "")), quote(upload.findtext("UploadId", ""))
+        from starburst_node.system import web
 
-     		began = time.mktime(time.strptime(upload.findtext("Initiated", "")[:19], "%Y-%m-%dT%H:%M:%S"))
-     		if time.time() - began < older_than:
-     			continue
-     		try:
-     			web.request(f"{interface}/{bucket}/{key}?uploadId={number}", "DELETE", headers=user, timeout=60)
-     			log.info("aborted the abandoned upload of %s", key)
-     		except NodeError as error:
-     			log.info("the abandoned upload of %s stays: %s", key, error)
-     EOF
-  NodeScript5J:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     put system/aws.py <<'EOF'
+        TOKEN_SECONDS = 900
 
 
-     @future
+        class Metadata:
+            def __init__(self, address):
+                self._base = f"http://{address}/latest"
+                self._token = ""
+                self._renew_at = 0.0
 
-     import json
-     from collections.abc import Mapping
-     from dataclasses import dataclass
-     from typing import Any
+            def get(self, path):
+                if time.monotonic() >= self._renew_at:
+                    life = {"X-aws-ec2-metadata-token-ttl-seconds": str(TOKEN_SECONDS)}
+                    self._token = web.request(f"{self._base}/api/token", "PUT", headers=life)
+                    self._renew_at = time.monotonic() + TOKEN_SECONDS / 2
+                return web.request(f"{self._base}/meta-data/{path}", headers={"X-aws-ec2-metadata-token": self._token}).strip()
 
-     from @.constants import DRAIN_HOOK, GENERATION_SUFFIX, LONGEST_TAG
-     from @.errors import NodeError
-     from @.facts import Slot
-     from @.settings import Membership
-     from @.system import process
+            def is_terminating(self):
+                return self.get("autoscaling/target-lifecycle-state") == "Terminated"
 
+            def addresses(self, mac):
+                return self.get(f"network/interfaces/macs/{mac}/local-ipv4s").split()
+        EOF
+        cat >starburst_node/system/network.py <<'EOF'
 
-     @dataclass(frozen=True)
-     class Group:
-     	name: str
-     	resource: str
-     	minimum: int
-     	desired: int
-     	tags: Mapping[str, str]
 
-     	instances: Mapping[str, str]
-     	created: str
-     	is_deleting: bool
+        from __future__ import annotations
 
-     	@property
-     	def generation(self):
-     		number = self.name.rpartition(GENERATION_SUFFIX)[2]
-     		return int(number) if number.isdecimal() else 0
+        import json
+        from dataclasses import dataclass
+        from pathlib import Path
+        from typing import Any
 
+        from starburst_node.system import files, process
 
-     @dataclass(frozen=True)
-     class Aws:
-     	region: str
-     	instance: str
-     	member: Membership
 
-     	@property
-     	def environment(self):
-     		return {
-     			"AWS_DEFAULT_REGION": self.region,
-     			"AWS_RETRY_MODE": "standard",
-     			"AWS_MAX_ATTEMPTS": "10",
+        ROUTE_TABLE = "77"
+        PROXY_TABLE = "78"
 
-     			"AWS_METADATA_SERVICE_TIMEOUT": "5",
-     			"AWS_METADATA_SERVICE_NUM_ATTEMPTS": "5",
-     		}
 
-     	def call(self, service, action, timeout= 300, *options, **request):
+        KEPT = ("protocol", "kernel")
+        NETWORKD = Path("/run/systemd/network")
+        RESET = ("-j", "REJECT", "--reject-with", "tcp-reset")
 
-     		command = ("aws", service, action, "--output", "json", *options, "--cli-input-json", json.dumps(request))
-     		return json.loads(process.run(*command, timeout=timeout, environment=self.environment) or "{}")
 
-     	def groups(self, timeout= 300):
+        @dataclass(frozen=True)
+        class Device:
+            name: str
+            mac: str
 
-     		filters = [{"Name": "tag:aws:cloudformation:stack-name", "Values": [self.member.stack]}]
-     		answer = self.call("autoscaling", "describe-auto-scaling-groups", timeout, Filters=filters)
-     		return [_group(group) for group in answer["AutoScalingGroups"]]
 
-     	def own_group(self, groups= None):
-     		for group in groups or self.groups():
-     			if self.instance in group.instances:
-     				return group
-     		raise NodeError("no group of the stack lists this node")
+        def _show(*arguments):
+            return json.loads(process.run("ip", "-json", *arguments))
 
-     	def slots(self, groups, resource, generation= 0):
 
-     		key = "starburst:green-slots" if generation % 2 else "starburst:slots"
-     		ordered = sorted(groups, key=lambda group: group.generation)
-     		tag = next(
-     			(one.tags.get(key, "") for one in ordered if one.resource == resource and one.generation >= generation), ""
-     		)
-     		ids = tag.split(",")
-     		pairs = [(interface, volume) for interface, volume in zip(ids[::2], ids[1::2]) if interface.startswith("eni-")]
-     		if not pairs:
-     			return []
-     		answer = self.call("ec2", "describe-network-interfaces", NetworkInterfaceIds=[pair[0] for pair in pairs])
-     		found = {interface["NetworkInterfaceId"]: interface for interface in answer["NetworkInterfaces"]}
-     		return [_slot(number, found[interface], volume) for number, (interface, volume) in enumerate(pairs)]
+        def devices():
 
-     	def holder(self, address, slots):
+            return {
+                address["local"]: Device(link["ifname"], link.get("address", ""))
+                for link in _show("address")
+                for address in link.get("addr_info", [])
+                if link["ifname"] != "lo"
+            }
 
-     		filters = [{"Name": "addresses.private-ip-address", "Values": [address]}]
-     		answer = self.call("ec2", "describe-network-interfaces", 30, Filters=filters)
-     		found = {interface["NetworkInterfaceId"] for interface in answer["NetworkInterfaces"]}
-     		return next((slot.interface for slot in slots if slot.interface in found), "")
 
-     	def move_address(self, address, slot):
-     		request = {"NetworkInterfaceId": slot.interface, "PrivateIpAddresses": [address], "AllowReassignment": True}
-     		self.call("ec2", "assign-private-ip-addresses", 60, **request)
+        def add_address(address, device):
 
-     	def attach_interface(self, slot):
-     		self.call(
-     			"ec2",
-     			"attach-network-interface",
-     			InstanceId=self.instance,
-     			DeviceIndex=1,
-     			NetworkInterfaceId=slot.interface,
-     		)
+            through = ("dev", device.name, "table", ROUTE_TABLE)
+            for route in _show("-4", "route", "show", "dev", device.name, "scope", "link")[:1]:
+                process.run("ip", "route", "replace", route["dst"], *through)
+            for route in _show("-4", "route", "show", "default")[:1]:
+                process.run("ip", "route", "replace", "default", "via", route["gateway"], *through)
+            if all(rule.get("table") != ROUTE_TABLE for rule in _show("rule", "show")):
+                process.run("ip", "rule", "add", "from", address, "lookup", ROUTE_TABLE)
+            process.run("ip", "address", "replace", f"{address}/32", "dev", device.name)
 
-     	def attach_volume(self, volume, device):
-     		self.call("ec2", "attach-volume", InstanceId=self.instance, VolumeId=volume, Device=device)
 
-     	def volume_at(self, device):
-     		answer = self.call("ec2", "describe-instances", InstanceIds=[self.instance])
-     		for mapping in answer["Reservations"][0]["Instances"][0].get("BlockDeviceMappings", []):
-     			if mapping["DeviceName"] == device:
-     				return str(mapping["Ebs"]["VolumeId"])
-     		raise NodeError(f"the instance has no volume at {device}")
+        def remove_address(address, device):
+            process.run("ip", "address", "del", f"{address}/32", "dev", device.name)
 
-     	def addresses(self, group):
 
-     		filters = [{"Name": "tag:aws:autoscaling:groupName", "Values": [group]}]
-     		reservations = self.call("ec2", "describe-instances", 60, Filters=filters)["Reservations"]
-     		instances = (instance for reservation in reservations for instance in reservation["Instances"])
-     		return [instance["PrivateIpAddress"] for instance in instances if "PrivateIpAddress" in instance]
+        def keep_lease(device):
 
-     	def delete_group(self, group):
-     		self.call("autoscaling", "delete-auto-scaling-group", 60, AutoScalingGroupName=group, ForceDelete=True)
 
-     	def stack(self):
+            unit = NETWORKD / f"70-{device.name}.network"
+            files.write(Path(f"{unit}.d/keep-lease.conf"), "[Network]\nKeepConfiguration=dhcp\n")
 
-     		[stack] = self.call("cloudformation", "describe-stacks", 30, StackName=self.member.stack)["Stacks"]
-     		outputs = {one["OutputKey"]: one["OutputValue"] for one in stack.get("Outputs", [])}
-     		return stack["StackStatus"], outputs.get("CoordinatorAutoScalingGroupName", "")
+            if unit.exists():
+                process.run("networkctl", "reload")
 
-     	def resource_metadata(self, logical_id):
 
-     		request = {"StackName": self.member.stack, "LogicalResourceId": logical_id}
-     		detail = self.call("cloudformation", "describe-stack-resource", 30, **request)["StackResourceDetail"]
-     		if detail["ResourceStatus"].endswith("_IN_PROGRESS"):
-     			return None
-     		return dict(json.loads(detail.get("Metadata") or "{}") or {})
+        def list_address(address):
 
-     	def tag(self, key, text):
-     		self.tags({key: text})
+            process.run("ip", "address", "add", f"{address}/32", "dev", "lo", "scope", "host")
+            process.run("ip", "route", "flush", "table", "local", "exact", f"{address}/32")
 
-     	def tags(self, texts):
-     		tags = [{"Key": key, "Value": text[:LONGEST_TAG]} for key, text in texts.items()]
-     		self.call("ec2", "create-tags", 30, Resources=[self.instance], Tags=tags)
 
-     	def signal(self, status):
-     		self.call(
-     			"cloudformation",
-     			"signal-resource",
-     			StackName=self.member.stack,
-     			LogicalResourceId=self.member.resource,
-     			UniqueId=self.instance,
-     			Status=status,
-     		)
+        def allow_low_ports():
 
-     	def set_unhealthy(self):
-     		self.call("autoscaling", "set-instance-health", InstanceId=self.instance, HealthStatus="Unhealthy")
+            process.run("sysctl", "-qw", "net.ipv4.ip_unprivileged_port_start=0")
 
-     	def publish_missing_workers(self, group, number):
-     		self._publish(group, {"MissingWorkers": number}, 9, StorageResolution=1)
 
-     	def publish_certificate_days(self, group, days):
-     		self._publish(group, {"CertificateDaysLeft": days}, 30)
+        def reserve_ports(*ports):
 
-     	def publish_lost_records(self, group, number):
-     		self._publish(group, {"LostQueryRecords": number}, 30)
+            setting = "net.ipv4.ip_local_reserved_ports"
+            reserved = [*process.run("sysctl", "-n", setting).split(), *map(str, ports)]
+            process.run("sysctl", "-qw", f"{setting}={','.join(reserved)}")
 
-     	def publish_preloaded_percent(self, group, percent):
-     		self._publish(group, {"PreloadedPercent": percent}, 30, Unit="Percent")
 
-     	def publish_engine_metrics(self, group, values):
-     		self._publish(group, values, 30)
+        def redirect(address, port, destination):
 
-     	def publish_bytes(self, group, values, timestamp):
-     		self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
 
-     	def _publish(self, group, values, timeout, **common):
-     		common["Dimensions"] = [{"Name": "AutoScalingGroupName", "Value": group}]
-     		data = [{"MetricName": name, "Value": value, **common} for name, value in values.items()]
-     		self.call("cloudwatch", "put-metric-data", timeout, Namespace="Starburst", MetricData=data)
 
-     	def hook_metadata(self, group):
-     		answer = self.call(
-     			"autoscaling", "describe-lifecycle-hooks", AutoScalingGroupName=group, LifecycleHookNames=[DRAIN_HOOK]
-     		)
-     		return "".join(hook.get("NotificationMetadata", "") for hook in answer["LifecycleHooks"])
 
-     	def keep_hook_open(self, group):
-     		self._answer_hook("record-lifecycle-action-heartbeat", group)
+            rule = ("-t", "nat", "-d", address, "-p", "tcp", "--dport", str(port), "-j", "DNAT")
+            chains = (("PREROUTING",), ("OUTPUT", "-o", "lo"))
+            added = [_set_rule(*chain, *rule, "--to-destination", destination, exists=True) for chain in chains]
+            return any(added)
 
-     	def complete_hook(self, group):
-     		self._answer_hook("complete-lifecycle-action", group, LifecycleActionResult="CONTINUE")
 
-     	def _answer_hook(self, action, group, **more):
-     		hook = {"AutoScalingGroupName": group, "LifecycleHookName": DRAIN_HOOK, "InstanceId": self.instance}
-     		self.call("autoscaling", action, 60, **hook, **more)
+        def redirect_outgoing(address, destination):
+            process.run("iptables", "-t", "nat", "-A", "OUTPUT", "-d", address, "-j", "DNAT", "--to-destination", destination)
 
 
-     def _group(group):
-     	tags = {tag["Key"]: tag.get("Value", "") for tag in group.get("Tags", [])}
-     	instances = {instance["InstanceId"]: instance["LifecycleState"] for instance in group.get("Instances", [])}
-     	resource = tags.get("aws:cloudformation:logical-id", "")
-     	sizes = (group["MinSize"], group["DesiredCapacity"])
+        def stop_redirecting_outgoing(address, destination):
 
-     	state = (str(group.get("CreatedTime")), "Status" in group)
-     	return Group(group["AutoScalingGroupName"], resource, *sizes, tags, instances, *state)
+            redirected = ("-p", "tcp", "-m", "conntrack", "--ctstate", "DNAT", "--ctorigdst", address)
+            _set_rule("OUTPUT", *redirected, *RESET, exists=True)
+            _set_rule("OUTPUT", "-t", "nat", "-d", address, "-j", "DNAT", "--to-destination", destination, exists=False)
 
 
-     def _slot(number, interface, volume):
-     	others = (one["PrivateIpAddress"] for one in interface.get("PrivateIpAddresses", []) if not one["Primary"])
-     	volume = volume if volume.startswith("vol-") else ""
-     	return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
-     EOF
-     put system/certificates.py <<'EOF'
+        def block(sources):
+            for source in sources:
+                _set_rule("INPUT", "-s", source, "-j", "DROP", exists=True)
 
 
-     @future
+        def unblock(sources):
+            for source in sources:
+                _set_rule("INPUT", "-s", source, "-j", "DROP", exists=False)
 
-     import re
-     import socket
-     import ssl
-     import tempfile
-     import time
-     from pathlib import Path
-     from secrets import token_hex
 
-     from @.errors import NodeError
-     from @.render.pem import normalized
-     from @.system import process
-     from @.system.aws import Aws
+        def _set_rule(*rule, exists):
 
-     CERTIFICATE = re.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
-     KEY = re.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
+            if process.succeeds("iptables", "-C", *rule) == exists:
+                return False
+            process.run("iptables", "-I" if exists else "-D", *rule)
+            return True
 
-     KEY_OF_TRINO = re.compile(r"Exponent: .*\s*\Z|NIST CURVE: P-(256|384|521)")
-     DAY = 24 * 3600
 
+        def keep_replies_local(address):
 
-     def keystore(pem, passphrase= ""):
+            process.run("ip", "route", "replace", "local", "default", "dev", "lo", "table", PROXY_TABLE, *KEPT)
+            process.run("ip", "rule", "add", "from", address, "iif", "lo", "lookup", PROXY_TABLE, *KEPT)
 
-     	pem = normalized(pem)
-     	chain, key = CERTIFICATE.findall(pem), KEY.search(pem)
-     	if not chain:
-     		raise NodeError("it contains no certificate in PEM format")
-     	if not key:
-     		raise NodeError("it contains no private key in PEM format")
-     	try:
-     		plain = _openssl(key[0], "pkey", "-passin", "env:PASSPHRASE", passphrase=passphrase)
-     	except process.ProcessError:
-     		raise NodeError("its private key is damaged or has a passphrase") from None
-     	try:
-     		public_keys = [_openssl(certificate, "x509", "-noout", "-pubkey") for certificate in chain]
-     	except process.ProcessError:
-     		raise NodeError("one of its certificates is damaged") from None
-     	own = _openssl(plain, "pkey", "-pubout")
-     	if own not in public_keys:
-     		raise NodeError("its private key belongs to another certificate")
-     	if not KEY_OF_TRINO.search(_openssl(own, "pkey", "-pubin", "-noout", "-text_pub")):
-     		raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
-     	chain.insert(0, chain.pop(public_keys.index(own)))
-     	return "\n".join([*chain, plain])
 
+        def ignore_new_connections(first_port, last_port, *, ignore= True):
+            _set_rule("INPUT", "-p", "tcp", "--syn", "--dport", f"{first_port}:{last_port}", "-j", "DROP", exists=ignore)
 
-     def flaw(pem, name):
 
-     	begins, ends = _validity(pem)
-     	if ends < time.time():
-     		return f"the certificate expired on {expiry(pem)}"
-     	if begins > time.time():
-     		return "the certificate is not valid yet"
-     	if name and not any(_matches(listed, name.lower().removesuffix(".")) for listed in _names(pem)):
-     		return f"the certificate is not for {name}"
-     	return ""
+        def has_unsent_data(first_port, last_port):
 
+            shown = process.run("ss", "-Htn", f"sport >= :{first_port} and sport <= :{last_port}")
+            return any(int(line.split()[2]) > 1 for line in shown.splitlines())
 
-     def expiry(pem):
-     	return time.strftime("%Y-%m-%d", time.gmtime(_validity(pem)[1]))
 
+        def refuse(port):
 
-     def days_left(pem):
-     	return int(_validity(pem)[1] - time.time()) // DAY
+            process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *RESET)
+        EOF
+        cat >starburst_node/system/probes.py <<'EOF'
 
 
-     def served(port, name):
+        from starburst_node.constants import METASTORE_PORT
+        from starburst_node.system import web
 
-     	context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-     	context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-     	try:
-     		plain = socket.create_connection(("127.0.0.1", port), timeout=10)
-     		with plain, context.wrap_socket(plain, server_hostname=name.removesuffix(".") or None) as connection:
-     			return ssl.DER_cert_to_PEM_cert(connection.getpeercert(binary_form=True) or b"")
-     	except OSError as error:
-     		raise NodeError(f"the port {port} serves no certificate: {error}") from None
 
+        GET_ALL_DATABASES = b"\x80\x01\0\x01\0\0\0\x11get_all_databases\0\0\0\x01\0"
+        LIST_FIELD = b"\x0f\0\0"
+        SUPERSET_PORT = 8088
 
-     def version_in_acm(aws, arn):
 
-     	about = aws.call("acm", "describe-certificate", 60, CertificateArn=arn)["Certificate"]
-     	if about["Status"] != "ISSUED":
-     		raise NodeError(f"the certificate has the status {about['Status']}")
-     	return f"{arn} {about['Serial']}"
+        def metastore_answers():
+            return (web.exchange("127.0.0.1", METASTORE_PORT, GET_ALL_DATABASES, 32) or b"").endswith(LIST_FIELD)
 
 
-     def export(aws, arn):
-     	passphrase = token_hex(32)
-     	with tempfile.TemporaryDirectory() as private:
+        def superset_answers():
+            return "OK" in web.answer(f"http://127.0.0.1:{SUPERSET_PORT}/health")
+        EOF
+        cat >starburst_node/system/process.py <<'EOF'
 
-     		Path(private, "passphrase").write_text(passphrase)
-     		options = ("--passphrase", f"fileb://{private}/passphrase")
-     		answer = aws.call("acm", "export-certificate", 60, *options, CertificateArn=arn)
-     	return keystore(
-     		"\n".join(answer.get(part, "") for part in ("Certificate", "CertificateChain", "PrivateKey")), passphrase
-     	)
 
+        from __future__ import annotations
 
-     def _validity(pem):
-     	dates = dict(line.split("=") for line in _openssl(pem, "x509", "-noout", "-dates").splitlines())
-     	return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
+        import contextlib
+        import os
+        import signal
+        import subprocess
+        from collections.abc import Iterator, Mapping
+        from pathlib import Path
+        from typing import IO
 
+        from starburst_node.errors import NodeError
 
-     def _names(pem):
 
-     	return re.findall(r"DNS:([^,\s]+)", _openssl(pem, "x509", "-noout", "-ext", "subjectAltName"))
+        class ProcessError(NodeError):
 
 
-     def _matches(listed, name):
-     	return listed.lower() in (name, f"*.{name.partition('.')[2]}")
+            def __init__(self, program, status, output, printed= ""):
+                super().__init__(output.strip().rpartition("\n")[2] or f"{program} ended with status {status}")
+                self.status = status
 
+                self.output = output
+                self.printed = printed
 
-     def _openssl(stdin, *arguments, passphrase= ""):
-     	return process.run("openssl", *arguments, stdin=stdin, environment={"PASSPHRASE": passphrase})
-     EOF
-     put system/disks.py <<'EOF'
 
+        def run(
+            *command,
+            timeout= 120,
+            stdin= "",
+            user= "",
+            environment= None,
+            output= None,
+        ):
 
-     @future
+            program = Path(command[0]).name
+            with subprocess.Popen(
+                ["runuser", "-u", user, "--", *command] if user else command,
+                stdin=subprocess.PIPE,
+                stdout=output or subprocess.PIPE,
+                stderr=output or subprocess.PIPE,
+                env={**os.environ, **(environment or {})},
+                encoding="utf-8",
+                errors="replace",
+                start_new_session=True,
+            ) as child:
+                try:
+                    printed, errors = child.communicate(stdin, timeout)
+                except subprocess.TimeoutExpired:
+                    os.killpg(child.pid, signal.SIGKILL)
+                    raise NodeError(f"{program} did not end within {timeout:g} seconds") from None
+            if child.returncode:
+                raise ProcessError(program, child.returncode, errors or "", printed or "")
+            return printed or ""
 
-     from pathlib import Path
 
-     from @.errors import NodeError
-     from @.system import machine, process, waiting
+        @contextlib.contextmanager
+        def pipe_to(file):
 
-     BY_ID = Path("/dev/disk/by-id")
-     STRIPED = Path("/dev/md0")
+            tee = subprocess.Popen(["tee", "-a", file], stdin=subprocess.PIPE, text=True)
+            try:
+                yield tee.stdin
+            finally:
 
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    tee.communicate(timeout=2)
 
-     def mount_volume(volume, attached_as, folder):
 
-     	names = [BY_ID / f"nvme-Amazon_Elastic_Block_Store_{volume.replace('-', '')}", Path(f"/dev/xvd{attached_as[-1]}")]
-     	device = waiting.until(lambda: next(filter(Path.exists, names), None), 60, f"the disk {names[0]} does not appear")
-     	mount(device, folder)
+        def succeeds(*command):
+            try:
+                run(*command)
+            except ProcessError:
+                return False
+            return True
+        EOF
+        cat >starburst_node/system/rules_check.py <<'EOF'
 
 
-     def instance_store():
-     	return sorted({link.resolve() for link in BY_ID.glob("nvme-Amazon_EC2_NVMe_Instance_Storage_AWS*")})
+        import tempfile
+        from pathlib import Path
 
+        from starburst_node import paths
+        from starburst_node.engines.base import Engine
+        from starburst_node.errors import NodeError
+        from starburst_node.system import files, machine, process
 
-     def stripe(devices):
+        PROGRAM = Path(__file__).with_name("CheckRules.java")
 
-     	machine.install("mdadm")
-     	process.run("mdadm", "--create", STRIPED, "--run", "--level=0", f"--raid-devices={len(devices)}", *devices)
-     	return STRIPED
 
+        def refusal(engine, rules, parent):
 
-     def mount(device, folder):
+            java = (machine.java_home(engine.java) / "bin/java", "-Xmx256m")
+            with tempfile.TemporaryDirectory(dir=parent) as folder:
+                Path(folder).chmod(0o711)
+                file = Path(folder, "rules.json")
+                files.write(file, rules, reader="presto")
+                try:
+                    return process.run(*java, "-cp", f"{paths.TRINO}/lib/*", PROGRAM, file, user="presto").strip()
+                except process.ProcessError as error:
+                    raise NodeError(f"the rules cannot be checked: {error}") from None
+        EOF
+        cat >starburst_node/system/s3.py <<'EOF'
 
-     	try:
-     		if not process.succeeds("blkid", device):
-     			process.run("mkfs", "-t", "xfs", "-q", device, timeout=1800)
-     		_mount(folder, str(device))
-     	except NodeError as error:
-     		raise NodeError(f"the disk {device} cannot be mounted: {error}") from None
 
+        from __future__ import annotations
 
-     def mount_memory(size_mib, folder):
-     	_mount(folder, "-t", "tmpfs", "-o", f"size={size_mib}M", "tmpfs")
+        import json
+        from typing import NamedTuple
 
+        from starburst_node.facts import S3Secrets
+        from starburst_node.settings import StorageSettings
+        from starburst_node.system import process
+        from starburst_node.system.aws import Aws
 
-     def _mount(folder, *source):
-     	folder.mkdir(parents=True, exist_ok=True)
-     	if not process.succeeds("mountpoint", "-q", folder):
-     		process.run("mount", *source, folder)
-     EOF
-     put system/downloads.py <<'EOF'
 
+        class S3File(NamedTuple):
+            key: str
+            size: int
+            modified: str
 
-     @future
 
-     import hashlib
-     import re
-     import shlex
-     import sys
-     import tempfile
-     from dataclasses import dataclass, replace
-     from functools import lru_cache, partial
-     from pathlib import Path
+        def run(aws, settings, keys, timeout, *arguments):
+            environment = aws.environment
+            if keys.access_key:
+                environment |= {"AWS_ACCESS_KEY_ID": keys.access_key, "AWS_SECRET_ACCESS_KEY": keys.secret_key}
+            endpoint = ["--endpoint-url", settings.s3_endpoint] if settings.s3_endpoint else []
+            return process.run("aws", *arguments, *endpoint, timeout=timeout, environment=environment)
 
-     from @ import paths
-     from @.constants import UPLOAD_DIGEST_LENGTH
-     from @.errors import NodeError
-     from @.facts import Download
-     from @.render.text import tidy
-     from @.system import files, process, waiting
-     from @.system.aws import Aws
-     from @.system.log import log
 
+        def list_folder(aws, settings, keys, folder, limit):
 
-     TIMEOUT = 3600
+            request = json.dumps({"Bucket": settings.bucket, "Prefix": f"{settings.folder}/{folder}/".removeprefix("/")})
+            options = (f"--max-items={limit}", "--query=Contents[].[Key,Size,LastModified]", "--output=json")
+            printed = run(aws, settings, keys, 600, "s3api", "list-objects-v2", "--cli-input-json", request, *options)
+            return [S3File(*row) for row in json.loads(printed or "null") or []]
+        EOF
+        cat >starburst_node/system/sealed.py <<'EOF'
 
-     UPLOAD = re.compile(rf"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{{{UPLOAD_DIGEST_LENGTH}}})\.(?:zip|sh|json|txt)")
-     GZIP = b"\x1f\x8b"
-     GUNZIP = shlex.join([sys.executable, "-I", str(Path(__file__).with_name("gunzip.py"))])
 
-     CURL = ("curl", "-sSfL", "--connect-timeout", "20", "--speed-time", "60", "--retry", "6", "--retry-all-errors")
+        from pathlib import Path
 
+        from starburst_node.system import files, process
 
-     def shown(uri):
+        CIPHER = ("openssl", "enc", "-aes-256-cbc", "-pbkdf2", "-base64", "-pass", "env:KEY")
 
-     	return re.sub("://[^/]*@", "://", uri).partition("?")[0]
 
+        def write(path, text, key):
+            files.write(path, process.run(*CIPHER, stdin=text, environment={"KEY": key}), reader="root")
 
-     def sha256(file, before= b""):
-     	digest = hashlib.sha256(before)
-     	with file.open("rb") as stream:
-     		while block := stream.read(2**20):
-     			digest.update(block)
-     	return digest.hexdigest()
 
+        def read(path, key):
 
-     @dataclass(frozen=True)
-     class Downloads:
-     	aws: Aws
-     	mirror: str
+            try:
+                text = process.run(*CIPHER, "-d", stdin=files.read(path), environment={"KEY": key})
+            except process.ProcessError:
+                return ""
+            return text if text.isascii() else ""
+        EOF
+        cat >starburst_node/system/secrets.py <<'EOF'
 
-     	is_repeated: bool = False
 
-     	def fetch(self, wanted, target):
+        from __future__ import annotations
 
+        import base64
+        import contextlib
+        import json
+        import re
+        from collections.abc import Iterable
+        from concurrent.futures import ThreadPoolExecutor
 
-     		with tempfile.TemporaryDirectory(dir=target.parent) as folder:
-     			file = Path(folder, "download")
-     			if self.mirror and not wanted.uri.startswith("s3://"):
-     				wanted = self._in_mirror(wanted, Path(folder, "sums"))
-     			self._copy(wanted, file)
-     			_compare(wanted, file)
-     			file.replace(target)
+        from starburst_node.constants import POLLED_SECRETS
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import S3Secrets
+        from starburst_node.settings import StorageSettings
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.log import keep_secret
 
-     	def text(self, wanted, parent):
 
-     		with tempfile.TemporaryDirectory(dir=parent) as folder:
-     			self.fetch(wanted, Path(folder, "file"))
-     			return tidy(Path(folder, "file").read_bytes())
+        ARN_PARTS = 7
 
-     	def unpack(self, wanted, target, top_folders= 1):
+        LARGEST_BATCH = 20
+        MOST_PREFIXES = 10
 
-     		archive = target.with_name(f"{target.name}.download")
-     		self.fetch(wanted, archive)
-     		files.remove(target)
-     		target.mkdir()
-     		options = [f"--strip-components={top_folders}", "--no-same-owner"]
-     		with archive.open("rb") as stream:
-     			if stream.read(len(GZIP)) == GZIP:
-     				options.append(f"--use-compress-program={GUNZIP}")
-     		try:
-     			process.run("tar", "-xf", archive, "-C", target, *options, timeout=TIMEOUT)
-     		except NodeError as error:
-     			raise _unreadable(wanted, target, error) from None
-     		archive.unlink()
 
-     	def ensure_listed(self, wanted, parent):
+        class GoneError(NodeError):
+            ''
 
-     		if self.mirror:
-     			with tempfile.TemporaryDirectory(dir=parent) as folder:
-     				self._in_mirror(replace(wanted, sha256=""), Path(folder, "sums"))
 
-     	def _in_mirror(self, wanted, sums):
+        def read(aws, reference, default_key= ""):
 
-     		mirror = self.mirror.removesuffix("/")
-     		mirrored = replace(wanted, uri=f"{mirror}/{wanted.name}")
-     		if wanted.sha256:
-     			return mirrored
-     		self._copy(Download("packages.mirrorUri", f"{mirror}/SHA256SUMS"), sums)
-     		for words in map(str.split, files.read(sums).splitlines()):
-     			if words[1:] == [wanted.name]:
-     				return replace(mirrored, sha256=words[0])
-     		raise NodeError(f"the mirror has no checksum of {wanted.name}")
 
-     	def _copy(self, wanted, file):
-     		if not self.is_repeated:
-     			log.info("fetching %s", shown(wanted.uri))
-     		try:
-     			if wanted.uri.startswith("s3://"):
 
-     				command = ("aws", "s3", "cp", "--only-show-errors", wanted.uri, file)
-     				copy = partial(process.run, *command, timeout=TIMEOUT, environment=self.aws.environment)
-     				waiting.retry(copy, 15 if self.is_repeated else 150)
-     			else:
-     				process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=TIMEOUT)
-     		except NodeError as error:
-     			raise _unreadable(wanted, file.parent, error) from None
 
 
-     def long_list(aws, name, value):
+            value = _value(read_list(aws, reference), _key(reference), default_key)
 
-     	return _upload(aws, name, value.rstrip("|")) if value.startswith("s3://") else value
+            for part in (value, *re.findall(r'(?m)(?<=": ")[^"]+|(?<=":")[^"]+|(?<==)[^,\n]+|^.+', value)):
+                keep_secret(part)
+            return value
 
 
-     @lru_cache(maxsize=16)
-     def _upload(aws, name, uri):
-     	if not UPLOAD.fullmatch(uri):
-     		raise NodeError(f"{name}: the name of its object has no checksum")
+        def read_list(aws, reference):
 
-     	return Downloads(aws, "", is_repeated=name != "catalogs").text(Download(name, uri, ""), paths.HOME)
+            if not reference:
+                return ""
+            parts = reference.split(":")
+            _, stage, version, *_ = [*parts[ARN_PARTS:], "", "", ""]
+            request = {"SecretId": ":".join(parts[:ARN_PARTS]), "VersionStage": stage, "VersionId": version}
+            answer = aws.call(
+                "secretsmanager", "get-secret-value", 300, **{name: text for name, text in request.items() if text}
+            )
+            return _text(answer).rstrip("\n")
 
 
-     def _compare(wanted, file):
-     	if wanted.sha256 and sha256(file) != wanted.sha256.lower():
-     		raise NodeError(f"{wanted.input}: {wanted.name} has another checksum than {wanted.sha256[:12]}...")
-     	upload = UPLOAD.fullmatch(wanted.uri)
-     	if upload and not sha256(file, file.stat().st_size.to_bytes(8, "big")).startswith(upload[1]):
-     		raise NodeError(f"{wanted.input}: {wanted.name} was changed in the bucket after its upload")
+        def _text(secret):
 
+            return secret.get("SecretString") or base64.b64decode(secret.get("SecretBinary", "")).decode(errors="replace")
 
-     def _unreadable(wanted, folder, cause):
-     	if files.free_mib(folder) < 64:
-     		return NodeError(f"the disk is full: {wanted.name} does not fit; raise ec2.rootVolume.sizeGiB")
-     	return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}")
-     EOF
-     put system/files.py <<'EOF'
 
+        def reason(error):
 
-     @future
+            code = re.search(r"\((\w+)\) when calling", str(error))
+            return f"its secret cannot be read: {code[1] if code else error}"
 
-     import os
-     import pwd
-     import shutil
-     import tempfile
-     from pathlib import Path
 
-     from @.system import process
+        class Batch:
 
 
-     def read(path):
+            def __init__(self, aws, references= ()):
+                self._aws = aws
+                self._texts: dict[str, str] = {}
+                self._errors: dict[str, str] = {}
 
-     	try:
-     		return path.read_bytes().decode(errors="surrogateescape")
-     	except FileNotFoundError:
-     		return ""
+                self._versions: dict[str, str] = {}
+                self.refresh(references)
 
+            def refresh(self, references):
 
-     def tail(path, length):
+                arns = {_arn(reference) for reference in references if reference}
+                self._versions = {arn: version for arn, version in self._versions.items() if arn in arns}
+                listed = self._list_versions() if len(self._versions) > POLLED_SECRETS else {}
+                unknown = [arn for arn in self._versions if arn not in listed]
+                changed = [arn for arn, version in self._versions.items() if version != listed.get(arn, version)]
+                due = [*sorted(arns - self._versions.keys()), *changed, *unknown[:POLLED_SECRETS]]
+                for arn in due:
+                    for known in (self._texts, self._errors, self._versions):
+                        known.pop(arn, None)
+                    self._versions[arn] = ""
+                with ThreadPoolExecutor(4) as pool:
+                    starts = range(0, len(due) if len(arns) > 1 else 0, LARGEST_BATCH)
+                    list(pool.map(self._read_batch, (due[at : at + LARGEST_BATCH] for at in starts)))
 
-     	try:
-     		with path.open("rb") as file:
-     			file.seek(max(0, file.seek(0, os.SEEK_END) - length))
-     			return file.read(length).decode(errors="replace")
-     	except FileNotFoundError:
-     		return ""
+            def _list_versions(self):
 
+                names = [arn.rpartition(":")[2].rpartition("-")[0] for arn in self._versions]
 
-     def write(path, text, *, reader= "", executable= False):
+                choices = ({name[:length] for name in names} for length in range(64, 0, -1))
+                filters = [{"Key": "name", "Values": sorted(one)} for one in choices if len(one) <= MOST_PREFIXES and all(one)]
+                with contextlib.suppress(NodeError):
+                    options = ("--page-size=100", f"--max-items={len(names) // 100 * 100 + 100}")
+                    answer = self._aws.call("secretsmanager", "list-secrets", 60, *options, Filters=filters[:1])
+                    return {
+                        one["ARN"]: version
+                        for one in answer.get("SecretList", [])
+                        for version, stages in one.get("SecretVersionsToStages", {}).items()
+                        if "AWSCURRENT" in stages
+                    }
+                return {}
 
+            def _read_batch(self, arns):
 
+                with contextlib.suppress(NodeError):
+                    answer = self._aws.call("secretsmanager", "batch-get-secret-value", 60, SecretIdList=arns)
+                    for one in answer.get("SecretValues", []):
+                        self._texts[one["ARN"]], self._versions[one["ARN"]] = _text(one).rstrip("\n"), one.get("VersionId", "")
+                    for one in answer.get("Errors", []):
+                        self._errors[one["SecretId"]] = f"({one['ErrorCode']}) when calling: {one.get('Message')}"
 
+            def text(self, reference):
 
-     	path.parent.mkdir(parents=True, exist_ok=True)
-     	descriptor, name = tempfile.mkstemp(dir=path.parent, prefix=".")
-     	try:
-     		with os.fdopen(descriptor, "wb") as file:
-     			file.write(text.encode(errors="surrogateescape"))
-     			if reader:
-     				os.fchown(descriptor, -1, pwd.getpwnam(reader).pw_gid)
-     			os.fchmod(descriptor, (0o755 if executable else 0o644) & (0o770 if reader else 0o777))
-     		Path(name).replace(path)
-     	finally:
-     		Path(name).unlink(missing_ok=True)
+                arn = _arn(reference)
+                if "".join(reference.split(":")[ARN_PARTS + 1 :]) not in ("", "AWSCURRENT"):
+                    return read_list(self._aws, reference)
+                if arn in self._errors:
+                    raise NodeError(self._errors[arn])
+                if arn not in self._texts:
+                    self._texts[arn] = read_list(self._aws, arn)
+                return self._texts[arn]
 
+            def database_password(self, reference):
+                value = _value(self.text(reference), _key(reference), "password")
+                keep_secret(value)
+                return value
 
-     def update(path, text, *, reader):
+            def read(self, reference, default_key= ""):
 
-     	if not path.exists() or read(path) != text:
-     		write(path, text, reader=reader)
+                try:
+                    text = self.text(reference)
+                except NodeError as error:
+                    if re.search("ResourceNotFoundException|marked for deletion", str(error)):
+                        raise GoneError("its secret does not exist") from None
+                    raise NodeError(reason(error)) from None
+                value = _value(text, _key(reference) or (default_key if _members(text) is not None else ""), "")
+                if not value:
+                    raise GoneError("its secret is empty")
+                keep_secret(value)
+                return value
 
 
-     def read_as(user, path):
-     	return process.run("cat", path, user=user)
+        def _arn(reference):
+            return ":".join(reference.split(":")[:ARN_PARTS])
 
 
-     def write_as(user, path, text):
+        def _key(reference):
+            return "".join(reference.split(":")[ARN_PARTS : ARN_PARTS + 1])
 
-     	process.run("install", "-T", "-m", "600", "/dev/null", path, user=user)
-     	process.run("tee", path, stdin=text, user=user)
 
+        def _members(text):
+            with contextlib.suppress(ValueError):
+                if isinstance(members := json.loads(text), dict):
+                    return members
+            return None
 
-     def remove_as(user, path):
-     	process.run("rm", "-rf", path, user=user)
 
+        def _value(text, key, default_key):
+            members = _members(text) or {}
+            if not key and default_key not in members:
+                return text
+            value = members.get(key or default_key)
+            if value is None or value is False:
+                raise GoneError(f"the secret has no key {key or default_key}")
+            return value if isinstance(value, str) else json.dumps(value)
 
-     def remove(folder):
-     	if folder.is_symlink():
-     		folder.unlink()
-     	elif folder.exists():
-     		shutil.rmtree(folder)
 
+        def of_s3(aws, settings):
 
-     def link(path, target):
-     	process.run("ln", "-sfn", target, path)
+            access_key, secret_key, properties, *_ = [*read(aws, settings.node_secrets).split("\n"), "", ""]
+            return S3Secrets(
+                read(aws, settings.s3_access_key_secret) or access_key.strip(),
+                read(aws, settings.s3_secret_key_secret) or secret_key.strip(),
+                properties.strip(),
+            )
+        EOF
+  NodeScript6M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/system/trino.py <<'EOF'
 
 
-     def give(user, *folders):
 
-     	for folder in folders:
-     		folder.mkdir(parents=True, exist_ok=True)
-     	process.run("chown", "-R", user, *folders)
 
 
-     def restrict(reader, folder):
+        from __future__ import annotations
 
-     	process.run("chown", "-R", f"root:{pwd.getpwnam(reader).pw_gid}", folder)
-     	process.run("chmod", "-R", "g=rX,o=", folder)
+        import base64
+        import contextlib
+        import hmac
+        import json
+        import re
+        import time
+        from collections.abc import Generator
+        from dataclasses import dataclass, field
+        from functools import partial
+        from typing import Any
+        from urllib.parse import quote
 
+        from starburst_node.constants import NODE_USER
+        from starburst_node.decide.scaling import Work
+        from starburst_node.engines.base import Engine
+        from starburst_node.errors import NodeError
+        from starburst_node.render import login
+        from starburst_node.system import waiting, web
 
-     def free_mib(folder):
-     	return shutil.disk_usage(folder).free // 2**20
+        LOCAL = "127.0.0.1"
+        ENDED = ("FINISHED", "FAILED", "CANCELED", "ABORTED")
+        COUNTER = "trino_execution_name_QueryManager_{}Queries"
+        PRESTODB_CACHE_BEAN = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
+        SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86400}
+        SAMPLED_WORKERS = 5
+        STATEMENT_SECONDS = 60
 
+        NO_ANSWER = (NodeError, ValueError, LookupError, TypeError, AttributeError)
 
-     def used_bytes(folder):
-     	return shutil.disk_usage(folder).used
-     EOF
-     put system/gunzip.py <<'EOF'
 
+        @dataclass(frozen=True)
+        class Counts:
+            submitted: int
+            running: int
 
-     import gzip
-     import shutil
-     import sys
 
-     with gzip.open(sys.stdin.buffer) as archive:
-     	shutil.copyfileobj(archive, sys.stdout.buffer, 2**20)
-     EOF
-     put system/log.py <<'EOF'
+        @dataclass(frozen=True)
+        class Trino:
+            engine: Engine
+            instance: str
+            address: str
+            port: int
+            shared_secret: str = field(repr=False)
+            https_port: int = 0
+            internal_tls: bool = False
+            has_login: bool = False
 
+            def answers(self, host= LOCAL, timeout= 5):
+                return '"starting":false' in web.answer(f"http://{host}:{self.port}/v1/info", timeout)
 
-     import contextlib
-     import logging
-     import sys
-     import time
-     from pathlib import Path
+            def is_ready(self):
 
-     from @.render.log_excerpt import without_credentials
+                if self.has_login and self.engine.distribution == "prestodb":
+                    url, headers = self._client(NODE_USER, LOCAL)
+                    try:
+                        web.request(f"{url}/v1/info", headers=headers)
+                    except NodeError:
+                        return False
+                return self.answers()
 
-     log = logging.getLogger("starburst")
+            def workers(self, coordinator):
 
-     SHORTEST_SECRET = 5
-     _secrets: set[str] = set()
+                listed = self._internal(coordinator, self.engine.workers_path())
+                return sorted(set(_addresses(listed)) - {coordinator})
 
+            def counts(self, coordinator= ""):
+                host = coordinator or self.address
+                if self.engine.hides_queries:
+                    with contextlib.suppress(NodeError, KeyError):
+                        return self._counters(host)
 
-     def keep_secret(value):
+                queries = self._list(host, "query")
+                submitted = int(max(query["queryId"] for query in queries).split("_")[2]) + 1 if queries else 0
+                return Counts(submitted, len(_running(queries)))
 
-     	if len(value) >= SHORTEST_SECRET:
-     		_secrets.add(value)
+            def oldest_query(self, coordinator):
 
+                before = self._counters(coordinator) if self.engine.hides_queries else None
+                queries = _running(self._list(coordinator, "query"))
+                at_most = before.running + self._counters(coordinator).submitted - before.submitted if before else 0
+                ages = [_seconds(query["queryStats"]["elapsedTime"]) for query in queries]
+                return max(ages, default=0) if len(ages) >= at_most else None
 
-     def redact(text):
+            def queries_of_tasks(self):
 
-     	for value in sorted(_secrets.copy(), key=len, reverse=True):
-     		text = text.replace(value, "***")
-     	return without_credentials(text)
+                tasks = self._list(self.address, "task?summarize")
+                return _queries_of(_running(tasks)), _queries_of(tasks)
 
+            def introduce_workers(self, standby):
 
-     def start(file):
+                if not self.engine.supports("announce"):
+                    return self._copy_announcements(standby)
+                for worker in self._list(self.address, "announce"):
+                    if _addresses(worker) != [self.address]:
+                        headers = {**self._member(), "Content-Type": "text/plain"}
+                        web.request(f"{self._url(standby)}/v1/announce", "POST", worker, headers)
+                return None
 
-     	logging.raiseExceptions = False
-     	log.addHandler(logging.StreamHandler(sys.stdout))
-     	with contextlib.suppress(OSError):
-     		log.addHandler(logging.FileHandler(file, errors="replace"))
-     	form = logging.Formatter("%(asctime)s %(message)s", "%Y-%m-%dT%H:%M:%SZ")
-     	form.converter = time.gmtime
-     	for handler in log.handlers:
-     		handler.setFormatter(form)
-     	log.setLevel(logging.INFO)
-     EOF
-     put system/login_server.py <<'EOF'
+            def _copy_announcements(self, standby):
 
+                known = self._list(self.address, "service")
+                for service in known["services"]:
+                    if service["properties"].get("coordinator") == "false":
+                        body = {"environment": known["environment"], "pool": service["pool"], "location": service["location"]}
+                        body["services"] = [{name: service[name] for name in ("id", "type", "properties")}]
+                        url = f"{self._url(standby)}/v1/announcement/{quote(service['nodeId'], safe='')}"
+                        web.request(url, "PUT", json.dumps(body), {**self._member(), "Content-Type": "application/json"})
 
-     @future
+            def work(self, running):
 
-     import http.client
-     import json
-     import ssl
-     from collections.abc import Mapping
-     from contextlib import closing
-     from functools import cache
-     from urllib.parse import urlsplit
+                queries = _running(self._list(self.address, "query"))
+                if len(queries) >= running or not self.engine.hides_queries:
+                    return {query["queryId"]: _work(query["queryStats"]) for query in queries}, 1
+                workers = self.workers(self.address)
+                calls = [
+                    waiting.in_background(partial(self._list, worker, "task?summarize")) for worker in workers[:SAMPLED_WORKERS]
+                ]
+                lists = [tasks.result() for tasks in calls if not tasks.exception()]
+                work = {_task_id(task): _work(task["stats"]) for tasks in lists for task in _running(tasks)}
+                return work, len(workers) / max(1, len(lists))
 
-     from @ import paths
-     from @.errors import NodeError
+            def metrics(self):
+                return self._internal(self.address, "/metrics")
 
-     TIMEOUT = 10
-     LARGEST_ANSWER = 2**20
-     REQUIRED = ("authorization_endpoint", "token_endpoint", "jwks_uri")
+            def cache_bytes(self, source):
 
+                if self.engine.distribution == "prestodb":
 
-     def metadata(issuer):
+                    with contextlib.suppress(NodeError):
+                        return {source: self.mbean(PRESTODB_CACHE_BEAN.format(source))["Count"]}
+                    return {}
+                pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
+                found = re.findall(pattern, self.metrics(), re.MULTILINE)
+                return {name: int(float(value)) for name, value in found}
 
-     	status, body = ask(f"{issuer.removesuffix('/')}/.well-known/openid-configuration")
-     	try:
-     		document = {name: value for name, value in json.loads(body).items() if isinstance(value, str)}
-     	except (ValueError, AttributeError):
-     		document = {}
-     	if status != 200 or not all(document.get(name, "").startswith("https://") for name in REQUIRED):
-     		raise NodeError(f"the identity provider has no OpenID Connect metadata at this URL (status {status})")
-     	if document.get("issuer") != issuer:
-     		raise NodeError(f"the identity provider reports the issuer {document.get('issuer')}")
-     	return document
+            def shut_down(self, user):
+                headers = {"Content-Type": "application/json", f"{self.engine.header}-User": user}
+                web.request(f"http://{LOCAL}:{self.port}/v1/info/state", "PUT", '"SHUTTING_DOWN"', headers, 10)
 
+            def execute(self, user, statement, host= LOCAL):
 
-     def ask(url, form= None, headers= None):
-     	parts = urlsplit(url)
-     	try:
-     		with closing(http.client.HTTPSConnection(parts.netloc, timeout=TIMEOUT, context=_context())) as connection:
-     			target = f"{parts.path}?{parts.query}".removesuffix("?")
-     			all_headers = {"Accept": "application/json", **(headers or {})}
-     			connection.request("GET" if form is None else "POST", target, form, all_headers)
-     			answer = connection.getresponse()
-     			return answer.status, answer.read(LARGEST_ANSWER)
-     	except ssl.SSLCertVerificationError as error:
-     		hint = "see network.trustedCertificatesSecretArn"
-     		raise NodeError(f"the certificate of {parts.netloc} is refused ({error.verify_message}): {hint}") from None
-     	except (OSError, http.client.HTTPException) as error:
-     		raise NodeError(f"{parts.netloc} does not answer: {error}") from None
+                deadline = time.monotonic() + STATEMENT_SECONDS
+                with contextlib.closing(self.responses(user, statement, host)) as responses:
+                    for response in responses:
+                        if "error" in response:
+                            return str(response["error"].get("message", "failed"))
+                        if "nextUri" in response and time.monotonic() > deadline:
+                            return "no answer within a minute"
+                return ""
 
+            def responses(self, user, statement, host= LOCAL):
 
-     @cache
-     def _context():
+                url, headers = self._client(user, host)
+                ask = partial(web.request, headers=headers, timeout=99)
+                began = time.monotonic()
+                response = json.loads(ask(f"{url}/v1/statement", "POST", statement))
+                while "nextUri" in response and "error" not in response:
+                    try:
+                        yield response
+                    except GeneratorExit:
+                        ask(response["nextUri"], "DELETE")
+                        raise
+                    time.sleep(min(1, (time.monotonic() - began) / 20))
+                    response = json.loads(ask(response["nextUri"]))
+                yield response
 
-     	context = ssl.create_default_context()
-     	if paths.TRUSTED.exists():
-     		context.load_verify_locations(paths.TRUSTED)
-     	return context
-     EOF
-     put system/machine.py <<'EOF'
+            def mbean(self, name, host= LOCAL):
 
+                return {one["name"]: one.get("value") for one in self._list(host, f"jmx/mbean/{name}")["attributes"]}
 
-     @future
+            def _client(self, user, host):
 
-     from collections.abc import Mapping, Sequence
-     from pathlib import Path
+                if not self.has_login:
+                    return self._url(host), {f"{self.engine.header}-User": user}
+                pair = base64.b64encode(f"{NODE_USER}:{login.key(self.shared_secret, NODE_USER)}".encode()).decode()
+                headers = {"Authorization": f"Basic {pair}"}
+                if self.engine.distribution == "prestodb":
+                    headers[f"{self.engine.header}-User"] = NODE_USER
+                return f"https://{host}:{self.https_port}", headers
 
-     from @.errors import NodeError
-     from @.render import properties, unit
-     from @.system import files, process, waiting
+            def _counters(self, host):
+                if self.engine.distribution == "prestosql":
+                    bean = self.mbean(self.engine.queries_bean, host)
+                    submitted, completed = bean["SubmittedQueries.TotalCount"], bean["CompletedQueries.TotalCount"]
+                    return Counts(submitted, max(0, submitted - completed))
+                names = [COUNTER.format(kind) for kind in ("Submitted", "Completed")]
+                text = self._internal(host, "/metrics?" + "&".join(f"name%5B%5D={name}" for name in names))
+                values = dict(re.findall(r"^trino\w*_(Submitted|Completed)Queries.* (\S+)$", text, re.MULTILINE))
+                submitted, completed = int(float(values["Submitted"])), int(float(values["Completed"]))
+                return Counts(submitted, max(0, submitted - completed))
 
+            def _list(self, host, resource):
+                return json.loads(self._internal(host, f"/v1/{resource}"))
 
-     started: list[str] = []
+            def _internal(self, host, path):
+                return web.request(f"{self._url(host)}{path}", headers=self._member(), timeout=10)
 
+            def _url(self, host):
+                is_encrypted = self.internal_tls and host not in (LOCAL, self.address)
+                return f"https://{host}:{self.https_port}" if is_encrypted else f"http://{host}:{self.port}"
 
-     def install(*packages):
-     	try:
-     		waiting.retry(lambda: process.run("dnf", "-y", "-q", "install", *packages, timeout=1800), 150)
-     	except NodeError as error:
-     		raise NodeError(f"the system packages {' '.join(packages)} cannot be installed: {error}") from None
+            def _member(self):
 
+                return {f"{self.engine.header}-Internal-Bearer": self._token()}
 
-     def java_package(release):
-     	return f"java-{release}-amazon-corretto-headless"
+            def _token(self):
+                key = self.engine.token_key(self.shared_secret.encode())
+                claims = {"sub": self.instance, "exp": int(time.time()) + 60}
+                signed = ".".join(_base64(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
+                return f"{signed}.{_base64(hmac.digest(key, signed.encode(), 'sha256'))}"
 
 
-     def java_home(release):
-     	for java in sorted(Path("/usr/lib/jvm").glob(f"java-{release}-amazon-corretto*/bin/java")):
-     		return java.parent.parent
-     	raise NodeError(f"Java {release} was not found in /usr/lib/jvm")
+        def _addresses(uris):
 
+            return [host.replace("-", ".") for host in re.findall(r"//(\d+(?:[.-]\d+){3})", uris)]
 
-     def add_user(name, home):
-     	if not process.succeeds("id", name):
-     		process.run("useradd", "--system", "--home-dir", home, name)
 
+        def _base64(data):
+            return base64.urlsafe_b64encode(data).decode().rstrip("=")
 
-     def memory_mib():
-     	return int(Path("/proc/meminfo").read_text().partition("MemTotal:")[2].split()[0]) // 1024
 
+        def _running(queries_or_tasks):
+            return [one for one in queries_or_tasks if one.get("taskStatus", one)["state"] not in ENDED]
 
-     def start(
-     	service, user, command, environment= None, capability= ""
-     ):
 
-     	text = unit.service(service, user, command, environment or {}, capability)
-     	files.write(Path(f"/etc/systemd/system/{service}.service"), text)
-     	process.run("systemctl", "daemon-reload")
-     	restart(service)
-     	started.append(service)
+        def _task_id(task):
 
+            return str(task.get("taskId") or task["taskStatus"]["taskId"])
 
-     def enable(service):
-     	process.run("systemctl", "enable", service)
 
+        def _queries_of(tasks):
+            return {_task_id(task).partition(".")[0] for task in tasks}
 
-     def restart(service):
-     	process.run("systemctl", "restart", service, timeout=300)
 
+        def _work(statistics):
+            age = statistics.get("executionTime") or statistics["elapsedTime"]
+            waits = "WAITING_FOR_MEMORY" in statistics.get("blockedReasons", ())
+            return Work(_seconds(statistics["totalScheduledTime"]), _seconds(age), waits)
 
-     def kill(service, signal= "KILL"):
-     	process.run("systemctl", "kill", "-s", signal, service)
 
+        def _seconds(duration):
+            unit = duration.lstrip(".0123456789")
+            return float(duration.removesuffix(unit)) * SECONDS[unit]
+        EOF
+        cat >starburst_node/system/trust.py <<'EOF'
 
-     def runs(service):
-     	return process.succeeds("systemctl", "is-active", "-q", service)
 
+        from __future__ import annotations
 
-     def ending(service):
+        import shutil
 
-     	names = "--property=ActiveState,NRestarts,ExecMainCode,ExecMainStatus"
-     	shown = properties.read(process.run("systemctl", "show", names, service))
-     	if shown["ActiveState"] == "active":
-     		return "exited" if shown["NRestarts"] != "0" else ""
+        from starburst_node import paths
+        from starburst_node.errors import NodeError
+        from starburst_node.render import pem, properties
+        from starburst_node.settings import Settings
+        from starburst_node.system import certificates, files, machine, process, secrets, waiting
+        from starburst_node.system.aws import Aws
 
-     	return (
-     		f"{'exited with status' if shown['ExecMainCode'] == '1' else 'was ended by signal'} {shown['ExecMainStatus']}"
-     	)
-     EOF
-     put system/metadata.py <<'EOF'
+        INPUT = "network.trustedCertificatesSecretArn"
+        STORE = paths.HOME / "trusted.jks"
 
+        STORE_PASSWORD = "changeit"
 
-     @future
 
-     import time
+        def fetch(aws, settings):
 
-     from @.system import web
+            if not settings.trusted:
+                return []
+            found = certificates.CERTIFICATE.findall(
+                pem.normalized(waiting.retry(lambda: secrets.read(aws, settings.trusted), 30))
+            )
+            if not found:
+                raise NodeError(f"{INPUT}: it contains no certificate in PEM format")
+            files.write(paths.TRUSTED, properties.lines(found))
+            return found
 
-     TOKEN_SECONDS = 900
 
+        def java_options(aws, settings, java):
 
-     class Metadata:
-     	def __init__(self, address):
-     		self._base = f"http://{address}/latest"
-     		self._token = ""
-     		self._renew_at = 0.0
+            if not (found := fetch(aws, settings)):
+                return []
+            home = machine.java_home(java)
+            shutil.copyfile(home / "lib/security/cacerts", STORE)
+            for number, certificate in enumerate(found, 1):
+                store = ("-keystore", str(STORE), "-storepass", STORE_PASSWORD, "-alias", f"of-input-{number}")
+                try:
+                    process.run(home / "bin/keytool", "-importcert", "-noprompt", *store, stdin=certificate)
+                except process.ProcessError:
+                    raise NodeError(f"{INPUT}: certificate {number} is damaged") from None
+            return [f"-Djavax.net.ssl.trustStore={STORE}", f"-Djavax.net.ssl.trustStorePassword={STORE_PASSWORD}"]
+        EOF
+        cat >starburst_node/system/versions.py <<'EOF'
 
-     	def get(self, path):
-     		if time.monotonic() >= self._renew_at:
-     			life = {"X-aws-ec2-metadata-token-ttl-seconds": str(TOKEN_SECONDS)}
-     			self._token = web.request(f"{self._base}/api/token", "PUT", headers=life)
-     			self._renew_at = time.monotonic() + TOKEN_SECONDS / 2
-     		return web.request(f"{self._base}/meta-data/{path}", headers={"X-aws-ec2-metadata-token": self._token}).strip()
 
-     	def is_terminating(self):
-     		return self.get("autoscaling/target-lifecycle-state") == "Terminated"
+        from __future__ import annotations
 
-     	def addresses(self, mac):
-     		return self.get(f"network/interfaces/macs/{mac}/local-ipv4s").split()
-     EOF
-  NodeScript5K:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     put system/network.py <<'EOF'
+        import platform
+        import re
+        from pathlib import Path
 
+        from starburst_node.errors import NodeError
+        from starburst_node.render import properties
+        from starburst_node.system import files, process, waiting
+        from starburst_node.system.log import log
 
-     @future
 
-     import json
-     from dataclasses import dataclass
-     from typing import Any
+        PROGRAMS = {
+            "aws": "--version",
+            "haproxy": "-v",
+            "curl": "--version",
+            "openssl": "version",
+            "iptables": "--version",
+            "ip": "-V",
+            "tar": "--version",
+        }
+        PACKAGES = (
+            *("systemd", "cloud-init", "dnf", "xfsprogs", "util-linux", "python3.11"),
+            *("amazon-ec2-net-utils", "amazon-cloudwatch-agent", "amazon-ssm-agent"),
+        )
 
-     from @.system import process
 
+        def log_in_background():
+            waiting.in_background(lambda: log.info("versions: %s", ", ".join(installed())))
 
-     ROUTE_TABLE = "77"
-     PROXY_TABLE = "78"
 
+        def installed():
 
-     KEPT = ("protocol", "kernel")
-     RESET = ("-j", "REJECT", "--reject-with", "tcp-reset")
+            found = [f"kernel {platform.release()}", " ".join(platform.libc_ver()), f"python {platform.python_version()}"]
+            for file in sorted(Path("/usr/lib/jvm").glob("java-*-amazon-corretto*/release")):
+                release = properties.read(files.read(file)).get("JAVA_VERSION", "")
+                found.append("java " + release.strip('"'))
+            for program, option in PROGRAMS.items():
+                if version := re.search(r"[0-9]+(\.[0-9]+)+", _output(program, option)):
+                    found.append(f"{program} {version[0]}")
+            found += _output("rpm", "-qa", "--qf", r"%{NAME} %{VERSION}\n", *PACKAGES).splitlines()
 
+            return list(dict.fromkeys(found))
 
-     @dataclass(frozen=True)
-     class Device:
-     	name: str
-     	mac: str
 
+        def _output(*command):
+            try:
+                return process.run(*command)
+            except (NodeError, OSError):
+                return ""
+        EOF
+        cat >starburst_node/system/waiting.py <<'EOF'
 
-     def _show(*arguments):
-     	return json.loads(process.run("ip", "-json", *arguments))
 
+        from __future__ import annotations
 
-     def devices():
+        import random
+        import threading
+        import time
+        from collections.abc import Callable
+        from concurrent.futures import Future
+        from typing import TypeVar
 
-     	return {
-     		address["local"]: Device(link["ifname"], link.get("address", ""))
-     		for link in _show("address")
-     		for address in link.get("addr_info", [])
-     		if link["ifname"] != "lo"
-     	}
+        from starburst_node.errors import NodeError
+        from starburst_node.system.log import log, redact
 
+        Result = TypeVar("Result")
+        LONGEST_PAUSE = 15
 
-     def add_address(address, device):
 
-     	through = ("dev", device.name, "table", ROUTE_TABLE)
-     	for route in _show("-4", "route", "show", "dev", device.name, "scope", "link")[:1]:
-     		process.run("ip", "route", "replace", route["dst"], *through)
-     	for route in _show("-4", "route", "show", "default")[:1]:
-     		process.run("ip", "route", "replace", "default", "via", route["gateway"], *through)
-     	if all(rule.get("table") != ROUTE_TABLE for rule in _show("rule", "show")):
-     		process.run("ip", "rule", "add", "from", address, "lookup", ROUTE_TABLE)
-     	process.run("ip", "address", "replace", f"{address}/32", "dev", device.name)
+        def until(poll, seconds, otherwise, pause= 0.5):
 
+            deadline = time.monotonic() + seconds
+            while not (answer := poll()):
+                if time.monotonic() >= deadline:
+                    raise NodeError(otherwise)
+                time.sleep(pause)
+            return answer
 
-     def remove_address(address, device):
-     	process.run("ip", "address", "del", f"{address}/32", "dev", device.name)
 
+        def retry(step, seconds):
 
-     def list_address(address):
+            pause, logged = 1.0, ""
+            while seconds > 0:
+                try:
+                    return step()
+                except NodeError as error:
+                    if str(error) != logged:
+                        logged = str(error)
+                        log.info("trying again after: %s", redact(logged))
+                time.sleep(pause * random.uniform(0.5, 1.5))
+                seconds -= pause
+                pause = min(2 * pause, LONGEST_PAUSE)
+            return step()
 
-     	process.run("ip", "address", "add", f"{address}/32", "dev", "lo", "scope", "host")
-     	process.run("ip", "route", "flush", "table", "local", "exact", f"{address}/32")
 
+        def in_background(step):
 
-     def allow_low_ports():
+            future: Future[Result] = Future()
 
-     	process.run("sysctl", "-qw", "net.ipv4.ip_unprivileged_port_start=0")
+            def run():
+                try:
+                    future.set_result(step())
+                except Exception as error:
+                    future.set_exception(error)
 
+            threading.Thread(target=run, daemon=True).start()
+            return future
+        EOF
+        cat >starburst_node/system/web.py <<'EOF'
 
-     def reserve_ports(*ports):
 
-     	setting = "net.ipv4.ip_local_reserved_ports"
-     	reserved = [*process.run("sysctl", "-n", setting).split(), *map(str, ports)]
-     	process.run("sysctl", "-qw", f"{setting}={','.join(reserved)}")
+        from __future__ import annotations
 
+        import http.client
+        import socket
+        import ssl
+        from collections.abc import Mapping
+        from contextlib import closing
+        from urllib.parse import urlsplit
 
-     def redirect(address, port, destination):
+        from starburst_node.errors import NodeError
 
-     	rule = ("-d", address, "-p", "tcp", "--dport", str(port), "-j", "DNAT", "--to-destination", destination)
-     	process.run("iptables", "-t", "nat", "-A", "PREROUTING", *rule)
-     	process.run("iptables", "-t", "nat", "-A", "OUTPUT", "-o", "lo", *rule)
 
+        def request(
+            url,
+            method= "GET",
+            body= None,
+            headers= None,
+            timeout= 5,
+            source= "",
+        ):
 
-     def redirect_outgoing(address, destination):
-     	process.run("iptables", "-t", "nat", "-A", "OUTPUT", "-d", address, "-j", "DNAT", "--to-destination", destination)
+            parts = urlsplit(url)
+            try:
+                with closing(_connection(parts.scheme, parts.netloc, timeout, source)) as connection:
+                    target = f"{parts.path}?{parts.query}".removesuffix("?")
+                    connection.request(method, target, None if body is None else body.encode(), dict(headers or {}))
+                    answer = connection.getresponse()
+                    if not 200 <= answer.status < 300:
+                        raise NodeError(f"{parts.netloc} answers with status {answer.status}")
+                    return answer.read().decode(errors="replace")
+            except (OSError, http.client.HTTPException) as error:
+                raise NodeError(f"{parts.netloc} does not answer: {error}") from None
 
 
-     def stop_redirecting_outgoing(address, destination):
+        def _connection(scheme, place, timeout, source):
+            bound = (source, 0) if source else None
+            if scheme == "http":
+                return http.client.HTTPConnection(place, timeout=timeout, source_address=bound)
 
-     	redirected = ("-p", "tcp", "-m", "conntrack", "--ctstate", "DNAT", "--ctorigdst", address)
-     	_set_rule("OUTPUT", *redirected, *RESET, exists=True)
-     	_set_rule("OUTPUT", "-t", "nat", "-d", address, "-j", "DNAT", "--to-destination", destination, exists=False)
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+            return http.client.HTTPSConnection(place, timeout=timeout, source_address=bound, context=context)
 
 
-     def block(sources):
-     	for source in sources:
-     		_set_rule("INPUT", "-s", source, "-j", "DROP", exists=True)
+        def answer(url, timeout= 5):
 
+            try:
+                return request(url, timeout=timeout)
+            except NodeError:
+                return ""
 
-     def unblock(sources):
-     	for source in sources:
-     		_set_rule("INPUT", "-s", source, "-j", "DROP", exists=False)
 
+        def exchange(host, port, question= b"", length= 0):
 
-     def _set_rule(*rule, exists):
+            try:
+                with socket.create_connection((host, port), timeout=5) as connection, connection.makefile("rb") as stream:
+                    connection.sendall(question)
+                    return stream.read(length)
+            except OSError:
+                return None
 
-     	if process.succeeds("iptables", "-C", *rule) != exists:
-     		process.run("iptables", "-I" if exists else "-D", *rule)
 
+        def listens(host, port):
+            return exchange(host, port) is not None
+        EOF
+        cat >starburst_node/tables.py <<'EOF'
 
-     def keep_replies_local(address):
 
-     	process.run("ip", "route", "replace", "local", "default", "dev", "lo", "table", PROXY_TABLE, *KEPT)
-     	process.run("ip", "rule", "add", "from", address, "iif", "lo", "lookup", PROXY_TABLE, *KEPT)
+        from __future__ import annotations
 
+        from functools import cache
+        from pathlib import Path
 
-     def ignore_new_connections(first_port, last_port, *, ignore= True):
-     	_set_rule("INPUT", "-p", "tcp", "--syn", "--dport", f"{first_port}:{last_port}", "-j", "DROP", exists=ignore)
 
+        @cache
+        def rows(name):
+            lines = (Path(__file__).parent / "packages" / f"{name}.txt").read_text().splitlines()
+            return [line.split() for line in lines if line and not line.startswith("#")]
+        EOF
+        mkdir starburst_node/watch
+        cat >starburst_node/watch/__init__.py <<'EOF'
 
-     def has_unsent_data(first_port, last_port):
+        EOF
+        cat >starburst_node/watch/access.py <<'EOF'
 
-     	shown = process.run("ss", "-Htn", f"sport >= :{first_port} and sport <= :{last_port}")
-     	return any(int(line.split()[2]) > 1 for line in shown.splitlines())
 
+        from __future__ import annotations
 
-     def refuse(port):
+        import contextlib
+        import time
+        from collections.abc import Callable
 
-     	process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *RESET)
-     EOF
-     put system/probes.py <<'EOF'
+        from starburst_node.access_files import OIDC, AccessFiles
+        from starburst_node.access_list import AccessList
+        from starburst_node.constants import ACCESS_TAG, EXPIRY_TAG
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Node
+        from starburst_node.paths import KEYSTORE, TRINO_ETC
+        from starburst_node.proxy import restart
+        from starburst_node.proxy import service as proxy
+        from starburst_node.proxy.config import CERTIFICATE
+        from starburst_node.relay import service as relay
+        from starburst_node.render import login, properties
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import certificates, files, machine
+        from starburst_node.system.log import redact
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import PollResult
 
+        READ_SECONDS = 15
 
-     from @.constants import METASTORE_PORT
-     from @.system import web
+        ROLE_SECONDS = 60
 
+        PERMISSION_SECONDS = 30
+        PUBLISH_SECONDS = 300
 
-     GET_ALL_DATABASES = b"\x80\x01\0\x01\0\0\0\x11get_all_databases\0\0\0\x01\0"
-     LIST_FIELD = b"\x0f\0\0"
-     SUPERSET_PORT = 8088
+        MOST_GROUP_TAGS = 45
+        CONFIG = TRINO_ETC / "config.properties"
 
 
-     def metastore_answers():
-     	return (web.exchange("127.0.0.1", METASTORE_PORT, GET_ALL_DATABASES, 32) or b"").endswith(LIST_FIELD)
+        class Access:
+            def __init__(
+                self, node, settings, trino, is_leaving= lambda: False
+            ):
+                self._is_leaving = is_leaving
+                self._node = node
+                self._settings = settings
+                self._trino = trino
+                self._files = AccessFiles(node, settings, trino.engine, trino.shared_secret)
+                self._listed: AccessList | None = None
+                self._changed_at = 0.0
+                self._permissions: set[str] = set()
+                self._revision = ""
+                self._reported: str | None = None
+                self._group = self._tagged_certificate = ""
 
+                self._without_oidc: str | None = None if self._awaits_oidc() else ""
 
-     def superset_answers():
-     	return "OK" in web.answer(f"http://127.0.0.1:{SUPERSET_PORT}/health")
-     EOF
-     put system/process.py <<'EOF'
+            def duties(self):
 
+                duties = {"certificate": self.publish_days_left, "expiry": self.tag_expiry}
+                if self._settings.internal_tls:
+                    duties["addresses"] = self.follow_addresses
+                if not self._trino.engine.supports("certificate-reload") and not proxy.serves_https():
+                    duties["new certificate"] = self.restart_for_certificate
+                if self._awaits_oidc():
+                    duties["login"] = self.switch_oidc_on
+                return duties
 
-     @future
+            def take_list(self):
+                listed, problems = None, []
+                try:
+                    listed = self._files.read_list()
+                except NodeError as error:
+                    problems.append(str(error))
+                if listed != self._listed or not self._changed_at:
+                    self._listed, self._changed_at = listed, time.monotonic()
+                if listed and self._waits_for_role(listed):
+                    return PollResult(f"revision {listed.revision}", "wait until the role may read the new secrets", 3)
+                if listed:
+                    self._revision = listed.revision
+                    problems += self._files.take(listed)
+                problems += [self._without_oidc] if self._without_oidc else []
+                is_new = time.monotonic() - self._changed_at < PERMISSION_SECONDS
+                if is_new and (problems or self._without_oidc is None):
+                    return PollResult(problems, "try again before a problem is reported", 5)
+                summary = ";".join(problem.replace(";", ",") for problem in problems)
+                report = f"{self._revision}: {redact(summary)}".removesuffix(": ")
+                if report != self._reported and not self._is_leaving():
 
-     import contextlib
-     import os
-     import signal
-     import subprocess
-     from collections.abc import Iterator, Mapping
-     from pathlib import Path
-     from typing import IO
+                    time.sleep(login.REFRESH_SECONDS + 1)
+                    self._node.aws.tag(ACCESS_TAG, report)
+                    self._reported = report
+                return PollResult(
+                    f"revision {self._revision}", redact(summary) or "Trino has all access settings", READ_SECONDS
+                )
 
-     from @.errors import NodeError
+            def follow_addresses(self):
+                self._files.write_keystore()
+                return PollResult("the addresses of this node", "keep the certificate for other nodes valid for all of them", 1)
 
+            def tag_expiry(self):
+                pem = self._files.good.certificate
+                if pem != self._tagged_certificate and len(self._node.aws.own_group().tags) <= MOST_GROUP_TAGS:
+                    self._node.aws.tag(EXPIRY_TAG, certificates.expiry(pem))
+                self._tagged_certificate = pem
+                return PollResult("the certificate", "show its expiry in a tag", READ_SECONDS)
 
-     class ProcessError(NodeError):
+            def publish_days_left(self):
+                if not self._listed or self._listed.publishes != "yes":
+                    return PollResult("no metrics and no alarms", "publish nothing", READ_SECONDS)
+                self._group = self._group or self._node.aws.own_group().name
+                served = files.read(CERTIFICATE) or certificates.served(self._settings.https_port, self._listed.name)
+                days = certificates.days_left(served)
+                self._node.aws.publish_certificate_days(self._group, days)
+                return PollResult(f"{days} days left", "publish them", PUBLISH_SECONDS)
 
+            def restart_for_certificate(self):
+                served = certificates.served(self._settings.https_port, self._listed.name if self._listed else "")
+                if "".join(served.split()) in "".join(files.read(KEYSTORE).split()):
+                    return PollResult("the current certificate", "keep running", READ_SECONDS)
+                if self._trino.counts().running:
+                    return PollResult("a new certificate", "restart the engine once no query is running", 1)
+                machine.restart("presto")
+                return PollResult("a new certificate", "restart the engine, which reads it only at startup", PUBLISH_SECONDS)
 
-     	def __init__(self, program, status, output, printed= ""):
-     		super().__init__(output.strip().rpartition("\n")[2] or f"{program} ended with status {status}")
-     		self.status = status
+            def switch_oidc_on(self):
 
-     		self.output = output
-     		self.printed = printed
+                if not self._awaits_oidc():
+                    return PollResult("the login server's metadata", "people can log in", 3600)
+                try:
+                    self._files.discover()
+                except NodeError as error:
+                    self._without_oidc = f"{OIDC}.issuer: {error}"
+                    return PollResult(self._without_oidc, "only passwords work", READ_SECONDS)
+                if self._trino.counts().running:
+                    self._without_oidc = f"{OIDC}.issuer: login will be enabled once no query is running"
+                    return PollResult("running queries", "wait with the restart", 1)
+                self._files.tell_relay()
+                of_folder = files.read(TRINO_ETC / login.OF_FOLDER)
+                oauth = login.oauth(self._settings, self._trino.shared_secret, self._files.metadata, of_folder, relay.prepare())
+                with restart.if_idle(self._trino):
+                    files.write(CONFIG, login.with_oidc(files.read(CONFIG), oauth), reader="presto")
+                self._without_oidc = ""
+                return PollResult("the login server answers", "restart Trino with its addresses", 1)
 
+            def _waits_for_role(self, listed):
+                needed = set(filter(None, listed.permissions.split(",")))
+                if not needed <= self._permissions:
 
-     def run(
-     	*command,
-     	timeout= 120,
-     	stdin= "",
-     	user= "",
-     	environment= None,
-     	output= None,
-     ):
+                    with contextlib.suppress(NodeError):
+                        metadata = self._node.aws.resource_metadata("Role") or {}
+                        if metadata.get("Reads") != listed.permissions and time.monotonic() - self._changed_at < ROLE_SECONDS:
+                            return True
+                    self._changed_at = time.monotonic()
+                self._permissions = needed
+                return False
 
-     	program = Path(command[0]).name
-     	with subprocess.Popen(
-     		["runuser", "-u", user, "--", *command] if user else command,
-     		stdin=subprocess.PIPE,
-     		stdout=output or subprocess.PIPE,
-     		stderr=output or subprocess.PIPE,
-     		env={**os.environ, **(environment or {})},
-     		encoding="utf-8",
-     		errors="replace",
-     		start_new_session=True,
-     	) as child:
-     		try:
-     			printed, errors = child.communicate(stdin, timeout)
-     		except subprocess.TimeoutExpired:
-     			os.killpg(child.pid, signal.SIGKILL)
-     			raise NodeError(f"{program} did not end within {timeout:g} seconds") from None
-     	if child.returncode:
-     		raise ProcessError(program, child.returncode, errors or "", printed or "")
-     	return printed or ""
+            def _awaits_oidc(self):
+                return bool(self._settings.oidc_issuer) and f"{login.OAUTH}.issuer" not in properties.read(files.read(CONFIG))
+        EOF
+        cat >starburst_node/watch/cache.py <<'EOF'
 
 
-     @contextlib.contextmanager
-     def pipe_to(file):
+        from __future__ import annotations
 
-     	tee = subprocess.Popen(["tee", "-a", file], stdin=subprocess.PIPE, text=True)
-     	try:
-     		yield tee.stdin
-     	finally:
+        import time
+        from collections.abc import Callable, Mapping
 
-     		with contextlib.suppress(subprocess.TimeoutExpired):
-     			tee.communicate(timeout=2)
+        from starburst_node import paths
+        from starburst_node.facts import CacheCounts
+        from starburst_node.system import files
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import PollResult
 
 
-     def succeeds(*command):
-     	try:
-     		run(*command)
-     	except ProcessError:
-     		return False
-     	return True
-     EOF
-     put system/rules_check.py <<'EOF'
+        PERIOD = 60
 
 
-     import tempfile
-     from pathlib import Path
+        class CacheMetrics:
+            def __init__(self, aws, count):
+                self._aws = aws
+                self._count = count
+                self._group = ""
+                self._published = CacheCounts({}, {}, 0)
+                self._minute = 0
 
-     from @ import paths
-     from @.engines.base import Engine
-     from @.errors import NodeError
-     from @.system import files, machine, process
+            def poll(self):
+                minute = int(time.time()) // PERIOD
+                if minute == self._minute:
+                    return PollResult(self._published, "publish once a minute", _until_next_minute())
+                self._group = self._group or self._aws.own_group().name
+                counts = self._count()
+                values = {
+                    "CacheHitBytes": _growth(self._published.hit, counts.hit),
+                    "CacheFetchedBytes": _growth(self._published.fetched, counts.fetched),
+                    "CacheUsedBytes": counts.used,
+                }
+                self._aws.publish_bytes(self._group, values, minute * PERIOD)
+                self._published, self._minute = counts, minute
+                return PollResult(counts, "publish once a minute", _until_next_minute())
 
-     PROGRAM = Path(__file__).with_name("CheckRules.java")
 
+        def of_trino(trino):
 
-     def refusal(engine, rules, parent):
+            return CacheCounts(trino.cache_bytes("Cache"), trino.cache_bytes("External"), files.used_bytes(paths.CACHE))
 
-     	java = (machine.java_home(engine.java) / "bin/java", "-Xmx256m")
-     	with tempfile.TemporaryDirectory(dir=parent) as folder:
-     		Path(folder).chmod(0o711)
-     		file = Path(folder, "rules.json")
-     		files.write(file, rules, reader="presto")
-     		try:
-     			return process.run(*java, "-cp", f"{paths.TRINO}/lib/*", PROGRAM, file, user="presto").strip()
-     		except process.ProcessError as error:
-     			raise NodeError(f"the rules cannot be checked: {error}") from None
-     EOF
-     put system/s3.py <<'EOF'
 
+        def _until_next_minute():
+            return PERIOD - time.time() % PERIOD
 
-     @future
 
-     import json
-     from typing import NamedTuple
+        def _growth(before, now):
 
-     from @.facts import S3Secrets
-     from @.settings import StorageSettings
-     from @.system import process
-     from @.system.aws import Aws
+            return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
+        EOF
+  NodeScript6N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/watch/catalogs.py <<'EOF'
 
 
-     class S3File(NamedTuple):
-     	key: str
-     	size: int
-     	modified: str
+        from __future__ import annotations
 
+        import time
+        from collections.abc import Callable
+        from concurrent.futures import ThreadPoolExecutor
+        from secrets import token_hex
 
-     def run(aws, settings, keys, timeout, *arguments):
-     	environment = aws.environment
-     	if keys.access_key:
-     		environment |= {"AWS_ACCESS_KEY_ID": keys.access_key, "AWS_SECRET_ACCESS_KEY": keys.secret_key}
-     	endpoint = ["--endpoint-url", settings.s3_endpoint] if settings.s3_endpoint else []
-     	return process.run("aws", *arguments, *endpoint, timeout=timeout, environment=environment)
+        from starburst_node import catalog_files, node_rules
+        from starburst_node.constants import CATALOGS_TAG, NODE_USER
+        from starburst_node.decide.catalogs import Action, Seen, changed, decide, is_unreachable
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Cluster, Node
+        from starburst_node.proxy import restart
+        from starburst_node.render import access, catalogs
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import files, secrets, web
+        from starburst_node.system.downloads import long_list
+        from starburst_node.system.log import log
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import PollResult
 
 
-     def list_folder(aws, settings, keys, folder, limit):
+        WORKERS_HEAD_START = 10
 
-     	request = json.dumps({"Bucket": settings.bucket, "Prefix": f"{settings.folder}/{folder}/".removeprefix("/")})
-     	options = (f"--max-items={limit}", "--query=Contents[].[Key,Size,LastModified]", "--output=json")
-     	printed = run(aws, settings, keys, 600, "s3api", "list-objects-v2", "--cli-input-json", request, *options)
-     	return [S3File(*row) for row in json.loads(printed or "null") or []]
-     EOF
-     put system/sealed.py <<'EOF'
+        READ_SECONDS = 10
 
 
-     from pathlib import Path
+        class Catalogs:
+            def __init__(
+                self, node, settings, cluster, trino, is_active
+        ):
+                self._node = node
+                self._settings = settings
+                self._context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
+                self._trino = trino
+                self._is_active = is_active
+                self._loaded = catalog_files.Loaded.load(node.home)
+                self._listed = self._loaded.listed
+                self._read_at = self._retry_at = 0.0
 
-     from @.system import files, process
+            def poll(self):
+                is_worker = self._settings.role == "worker"
+                if self._is_other_list_offered() if is_worker else time.monotonic() >= self._read_at:
+                    self._listed = secrets.read_list(self._node.aws, self._settings.catalogs)
+                    self._read_at = time.monotonic() + READ_SECONDS
+                listed = self._listed
+                self._download(listed)
+                self._retry_secrets(listed)
+                if not is_worker:
+                    catalog_files.offer(self._node.home, listed)
+                is_changed = listed != self._loaded.listed
 
-     CIPHER = ("openssl", "enc", "-aes-256-cbc", "-pbkdf2", "-base64", "-pass", "env:KEY")
+                is_active = not is_worker and (self._is_active() or (is_changed and self._trino.counts().running > 0))
+                has_workers = is_active and bool(self._trino.workers(self._trino.address))
+                seen = Seen(is_changed, self._loaded.has_reported, is_active, has_workers)
+                decision = decide(self._settings.role, seen)
+                if decision.action is not Action.NOTHING:
+                    self._take(listed, decision.action)
+                if self._loaded.unsent_report:
+                    self._node.aws.tag(CATALOGS_TAG, self._loaded.unsent_report)
+                    self._loaded.unsent_report = ""
+                    self._loaded.save(self._node.home)
+                return PollResult(seen, decision.reason, 3 if is_worker else 1)
 
+            def _download(self, listed):
 
-     def write(path, text, key):
-     	files.write(path, process.run(*CIPHER, stdin=text, environment={"KEY": key}), reader="root")
+                try:
+                    long_list(self._node.aws, "catalogs", listed)
+                except NodeError as error:
+                    if self._settings.role == "coordinator":
+                        self._loaded.has_reported = False
+                        self._node.aws.tag(CATALOGS_TAG, f"{catalogs.digest(listed)}: the list is left out: {error}")
+                    time.sleep(READ_SECONDS)
+                    raise
 
+            def _retry_secrets(self, listed):
 
-     def read(path, key):
+                if self._loaded.unreadable and listed == self._loaded.listed and time.monotonic() >= self._retry_at:
+                    _, unreadable = catalog_files.prepare(self._node.aws, self._context, listed, 0)
+                    self._retry_at = time.monotonic() + READ_SECONDS
+                    if unreadable.keys() != self._loaded.unreadable.keys():
+                        self._loaded.listed = ""
 
-     	try:
-     		text = process.run(*CIPHER, "-d", stdin=files.read(path), environment={"KEY": key})
-     	except process.ProcessError:
-     		return ""
-     	return text if text.isascii() else ""
-     EOF
-     put system/secrets.py <<'EOF'
+            def _is_other_list_offered(self):
+                hosts = self._context.place.coordinators
+                offered = (web.answer(f"http://{host}:{catalog_files.LIST_PORT}/list", 3).strip() for host in hosts)
+                return any(digest not in ("", catalogs.digest(self._loaded.listed)) for digest in offered)
 
+            def _take(self, listed, action):
+                wanted, self._loaded.unreadable = catalog_files.prepare(self._node.aws, self._context, listed)
+                names = changed(self._loaded.texts, wanted)
+                for name in names:
+                    self._loaded.refused.pop(name, None)
+                to_try = {*names, *self._loaded.silent} if self._loaded.has_reported else set(wanted)
+                self._loaded.silent = {}
+                if action is Action.RUN_STATEMENTS:
+                    if any(".login" in wanted.get(name, "") for name in names):
+                        time.sleep(WORKERS_HEAD_START)
+                    self._loaded.silent = self._change(wanted) | self._try(to_try)
+                elif action is Action.RESTART:
+                    self._restart_with(wanted)
+                if self._context.divides_cache:
+                    catalog_files.remove_caches_of_others(wanted)
+                if action is not Action.WRITE_LOGINS:
+                    self._loaded.unsent_report = self._loaded.report(self._node.aws, listed)
+                    log.info("catalogs: %s", self._loaded.unsent_report.partition(": ")[2] or "all answer")
+                self._loaded.listed, self._loaded.has_reported = listed, True
+                self._loaded.save(self._node.home)
 
-     @future
+            def _change(self, wanted):
 
-     import base64
-     import contextlib
-     import json
-     import re
-     from collections.abc import Iterable
-     from concurrent.futures import ThreadPoolExecutor
+                names = changed(self._loaded.texts, wanted)
+                if not names:
+                    return {}
+                edited = self._with_edits(names, wanted)
 
-     from @.constants import POLLED_SECRETS
-     from @.errors import NodeError
-     from @.facts import S3Secrets
-     from @.settings import StorageSettings
-     from @.system.aws import Aws
-     from @.system.log import keep_secret
+                self._loaded.listed = ""
+                self._loaded.texts |= dict.fromkeys(names, "")
+                self._loaded.save(self._node.home)
+                user = self._hidden_user()
+                try:
+                    node_rules.let_manage_catalogs(user)
+                    time.sleep(node_rules.DELAY)
+                    with ThreadPoolExecutor(8) as pool:
+                        results = pool.map(lambda one: self._replace(user, one, wanted.get(one), edited.get(one, "")), names)
+                    errors = dict(zip(names, results))
+                finally:
+                    node_rules.let_manage_catalogs(access.NOBODY)
+                return {name: catalogs.short_cause(error) for name, error in errors.items() if is_unreachable(error)}
 
+            def _with_edits(self, names, wanted):
+                loaded = self._loaded.texts
+                return {one: catalog_files.with_edits(one, loaded.get(one, ""), wanted[one]) for one in names if one in wanted}
 
-     ARN_PARTS = 7
+            def _replace(self, user, name, text, edited):
+                error = self._trino.execute(user, f"DROP CATALOG IF EXISTS {catalogs.quoted(name)}")
+                if text and not error:
+                    error = self._trino.execute(user, catalogs.create_statement(name, edited))
+                if text and not is_unreachable(error):
+                    self._loaded.texts[name] = text
+                    if error:
+                        self._loaded.refused[name] = catalogs.short_cause(error)
+                else:
+                    del self._loaded.texts[name]
+                return error
 
-     LARGEST_BATCH = 20
-     MOST_PREFIXES = 10
+            def _try(self, wanted):
+                user, names = self._hidden_user(), sorted((wanted & self._loaded.texts.keys()) - self._loaded.refused.keys())
+                with ThreadPoolExecutor(64) as pool:
+                    errors = pool.map(
+                        lambda name: self._trino.execute(user, f"SHOW SCHEMAS FROM {catalogs.quoted(name)}"), names
+                    )
+                return {name: catalogs.short_cause(error) for name, error in zip(names, errors) if error}
 
+            def _restart_with(self, wanted):
+                names = changed(self._loaded.texts, wanted)
+                edited = self._with_edits(names, wanted)
+                if not names:
+                    return
+                with restart.if_idle(self._trino):
+                    for name in names:
+                        if name in wanted:
+                            files.write_as("presto", catalog_files.path(name), edited[name])
+                        else:
+                            files.remove_as("presto", catalog_files.path(name))
+                self._loaded.texts = wanted
 
-     class GoneError(NodeError):
-     	''
+            def _hidden_user(self):
 
+                return NODE_USER if self._trino.has_login else f"catalogs-{token_hex(16)}"
+        EOF
+        cat >starburst_node/watch/drain.py <<'EOF'
 
-     def read(aws, reference, default_key= ""):
 
+        from __future__ import annotations
 
+        import contextlib
+        import threading
+        import time
+        from collections.abc import Callable
+        from pathlib import Path
 
+        from starburst_node.decide import drain
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
+        from starburst_node.system import files, waiting
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch import status
+        from starburst_node.watch.duty import Duty, PollResult
+        from starburst_node.watch.leaving import Coordinator, Worker
+        from starburst_node.watch.query_log import QueryLog
 
+        HEARTBEAT_SECONDS = 60
 
-     	value = _value(read_list(aws, reference), _key(reference), default_key)
+        REPORT_SECONDS = 5
 
-     	for part in (value, *re.findall(r'(?m)(?<=": ")[^"]+|(?<=":")[^"]+|(?<==)[^,\n]+|^.+', value)):
-     		keep_secret(part)
-     	return value
 
+        def leave_group(node, group= ""):
+            with tolerated("the lifecycle hook was not answered"):
+                waiting.retry(lambda: node.aws.complete_hook(group or node.aws.own_group().name), 600)
 
-     def read_list(aws, reference):
 
-     	if not reference:
-     		return ""
-     	parts = reference.split(":")
-     	_, stage, version, *_ = [*parts[ARN_PARTS:], "", "", ""]
-     	request = {"SecretId": ":".join(parts[:ARN_PARTS]), "VersionStage": stage, "VersionId": version}
-     	answer = aws.call(
-     		"secretsmanager", "get-secret-value", 300, **{name: text for name, text in request.items() if text}
-     	)
-     	return _text(answer).rstrip("\n")
+        class Drain:
+            def __init__(self, node, settings, cluster, trino, folder):
+                self._node = node
+                self._role = node.aws.member.role
+                self._steps: Coordinator | Worker = (
+                    Coordinator(node, settings, cluster, trino, folder)
+                    if isinstance(settings, CoordinatorSettings)
+                    else Worker(node, settings, cluster, trino)
+                )
+                self._folder = folder
 
+                self._group = ""
+                self._terms: drain.Terms | None = None
+                self._progress = "draining"
+                self._reported = ""
+                self._reporting = threading.Lock()
 
-     def _text(secret):
+            def run(self, query_log= None, wait_for_handover= lambda: None):
+                began = self._beginning()
+                done = threading.Event()
+                Duty("hook", self.keep_hook_open, self._folder).start(done)
+                Duty("report", self._report, self._folder).start(done)
+                wait_for_handover()
+                self._steps.refuse_work()
+                decision = self._wait(began)
+                if decision.action is drain.Action.FAIL_AND_LEAVE:
+                    self._report()
+                    self._node.signal("FAILURE")
+                self._steps.leave()
+                if query_log:
+                    with tolerated("lost records were not counted"):
+                        query_log.end()
+                self._report()
+                done.set()
+                leave_group(self._node, self._group)
 
-     	return secret.get("SecretString") or base64.b64decode(secret.get("SecretBinary", "")).decode(errors="replace")
+            def _beginning(self):
 
+                file = self._folder / "drain-began"
+                began = float(files.read(file) or time.monotonic())
+                with tolerated("the deadline was not saved"):
+                    files.write(file, str(began))
+                return began
 
-     def reason(error):
+            def _wait(self, began):
+                while True:
+                    seen = self._steps.see()
+                    decision = drain.decide(self._role, self._terms, seen, time.monotonic() - began - self._steps.extension)
+                    self._progress = decision.reason
+                    status.note(self._folder, "drain", seen, decision.reason)
+                    if decision.action is not drain.Action.WAIT:
+                        return decision
+                    time.sleep(self._steps.pause)
 
-     	code = re.search(r"\((\w+)\) when calling", str(error))
-     	return f"its secret cannot be read: {code[1] if code else error}"
+            def keep_hook_open(self):
+                aws = self._node.aws
+                self._group = self._group or aws.own_group().name
+                with contextlib.suppress(NodeError):
+                    self._terms = self._terms or drain.Terms.parse(aws.hook_metadata(self._group))
+                aws.keep_hook_open(self._group)
+                if not self._terms:
+                    return PollResult("no answer about the hook", "keep it open, without a deadline", HEARTBEAT_SECONDS)
+                return PollResult(self._terms, "keep the lifecycle hook open", HEARTBEAT_SECONDS)
 
+            def _report(self):
+                with self._reporting:
+                    if self._progress != self._reported:
+                        self._reported = self._progress
+                        self._node.report(self._reported)
+                return PollResult(self._reported, "show the progress in the status tag", REPORT_SECONDS)
+        EOF
+        cat >starburst_node/watch/duty.py <<'EOF'
 
-     class Batch:
 
+        from __future__ import annotations
 
-     	def __init__(self, aws, references= ()):
-     		self._aws = aws
-     		self._texts: dict[str, str] = {}
-     		self._errors: dict[str, str] = {}
+        import re
+        import threading
+        from collections.abc import Callable
+        from dataclasses import dataclass
+        from pathlib import Path
 
-     		self._versions: dict[str, str] = {}
-     		self.refresh(references)
+        from starburst_node.errors import NodeError
+        from starburst_node.system.log import log
+        from starburst_node.watch import status
 
-     	def refresh(self, references):
+        PAUSE_AFTER_FAILURE = 5
 
-     		arns = {_arn(reference) for reference in references if reference}
-     		self._versions = {arn: version for arn, version in self._versions.items() if arn in arns}
-     		listed = self._list_versions() if len(self._versions) > POLLED_SECRETS else {}
-     		unknown = [arn for arn in self._versions if arn not in listed]
-     		changed = [arn for arn, version in self._versions.items() if version != listed.get(arn, version)]
-     		due = [*sorted(arns - self._versions.keys()), *changed, *unknown[:POLLED_SECRETS]]
-     		for arn in due:
-     			for known in (self._texts, self._errors, self._versions):
-     				known.pop(arn, None)
-     			self._versions[arn] = ""
-     		with ThreadPoolExecutor(4) as pool:
-     			starts = range(0, len(due) if len(arns) > 1 else 0, LARGEST_BATCH)
-     			list(pool.map(self._read_batch, (due[at : at + LARGEST_BATCH] for at in starts)))
 
-     	def _list_versions(self):
+        @dataclass(frozen=True)
+        class PollResult:
 
-     		names = [arn.rpartition(":")[2].rpartition("-")[0] for arn in self._versions]
 
-     		choices = ({name[:length] for name in names} for length in range(64, 0, -1))
-     		filters = [{"Key": "name", "Values": sorted(one)} for one in choices if len(one) <= MOST_PREFIXES and all(one)]
-     		with contextlib.suppress(NodeError):
-     			options = ("--page-size=100", f"--max-items={len(names) // 100 * 100 + 100}")
-     			answer = self._aws.call("secretsmanager", "list-secrets", 60, *options, Filters=filters[:1])
-     			return {
-     				one["ARN"]: version
-     				for one in answer.get("SecretList", [])
-     				for version, stages in one.get("SecretVersionsToStages", {}).items()
-     				if "AWSCURRENT" in stages
-     			}
-     		return {}
+            seen: object
+            decided: str
 
-     	def _read_batch(self, arns):
+            pause: float
 
-     		with contextlib.suppress(NodeError):
-     			answer = self._aws.call("secretsmanager", "batch-get-secret-value", 60, SecretIdList=arns)
-     			for one in answer.get("SecretValues", []):
-     				self._texts[one["ARN"]], self._versions[one["ARN"]] = _text(one).rstrip("\n"), one.get("VersionId", "")
-     			for one in answer.get("Errors", []):
-     				self._errors[one["SecretId"]] = f"({one['ErrorCode']}) when calling: {one.get('Message')}"
 
-     	def text(self, reference):
+        class Duty:
+            def __init__(self, name, poll, status_folder):
+                self._name = name
+                self._poll = poll
+                self._status_folder = status_folder
+                self._logged = ""
 
-     		arn = _arn(reference)
-     		if "".join(reference.split(":")[ARN_PARTS + 1 :]) not in ("", "AWSCURRENT"):
-     			return read_list(self._aws, reference)
-     		if arn in self._errors:
-     			raise NodeError(self._errors[arn])
-     		if arn not in self._texts:
-     			self._texts[arn] = read_list(self._aws, arn)
-     		return self._texts[arn]
+            def turn(self):
 
-     	def database_password(self, reference):
-     		value = _value(self.text(reference), _key(reference), "password")
-     		keep_secret(value)
-     		return value
+                try:
+                    poll = self._poll()
+                    kind = poll.decided
+                except Exception as error:
+                    cause = str(error) if isinstance(error, NodeError) else f"{type(error).__name__}: {error}"
+                    poll = PollResult("nothing", f"nothing, because the look failed: {cause}", PAUSE_AFTER_FAILURE)
 
-     	def read(self, reference, default_key= ""):
+                    kind = re.sub(r"\S*[0-9/]\S*", "", poll.decided)
+                if kind != self._logged:
+                    self._logged = kind
+                    log.info("%s: %s", self._name, poll.decided)
+                status.note(self._status_folder, self._name, poll.seen, poll.decided)
+                return poll.pause
 
-     		try:
-     			text = self.text(reference)
-     		except NodeError as error:
-     			if re.search("ResourceNotFoundException|marked for deletion", str(error)):
-     				raise GoneError("its secret does not exist") from None
-     			raise NodeError(reason(error)) from None
-     		value = _value(text, _key(reference) or (default_key if _members(text) is not None else ""), "")
-     		if not value:
-     			raise GoneError("its secret is empty")
-     		keep_secret(value)
-     		return value
+            def start(self, stop):
+                def repeat():
+                    while not stop.wait(self.turn()):
+                        pass
 
+                threading.Thread(target=repeat, name=self._name, daemon=True).start()
+        EOF
+        cat >starburst_node/watch/engine_metrics.py <<'EOF'
 
-     def _arn(reference):
-     	return ":".join(reference.split(":")[:ARN_PARTS])
 
+        from __future__ import annotations
 
-     def _key(reference):
-     	return "".join(reference.split(":")[ARN_PARTS : ARN_PARTS + 1])
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.trino import COUNTER, Trino
+        from starburst_node.watch.duty import PollResult
 
+        MEMORY = "trino_memory_type_MemoryPool_name_general_ReservedBytes"
 
-     def _members(text):
-     	with contextlib.suppress(ValueError):
-     		if isinstance(members := json.loads(text), dict):
-     			return members
-     	return None
 
+        class EngineMetrics:
+            def __init__(self, aws, trino):
+                self._aws = aws
+                self._trino = trino
+                self._group = ""
+                self._failed = 0
 
-     def _value(text, key, default_key):
-     	members = _members(text) or {}
-     	if not key and default_key not in members:
-     		return text
-     	value = members.get(key or default_key)
-     	if value is None or value is False:
-     		raise GoneError(f"the secret has no key {key or default_key}")
-     	return value if isinstance(value, str) else json.dumps(value)
+            def poll(self):
+                self._group = self._group or self._aws.own_group().name
+                engine, failed = self._trino.engine, 0
+                values = {MEMORY: self._trino.mbean(engine.memory_bean)["ReservedBytes"]}
+                if self._aws.member.role == "coordinator":
+                    queries = self._trino.mbean(engine.queries_bean)
+                    values |= {COUNTER.format(state): queries[f"{state}Queries"] for state in ("Running", "Queued")}
+                    failed = queries["FailedQueries.TotalCount"]
 
+                    values[COUNTER.format("Failed")] = failed - self._failed if failed >= self._failed else failed
+                self._aws.publish_engine_metrics(self._group, values)
+                self._failed = failed
+                return PollResult(values, "publish once a minute", 60)
+        EOF
+        cat >starburst_node/watch/failover.py <<'EOF'
 
-     def of_s3(aws, settings):
 
-     	access_key, secret_key, properties, *_ = [*read(aws, settings.node_secrets).split("\n"), "", ""]
-     	return S3Secrets(
-     		read(aws, settings.s3_access_key_secret) or access_key.strip(),
-     		read(aws, settings.s3_secret_key_secret) or secret_key.strip(),
-     		properties.strip(),
-     	)
-     EOF
-     put system/trino.py <<'EOF'
+        from __future__ import annotations
 
+        import time
+        from dataclasses import replace
 
+        from starburst_node.decide import failover
+        from starburst_node.decide.failover import Action
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Slot
+        from starburst_node.node import Cluster, Node
+        from starburst_node.proxy import service as proxy
+        from starburst_node.proxy.config import WAITING
+        from starburst_node.system import machine, network
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import PollResult
 
 
+        class Failover:
+            def __init__(self, node, cluster, slot, trino):
+                self._node = node
+                self._slots = cluster.slots
+                self._address = cluster.place.client_address
+                self._slot = slot
+                self._trino = trino
+                self._state = failover.State()
 
-     @future
+            def poll(self):
+                devices = network.devices()
+                device = devices.get(self._slot.address)
+                if device is None:
+                    raise NodeError(f"the address {self._slot.address} of the slot does not appear")
+                seen = self._see(device, on_interface=self._address in devices)
+                decision = failover.decide(self._state, seen, self._slot, time.monotonic())
+                if decision.action is Action.ASK_EC2:
+                    seen = replace(seen, holder=self._node.aws.holder(self._address, self._slots))
+                    decision = failover.decide(self._state, seen, self._slot, time.monotonic())
 
-     import base64
-     import contextlib
-     import hmac
-     import json
-     import re
-     import time
-     from collections.abc import Generator
-     from dataclasses import dataclass, field
-     from functools import partial
-     from typing import Any
-     from urllib.parse import quote
+                self._state = decision.state
+                if decision.action is Action.TAKE:
+                    self._node.aws.move_address(self._address, self._slot)
+                if decision.action in (Action.TAKE, Action.ANSWER):
+                    network.add_address(self._address, device)
+                elif decision.action is Action.LEAVE:
+                    network.remove_address(self._address, device)
 
-     from @.constants import NODE_USER
-     from @.decide.scaling import Work
-     from @.engines.base import Engine
-     from @.errors import NodeError
-     from @.render import login
-     from @.system import waiting, web
+                    machine.restart("presto")
+                return PollResult(seen, decision.reason, 2 if seen.on_interface else 0.5)
 
-     LOCAL = "127.0.0.1"
-     ENDED = ("FINISHED", "FAILED", "CANCELED", "ABORTED")
-     COUNTER = "trino_execution_name_QueryManager_{}Queries"
-     PRESTODB_CACHE_BEAN = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
-     SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86400}
-     SAMPLED_WORKERS = 5
-     STATEMENT_SECONDS = 60
+            def _see(self, device, *, on_interface):
+                listed = self._node.metadata.addresses(device.mac)
+                in_metadata = self._address in listed if self._slot.address in listed else None
 
-     NO_ANSWER = (NodeError, ValueError, LookupError, TypeError, AttributeError)
+                timeout = 0.5 if self._state.silent_since is None else 2
+                active_answers = bool(in_metadata) or on_interface or self._trino.answers(self._address, timeout)
 
+                may_serve = proxy.default_route() != WAITING
+                own_answers = may_serve and self._trino.answers() and proxy.answers(self._slot.address)
+                return failover.Seen(in_metadata, on_interface, active_answers, own_answers)
+        EOF
+        cat >starburst_node/watch/health.py <<'EOF'
 
-     @dataclass(frozen=True)
-     class Counts:
-     	submitted: int
-     	running: int
 
+        from __future__ import annotations
 
-     @dataclass(frozen=True)
-     class Trino:
-     	engine: Engine
-     	instance: str
-     	address: str
-     	port: int
-     	shared_secret: str = field(repr=False)
-     	https_port: int = 0
-     	internal_tls: bool = False
-     	has_login: bool = False
+        import time
+        from collections.abc import Callable, Mapping
 
-     	def answers(self, host= LOCAL, timeout= 5):
-     		return '"starting":false' in web.answer(f"http://{host}:{self.port}/v1/info", timeout)
+        from starburst_node.decide import health
+        from starburst_node.facts import Place
+        from starburst_node.node import Node, tolerated
+        from starburst_node.proxy import service as proxy
+        from starburst_node.proxy.client_path import ClientPath
+        from starburst_node.relay import service as relay
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
+        from starburst_node.system import alluxio, machine, probes
+        from starburst_node.system.log import log
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import PollResult
 
-     	def is_ready(self):
 
-     		if self.has_login and self.engine.distribution == "prestodb":
-     			url, headers = self._client(NODE_USER, LOCAL)
-     			try:
-     				web.request(f"{url}/v1/info", headers=headers)
-     			except NodeError:
-     				return False
-     		return self.answers()
+        def of_trino(settings, place, trino):
+            services: dict[str, Callable[[], bool]] = {"presto": trino.answers}
+            if isinstance(settings, CoordinatorSettings):
+                path = ClientPath(settings, place)
+                services[proxy.SERVICE] = lambda: proxy.answers(trino.address) and path.is_healthy()
+            if isinstance(settings, CoordinatorSettings) and settings.has_relay:
+                services["relay"] = relay.answers
+            if not settings.has_alluxio:
+                return services
 
-     	def workers(self, coordinator):
+            def alluxio_answers():
+                if settings.role == "coordinator":
+                    return alluxio.master_answers(trino.address)
+                return alluxio.worker_answers(trino.address) and alluxio.worker_reaches_s3()
 
-     		listed = self._internal(coordinator, self.engine.workers_path())
-     		return sorted(set(_addresses(listed)) - {coordinator})
+            return services | {"alluxio": alluxio_answers, "alluxio-proxy": alluxio.proxy_answers}
 
-     	def counts(self, coordinator= ""):
-     		host = coordinator or self.address
-     		if self.engine.hides_queries:
-     			with contextlib.suppress(NodeError, KeyError):
-     				return self._counters(host)
 
-     		queries = self._list(host, "query")
-     		submitted = int(max(query["queryId"] for query in queries).split("_")[2]) + 1 if queries else 0
-     		return Counts(submitted, len(_running(queries)))
+        def of_service(role):
+            return {role: probes.metastore_answers if role == "metastore" else probes.superset_answers}
 
-     	def oldest_query(self, coordinator):
 
-     		before = self._counters(coordinator) if self.engine.hides_queries else None
-     		queries = _running(self._list(coordinator, "query"))
-     		at_most = before.running + self._counters(coordinator).submitted - before.submitted if before else 0
-     		ages = [_seconds(query["queryStats"]["elapsedTime"]) for query in queries]
-     		return max(ages, default=0) if len(ages) >= at_most else None
+        class Health:
+            def __init__(self, node, answers):
+                self._node = node
+                self._answers = answers
+                self._state = health.State(time.monotonic(), time.monotonic())
 
-     	def queries_of_tasks(self):
+            def poll(self):
+                silent = [service for service, answers in self._answers.items() if not answers()]
+                decision = health.decide(self._state, self._node.aws.member.role, silent, time.monotonic())
+                self._state = decision.state
+                for service in decision.kill:
+                    log.info("%s hangs: ending it", service)
+                    with tolerated(f"{service} was not ended"):
+                        machine.kill(service)
+                if decision.replace_node:
+                    self._node.report("unhealthy for five minutes")
+                    self._node.ask_for_replacement()
+                return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
+        EOF
+        cat >starburst_node/watch/leaving.py <<'EOF'
 
-     		tasks = self._list(self.address, "task?summarize")
-     		return _queries_of(_running(tasks)), _queries_of(tasks)
 
-     	def introduce_workers(self, standby):
+        from __future__ import annotations
 
-     		if not self.engine.supports("announce"):
-     			return self._copy_announcements(standby)
-     		for worker in self._list(self.address, "announce"):
-     			if _addresses(worker) != [self.address]:
-     				headers = {**self._member(), "Content-Type": "text/plain"}
-     				web.request(f"{self._url(standby)}/v1/announce", "POST", worker, headers)
-     		return None
+        import contextlib
+        import threading
+        import time
+        from dataclasses import replace
+        from pathlib import Path
 
-     	def _copy_announcements(self, standby):
+        from starburst_node import node_rules
+        from starburst_node.decide.drain import NOTICE, Seen
+        from starburst_node.facts import Slot
+        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.proxy import service as proxy
+        from starburst_node.render import query_log
+        from starburst_node.settings import CoordinatorSettings, TrinoSettings
+        from starburst_node.system import alluxio, files, machine, network, waiting, web
+        from starburst_node.system.log import log
+        from starburst_node.system.trino import NO_ANSWER, Counts, Trino
+        from starburst_node.watch.duty import Duty
+        from starburst_node.watch.successor import Successor
 
-     		known = self._list(self.address, "service")
-     		for service in known["services"]:
-     			if service["properties"].get("coordinator") == "false":
-     				body = {"environment": known["environment"], "pool": service["pool"], "location": service["location"]}
-     				body["services"] = [{name: service[name] for name in ("id", "type", "properties")}]
-     				url = f"{self._url(standby)}/v1/announcement/{quote(service['nodeId'], safe='')}"
-     				web.request(url, "PUT", json.dumps(body), {**self._member(), "Content-Type": "application/json"})
 
-     	def work(self, running):
+        LAST_REQUEST = 5
 
-     		queries = _running(self._list(self.address, "query"))
-     		if len(queries) >= running or not self.engine.hides_queries:
-     			return {query["queryId"]: _work(query["queryStats"]) for query in queries}, 1
-     		workers = self.workers(self.address)
-     		calls = [
-     			waiting.in_background(partial(self._list, worker, "task?summarize")) for worker in workers[:SAMPLED_WORKERS]
-     		]
-     		lists = [tasks.result() for tasks in calls if not tasks.exception()]
-     		work = {_task_id(task): _work(task["stats"]) for tasks in lists for task in _running(tasks)}
-     		return work, len(workers) / max(1, len(lists))
+        LAST_SLOW_REQUEST = 30
 
-     	def metrics(self):
-     		return self._internal(self.address, "/metrics")
 
-     	def cache_bytes(self, source):
+        PATIENCE = 30
 
-     		if self.engine.distribution == "prestodb":
+        LONGEST_EXTENSION = 240
 
-     			with contextlib.suppress(NodeError):
-     				return {source: self.mbean(PRESTODB_CACHE_BEAN.format(source))["Count"]}
-     			return {}
-     		pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
-     		found = re.findall(pattern, self.metrics(), re.MULTILINE)
-     		return {name: int(float(value)) for name, value in found}
 
-     	def shut_down(self, user):
-     		headers = {"Content-Type": "application/json", f"{self.engine.header}-User": user}
-     		web.request(f"http://{LOCAL}:{self.port}/v1/info/state", "PUT", '"SHUTTING_DOWN"', headers, 10)
+        class Worker:
+            pause = 2.0
+            extension = 0.0
 
-     	def execute(self, user, statement, host= LOCAL):
+            def __init__(self, node, settings, cluster, trino):
+                self._home = node.home
+                self._place = cluster.place
+                self._trino = trino
+                self._masters = cluster.place.coordinators if settings.has_alluxio else ()
+                self._shuts_down = False
+                self._known_queries: set[str] = set()
+                self._used_at = time.monotonic()
 
-     		deadline = time.monotonic() + STATEMENT_SECONDS
-     		with contextlib.closing(self.responses(user, statement, host)) as responses:
-     			for response in responses:
-     				if "error" in response:
-     					return str(response["error"].get("message", "failed"))
-     				if "nextUri" in response and time.monotonic() > deadline:
-     					return "no answer within a minute"
-     		return ""
+            def refuse_work(self):
+                with tolerated("the server did not accept the shutdown request"):
+                    self._order_shutdown()
 
-     	def responses(self, user, statement, host= LOCAL):
+            def see(self):
+                runs, queries = machine.runs("presto"), None
+                try:
+                    running, recent = self._trino.queries_of_tasks()
+                    queries = len(running)
+                    if not self._shuts_down:
+                        self._order_shutdown()
+                    if recent - self._known_queries:
+                        self._known_queries, self._used_at = recent, time.monotonic()
+                    unused_for = int(time.monotonic() - self._used_at)
+                    may_leave = not running and unused_for >= NOTICE
+                    return Seen(runs, queries, unused_for, self._oldest_query() if may_leave else None)
+                except NO_ANSWER:
 
-     		url, headers = self._client(user, host)
-     		ask = partial(web.request, headers=headers, timeout=99)
-     		began = time.monotonic()
-     		response = json.loads(ask(f"{url}/v1/statement", "POST", statement))
-     		while "nextUri" in response and "error" not in response:
-     			try:
-     				yield response
-     			except GeneratorExit:
-     				ask(response["nextUri"], "DELETE")
-     				raise
-     			time.sleep(min(1, (time.monotonic() - began) / 20))
-     			response = json.loads(ask(response["nextUri"]))
-     		yield response
+                    self._used_at = time.monotonic()
+                    return Seen(runs, queries)
 
-     	def mbean(self, name, host= LOCAL):
+            def leave(self):
 
-     		return {one["name"]: one.get("value") for one in self._list(host, f"jmx/mbean/{name}")["attributes"]}
+                if alluxio.leader_info(self._masters):
+                    with tolerated("Alluxio was not left in order"):
+                        alluxio.decommission(self._trino.address)
 
-     	def _client(self, user, host):
+            def _oldest_query(self):
 
-     		if not self.has_login:
-     			return self._url(host), {f"{self.engine.header}-User": user}
-     		pair = base64.b64encode(f"{NODE_USER}:{login.key(self.shared_secret, NODE_USER)}".encode()).decode()
-     		headers = {"Authorization": f"Basic {pair}"}
-     		if self.engine.distribution == "prestodb":
-     			headers[f"{self.engine.header}-User"] = NODE_USER
-     		return f"https://{host}:{self.https_port}", headers
+                hosts = [host for host in self._place.coordinators if web.listens(host, self._trino.port)]
+                ages = [self._trino.oldest_query(host) for host in (self._place.client_address, *hosts)]
+                return None if None in ages else max(filter(None, ages), default=0)
 
-     	def _counters(self, host):
-     		if self.engine.distribution == "prestosql":
-     			bean = self.mbean(self.engine.queries_bean, host)
-     			submitted, completed = bean["SubmittedQueries.TotalCount"], bean["CompletedQueries.TotalCount"]
-     			return Counts(submitted, max(0, submitted - completed))
-     		names = [COUNTER.format(kind) for kind in ("Submitted", "Completed")]
-     		text = self._internal(host, "/metrics?" + "&".join(f"name%5B%5D={name}" for name in names))
-     		values = dict(re.findall(r"^trino\w*_(Submitted|Completed)Queries.* (\S+)$", text, re.MULTILINE))
-     		submitted, completed = int(float(values["Submitted"])), int(float(values["Completed"]))
-     		return Counts(submitted, max(0, submitted - completed))
+            def _order_shutdown(self):
+                self._trino.shut_down(files.read(self._home / "drain-user") or "drain")
+                self._shuts_down, self._used_at = True, time.monotonic()
 
-     	def _list(self, host, resource):
-     		return json.loads(self._internal(host, f"/v1/{resource}"))
 
-     	def _internal(self, host, path):
-     		return web.request(f"{self._url(host)}{path}", headers=self._member(), timeout=10)
+        class Coordinator:
+            pause = 0.25
 
-     	def _url(self, host):
-     		is_encrypted = self.internal_tls and host not in (LOCAL, self.address)
-     		return f"https://{host}:{self.https_port}" if is_encrypted else f"http://{host}:{self.port}"
+            def __init__(
+                self, node, settings, cluster, trino, status_folder
+        ):
+                self._settings = settings
+                self._aws = node.aws
+                self._cluster = cluster
+                self._address = cluster.place.client_address
+                self._trino = trino
+                self._status_folder = status_folder
+                self._left = threading.Event()
+                self.successor = Successor(cluster, trino)
+                self._bypasses_proxy = settings.has_https and not proxy.serves_https()
+                self._denies_queries = False
+                self.has_moved_address = False
+                self._began = self._refused_at = self._used_at = time.monotonic()
+                self._counts: Counts | None = None
 
-     	def _member(self):
+            @property
+            def extension(self):
 
-     		return {f"{self.engine.header}-Internal-Bearer": self._token()}
+                return min(self._refused_at - self._began, LONGEST_EXTENSION)
 
-     	def _token(self):
-     		key = self.engine.token_key(self.shared_secret.encode())
-     		claims = {"sub": self.instance, "exp": int(time.time()) + 60}
-     		signed = ".".join(_base64(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
-     		return f"{signed}.{_base64(hmac.digest(key, signed.encode(), 'sha256'))}"
+            def choose_successor(self, slot):
 
+                self.successor.slot, self.successor.is_pending = slot, False
+                self._bypasses_proxy = False
 
-     def _addresses(uris):
+            def refuse_work(self):
 
-     	return [host.replace("-", ".") for host in re.findall(r"//(\d+(?:[.-]\d+){3})", uris)]
+                Duty("successor", self.successor.poll, self._status_folder).start(self._left)
 
+            def see(self):
+                with contextlib.suppress(*NO_ANSWER):
+                    counts, now = self._trino.counts(), time.monotonic()
+                    counts = replace(counts, running=counts.running + self.successor.queries_elsewhere)
+                    if self.successor.is_pending:
+                        self._refused_at = now
+                    if (counts != self._counts or self.successor.is_pending) and not self._denies_queries:
+                        wait = LAST_SLOW_REQUEST if self.successor.slot else LAST_REQUEST
+                        self._counts, self._used_at = counts, now + (0 if self._bypasses_proxy else wait)
+                    if self._bypasses_proxy and not self._denies_queries and now - self._refused_at >= PATIENCE:
+                        self._denies_queries, self._used_at = True, now + node_rules.DELAY
+                        with tolerated("new queries over HTTPS cannot be refused"):
+                            node_rules.refuse_queries(self._cluster.engine)
+                    return Seen(trino_runs=True, queries=counts.running, unused_for=round(max(0, now - self._used_at), 1))
+                return Seen(machine.runs("presto"), None)
 
-     def _base64(data):
-     	return base64.urlsafe_b64encode(data).decode().rstrip("=")
+            def leave(self):
+                if self._bypasses_proxy:
+                    with tolerated("clients were not sent away"):
+                        network.refuse(self._settings.https_port)
+                with tolerated("the clients' address was not handed over"):
+                    waiting.retry(self._hand_over, 5)
+                self._left.set()
+                if self._settings.query_log:
+                    time.sleep(query_log.FLUSH_SECONDS)
 
+            def _hand_over(self):
 
-     def _running(queries_or_tasks):
-     	return [one for one in queries_or_tasks if one.get("taskStatus", one)["state"] not in ENDED]
+                successor, own = self.successor.slot, self._cluster.own_slot
 
+                if not successor or not own or self._aws.holder(self._address, self._cluster.slots) not in ("", own.interface):
+                    return
+                self._left.set()
+                log.info("closing the clients' connections")
+                with tolerated("they were not closed in order"):
+                    proxy.stop()
+                log.info("moving the clients' address")
+                self._aws.move_address(self._address, successor)
+                self.has_moved_address = True
+                log.info("handed the clients' address over to slot %s", successor.interface)
+                if device := network.devices().get(self._address):
+                    network.remove_address(self._address, device)
+        EOF
+  NodeScript6O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/watch/preload.py <<'EOF'
 
-     def _task_id(task):
 
-     	return str(task.get("taskId") or task["taskStatus"]["taskId"])
+        from __future__ import annotations
 
+        import time
+        from collections.abc import Callable, Mapping
+        from dataclasses import dataclass, field
 
-     def _queries_of(tasks):
-     	return {_task_id(task).partition(".")[0] for task in tasks}
+        from starburst_node import catalog_files
+        from starburst_node.constants import PRELOAD_ALLUXIO_PERCENT, PRELOAD_FILL_PERCENT, PRELOAD_TAG
+        from starburst_node.node import Cluster, Node
+        from starburst_node.preload import progress, routes
+        from starburst_node.preload.loader import Loader
+        from starburst_node.preload.progress import Folder
+        from starburst_node.preload.queries import OutdatedError, OwnQueries
+        from starburst_node.render import catalogs
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import alluxio, s3, secrets
+        from starburst_node.system.log import redact
+        from starburst_node.watch.duty import PollResult
 
+        READ_SECONDS = 20
+        PUBLISH_SECONDS = 60
 
-     def _work(statistics):
-     	age = statistics.get("executionTime") or statistics["elapsedTime"]
-     	waits = "WAITING_FOR_MEMORY" in statistics.get("blockedReasons", ())
-     	return Work(_seconds(statistics["totalScheduledTime"]), _seconds(age), waits)
+        SETTLE_SECONDS = 15
 
 
-     def _seconds(duration):
-     	unit = duration.lstrip(".0123456789")
-     	return float(duration.removesuffix(unit)) * SECONDS[unit]
-     EOF
-     put system/trust.py <<'EOF'
+        @dataclass(frozen=True)
+        class Target:
 
 
-     @future
+            listed: str = ""
 
-     import shutil
+            workers: Mapping[str, int] = field(default_factory=dict)
+            folders: Mapping[str, Folder] = field(default_factory=dict)
+            starts_at: float = 0
 
-     from @ import paths
-     from @.errors import NodeError
-     from @.render import pem, properties
-     from @.settings import Settings
-     from @.system import certificates, files, machine, process, secrets, waiting
-     from @.system.aws import Aws
+            def changed_to(self, listed, workers):
+                if (listed, workers) == (self.listed, self.workers):
+                    return self
+                is_same = workers == self.workers
+                names = [name.strip().strip("/") for name in listed.split(",")]
+                folders = {name: (self.folders if is_same else {}).get(name, Folder()) for name in names if name}
+                for folder in folders.values():
 
-     INPUT = "network.trustedCertificatesSecretArn"
-     STORE = paths.HOME / "trusted.jks"
+                    folder.is_done, folder.list_at, folder.warm_at = False, 0, 0
+                return Target(listed, workers, folders, self.starts_at if is_same else time.monotonic() + SETTLE_SECONDS)
 
-     STORE_PASSWORD = "changeit"
 
+        class Preload:
+            def __init__(
+                self, node, settings, cluster, queries, is_active
+        ):
+                self._node = node
+                self._settings = settings
+                self._context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
+                self._trino = cluster.trino(settings)
+                self._queries = queries
+                self._is_active = is_active
+                self._listed = self._reported = self._group = ""
+                self._alluxio_percent = PRELOAD_ALLUXIO_PERCENT
+                self._target = Target()
+                self._publish_at = 0.0
 
-     def fetch(aws, settings):
+            def duties(self):
+                return {
+                    "preload list": self.read_list,
+                    "preload workers": self.watch_workers,
+                    "preload": self.load,
+                    "preload report": self.report,
+                }
 
-     	if not settings.trusted:
-     		return []
-     	found = certificates.CERTIFICATE.findall(
-     		pem.normalized(waiting.retry(lambda: secrets.read(aws, settings.trusted), 30))
-     	)
-     	if not found:
-     		raise NodeError(f"{INPUT}: it contains no certificate in PEM format")
-     	files.write(paths.TRUSTED, properties.lines(found))
-     	return found
+            def read_list(self):
+                if not self._is_active():
+                    return PollResult("a standby", "the active coordinator preloads", 2)
+                if metadata := self._node.aws.resource_metadata("LogGroup"):
+                    percent, _, self._listed = metadata.get("Preload", "").partition("/")
+                    self._alluxio_percent = int(percent or PRELOAD_ALLUXIO_PERCENT)
+                return PollResult(self._listed or "no folders", "follow the stack's list", READ_SECONDS)
 
+            def watch_workers(self):
+                loaded = []
+                try:
+                    if not self._listed or not self._is_active():
+                        self._target = Target()
+                        return PollResult("no folders, or a standby", "offer no folder", routes.POLL_SECONDS)
+                    capacities = alluxio.workers(self._context.place.coordinators)
+                    if capacities is None:
+                        return PollResult("no leading master", "offer no folder until Alluxio is back", routes.POLL_SECONDS)
+                    workers = {one: capacities[one] for one in self._trino.workers(self._trino.address) if one in capacities}
+                    self._target = self._target.changed_to(self._listed, workers)
+                    loaded = [name for name, folder in self._target.folders.items() if folder.is_loaded]
+                    return PollResult(loaded, f"offer {len(loaded)} folders to {len(workers)} workers", routes.POLL_SECONDS)
+                finally:
+                    routes.offer(self._node.home, loaded)
 
-     def java_options(aws, settings, java):
+            def load(self):
+                target = self._target
+                if not target.workers or time.monotonic() < target.starts_at:
+                    return PollResult(f"{len(target.workers)} workers", "wait for folders and a stable set of workers", 1)
 
-     	if not (found := fetch(aws, settings)):
-     		return []
-     	home = machine.java_home(java)
-     	shutil.copyfile(home / "lib/security/cacerts", STORE)
-     	for number, certificate in enumerate(found, 1):
-     		store = ("-keystore", str(STORE), "-storepass", STORE_PASSWORD, "-alias", f"of-input-{number}")
-     		try:
-     			process.run(home / "bin/keytool", "-importcert", "-noprompt", *store, stdin=certificate)
-     		except process.ProcessError:
-     			raise NodeError(f"{INPUT}: certificate {number} is damaged") from None
-     	return [f"-Djavax.net.ssl.trustStore={STORE}", f"-Djavax.net.ssl.trustStorePassword={STORE_PASSWORD}"]
-     EOF
-     put system/waiting.py <<'EOF'
+                def check_current():
+                    if self._target is not target:
+                        raise OutdatedError
 
+                shares = self._shares_of_catalogs(sum(target.workers.values()))
+                try:
+                    Loader(
+                        self._settings, target.folders, target.workers, shares, self._list, self._queries, check_current
+                    ).run()
+                except OutdatedError:
+                    return PollResult("other workers or folders", "start again", 0)
+                problems = "; ".join(progress.problems(target.folders))
+                return PollResult(list(target.folders), redact(problems) or "all folders are loaded", 1)
 
-     @future
+            def report(self):
+                target, aws = self._target, self._node.aws
+                report = (
+                    redact(f"{catalogs.digest(target.listed)}: {progress.summary(target.folders)}") if target.listed else ""
+                )
+                if report != self._reported:
+                    aws.tag(PRELOAD_TAG, report)
+                    self._reported = report
+                if self._settings.metrics and target.listed and time.monotonic() >= self._publish_at:
+                    self._group = self._group or aws.own_group().name
+                    aws.publish_preloaded_percent(self._group, progress.percent(target.folders))
+                    self._publish_at = time.monotonic() + PUBLISH_SECONDS
+                return PollResult(report or "no folders", "show the progress in a tag", 2)
 
-     import random
-     import threading
-     import time
-     from collections.abc import Callable
-     from concurrent.futures import Future
-     from typing import TypeVar
+            def _list(self, folder, limit):
+                keys = secrets.of_s3(self._node.aws, self._settings)
+                return s3.list_folder(self._node.aws, self._settings, keys, folder, limit)
 
-     from @.errors import NodeError
-     from @.system.log import log, redact
+            def _shares_of_catalogs(self, of_alluxio):
 
-     Result = TypeVar("Result")
-     LONGEST_PAUSE = 15
+                if not self._settings.is_tiered:
+                    return {}
+                listed = catalog_files.Loaded.load(self._node.home).listed
+                lines = catalogs.own(self._context) | catalog_files.of_list(self._node.aws, listed)
+                caches = self._context.caches(lines)
+                size = of_alluxio * (100 - self._alluxio_percent) // self._alluxio_percent * PRELOAD_FILL_PERCENT // 100
+                return {name: size // len(set(caches.values())) for name in caches}
+        EOF
+        cat >starburst_node/watch/query_log.py <<'EOF'
 
 
-     def until(poll, seconds, otherwise, pause= 0.5):
+        from __future__ import annotations
 
-     	deadline = time.monotonic() + seconds
-     	while not (answer := poll()):
-     		if time.monotonic() >= deadline:
-     			raise NodeError(otherwise)
-     		time.sleep(pause)
-     	return answer
+        import time
 
+        from starburst_node.decide import query_log
+        from starburst_node.node import Node
+        from starburst_node.relay import records
+        from starburst_node.relay.service import COUNT
+        from starburst_node.render import agent
+        from starburst_node.system import machine
+        from starburst_node.system.log import log
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import PollResult
 
-     def retry(step, seconds):
+        PERIOD = 10
 
-     	pause, logged = 1.0, ""
-     	while seconds > 0:
-     		try:
-     			return step()
-     		except NodeError as error:
-     			if str(error) != logged:
-     				logged = str(error)
-     				log.info("trying again after: %s", redact(logged))
-     		time.sleep(pause * random.uniform(0.5, 1.5))
-     		seconds -= pause
-     		pause = min(2 * pause, LONGEST_PAUSE)
-     	return step()
 
+        class QueryLog:
+            def __init__(self, node, trino):
+                self._aws = node.aws
+                self._trino = trino
+                self._state = query_log.State()
+                self._unpublished = 0
 
-     def in_background(step):
+            def poll(self):
+                if not machine.runs(agent.SERVICE):
+                    log.info("the CloudWatch agent does not run: starting it")
+                    machine.restart(agent.SERVICE)
+                self._count()
+                self._publish()
+                seen = f"{self._state.completed} queries, {self._state.waiting} records on their way"
+                lost = self._state.counted
+                return PollResult(seen, f"{lost} records are lost" if lost else "no record is lost", PERIOD)
 
-     	future: Future[Result] = Future()
+            def end(self):
 
-     	def run():
-     		try:
-     			future.set_result(step())
-     		except Exception as error:
-     			future.set_exception(error)
+                self._count()
+                time.sleep(1)
+                self._count()
+                self._unpublished += self._state.waiting
+                self._publish()
 
-     	threading.Thread(target=run, daemon=True).start()
-     	return future
-     EOF
-  NodeScript5L:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     put system/web.py <<'EOF'
+            def _count(self):
+                counts = self._trino.counts()
+                completed, (_, written) = counts.submitted - counts.running, records.count(COUNT)
+                self._state, lost = query_log.decide(self._state, completed, written, time.monotonic())
+                self._unpublished += lost
 
+            def _publish(self):
+                if self._unpublished:
+                    log.info("the query log has lost %d records", self._unpublished)
+                    self._aws.publish_lost_records(self._aws.own_group().name, self._unpublished)
+                    self._unpublished = 0
+        EOF
+        cat >starburst_node/watch/run.py <<'EOF'
 
-     @future
 
-     import http.client
-     import socket
-     import ssl
-     from collections.abc import Mapping
-     from contextlib import closing
-     from urllib.parse import urlsplit
+        from __future__ import annotations
 
-     from @.errors import NodeError
+        import os
+        import threading
+        from collections.abc import Callable
 
+        from starburst_node import paths, settings
+        from starburst_node.blue_green import stage, worker
+        from starburst_node.blue_green.handover import Handover
+        from starburst_node.blue_green.takeover import Takeover
+        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.preload import routes
+        from starburst_node.preload.queries import OwnQueries
+        from starburst_node.proxy import service as proxy
+        from starburst_node.system import alluxio, network
+        from starburst_node.watch import cache, health
+        from starburst_node.watch.access import Access
+        from starburst_node.watch.catalogs import Catalogs
+        from starburst_node.watch.drain import Drain, leave_group
+        from starburst_node.watch.duty import Duty, PollResult
+        from starburst_node.watch.engine_metrics import EngineMetrics
+        from starburst_node.watch.failover import Failover
+        from starburst_node.watch.preload import Preload
+        from starburst_node.watch.query_log import QueryLog
+        from starburst_node.watch.scaling import Scaling
 
-     def request(
-     	url, method= "GET", body= None, headers= None, timeout= 5
-     ):
+        LARGEST_LOG = 256 * 2**20
+        ABANDONED_AFTER = 24 * 3600
 
-     	parts = urlsplit(url)
-     	try:
-     		with closing(_connection(parts.scheme, parts.netloc, timeout)) as connection:
-     			target = f"{parts.path}?{parts.query}".removesuffix("?")
-     			connection.request(method, target, None if body is None else body.encode(), dict(headers or {}))
-     			answer = connection.getresponse()
-     			if not 200 <= answer.status < 300:
-     				raise NodeError(f"{parts.netloc} answers with status {answer.status}")
-     			return answer.read().decode(errors="replace")
-     	except (OSError, http.client.HTTPException) as error:
-     		raise NodeError(f"{parts.netloc} does not answer: {error}") from None
+        Duties = dict[str, Callable[[], PollResult]]
 
 
-     def _connection(scheme, place, timeout):
-     	if scheme == "http":
-     		return http.client.HTTPConnection(place, timeout=timeout)
+        def run(node, text):
 
-     	context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-     	context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-     	return http.client.HTTPSConnection(place, timeout=timeout, context=context)
+            if not node.is_booted and not paths.RUN.exists():
+                paths.RUN.mkdir()
+                node.report("boot failed: the machine restarted")
+                if not node.signal("FAILURE"):
+                    node.ask_for_replacement()
+            leaving = threading.Event()
+            lifecycle = Duty("lifecycle", lambda: _poll_lifecycle(node, leaving), paths.RUN)
 
+            lifecycle.turn()
+            lifecycle.start(leaving)
+            Duty("logs", _shorten_logs, paths.RUN).start(leaving)
+            while not node.is_booted:
+                if leaving.wait(0.5):
+                    leave_group(node)
+                    return 0
+            own = settings.parse(text)
+            if isinstance(own, settings.TrinoSettings):
+                _run_with_engine(node, own, leaving)
+            else:
+                _start({"health": health.Health(node, health.of_service(own.role)).poll}, leaving)
+                leaving.wait()
+                leave_group(node)
+            return 0
 
-     def answer(url, timeout= 5):
 
-     	try:
-     		return request(url, timeout=timeout)
-     	except NodeError:
-     		return ""
+        def _run_with_engine(node, own, leaving):
+            cluster = Cluster.load(node.home)
+            trino = cluster.trino(own)
+            queries = OwnQueries(trino)
+            query_log = QueryLog(node, trino) if isinstance(own, settings.CoordinatorSettings) and own.query_log else None
 
 
-     def exchange(host, port, question= b"", length= 0):
+            stop = threading.Event()
+            handover = Handover(node, own, cluster, trino, stop.set) if isinstance(own, settings.CoordinatorSettings) else None
 
-     	try:
-     		with socket.create_connection((host, port), timeout=5) as connection, connection.makefile("rb") as stream:
-     			connection.sendall(question)
-     			return stream.read(length)
-     	except OSError:
-     		return None
+            def is_active():
+                is_draining = leaving.is_set() or (handover and handover.is_forwarding)
+                return not is_draining and cluster.place.client_address in network.devices()
 
+            if own.role == "coordinator":
 
-     def listens(host, port):
-     	return exchange(host, port) is not None
-     EOF
-     put tables.py <<'EOF'
+                with tolerated("new queries may still be held"):
+                    proxy.hold_new_queries(hold=False)
 
+            if own.role == "coordinator" and own.has_alluxio:
+                _start(Preload(node, own, cluster, queries, is_active).duties(), threading.Event())
+            elif own.is_tiered:
+                _start({"preload": lambda: routes.follow(own.root, cluster.place)}, threading.Event())
+            if isinstance(own, settings.CoordinatorSettings) and own.has_https:
+                access = Access(node, own, trino, leaving.is_set)
 
-     @future
+                _start({"access": access.take_list}, threading.Event())
+                _start(access.duties(), leaving)
+            if not leaving.is_set():
+                _start(_duties(node, own, cluster, queries), stop)
+                _start({"query log": query_log.poll} if query_log else {}, leaving)
+                if handover:
+                    handover.start()
+            leaving.wait()
+            stop.set()
+            Drain(node, own, cluster, trino, paths.RUN).run(query_log, handover.close if handover else lambda: None)
 
-     from functools import cache
-     from pathlib import Path
 
+        def _start(duties, stop):
+            for name, poll in duties.items():
+                if not stop.is_set():
+                    Duty(name, poll, paths.RUN).start(stop)
 
-     @cache
-     def rows(name):
-     	lines = (Path(__file__).parent / "packages" / f"{name}.txt").read_text().splitlines()
-     	return [line.split() for line in lines if line and not line.startswith("#")]
-     EOF
-     mkdir starburst_node/watch
-     put watch/__init__.py <<'EOF'
 
-     EOF
-     put watch/access.py <<'EOF'
+        def _duties(node, own, cluster, queries):
+            trino = cluster.trino(own)
 
+            def is_active():
+                is_serving = cluster.place.awaits_handover and stage.own(node.home) == stage.SERVING
+                return is_serving or cluster.place.client_address in network.devices()
 
-     @future
+            duties: Duties = {"health": health.Health(node, health.of_trino(own, cluster.place, trino)).poll}
+            if own.metrics and not cluster.engine.supports("openmetrics"):
+                duties["metrics"] = EngineMetrics(node.aws, trino).poll
+            if own.has_live_catalogs:
+                duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).poll
+            if isinstance(own, settings.CoordinatorSettings):
+                duties["scaling"] = Scaling(node.aws, trino, is_active, queries, cluster.place.generation).poll
+                if own.has_alluxio:
+                    duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
+                if cluster.own_slot and cluster.place.client_address != cluster.place.address:
+                    duties["failover"] = Failover(node, cluster, cluster.own_slot, trino).poll
+            elif own.metrics:
+                count = (lambda: cache.of_trino(trino)) if own.has_trino_cache else alluxio.cache_counts
+                duties["cache"] = cache.CacheMetrics(node.aws, count).poll
+            if own.role == "coordinator" and cluster.place.generation:
+                duties["takeover"] = Takeover(node, cluster, trino, paths.RUN).poll
+            elif cluster.place.awaits_handover:
+                duties["handover"] = lambda: worker.follow_address(cluster.place)
+            return duties
 
-     import contextlib
-     import time
-     from collections.abc import Callable
 
-     from @.access_files import OIDC, AccessFiles
-     from @.access_list import AccessList
-     from @.constants import ACCESS_TAG, EXPIRY_TAG
-     from @.errors import NodeError
-     from @.node import Node
-     from @.paths import KEYSTORE, TRINO_ETC
-     from @.proxy import restart
-     from @.proxy import service as proxy
-     from @.proxy.config import CERTIFICATE
-     from @.relay import service as relay
-     from @.render import login, properties
-     from @.settings import CoordinatorSettings
-     from @.system import certificates, files, machine
-     from @.system.log import redact
-     from @.system.trino import Trino
-     from @.watch.duty import PollResult
+        def _poll_lifecycle(node, leaving):
+            if not node.metadata.is_terminating():
+                return PollResult("the group keeps this node", "stay", 1)
+            leaving.set()
+            return PollResult("the group lets this node go", "drain", 0)
 
-     READ_SECONDS = 15
 
-     ROLE_SECONDS = 60
+        def _shorten_logs():
 
-     PERMISSION_SECONDS = 30
-     PUBLISH_SECONDS = 300
+            large = [file for file in paths.LOGS.glob("*.log") if file.stat().st_size > LARGEST_LOG]
+            for file in large:
+                os.truncate(file, 0)
+            return PollResult(f"{len(large)} large logs", "emptied the large logs" if large else "keep the logs", 2)
 
-     MOST_GROUP_TAGS = 45
-     CONFIG = TRINO_ETC / "config.properties"
 
+        def _abort_uploads(bucket, *, is_active):
+            if not is_active:
+                return PollResult("a standby", "the active coordinator aborts abandoned uploads", 60)
+            alluxio.abort_uploads(bucket, ABANDONED_AFTER)
+            return PollResult("the open uploads", "abort those that are older than a day", 3600)
+        EOF
+        cat >starburst_node/watch/scaling.py <<'EOF'
 
-     class Access:
-     	def __init__(
-     		self, node, settings, trino, is_leaving= lambda: False
-     	):
-     		self._is_leaving = is_leaving
-     		self._node = node
-     		self._settings = settings
-     		self._trino = trino
-     		self._files = AccessFiles(node, settings, trino.engine, trino.shared_secret)
-     		self._listed: AccessList | None = None
-     		self._changed_at = 0.0
-     		self._permissions: set[str] = set()
-     		self._revision = ""
-     		self._reported: str | None = None
-     		self._group = self._tagged_certificate = ""
 
-     		self._without_oidc: str | None = None if self._awaits_oidc() else ""
+        from __future__ import annotations
 
-     	def duties(self):
+        import time
+        from collections import deque
+        from collections.abc import Callable
 
-     		duties = {"certificate": self.publish_days_left, "expiry": self.tag_expiry}
-     		if self._settings.internal_tls:
-     			duties["addresses"] = self.follow_addresses
-     		if not self._trino.engine.supports("certificate-reload") and not proxy.serves_https():
-     			duties["new certificate"] = self.restart_for_certificate
-     		if self._awaits_oidc():
-     			duties["login"] = self.switch_oidc_on
-     		return duties
+        from starburst_node.decide import scaling
+        from starburst_node.preload.queries import OwnQueries
+        from starburst_node.system.aws import Aws
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import PollResult
 
-     	def take_list(self):
-     		listed, problems = None, []
-     		try:
-     			listed = self._files.read_list()
-     		except NodeError as error:
-     			problems.append(str(error))
-     		if listed != self._listed or not self._changed_at:
-     			self._listed, self._changed_at = listed, time.monotonic()
-     		if listed and self._waits_for_role(listed):
-     			return PollResult(f"revision {listed.revision}", "wait until the role may read the new secrets", 3)
-     		if listed:
-     			self._revision = listed.revision
-     			problems += self._files.take(listed)
-     		problems += [self._without_oidc] if self._without_oidc else []
-     		is_new = time.monotonic() - self._changed_at < PERMISSION_SECONDS
-     		if is_new and (problems or self._without_oidc is None):
-     			return PollResult(problems, "try again before a problem is reported", 5)
-     		summary = ";".join(problem.replace(";", ",") for problem in problems)
-     		report = f"{self._revision}: {redact(summary)}".removesuffix(": ")
-     		if report != self._reported and not self._is_leaving():
 
-     			time.sleep(login.REFRESH_SECONDS + 1)
-     			self._node.aws.tag(ACCESS_TAG, report)
-     			self._reported = report
-     		return PollResult(
-     			f"revision {self._revision}", redact(summary) or "Trino has all access settings", READ_SECONDS
-     		)
+        PERIOD = 8
 
-     	def follow_addresses(self):
-     		self._files.write_keystore()
-     		return PollResult("the addresses of this node", "keep the certificate for other nodes valid for all of them", 1)
 
-     	def tag_expiry(self):
-     		pem = self._files.good.certificate
-     		if pem != self._tagged_certificate and len(self._node.aws.own_group().tags) <= MOST_GROUP_TAGS:
-     			self._node.aws.tag(EXPIRY_TAG, certificates.expiry(pem))
-     		self._tagged_certificate = pem
-     		return PollResult("the certificate", "show its expiry in a tag", READ_SECONDS)
+        class Scaling:
+            def __init__(
+                self, aws, trino, is_active, own, generation= 0
+            ):
+                self._group = ("Workers", generation)
+                self._aws = aws
+                self._trino = trino
+                self._is_active = is_active
+                self._own = own
+                self._submitted = self._submitted_by_users = 0
+                self._looks: deque[dict[str, scaling.Work]] = deque(maxlen=scaling.POLLS)
+                self._busy_at = time.monotonic()
 
-     	def publish_days_left(self):
-     		if not self._listed or self._listed.publishes != "yes":
-     			return PollResult("no metrics and no alarms", "publish nothing", READ_SECONDS)
-     		self._group = self._group or self._node.aws.own_group().name
-     		served = files.read(CERTIFICATE) or certificates.served(self._settings.https_port, self._listed.name)
-     		days = certificates.days_left(served)
-     		self._node.aws.publish_certificate_days(self._group, days)
-     		return PollResult(f"{days} days left", "publish them", PUBLISH_SECONDS)
+            def poll(self):
+                now = time.monotonic()
+                if not self._is_active():
+                    self._busy_at = now
+                    return PollResult("a standby", "the active coordinator measures", 2)
+                group = next(
+                    (group for group in self._aws.groups(timeout=9) if (group.resource, group.generation) == self._group), None
+                )
+                rule = scaling.Rule.parse(group.tags.get("starburst:threads", "")) if group else None
+                if group is None or rule is None:
+                    return PollResult("no rule on the worker group", "the workers do not follow the queries", 60)
 
-     	def restart_for_certificate(self):
-     		served = certificates.served(self._settings.https_port, self._listed.name if self._listed else "")
-     		if "".join(served.split()) in "".join(files.read(KEYSTORE).split()):
-     			return PollResult("the current certificate", "keep running", READ_SECONDS)
-     		if self._trino.counts().running:
-     			return PollResult("a new certificate", "restart the engine once no query is running", 1)
-     		machine.restart("presto")
-     		return PollResult("a new certificate", "restart the engine, which reads it only at startup", PUBLISH_SECONDS)
 
-     	def switch_oidc_on(self):
+                own_completed, counts = self._own.completed, self._trino.counts()
+                running = max(0, counts.running - (self._own.submitted - own_completed))
+                by_users, has_restarted = counts.submitted - self._own.submitted, counts.submitted < self._submitted
+                if running or by_users > self._submitted_by_users or has_restarted:
+                    self._submitted_by_users, self._busy_at = by_users, now
+                self._submitted = counts.submitted
+                work, factor = self._trino.work(counts.running)
+                work = {name: one for name, one in work.items() if name.partition(".")[0] != self._own.latest_id}
+                self._looks.append(work)
+                load = scaling.Load(
+                    workers=group.desired,
+                    queries=running,
+                    busy_threads=factor * scaling.busy_threads(list(self._looks)),
+                    idle_for=round(now - self._busy_at),
+                    minimum=group.minimum,
+                    waits_for_memory=any(one.waits_for_memory for one in work.values()),
+                )
+                decision = scaling.decide(rule, load)
+                self._aws.publish_missing_workers(group.name, decision.missing_workers)
+                return PollResult(load, decision.reason, max(1, now + PERIOD - time.monotonic()))
+        EOF
+        cat >starburst_node/watch/status.py <<'EOF'
 
-     		if not self._awaits_oidc():
-     			return PollResult("the login server's metadata", "people can log in", 3600)
-     		try:
-     			self._files.discover()
-     		except NodeError as error:
-     			self._without_oidc = f"{OIDC}.issuer: {error}"
-     			return PollResult(self._without_oidc, "only passwords work", READ_SECONDS)
-     		if self._trino.counts().running:
-     			self._without_oidc = f"{OIDC}.issuer: login will be enabled once no query is running"
-     			return PollResult("running queries", "wait with the restart", 1)
-     		self._files.tell_relay()
-     		of_folder = files.read(TRINO_ETC / login.OF_FOLDER)
-     		oauth = login.oauth(self._settings, self._trino.shared_secret, self._files.metadata, of_folder, relay.prepare())
-     		with restart.if_idle(self._trino):
-     			files.write(CONFIG, login.with_oidc(files.read(CONFIG), oauth), reader="presto")
-     		self._without_oidc = ""
-     		return PollResult("the login server answers", "restart Trino with its addresses", 1)
 
-     	def _waits_for_role(self, listed):
-     		needed = set(filter(None, listed.permissions.split(",")))
-     		if not needed <= self._permissions:
+        import contextlib
+        import dataclasses
+        import time
+        from pathlib import Path
 
-     			with contextlib.suppress(NodeError):
-     				metadata = self._node.aws.resource_metadata("Role") or {}
-     				if metadata.get("Reads") != listed.permissions and time.monotonic() - self._changed_at < ROLE_SECONDS:
-     					return True
-     			self._changed_at = time.monotonic()
-     		self._permissions = needed
-     		return False
+        from starburst_node.system import files
 
-     	def _awaits_oidc(self):
-     		return bool(self._settings.oidc_issuer) and f"{login.OAUTH}.issuer" not in properties.read(files.read(CONFIG))
-     EOF
-     put watch/cache.py <<'EOF'
 
+        def note(folder, duty, seen, decided):
+            if dataclasses.is_dataclass(seen):
+                seen = ", ".join(f"{name.replace('_', ' ')}: {value}" for name, value in vars(seen).items())
+            with contextlib.suppress(OSError):
+                files.write(folder / f"{duty}.status", f"  sees     {seen}\n  decided  {decided}\n")
 
-     @future
 
-     import time
-     from collections.abc import Callable, Mapping
+        def describe(folder):
+            duties = (
+                f"{file.stem}, {time.time() - file.stat().st_mtime:.0f} s ago\n{files.read(file)}"
+                for file in sorted(folder.glob("*.status"))
+            )
+            return "".join(duties) or "No status yet. See `systemctl status starburst-watch`.\n"
+        EOF
+        cat >starburst_node/watch/successor.py <<'EOF'
 
-     from @ import paths
-     from @.facts import CacheCounts
-     from @.system import files
-     from @.system.aws import Aws
-     from @.system.trino import Trino
-     from @.watch.duty import PollResult
 
+        from __future__ import annotations
 
-     PERIOD = 60
+        import time
 
+        from starburst_node.decide.failover import SILENCE
+        from starburst_node.facts import Slot
+        from starburst_node.node import Cluster
+        from starburst_node.proxy import config
+        from starburst_node.proxy import service as proxy
+        from starburst_node.proxy.config import LEAVING, REFUSE
+        from starburst_node.system import files, network, waiting
+        from starburst_node.system.trino import NO_ANSWER, Trino
+        from starburst_node.watch.duty import PollResult
 
-     class CacheMetrics:
-     	def __init__(self, aws, count):
-     		self._aws = aws
-     		self._count = count
-     		self._group = ""
-     		self._published = CacheCounts({}, {}, 0)
-     		self._minute = 0
 
-     	def poll(self):
-     		minute = int(time.time()) // PERIOD
-     		if minute == self._minute:
-     			return PollResult(self._published, "publish once a minute", _until_next_minute())
-     		self._group = self._group or self._aws.own_group().name
-     		counts = self._count()
-     		values = {
-     			"CacheHitBytes": _growth(self._published.hit, counts.hit),
-     			"CacheFetchedBytes": _growth(self._published.fetched, counts.fetched),
-     			"CacheUsedBytes": counts.used,
-     		}
-     		self._aws.publish_bytes(self._group, values, minute * PERIOD)
-     		self._published, self._minute = counts, minute
-     		return PollResult(counts, "publish once a minute", _until_next_minute())
 
+        INTRODUCTION_SECONDS = 20
 
-     def of_trino(trino):
+        DISCOVERY_SECONDS = 35
 
-     	return CacheCounts(trino.cache_bytes("Cache"), trino.cache_bytes("External"), files.used_bytes(paths.CACHE))
+        START_SECONDS = 180
+        WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
 
 
-     def _until_next_minute():
-     	return PERIOD - time.time() % PERIOD
+        class Successor:
+            def __init__(self, cluster, trino):
+                self._place = cluster.place
+                self._trino = trino
+                self._others = [slot for slot in cluster.slots if slot != cluster.own_slot]
 
+                targets = files.read(config.ROUTES)
+                self.slot = next((slot for slot in self._others if f"-{slot.address}-" in targets), None)
 
-     def _growth(before, now):
+                self.is_pending = True
 
-     	return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
-     EOF
-     put watch/catalogs.py <<'EOF'
+                self.queries_elsewhere = 0
+                self._targets: dict[Slot, str] = {}
+                self._is_active = False
+                self._answered_at = time.monotonic()
+                self._ready_at: float | None = None
 
+            def poll(self):
 
-     @future
+                self._is_active = self._is_active or self._place.client_address in network.devices()
+                target, seen = self._target() if self._is_active else (REFUSE, "a standby")
+                self.is_pending = target == LEAVING
+                proxy.route_new_queries(target)
+                self.queries_elsewhere = sum(self._support(slot) for slot in self._targets if slot != self.slot)
+                actions = {LEAVING: "run new queries here until a standby is ready", REFUSE: "refuse new queries"}
+                return PollResult(seen, actions.get(target, "forward new queries") + f" ({seen})", 3)
 
-     import time
-     from collections.abc import Callable
-     from concurrent.futures import ThreadPoolExecutor
-     from secrets import token_hex
+            def _target(self):
 
-     from @ import catalog_files, node_rules
-     from @.constants import CATALOGS_TAG, NODE_USER
-     from @.decide.catalogs import Action, Seen, changed, decide, is_unreachable
-     from @.errors import NodeError
-     from @.node import Cluster, Node
-     from @.proxy import restart
-     from @.render import access, catalogs
-     from @.settings import TrinoSettings
-     from @.system import files, secrets, web
-     from @.system.downloads import long_list
-     from @.system.log import log
-     from @.system.trino import Trino
-     from @.watch.duty import PollResult
 
+                keeps = self.slot if time.monotonic() - self._answered_at < SILENCE else None
+                reason, patience = "no standby", 0
+                for slot in sorted(self._others, key=lambda other: other != self.slot):
+                    status = proxy.status(self._place.address, slot.address)
+                    if status and not status.takes_queries:
+                        continue
+                    try:
+                        if self._trino.answers(slot.address):
+                            return self._prepare(slot, status), f"standby {slot.address}"
+                        reason = f"{slot.address} does not answer"
+                    except NO_ANSWER as error:
+                        reason = f"{slot.address} cannot be prepared: {error}"
+                    if slot == keeps:
+                        self._ready_at = None
+                        return LEAVING, reason
+                    patience = START_SECONDS if status else patience
+                self.slot = None
+                return (LEAVING if time.monotonic() - self._answered_at < patience else REFUSE), reason
 
-     WORKERS_HEAD_START = 10
+            def _support(self, former):
 
-     READ_SECONDS = 10
+                try:
+                    self._trino.introduce_workers(former.address)
+                    return self._trino.counts(former.address).running
+                except NO_ANSWER:
+                    return 0
 
+            def _prepare(self, slot, status):
 
-     class Catalogs:
-     	def __init__(
-     		self, node, settings, cluster, trino, is_active
-     ):
-     		self._node = node
-     		self._settings = settings
-     		self._context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
-     		self._trino = trino
-     		self._is_active = is_active
-     		self._loaded = catalog_files.Loaded.load(node.home)
-     		self._listed = self._loaded.listed
-     		self._read_at = self._retry_at = 0.0
-
-     	def poll(self):
-     		is_worker = self._settings.role == "worker"
-     		if self._is_other_list_offered() if is_worker else time.monotonic() >= self._read_at:
-     			self._listed = secrets.read_list(self._node.aws, self._settings.catalogs)
-     			self._read_at = time.monotonic() + READ_SECONDS
-     		listed = self._listed
-     		self._download(listed)
-     		self._retry_secrets(listed)
-     		if not is_worker:
-     			catalog_files.offer(self._node.home, listed)
-     		is_changed = listed != self._loaded.listed
-
-     		is_active = not is_worker and (self._is_active() or (is_changed and self._trino.counts().running > 0))
-     		has_workers = is_active and bool(self._trino.workers(self._trino.address))
-     		seen = Seen(is_changed, self._loaded.has_reported, is_active, has_workers)
-     		decision = decide(self._settings.role, seen)
-     		if decision.action is not Action.NOTHING:
-     			self._take(listed, decision.action)
-     		if self._loaded.unsent_report:
-     			self._node.aws.tag(CATALOGS_TAG, self._loaded.unsent_report)
-     			self._loaded.unsent_report = ""
-     			self._loaded.save(self._node.home)
-     		return PollResult(seen, decision.reason, 3 if is_worker else 1)
-
-     	def _download(self, listed):
-
-     		try:
-     			long_list(self._node.aws, "catalogs", listed)
-     		except NodeError as error:
-     			if self._settings.role == "coordinator":
-     				self._loaded.has_reported = False
-     				self._node.aws.tag(CATALOGS_TAG, f"{catalogs.digest(listed)}: the list is left out: {error}")
-     			time.sleep(READ_SECONDS)
-     			raise
-
-     	def _retry_secrets(self, listed):
-
-     		if self._loaded.unreadable and listed == self._loaded.listed and time.monotonic() >= self._retry_at:
-     			_, unreadable = catalog_files.prepare(self._node.aws, self._context, listed, 0)
-     			self._retry_at = time.monotonic() + READ_SECONDS
-     			if unreadable.keys() != self._loaded.unreadable.keys():
-     				self._loaded.listed = ""
-
-     	def _is_other_list_offered(self):
-     		hosts = self._context.place.coordinators
-     		offered = (web.answer(f"http://{host}:{catalog_files.LIST_PORT}/list", 3).strip() for host in hosts)
-     		return any(digest not in ("", catalogs.digest(self._loaded.listed)) for digest in offered)
-
-     	def _take(self, listed, action):
-     		wanted, self._loaded.unreadable = catalog_files.prepare(self._node.aws, self._context, listed)
-     		names = changed(self._loaded.texts, wanted)
-     		for name in names:
-     			self._loaded.refused.pop(name, None)
-     		to_try = {*names, *self._loaded.silent} if self._loaded.has_reported else set(wanted)
-     		self._loaded.silent = {}
-     		if action is Action.RUN_STATEMENTS:
-     			if any(".login" in wanted.get(name, "") for name in names):
-     				time.sleep(WORKERS_HEAD_START)
-     			self._loaded.silent = self._change(wanted) | self._try(to_try)
-     		elif action is Action.RESTART:
-     			self._restart_with(wanted)
-     		if self._context.divides_cache:
-     			catalog_files.remove_caches_of_others(wanted)
-     		if action is not Action.WRITE_LOGINS:
-     			self._loaded.unsent_report = self._loaded.report(self._node.aws, listed)
-     			log.info("catalogs: %s", self._loaded.unsent_report.partition(": ")[2] or "all answer")
-     		self._loaded.listed, self._loaded.has_reported = listed, True
-     		self._loaded.save(self._node.home)
-
-     	def _change(self, wanted):
-
-     		names = changed(self._loaded.texts, wanted)
-     		if not names:
-     			return {}
-     		edited = self._with_edits(names, wanted)
-
-     		self._loaded.listed = ""
-     		self._loaded.texts |= dict.fromkeys(names, "")
-     		self._loaded.save(self._node.home)
-     		user = self._hidden_user()
-     		try:
-     			node_rules.let_manage_catalogs(user)
-     			time.sleep(node_rules.DELAY)
-     			with ThreadPoolExecutor(8) as pool:
-     				results = pool.map(lambda one: self._replace(user, one, wanted.get(one), edited.get(one, "")), names)
-     			errors = dict(zip(names, results))
-     		finally:
-     			node_rules.let_manage_catalogs(access.NOBODY)
-     		return {name: catalogs.short_cause(error) for name, error in errors.items() if is_unreachable(error)}
-
-     	def _with_edits(self, names, wanted):
-     		loaded = self._loaded.texts
-     		return {one: catalog_files.with_edits(one, loaded.get(one, ""), wanted[one]) for one in names if one in wanted}
-
-     	def _replace(self, user, name, text, edited):
-     		error = self._trino.execute(user, f"DROP CATALOG IF EXISTS {catalogs.quoted(name)}")
-     		if text and not error:
-     			error = self._trino.execute(user, catalogs.create_statement(name, edited))
-     		if text and not is_unreachable(error):
-     			self._loaded.texts[name] = text
-     			if error:
-     				self._loaded.refused[name] = catalogs.short_cause(error)
-     		else:
-     			del self._loaded.texts[name]
-     		return error
-
-     	def _try(self, wanted):
-     		user, names = self._hidden_user(), sorted((wanted & self._loaded.texts.keys()) - self._loaded.refused.keys())
-     		with ThreadPoolExecutor(64) as pool:
-     			errors = pool.map(
-     				lambda name: self._trino.execute(user, f"SHOW SCHEMAS FROM {catalogs.quoted(name)}"), names
-     			)
-     		return {name: catalogs.short_cause(error) for name, error in zip(names, errors) if error}
-
-     	def _restart_with(self, wanted):
-     		names = changed(self._loaded.texts, wanted)
-     		edited = self._with_edits(names, wanted)
-     		if not names:
-     			return
-     		with restart.if_idle(self._trino):
-     			for name in names:
-     				if name in wanted:
-     					files.write_as("presto", catalog_files.path(name), edited[name])
-     				else:
-     					files.remove_as("presto", catalog_files.path(name))
-     		self._loaded.texts = wanted
-
-     	def _hidden_user(self):
-
-     		return NODE_USER if self._trino.has_login else f"catalogs-{token_hex(16)}"
-     EOF
-     put watch/drain.py <<'EOF'
-
-
-     @future
-
-     import contextlib
-     import threading
-     import time
-     from collections.abc import Callable
-     from pathlib import Path
-
-     from @.decide import drain
-     from @.errors import NodeError
-     from @.node import Cluster, Node, tolerated
-     from @.settings import CoordinatorSettings, TrinoSettings
-     from @.system import files, waiting
-     from @.system.trino import Trino
-     from @.watch import status
-     from @.watch.duty import Duty, PollResult
-     from @.watch.leaving import Coordinator, Worker
-     from @.watch.query_log import QueryLog
-
-     HEARTBEAT_SECONDS = 60
-
-     REPORT_SECONDS = 5
-
-
-     def leave_group(node, group= ""):
-     	with tolerated("the lifecycle hook was not answered"):
-     		waiting.retry(lambda: node.aws.complete_hook(group or node.aws.own_group().name), 600)
-
-
-     class Drain:
-     	def __init__(self, node, settings, cluster, trino, folder):
-     		self._node = node
-     		self._role = node.aws.member.role
-     		self._steps: Coordinator | Worker = (
-     			Coordinator(node, settings, cluster, trino, folder)
-     			if isinstance(settings, CoordinatorSettings)
-     			else Worker(node, settings, cluster, trino)
-     		)
-     		self._folder = folder
-
-     		self._group = ""
-     		self._terms: drain.Terms | None = None
-     		self._progress = "draining"
-     		self._reported = ""
-     		self._reporting = threading.Lock()
-
-     	def run(self, query_log= None, wait_for_handover= lambda: None):
-     		began = self._beginning()
-     		done = threading.Event()
-     		Duty("hook", self.keep_hook_open, self._folder).start(done)
-     		Duty("report", self._report, self._folder).start(done)
-     		wait_for_handover()
-     		self._steps.refuse_work()
-     		decision = self._wait(began)
-     		if decision.action is drain.Action.FAIL_AND_LEAVE:
-     			self._report()
-     			self._node.signal("FAILURE")
-     		self._steps.leave()
-     		if query_log:
-     			with tolerated("lost records were not counted"):
-     				query_log.end()
-     		self._report()
-     		done.set()
-     		leave_group(self._node, self._group)
-
-     	def _beginning(self):
-
-     		file = self._folder / "drain-began"
-     		began = float(files.read(file) or time.monotonic())
-     		with tolerated("the deadline was not saved"):
-     			files.write(file, str(began))
-     		return began
-
-     	def _wait(self, began):
-     		while True:
-     			seen = self._steps.see()
-     			decision = drain.decide(self._role, self._terms, seen, time.monotonic() - began - self._steps.extension)
-     			self._progress = decision.reason
-     			status.note(self._folder, "drain", seen, decision.reason)
-     			if decision.action is not drain.Action.WAIT:
-     				return decision
-     			time.sleep(self._steps.pause)
-
-     	def keep_hook_open(self):
-     		aws = self._node.aws
-     		self._group = self._group or aws.own_group().name
-     		with contextlib.suppress(NodeError):
-     			self._terms = self._terms or drain.Terms.parse(aws.hook_metadata(self._group))
-     		aws.keep_hook_open(self._group)
-     		if not self._terms:
-     			return PollResult("no answer about the hook", "keep it open, without a deadline", HEARTBEAT_SECONDS)
-     		return PollResult(self._terms, "keep the lifecycle hook open", HEARTBEAT_SECONDS)
-
-     	def _report(self):
-     		with self._reporting:
-     			if self._progress != self._reported:
-     				self._reported = self._progress
-     				self._node.report(self._reported)
-     		return PollResult(self._reported, "show the progress in the status tag", REPORT_SECONDS)
-     EOF
-     put watch/duty.py <<'EOF'
-
-
-     @future
-
-     import re
-     import threading
-     from collections.abc import Callable
-     from dataclasses import dataclass
-     from pathlib import Path
-
-     from @.errors import NodeError
-     from @.system.log import log
-     from @.watch import status
-
-     PAUSE_AFTER_FAILURE = 5
-
-
-     @dataclass(frozen=True)
-     class PollResult:
-
-
-     	seen: object
-     	decided: str
-
-     	pause: float
-
-
-     class Duty:
-     	def __init__(self, name, poll, status_folder):
-     		self._name = name
-     		self._poll = poll
-     		self._status_folder = status_folder
-     		self._logged = ""
-
-     	def turn(self):
-
-     		try:
-     			poll = self._poll()
-     			kind = poll.decided
-     		except Exception as error:
-     			cause = str(error) if isinstance(error, NodeError) else f"{type(error).__name__}: {error}"
-     			poll = PollResult("nothing", f"nothing, because the look failed: {cause}", PAUSE_AFTER_FAILURE)
-
-     			kind = re.sub(r"\S*[0-9/]\S*", "", poll.decided)
-     		if kind != self._logged:
-     			self._logged = kind
-     			log.info("%s: %s", self._name, poll.decided)
-     		status.note(self._status_folder, self._name, poll.seen, poll.decided)
-     		return poll.pause
-
-     	def start(self, stop):
-     		def repeat():
-     			while not stop.wait(self.turn()):
-     				pass
-
-     		threading.Thread(target=repeat, name=self._name, daemon=True).start()
-     EOF
-     put watch/engine_metrics.py <<'EOF'
-
-
-     @future
-
-     from @.system.aws import Aws
-     from @.system.trino import COUNTER, Trino
-     from @.watch.duty import PollResult
-
-     MEMORY = "trino_memory_type_MemoryPool_name_general_ReservedBytes"
-
-
-     class EngineMetrics:
-     	def __init__(self, aws, trino):
-     		self._aws = aws
-     		self._trino = trino
-     		self._group = ""
-     		self._failed = 0
-
-     	def poll(self):
-     		self._group = self._group or self._aws.own_group().name
-     		engine, failed = self._trino.engine, 0
-     		values = {MEMORY: self._trino.mbean(engine.memory_bean)["ReservedBytes"]}
-     		if self._aws.member.role == "coordinator":
-     			queries = self._trino.mbean(engine.queries_bean)
-     			values |= {COUNTER.format(state): queries[f"{state}Queries"] for state in ("Running", "Queued")}
-     			failed = queries["FailedQueries.TotalCount"]
-
-     			values[COUNTER.format("Failed")] = failed - self._failed if failed >= self._failed else failed
-     		self._aws.publish_engine_metrics(self._group, values)
-     		self._failed = failed
-     		return PollResult(values, "publish once a minute", 60)
-     EOF
-     put watch/failover.py <<'EOF'
-
-
-     @future
-
-     import time
-     from dataclasses import replace
-
-     from @.decide import failover
-     from @.decide.failover import Action
-     from @.errors import NodeError
-     from @.facts import Slot
-     from @.node import Cluster, Node
-     from @.proxy import service as proxy
-     from @.proxy.config import WAITING
-     from @.system import machine, network
-     from @.system.trino import Trino
-     from @.watch.duty import PollResult
-
-
-     class Failover:
-     	def __init__(self, node, cluster, slot, trino):
-     		self._node = node
-     		self._slots = cluster.slots
-     		self._address = cluster.place.client_address
-     		self._slot = slot
-     		self._trino = trino
-     		self._state = failover.State()
-
-     	def poll(self):
-     		devices = network.devices()
-     		device = devices.get(self._slot.address)
-     		if device is None:
-     			raise NodeError(f"the address {self._slot.address} of the slot does not appear")
-     		seen = self._see(device, on_interface=self._address in devices)
-     		decision = failover.decide(self._state, seen, self._slot, time.monotonic())
-     		if decision.action is Action.ASK_EC2:
-     			seen = replace(seen, holder=self._node.aws.holder(self._address, self._slots))
-     			decision = failover.decide(self._state, seen, self._slot, time.monotonic())
-
-     		self._state = decision.state
-     		if decision.action is Action.TAKE:
-     			self._node.aws.move_address(self._address, self._slot)
-     		if decision.action in (Action.TAKE, Action.ANSWER):
-     			network.add_address(self._address, device)
-     		elif decision.action is Action.LEAVE:
-     			network.remove_address(self._address, device)
-
-     			machine.restart("presto")
-     		return PollResult(seen, decision.reason, 2 if seen.on_interface else 0.5)
-
-     	def _see(self, device, *, on_interface):
-     		listed = self._node.metadata.addresses(device.mac)
-     		in_metadata = self._address in listed if self._slot.address in listed else None
-
-     		timeout = 0.5 if self._state.silent_since is None else 2
-     		active_answers = bool(in_metadata) or on_interface or self._trino.answers(self._address, timeout)
-
-     		may_serve = proxy.default_route() != WAITING
-     		own_answers = may_serve and self._trino.answers() and proxy.answers(self._slot.address)
-     		return failover.Seen(in_metadata, on_interface, active_answers, own_answers)
-     EOF
-     put watch/health.py <<'EOF'
-
-
-     @future
-
-     import time
-     from collections.abc import Callable, Mapping
-
-     from @.decide import health
-     from @.node import Node, tolerated
-     from @.proxy import service as proxy
-     from @.relay import service as relay
-     from @.settings import CoordinatorSettings, TrinoSettings
-     from @.system import alluxio, machine, probes
-     from @.system.log import log
-     from @.system.trino import Trino
-     from @.watch.duty import PollResult
-
-
-     def of_trino(settings, trino):
-     	services: dict[str, Callable[[], bool]] = {"presto": trino.answers}
-     	if settings.role == "coordinator":
-     		services[proxy.SERVICE] = lambda: proxy.answers(trino.address)
-     	if isinstance(settings, CoordinatorSettings) and settings.has_relay:
-     		services["relay"] = relay.answers
-     	if not settings.has_alluxio:
-     		return services
-
-     	def alluxio_answers():
-     		if settings.role == "coordinator":
-     			return alluxio.master_answers(trino.address)
-     		return alluxio.worker_answers(trino.address) and alluxio.worker_reaches_s3()
-
-     	return services | {"alluxio": alluxio_answers, "alluxio-proxy": alluxio.proxy_answers}
-
-
-     def of_service(role):
-     	return {role: probes.metastore_answers if role == "metastore" else probes.superset_answers}
-
-
-     class Health:
-     	def __init__(self, node, answers):
-     		self._node = node
-     		self._answers = answers
-     		self._state = health.State(time.monotonic(), time.monotonic())
-
-     	def poll(self):
-     		silent = [service for service, answers in self._answers.items() if not answers()]
-     		decision = health.decide(self._state, self._node.aws.member.role, silent, time.monotonic())
-     		self._state = decision.state
-     		for service in decision.kill:
-     			log.info("%s hangs: ending it", service)
-     			with tolerated(f"{service} was not ended"):
-     				machine.kill(service)
-     		if decision.replace_node:
-     			self._node.report("unhealthy for five minutes")
-     			self._node.ask_for_replacement()
-     		return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
-     EOF
-  NodeScript5M:
-   Type: AWS::CloudFormation::WaitConditionHandle
-   Metadata:
-    Node: |
-     put watch/leaving.py <<'EOF'
-
-
-     @future
-
-     import contextlib
-     import threading
-     import time
-     from dataclasses import replace
-     from pathlib import Path
-
-     from @ import node_rules
-     from @.decide.drain import NOTICE, Seen
-     from @.facts import Slot
-     from @.node import Cluster, Node, tolerated
-     from @.proxy import service as proxy
-     from @.render import query_log
-     from @.settings import CoordinatorSettings, TrinoSettings
-     from @.system import alluxio, files, machine, network, waiting, web
-     from @.system.log import log
-     from @.system.trino import NO_ANSWER, Counts, Trino
-     from @.watch.duty import Duty
-     from @.watch.successor import Successor
-
-
-     LAST_REQUEST = 5
-
-     LAST_SLOW_REQUEST = 30
-
-
-     PATIENCE = 30
-
-     LONGEST_EXTENSION = 240
-
-
-     class Worker:
-     	pause = 2.0
-     	extension = 0.0
-
-     	def __init__(self, node, settings, cluster, trino):
-     		self._home = node.home
-     		self._place = cluster.place
-     		self._trino = trino
-     		self._masters = cluster.place.coordinators if settings.has_alluxio else ()
-     		self._shuts_down = False
-     		self._known_queries: set[str] = set()
-     		self._used_at = time.monotonic()
-
-     	def refuse_work(self):
-     		with tolerated("the server did not accept the shutdown request"):
-     			self._order_shutdown()
-
-     	def see(self):
-     		runs, queries = machine.runs("presto"), None
-     		try:
-     			running, recent = self._trino.queries_of_tasks()
-     			queries = len(running)
-     			if not self._shuts_down:
-     				self._order_shutdown()
-     			if recent - self._known_queries:
-     				self._known_queries, self._used_at = recent, time.monotonic()
-     			unused_for = int(time.monotonic() - self._used_at)
-     			may_leave = not running and unused_for >= NOTICE
-     			return Seen(runs, queries, unused_for, self._oldest_query() if may_leave else None)
-     		except NO_ANSWER:
-
-     			self._used_at = time.monotonic()
-     			return Seen(runs, queries)
-
-     	def leave(self):
-
-     		if alluxio.leader_info(self._masters):
-     			with tolerated("Alluxio was not left in order"):
-     				alluxio.decommission(self._trino.address)
-
-     	def _oldest_query(self):
-
-     		hosts = [host for host in self._place.coordinators if web.listens(host, self._trino.port)]
-     		ages = [self._trino.oldest_query(host) for host in (self._place.client_address, *hosts)]
-     		return None if None in ages else max(filter(None, ages), default=0)
-
-     	def _order_shutdown(self):
-     		self._trino.shut_down(files.read(self._home / "drain-user") or "drain")
-     		self._shuts_down, self._used_at = True, time.monotonic()
-
-
-     class Coordinator:
-     	pause = 0.25
-
-     	def __init__(
-     		self, node, settings, cluster, trino, status_folder
-     ):
-     		self._settings = settings
-     		self._aws = node.aws
-     		self._cluster = cluster
-     		self._address = cluster.place.client_address
-     		self._trino = trino
-     		self._status_folder = status_folder
-     		self._left = threading.Event()
-     		self.successor = Successor(cluster, trino)
-     		self._bypasses_proxy = settings.has_https and not proxy.serves_https()
-     		self._denies_queries = False
-     		self.has_moved_address = False
-     		self._began = self._refused_at = self._used_at = time.monotonic()
-     		self._counts: Counts | None = None
-
-     	@property
-     	def extension(self):
-
-     		return min(self._refused_at - self._began, LONGEST_EXTENSION)
-
-     	def choose_successor(self, slot):
-
-     		self.successor.slot, self.successor.is_pending = slot, False
-     		self._bypasses_proxy = False
-
-     	def refuse_work(self):
-
-     		Duty("successor", self.successor.poll, self._status_folder).start(self._left)
-
-     	def see(self):
-     		with contextlib.suppress(*NO_ANSWER):
-     			counts, now = self._trino.counts(), time.monotonic()
-     			counts = replace(counts, running=counts.running + self.successor.queries_elsewhere)
-     			if self.successor.is_pending:
-     				self._refused_at = now
-     			if (counts != self._counts or self.successor.is_pending) and not self._denies_queries:
-     				wait = LAST_SLOW_REQUEST if self.successor.slot else LAST_REQUEST
-     				self._counts, self._used_at = counts, now + (0 if self._bypasses_proxy else wait)
-     			if self._bypasses_proxy and not self._denies_queries and now - self._refused_at >= PATIENCE:
-     				self._denies_queries, self._used_at = True, now + node_rules.DELAY
-     				with tolerated("new queries over HTTPS cannot be refused"):
-     					node_rules.refuse_queries(self._cluster.engine)
-     			return Seen(trino_runs=True, queries=counts.running, unused_for=round(max(0, now - self._used_at), 1))
-     		return Seen(machine.runs("presto"), None)
-
-     	def leave(self):
-     		if self._bypasses_proxy:
-     			with tolerated("clients were not sent away"):
-     				network.refuse(self._settings.https_port)
-     		with tolerated("the clients' address was not handed over"):
-     			waiting.retry(self._hand_over, 5)
-     		self._left.set()
-     		if self._settings.query_log:
-     			time.sleep(query_log.FLUSH_SECONDS)
-
-     	def _hand_over(self):
-
-     		successor, own = self.successor.slot, self._cluster.own_slot
-
-     		if not successor or not own or self._aws.holder(self._address, self._cluster.slots) not in ("", own.interface):
-     			return
-     		self._left.set()
-     		log.info("closing the clients' connections")
-     		with tolerated("they were not closed in order"):
-     			proxy.stop()
-     		log.info("moving the clients' address")
-     		self._aws.move_address(self._address, successor)
-     		self.has_moved_address = True
-     		log.info("handed the clients' address over to slot %s", successor.interface)
-     		if device := network.devices().get(self._address):
-     			network.remove_address(self._address, device)
-     EOF
-     put watch/preload.py <<'EOF'
-
-
-     @future
-
-     import time
-     from collections.abc import Callable, Mapping
-     from dataclasses import dataclass, field
-
-     from @ import catalog_files
-     from @.constants import PRELOAD_ALLUXIO_PERCENT, PRELOAD_FILL_PERCENT, PRELOAD_TAG
-     from @.node import Cluster, Node
-     from @.preload import progress, routes
-     from @.preload.loader import Loader
-     from @.preload.progress import Folder
-     from @.preload.queries import OutdatedError, OwnQueries
-     from @.render import catalogs
-     from @.settings import TrinoSettings
-     from @.system import alluxio, s3, secrets
-     from @.system.log import redact
-     from @.watch.duty import PollResult
-
-     READ_SECONDS = 20
-     PUBLISH_SECONDS = 60
-
-     SETTLE_SECONDS = 15
-
-
-     @dataclass(frozen=True)
-     class Target:
-
-
-     	listed: str = ""
-
-     	workers: Mapping[str, int] = field(default_factory=dict)
-     	folders: Mapping[str, Folder] = field(default_factory=dict)
-     	starts_at: float = 0
-
-     	def changed_to(self, listed, workers):
-     		if (listed, workers) == (self.listed, self.workers):
-     			return self
-     		is_same = workers == self.workers
-     		names = [name.strip().strip("/") for name in listed.split(",")]
-     		folders = {name: (self.folders if is_same else {}).get(name, Folder()) for name in names if name}
-     		for folder in folders.values():
-
-     			folder.is_done, folder.list_at, folder.warm_at = False, 0, 0
-     		return Target(listed, workers, folders, self.starts_at if is_same else time.monotonic() + SETTLE_SECONDS)
-
-
-     class Preload:
-     	def __init__(
-     		self, node, settings, cluster, queries, is_active
-     ):
-     		self._node = node
-     		self._settings = settings
-     		self._context = catalogs.Context(settings, cluster.engine, cluster.place, cluster.has_keys)
-     		self._trino = cluster.trino(settings)
-     		self._queries = queries
-     		self._is_active = is_active
-     		self._listed = self._reported = self._group = ""
-     		self._alluxio_percent = PRELOAD_ALLUXIO_PERCENT
-     		self._target = Target()
-     		self._publish_at = 0.0
-
-     	def duties(self):
-     		return {
-     			"preload list": self.read_list,
-     			"preload workers": self.watch_workers,
-     			"preload": self.load,
-     			"preload report": self.report,
-     		}
-
-     	def read_list(self):
-     		if not self._is_active():
-     			return PollResult("a standby", "the active coordinator preloads", 2)
-     		if metadata := self._node.aws.resource_metadata("LogGroup"):
-     			percent, _, self._listed = metadata.get("Preload", "").partition("/")
-     			self._alluxio_percent = int(percent or PRELOAD_ALLUXIO_PERCENT)
-     		return PollResult(self._listed or "no folders", "follow the stack's list", READ_SECONDS)
-
-     	def watch_workers(self):
-     		loaded = []
-     		try:
-     			if not self._listed or not self._is_active():
-     				self._target = Target()
-     				return PollResult("no folders, or a standby", "offer no folder", routes.POLL_SECONDS)
-     			capacities = alluxio.workers(self._context.place.coordinators)
-     			if capacities is None:
-     				return PollResult("no leading master", "offer no folder until Alluxio is back", routes.POLL_SECONDS)
-     			workers = {one: capacities[one] for one in self._trino.workers(self._trino.address) if one in capacities}
-     			self._target = self._target.changed_to(self._listed, workers)
-     			loaded = [name for name, folder in self._target.folders.items() if folder.is_loaded]
-     			return PollResult(loaded, f"offer {len(loaded)} folders to {len(workers)} workers", routes.POLL_SECONDS)
-     		finally:
-     			routes.offer(self._node.home, loaded)
-
-     	def load(self):
-     		target = self._target
-     		if not target.workers or time.monotonic() < target.starts_at:
-     			return PollResult(f"{len(target.workers)} workers", "wait for folders and a stable set of workers", 1)
-
-     		def check_current():
-     			if self._target is not target:
-     				raise OutdatedError
-
-     		shares = self._shares_of_catalogs(sum(target.workers.values()))
-     		try:
-     			Loader(
-     				self._settings, target.folders, target.workers, shares, self._list, self._queries, check_current
-     			).run()
-     		except OutdatedError:
-     			return PollResult("other workers or folders", "start again", 0)
-     		problems = "; ".join(progress.problems(target.folders))
-     		return PollResult(list(target.folders), redact(problems) or "all folders are loaded", 1)
-
-     	def report(self):
-     		target, aws = self._target, self._node.aws
-     		report = (
-     			redact(f"{catalogs.digest(target.listed)}: {progress.summary(target.folders)}") if target.listed else ""
-     		)
-     		if report != self._reported:
-     			aws.tag(PRELOAD_TAG, report)
-     			self._reported = report
-     		if self._settings.metrics and target.listed and time.monotonic() >= self._publish_at:
-     			self._group = self._group or aws.own_group().name
-     			aws.publish_preloaded_percent(self._group, progress.percent(target.folders))
-     			self._publish_at = time.monotonic() + PUBLISH_SECONDS
-     		return PollResult(report or "no folders", "show the progress in a tag", 2)
-
-     	def _list(self, folder, limit):
-     		keys = secrets.of_s3(self._node.aws, self._settings)
-     		return s3.list_folder(self._node.aws, self._settings, keys, folder, limit)
-
-     	def _shares_of_catalogs(self, of_alluxio):
-
-     		if not self._settings.is_tiered:
-     			return {}
-     		listed = catalog_files.Loaded.load(self._node.home).listed
-     		lines = catalogs.own(self._context) | catalog_files.of_list(self._node.aws, listed)
-     		caches = self._context.caches(lines)
-     		size = of_alluxio * (100 - self._alluxio_percent) // self._alluxio_percent * PRELOAD_FILL_PERCENT // 100
-     		return {name: size // len(set(caches.values())) for name in caches}
-     EOF
-     put watch/query_log.py <<'EOF'
-
-
-     @future
-
-     import time
-
-     from @.decide import query_log
-     from @.node import Node
-     from @.relay import records
-     from @.relay.service import COUNT
-     from @.render import agent
-     from @.system import machine
-     from @.system.log import log
-     from @.system.trino import Trino
-     from @.watch.duty import PollResult
-
-     PERIOD = 10
-
-
-     class QueryLog:
-     	def __init__(self, node, trino):
-     		self._aws = node.aws
-     		self._trino = trino
-     		self._state = query_log.State()
-     		self._unpublished = 0
-
-     	def poll(self):
-     		if not machine.runs(agent.SERVICE):
-     			log.info("the CloudWatch agent does not run: starting it")
-     			machine.restart(agent.SERVICE)
-     		self._count()
-     		self._publish()
-     		seen = f"{self._state.completed} queries, {self._state.waiting} records on their way"
-     		lost = self._state.counted
-     		return PollResult(seen, f"{lost} records are lost" if lost else "no record is lost", PERIOD)
-
-     	def end(self):
-
-     		self._count()
-     		time.sleep(1)
-     		self._count()
-     		self._unpublished += self._state.waiting
-     		self._publish()
-
-     	def _count(self):
-     		counts = self._trino.counts()
-     		completed, (_, written) = counts.submitted - counts.running, records.count(COUNT)
-     		self._state, lost = query_log.decide(self._state, completed, written, time.monotonic())
-     		self._unpublished += lost
-
-     	def _publish(self):
-     		if self._unpublished:
-     			log.info("the query log has lost %d records", self._unpublished)
-     			self._aws.publish_lost_records(self._aws.own_group().name, self._unpublished)
-     			self._unpublished = 0
-     EOF
-     put watch/run.py <<'EOF'
-
-
-     @future
-
-     import os
-     import threading
-     from collections.abc import Callable
-
-     from @ import paths, settings
-     from @.blue_green import stage, worker
-     from @.blue_green.handover import Handover
-     from @.blue_green.takeover import Takeover
-     from @.node import Cluster, Node, tolerated
-     from @.preload import routes
-     from @.preload.queries import OwnQueries
-     from @.proxy import service as proxy
-     from @.system import alluxio, network
-     from @.watch import cache, health
-     from @.watch.access import Access
-     from @.watch.catalogs import Catalogs
-     from @.watch.drain import Drain, leave_group
-     from @.watch.duty import Duty, PollResult
-     from @.watch.engine_metrics import EngineMetrics
-     from @.watch.failover import Failover
-     from @.watch.preload import Preload
-     from @.watch.query_log import QueryLog
-     from @.watch.scaling import Scaling
-
-     LARGEST_LOG = 256 * 2**20
-     ABANDONED_AFTER = 24 * 3600
-
-     Duties = dict[str, Callable[[], PollResult]]
-
-
-     def run(node, text):
-
-     	if not node.is_booted and not paths.RUN.exists():
-     		paths.RUN.mkdir()
-     		node.report("boot failed: the machine restarted")
-     		if not node.signal("FAILURE"):
-     			node.ask_for_replacement()
-     	leaving = threading.Event()
-     	lifecycle = Duty("lifecycle", lambda: _poll_lifecycle(node, leaving), paths.RUN)
-
-     	lifecycle.turn()
-     	lifecycle.start(leaving)
-     	Duty("logs", _shorten_logs, paths.RUN).start(leaving)
-     	while not node.is_booted:
-     		if leaving.wait(0.5):
-     			leave_group(node)
-     			return 0
-     	own = settings.parse(text)
-     	if isinstance(own, settings.TrinoSettings):
-     		_run_with_engine(node, own, leaving)
-     	else:
-     		_start({"health": health.Health(node, health.of_service(own.role)).poll}, leaving)
-     		leaving.wait()
-     		leave_group(node)
-     	return 0
-
-
-     def _run_with_engine(node, own, leaving):
-     	cluster = Cluster.load(node.home)
-     	trino = cluster.trino(own)
-     	queries = OwnQueries(trino)
-     	query_log = QueryLog(node, trino) if isinstance(own, settings.CoordinatorSettings) and own.query_log else None
-
-
-     	stop = threading.Event()
-     	handover = Handover(node, own, cluster, trino, stop.set) if isinstance(own, settings.CoordinatorSettings) else None
-
-     	def is_active():
-     		is_draining = leaving.is_set() or (handover and handover.is_forwarding)
-     		return not is_draining and cluster.place.client_address in network.devices()
-
-     	if own.role == "coordinator":
-
-     		with tolerated("new queries may still be held"):
-     			proxy.hold_new_queries(hold=False)
-
-     	if own.role == "coordinator" and own.has_alluxio:
-     		_start(Preload(node, own, cluster, queries, is_active).duties(), threading.Event())
-     	elif own.is_tiered:
-     		_start({"preload": lambda: routes.follow(own.root, cluster.place)}, threading.Event())
-     	if isinstance(own, settings.CoordinatorSettings) and own.has_https:
-     		access = Access(node, own, trino, leaving.is_set)
-
-     		_start({"access": access.take_list}, threading.Event())
-     		_start(access.duties(), leaving)
-     	if not leaving.is_set():
-     		_start(_duties(node, own, cluster, queries), stop)
-     		_start({"query log": query_log.poll} if query_log else {}, leaving)
-     		if handover:
-     			handover.start()
-     	leaving.wait()
-     	stop.set()
-     	Drain(node, own, cluster, trino, paths.RUN).run(query_log, handover.close if handover else lambda: None)
-
-
-     def _start(duties, stop):
-     	for name, poll in duties.items():
-     		if not stop.is_set():
-     			Duty(name, poll, paths.RUN).start(stop)
-
-
-     def _duties(node, own, cluster, queries):
-     	trino = cluster.trino(own)
-
-     	def is_active():
-     		is_serving = cluster.place.awaits_handover and stage.own(node.home) == stage.SERVING
-     		return is_serving or cluster.place.client_address in network.devices()
-
-     	duties: Duties = {"health": health.Health(node, health.of_trino(own, trino)).poll}
-     	if own.metrics and not cluster.engine.supports("openmetrics"):
-     		duties["metrics"] = EngineMetrics(node.aws, trino).poll
-     	if own.has_live_catalogs:
-     		duties["catalogs"] = Catalogs(node, own, cluster, trino, is_active).poll
-     	if isinstance(own, settings.CoordinatorSettings):
-     		duties["scaling"] = Scaling(node.aws, trino, is_active, queries, cluster.place.generation).poll
-     		if own.has_alluxio:
-     			duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
-     		if cluster.own_slot and cluster.place.client_address != cluster.place.address:
-     			duties["failover"] = Failover(node, cluster, cluster.own_slot, trino).poll
-     	elif own.metrics:
-     		count = (lambda: cache.of_trino(trino)) if own.has_trino_cache else alluxio.cache_counts
-     		duties["cache"] = cache.CacheMetrics(node.aws, count).poll
-     	if own.role == "coordinator" and cluster.place.generation:
-     		duties["takeover"] = Takeover(node, cluster, trino, paths.RUN).poll
-     	elif cluster.place.awaits_handover:
-     		duties["handover"] = lambda: worker.follow_address(cluster.place)
-     	return duties
-
-
-     def _poll_lifecycle(node, leaving):
-     	if not node.metadata.is_terminating():
-     		return PollResult("the group keeps this node", "stay", 1)
-     	leaving.set()
-     	return PollResult("the group lets this node go", "drain", 0)
-
-
-     def _shorten_logs():
-
-     	large = [file for file in paths.LOGS.glob("*.log") if file.stat().st_size > LARGEST_LOG]
-     	for file in large:
-     		os.truncate(file, 0)
-     	return PollResult(f"{len(large)} large logs", "emptied the large logs" if large else "keep the logs", 2)
-
-
-     def _abort_uploads(bucket, *, is_active):
-     	if not is_active:
-     		return PollResult("a standby", "the active coordinator aborts abandoned uploads", 60)
-     	alluxio.abort_uploads(bucket, ABANDONED_AFTER)
-     	return PollResult("the open uploads", "abort those that are older than a day", 3600)
-     EOF
-     put watch/scaling.py <<'EOF'
-
-
-     @future
-
-     import time
-     from collections import deque
-     from collections.abc import Callable
-
-     from @.decide import scaling
-     from @.preload.queries import OwnQueries
-     from @.system.aws import Aws
-     from @.system.trino import Trino
-     from @.watch.duty import PollResult
-
-
-     PERIOD = 8
-
-
-     class Scaling:
-     	def __init__(
-     		self, aws, trino, is_active, own, generation= 0
-     	):
-     		self._group = ("Workers", generation)
-     		self._aws = aws
-     		self._trino = trino
-     		self._is_active = is_active
-     		self._own = own
-     		self._submitted = self._submitted_by_users = 0
-     		self._looks: deque[dict[str, scaling.Work]] = deque(maxlen=scaling.POLLS)
-     		self._busy_at = time.monotonic()
-
-     	def poll(self):
-     		now = time.monotonic()
-     		if not self._is_active():
-     			self._busy_at = now
-     			return PollResult("a standby", "the active coordinator measures", 2)
-     		group = next(
-     			(group for group in self._aws.groups(timeout=9) if (group.resource, group.generation) == self._group), None
-     		)
-     		rule = scaling.Rule.parse(group.tags.get("starburst:threads", "")) if group else None
-     		if group is None or rule is None:
-     			return PollResult("no rule on the worker group", "the workers do not follow the queries", 60)
-
-
-     		own_completed, counts = self._own.completed, self._trino.counts()
-     		running = max(0, counts.running - (self._own.submitted - own_completed))
-     		by_users, has_restarted = counts.submitted - self._own.submitted, counts.submitted < self._submitted
-     		if running or by_users > self._submitted_by_users or has_restarted:
-     			self._submitted_by_users, self._busy_at = by_users, now
-     		self._submitted = counts.submitted
-     		work, factor = self._trino.work(counts.running)
-     		work = {name: one for name, one in work.items() if name.partition(".")[0] != self._own.latest_id}
-     		self._looks.append(work)
-     		load = scaling.Load(
-     			workers=group.desired,
-     			queries=running,
-     			busy_threads=factor * scaling.busy_threads(list(self._looks)),
-     			idle_for=round(now - self._busy_at),
-     			minimum=group.minimum,
-     			waits_for_memory=any(one.waits_for_memory for one in work.values()),
-     		)
-     		decision = scaling.decide(rule, load)
-     		self._aws.publish_missing_workers(group.name, decision.missing_workers)
-     		return PollResult(load, decision.reason, max(1, now + PERIOD - time.monotonic()))
-     EOF
-     put watch/status.py <<'EOF'
-
-
-     import contextlib
-     import dataclasses
-     import time
-     from pathlib import Path
-
-     from @.system import files
-
-
-     def note(folder, duty, seen, decided):
-     	if dataclasses.is_dataclass(seen):
-     		seen = ", ".join(f"{name.replace('_', ' ')}: {value}" for name, value in vars(seen).items())
-     	with contextlib.suppress(OSError):
-     		files.write(folder / f"{duty}.status", f"  sees     {seen}\n  decided  {decided}\n")
-
-
-     def describe(folder):
-     	duties = (
-     		f"{file.stem}, {time.time() - file.stat().st_mtime:.0f} s ago\n{files.read(file)}"
-     		for file in sorted(folder.glob("*.status"))
-     	)
-     	return "".join(duties) or "No status yet. See `systemctl status starburst-watch`.\n"
-     EOF
-     put watch/successor.py <<'EOF'
-
-
-     @future
-
-     import time
-
-     from @.decide.failover import SILENCE
-     from @.facts import Slot
-     from @.node import Cluster
-     from @.proxy import config
-     from @.proxy import service as proxy
-     from @.proxy.config import LEAVING, REFUSE
-     from @.system import files, network, waiting
-     from @.system.trino import NO_ANSWER, Trino
-     from @.watch.duty import PollResult
-
-
-
-     INTRODUCTION_SECONDS = 20
-
-     DISCOVERY_SECONDS = 35
-
-     START_SECONDS = 180
-     WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
-
-
-     class Successor:
-     	def __init__(self, cluster, trino):
-     		self._place = cluster.place
-     		self._trino = trino
-     		self._others = [slot for slot in cluster.slots if slot != cluster.own_slot]
-
-     		targets = files.read(config.ROUTES)
-     		self.slot = next((slot for slot in self._others if f"-{slot.address}-" in targets), None)
-
-     		self.is_pending = True
-
-     		self.queries_elsewhere = 0
-     		self._targets: dict[Slot, str] = {}
-     		self._is_active = False
-     		self._answered_at = time.monotonic()
-     		self._ready_at: float | None = None
-
-     	def poll(self):
-
-     		self._is_active = self._is_active or self._place.client_address in network.devices()
-     		target, seen = self._target() if self._is_active else (REFUSE, "a standby")
-     		self.is_pending = target == LEAVING
-     		proxy.route_new_queries(target)
-     		self.queries_elsewhere = sum(self._support(slot) for slot in self._targets if slot != self.slot)
-     		actions = {LEAVING: "run new queries here until a standby is ready", REFUSE: "refuse new queries"}
-     		return PollResult(seen, actions.get(target, "forward new queries") + f" ({seen})", 3)
-
-     	def _target(self):
-
-
-     		keeps = self.slot if time.monotonic() - self._answered_at < SILENCE else None
-     		reason, patience = "no standby", 0
-     		for slot in sorted(self._others, key=lambda other: other != self.slot):
-     			status = proxy.status(self._place.address, slot.address)
-     			if status and not status.takes_queries:
-     				continue
-     			try:
-     				if self._trino.answers(slot.address):
-     					return self._prepare(slot, status), f"standby {slot.address}"
-     				reason = f"{slot.address} does not answer"
-     			except NO_ANSWER as error:
-     				reason = f"{slot.address} cannot be prepared: {error}"
-     			if slot == keeps:
-     				self._ready_at = None
-     				return LEAVING, reason
-     			patience = START_SECONDS if status else patience
-     		self.slot = None
-     		return (LEAVING if time.monotonic() - self._answered_at < patience else REFUSE), reason
-
-     	def _support(self, former):
-
-     		try:
-     			self._trino.introduce_workers(former.address)
-     			return self._trino.counts(former.address).running
-     		except NO_ANSWER:
-     			return 0
-
-     	def _prepare(self, slot, status):
-
-     		if status or slot not in self._targets:
-     			has_proxy = bool(status and status.serves_all_schemes)
-     			self._targets[slot] = config.target(slot.address, has_proxy=has_proxy)
-     		self._trino.introduce_workers(slot.address)
-     		now = time.monotonic()
-     		if slot != self.slot or self._ready_at is None:
-     			is_quick = self._trino.engine.supports("announce")
-     			self._ready_at = now + (INTRODUCTION_SECONDS if is_quick else DISCOVERY_SECONDS)
-     			waiting.in_background(lambda: self._trino.execute("handover", WARM_UP, slot.address))
-     		self.slot, self._answered_at = slot, now
-     		return self._targets[slot] if now >= self._ready_at else LEAVING
-     EOF
-     exec python3 -m starburst_node "$@"
+                if status or slot not in self._targets:
+                    has_proxy = bool(status and status.serves_all_schemes)
+                    self._targets[slot] = config.target(slot.address, has_proxy=has_proxy)
+                self._trino.introduce_workers(slot.address)
+                now = time.monotonic()
+                if slot != self.slot or self._ready_at is None:
+                    is_quick = self._trino.engine.supports("announce")
+                    self._ready_at = now + (INTRODUCTION_SECONDS if is_quick else DISCOVERY_SECONDS)
+                    waiting.in_background(lambda: self._trino.execute("handover", WARM_UP, slot.address))
+                self.slot, self._answered_at = slot, now
+                return self._targets[slot] if now >= self._ready_at else LEAVING
+        EOF
+        exec python3 -m starburst_node "$@"
 
 Outputs:
   # Outputs, with the keys that starburst_schema::OUTPUTS looks up. None exposes a NoEcho parameter.
@@ -13774,3 +14119,9 @@ Outputs:
     Value: {Ref: SecurityGroup}
   InstanceProfileArn:
     Value: {Fn::If: [OwnProfile, {Fn::GetAtt: [InstanceProfile, Arn]}, {Ref: IamInstanceProfile}]}
+  CoordinatorRoleArn:
+    Condition: OwnProfile
+    Value: {Fn::GetAtt: [Role, Arn]}
+  WorkerRoleArn:
+    Condition: OwnProfile
+    Value: {Fn::GetAtt: [WorkerRole, Arn]}

@@ -251,6 +251,26 @@ pub static OUTPUTS: &[Output] = &[
               which all nodes use.",
     },
     Output {
+        name: "coordinatorRoleArn",
+        kind: OutputKind::Text,
+        exposure: Exposure::Plain,
+        stack_outputs: &["CoordinatorRoleArn"],
+        always: false,
+        reach: AffectedBy::Fields(&["ec2.instanceProfile", "stack.templateVersion", "stack.template"]),
+        doc: "ARN of the IAM role of the coordinators, for grants in Lake Formation and for resource policies. Not set with \
+              `ec2.instanceProfile`, or before template version 6.",
+    },
+    Output {
+        name: "workerRoleArn",
+        kind: OutputKind::Text,
+        exposure: Exposure::Plain,
+        stack_outputs: &["WorkerRoleArn"],
+        always: false,
+        reach: AffectedBy::Fields(&["ec2.instanceProfile", "stack.templateVersion", "stack.template"]),
+        doc: "ARN of the IAM role of the workers, for grants in Lake Formation and for resource policies. Not set with \
+              `ec2.instanceProfile`, or before template version 6.",
+    },
+    Output {
         name: IMAGE_IDS,
         kind: OutputKind::Map,
         exposure: Exposure::Plain,

@@ -17,10 +17,6 @@ use crate::artifact::root;
 const SOURCES: &str = "provider/node";
 const PACKAGE: &str = "starburst_node";
 const END: &str = "EOF";
-const TAB_WIDTH: usize = 4;
-/// Frequent beginnings of lines, and their abbreviations in the template. `sed` restores them on the node.
-const ABBREVIATIONS: [(&str, &str); 2] =
-    [("from starburst_node", "from @"), ("from __future__ import annotations", "@future")];
 
 /// The part of the node script that is stored in one resource's metadata.
 pub struct Piece {
@@ -86,9 +82,7 @@ impl NodeScript {
 /// Returns the script's commands. The first removes any copy of the program left in a custom image by another node.
 fn commands() -> Result<Vec<String>> {
     let sources = root().join(SOURCES);
-    let restore = ABBREVIATIONS.map(|(long, short)| format!("s/^{short}/{long}/")).join(";");
-    let put = format!("put() {{ sed '{restore}' | expand -it{TAB_WIDTH} >\"{PACKAGE}/$1\"; }}");
-    let mut commands = vec![format!("#!/bin/bash\nset -e\numask 022\nrm -rf {PACKAGE}\n{put}\n")];
+    let mut commands = vec![format!("#!/bin/bash\nset -e\numask 022\nrm -rf {PACKAGE}\n")];
     let entries = walkdir::WalkDir::new(sources.join(PACKAGE)).sort_by_file_name().into_iter();
     for entry in entries.filter_entry(|entry| entry.file_name() != "__pycache__") {
         let entry = entry?;
@@ -106,23 +100,11 @@ fn commands() -> Result<Vec<String>> {
                 "{name} must end with a line break and must not have the line {END}"
             );
             let text = if name.ends_with(".py") { python::shortened(&text) } else { text };
-            let text = ABBREVIATIONS
-                .iter()
-                .fold(text, |text, (long, short)| text.replace(&format!("\n{long}"), &format!("\n{short}")));
-            commands.push(format!("put {} <<'{END}'\n{}{END}\n", &name[PACKAGE.len() + 1..], with_tabs(&text)));
+            commands.push(format!("cat >{name} <<'{END}'\n{text}{END}\n"));
         }
     }
     commands.push(format!("exec python3 -m {PACKAGE} \"$@\"\n"));
     Ok(commands)
-}
-
-/// Indents with tabs, which makes the template smaller. `expand` restores the spaces on the node.
-fn with_tabs(text: &str) -> String {
-    let line = |line: &str| {
-        let tabs = (line.len() - line.trim_start_matches(' ').len()) / TAB_WIDTH;
-        "\t".repeat(tabs) + &line[tabs * TAB_WIDTH..]
-    };
-    text.split_inclusive('\n').map(line).collect()
 }
 
 fn source(name: &str) -> Result<String> {
@@ -157,13 +139,17 @@ pub fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Strips whole-line comments and empty lines.
+/// Strips whole-line comments, empty lines, indentation and line continuations.
 fn strip_comments(script: &str) -> String {
     let is_ignored = |line: &&str| {
         let text = line.trim_start();
         text.is_empty() || (text.starts_with('#') && !text.starts_with("#!"))
     };
-    script.split_inclusive('\n').filter(|line| !is_ignored(line)).collect()
+    script
+        .split_inclusive('\n')
+        .filter(|line| !is_ignored(line))
+        .map(|line| line.trim_start().trim_end_matches("\\\n"))
+        .collect()
 }
 
 #[cfg(test)]
@@ -172,7 +158,7 @@ mod tests {
 
     #[test]
     fn user_data_has_no_comments_or_empty_lines() {
-        let script = "#!/bin/bash\n# Why\nif a; then\n  # why\n\n  b # kept\n#\nfi\n";
-        assert_eq!(strip_comments(script), "#!/bin/bash\nif a; then\n  b # kept\nfi\n");
+        let script = "#!/bin/bash\n# Why\nif a; then\n  # why\n\n  b \\\n    c # kept\n#\nfi\n";
+        assert_eq!(strip_comments(script), "#!/bin/bash\nif a; then\nb c # kept\nfi\n");
     }
 }

@@ -125,8 +125,7 @@ pub fn readable(template: &Value, script: &NodeScript) -> Result<String> {
     text.push_str(&format!("\nConditions:\n{}\nResources:\n", indented(&source("conditions")?, 2)));
     let resources = RESOURCES.iter().map(|name| source(name)).collect::<Result<Vec<_>>>()?;
     let pieces = script.pieces.iter().map(|piece| {
-        // The script has most of the template's lines, so it gets the least indentation.
-        format!("{}:\n Type: {HANDLE}\n Metadata:\n  Node: |\n{}", piece.logical_id, indented(&piece.text, 3))
+        format!("{}:\n  Type: {HANDLE}\n  Metadata:\n    Node: |\n{}", piece.logical_id, indented(&piece.text, 6))
     });
     let resources = indented(&format!("{}\n{ABOUT_SCRIPT}{}", resources.join("\n"), pieces.collect::<String>()), 2);
     text.push_str(&format!("{resources}\nOutputs:\n{}", indented(&source("outputs")?, 2)));

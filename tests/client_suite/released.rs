@@ -75,7 +75,7 @@ fn by_pulumi(origin: Origin) -> Result<()> {
     install(&plugin::pulumi()?, folder.path())?;
     let said = project.preview(&["--expect-no-changes"])?.success()?.text();
     ensure!(
-        said.contains("SB1173") && said.contains("Alluxio's jars"),
+        said.contains("SB1173") && (said.contains("Alluxio's jars") || said.contains("HAProxy")),
         "the bugs of its template are not listed:\n{said}"
     );
     project.refresh()?.success()?;

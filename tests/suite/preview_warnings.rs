@@ -100,10 +100,10 @@ async fn an_older_template_is_told_once_until_it_is_upgraded() -> Result<()> {
         for (pointer, value, times) in [
             ("/ec2/workerCount", json!(3), 1),
             ("/ec2/workerCount", json!(4), 1),
-            ("/stack/templateVersion", json!("5"), 0),
+            ("/stack/templateVersion", json!("6"), 0),
         ] {
             let said = both.previewed(&with(program.clone(), pointer, value)).await?;
-            assert_eq!(said.matches("that version 5 fixes").count(), times, "{said}");
+            assert_eq!(said.matches("that version 6 fixes").count(), times, "{said}");
         }
     }
     Ok(())
@@ -231,4 +231,25 @@ async fn a_bucket_of_another_region_is_refused_only_where_no_node_could_boot() -
     let told = both.terraform.try_plan(&config).await?.diagnostics;
     ensure!(told.iter().any(|told| told.is_error && told.text().contains("serves only its own region")), "{told:?}");
     Ok(())
+}
+
+#[tokio::test]
+async fn hundreds_of_workers_get_advice_for_their_boot() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let large = with(named_cluster(), "/ec2/workerCount", json!(500));
+    says(&both.previewed(&large).await?, &["SB1210", "500 workers boot at once", "30 min", "mirror"])?;
+    let patient = with(large, "/ec2/rollingUpdate", json!({ "bootTimeout": "30m" }));
+    let said = both.previewed(&patient).await?;
+    ensure!(said.contains("SB1210") && !said.contains("throttles"), "{said}");
+    ensure!(!both.previewed(&named_cluster()).await?.contains("SB1210"));
+    Ok(())
+}
+
+#[tokio::test]
+async fn version_5_warns_of_a_current_image() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let old = with(named_cluster(), "/stack/templateVersion", json!("5"));
+    both.apply(&old).await?;
+    let said = both.previewed(&with(old, "/ec2/workerCount", json!(4))).await?;
+    says(&said, &["SB1173", "current image", "reset every connection", "use `6` to upgrade"])
 }

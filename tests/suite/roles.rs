@@ -76,3 +76,35 @@ async fn a_role_or_a_region_that_the_nodes_cannot_use_is_told() -> Result<()> {
     }
     Ok(())
 }
+
+#[tokio::test]
+async fn both_roles_are_outputs_from_version_6() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let roles = |both: &Both| {
+        anyhow::Ok(["coordinator_role_arn", "worker_role_arn"].map(|name| both.state().unwrap()[name].clone()))
+    };
+    both.apply(&with(named_cluster(), "/stack/templateVersion", json!("5"))).await?;
+    assert_eq!(roles(&both)?, [Json::Null, Json::Null]);
+    let upgraded = with(named_cluster(), "/stack/templateVersion", json!("6"));
+    both.apply(&upgraded).await?;
+    let [coordinators, workers] = roles(&both)?.map(|arn| arn.to_string());
+    ensure!(coordinators.contains(":role/") && coordinators.contains("-Role-"), "{coordinators}");
+    ensure!(workers.contains("-WorkerRole-"), "{workers}");
+    both.apply(&with(upgraded, "/ec2/instanceProfile", json!("analytics-nodes"))).await?;
+    assert_eq!(roles(&both)?, [Json::Null, Json::Null]);
+    Ok(())
+}
+
+#[tokio::test]
+async fn nodes_may_use_the_key_of_an_encrypted_glue_catalog() -> Result<()> {
+    let mut both = Both::instant().await?;
+    both.apply(&lake(&json!({}))).await?;
+    let policies = both.objects("AWS::IAM::Policy");
+    let mut statements =
+        policies.iter().filter_map(|policy| policy["PolicyDocument"]["Statement"].as_array()).flatten();
+    let of_glue =
+        statements.find(|one| one["Condition"]["StringLike"]["kms:ViaService"].to_string().contains("glue.*"));
+    let needed = ["kms:Decrypt", "kms:Encrypt", "kms:GenerateDataKey"];
+    assert_eq!(of_glue.map(|statement| &statement["Action"]), Some(&json!(needed)));
+    says(include_str!("../../schema/generated/policies/boundary.json"), &needed)
+}

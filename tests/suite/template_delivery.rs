@@ -8,7 +8,7 @@ use fake_aws::{self as fake, seed};
 use serde_json::{Value as Json, json};
 use starburst_core::cluster::request::ALLOW_ALL;
 use starburst_core::stack::token::sha256;
-use starburst_core::template::{MAX_BODY_BYTES, MAX_PARAMETERS, version};
+use starburst_core::template::{MAX_BODY_BYTES, version};
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, created, failed, updated};
 use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
@@ -99,17 +99,45 @@ fn readme_cluster(subnet: &str) -> Result<Json> {
 }
 
 #[tokio::test]
-async fn the_readmes_cluster_leaves_50_parameters_and_8000_bytes_and_needs_no_bucket() -> Result<()> {
+async fn the_readmes_cluster_needs_no_bucket() -> Result<()> {
     for subnet in [seed::PUBLIC_SUBNET, seed::PRIVATE_SUBNET] {
         let bench = Bench::new().await?;
         forbid_writing(&bench, true);
         created(&bench, &readme_cluster(subnet)?).await?;
         let text = template(&bench)?;
-        let tree: serde_yaml_ng::Value = serde_yaml_ng::from_str(&text)?;
-        let parameters = MAX_PARAMETERS - tree["Parameters"].as_mapping().context("parameters")?.len();
-        let bytes = MAX_BODY_BYTES - text.len();
-        println!("{subnet}: {parameters} parameters and {bytes} bytes are free");
-        ensure!(parameters >= 50 && bytes >= 8_000, "only {parameters} parameters and {bytes} bytes are free");
+        println!("{subnet}: {} of {MAX_BODY_BYTES} bytes", text.len());
+        // Once this fails, stop generating the general form, and document that the console cannot change inputs.
+        ensure!(text.contains("\n Superset: "), "the cluster has outgrown the general form");
+    }
+    Ok(())
+}
+
+/// Returns the logical and physical IDs of the resources with the node script.
+fn script_resources(model: &fake::World) -> Vec<(String, String)> {
+    model.with(|state| {
+        let resources =
+            state.places.values().flat_map(|place| place.stacks.values()).flat_map(|stack| &stack.resources);
+        let scripts = resources.filter(|(id, _)| id.contains("NodeScript"));
+        scripts.map(|(id, resource)| (id.clone(), resource.physical.clone())).collect()
+    })
+}
+
+#[tokio::test]
+async fn the_node_script_is_packed_in_a_bucket_too() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let inline = with(named_cluster(), "/stack/policyBody", json!(ALLOW_ALL));
+    let networks = Vec::from_iter((0..15).map(|number| format!("192.0.2.{number}/32")));
+    let presto = json!({ "allowExternalAccessOnHttp": true, "externalAccessCidrs": networks });
+    let uploaded = with(inline.clone(), "/presto", presto);
+    both.apply(&inline).await?;
+    let first = both.models().map(|model| script_resources(&model));
+    ensure!(first[0].iter().all(|(id, _)| id.starts_with("Packed")), "{first:?}");
+    for (program, is_uploaded) in
+        [(&uploaded, true), (&with(uploaded.clone(), "/ec2/workerCount", json!(4)), true), (&inline, false)]
+    {
+        assert_eq!(both.apply(program).await?, Outcome::Done(Action::Update));
+        assert_eq!(template(&both.pulumi)?.len() > MAX_BODY_BYTES, is_uploaded);
+        assert_eq!(both.models().map(|model| script_resources(&model)), first);
     }
     Ok(())
 }
@@ -262,5 +290,11 @@ async fn clients_keep_their_address_when_it_is_on_another_slot() -> Result<()> {
     let groups = json!([seed::SECURITY_GROUP, seed::SECOND_SECURITY_GROUP]);
     let stored = updated(&bench, &stored, &with(three, "/network/securityGroupIds", groups)).await?;
     assert_eq!(stored.outputs["coordinatorUrl"], Json::String(url));
+    // Later nodes read it here, because the first slot can get a new secondary address.
+    let tags = bench.model.with(|state| {
+        let groups = state.places.values().flat_map(|place| place.groups.values());
+        Vec::from_iter(groups.flat_map(|group| &group.tags).filter(|tag| tag["Key"] == "starburst:address").cloned())
+    });
+    ensure!(matches!(&tags[..], [tag] if tag["Value"] == address), "{tags:?}");
     Ok(())
 }

@@ -124,3 +124,10 @@ class Causes(OnNode):
         ]:
             self.patch("starburst_node.system.process.run", side_effect=answers)
             self.assertEqual(root_mount.region(self.aws, WORKER, S3Secrets("", "", "")), region)
+
+    def test_the_root_mount_is_probed_without_a_transfer_client(self) -> None:
+        called = self.patch("starburst_node.system.process.run", return_value="")
+        root_mount.prepare(self.aws, WORKER, S3Secrets("", "", ""))
+        calls = [call.args[1:3] for call in called.call_args_list]
+        actions = ["put-object", "list-objects-v2", "delete-object", "put-object"]
+        self.assertEqual(calls, [("s3api", action) for action in actions])

@@ -8,7 +8,7 @@ import os
 import shutil
 from dataclasses import replace
 
-from starburst_node import releases
+from starburst_node import releases, tables
 from starburst_node.boot import configuration, metastore, superset
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download
@@ -118,6 +118,8 @@ class Trust(OnNode):
         lines = (PROJECT / "tests/clients/python/requirements-superset.txt").read_bytes().splitlines(keepends=True)
         listed = b"".join(line for line in lines if not line.startswith(b"#"))
         self.assertEqual(superset.LIST_SHA256, hashlib.sha256(listed).hexdigest())
+        pins = [line.decode().split()[:1] for line in lines if b"==" in line]
+        self.assertEqual(tables.rows("superset"), pins)
 
     def test_a_password_in_a_uri_is_not_logged(self) -> None:
         uri = f"http://robot:canary@127.0.0.1:{self.serve({'/a.tgz': 'planted'})}/a.tgz?token=a/canary"

@@ -179,4 +179,5 @@ pub static CODES: &[&Code] = &[
     &CHECKS_NOT_USABLE,
     &NOT_BLUE_GREEN,
     &NO_DOWNGRADE,
+    &MANY_WORKERS_BOOT,
 ];

@@ -6,6 +6,7 @@ const MAX_COORDINATORS: usize = 5;
 const ABOUT: &str = "\
 # A coordinator's slot is an interface with a fixed address plus a volume for the Alluxio journal. Both outlive a node.
 # The first slot's secondary address is the client address. Coordinators move it, but only between slots.
+# Stack tags may not reach an interface, and the policies of the `permissions` command need `starburst:cluster`.
 # Blue/green updates alternate between these slots and the green ones.
 ";
 

@@ -16,7 +16,7 @@ use crate::clients::wait_for;
 use crate::programs::states::{RECORD, about};
 
 /// The template versions with which the released plugins create stacks.
-pub const VERSIONS: [u32; 3] = [2, 3, 4];
+pub const VERSIONS: [u32; 4] = [2, 3, 4, 5];
 
 /// Key of the SHA-256 of the template, in the recording of a stack that was created with a shortened one.
 const SHORTENED: &str = "shortenedTemplate";
@@ -94,11 +94,11 @@ pub fn replay(backend: &Backend, version: u32, client: &str) -> Result<Json> {
         let body = version.with_settings(&recording["settings"]);
         recording["request"]["TemplateURL"] = json!(world.host_template(&region, &body));
     } else {
-        let RequestText { body, parameters: script, .. } = shortened(version, &recording)?;
+        let RequestText { body, parameters: script, left_out, .. } = shortened(version, &recording)?;
         recording["request"]["TemplateBody"] = json!(body);
         let parameters = recording["request"]["Parameters"].as_array_mut().context("parameters")?;
         parameters.extend(script.iter().map(|(name, part)| json!({ "ParameterKey": name, "ParameterValue": part })));
-        for name in version.empty_by_default() {
+        for name in version.empty_by_default().filter(|name| !left_out.contains(*name)) {
             if parameters.iter().all(|parameter| parameter["ParameterKey"] != name) {
                 parameters.push(json!({ "ParameterKey": name, "ParameterValue": "" }));
             }

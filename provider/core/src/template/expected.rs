@@ -91,10 +91,7 @@ impl<'a> Expected<'a> {
     #[must_use]
     pub fn count(version: u32, request: &StackRequest, region: &str) -> usize {
         let stack = Stack { parameters: texts(tree(version), &request.parameters), ..Stack::default() };
-        let pieces_left_out = match (&request.template, template::version(version)) {
-            (TemplateSource::Text(text), Some(version)) => version.pieces_left_out(text),
-            _ => 0,
-        };
+        let pieces_left_out = template::version(version).map_or(0, |one| one.pieces_left_out(&request.template));
         let policies = match &request.template {
             TemplateSource::Hosted { text, .. } => template::additions::count_policies(text),
             _ => 0,

@@ -47,6 +47,10 @@ pub enum Feature {
     LongLists,
     /// An update can boot a second set of coordinators and workers, and hand the clients over to it.
     BlueGreen,
+    /// A template that travels through a bucket has the node script packed, as an inline one does.
+    PackedUploads,
+    /// A request keeps the nodes' settings in its body if it has no parameters to spare.
+    SparesParameters,
 }
 
 impl Feature {
@@ -74,6 +78,7 @@ impl Feature {
             | Self::S3Tables
             | Self::LongLists
             | Self::BlueGreen => 5,
+            Self::PackedUploads | Self::SparesParameters => 6,
         }
     }
 

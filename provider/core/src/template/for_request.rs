@@ -9,7 +9,7 @@ use starburst_schema::fields::ec2::WORKER_COUNT;
 use starburst_schema::{DERIVED, Derived, MAX_PARAMETER_BYTES, ParameterType};
 
 use super::conditions::Conditions;
-use super::{Feature, LARGEST_PIECE, MAX_BODY_BYTES, PACKED, Version, compact_yaml, launch_tags, settings, shrink};
+use super::{Feature, MAX_BODY_BYTES, MAX_PARAMETERS, PACKED, Version, compact_yaml, launch_tags, settings, shrink};
 use crate::ports::{ParameterValue, RequestText};
 
 /// The keys of a parameter declaration that are kept. The rest only serve manual launches.
@@ -25,13 +25,15 @@ enum Fixed<'a> {
     Only(&'a BTreeSet<&'static str>),
     /// All of them.
     All,
+    /// All of them, with the nodes' settings left in the body. That saves a parameter for each role.
+    AllInBody,
 }
 
 impl Fixed<'_> {
     fn includes(self, parameter: &str) -> bool {
         match self {
             Self::Only(names) => names.contains(parameter),
-            Self::All => true,
+            Self::All | Self::AllInBody => true,
         }
     }
 }
@@ -49,7 +51,11 @@ impl Version {
     /// Returns the body specialized for the values of all parameters.
     #[must_use]
     pub fn shortest(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value) -> RequestText {
-        self.text(parameters, recorded, Fixed::All)
+        let text = self.text(parameters, recorded, Fixed::All);
+        if text.parameter_count > MAX_PARAMETERS && Feature::SparesParameters.is_in(self.number) {
+            return self.text(parameters, recorded, Fixed::AllInBody);
+        }
+        text
     }
 
     fn text(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value, fixed: Fixed<'_>) -> RequestText {
@@ -62,12 +68,14 @@ impl Version {
         };
         let known = Known { template: whole, parameters, fixed };
         let (mut template, mut moved) = shortened(&known, self);
-        let mut left_out = BTreeSet::new();
+        let (mut left_out, is_general) = (BTreeSet::new(), matches!(fixed, Fixed::Only(_)));
         if Feature::CompactRequests.is_in(self.number) {
             shrink::remove_default_policies(&mut template);
             shrink::move_script(&mut template, &mut moved);
             if fixed == Fixed::All {
                 shrink::move_settings(&mut template, &|name| known.constant(name), &mut moved);
+            }
+            if !is_general {
                 shrink::inline_short_values(&mut template, &|name| {
                     known.constant(name).filter(|_| !known.is_list(name))
                 });
@@ -80,7 +88,7 @@ impl Version {
             left_out = shrink::remove_unused(&mut template, &is_fixed_default);
             shrink::rename_conditions(&mut template);
         }
-        let room = if fixed == Fixed::All { MAX_BODY_BYTES } else { usize::MAX };
+        let room = if is_general { usize::MAX } else { MAX_BODY_BYTES };
         let body = settings::record(&compact_yaml::write(&template), self.number, recorded, room);
         let parameter_count = template["Parameters"].as_object().map_or(0, serde_json::Map::len);
         RequestText { body, parameters: moved, left_out, parameter_count }
@@ -155,12 +163,11 @@ fn shortened(known: &Known<'_>, version: &Version) -> (Value, BTreeMap<String, S
 fn take_script(template: &mut Value, version: &Version) -> BTreeMap<String, String> {
     let take = |id: String| Some((template["Resources"].as_object_mut()?.remove(&id)?, id));
     let pieces: Vec<(Value, String)> = version.script_pieces().into_iter().filter_map(take).collect();
-    let script: String = pieces.iter().filter_map(|(resource, _)| resource["Metadata"]["Node"].as_str()).collect();
     let mut parts = BTreeMap::new();
-    // The script is ASCII, so no character is split. Packed, it fills only the first resources.
-    for (piece, (mut resource, id)) in script.as_bytes().chunks(LARGEST_PIECE).zip(pieces) {
+    // Packed, the script fills only the first resources.
+    for (piece, (mut resource, id)) in version.packed_pieces().iter().zip(pieces) {
         let mut references = Vec::new();
-        for part in piece.chunks(MAX_PARAMETER_BYTES) {
+        for part in piece.as_bytes().chunks(MAX_PARAMETER_BYTES) {
             let name = format!("{}{}", version.script_parameter_prefix(), parts.len());
             template["Parameters"][&name] = json!({ "Type": "String" });
             references.push(json!({ "Ref": name }));

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use super::MAX_BODY_BYTES;
-use crate::ports::{ParameterValue, Stack};
+use super::{MAX_BODY_BYTES, MAX_PARAMETERS};
+use crate::ports::{ParameterValue, RequestText, Stack};
 use crate::template::document::{mentioned, tree};
 use crate::template::expected::Expected;
-use crate::template::{NEWEST, tree as bundled};
+use crate::template::{NEWEST, tree as bundled, version};
 
 /// Bytes for about ten settings in the metadata. Settings that do not fit are omitted.
 const SETTINGS: usize = 400;
@@ -101,6 +101,21 @@ fn a_cluster_with_everything_fits_a_request_with_its_settings() {
     parameters.extend(texts(&[("MetastoreType", "postgresql")]));
     let text = NEWEST.for_request(&parameters, &Value::Null).body;
     assert!(text.len() <= MAX_BODY_BYTES, "{} bytes", text.len());
+}
+
+/// The budget of a request. A general body is only sent while it fits, so its size needs none.
+#[test]
+fn the_specialized_body_of_a_usual_cluster_leaves_room() {
+    let usual = [
+        ("AvailabilityZone", "us-east-1a"),
+        ("CatalogManagement", "dynamic"),
+        ("CatalogsUseGlue", "yes"),
+        ("SessionManager", "yes"),
+    ];
+    let text = NEWEST.shortest(&as_sent(&usual), &Value::Null);
+    let (bytes, parameters) = (MAX_BODY_BYTES - text.body.len(), MAX_PARAMETERS - text.parameter_count);
+    println!("{bytes} bytes and {parameters} parameters are free");
+    assert!(bytes >= 20_000 && parameters >= 50);
 }
 
 #[test]
@@ -228,25 +243,46 @@ fn counters_of_secrets_stay_parameters() {
     assert!(worker.contains("${SecretsRevision}") && worker.contains("${PasswordsRevision}"), "{worker}");
 }
 
-#[test]
-fn every_cluster_that_fitted_with_version_4_still_fits() {
-    let former = crate::template::version(4).expect("version 4");
+/// Returns the parameters of the largest clusters: with every feature, and then with one more value at each step, until
+/// no text is empty and no fixed parameter has its default.
+fn growing_clusters() -> Vec<BTreeMap<String, ParameterValue>> {
+    let all_roles = as_sent(&[("LaunchSuperset", "yes"), ("MetastoreType", "standalone")]);
     let mut largest = as_sent(EVERYTHING);
-    let mut without_empty_texts = largest.clone();
-    for value in without_empty_texts.values_mut().filter(|value| **value == ParameterValue::Text(String::new())) {
+    largest
+        .extend(texts(&[("SecurityGroups", &["sg-0123456789abcdef0"; 3].join(",")), ("UpdateStrategy", "blueGreen")]));
+    let mut clusters = vec![as_sent(&[]), all_roles, as_sent(EVERYTHING), largest.clone()];
+    let defaults = as_sent(&[]);
+    for value in largest.values_mut().filter(|value| **value == ParameterValue::Text(String::new())) {
         *value = ParameterValue::Text("given".to_owned());
     }
-    largest.extend(texts(&[("SecurityGroups", &["sg-0123456789abcdef0"; 3].join(","))]));
-    let all_roles = as_sent(&[("LaunchSuperset", "yes"), ("MetastoreType", "standalone")]);
-    for mut parameters in [as_sent(&[]), all_roles, as_sent(EVERYTHING), largest, without_empty_texts] {
-        for isolation in ["yes", "pending", "no"] {
-            parameters.extend(texts(&[("NodeIsolation", isolation)]));
-            let [before, now] = [former, NEWEST].map(|version| version.shortest(&parameters, &Value::Null));
-            let count = tree(&now.body).expect("a template")["Parameters"].as_object().expect("parameters").len();
-            println!("{isolation}: {} bytes, before {}; {count} parameters", now.body.len(), before.body.len());
-            assert!(now.body.len() <= before.body.len() && count <= 200);
+    clusters.push(largest.clone());
+    for name in NEWEST.omittable_parameters() {
+        if largest[name] == defaults[name] {
+            largest.extend(texts(&[(name, "1")]));
+            clusters.push(largest.clone());
         }
     }
+    clusters
+}
+
+#[test]
+fn every_cluster_that_needed_no_bucket_still_needs_none() {
+    let fits = |text: &RequestText| text.body.len() <= MAX_BODY_BYTES && text.parameter_count <= MAX_PARAMETERS;
+    let mut most_parameters = 0;
+    for (mut parameters, isolation) in growing_clusters().into_iter().zip(["yes", "pending", "no"].into_iter().cycle())
+    {
+        parameters.extend(texts(&[("NodeIsolation", isolation)]));
+        for former in [4, 5].map(|number| version(number).expect("a version")) {
+            let (number, declared, mut known) = (former.number, former.parameters(), as_sent(&[]));
+            known.extend(parameters.clone().into_iter().filter(|(name, _)| declared.contains(name.as_str())));
+            let [before, now] = [former, NEWEST].map(|version| version.for_request(&known, &Value::Null));
+            let sizes = [&before, &now].map(|text| (text.body.len(), text.parameter_count));
+            println!("version {number} and the newest, as bytes and parameters: {sizes:?}");
+            assert!(fits(&now) || !fits(&before), "version {number}: {sizes:?}");
+            most_parameters = most_parameters.max(if fits(&before) { before.parameter_count } else { 0 });
+        }
+    }
+    assert_eq!(most_parameters, MAX_PARAMETERS, "no cluster was at the limit");
 }
 
 #[test]
@@ -259,7 +295,9 @@ fn each_text_makes_the_resources_of_the_whole_template() {
         };
         let whole = Stack { parameters: parameters.iter().filter_map(text).collect(), ..Stack::default() };
         let wanted = Expected::new(NEWEST.number, &whole, "");
-        for sent in [NEWEST.for_request(&parameters, &Value::Null), NEWEST.shortest(&parameters, &Value::Null)] {
+        let in_body = NEWEST.text(&parameters, &Value::Null, super::Fixed::AllInBody);
+        for sent in [NEWEST.for_request(&parameters, &Value::Null), NEWEST.shortest(&parameters, &Value::Null), in_body]
+        {
             let mut stack = whole.clone();
             stack.parameters.retain(|name, _| !sent.left_out.contains(name));
             stack.parameters.extend(sent.parameters);

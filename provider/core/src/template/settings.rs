@@ -73,7 +73,11 @@ pub fn is_edited(body: &str, number: u32) -> bool {
         super::additions::remove(&mut tree);
         Some(["Parameters", "Conditions", "Resources", "Outputs"].map(|section| tree[section].take()))
     };
-    sections(body) != sections(bundled.body)
+    let mut original = bundled.body.to_owned();
+    if bundled.is_packed(body) {
+        bundled.pack_script(&mut original);
+    }
+    sections(body) != sections(&original)
 }
 
 #[cfg(test)]
@@ -110,6 +114,8 @@ mod tests {
             assert!(!super::is_edited(&sent, number), "{number}");
         }
         let mut tagged = newest().body.to_owned();
+        newest().pack_script(&mut tagged);
+        assert!(newest().is_packed(&tagged) && !newest().is_packed(newest().body));
         let tags = crate::ports::ParameterValue::Text(r#"{"team":"data"}"#.to_owned());
         super::launch_tags::write_into_text(&mut tagged, &[("WorkerLaunchTags".to_owned(), tags)].into());
         assert!(tagged != newest().body && !super::is_edited(&tagged, VERSION));

@@ -17,14 +17,14 @@ fn template() -> Value {
 }
 
 #[test]
-fn a_bucket_takes_a_template_of_twice_the_size() {
-    assert!(2 * BODY.len() < MAX_OBJECT_BYTES, "{} bytes", BODY.len());
+fn the_full_template_leaves_room_for_long_lists() {
+    assert!(BODY.len() <= 900_000, "{} of {MAX_OBJECT_BYTES} bytes", BODY.len());
 }
 
 #[test]
 fn the_template_in_a_bucket_leaves_room_for_more_parameters() {
     let count = NEWEST.parameters().len();
-    assert!(count + 25 <= super::MAX_PARAMETERS, "{count} parameters");
+    assert!(count + 25 <= super::MAX_PARAMETERS, "{count} parameters: let short settings share one");
 }
 
 /// Returns the longest possible value of a user data expression.
@@ -114,6 +114,13 @@ fn user_data_fits_with_every_parameter_at_its_longest() {
         roles += 1;
     }
     assert_eq!(roles, 4);
+}
+
+/// The preview measures the user data of long settings. A cluster that is at the limit must still be able to upgrade.
+#[test]
+fn the_script_in_user_data_does_not_grow() {
+    let length = |number| super::expected::tree(number)["Mappings"]["Node"]["User"]["Data"].as_str().map(str::len);
+    assert!(length(VERSION) <= length(5), "{:?} bytes, before {:?}", length(VERSION), length(5));
 }
 
 #[test]
@@ -207,6 +214,16 @@ fn types_that_stand_ins_lack_depend_on_a_condition() {
     for (logical_id, resource) in template["Resources"].as_object().expect("resources") {
         let kind = resource["Type"].as_str().unwrap_or_default();
         assert!(!TYPES_LEFT_OUT.contains(&kind) || resource.get("Condition").is_some(), "{logical_id}");
+    }
+}
+
+#[test]
+fn every_interface_has_the_tag_that_the_printed_policies_need() {
+    let template = template();
+    let resources = template["Resources"].as_object().expect("resources");
+    let tag = serde_json::json!({ "Key": "starburst:cluster", "Value": { "Ref": "AWS::StackName" } });
+    for (id, interface) in resources.iter().filter(|(_, resource)| resource["Type"] == "AWS::EC2::NetworkInterface") {
+        assert!(interface["Properties"]["Tags"].as_array().is_some_and(|tags| tags.contains(&tag)), "{id}");
     }
 }
 

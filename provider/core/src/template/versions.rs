@@ -3,11 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
-use serde_json::Value;
-use starburst_schema::MAX_PARAMETER_BYTES;
+use serde_json::{Value, json};
 
-use super::{BODY, Feature, JSON, LARGEST_PIECE};
-use crate::ports::RequestText;
+use super::{BODY, Feature, JSON, LARGEST_PIECE, PACKED, compact_yaml};
+use crate::ports::TemplateSource;
 
 /// The versions before [`VERSION`].
 const RELEASED: &[Version] = include!("../../../../schema/template-versions/released.rs");
@@ -81,12 +80,42 @@ impl Version {
         resources.map(|(id, _)| id).filter(|id| id.starts_with(&self.node_script())).cloned().collect()
     }
 
+    /// Returns the packed node script, in the parts that its resources hold.
+    pub(super) fn packed_pieces(&self) -> Vec<String> {
+        let text = |id: &String| self.tree()?["Resources"][id]["Metadata"]["Node"].as_str();
+        let script: String = self.script_pieces().iter().filter_map(text).collect();
+        // The script is ASCII, so no character is split.
+        script.as_bytes().chunks(LARGEST_PIECE).map(|piece| String::from_utf8_lossy(piece).into_owned()).collect()
+    }
+
+    /// Replaces the node script in the full template by its packed form, which a node fetches with a quarter of the
+    /// calls. The resources are those of an inline body.
+    pub fn pack_script(&self, text: &mut String) {
+        let (ids, Some(tree)) = (self.script_pieces(), self.tree()) else { return };
+        let start = ids.first().and_then(|first| text.find(&format!("\n  {first}:\n")));
+        let (Some(start), Some(end)) = (start, text.rfind("\nOutputs:\n")) else { return };
+        let resources = ids.iter().zip(self.packed_pieces()).map(|(id, piece)| {
+            let resource = json!({ "Type": tree["Resources"][id]["Type"], "Metadata": { "Node": piece } });
+            format!("\n  {PACKED}{id}: {}", compact_yaml::line(&resource))
+        });
+        text.replace_range(start..end, &resources.collect::<String>());
+    }
+
+    /// Returns whether a body has the node script in its packed form.
+    #[must_use]
+    pub fn is_packed(&self, body: &str) -> bool {
+        body.contains(&format!(" {PACKED}{}A: ", self.node_script()))
+    }
+
     /// Returns how many node script resources a request omits. A packed script needs fewer.
     #[must_use]
-    pub fn pieces_left_out(&self, text: &RequestText) -> usize {
-        let parts = text.parameters.keys().filter(|name| name.starts_with(&self.script_parameter_prefix())).count();
-        let packed = parts.div_ceil(LARGEST_PIECE / MAX_PARAMETER_BYTES);
-        if parts == 0 { 0 } else { self.script_pieces().len().saturating_sub(packed) }
+    pub fn pieces_left_out(&self, template: &TemplateSource) -> usize {
+        let is_packed = match template {
+            TemplateSource::Text(text) => self.is_packed(&text.body),
+            TemplateSource::Hosted { text, .. } => self.is_packed(text),
+            _ => false,
+        };
+        if is_packed { self.script_pieces().len() - self.packed_pieces().len() } else { 0 }
     }
 
     /// Returns names of the parameters that it declares.

@@ -15,7 +15,7 @@ from starburst_node.node import Node, tolerated
 from starburst_node.paths import METASTORE
 from starburst_node.render import java, metastore, properties
 from starburst_node.settings import MetastoreSettings
-from starburst_node.system import files, machine, probes, process, secrets, trust, waiting, web
+from starburst_node.system import files, machine, probes, process, secrets, trust, versions, waiting, web
 from starburst_node.system.downloads import Downloads
 from starburst_node.system.log import log
 
@@ -30,6 +30,7 @@ def boot(node: Node, settings: MetastoreSettings) -> None:
     node.begin("installing packages")
     installed = waiting.in_background(lambda: _install(Downloads(node.aws, settings.mirror), settings))
     machine.install(machine.java_package(JAVA))
+    versions.log_in_background()
     machine.add_user(USER, METASTORE)
     installed.result()
     storage.take_only_slot(node)

@@ -27,14 +27,14 @@ def region(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> str:
 
 def prepare(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> None:
     """Tests write access. Alluxio would start without it, then fail on the first table."""
-    probe = f"{settings.root}/.starburst-{aws.instance}"
-    commands = [["s3", "cp", "-", probe], ["s3", "ls", probe], ["s3", "rm", probe]]
+    probe = f"{settings.folder}/.starburst-{aws.instance}".removeprefix("/")
+    calls = [("put-object", "key", probe), ("list-objects-v2", "prefix", probe), ("delete-object", "key", probe)]
     if settings.folder:
         # Alluxio cannot mount an empty folder twice, so create a folder marker as the S3 console does.
-        commands.append(["s3api", "put-object", f"--bucket={settings.bucket}", f"--key={settings.folder}/"])
+        calls.append(("put-object", "key", f"{settings.folder}/"))
     try:
-        for command in commands:
-            s3.run(aws, settings, keys, 300, *command)
+        for call, option, key in calls:
+            s3.run(aws, settings, keys, 300, "s3api", call, f"--bucket={settings.bucket}", f"--{option}={key}")
     except NodeError as error:
         cause = str(error).rpartition(": ")[2]
         raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None

@@ -53,7 +53,10 @@ def _signal(node: Node, status: str) -> bool:
 def _boot(node: Node, text: str) -> None:
     with tolerated("the ports of the services are not reserved"):
         network.reserve_ports(*HIGH_PORTS)
+    configured = waiting.in_background(node.aws.use_classic_transfers)
     node.report("booting")
+    with tolerated("`aws s3` keeps its default transfer client"):
+        configured.result()
     for folder in (paths.RUN, paths.LOGS):
         folder.mkdir(parents=True, exist_ok=True)
     # Start the watch first: it completes the lifecycle hook even if the boot fails.

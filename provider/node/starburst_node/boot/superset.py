@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 from secrets import token_urlsafe
 
-from starburst_node import releases
+from starburst_node import releases, tables
 from starburst_node.boot import storage, topology
 from starburst_node.boot.services import Services
 from starburst_node.constants import SUPERSET_ARCHIVE
@@ -19,15 +19,15 @@ from starburst_node.node import Node
 from starburst_node.paths import DATA, HOME, SUPERSET
 from starburst_node.render import log_excerpt, properties, superset
 from starburst_node.settings import SupersetSettings
-from starburst_node.system import files, machine, probes, process, secrets, trust, waiting
+from starburst_node.system import files, machine, probes, process, secrets, trust, versions, waiting
 from starburst_node.system.downloads import Downloads
 from starburst_node.system.log import log, redact
 
 USER = "superset"
 WANTED = ("apache-superset==6.1.0", "trino[sqlalchemy]==0.337.0", "rich", "cachetools")
-# PyPI has no lock file, so resolve dependencies as of the day after the release.
+# The day after the release. Newer files are ignored, also among the tools that build a package without a wheel.
 DAY = "2026-05-14"
-# Checksum of the resulting, tested requirements list, including file hashes.
+# Checksum of `packages/superset.txt` with the hashes of its files, which are too long for the template.
 LIST_SHA256 = "504f9234f28ec5a72bad6daf8e4207b8a8dcd74157c6755638ef45a04b07398b"
 # With the hashes of its wheels for both architectures.
 RESOLVER = (
@@ -44,6 +44,7 @@ _uv = partial(process.run, SUPERSET / "bin/uv", "-q", "pip", timeout=1800)
 def boot(node: Node, settings: SupersetSettings) -> None:
     node.begin("installing packages")
     machine.install("python3.11")
+    versions.log_in_background()
     machine.add_user(USER, DATA)
     try:
         _install(Downloads(node.aws, settings.mirror), settings)
@@ -106,12 +107,13 @@ def _install_from_pypi() -> None:
     file = SUPERSET / "list"
     files.write(file, RESOLVER)
     _pip_install("--require-hashes", "-r", file)
-    options = ("--exclude-newer", DAY, "--python-version", "3.11", "--generate-hashes", "--no-header", "--no-annotate")
-    listed = _uv("compile", *options, "-", stdin=properties.lines(WANTED))
+    options = ("--no-deps", "--python-version", "3.11", "--generate-hashes", "--no-header", "--no-annotate")
+    pins = properties.lines(pin for [pin] in tables.rows("superset"))
+    listed = _uv("compile", "--exclude-newer", DAY, *options, "-", stdin=pins)
     if hashlib.sha256(listed.encode()).hexdigest() != LIST_SHA256:
         raise NodeError("the packages of Superset cannot be installed: those on PyPI differ from the tested ones")
     files.write(file, listed)
-    _uv("install", "--require-hashes", "-r", file, environment={"VIRTUAL_ENV": str(SUPERSET)})
+    _uv("install", "--exclude-newer", DAY, "--require-hashes", "-r", file, environment={"VIRTUAL_ENV": str(SUPERSET)})
 
 
 def _prepare(node: Node, settings: SupersetSettings) -> None:

@@ -21,15 +21,17 @@ from starburst_node.errors import NodeError
 from starburst_node.facts import Place, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.proxy import service as proxy
+from starburst_node.proxy.client_path import ClientPath
 from starburst_node.relay import service as relay
 from starburst_node.render import catalogs, log_excerpt, memory, properties
 from starburst_node.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
-from starburst_node.system import files, machine, network, secrets, waiting, web
+from starburst_node.system import files, machine, network, secrets, versions, waiting, web
 from starburst_node.system.alluxio import leader_info
 
 # The old coordinator may drain for a long time. CloudFormation waits an hour at most.
 SLOT_SECONDS = 3600
 START_SECONDS = 600
+DHCP_SECONDS = 120
 
 
 def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
@@ -38,6 +40,7 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     keys = waiting.retry(lambda: secrets.of_s3(node.aws, settings), 30)
     root_region = waiting.in_background(lambda: root_mount.region(node.aws, settings, keys))
     engine = preparation.install()
+    versions.log_in_background()
     node.begin("finding the coordinators")
     found = preparation.topology.result()
     place = replace(_find_place(node, settings, found), root_region=root_region.result())
@@ -71,6 +74,7 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
         node.begin("starting the proxy")
         engine_config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
         proxy.start(settings, place, engine_config, files.read(paths.KEYSTORE))
+        ClientPath(settings, place).wait()
     storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares))
     _start(engine)
     started = services.Services(lambda service: service == "presto" and _leave_out_refused(node, loaded))
@@ -79,16 +83,18 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     started.wait_for("presto", cluster.trino(settings).is_ready, START_SECONDS, f"{engine.title} does not answer")
     _report_catalogs(node, settings, loaded)
     cluster.save(node.home)
-    if settings.role == "worker":
+    if isinstance(settings, CoordinatorSettings):
+        node.begin("trying the clients' path")
+        ClientPath(settings, place).wait()
+        with tolerated("the clients' address is left to the watch"):
+            _answer_clients(node, cluster)
+    else:
         node.begin("registering")
         _wait_for_registration(started, settings, cluster)
         if place.awaits_handover:
             node.begin("checking")
             node.report("waiting for the checks")
             worker.wait_for_checks(started, place)
-    else:
-        with tolerated("the clients' address is left to the watch"):
-            _answer_clients(node, cluster)
 
 
 def _find_place(node: Node, settings: TrinoSettings, found: Topology) -> Place:
@@ -96,6 +102,9 @@ def _find_place(node: Node, settings: TrinoSettings, found: Topology) -> Place:
     if settings.role == "coordinator" and found.slots:
         node.begin("taking a slot")
         address = storage.take_slot(node.aws, found.slots, SLOT_SECONDS).address
+        device = waiting.until(lambda: network.devices().get(address), DHCP_SECONDS, f"{address} does not appear")
+        with tolerated("a handover can interrupt new connections for a moment"):
+            network.keep_lease(device)
         if found.group.generation:
             storage.forget_earlier_generation(found.group.created)
     coordinators = tuple(slot.address for slot in found.slots) or (address,)

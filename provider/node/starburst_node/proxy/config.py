@@ -26,7 +26,7 @@ LOCAL, LEAVING, REFUSE = "local", "leaving", "refuse"
 WAITING = "waiting"
 # Stands for the address of the next generation's first coordinator, which is not known at boot.
 NEXT = "next"
-# Replies from this loopback address are routed to the proxy, whatever their destination is.
+# Packets from this loopback address stay on the node, whatever their destination is. So the proxy gets the replies.
 ENGINE = "127.0.0.77"
 STATUS_PATH = "/starburst-proxy"
 RESULT = "^/v1/statement/(queued|executing)/([0-9]+_){3}[a-z0-9]{5}(/[a-z0-9]+){1,2}$"
@@ -100,13 +100,14 @@ def render(place: Place, listeners: list[Listener], *, has_internal_tls: bool) -
 
 def _frontend(place: Place, listener: Listener, *, has_internal_tls: bool) -> list[str]:
     tls = f" ssl crt {CERTIFICATE} alpn http/1.1" if listener.scheme == "https" else ""
-    # `transparent` also binds while DHCP has not yet configured the address.
-    clients = f"bind {place.address}:{listener.client_port} transparent name clients"
+    # From HAProxy 3.0.16 on, `dst_port` of a `transparent` socket is the port after the redirection.
+    clients = f"bind :{listener.client_port} name clients"
     # Only redirected connections have passed the security group's rule for the engine's port.
     only_redirected = f"tcp-request connection reject if {{ so_name clients }} !{{ dst_port {listener.port} }}"
     peers = " ".join([*place.coordinators, *place.old_coordinators])
     frontend = [
         f"frontend {listener.scheme}",
+        # `transparent` also binds while DHCP has not yet configured the address.
         f"bind {place.address}:{listener.peer_port} transparent name peers accept-proxy{tls}",
         "acl from_peer so_name peers",
         f"tcp-request connection reject if from_peer !{{ src {peers} }}",
@@ -142,7 +143,9 @@ def _routing(scheme: str, best_scheme: str) -> list[str]:
         # Only the coordinator that runs a query has its results, so the proxy learns the suffixes from them.
         f"http-request set-var(txn.is_result) bool(1) if {{ method GET }} {{ path_reg '{RESULT}' }}",
         f"http-response set-map({ROUTES}) %[var(txn.suffix)] %[var(txn.target)] if {has_result}",
-        f'{respond} 200 lf-string "%[var(txn.target)] {best_scheme}" if from_peer {{ path {STATUS_PATH} }}',
+        f"acl is_status path {STATUS_PATH}",
+        f'{respond} 200 lf-string "%[var(txn.target)] {best_scheme}" if is_status from_peer',
+        f"{respond} 200 string proxy if is_status {{ src {ENGINE} }}",
         f"http-request set-var(txn.target) str({LOCAL}) if from_peer",
         f'{respond} 503 string "{REFUSAL}" if is_new {{ var(txn.target) -m str {REFUSE} }}',
         f"use_backend %[var(txn.target)]-{scheme} if is_of_client {{ var(txn.target) -m beg to- }}",

@@ -43,30 +43,39 @@ def start(settings: CoordinatorSettings, place: Place, engine_config: Mapping[st
     machine.add_user(USER, config.FOLDER)
     files.give(USER, config.SOCKETS)
     files.write(ROUTES, f"{config.DEFAULT} {config.WAITING if place.awaits_handover else config.LOCAL}\n")
-    listeners = [Listener("http", settings.port)]
     if settings.has_https:
-        both = [*listeners, Listener("https", settings.https_port)]
         try:
             if setting := config.own_tls_setting(engine_config, settings.https_port):
                 raise NodeError(f"config.properties sets {setting}")
             files.write(CERTIFICATE, _pem(keystore), reader=USER)
-            _configure(place, both, engine_config)
-            listeners = both
+            _configure(place, listeners(settings), engine_config)
         except NodeError as error:
             log.info("the proxy does not serve HTTPS, so a drain refuses new queries: %s", error)
             CERTIFICATE.unlink(missing_ok=True)
     if not serves_https():
-        _configure(place, listeners, engine_config)
+        _configure(place, listeners(settings), engine_config)
     network.keep_replies_local(config.ENGINE)
     # Binding to a client's address needs this capability.
     machine.start(SERVICE, USER, COMMAND, capability="CAP_NET_RAW")
-    for one in listeners:
+    redirect_clients(settings, place)
+
+
+def listeners(settings: CoordinatorSettings) -> list[Listener]:
+    return [Listener("http", settings.port), *([Listener("https", settings.https_port)] if serves_https() else [])]
+
+
+def redirect_clients(settings: CoordinatorSettings, place: Place) -> bool:
+    """Adds the NAT rules that are missing, and returns whether there were any."""
+    added = [
         network.redirect(place.client_address, one.port, f"{place.address}:{one.client_port}")
+        for one in listeners(settings)
+    ]
+    return any(added)
 
 
-def _configure(place: Place, listeners: list[Listener], engine_config: Mapping[str, str]) -> None:
+def _configure(place: Place, served: list[Listener], engine_config: Mapping[str, str]) -> None:
     has_internal_tls = engine_config.get("internal-communication.https.required", "").strip().lower() == "true"
-    files.write(CONFIG, config.render(place, listeners, has_internal_tls=has_internal_tls))
+    files.write(CONFIG, config.render(place, served, has_internal_tls=has_internal_tls))
     process.run(*COMMAND, "-c")
 
 

@@ -54,6 +54,10 @@ class Aws:
         command = ("aws", service, action, "--output", "json", *options, "--cli-input-json", json.dumps(request))
         return json.loads(process.run(*command, timeout=timeout, environment=self.environment) or "{}")
 
+    def use_classic_transfers(self) -> None:
+        """AWS CLI 2.38 made the CRT client the default of `aws s3`. No option or variable selects the tested one."""
+        process.run("aws", "configure", "set", "s3.preferred_transfer_client", "classic")
+
     def groups(self, timeout: float = 300) -> list[Group]:
         """Returns the groups of the stack. Auto Scaling's endpoint stays until they are gone, unlike EC2's."""
         filters = [{"Name": "tag:aws:cloudformation:stack-name", "Values": [self.member.stack]}]

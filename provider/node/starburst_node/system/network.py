@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
-from starburst_node.system import process
+from starburst_node.system import files, process
 
 # Any numbers that the system does not use.
 ROUTE_TABLE = "77"
@@ -14,6 +15,7 @@ PROXY_TABLE = "78"
 # Amazon Linux reloads systemd-networkd after an address has moved, and that removes all other rules
 # (github.com/amazonlinux/amazon-ec2-net-utils/issues/96).
 KEPT = ("protocol", "kernel")
+NETWORKD = Path("/run/systemd/network")
 RESET = ("-j", "REJECT", "--reject-with", "tcp-reset")
 
 
@@ -53,6 +55,16 @@ def remove_address(address: str, device: Device) -> None:
     process.run("ip", "address", "del", f"{address}/32", "dev", device.name)
 
 
+def keep_lease(device: Device) -> None:
+    """Keeps a device's DHCP address when Amazon Linux reloads systemd-networkd, as it does after a handover."""
+    # The name is that of amazon-ec2-net-utils.
+    unit = NETWORKD / f"70-{device.name}.network"
+    files.write(Path(f"{unit}.d/keep-lease.conf"), "[Network]\nKeepConfiguration=dhcp\n")
+    # The reload that first reads the setting still drops the lease, so it must happen before there are clients.
+    if unit.exists():
+        process.run("networkctl", "reload")
+
+
 def list_address(address: str) -> None:
     """Shows an address to programs that list the interfaces, while its packets still go to the node that has it."""
     process.run("ip", "address", "add", f"{address}/32", "dev", "lo", "scope", "host")
@@ -71,11 +83,15 @@ def reserve_ports(*ports: int) -> None:
     process.run("sysctl", "-qw", f"{setting}={','.join(reserved)}")
 
 
-def redirect(address: str, port: int, destination: str) -> None:
-    """Redirects connections from other hosts, and those of a tunnel through this node while it has the address."""
-    rule = ("-d", address, "-p", "tcp", "--dport", str(port), "-j", "DNAT", "--to-destination", destination)
-    process.run("iptables", "-t", "nat", "-A", "PREROUTING", *rule)
-    process.run("iptables", "-t", "nat", "-A", "OUTPUT", "-o", "lo", *rule)
+def redirect(address: str, port: int, destination: str) -> bool:
+    """Redirects connections from other hosts, and those of a tunnel through this node while it has the address.
+
+    Returns whether a rule was missing.
+    """
+    rule = ("-t", "nat", "-d", address, "-p", "tcp", "--dport", str(port), "-j", "DNAT")
+    chains = (("PREROUTING",), ("OUTPUT", "-o", "lo"))
+    added = [_set_rule(*chain, *rule, "--to-destination", destination, exists=True) for chain in chains]
+    return any(added)
 
 
 def redirect_outgoing(address: str, destination: str) -> None:
@@ -99,10 +115,12 @@ def unblock(sources: set[str]) -> None:
         _set_rule("INPUT", "-s", source, "-j", "DROP", exists=False)
 
 
-def _set_rule(*rule: str, exists: bool) -> None:
-    """Adds or removes a rule of the packet filter, unless an earlier attempt has."""
-    if process.succeeds("iptables", "-C", *rule) != exists:
-        process.run("iptables", "-I" if exists else "-D", *rule)
+def _set_rule(*rule: str, exists: bool) -> bool:
+    """Adds or removes a rule of the packet filter, unless an earlier attempt has. Returns whether it changed."""
+    if process.succeeds("iptables", "-C", *rule) == exists:
+        return False
+    process.run("iptables", "-I" if exists else "-D", *rule)
+    return True
 
 
 def keep_replies_local(address: str) -> None:

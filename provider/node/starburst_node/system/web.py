@@ -13,12 +13,17 @@ from starburst_node.errors import NodeError
 
 
 def request(
-    url: str, method: str = "GET", body: str | None = None, headers: Mapping[str, str] | None = None, timeout: float = 5
+    url: str,
+    method: str = "GET",
+    body: str | None = None,
+    headers: Mapping[str, str] | None = None,
+    timeout: float = 5,
+    source: str = "",
 ) -> str:
     """Returns the response body. Ignores proxies and redirects, because headers can contain tokens."""
     parts = urlsplit(url)
     try:
-        with closing(_connection(parts.scheme, parts.netloc, timeout)) as connection:
+        with closing(_connection(parts.scheme, parts.netloc, timeout, source)) as connection:
             target = f"{parts.path}?{parts.query}".removesuffix("?")
             connection.request(method, target, None if body is None else body.encode(), dict(headers or {}))
             answer = connection.getresponse()
@@ -29,13 +34,14 @@ def request(
         raise NodeError(f"{parts.netloc} does not answer: {error}") from None
 
 
-def _connection(scheme: str, place: str, timeout: float) -> http.client.HTTPConnection:
+def _connection(scheme: str, place: str, timeout: float, source: str) -> http.client.HTTPConnection:
+    bound = (source, 0) if source else None
     if scheme == "http":
-        return http.client.HTTPConnection(place, timeout=timeout)
+        return http.client.HTTPConnection(place, timeout=timeout, source_address=bound)
     # No certificate names the address of a node. A VPC delivers packets only to the holder of an address.
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    return http.client.HTTPSConnection(place, timeout=timeout, context=context)
+    return http.client.HTTPSConnection(place, timeout=timeout, source_address=bound, context=context)
 
 
 def answer(url: str, timeout: float = 5) -> str:

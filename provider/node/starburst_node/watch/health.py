@@ -6,8 +6,10 @@ import time
 from collections.abc import Callable, Mapping
 
 from starburst_node.decide import health
+from starburst_node.facts import Place
 from starburst_node.node import Node, tolerated
 from starburst_node.proxy import service as proxy
+from starburst_node.proxy.client_path import ClientPath
 from starburst_node.relay import service as relay
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import alluxio, machine, probes
@@ -16,10 +18,11 @@ from starburst_node.system.trino import Trino
 from starburst_node.watch.duty import PollResult
 
 
-def of_trino(settings: TrinoSettings, trino: Trino) -> dict[str, Callable[[], bool]]:
+def of_trino(settings: TrinoSettings, place: Place, trino: Trino) -> dict[str, Callable[[], bool]]:
     services: dict[str, Callable[[], bool]] = {"presto": trino.answers}
-    if settings.role == "coordinator":
-        services[proxy.SERVICE] = lambda: proxy.answers(trino.address)
+    if isinstance(settings, CoordinatorSettings):
+        path = ClientPath(settings, place)
+        services[proxy.SERVICE] = lambda: proxy.answers(trino.address) and path.is_healthy()
     if isinstance(settings, CoordinatorSettings) and settings.has_relay:
         services["relay"] = relay.answers
     if not settings.has_alluxio:

@@ -110,7 +110,7 @@ def _duties(node: Node, own: settings.TrinoSettings, cluster: Cluster, queries: 
         is_serving = cluster.place.awaits_handover and stage.own(node.home) == stage.SERVING
         return is_serving or cluster.place.client_address in network.devices()
 
-    duties: Duties = {"health": health.Health(node, health.of_trino(own, trino)).poll}
+    duties: Duties = {"health": health.Health(node, health.of_trino(own, cluster.place, trino)).poll}
     if own.metrics and not cluster.engine.supports("openmetrics"):
         duties["metrics"] = EngineMetrics(node.aws, trino).poll
     if own.has_live_catalogs:

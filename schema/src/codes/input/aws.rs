@@ -95,7 +95,7 @@ pub static BUCKET_ABSENT: Code = Code::new(
 pub static BUCKET_ELSEWHERE: Code = Code::new(
     1141,
     "the bucket is in another region",
-    "Access across regions is slow, and AWS charges for it. It needs version 5 of the template and a route to the \
+    "Access across regions is slow, and AWS charges for it. It needs template version 5 or later and a route to the \
      internet. Data buckets also need Trino 476 or later. The exchange bucket must be in the cluster's region.",
     "Use a bucket in the region of the cluster.",
 );
@@ -157,7 +157,7 @@ pub static POLICY_TOO_LARGE: Code = Code::new(
     1174,
     "the policies of the nodes' role are too large",
     "IAM allows 10,240 characters for all inline policies of a role. They list each bucket, Glue database and secret.",
-    "Upgrade to template 5, shorten the input that the message names, or use your own role with `ec2.instanceProfile`.",
+    "Upgrade the template, shorten the input that the message names, or use your own role with `ec2.instanceProfile`.",
 );
 
 /// A required VPC endpoint is being deleted.

@@ -240,7 +240,7 @@ pub static TEMPLATE_CHANGED: Code = Code::new(
 pub static TEMPLATE_BUGS: Code = Code::new(
     1173,
     "this version of the bundled template has known bugs",
-    "A stack keeps its template version until you change it. Version 5 fixes bugs that can prevent nodes from booting, \
+    "A stack keeps its template version until you change it. Version 6 fixes bugs that can prevent nodes from booting, \
      expose secrets and tables, or lose data.",
-    "Set `stack.templateVersion` to `5`. The preview shows which nodes the upgrade replaces.",
+    "Set `stack.templateVersion` to `6`. The preview shows which nodes the upgrade replaces.",
 );

@@ -198,7 +198,11 @@ pub fn notes(template: &TemplateChange, prior: &Prior, inputs: &Inputs) -> Vec<M
 }
 
 /// Bugs of released versions, each with the versions that have it.
-const BUGS: [(RangeInclusive<u32>, &str); 10] = [
+const BUGS: [(RangeInclusive<u32>, &str); 12] = [
+    (
+        5..=5,
+        "on a current image of Amazon Linux, whose HAProxy is 3.0.16 or later, coordinators reset every connection",
+    ),
     (1..=3, "nodes run files from buckets unchecked"),
     (1..=3, "passwords in properties are readable"),
     (1..=3, "access rules can break draining"),
@@ -212,6 +216,7 @@ const BUGS: [(RangeInclusive<u32>, &str); 10] = [
     (1..=4, "new queries fail while a coordinator drains"),
     (4..=4, "tokens of other applications log in, and a user mapping in a folder is dropped"),
     (4..=4, "refused or removed access rules can leave all tables open"),
+    (1..=5, "a Glue catalog with a customer managed key is unreadable"),
 ];
 
 /// Warns that the stack stays on an older version, and lists the bugs that an upgrade fixes.
@@ -226,7 +231,10 @@ pub fn known_bugs(template: &TemplateChange) -> Option<Violation> {
         "version {version} of the bundled template has bugs that version {VERSION} fixes: {}",
         bugs.join("; ")
     ));
-    let instead = Message::new(format!("use `{VERSION}` to upgrade, which replaces the nodes"));
+    let mut instead = Message::new(format!("use `{VERSION}` to upgrade, which replaces the nodes"));
+    if version == Feature::Proxy.since() {
+        instead = instead.text("; until then, keep the image and leave ").field(&ec2::IMAGE_REFRESH).text(" as it is");
+    }
     Some(Violation::warning(&TEMPLATE_BUGS, Path::from(&fields::TEMPLATE_VERSION), message, instead))
 }
 

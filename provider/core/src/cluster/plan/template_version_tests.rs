@@ -70,7 +70,10 @@ fn an_upgrade_names_the_versions_and_what_differs_for_this_cluster() {
     assert_eq!((&change.before, &change.after), (&Value::text("1"), &Value::text(VERSION.to_string())));
     assert!(found.touches_stack());
     let messages = lines(&found);
-    assert_eq!(messages[0], "the bundled template goes from version 1 to version 5; for this cluster that changes:");
+    assert_eq!(
+        messages[0],
+        format!("the bundled template goes from version 1 to version {VERSION}; for this cluster that changes:")
+    );
     for line in [
         "  AlluxioAccess (AWS::EC2::PrefixList) is new",
         "  CoordinatorNode (AWS::EC2::LaunchTemplate): LaunchTemplateData, TagSpecifications, Metadata",
@@ -104,7 +107,11 @@ fn a_cluster_that_stays_behind_is_told_of_the_newer_version() {
         let found = plan(Some(&at(version, base())), &with(&[("ec2.workerCount", json!(4))]));
         found.violations.iter().map(|warning| warning.render(Client::Pulumi)).chain(lines(&found)).collect()
     };
-    assert!(messages(1).contains("version 1 of") && messages(1).contains("use `5`"), "{}", messages(1));
+    assert!(
+        messages(1).contains("version 1 of") && messages(1).contains(&format!("use `{VERSION}`")),
+        "{}",
+        messages(1)
+    );
     assert!(!messages(VERSION).contains("version"), "{}", messages(VERSION));
 }
 

@@ -187,7 +187,8 @@ pub fn ports_of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], fou
         && are_open()
     {
         let message = Message::new("the folder has a login, but the subnet reaches Alluxio's web ports without one");
-        let instead = Message::new("to close them, use ").field(&access::GRANTS).text(" and version 5 of the template");
+        let instead =
+            Message::new("to close them, use ").field(&access::GRANTS).text(" and template version 5 or later");
         found.warn_at(&UNAUTHENTICATED_PORT, path.clone(), message, instead);
     }
 }

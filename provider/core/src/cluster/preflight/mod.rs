@@ -212,6 +212,7 @@ pub async fn preflight(
         references::rules(ports, &case, &mut found).await;
         nat::rules(ports, &case, &mut found).await;
         known_bugs::rules(&case, &mut found);
+        duration::of_boot(&case, &mut found);
         proxy::ports(&case, &mut found);
         proxy::of_folder(ports, &case, &mut found).await;
         objects::rules(ports, &case, &mut found).await;

@@ -31,7 +31,10 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
     }
     let stack = case.stack(inputs);
     let policies =
-        managed_policies::documents(inputs, &stack.parameters, &case.region).values().map(BTreeMap::len).max();
+        managed_policies::documents(inputs, &stack.parameters, case.plan.template.next_version(), &case.region)
+            .values()
+            .map(BTreeMap::len)
+            .max();
     if let Some(arns) =
         stack.parameters.get(DerivedParameter::TableBuckets.name()).filter(|arns| arns.len() > MAX_PARAMETER_BYTES)
     {

@@ -547,7 +547,7 @@ fn every_rule_with_reads_has_a_row() {
     // Scenarios of `tests/suite`: `canaries/properties.rs`, `preview_warnings.rs`, `cache_modes.rs`, `endpoints.rs`,
     // `access.rs`, `isolation.rs`, `roles.rs`, `preload.rs`, `proxy.rs`, `first_cluster.rs`, `settings.rs`,
     // `access/large.rs` and `mirror.rs`.
-    let on_the_simulator = (1168..=1209).collect::<Vec<_>>();
+    let on_the_simulator = (1168..=1210).collect::<Vec<_>>();
     assert_eq!(
         codes.collect::<Vec<_>>(),
         [&here[..], of_custom_templates, &[1164, 1165, 1166, 1167], &on_the_simulator].concat()

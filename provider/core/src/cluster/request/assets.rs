@@ -16,7 +16,7 @@ use crate::path::Path;
 use crate::ports::{Ports, Progress, StackRequest, TemplateSource};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::template::additions::Additions;
-use crate::template::{self, MAX_BODY_BYTES, UPLOAD_DIGEST_LENGTH};
+use crate::template::{self, Feature, MAX_BODY_BYTES, UPLOAD_DIGEST_LENGTH};
 use crate::value::Value;
 
 /// A file or folder, ready to be uploaded.
@@ -154,7 +154,7 @@ pub async fn custom_template<'a>(
     Ok(Some((own, source)))
 }
 
-/// Sends the full bundled template through S3 if the inline form is too large, or if `whole` requires the full form.
+/// Sends the full bundled template through S3 if the inline form is too large, or if `whole` requires the readable script.
 /// If the upload fails and the inline form fits, warns and sends that instead.
 ///
 /// # Errors
@@ -180,6 +180,9 @@ pub async fn host_bundled(
     let mut text = bundled.with_settings(&request::operational(inputs));
     template::launch_tags::write_into_text(&mut text, &request.parameters);
     additions.write_into(&mut text);
+    if Feature::PackedUploads.is_in(version) && !whole {
+        bundled.pack_script(&mut text);
+    }
     let key = format!("{}/{TEMPLATE}{version}-{}.yaml", prefix(inputs), content_digest(text.as_bytes()));
     match hosted(ports, &bucket, &key, text, upload).await {
         Ok(source) => {

@@ -96,7 +96,7 @@ impl RequestBuilder<'_> {
             let (partition, region) = (ports.identity.partition(), ports.identity.region());
             additions.rules =
                 client_rules(version, &predicted_stack(inputs, state.derived.clone(), &partition, &region).parameters);
-            additions.policies = managed_policies::documents(inputs, &state.derived, &region);
+            additions.policies = managed_policies::documents(inputs, &state.derived, version, &region);
             if upload == Upload::Yes {
                 long_lists::upload(ports, long_lists::of(inputs, version), &state.derived).await?;
             }
@@ -142,15 +142,15 @@ impl RequestBuilder<'_> {
     }
 }
 
-/// Returns whether the stack has the full bundled template and a stack policy. The inline form of the template keeps
-/// the node script in a different resource, and the policy may forbid deleting the current one.
+/// Returns whether the stack has the readable node script and a stack policy. The packed script is in other resources,
+/// and the policy may forbid deleting the current ones.
 async fn keeps_whole_text(ports: Ports<'_>, prior: &Prior, plan: &Plan) -> Result<bool, Failure> {
     let kept =
         plan.template.versions().filter(|(had, next)| had == next && request::policy(&prior.inputs, None).is_some());
     let version = kept.and_then(|(number, _)| template::version(number)).filter(|version| version.tree().is_some());
-    let Some(script) = version.map(|version| version.script_parameter_prefix()) else { return Ok(false) };
-    let stack = ports.cloud_formation.describe_stack(&prior.id).await.map_err(|error| from_call(&error))?;
-    Ok(stack.is_some_and(|stack| !stack.parameters.keys().any(|name| name.starts_with(&script))))
+    let Some(script) = version.map(|version| version.node_script()) else { return Ok(false) };
+    let resources = ports.cloud_formation.stack_resources(&prior.id).await.map_err(|error| from_call(&error))?;
+    Ok(resources.iter().any(|resource| resource.logical_id.starts_with(&script)))
 }
 
 /// Returns the stack's ignored tags. They must be resent, because an update removes tags that its request omits.

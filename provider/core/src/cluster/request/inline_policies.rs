@@ -50,3 +50,20 @@ pub fn size(version: u32, stack: &Stack, partition: &str, region: &str) -> usize
     let role_path = stack.parameters.get("RolePath").map_or("/", String::as_str);
     text.replace("${TablesRole.Arn}", &arn("iam", format!("role{role_path}{:064}", 0))).len()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::template::VERSION;
+
+    /// A cluster whose policies outgrow the limit needs a bucket.
+    #[test]
+    fn the_policies_are_no_larger_than_in_version_5() {
+        for uses_glue in ["no", "yes"] {
+            let parameters = [("CatalogsUseGlue".to_owned(), uses_glue.to_owned())].into();
+            let stack = Stack { parameters, ..Stack::default() };
+            let [before, now] = [5, VERSION].map(|version| size(version, &stack, "aws", "us-east-1"));
+            assert!(now <= before, "{now} characters, before {before}");
+        }
+    }
+}

@@ -49,7 +49,8 @@ pub fn derive(from: &DeriveContext<'_>, derived: &mut BTreeMap<String, String>) 
         return;
     }
     let before = decode(stored, from.prior.map(entries).unwrap_or_default());
-    let layout = |before| encode(&assign(&wanted, &before, &regions(from.inputs, from.region)));
+    let writer = Writer::new(from.inputs, from.plan.template.next_version(), from.region);
+    let layout = |before| encode(&assign(&wanted, &before, &writer));
     let kept = Some(layout(before)).filter(|layout| layout.len() <= MAX_PARAMETER_BYTES);
     derived.insert(LAYOUT.to_owned(), kept.unwrap_or_else(|| layout(BTreeMap::new())));
 
@@ -78,15 +79,15 @@ fn fits_inline(from: &DeriveContext<'_>, derived: &BTreeMap<String, String>) -> 
 }
 
 /// Returns the policies of a layout.
-pub fn documents(inputs: &Inputs, derived: &BTreeMap<String, String>, region: &str) -> Policies {
+pub fn documents(inputs: &Inputs, derived: &BTreeMap<String, String>, version: u32, region: &str) -> Policies {
     let Some(layout) = derived.get(LAYOUT).filter(|layout| !layout.is_empty()) else { return Policies::new() };
     let mut grouped: BTreeMap<_, BTreeMap<Statement, Vec<String>>> = BTreeMap::new();
     for ((role, statement, resource), number) in decode(layout, entries(inputs)) {
         grouped.entry((role, number)).or_default().entry(statement).or_default().push(resource);
     }
-    let (mut policies, regions) = (Policies::new(), regions(inputs, region));
+    let (mut policies, writer) = (Policies::new(), Writer::new(inputs, version, region));
     for ((role, number), statements) in grouped {
-        let statements = statements.iter().map(|(statement, resources)| statement.json(resources, &regions));
+        let statements = statements.iter().map(|(statement, resources)| writer.json(*statement, resources));
         policies.entry(role).or_default().insert(number, document(&statements.collect()));
     }
     policies
@@ -94,10 +95,6 @@ pub fn documents(inputs: &Inputs, derived: &BTreeMap<String, String>, region: &s
 
 fn document(statements: &Json) -> Json {
     json!({ "Version": "2012-10-17", "Statement": statements })
-}
-
-fn regions(inputs: &Inputs, region: &str) -> Vec<String> {
-    [region.to_owned()].into_iter().chain(catalog_permissions::glue_regions(inputs, region)).collect()
 }
 
 fn entries(inputs: &Inputs) -> BTreeSet<Entry> {
@@ -159,41 +156,58 @@ fn glue_resources(inputs: &Inputs) -> Vec<String> {
     all.map(|resource| format!("arn:*:glue:*:*:{resource}")).collect()
 }
 
-impl Statement {
-    fn json(self, resources: &[String], regions: &[String]) -> Json {
-        let read_glue = || inline_actions("TrinoNodes/Properties", "IsGlue");
-        let actions = match self {
-            Self::WriteGlue => [read_glue(), inline_actions("Role/Properties/Policies/0", "IsGlue")].concat(),
-            Self::ReadGlue => read_glue(),
-            Self::Buckets => inline_actions("TableUsers/Properties", "HasDataBuckets"),
-            Self::Roles => vec![json!("sts:AssumeRole")],
-            Self::Secrets => vec![json!("secretsmanager:GetSecretValue")],
-            Self::ListSecrets => vec![json!("secretsmanager:ListSecrets")],
+/// Writes the statements of one cluster.
+struct Writer {
+    /// The stack's version of the template, which has the actions.
+    template: &'static Json,
+    glue_regions: Vec<String>,
+}
+
+impl Writer {
+    fn new(inputs: &Inputs, version: u32, region: &str) -> Self {
+        Self {
+            template: template::version(version).and_then(|version| version.tree()).unwrap_or(template::tree()),
+            glue_regions: [region.to_owned()]
+                .into_iter()
+                .chain(catalog_permissions::glue_regions(inputs, region))
+                .collect(),
+        }
+    }
+
+    fn json(&self, kind: Statement, resources: &[String]) -> Json {
+        let read_glue = || self.inline_actions("TrinoNodes/Properties", "IsGlue");
+        let actions = match kind {
+            Statement::WriteGlue => [read_glue(), self.inline_actions("Role/Properties/Policies/0", "IsGlue")].concat(),
+            Statement::ReadGlue => read_glue(),
+            Statement::Buckets => self.inline_actions("TableUsers/Properties", "HasDataBuckets"),
+            Statement::Roles => vec![json!("sts:AssumeRole")],
+            Statement::Secrets => vec![json!("secretsmanager:GetSecretValue")],
+            Statement::ListSecrets => vec![json!("secretsmanager:ListSecrets")],
         };
         let mut statement = json!({ "Effect": "Allow", "Action": actions, "Resource": resources });
-        if matches!(self, Self::WriteGlue | Self::ReadGlue) {
-            statement["Condition"] = json!({ "StringEquals": { "aws:RequestedRegion": regions } });
+        if matches!(kind, Statement::WriteGlue | Statement::ReadGlue) {
+            statement["Condition"] = json!({ "StringEquals": { "aws:RequestedRegion": self.glue_regions } });
         }
         statement
     }
-}
 
-/// Returns the actions of the template's statement that has this condition.
-fn inline_actions(policy: &str, condition: &str) -> Vec<Json> {
-    let statements =
-        template::tree().pointer(&format!("/Resources/{policy}/PolicyDocument/Statement")).and_then(Json::as_array);
-    let found = statements.into_iter().flatten().find(|statement| statement["Fn::If"][0] == condition);
-    found.and_then(|statement| statement["Fn::If"][1]["Action"].as_array().cloned()).unwrap_or_default()
+    /// Returns the actions of the template's statement that has this condition.
+    fn inline_actions(&self, policy: &str, condition: &str) -> Vec<Json> {
+        let statements =
+            self.template.pointer(&format!("/Resources/{policy}/PolicyDocument/Statement")).and_then(Json::as_array);
+        let found = statements.into_iter().flatten().find(|statement| statement["Fn::If"][0] == condition);
+        found.and_then(|statement| statement["Fn::If"][1]["Action"].as_array().cloned()).unwrap_or_default()
+    }
 }
 
 /// Gives each entry its previous policy, or else the first one of its role that has room.
-fn assign(entries: &BTreeSet<Entry>, before: &BTreeMap<Entry, usize>, regions: &[String]) -> BTreeMap<Entry, usize> {
+fn assign(entries: &BTreeSet<Entry>, before: &BTreeMap<Entry, usize>, writer: &Writer) -> BTreeMap<Entry, usize> {
     let room = LIMIT - document(&json!([])).to_string().len();
     let mut policies: BTreeMap<(&str, usize), (usize, BTreeSet<Statement>)> = BTreeMap::new();
     let (mut assigned, mut overheads) = (BTreeMap::new(), BTreeMap::new());
     let (kept, new): (Vec<_>, Vec<_>) = entries.iter().partition(|entry| before.contains_key(entry));
     for entry @ (role, statement, resource) in kept.into_iter().chain(new) {
-        let overhead = *overheads.entry(statement).or_insert_with(|| statement.json(&[], regions).to_string().len());
+        let overhead = *overheads.entry(statement).or_insert_with(|| writer.json(*statement, &[]).to_string().len());
         for number in before.get(entry).copied().into_iter().chain(0..entries.len()) {
             let (used, statements) = policies.entry((role, number)).or_default();
             let size = resource.len() + r#""","#.len() + if statements.contains(statement) { 0 } else { overhead };

@@ -12,7 +12,8 @@ PublicAddressAssociation:
     NetworkInterfaceId: {Fn::If: [PublishesGreen, {Ref: GreenSlot1}, {Ref: Slot1}]}
     PrivateIpAddress: {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}
 # One tag lists each slot's interface and volume. Another references the resources that draining nodes need to reach
-# each other and AWS, so that those are deleted after the group.
+# each other and AWS, so that those are deleted after the group. A third has the client address, because the slots do
+# not show it reliably: an update can give the first slot a new secondary address after that one has moved.
 # A new coordinator needs a free slot, so the old one terminates first. The wait for the new one includes the drain
 # time, because CloudFormation may consider the old one gone earlier. The hook is inline so that it outlives the nodes
 # on stack deletion. Its metadata has the drain timeout, so changing that replaces no nodes.
@@ -91,6 +92,6 @@ Coordinators:
                   - {Fn::If: [Green5, {Ref: GreenJournal5}, "-"]}
           - {Ref: AWS::NoValue}
       - Fn::If:
-          - HasGeneration
+          - KnowsAddress
           - {Key: "starburst:address", Value: {Ref: ClientAddress}, PropagateAtLaunch: false}
           - {Ref: AWS::NoValue}

@@ -23,8 +23,7 @@ Role:
             # without tags has no tag keys
             - Effect: Allow
               Action:
-                - autoscaling:CompleteLifecycleAction
-                - autoscaling:RecordLifecycleActionHeartbeat
+                - "autoscaling:*LifecycleAction*"
                 - autoscaling:SetInstanceHealth
                 - ec2:AttachNetworkInterface
                 - ec2:AttachVolume
@@ -143,8 +142,7 @@ WorkerRole:
           Statement:
             - Effect: Allow
               Action:
-                - autoscaling:CompleteLifecycleAction
-                - autoscaling:RecordLifecycleActionHeartbeat
+                - "autoscaling:*LifecycleAction*"
                 - autoscaling:SetInstanceHealth
                 - ec2:CreateTags
               Resource: "*"
@@ -316,11 +314,11 @@ EveryNode:
               Action: [ssm:UpdateInstanceInformation, "ssmmessages:*"]
               Resource: "*"
             - {Ref: AWS::NoValue}
-        # S3 and Secrets Manager use customer managed keys on behalf of the node
+        # Glue, S3 and Secrets Manager use customer managed keys on behalf of the node
         - Effect: Allow
-          Action: [kms:Decrypt, kms:GenerateDataKey]
+          Action: [kms:Decrypt, kms:Encrypt, kms:GenerateDataKey]
           Resource: "*"
-          Condition: {StringLike: {kms:ViaService: ["s3.*", "secretsmanager.*"]}}
+          Condition: {StringLike: {kms:ViaService: ["glue.*", "s3.*", "secretsmanager.*"]}}
         # EC2 needs the customer managed key to attach an encrypted volume
         - Fn::If:
             - HasKmsKey

@@ -2,7 +2,7 @@
 MetastoreSlot:
   Type: AWS::EC2::NetworkInterface
   Condition: HasMetastoreSlot
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: MetastorePorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: metastore}]}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: MetastorePorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}, {Key: "starburst:slot", Value: metastore}]}
 MetastoreVolume:
   Type: AWS::EC2::Volume
   Condition: HasMetastoreVolume

@@ -49,3 +49,9 @@ SecurityGroupId:
   Value: {Ref: SecurityGroup}
 InstanceProfileArn:
   Value: {Fn::If: [OwnProfile, {Fn::GetAtt: [InstanceProfile, Arn]}, {Ref: IamInstanceProfile}]}
+CoordinatorRoleArn:
+  Condition: OwnProfile
+  Value: {Fn::GetAtt: [Role, Arn]}
+WorkerRoleArn:
+  Condition: OwnProfile
+  Value: {Fn::GetAtt: [WorkerRole, Arn]}

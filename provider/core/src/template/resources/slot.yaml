@@ -5,7 +5,7 @@
     SubnetId: {Ref: Subnet}
     <client_address>
     GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: CoordinatorPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}
-    Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}]
+    Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}]
 <journal>:
   Type: AWS::EC2::Volume
   Condition: <journal_condition>

@@ -2,7 +2,7 @@
 SupersetSlot:
   Type: AWS::EC2::NetworkInterface
   Condition: HasSupersetSlot
-  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: SupersetPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: superset}]}
+  Properties: {SubnetId: {Ref: Subnet}, GroupSet: {Fn::Split: [",", {Fn::Join: [",", [{Ref: SecurityGroup}, {Fn::If: [Isolates, {Ref: SupersetPorts}, {Ref: AWS::NoValue}]}, {Fn::If: [HasGroups, {Fn::Join: [",", {Ref: SecurityGroups}]}, {Ref: AWS::NoValue}]}]]}]}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:cluster", Value: {Ref: AWS::StackName}}, {Key: "starburst:slot", Value: superset}]}
 SupersetVolume:
   Type: AWS::EC2::Volume
   Condition: HasSupersetVolume
