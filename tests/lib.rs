@@ -1,8 +1,10 @@
 //! Code shared by the tests, the demo and the benchmarks: the plugin on the AWS simulator (`support`), the demo
-//! (`demo`) and the environment that boots real nodes (`real`). The plugin must not depend on this crate.
+//! (`demo`), the environment that boots real nodes (`real`) and a shell in it (`sandbox`). The plugin must not
+//! depend on this crate.
 
 pub mod demo;
 pub mod output;
 pub mod peer;
 pub mod real;
+pub mod sandbox;
 pub mod support;

@@ -6,6 +6,10 @@ on:
     - cron: "0 2 * * 6"
   workflow_dispatch:
 
+env:
+  # The runners have Ubuntu, and nodes get HAProxy from Debian.
+  STARBURST_DEBIAN_MIRROR: ${{ vars.DEBIAN_MIRROR }}
+
 permissions:
   contents: read
 
@@ -27,6 +31,7 @@ jobs:
         run: |
           modules=$(.ci/slow --list | jq -Rnc '[inputs | split("::")[0]] | unique')
           echo "modules=$modules" >>"$GITHUB_OUTPUT"
+      - run: sudo apt-get install -y debian-archive-keyring
       - run: sudo -E env PATH="$PATH" cargo test --locked --workspace --test client_suite -- clusters_of_real_nodes
 
   # One job for each module: together, the tests take longer than a job may run.
@@ -46,6 +51,7 @@ jobs:
         with: { go-version: "1.26" }
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with: { node-version: "20" }
+      - run: sudo apt-get install -y debian-archive-keyring
       - run: sudo -E env PATH="$PATH" .ci/slow "$MODULE::"
         env:
           MODULE: ${{ matrix.module }}

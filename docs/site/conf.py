@@ -13,6 +13,7 @@ PAGES = """
 :caption: Use
 
 start
+The sandbox <sandbox>
 Alternatives <alternatives>
 Updating <updating>
 Scaling <scaling>

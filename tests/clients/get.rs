@@ -13,12 +13,13 @@ fn main() -> ExitCode {
         for environment in environments {
             allow_missing(environment.bin())?;
         }
-        for name in ["node-python", "node-aws", "newest-python"] {
+        for name in ["node-python", "node-aws", "node-curl", "newest-python"] {
             allow_missing(conda::environment(name))?;
         }
         allow_missing(node::modules())?;
         allow_missing(libterraform::get())?;
-        allow_missing(node_packages::mirror())
+        allow_missing(Environment::Moto.bin())?;
+        allow_missing(node_packages::release(node_packages::DEFAULT_RELEASE))
     });
     let builds = || {
         allow_missing(tools::pulumi())?;

@@ -32,6 +32,8 @@ pub const ALLUXIO_ARCHIVE: &str = "alluxio-2.9.4-bin.tar.gz";
 
 /// A Trino archive with few plugins, used as a custom package. The published archive takes ten times as long to unpack.
 pub const SMALL_ENGINE: &str = "trino-server-476-few-plugins.tar.gz";
+/// The Trino release of a cluster that chooses none. See [`release()`].
+pub const DEFAULT_RELEASE: u32 = 483;
 /// The plugins in [`SMALL_ENGINE`].
 const PLUGINS: [&str; 7] =
     ["blackhole", "exchange-filesystem", "hive", "jmx", "memory", "password-authenticators", "tpch"];

@@ -11,6 +11,10 @@ use sha2::{Digest, Sha256};
 /// Marker file that [`fill_once`] writes last. It contains the digest of the folder's inputs.
 pub const COMPLETE: &str = ".complete";
 
+/// Environment variable with the working folder of a process in private namespaces. Those have no network, so the
+/// process that starts it has built and installed everything.
+pub const INNER_FOLDER: &str = "STARBURST_REAL_NODES_FOLDER";
+
 /// Returns the root of the workspace.
 pub fn workspace() -> PathBuf {
     let manifest = Path::new(env!("CARGO_MANIFEST_DIR"));

@@ -105,6 +105,9 @@ fn build(executables: &[&str]) -> Result<PathBuf> {
     let target = place::target();
     let (profile, folder) = if cfg!(debug_assertions) { ("dev", "debug") } else { ("release", "release") };
     let folder = target.join(folder);
+    if std::env::var_os(place::INNER_FOLDER).is_some() {
+        return Ok(folder);
+    }
     let _progress = Progress::start(format!("building {PULUMI_PLUGIN}"));
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     // The test runner sets this to report timings. Inheriting it would make cargo rebuild many crates.

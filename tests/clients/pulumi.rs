@@ -217,7 +217,7 @@ impl PulumiProject {
 }
 
 /// Isolates the client from the network and from the user's settings and credentials. All its files are in `folder`.
-pub(super) fn isolate(command: &mut Command, folder: &Path) {
+pub fn isolate(command: &mut Command, folder: &Path) {
     for (name, _) in std::env::vars_os() {
         if ["PULUMI_", "AWS_"].iter().any(|prefix| name.to_string_lossy().starts_with(prefix)) {
             command.env_remove(name);

@@ -252,7 +252,7 @@ pub(super) fn module_folder(tool: Tool, path: &str) -> Result<PathBuf> {
 }
 
 /// Installs the YAML host in a `PULUMI_HOME`. Pulumi does not look for it next to the CLI and would download it.
-pub(super) fn install_yaml_host(home: &Path) -> Result<()> {
+pub fn install_yaml_host(home: &Path) -> Result<()> {
     let host = pulumi()?.with_file_name(YAML_HOST);
     if host.is_file() {
         let folder = home.join(format!("plugins/language-yaml-v{}", Tool::Yaml.version()?));

@@ -7,6 +7,7 @@
 pub mod backend;
 pub mod driver;
 mod excerpt;
+pub mod iceberg;
 pub mod on_aws;
 mod real_nodes;
 mod screen;
@@ -89,7 +90,7 @@ pub enum Aws {
     Model,
     /// MiniStack, a third-party AWS emulator.
     Ministack,
-    /// Your AWS account. This costs money, so the demo shows an estimate and asks for confirmation. It also tests ten
+    /// Your AWS account. This costs money, so the demo shows an estimate and asks for confirmation. It also tests
     /// assumptions about AWS.
     Real,
 }

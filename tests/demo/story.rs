@@ -1,5 +1,6 @@
 //! The steps of the demo, and what is checked after each.
 
+use std::process::Command;
 use std::time::Instant;
 
 use anyhow::{Context, Result, bail, ensure};
@@ -10,7 +11,7 @@ use super::backend::Backend;
 use super::driver::{Act, Driver};
 use super::excerpt::Excerpt;
 use super::screen::Screen;
-use super::{Arguments, Aws, Language};
+use super::{Arguments, Aws, Language, iceberg};
 use real_clients::{Run, plugin};
 
 /// Maximum number of polls while the last old workers finish their queries.
@@ -73,6 +74,7 @@ pub fn run_steps(backend: Backend, arguments: &Arguments, screen: &mut Screen) -
     let excerpt = (!arguments.verbose).then(Excerpt::default);
     let mut story = Story { screen, backend, driver, nodes, stack_name: String::new(), excerpt };
     story.create()?;
+    story.use_a_table()?;
     story.scale()?;
     story.roll()?;
     if has_nodes {
@@ -108,6 +110,25 @@ impl Story<'_> {
         let url = self.driver.output("coordinatorUrl").unwrap_or_else(|_| "none".to_owned());
         let fact = format!("stack {}, {}, coordinator at {url}", self.stack_name, workers(first));
         self.screen.found("create", &fact, started.elapsed());
+        Ok(())
+    }
+
+    /// Only a cluster on AWS runs Trino.
+    fn use_a_table(&mut self) -> Result<()> {
+        let Some(run) = self.backend.run() else { return Ok(()) };
+        if std::env::var_os("AWS_ENDPOINT_URL").is_some() {
+            self.screen.skipped("Iceberg table", "simulated nodes run no Trino");
+            return Ok(());
+        }
+        let typed = format!("pulumi-resource-starburst connect {} 'CREATE TABLE lake.…'", self.stack_name);
+        self.screen.step("Create, read and drop an Iceberg table in AWS Glue", &typed);
+        let started = Instant::now();
+        iceberg::create_read_and_drop(&format!("starburst_{run}"), &|sql| {
+            let mut connect = Command::new(plugin::pulumi()?);
+            connect.args(["connect", &self.stack_name, sql]);
+            Ok(connect)
+        })?;
+        self.screen.found("Iceberg table", "created, read and dropped", started.elapsed());
         Ok(())
     }
 

@@ -120,6 +120,9 @@ fn resources(found: &Region, place: &AccountRegion, service: &str, action: &str,
             let tags = found.secrets.get(&named("SecretId")).map_or(&Value::Null, |secret| &secret.tags);
             vec![Resource::new(named("SecretId"), tags)]
         }
+        "glue" => {
+            glue_resources(action, params).iter().map(|name| Resource::untagged(place.arn("glue", name))).collect()
+        }
         "acm" => vec![Resource::untagged(named("CertificateArn"))],
         "logs" => {
             let stream = format!("log-group:{}:log-stream:{}", named("logGroupName"), named("logStreamName"));
@@ -128,6 +131,27 @@ fn resources(found: &Region, place: &AccountRegion, service: &str, action: &str,
         _ => Vec::new(),
     };
     if all.is_empty() { vec![Resource::untagged("*")] } else { all }
+}
+
+/// An action needs the permission on its resource and on all that contain it. Deleting a database also needs it on
+/// the contents. Source: AWS Glue developer guide, "Specifying AWS Glue resource ARNs".
+fn glue_resources(action: &str, params: &Value) -> Vec<String> {
+    let name = |pointers: &[&str]| pointers.iter().find_map(|pointer| params.pointer(pointer)?.as_str()).unwrap_or("*");
+    let (database, contents) = if action.contains("Database") {
+        let kinds: &[&str] = if action == "DeleteDatabase" { &["table", "userDefinedFunction"] } else { &[] };
+        (name(&["/Name", "/DatabaseInput/Name"]), Vec::from_iter(kinds.iter().map(|kind| (*kind, "*"))))
+    } else if action.contains("Function") {
+        (
+            name(&["/DatabaseName"]),
+            vec![("userDefinedFunction", name(&["/FunctionName", "/FunctionInput/FunctionName"]))],
+        )
+    } else {
+        (name(&["/DatabaseName"]), vec![("table", name(&["/TableName", "/Name", "/TableInput/Name"]))])
+    };
+    // A list of databases has only those that the caller may read.
+    let own = (action != "GetDatabases").then(|| format!("database/{database}"));
+    let contents = contents.into_iter().map(|(kind, name)| format!("{kind}/{database}/{name}"));
+    ["catalog".to_owned()].into_iter().chain(own).chain(contents).collect()
 }
 
 /// Collects all strings in the parameters.

@@ -42,5 +42,5 @@ pub use error::ApiError;
 pub use faults::{Effect, NodeFate, Phase};
 pub use settings::{RepeatedTokens, Settings, WorldConfig};
 pub use time::{Clock, SimClock, Timestamp};
-pub use wire::{Server, serve, serve_at, serve_on};
+pub use wire::{Server, serve, serve_on};
 pub use world::{ACCOUNT, CallRecord, World};

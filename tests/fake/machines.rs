@@ -47,6 +47,14 @@ pub trait Machines: Send + Sync {
     fn attach_volume(&self, id: &str, volume: &str, device: &str);
     /// Detaches a volume.
     fn detach_volume(&self, id: &str, volume: &str);
+    /// Returns why no further machine can start. `groups` has the logical ID of each instance's group, the new one's too.
+    fn launch_problem(&self, _place: &AccountRegion, _groups: &[&str]) -> Option<String> {
+        None
+    }
+    /// Returns an object of the S3 that the machines use, if they have their own.
+    fn object(&self, _bucket: &str, _key: &str) -> Option<Vec<u8>> {
+        None
+    }
 }
 
 /// The backend in use, if any.
@@ -82,6 +90,16 @@ pub fn launch(w: &mut State, place: &AccountRegion, id: &str) -> bool {
         user_data: field("userData"),
     });
     true
+}
+
+/// Returns why the backend cannot start another machine for this group.
+pub fn launch_problem(w: &mut State, place: &AccountRegion, logical_id: &str) -> Option<String> {
+    let machines = w.machines.0.clone()?;
+    let running = w.region(place).groups.values().flat_map(|group| {
+        let instances = group.instances.iter().filter(|instance| instance.state != "Terminating:Proceed");
+        instances.map(|_| group.logical.as_str())
+    });
+    machines.launch_problem(place, &Vec::from_iter(running.chain([logical_id])))
 }
 
 /// Returns the target lifecycle state in the instance metadata: `InService`, or `Terminated` once the group starts to

@@ -42,6 +42,8 @@ pub enum Opposite {
     ReplacementSkipsSignals,
     /// CloudFormation removes its tags from a group that it retains.
     RetainedGroupsLoseTags,
+    /// An update of a network interface removes the secondary addresses that its template does not ask for.
+    UpdatesRemoveAddresses,
 }
 
 /// Settings that a test may change.

@@ -1,12 +1,16 @@
-//! Temporary node credentials, issued by the metadata service and verified by S3.
+//! The credentials that S3 and Glue accept: the user's, and the temporary ones that the metadata service issues.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime};
 
+use http::HeaderMap;
 use sha2::{Digest as _, Sha256};
 
-/// Temporary credentials for the instance role.
+/// The access key ID and secret key of the user, who may do everything.
+pub const USER: (&str, &str) = ("AKIAMODELOFAWS000001", "a-key-for-the-model");
+
+/// The credentials of an instance role, or of the user.
 #[derive(Debug, Clone)]
 pub struct Keys {
     /// Access key ID, with the `ASIA` prefix of temporary keys.
@@ -16,8 +20,8 @@ pub struct Keys {
     /// Session token, required with every request.
     pub token: String,
     pub expires: SystemTime,
-    /// The instance they were issued to.
-    pub instance: String,
+    /// The instance they were issued to; `None` for the user.
+    pub instance: Option<String>,
 }
 
 /// All issued credentials.
@@ -43,7 +47,7 @@ impl Vault {
     pub fn of(&self, instance: &str) -> Keys {
         let mut all = self.keys();
         let now = SystemTime::now();
-        let fresh = |keys: &&Keys| keys.instance == instance && keys.expires > now + self.life / 3;
+        let fresh = |keys: &&Keys| keys.instance.as_deref() == Some(instance) && keys.expires > now + self.life / 3;
         if let Some(found) = all.values().find(fresh) {
             return found.clone();
         }
@@ -56,18 +60,25 @@ impl Vault {
             secret: hex("secret")[..40].to_owned(),
             token: format!("{}{}", hex("token"), hex("more")),
             expires: now + self.life,
-            instance: instance.to_owned(),
+            instance: Some(instance.to_owned()),
         };
         all.insert(keys.id.clone(), keys.clone());
         keys
     }
 
-    /// Returns the unexpired credentials with this ID and token.
+    /// Returns the unexpired credentials that a request names.
     ///
     /// # Errors
     ///
-    /// The S3 error code: `InvalidAccessKeyId`, `InvalidToken`, `ExpiredToken`.
-    pub fn check(&self, id: &str, token: &str) -> Result<Keys, &'static str> {
+    /// The S3 error code: `AccessDenied`, `InvalidAccessKeyId`, `InvalidToken`, `ExpiredToken`.
+    pub fn of_request(&self, headers: &HeaderMap) -> Result<Keys, &'static str> {
+        let header = |name: &str| headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
+        let (_, credential) = header("authorization").split_once("Credential=").ok_or("AccessDenied")?;
+        let (id, token) = (credential.split('/').next().unwrap_or_default(), header("x-amz-security-token"));
+        if id == USER.0 {
+            let (id, secret, expires) = (id.to_owned(), USER.1.to_owned(), SystemTime::now() + self.life);
+            return Ok(Keys { id, secret, token: String::new(), expires, instance: None });
+        }
         let all = self.keys();
         let found = all.get(id).ok_or("InvalidAccessKeyId")?;
         if found.token != token {

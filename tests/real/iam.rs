@@ -31,7 +31,7 @@ pub fn refused_of_nodes(base: &Path) -> Result<Vec<String>> {
     let Ok(text) = fs::read_to_string(base.join(FILE)) else { return Ok(Vec::new()) };
     let mut requests: Vec<Value> = serde_json::from_str(&text)?;
     requests.retain(|request| !request["role"].is_null());
-    refused(requests)
+    if requests.is_empty() { Ok(Vec::new()) } else { refused(requests) }
 }
 
 /// Returns a line for each request that the evaluator denies.

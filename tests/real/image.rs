@@ -7,7 +7,7 @@ use anyhow::Result;
 
 use super::firewall::Nft;
 use real_clients::python::Environment;
-use real_clients::{Missing, conda, debian, place};
+use real_clients::{HaProxy, Missing, conda, debian, place};
 
 /// Host paths of the image's components.
 #[derive(Debug, Clone)]
@@ -30,8 +30,13 @@ pub struct Image {
     pub agent_python: PathBuf,
     /// Root of the unpacked `iptables` package, used if the host has none.
     pub iptables: PathBuf,
-    /// The same for `haproxy`.
+    /// The folders of HAProxy and iproute2, from [`debian::of_release`].
     pub haproxy: PathBuf,
+    pub iproute: PathBuf,
+    /// The environment with `curl` and `openssl`. Without it, nodes have the host's.
+    pub curl: Option<PathBuf>,
+    /// Whether Java's heaps are capped: see `image/small-heap`.
+    pub small_heaps: bool,
     /// The unpacked packages of the real systemd, if nodes run it.
     pub systemd: Option<PathBuf>,
     /// Enforces security groups from outside the nodes.
@@ -49,10 +54,11 @@ pub fn find() -> Result<Image> {
     let folder = place::workspace().join("tests/real/image");
     let of_pypi = Environment::Aws.bin()?;
     // Without micromamba, nodes have this machine's Python and version 1 of the `aws` command.
-    let program = |environment, name| match conda::environment(environment) {
-        Err(error) if error.is::<Missing>() => Ok(of_pypi.join(name)),
-        found => found.map(|bin| bin.join(name)),
+    let optional = |environment| match conda::environment(environment) {
+        Err(error) if error.is::<Missing>() => Ok(None),
+        found => found.map(Some),
     };
+    let program = |environment, name| optional(environment).map(|bin| bin.as_ref().unwrap_or(&of_pypi).join(name));
     let (aws, python) = (program("node-aws", "aws")?, program("node-python", "python3")?);
     let agent_python = of_pypi.join("python");
     let mut binds = vec![place::target().join("tools")];
@@ -69,19 +75,22 @@ pub fn find() -> Result<Image> {
         aws,
         python,
         agent_python,
-        iptables: package("iptables")?,
-        haproxy: package("haproxy")?,
+        iptables: iptables()?,
+        haproxy: HaProxy::Current.folder()?,
+        iproute: debian::of_release("trixie", "iproute2", &["usr/bin/ip", "usr/bin/ss"])?,
+        curl: optional("node-curl")?.and_then(|bin| bin.parent().map(Path::to_path_buf)),
+        small_heaps: false,
         systemd: None,
         nft: Nft::find()?,
         binds,
     })
 }
 
-/// Returns the folder with a package of the distribution. It is not downloaded if this machine has the program.
-fn package(name: &str) -> Result<PathBuf> {
-    let folder = place::tool_folder(name);
-    if !Path::new("/usr/sbin").join(name).exists() {
-        place::fill_once(&folder, "1", |folder| debian::fetch(name, &[name], folder))?;
+/// Returns the folder with the distribution's `iptables`. It is not downloaded if this machine has the program.
+pub fn iptables() -> Result<PathBuf> {
+    let folder = place::tool_folder("iptables");
+    if !Path::new("/usr/sbin/iptables").exists() {
+        place::fill_once(&folder, "1", |folder| debian::fetch("iptables", &["iptables"], folder))?;
     }
     Ok(folder)
 }

@@ -10,7 +10,7 @@ use anyhow::{Context, Result};
 
 use super::firewall::{self, Nft};
 use super::image::Image;
-use super::{network, s3, systemd};
+use super::{endpoint, network, s3, systemd};
 use fake_aws::ingress::Opening;
 use fake_aws::machines::Launch;
 
@@ -42,8 +42,8 @@ pub struct Machine {
 }
 
 impl Machine {
-    /// Starts a node. `base` contains all node folders and volumes. `endpoint` is the simulator's URL.
-    pub fn launch(launch: &Launch, base: &Path, image: &Image, endpoint: &str) -> Result<Self> {
+    /// Starts a node. `base` contains all node folders and volumes.
+    pub fn launch(launch: &Launch, base: &Path, image: &Image) -> Result<Self> {
         let folder = folder(base, &launch.id);
         fs::create_dir_all(&folder).with_context(|| format!("creating {}", folder.display()))?;
         fs::create_dir_all(base.join("volumes"))?;
@@ -59,10 +59,13 @@ impl Machine {
             ("agent_python", image.agent_python.display().to_string()),
             ("iptables", image.iptables.display().to_string()),
             ("haproxy", image.haproxy.display().to_string()),
+            ("iproute", image.iproute.display().to_string()),
+            ("curl", image.curl.as_ref().map(|folder| folder.display().to_string()).unwrap_or_default()),
+            ("small_heaps", if image.small_heaps { "yes" } else { "" }.to_owned()),
             ("systemd", image.systemd.as_ref().map(|folder| folder.display().to_string()).unwrap_or_default()),
             ("cgroup", systemd::cgroup(&folder)),
             ("volumes", base.join("volumes").display().to_string()),
-            ("endpoint", endpoint.to_owned()),
+            ("endpoint", endpoint::url()),
             ("s3", s3::endpoint()),
             ("s3_host", base.join(s3::hosts::FOLDER).display().to_string()),
         ];

@@ -10,7 +10,8 @@ use std::time::Duration;
 
 use super::image::Image;
 use super::machine::Machine;
-use super::network;
+use super::s3::Store;
+use super::{memory, network};
 use fake_aws::machines::{self, Launch, Machines};
 use fake_aws::state::AccountRegion;
 use fake_aws::{World, ingress};
@@ -33,25 +34,35 @@ enum Order {
 pub struct Nodes {
     orders: Mutex<Sender<Order>>,
     thread: Mutex<Option<JoinHandle<()>>>,
+    place: AccountRegion,
+    objects: Arc<Store>,
+    /// The MiB that all nodes may use, if their heaps are capped.
+    memory: Option<u64>,
 }
 
 /// State of that thread.
 struct Supervisor {
     base: PathBuf,
     image: Image,
-    endpoint: String,
     place: AccountRegion,
     model: Weak<World>,
     running: BTreeMap<String, Machine>,
 }
 
 impl Nodes {
-    /// Starts the thread. Node folders are created in `base`. `endpoint` is the simulator's URL.
+    /// Starts the thread. Node folders are created in `base`.
     #[must_use]
-    pub fn start(base: PathBuf, image: Image, endpoint: String, model: &Arc<World>, place: AccountRegion) -> Arc<Self> {
+    pub fn start(
+        base: PathBuf,
+        image: Image,
+        memory: Option<u64>,
+        objects: Arc<Store>,
+        model: &Arc<World>,
+        place: AccountRegion,
+    ) -> Arc<Self> {
         let (orders, taken) = mpsc::channel();
         let model = Arc::downgrade(model);
-        let mut supervisor = Supervisor { base, image, endpoint, place, model, running: BTreeMap::new() };
+        let mut supervisor = Supervisor { base, image, place: place.clone(), model, running: BTreeMap::new() };
         let thread = std::thread::spawn(move || {
             loop {
                 match taken.recv_timeout(POLL_INTERVAL) {
@@ -62,7 +73,7 @@ impl Nodes {
                 supervisor.follow_security_groups();
             }
         });
-        Arc::new(Self { orders: Mutex::new(orders), thread: Mutex::new(Some(thread)) })
+        Arc::new(Self { orders: Mutex::new(orders), thread: Mutex::new(Some(thread)), place, objects, memory })
     }
 
     fn enqueue(&self, order: Order) {
@@ -82,7 +93,7 @@ impl Nodes {
 impl Supervisor {
     fn execute(&mut self, order: Order) {
         let done = match order {
-            Order::Launch(launch) => Machine::launch(&launch, &self.base, &self.image, &self.endpoint).map(|machine| {
+            Order::Launch(launch) => Machine::launch(&launch, &self.base, &self.image).map(|machine| {
                 self.running.insert(launch.id.clone(), machine);
             }),
             Order::Terminate(id) => {
@@ -137,6 +148,18 @@ impl Supervisor {
 }
 
 impl Machines for Nodes {
+    fn launch_problem(&self, place: &AccountRegion, groups: &[&str]) -> Option<String> {
+        if *place != self.place {
+            let region = &self.place.region;
+            return Some(format!("Nodes run only in {region} here, so set the provider's region to {region}"));
+        }
+        memory::shortage(self.memory?, groups)
+    }
+
+    fn object(&self, bucket: &str, key: &str) -> Option<Vec<u8>> {
+        self.objects.read(bucket, key)
+    }
+
     fn launch(&self, launch: Launch) {
         self.enqueue(Order::Launch(Box::new(launch)));
     }

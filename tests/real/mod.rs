@@ -1,11 +1,11 @@
 //! A test environment that boots real nodes. The simulator's instances become network namespaces on this machine, which
 //! run the bundled template's user data in real time.
 //!
-//! - [`inside`]: runs a test in private namespaces, so that nothing outlives it. [`disk`]: checks the free space.
+//! - [`inside`]: runs a test in private namespaces, so that nothing outlives it. [`disk`], [`memory`]: check the room.
 //! - [`network`]: the bridge that acts as the VPC. [`firewall`]: security groups.
 //! - [`machine`]: one node. [`machines`]: connects the nodes to the simulator. [`image`]: the node image.
 //! - [`metadata`]: IMDSv2. [`credentials`]: the keys it issues. [`iam`]: cross-checks the nodes' AWS calls.
-//! - [`s3`]: an S3 server that accepts only those keys. [`web`]: the HTTP server for S3 and IMDS.
+//! - [`endpoint`]: all AWS services, among them [`s3`] and [`glue`]. [`web`]: the HTTP server for those and IMDS.
 //! - [`query`]: a Trino client. [`thrift`]: a metastore client. [`databases`]: PostgreSQL and MariaDB.
 //! - [`world`]: the assembled environment. [`cluster`]: a cluster deployed by the plugin. [`table`]: test data.
 //!
@@ -17,7 +17,9 @@ pub mod cluster;
 pub mod credentials;
 pub mod databases;
 pub mod disk;
+pub mod endpoint;
 pub mod firewall;
+pub mod glue;
 pub mod iam;
 pub mod image;
 pub mod inside;
@@ -25,6 +27,7 @@ pub mod ldap;
 pub mod load;
 pub mod machine;
 pub mod machines;
+pub mod memory;
 pub mod metadata;
 pub mod network;
 pub mod presto;

@@ -40,11 +40,11 @@ pub fn answer(status: u16, kind: &str, body: impl Into<Bytes>) -> Answer {
     answer
 }
 
-/// Serves on this address, with or without TLS.
+/// Serves on this address, with or without TLS. If `handle` returns `None`, the connection is reset.
 pub async fn serve<F, R>(address: SocketAddr, tls: Option<TlsAcceptor>, handle: F) -> Result<Web>
 where
     F: Fn(IpAddr, Request<Incoming>) -> R + Clone + Send + Sync + 'static,
-    R: Future<Output = Answer> + Send + 'static,
+    R: Future<Output: Into<Option<Answer>>> + Send + 'static,
 {
     let listener = TcpListener::bind(address).await.with_context(|| format!("listening on {address}"))?;
     Ok(Web(tokio::spawn(async move {
@@ -60,7 +60,7 @@ where
             connections.spawn(async move {
                 let service = service_fn(move |request| {
                     let answered = handle(peer.ip(), request);
-                    async move { Ok::<_, Infallible>(answered.await) }
+                    async move { answered.await.into().ok_or("reset") }
                 });
                 // An error here means that the client disconnected.
                 let server = hyper::server::conn::http1::Builder::new();

@@ -2,7 +2,6 @@
 //! namespaces of [`super::inside`].
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,19 +9,18 @@ use std::time::Duration;
 use anyhow::{Context, Result};
 use serde_json::Value;
 
-use super::credentials::Vault;
+use super::credentials::{self, Vault};
+use super::endpoint::{self, Services};
+use super::glue::Glue;
 use super::machines::Nodes;
-use super::network::{self, HOST_ADDRESS};
 use super::s3::{S3, hosts};
 use super::web::Web;
-use super::{iam, image, machine, metadata};
+use super::{iam, image, machine, metadata, network};
 use fake_aws::resources::network::addresses;
 use fake_aws::state::AccountRegion;
 use fake_aws::{self as fake, ACCOUNT, World, WorldConfig};
-use real_clients::node_packages;
+use real_clients::{HaProxy, node_packages};
 
-/// The simulator's port on the host address.
-const PORT: u16 = 8000;
 /// The region that clusters run in.
 pub const REGION: &str = "us-east-1";
 /// Another region, which has only buckets.
@@ -45,11 +43,25 @@ pub struct Options {
     pub usual_java: bool,
     /// Whether nodes have the real systemd and cloud-init, and block devices.
     pub systemd: bool,
+    /// The coordinators' HAProxy.
+    pub haproxy: HaProxy,
+    /// Whether AWS Glue answers.
+    pub glue: bool,
+    /// The MiB that the environment may use. With a limit, heaps are capped, and a node that exceeds it fails to launch.
+    pub memory: Option<u64>,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Self { keys: Duration::from_secs(6 * 3600), packages: true, usual_java: false, systemd: false }
+        Self {
+            keys: Duration::from_secs(6 * 3600),
+            packages: true,
+            usual_java: false,
+            systemd: false,
+            haproxy: HaProxy::Current,
+            glue: false,
+            memory: None,
+        }
     }
 }
 
@@ -57,11 +69,11 @@ impl Default for Options {
 pub struct RealWorld {
     /// The AWS simulator.
     pub model: Arc<World>,
-    /// The S3 of the nodes.
+    /// The S3 of the nodes and the plugin.
     pub s3: Arc<S3>,
     nodes: Arc<Nodes>,
     base: PathBuf,
-    _servers: (fake::Server, [Web; 3]),
+    _servers: [Web; 4],
     runtime: tokio::runtime::Runtime,
 }
 
@@ -72,6 +84,7 @@ impl RealWorld {
         if options.usual_java {
             image.java_options = "";
         }
+        (image.haproxy, image.small_heaps) = (options.haproxy.folder()?, options.memory.is_some());
         image.systemd = options.systemd.then(super::systemd::packages).transpose()?;
         let packages = options.packages.then(node_packages::mirror).transpose()?;
         network::prepare()?;
@@ -93,15 +106,17 @@ impl RealWorld {
         if let Some(packages) = packages {
             s3.store().of_folder(PACKAGES, MIRROR, &packages)?;
         }
-        FAR_BUCKETS.into_iter().chain([fake::seed::BUCKET]).for_each(|bucket| s3.store().make(bucket));
+        let buckets = FAR_BUCKETS.into_iter().chain([PACKAGES, fake::seed::BUCKET, fake::seed::OTHER_BUCKET]);
+        buckets.for_each(|bucket| s3.store().make(bucket));
         let tls = hosts::prepare(base, &image.java_17)?;
+        let glue = options.glue.then(|| Glue::start(base, Arc::clone(&vault), Arc::clone(&model), place.clone()));
+        let services =
+            Services { model: Arc::clone(&model), s3: Arc::clone(&s3), glue: glue.transpose()?.map(Arc::new) };
         let servers = runtime.block_on(async {
-            let server = fake::serve_at(Arc::clone(&model), SocketAddr::from((HOST_ADDRESS, PORT))).await?;
             let metadata = metadata::start(Arc::clone(&model), place.clone(), vault).await?;
-            anyhow::Ok((server, [metadata, s3.start(None).await?, s3.start(Some(tls)).await?]))
+            anyhow::Ok([metadata, s3.start().await?, services.start(None).await?, services.start(Some(tls)).await?])
         })?;
-        let endpoint = servers.0.endpoint.clone();
-        let nodes = Nodes::start(base.to_path_buf(), image, endpoint, &model, place);
+        let nodes = Nodes::start(base.to_path_buf(), image, options.memory, Arc::clone(&s3.store), &model, place);
         model.use_machines(Arc::clone(&nodes) as Arc<dyn fake::machines::Machines>);
         Ok(Self { model, s3, nodes, base: base.to_path_buf(), _servers: servers, runtime })
     }
@@ -116,24 +131,26 @@ impl RealWorld {
     #[must_use]
     pub fn env(&self) -> Vec<(String, String)> {
         [
-            ("AWS_ENDPOINT_URL", format!("http://{HOST_ADDRESS}:{PORT}").as_str()),
+            ("AWS_ENDPOINT_URL", endpoint::url().as_str()),
             ("AWS_REGION", REGION),
-            ("AWS_ACCESS_KEY_ID", "AKIAMODELOFAWS000001"),
-            ("AWS_SECRET_ACCESS_KEY", "a-key-for-the-model"),
+            ("AWS_ACCESS_KEY_ID", credentials::USER.0),
+            ("AWS_SECRET_ACCESS_KEY", credentials::USER.1),
         ]
         .map(|(name, value)| (name.to_owned(), value.to_owned()))
         .to_vec()
     }
 
-    /// Puts an object where both the plugin and the nodes find it.
+    /// Adds Superset's wheels to the mirror.
+    pub fn add_superset(&self) -> Result<()> {
+        let (folder, line) = node_packages::superset()?;
+        let sums = format!("{MIRROR}/SHA256SUMS");
+        let listed = self.s3.store().read(PACKAGES, &sums).context("the mirror has no checksums")?;
+        self.s3.store().of_folder(PACKAGES, MIRROR, &folder)?;
+        self.put(PACKAGES, &sums, &[listed, line.into_bytes()].concat())
+    }
+
+    /// Writes an object to S3.
     pub fn put(&self, bucket: &str, key: &str, bytes: &[u8]) -> Result<()> {
-        let body = bytes.to_vec();
-        self.model.with(|w| {
-            let now = w.now;
-            let place = AccountRegion { account: ACCOUNT.to_owned(), region: REGION.to_owned() };
-            let bucket = w.region(&place).buckets.entry(bucket.to_owned()).or_default();
-            bucket.objects.insert(key.to_owned(), (body, now, "application/octet-stream".to_owned()));
-        });
         self.s3.store().put(bucket, key, bytes).map(drop)
     }
 

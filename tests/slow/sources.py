@@ -19,6 +19,7 @@ SHARED = (
     "sdk-gen/src/template*",
     "tests/clients",
     "tests/corpus/iceberg",
+    "tests/demo/iceberg.rs",
     "tests/fake",
     "tests/real",
     f"{SUITE}/mod.rs",

@@ -59,6 +59,16 @@ fn a_service_that_exits_fails_the_boot_at_once_with_the_end_of_its_log() -> Resu
 }
 
 #[test(slow)]
+fn a_broken_client_path_names_the_proxy() -> Result<()> {
+    super::on_real_nodes("failing::a_broken_client_path_names_the_proxy", MEMORY, |base| {
+        let script = base.join("prepare.sh");
+        std::fs::write(&script, "iptables -I INPUT -p tcp --dport 39993 -j DROP\n")?;
+        let wrong = format!("bootstrapScript: '{}'\n        packageUri", script.display());
+        fails(base, "packageUri", &wrong, &["starting the proxy: the proxy (HAProxy) does not serve clients"])
+    })
+}
+
+#[test(slow)]
 fn a_property_that_trino_does_not_know_is_named() -> Result<()> {
     super::on_real_nodes("failing::a_property_that_trino_does_not_know_is_named", MEMORY, |base| {
         let script = base.join("prepare.sh");

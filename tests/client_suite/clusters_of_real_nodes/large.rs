@@ -124,12 +124,11 @@ fn a_changed_object_is_refused(secured: &mut Secured) -> Result<()> {
     let run = std::thread::scope(|threads| {
         let update = threads.spawn(|| secured.up());
         while !update.is_finished() {
-            secured.cluster.world.in_region(|region| {
-                let objects = region.buckets.values_mut().flat_map(|bucket| &mut bucket.objects);
-                for (_, (content, ..)) in objects.filter(|(key, _)| key.contains("/access-")) {
-                    *content = String::from_utf8_lossy(content).replace("newcomer", "axb").into_bytes();
-                }
-            });
+            let store = secured.cluster.world.s3.store();
+            for (key, _) in store.below(seed::BUCKET, "starburst/").iter().filter(|(key, _)| key.contains("/access-")) {
+                let content = String::from_utf8_lossy(&store.read(seed::BUCKET, key).unwrap_or_default()).into_owned();
+                store.put(seed::BUCKET, key, content.replace("newcomer", "axb").as_bytes()).expect("a changed object");
+            }
             std::thread::sleep(Duration::from_millis(500));
         }
         update.join().expect("no panic")

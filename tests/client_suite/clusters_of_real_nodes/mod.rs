@@ -13,6 +13,7 @@ mod daily_use;
 mod elastic;
 mod failing;
 mod failover;
+mod glue;
 mod handover;
 mod hidden_queries;
 mod https;
@@ -25,8 +26,10 @@ mod one;
 mod ports;
 mod presto;
 mod private;
+mod proxy;
 mod regions;
 mod releases;
+mod sandbox;
 mod short;
 mod speed;
 mod superset;
@@ -69,7 +72,7 @@ fn on_real_nodes_with(
     body: impl FnOnce(&Path) -> Result<()>,
 ) -> Result<()> {
     let run = || {
-        let free = free_memory();
+        let free = real::memory::available() / 1024;
         if free < memory {
             let why = format!("the nodes of this test need that much, and {free} GiB are free");
             return Err(Missing::new(format!("{memory} GiB of memory"), why).into());
@@ -92,19 +95,18 @@ fn on_real_nodes_with(
     or_skip(run())
 }
 
-/// Returns the available memory in GiB.
-fn free_memory() -> u64 {
-    let text = std::fs::read_to_string("/proc/meminfo").unwrap_or_default();
-    let line = text.lines().find_map(|line| line.strip_prefix("MemAvailable:")).unwrap_or_default();
-    line.trim().trim_end_matches("kB").trim().parse::<u64>().unwrap_or_default() / 1024 / 1024
-}
-
 #[test]
 fn shellcheck_finds_nothing_in_the_stand_ins_of_the_image() -> Result<()> {
     let check = || {
         let folder = place::workspace().join("tests/real/image");
-        for entry in std::fs::read_dir(&folder)? {
-            let said = linters::shellcheck(&entry?.path())?;
+        let others = [
+            "tests/sandbox/node-shell",
+            "tests/client_suite/clusters_of_real_nodes/sandbox/readme.sh",
+            "tests/client_suite/clusters_of_real_nodes/proxy/lease.sh",
+        ];
+        let files = std::fs::read_dir(&folder)?.flatten().map(|entry| entry.path());
+        for file in files.chain(others.map(|path| place::workspace().join(path))) {
+            let said = linters::shellcheck(&file)?;
             ensure!(said.is_empty(), "{said}");
         }
         Ok(())

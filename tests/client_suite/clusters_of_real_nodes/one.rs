@@ -38,6 +38,8 @@ fn template(kind: &str, user_data: &str) -> String {
         "SecurityGroupIds": [seed::SECURITY_GROUP], "BlockDeviceMappings": [disk] });
     json!({ "Resources": {
         "Slot": { "Type": "AWS::EC2::NetworkInterface", "Properties": { "SubnetId": seed::PUBLIC_SUBNET } },
+        "Open": { "Type": "AWS::EC2::SecurityGroupIngress", "Properties": { "GroupId": seed::SECURITY_GROUP,
+            "IpProtocol": "tcp", "FromPort": 1, "ToPort": 65535, "CidrIp": "10.0.0.0/16" } },
         "Journal": { "Type": "AWS::EC2::Volume", "Properties": { "AvailabilityZone": "us-east-1a", "Size": 1 } },
         "Launch": { "Type": "AWS::EC2::LaunchTemplate", "Properties": { "LaunchTemplateData": launch } },
         "Group": { "Type": "AWS::AutoScaling::AutoScalingGroup", "DependsOn": ["Slot", "Journal"],
@@ -53,7 +55,11 @@ fn boots(base: &Path, checks: &str) -> Result<RealWorld> {
 }
 
 fn boots_as(kind: &str, base: &Path, checks: &str) -> Result<RealWorld> {
-    let world = RealWorld::start(base, &real::Options { packages: false, ..real::Options::default() })?;
+    boots_in(RealWorld::start(base, &real::Options { packages: false, ..real::Options::default() })?, kind, checks)
+}
+
+/// Boots the node in this environment. The node script is in the bucket, as `node.sh`.
+pub fn boots_in(world: RealWorld, kind: &str, checks: &str) -> Result<RealWorld> {
     world.put(seed::BUCKET, "greeting", b"hello\n")?;
     world.put(seed::BUCKET, "node.sh", super::user_data::node_script()?.as_bytes())?;
     let body = template(kind, &user_data(checks));
@@ -78,7 +84,7 @@ fn rest(world: &RealWorld) -> Result<String> {
     }
 }
 
-fn gone(world: &RealWorld) -> Result<()> {
+pub fn gone(world: &RealWorld) -> Result<()> {
     call(world, "DeleteStack", json!({ "StackName": STACK }))?;
     rest(world)?;
     ensure!(world.instances().is_empty(), "an instance is left");
@@ -111,6 +117,34 @@ refused env AWS_ACCESS_KEY_ID=$(field AccessKeyId) AWS_SECRET_ACCESS_KEY=x AWS_S
         let counted = world.s3.store().counted(seed::BUCKET);
         ensure!(counted.refused >= 3 && counted.bytes == 6, "S3 counts something else: {counted:?}");
         ensure!(world.s3.store().get(seed::BUCKET, "from/node").is_some(), "the node wrote nothing");
+        gone(&world)
+    })
+}
+
+#[test]
+fn a_node_has_programs_like_those_of_amazon_linux() -> Result<()> {
+    super::on_real_nodes("one::a_node_has_programs_like_those_of_amazon_linux", 1, |base| {
+        let checks = "
+cd /opt/starburst
+aws s3 cp --quiet s3://analytics-data/node.sh node.sh
+bash node.sh --help
+dnf -y -q install java-25-amazon-corretto-headless
+python3 -c 'from starburst_node.system import versions; print(*versions.installed(), sep=chr(10))' >versions";
+        let world = boots(base, checks)?;
+        let node = world.instances()[0]["instanceId"].as_str().unwrap_or_default().to_owned();
+        let logged = world.on(&node, "cat", &["/opt/starburst/versions"])?;
+        let version = |name: &str| -> Vec<u32> {
+            let found = logged.lines().find_map(|line| line.strip_prefix(&format!("{name} "))).unwrap_or_default();
+            found.split('.').map_while(|number| number.parse().ok()).collect()
+        };
+        let mut oldest =
+            vec![("haproxy", vec![3, 0, 16]), ("ip", vec![6, 10]), ("java", vec![25]), ("kernel", vec![4])];
+        if real::image::find()?.curl.is_some() {
+            oldest.extend([("curl", vec![8, 21]), ("openssl", vec![3, 5]), ("aws", vec![2]), ("python", vec![3, 9])]);
+        }
+        for (name, oldest) in oldest {
+            ensure!(version(name) >= oldest, "{name} is missing or older than {oldest:?}:\n{logged}");
+        }
         gone(&world)
     })
 }

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
+use real_clients::HaProxy;
 use real_clients::pulumi::UP;
 use starburst_core::template::VERSION;
 use starburst_tests::real::cluster::{Cluster, Wanted};
@@ -13,7 +14,7 @@ use starburst_tests::real::{self, RealWorld, Wait};
 
 const RELEASE: u32 = 483;
 /// A command that succeeds only on nodes of version 5 and later.
-pub const IS_NEW: &str = "test -d /opt/starburst/starburst_node/relay";
+const SORTS_JARS: &str = "test -d /opt/starburst/starburst_node/relay";
 /// Old workers drain while new ones already run.
 const MEMORY: u64 = 12;
 
@@ -25,21 +26,21 @@ pub fn needs() -> Result<()> {
 }
 
 /// Returns a cluster whose template version is the configuration value `version`. `script` ends its bootstrap script.
-pub fn cluster(base: &Path, wanted: Wanted, script: &str) -> Result<Cluster> {
+pub fn cluster(base: &Path, wanted: Wanted, script: &str, haproxy: HaProxy) -> Result<Cluster> {
     // Nodes before version 5 boot with only one order of Alluxio's jars.
-    let script = format!("if ! {IS_NEW}; then\n{}fi\n{script}", super::alluxio_jars::putting_first("server"));
+    let script = format!("if ! {SORTS_JARS}; then\n{}fi\n{script}", super::alluxio_jars::putting_first("server"));
     let program = super::catalogs::with_script(base, wanted, RELEASE, &script)?
         .replace("config:\n", "config:\n  version: { type: integer }\n")
         .replace("stack: { ", "stack: { templateVersion: '${version}', ")
         .replace("catalogs: {}", "catalogs: { tpch: { connector: { name: tpch } } }")
         .replace("minInService: 1, ", "");
-    Cluster::of(RealWorld::start(base, &real::Options::default())?, wanted, program)
+    Cluster::of(RealWorld::start(base, &real::Options { haproxy, ..real::Options::default() })?, wanted, program)
 }
 
 fn compare(name: &str, wanted: Wanted, measure: impl Fn(&Cluster, u32) -> Result<Times>) -> Result<()> {
     super::on_real_nodes_with(name, MEMORY, needs, |base| {
         // Workers keep Trino's own grace period.
-        let cluster = cluster(base, wanted, "")?;
+        let cluster = cluster(base, wanted, "", HaProxy::Current)?;
         let of_version = |version: u32| {
             cluster.say(&format!("template version {version}"));
             let (number, workers) = (version.to_string(), wanted.workers.to_string());

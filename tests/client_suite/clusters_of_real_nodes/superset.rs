@@ -7,15 +7,13 @@ use real_clients::pulumi::UP;
 use real_clients::{Missing, browser, node_packages, place};
 use starburst_tests::real::RealWorld;
 use starburst_tests::real::cluster::{Cluster, Wanted, program};
-use starburst_tests::real::world::{Options, PACKAGES};
+use starburst_tests::real::world::Options;
 
 use super::ports::{self, Setup};
 
 /// A coordinator, a worker, Superset and the browser.
 const MEMORY: u64 = 8;
 const QUERY: &str = "SELECT count(*) AS orders FROM tpch.tiny.orders";
-/// Key of the mirror's checksum file.
-const SUMS: &str = "mirror/SHA256SUMS";
 
 #[test(slow)]
 fn a_user_logs_in_with_the_clusters_password_and_asks_the_cluster() -> Result<()> {
@@ -28,7 +26,7 @@ fn a_user_logs_in_with_the_clusters_password_and_asks_the_cluster() -> Result<()
     };
     super::on_real_nodes_with(name, MEMORY, needs, |base| {
         let world = RealWorld::start(base, &Options::default())?;
-        with_superset(&world)?;
+        world.add_superset()?;
         let text = program(base, Wanted { coordinators: 1, workers: 1, metastore: "none" })?;
         let superset = "superset: { enabled: true, instanceType: t3.large }\n      stack:";
         let text = text.replacen("stack:", superset, 1)
@@ -56,14 +54,6 @@ fn a_user_logs_in_with_the_clusters_password_and_asks_the_cluster() -> Result<()
         ports::match_the_manual(&cluster, Setup::default())?;
         cluster.down()
     })
-}
-
-/// Adds the wheels of Superset to the package mirror.
-pub fn with_superset(world: &RealWorld) -> Result<()> {
-    let (folder, line) = node_packages::superset()?;
-    let sums = std::fs::read_to_string(node_packages::mirror()?.join("SHA256SUMS"))?;
-    world.s3.store().of_folder(PACKAGES, "mirror", &folder)?;
-    world.s3.store().put(PACKAGES, SUMS, format!("{sums}{line}").as_bytes()).map(drop)
 }
 
 /// Checks for the host's Python 3.11, which test nodes use instead of installing their own.

@@ -1,6 +1,8 @@
 //! Runs the user data with stubs for `aws`, `curl` and `sleep`. It must fetch the matching node script, or report why
 //! it cannot.
 
+mod crowd;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -41,19 +43,19 @@ impl Node {
         program(
             &bin,
             "aws",
-            &format!("echo \"$*\" >>{calls}\n[[ $2 != describe-stack-resource ]] || cat {answers}/$6 2>/dev/null"),
+            &format!(
+                "echo \"$*\" >>{calls}\n[[ $2 == describe-stack-resource ]] || exit 0\n\
+                 [[ -e {answers}/$6.throttled ]] && echo 'An error occurred (Throttling): Rate exceeded' >&2 && exit 254\n\
+                 cat {answers}/$6 2>/dev/null || echo \"Resource $6 does not exist for stack $4\" >&2"
+            ),
         )?;
         Ok(Self { folder, home })
     }
 
     /// Runs the template's user data, changed to call the node program with `--help` instead of `boot`.
     fn run(&self) -> Result<Output> {
-        let template: Value = serde_json::from_str(starburst_core::template::JSON)?;
-        let body = template["Mappings"]["Node"]["User"]["Data"].as_str().context("the bootstrap has a body")?;
-        ensure!(body.contains(START), "user data starts the script");
-        let moved = body.replace("/opt/starburst", &self.home).replace(START, "exec bash node.sh --help");
         let script = self.folder.path().join("user-data");
-        fs::write(&script, format!("{moved}{CONFIGURATION}"))?;
+        fs::write(&script, user_data(&self.home, "exec bash node.sh --help")?)?;
         let path = format!("{}:{}", self.folder.path().join("bin").display(), std::env::var("PATH")?);
         Ok(Command::new("bash").arg(&script).env("PATH", path).output()?)
     }
@@ -61,6 +63,13 @@ impl Node {
     fn calls(&self) -> String {
         fs::read_to_string(self.folder.path().join("calls")).unwrap_or_default()
     }
+}
+
+/// Returns a worker's user data, changed to work in `home` and to end with `start`.
+fn user_data(home: &str, start: &str) -> Result<String> {
+    let body = starburst_core::template::tree()["Mappings"]["Node"]["User"]["Data"].as_str().context("user data")?;
+    ensure!(body.contains(START), "user data starts the script");
+    Ok(body.replace("/opt/starburst", home).replace(START, start) + CONFIGURATION)
 }
 
 fn program(folder: &Path, name: &str, body: &str) -> Result<()> {
@@ -121,15 +130,32 @@ fn user_data_lays_out_the_configuration_and_the_program_that_it_was_made_with() 
 }
 
 #[test]
-fn only_a_piece_that_was_throttled_is_asked_for_again() -> Result<()> {
+fn only_a_throttled_piece_is_requested_again() -> Result<()> {
+    let [plain, packed] = both_forms()?;
+    let of_packed = packed.keys().filter(|id| id.starts_with("Packed")).count();
+    for (form, prefix, wasted) in [(packed, "Packed", 0), (plain, "", of_packed)] {
+        let node = Node::new(&form)?;
+        let throttled = node.folder.path().join(format!("{prefix}NodeScript{VERSION}B.throttled"));
+        fs::write(&throttled, "")?;
+        program(&node.folder.path().join("bin"), "sleep", &format!("rm {}", throttled.display()))?;
+        assert!(node.run()?.status.success());
+        let (calls, pieces) = (node.calls(), form.keys().filter(|id| id.contains("NodeScript")).count());
+        let asked =
+            |letter| format!("--stack-name analytics --logical-resource-id {prefix}NodeScript{VERSION}{letter}");
+        assert_eq!(["A", "B"].map(|letter| calls.matches(&asked(letter)).count()), [1, 2]);
+        assert_eq!(calls.lines().count(), wasted + pieces + 1, "{calls}");
+    }
+    Ok(())
+}
+
+#[test]
+fn pieces_that_are_created_late_are_found() -> Result<()> {
     let [_, packed] = both_forms()?;
     let node = Node::new(&packed)?;
     let late = node.folder.path().join(format!("PackedNodeScript{VERSION}B")).display().to_string();
     fs::rename(&late, format!("{late}.late"))?;
     program(&node.folder.path().join("bin"), "sleep", &format!("mv {late}.late {late}"))?;
     assert!(node.run()?.status.success());
-    let asked = |letter| format!("--stack-name analytics --logical-resource-id PackedNodeScript{VERSION}{letter}");
-    assert_eq!(["A", "B"].map(|letter| node.calls().matches(&asked(letter)).count()), [1, 2]);
     Ok(())
 }
 

@@ -3,6 +3,8 @@
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::io::Write as _;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::process::Command;
 
@@ -16,7 +18,10 @@ use crate::place;
 use crate::progress::Progress;
 
 /// Startup files taken from the 476 archive, which also supplies each plugin's services jar.
-const LAUNCHER: [&str; 2] = ["bin", "lib/io.trino_trino-server-main-476.jar"];
+const LAUNCHER: [&str; 2] = ["bin", MAIN_JAR];
+/// The jar with the main class. Trino reports the version in its manifest.
+const MAIN_JAR: &str = "lib/io.trino_trino-server-main-476.jar";
+const MANIFEST: &str = "META-INF/MANIFEST.MF";
 /// URI and SHA-256 of the programs behind `bin/launcher` in Trino 483. They add JVM options.
 const LAUNCHER_PROGRAMS: (&str, &str) = (
     "https://repo1.maven.org/maven2/io/airlift/launcher/318/launcher-318-bin.tar.gz",
@@ -39,7 +44,7 @@ pub fn release(number: u32) -> Result<String> {
     let folder = place::tool_folder(&format!("trino-server-{number}"));
     let launcher = Package { uri: LAUNCHER_PROGRAMS.0.to_owned(), sha256: LAUNCHER_PROGRAMS.1.to_owned() };
     let of_list = place::digest_of(std::slice::from_ref(&list))?;
-    let digest = format!("{of_list} {} {OLD_CLASS} {}", OLD_PLUGINS.join(" "), launcher.sha256);
+    let digest = format!("{of_list} {} {OLD_CLASS} {MANIFEST} {}", OLD_PLUGINS.join(" "), launcher.sha256);
     place::fill_once(&folder, &digest, |folder| {
         let jars = read(&list)?;
         let kept = place::tool_folder("downloads");
@@ -56,8 +61,8 @@ pub fn release(number: u32) -> Result<String> {
 pub(super) fn offer(source: &Path, file: &str, sum: &str) -> Result<()> {
     let mirror = mirror()?;
     let offered = mirror.join(file);
-    let length = |file: &Path| fs::metadata(file).map(|about| about.len()).ok();
-    if length(&offered) != length(source) {
+    let inode = |file: &Path| fs::metadata(file).map(|about| about.ino()).ok();
+    if inode(&offered) != inode(source) {
         // It is missing, or was packed from other pins.
         let _ = fs::remove_file(&offered);
         link(source, &offered)?;
@@ -113,6 +118,7 @@ fn pack(
     let mut unpack = Command::new(&tar);
     unpack.arg("-C").arg(&top).arg("-xzf").arg(kept.join(LAUNCHER_PROGRAMS.1));
     run(&mut unpack, PACK_LIMIT)?.success().context("unpacking the programs of the launcher")?;
+    set_version(&top, number)?;
     add_old_plugins(&tar, mirror, &top, staging.path())?;
     ensure!(top.join("bin/launcher").is_file(), "the archive of Trino has no launcher");
     let mut pack = Command::new(tar);
@@ -121,6 +127,19 @@ fn pack(
     let top = top.file_name().context("a name")?.to_owned();
     run(pack.arg(folder.join(file)).arg(top), PACK_LIMIT)?.success().context("packing Trino")?;
     Ok(())
+}
+
+fn set_version(top: &Path, number: u32) -> Result<()> {
+    let mut old = zip::ZipArchive::new(fs::File::open(top.join(MAIN_JAR))?)?;
+    let mut new = zip::ZipWriter::new(fs::File::create(top.join(MAIN_JAR.replace("476", &number.to_string())))?);
+    let manifest = std::io::read_to_string(old.by_name(MANIFEST)?)?;
+    new.start_file(MANIFEST, zip::write::SimpleFileOptions::default())?;
+    new.write_all(manifest.replace("-Version: 476", &format!("-Version: {number}")).as_bytes())?;
+    for at in (0..old.len()).filter(|at| Some(*at) != old.index_for_name(MANIFEST)).collect::<Vec<_>>() {
+        new.raw_copy_file(old.by_index_raw(at)?)?;
+    }
+    new.finish()?;
+    Ok(fs::remove_file(top.join(MAIN_JAR))?)
 }
 
 /// Unpacks the whole archive, because its folders share jars through links.

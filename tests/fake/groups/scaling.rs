@@ -70,7 +70,7 @@ fn launch(w: &mut State, place: &AccountRegion, name: &str, before: usize) -> bo
         }
         (version, data)
     });
-    let problem = match w.faults.launch(&logical) {
+    let problem = match w.faults.launch(&logical).or_else(|| crate::machines::launch_problem(w, place, &logical)) {
         Some(text) => Some(text),
         None => match &found {
             None => Some(format!("The launch template {} with version {} does not exist.", template.0, template.1)),

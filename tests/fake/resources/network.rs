@@ -406,6 +406,11 @@ pub fn update(w: &mut State, r: &Request, old: &Resource) -> Result<Applied, Str
     quotas::check_rules(w, r, &stored, 0)?;
     if store == "network-interface" {
         stored["groupSet"] = group_set(&r.properties);
+        if w.settings.does(crate::settings::Opposite::UpdatesRemoveAddresses)
+            && let Some(all) = stored["privateIpAddressesSet"].as_array_mut()
+        {
+            all.truncate(1 + r.text("SecondaryPrivateIpAddressCount").parse().unwrap_or(0));
+        }
     }
     if store == "prefix-list" {
         stored["entries"] = entries(&r.properties);

@@ -119,9 +119,9 @@ fn from_s3(w: &mut State, place: &AccountRegion, url: &str) -> Result<String, Ap
     if home.region != named && home.region.contains('-') && named.contains('-') {
         return Err(refused(REDIRECTED));
     }
-    let object = region.buckets.get(bucket).and_then(|bucket| bucket.objects.get(key));
-    let (bytes, _, _) = object.ok_or_else(|| refused("The specified key does not exist."))?;
-    String::from_utf8(bytes.clone()).map_err(|_| wrong())
+    let object = region.buckets.get(bucket).and_then(|bucket| bucket.objects.get(key)).map(|(bytes, ..)| bytes.clone());
+    let object = object.or_else(|| w.machines.0.as_ref()?.object(bucket, key));
+    String::from_utf8(object.ok_or_else(|| refused("The specified key does not exist."))?).map_err(|_| wrong())
 }
 
 /// Returns the new configuration of a create or update, all synchronous checks done.

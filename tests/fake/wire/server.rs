@@ -39,12 +39,7 @@ pub async fn serve(world: Arc<World>) -> std::io::Result<Server> {
 
 /// Serves the simulator on this loopback port; 0 picks a free one.
 pub async fn serve_on(world: Arc<World>, port: u16) -> std::io::Result<Server> {
-    serve_at(world, SocketAddr::from(([127, 0, 0, 1], port))).await
-}
-
-/// Serves the simulator on an address of this machine or its network namespace; port 0 picks a free one.
-pub async fn serve_at(world: Arc<World>, address: SocketAddr) -> std::io::Result<Server> {
-    let listener = TcpListener::bind(address).await?;
+    let listener = TcpListener::bind(SocketAddr::from(([127, 0, 0, 1], port))).await?;
     let endpoint = format!("http://{}", listener.local_addr()?);
     let task = tokio::spawn(async move {
         let mut connections = tokio::task::JoinSet::new();
@@ -69,7 +64,7 @@ pub async fn serve_at(world: Arc<World>, address: SocketAddr) -> std::io::Result
 
 /// An error that drops the connection.
 #[derive(Debug)]
-struct Reset;
+pub struct Reset;
 
 impl std::fmt::Display for Reset {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -87,7 +82,12 @@ struct Call {
     caller: Result<Caller, ApiError>,
 }
 
-async fn handle(world: Arc<World>, peer: IpAddr, request: Request<Incoming>) -> Result<Response<Full<Bytes>>, Reset> {
+/// Answers a request from this address.
+pub async fn handle(
+    world: Arc<World>,
+    peer: IpAddr,
+    request: Request<Incoming>,
+) -> Result<Response<Full<Bytes>>, Reset> {
     let (parts, body) = request.into_parts();
     let Ok(body) = body.collect().await else { return Err(Reset) };
     let mut body = body.to_bytes().to_vec();

@@ -1,4 +1,4 @@
-//! S3 under its own host names, with TLS, as nodes reach it without `s3.endpoint`. Source: Amazon S3 user guide,
+//! S3 and Glue under their own host names, with TLS, as nodes reach them on AWS. Source: Amazon S3 user guide,
 //! virtual hosting of buckets.
 
 use std::fs;
@@ -50,6 +50,7 @@ pub fn prepare(base: &Path, java_home: &Path) -> Result<TlsAcceptor> {
     let prefixes = buckets.map(|bucket| format!("{bucket}.")).chain([String::new()]);
     let names: Vec<String> = prefixes
         .flat_map(|prefix| endpoints.clone().map(|endpoint| format!("{prefix}{endpoint}.amazonaws.com")))
+        .chain([format!("glue.{REGION}.amazonaws.com")])
         .collect();
     fs::write(folder.join("hosts"), names.iter().map(|name| format!("{HOST_ADDRESS} {name}\n")).collect::<String>())?;
 

@@ -1,6 +1,5 @@
-//! A file-backed S3 server for the nodes. It accepts only credentials from the simulated metadata service, and counts
-//! traffic per bucket. It also serves the simulator's in-memory objects, such as uploaded configuration. Source: Amazon
-//! S3 API reference.
+//! A file-backed S3 server for the nodes, the plugin and the user. It counts the nodes' traffic per bucket. Source:
+//! Amazon S3 API reference.
 
 mod body;
 pub mod hosts;
@@ -12,7 +11,7 @@ mod uploads;
 
 use std::fs::File;
 use std::io::{Read as _, Seek as _, SeekFrom};
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -21,9 +20,8 @@ use bytes::Bytes;
 use http::{Method, Request};
 use http_body_util::{BodyExt, StreamBody};
 use hyper::body::{Frame, Incoming};
-use tokio_rustls::TlsAcceptor;
 
-use super::credentials::Vault;
+use super::credentials::{self, Vault};
 use super::network::HOST_ADDRESS;
 use super::web::{Answer, Web, answer, serve};
 use super::world::{FAR_BUCKETS, FAR_REGION};
@@ -42,9 +40,9 @@ const PIECE: u64 = 256 * 1024;
 /// An S3 error: HTTP status and error code.
 type Refusal = (u16, &'static str);
 
-/// The S3 of the nodes.
+/// The S3 server.
 pub struct S3 {
-    pub(super) store: Store,
+    pub(super) store: Arc<Store>,
     vault: Arc<Vault>,
     model: Arc<World>,
     place: AccountRegion,
@@ -55,9 +53,16 @@ struct Call {
     bucket: String,
     key: String,
     query: Vec<(String, String)>,
+    /// Whether it comes from the user or the plugin, and not from a node.
+    is_of_user: bool,
 }
 
 impl Call {
+    /// Returns the name under which its traffic is counted. A bucket's own counters have only the nodes' traffic.
+    fn counter(&self) -> &str {
+        if self.is_of_user { "" } else { &self.bucket }
+    }
+
     fn has(&self, name: &str) -> bool {
         self.query.iter().any(|(key, _)| key == name)
     }
@@ -95,7 +100,7 @@ impl S3 {
     /// Creates a server that stores objects in `folder`.
     #[must_use]
     pub fn new(folder: PathBuf, vault: Arc<Vault>, model: Arc<World>, place: AccountRegion) -> Arc<Self> {
-        Arc::new(Self { store: Store::new(folder), vault, model, place })
+        Arc::new(Self { store: Arc::new(Store::new(folder)), vault, model, place })
     }
 
     /// The buckets.
@@ -104,25 +109,25 @@ impl S3 {
         &self.store
     }
 
-    /// Serves it at [`endpoint`], or with TLS under its own host names.
-    pub async fn start(self: &Arc<Self>, tls: Option<TlsAcceptor>) -> Result<Web> {
+    /// Serves it at [`endpoint`], as a store that `s3.endpoint` can name.
+    pub async fn start(self: &Arc<Self>) -> Result<Web> {
         let s3 = Arc::clone(self);
-        serve(SocketAddr::from((HOST_ADDRESS, if tls.is_some() { 443 } else { PORT })), tls, move |peer, request| {
-            let s3 = Arc::clone(&s3);
-            async move {
-                if !s3.model.reached_from(peer, &s3.place.region, "s3") {
-                    // As in the simulator, a request without a network route never gets a response.
-                    std::future::pending::<()>().await;
-                }
-                let head = request.method() == Method::HEAD;
-                match s3.handle(request).await {
-                    Ok(answer) => answer,
-                    Err((status, _)) if head => answer(status, "application/xml", ""),
-                    Err((status, code)) => answer(status, "application/xml", text::error(code)),
-                }
-            }
-        })
-        .await
+        serve(SocketAddr::from((HOST_ADDRESS, PORT)), None, move |peer, request| Arc::clone(&s3).answer(peer, request))
+            .await
+    }
+
+    /// Answers a request from this address.
+    pub async fn answer(self: Arc<Self>, peer: IpAddr, request: Request<Incoming>) -> Answer {
+        if !self.model.reached_from(peer, &self.place.region, "s3") {
+            // As in the simulator, a request without a network route never gets a response.
+            std::future::pending::<()>().await;
+        }
+        let head = request.method() == Method::HEAD;
+        match self.handle(request).await {
+            Ok(answer) => answer,
+            Err((status, _)) if head => answer(status, "application/xml", ""),
+            Err((status, code)) => answer(status, "application/xml", text::error(code)),
+        }
     }
 
     async fn handle(self: &Arc<Self>, request: Request<Incoming>) -> Result<Answer, Refusal> {
@@ -135,13 +140,21 @@ impl S3 {
             None => path.split_once('/').unwrap_or((&path, "")),
         };
         let query = form_urlencoded::parse(parts.uri.query().unwrap_or_default().as_bytes()).into_owned().collect();
-        let call = Call { bucket: bucket.to_owned(), key: key.to_owned(), query };
+        let is_of_user = header("authorization").contains(credentials::USER.0);
+        let call = Call { bucket: bucket.to_owned(), key: key.to_owned(), query, is_of_user };
         if let Some(answer) = self.wrong_region(&call, host, header("authorization")) {
             return Ok(answer);
         }
-        let refused = |_: &Refusal| self.store.count(&call.bucket, |count| count.refused += 1);
+        let refused = |_: &Refusal| self.store.count(call.counter(), |count| count.refused += 1);
         let instance = self.authorised(&call, &parts).inspect_err(refused)?;
-        self.store.count(&call.bucket, |count| count.requests += 1);
+        self.store.count(call.counter(), |count| count.requests += 1);
+        if call.bucket.is_empty() {
+            return Ok(answer(200, "application/xml", text::buckets(&self.store.buckets())));
+        }
+        if !self.store.has(&call.bucket) {
+            let is_creation = parts.method == Method::PUT && call.key.is_empty();
+            return Err(if is_creation { (501, "NotImplemented") } else { (404, "NoSuchBucket") });
+        }
         let link = self.store.link();
         if !link.latency.is_zero() {
             tokio::time::sleep(link.latency).await;
@@ -155,14 +168,14 @@ impl S3 {
             let file = self.store.new_file().map_err(|_| (500, "InternalError"))?;
             let object =
                 body::receive(body, chunked, file, Pace::new(link)).await.map_err(|_| (400, "IncompleteBody"))?;
-            self.store.count(&call.bucket, |count| count.received += object.size);
+            self.store.count(call.counter(), |count| count.received += object.size);
             return self.put(&call, &parts, object);
         }
         let body = body.collect().await.map_err(|_| (400, "IncompleteBody"))?.to_bytes();
         if call.has("delete") {
             text::keys(&body)
                 .iter()
-                .try_for_each(|key| self.may(&instance, "s3:DeleteObject", &call.bucket, key))
+                .try_for_each(|key| self.may(instance.as_deref(), "s3:DeleteObject", &call.bucket, key))
                 .inspect_err(refused)?;
         }
         if call.key.is_empty() {
@@ -196,15 +209,10 @@ impl S3 {
     }
 
     /// Verifies the credentials, session token, signature and role permissions. Returns the caller's instance ID.
-    fn authorised(&self, call: &Call, parts: &http::request::Parts) -> Result<String, Refusal> {
+    fn authorised(&self, call: &Call, parts: &http::request::Parts) -> Result<Option<String>, Refusal> {
         let header = |name: &str| parts.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
         let authorization = header("authorization");
-        let credential = authorization.split_once("Credential=").map(|(_, rest)| rest);
-        let id = credential.unwrap_or_default().split('/').next().unwrap_or_default();
-        if id.is_empty() {
-            return Err((403, "AccessDenied"));
-        }
-        let keys = self.vault.check(id, header("x-amz-security-token")).map_err(|code| match code {
+        let keys = self.vault.of_request(&parts.headers).map_err(|code| match code {
             "ExpiredToken" => (400, code),
             _ => (403, code),
         })?;
@@ -215,17 +223,18 @@ impl S3 {
             return Err((403, "SignatureDoesNotMatch"));
         }
         if let Some(action) = call.action(&parts.method) {
-            self.may(&keys.instance, action, &call.bucket, &call.key)?;
+            self.may(keys.instance.as_deref(), action, &call.bucket, &call.key)?;
         }
         let source = text::decode(header("x-amz-copy-source").trim_start_matches('/'));
         if let Some((bucket, key)) = source.split_once('/') {
-            self.may(&keys.instance, "s3:GetObject", bucket, key)?;
+            self.may(keys.instance.as_deref(), "s3:GetObject", bucket, key)?;
         }
         Ok(keys.instance)
     }
 
     /// Checks that an instance's role allows an action.
-    fn may(&self, instance: &str, action: &str, bucket: &str, key: &str) -> Result<(), Refusal> {
+    fn may(&self, instance: Option<&str>, action: &str, bucket: &str, key: &str) -> Result<(), Refusal> {
+        let Some(instance) = instance else { return Ok(()) };
         let asked = AuthorizationRequest::of_s3(action, &self.place, bucket, key);
         if self.model.with(|w| authorization::check(w, &self.place, Some(instance), &[asked])) {
             return Ok(());
@@ -235,21 +244,14 @@ impl S3 {
     }
 
     async fn object(self: &Arc<Self>, call: &Call, head: bool, range: &str) -> Result<Answer, Refusal> {
-        let object = match self.store.get(&call.bucket, &call.key) {
-            // The plugin uploads to the simulator, and may have overwritten the object.
-            Some(object) if call.key.starts_with("starburst/") && call.key.ends_with(".txt") => {
-                self.of_model(call).unwrap_or(object)
-            }
-            Some(object) => object,
-            None => self.of_model(call)?,
-        };
+        let object = self.store.get(&call.bucket, &call.key).ok_or((404, "NoSuchKey"))?;
         let (from, to) = text::range(range, object.size)?;
         let length = if object.size == 0 { 0 } else { to - from + 1 };
         let mut out = if head || length == 0 {
             answer(200, "application/octet-stream", Bytes::new())
         } else {
             tokio::time::sleep(self.store.delay(&call.key)).await;
-            self.send(&call.bucket, &object, from, length).map_err(|_| (500, "InternalError"))?
+            self.send(call.counter(), &object, from, length).map_err(|_| (500, "InternalError"))?
         };
         if !range.is_empty() && object.size > 0 {
             *out.status_mut() = http::StatusCode::PARTIAL_CONTENT;
@@ -287,25 +289,7 @@ impl S3 {
         Ok(http::Response::new(BodyExt::boxed_unsync(StreamBody::new(pieces))))
     }
 
-    /// Copies an object from the simulator into the store.
-    fn of_model(&self, call: &Call) -> Result<Object, Refusal> {
-        let found = self.model.with(|w| {
-            let bucket = w.region(&self.place).buckets.get(&call.bucket)?;
-            Some(bucket.objects.get(&call.key).map(|(bytes, ..)| bytes.clone()))
-        });
-        match found {
-            None if !self.store.has(&call.bucket) => Err((404, "NoSuchBucket")),
-            Some(Some(bytes)) => self.store.put(&call.bucket, &call.key, &bytes).map_err(|_| (500, "InternalError")),
-            _ => Err((404, "NoSuchKey")),
-        }
-    }
-
     fn bucket(&self, call: &Call, method: &Method, body: &[u8]) -> Result<Answer, Refusal> {
-        let known = self.store.has(&call.bucket)
-            || self.model.with(|w| w.region(&self.place).buckets.contains_key(&call.bucket));
-        if !known {
-            return Err((404, "NoSuchBucket"));
-        }
         let xml = |body: String| Ok(answer(200, "application/xml", body));
         match method.as_str() {
             "HEAD" => {

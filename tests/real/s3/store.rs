@@ -130,6 +130,18 @@ impl Store {
         Ok(())
     }
 
+    /// Returns the names of the buckets.
+    #[must_use]
+    pub fn buckets(&self) -> Vec<String> {
+        self.inner().buckets.keys().cloned().collect()
+    }
+
+    /// Returns the content of an object.
+    #[must_use]
+    pub fn read(&self, bucket: &str, key: &str) -> Option<Vec<u8>> {
+        std::fs::read(&self.get(bucket, key)?.file.path).ok()
+    }
+
     #[must_use]
     pub fn has(&self, bucket: &str) -> bool {
         self.inner().buckets.contains_key(bucket)

@@ -52,6 +52,13 @@ pub fn location(region: &str) -> String {
     format!("{HEAD}<LocationConstraint {SPACE}>{region}</LocationConstraint>")
 }
 
+pub fn buckets(names: &[String]) -> String {
+    let bucket =
+        |name| format!("<Bucket><Name>{name}</Name><CreationDate>2026-01-01T00:00:00.000Z</CreationDate></Bucket>");
+    let all: String = names.iter().map(bucket).collect();
+    format!("{HEAD}<ListAllMyBucketsResult {SPACE}><Buckets>{all}</Buckets></ListAllMyBucketsResult>")
+}
+
 pub fn versioning() -> String {
     format!("{HEAD}<VersioningConfiguration {SPACE}/>")
 }

@@ -10,7 +10,7 @@ use starburst_tests::real::network::HOST_ADDRESS;
 use super::secured::Secured;
 use super::{Step, run};
 use crate::clusters_of_real_nodes::cache_mode::Mode;
-use crate::clusters_of_real_nodes::superset::{python_of_nodes, with_superset};
+use crate::clusters_of_real_nodes::superset::python_of_nodes;
 
 /// A coordinator, a worker, the metastore, Superset, two databases and a browser.
 const MEMORY: u64 = 12;
@@ -52,7 +52,7 @@ fn superset_logs_in_and_databases_are_verified() -> Result<()> {
     let name = "login::neighbours::superset_logs_in_and_databases_are_verified";
     crate::clusters_of_real_nodes::on_real_nodes_with(name, MEMORY, needs, |base| {
         let mut secured = Secured::new(base, 476, 1, Mode::Cluster)?;
-        with_superset(&secured.cluster.world)?;
+        secured.cluster.world.add_superset()?;
         let start = |kind, authority: &Authority| {
             Database::with_tls(kind, &databases::find(kind)?, &authority.issue(&HOST_ADDRESS.to_string(), LAST_YEAR)?)
         };

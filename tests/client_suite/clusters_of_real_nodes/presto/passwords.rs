@@ -37,7 +37,7 @@ fn nothing_gets_around_them() -> Result<()> {
     on_real_nodes_with("presto::passwords::nothing_gets_around_them", MEMORY, needs, |base| {
         let wanted = Wanted { coordinators: 3, workers: 1, metastore: "none" };
         let world = RealWorld::start(base, &real::Options::default())?;
-        superset::with_superset(&world)?;
+        world.add_superset()?;
         let program = presto::program(base, wanted, Presto::Pinned)?.replace("bootTimeout: 10m", "bootTimeout: 20m");
         let mut secured = Secured::of_program(world, base, wanted, program)?;
         secured.presto["accessControl"].take();
