@@ -101,7 +101,7 @@ fn the_story_is_told_the_assumptions_hold_and_nothing_is_left() -> Result<()> {
         let question = run.stdout.split("Type yes").next().unwrap_or_default();
         ensure!(question.contains(ACCOUNT) && question.contains(" USD"), "{run}");
         let report = caller.report()?;
-        ensure!(report.matches("| holds: ").count() == 12 && report.contains("lifecycle succeeded"), "{report}");
+        ensure!(report.matches("| holds: ").count() == 13 && report.contains("lifecycle succeeded"), "{report}");
         let calls = caller.world()?.calls();
         ensure!(calls.iter().any(|call| call.action == "DeleteSnapshot"), "the cluster left no snapshot");
         caller.is_as_before()
@@ -182,6 +182,7 @@ fn turn_round(name: &str, settings: &mut Settings) {
         "growth" => Opposite::LeavingInstancesCount,
         "renamed" => Opposite::ReplacementSkipsSignals,
         "retained" => Opposite::RetainedGroupsLoseTags,
+        "address" => Opposite::UpdatesRemoveAddresses,
         other => panic!("the simulator cannot turn {other} round"),
     };
     settings.opposites.push(opposite);

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use aws_config::SdkConfig;
 use aws_credential_types::provider::ProvideCredentials as _;
-use aws_sdk_cloudformation::types::Parameter;
+use aws_sdk_cloudformation::types::{ChangeSetStatus, DeploymentMode, Parameter};
 use aws_sdk_ec2::types::Filter;
 use serde_json::Value;
 use starburst_provider::aws::{Aws, AwsConfig, StaticKeys};
@@ -151,6 +151,35 @@ impl Account {
             bail!("failed to create a stack: {}", self.first_failure(&stack).await?);
         }
         Ok(stack)
+    }
+
+    /// Gives a stack another template, waits for the update, and returns the stack's status.
+    pub async fn update(&self, stack: &str, template: &Value) -> Result<String> {
+        self.stacks.update_stack().stack_name(stack).template_body(template.to_string()).send().await?;
+        self.until_updated(stack).await
+    }
+
+    /// Runs a drift-aware change set. Returns the stack's status, or why there was nothing to run.
+    pub async fn revert_drift(&self, stack: &str) -> Result<String> {
+        let call = self.stacks.create_change_set().stack_name(stack).change_set_name("revert");
+        let id = call.use_previous_template(true).deployment_mode(DeploymentMode::RevertDrift).send().await?.id;
+        let created = async || {
+            let set = self.stacks.describe_change_set().set_change_set_name(id.clone()).send().await?;
+            Ok(matches!(set.status, Some(ChangeSetStatus::CreateComplete | ChangeSetStatus::Failed)).then_some(set))
+        };
+        let set = self.until("a change set", created).await?;
+        if set.status == Some(ChangeSetStatus::Failed) {
+            return Ok(set.status_reason.unwrap_or_default());
+        }
+        self.stacks.execute_change_set().set_change_set_name(id).send().await?;
+        self.until_updated(stack).await
+    }
+
+    async fn until_updated(&self, stack: &str) -> Result<String> {
+        // The first reads can still have the status from before.
+        self.pause().await;
+        let has_ended = |status: &String| status.starts_with("UPDATE") && !status.ends_with("IN_PROGRESS");
+        self.until("the end of an update", async || Ok(Some(self.status(stack).await?).filter(has_ended))).await
     }
 
     /// Returns the status of a stack.

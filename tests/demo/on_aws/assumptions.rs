@@ -8,7 +8,7 @@ use aws_sdk_cloudformation::error::ProvideErrorMetadata as _;
 use aws_sdk_cloudformation::types::ResourceSignalStatus;
 use futures_util::future::LocalBoxFuture;
 use serde_json::{Value, json};
-use starburst_core::template::LARGEST_PIECE;
+use starburst_core::template::{self, LARGEST_PIECE, NEWEST};
 use starburst_schema::MAX_PARAMETER_BYTES;
 
 use super::account::TIMEOUT;
@@ -59,11 +59,12 @@ impl Assumption {
     }
 }
 
-pub static ASSUMPTIONS: [Assumption; 12] = [
+pub static ASSUMPTIONS: [Assumption; 13] = [
     Assumption {
         name: "script",
-        claim: "DescribeStackResource returns 28 KB of metadata that is joined from parameters, unchanged",
-        otherwise: "no node gets its program, so no cluster can be created",
+        claim: "DescribeStackResource returns 28 KB of metadata that is joined from parameters, unchanged, and the same \
+                text as a literal is no update",
+        otherwise: "no node gets its program, or a cluster's template cannot move between a request and a bucket",
         trial: |site, name| Box::pin(script(site, name)),
     },
     Assumption {
@@ -132,25 +133,68 @@ pub static ASSUMPTIONS: [Assumption; 12] = [
         otherwise: "the old nodes of a blue/green update neither hand over nor get deleted",
         trial: |site, name| Box::pin(replaced(site, name, ResourceSignalStatus::Success, "UPDATE_COMPLETE")),
     },
+    Assumption {
+        name: "address",
+        claim: "an address that has moved to another interface stays there through an update and a revert of drift",
+        otherwise: "after a handover, an update can take the cluster's address from the active coordinator",
+        trial: |site, name| Box::pin(address(site, name)),
+    },
 ];
 
 async fn script(site: &Site<'_>, name: &str) -> Observation {
-    // No character repeats, because CloudFormation would read `{{` as the start of a dynamic reference.
-    let text: String = ('!'..='~').cycle().take(LARGEST_PIECE).collect();
+    // The real text has its own mix of characters, such as the `{{` that also starts a dynamic reference.
+    let piece = |id: &String| template::tree()["Resources"][id]["Metadata"]["Node"].as_str();
+    let text: String =
+        NEWEST.script_pieces().iter().filter_map(piece).flat_map(str::chars).take(LARGEST_PIECE).collect();
     let parts = text.as_bytes().chunks(MAX_PARAMETER_BYTES).enumerate();
     let parts: Vec<_> =
         parts.map(|(at, part)| (format!("Part{at}"), String::from_utf8_lossy(part).into_owned())).collect();
     let declared: Value = parts.iter().map(|(name, _)| (name.clone(), json!({ "Type": "String" }))).collect();
     let joined: Vec<Value> = parts.iter().map(|(name, _)| json!({ "Ref": name })).collect();
-    let handle = json!({ "Type": "AWS::CloudFormation::WaitConditionHandle", "Metadata": { "Node": { "Fn::Join": ["", joined] } } });
-    let template = json!({ "Parameters": declared, "Resources": { "Script": handle } });
+    let handle =
+        |node: Value| json!({ "Type": "AWS::CloudFormation::WaitConditionHandle", "Metadata": { "Node": node } });
+    let template =
+        json!({ "Parameters": declared, "Resources": { "Script": handle(json!({ "Fn::Join": ["", joined] })) } });
     let stack = site.account.create(name, &template, &parts).await?;
-    let call = site.account.stacks.describe_stack_resource().stack_name(stack).logical_resource_id("Script");
+    let call = site.account.stacks.describe_stack_resource().stack_name(&stack).logical_resource_id("Script");
     let metadata = call.send().await?.stack_resource_detail.and_then(|detail| detail.metadata).unwrap_or_default();
     let metadata: Value = serde_json::from_str(&metadata).unwrap_or_default();
     let back = metadata["Node"].as_str().unwrap_or_default();
     let same = text.chars().zip(back.chars()).take_while(|(sent, got)| sent == got).count();
-    Ok((back == text, format!("the first {same} of {} characters were returned unchanged", text.len())))
+    let literal = json!({ "Resources": { "Script": handle(json!(text)), "Other": handle(json!("")) } });
+    let status = site.account.update(&stack, &literal).await?;
+    let seen = format!("the first {same} of {} characters were returned unchanged; the update: {status}", text.len());
+    Ok((back == text && status == "UPDATE_COMPLETE", seen))
+}
+
+async fn address(site: &Site<'_>, name: &str) -> Observation {
+    let Site { account, subnet, .. } = site;
+    let template = |description: &str| {
+        let slot = json!({ "Type": "AWS::EC2::NetworkInterface", "Properties": { "SubnetId": subnet, "Description": description } });
+        let mut template = json!({ "Resources": { "First": slot, "Second": slot } });
+        template["Resources"]["First"]["Properties"]["SecondaryPrivateIpAddressCount"] = json!(1);
+        template
+    };
+    let stack = account.create(name, &template("first"), &[]).await?;
+    let (first, second) = (account.resource(&stack, "First").await?, account.resource(&stack, "Second").await?);
+    let secondary = async |interface: &str| -> Result<Vec<String>> {
+        let found = account.ec2.describe_network_interfaces().network_interface_ids(interface).send().await?;
+        let all = found.network_interfaces().iter().flat_map(|interface| interface.private_ip_addresses());
+        Ok(all.filter(|one| one.primary != Some(true)).filter_map(|one| one.private_ip_address.clone()).collect())
+    };
+    let moved = secondary(&first).await?.pop().context("a secondary address")?;
+    let call = account.ec2.assign_private_ip_addresses().network_interface_id(&second).private_ip_addresses(&moved);
+    call.allow_reassignment(true).send().await?;
+    account.until("the moved address", async || Ok(secondary(&second).await?.pop())).await?;
+    let status = account.update(&stack, &template("second")).await?;
+    anyhow::ensure!(status == "UPDATE_COMPLETE", "the update failed: {}", account.first_failure(&stack).await?);
+    let reverted = account.revert_drift(&stack).await?;
+    let (has_stayed, new) = (secondary(&second).await?.contains(&moved), secondary(&first).await?.len());
+    let place = if has_stayed { "stayed" } else { "did not stay" };
+    Ok((
+        has_stayed,
+        format!("the address {place}; the first interface has {new} secondary ones; the revert: {reverted}"),
+    ))
 }
 
 async fn stack_id(site: &Site<'_>, name: &str) -> Observation {

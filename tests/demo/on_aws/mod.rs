@@ -14,6 +14,7 @@ use std::time::Instant;
 
 use anyhow::{Context, Result, bail, ensure};
 use futures_util::StreamExt as _;
+use real_clients::place;
 use serde_json::json;
 use starburst_core::ports::{Prices as _, Product};
 use tokio::runtime::Runtime;
@@ -39,6 +40,12 @@ const HOURS: f64 = 2.0;
 pub fn run_demo(arguments: &Arguments) -> Result<()> {
     let is_simulated = std::env::var_os("AWS_ENDPOINT_URL").is_some();
     ensure!(is_simulated || std::env::var_os("CI").is_none(), "this costs money, so it never runs in CI");
+    for tool in ["aws", "session-manager-plugin"] {
+        ensure!(
+            is_simulated || place::on_path(tool).is_some(),
+            "`connect` needs {tool} to reach the cluster; install it"
+        );
+    }
     let speed = arguments.speed.unwrap_or(1.0);
     ensure!(is_simulated || arguments.speed.is_none(), "--speed requires AWS_ENDPOINT_URL to point at the simulator");
     let runtime = Runtime::new()?;
@@ -88,6 +95,7 @@ fn confirm(runtime: &Runtime, account: &Account, network: &Network) -> Result<()
     say(format!(
         "This runs in AWS account {}, region {}, subnet {}.\n\
          It creates CloudFormation stacks with {} in their names, with IAM roles, a bucket and a security group.\n\
+         It also creates a database in AWS Glue.\n\
          For about {HOURS} hours it runs up to {nodes} {large} and {probes} {small} instances. {cost}.\n\
          It deletes everything at the end, even after a failure or Ctrl-C.\n\nType yes to continue:",
         account.id, account.region, network.subnet, account.run

@@ -20,7 +20,7 @@ pub const DRAINING: &str = "Terminating:Wait";
 /// The account, network and image that probes use.
 pub struct Site<'a> {
     pub account: &'a Account,
-    subnet: String,
+    pub subnet: String,
     security_group: String,
     image: String,
 }
