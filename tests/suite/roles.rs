@@ -98,7 +98,7 @@ async fn both_roles_are_outputs_from_version_6() -> Result<()> {
 #[tokio::test]
 async fn nodes_may_use_the_key_of_an_encrypted_glue_catalog() -> Result<()> {
     let mut both = Both::instant().await?;
-    both.apply(&lake(&json!({}))).await?;
+    both.apply(&lake(&json!({ "hive.metastore.glue.region": REGION }))).await?;
     let policies = both.objects("AWS::IAM::Policy");
     let mut statements =
         policies.iter().filter_map(|policy| policy["PolicyDocument"]["Statement"].as_array()).flatten();
