@@ -49,7 +49,7 @@ pub enum Feature {
     BlueGreen,
     /// A template that travels through a bucket has the node script packed, as an inline one does.
     PackedUploads,
-    /// A request keeps the nodes' settings in its body if it has no parameters to spare.
+    /// A request with too many parameters takes a form that has fewer, before it resorts to a bucket.
     SparesParameters,
 }
 

@@ -25,7 +25,7 @@ enum Fixed<'a> {
     Only(&'a BTreeSet<&'static str>),
     /// All of them.
     All,
-    /// All of them, with the nodes' settings left in the body. That saves a parameter for each role.
+    /// All of them, with the user data left in the body. That saves a parameter for its script, and one for each role.
     AllInBody,
 }
 
@@ -45,17 +45,19 @@ impl Version {
     pub fn for_request(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value) -> RequestText {
         let sets = self.fixed_parameters();
         let mut general = sets.iter().map(|names| self.text(parameters, recorded, Fixed::Only(names)));
-        general.find(|text| text.body.len() <= MAX_BODY_BYTES).unwrap_or_else(|| self.shortest(parameters, recorded))
+        let fitting = general.find(|text| text.body.len() <= MAX_BODY_BYTES && !self.must_spare_parameters(text));
+        fitting.unwrap_or_else(|| self.shortest(parameters, recorded))
     }
 
     /// Returns the body specialized for the values of all parameters.
     #[must_use]
     pub fn shortest(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value) -> RequestText {
         let text = self.text(parameters, recorded, Fixed::All);
-        if text.parameter_count > MAX_PARAMETERS && Feature::SparesParameters.is_in(self.number) {
-            return self.text(parameters, recorded, Fixed::AllInBody);
-        }
-        text
+        if self.must_spare_parameters(&text) { self.text(parameters, recorded, Fixed::AllInBody) } else { text }
+    }
+
+    fn must_spare_parameters(&self, text: &RequestText) -> bool {
+        text.parameter_count > MAX_PARAMETERS && Feature::SparesParameters.is_in(self.number)
     }
 
     fn text(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value, fixed: Fixed<'_>) -> RequestText {
@@ -71,7 +73,9 @@ impl Version {
         let (mut left_out, is_general) = (BTreeSet::new(), matches!(fixed, Fixed::Only(_)));
         if Feature::CompactRequests.is_in(self.number) {
             shrink::remove_default_policies(&mut template);
-            shrink::move_script(&mut template, &mut moved);
+            if fixed != Fixed::AllInBody {
+                shrink::move_script(&mut template, &mut moved);
+            }
             if fixed == Fixed::All {
                 shrink::move_settings(&mut template, &|name| known.constant(name), &mut moved);
             }
