@@ -261,7 +261,8 @@ impl<'a> Expected<'a> {
             "Fn::Select" => {
                 let list = self.resolve(&argument[1]);
                 let at = text(&argument[0]).parse().unwrap_or(usize::MAX);
-                list.get(at).cloned().unwrap_or_default()
+                // An item of a list that only AWS knows is unknown too.
+                if list.is_string() { list } else { list.get(at).cloned().unwrap_or_default() }
             }
             "Fn::Join" => {
                 let list = self.resolve(&argument[1]);

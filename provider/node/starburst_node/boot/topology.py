@@ -31,6 +31,6 @@ def read(aws: Aws) -> Topology:
 
 
 def client_address(groups: list[Group], slots: list[Slot]) -> str:
-    """After a blue/green update, the address can be in either set of slots, so a tag has it."""
+    """The address moves between the slots, so a tag has it. Groups of older templates can lack the tag."""
     tags = (group.tags.get("starburst:address", "") for group in groups)
     return next(filter(None, [*tags, *(slot.second_address for slot in slots)]), "")

@@ -92,6 +92,8 @@ Coordinators:
                   - {Fn::If: [Green5, {Ref: GreenJournal5}, "-"]}
           - {Ref: AWS::NoValue}
       - Fn::If:
-          - KnowsAddress
-          - {Key: "starburst:address", Value: {Ref: ClientAddress}, PropagateAtLaunch: false}
+          - Full
+          - Key: starburst:address
+            PropagateAtLaunch: false
+            Value: {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}
           - {Ref: AWS::NoValue}
