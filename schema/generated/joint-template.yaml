@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q d6df62b32212d89ea22c6434a2f96e0696e6bc2f8a39df437688e7f303e66f46 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 74289f8150e21900fc0e7816b0a39d9777da7a1fc0e4d44dc168be2bfb3bb049 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -11195,6 +11195,8 @@ Resources:
 
         CURL = ("curl", "-sSfL", "--connect-timeout", "20", "--speed-time", "60", "--retry", "6", "--retry-all-errors")
 
+        UNREACHABLE = (6, 7, 28)
+
 
         def shown(uri):
 
@@ -11306,8 +11308,14 @@ Resources:
         def _unreadable(wanted, folder, cause):
             if files.free_mib(folder) < 64:
                 return NodeError(f"the disk is full: {wanted.name} does not fit; raise ec2.rootVolume.sizeGiB")
-            return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}")
+            is_offline = isinstance(cause, process.ProcessError) and cause.status in UNREACHABLE
+            advice = "; without internet access, set packages.mirrorUri" if is_offline else ""
+            return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}{advice}")
         EOF
+  NodeScript6L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/files.py <<'EOF'
 
 
@@ -11409,10 +11417,6 @@ Resources:
         def used_bytes(folder):
             return shutil.disk_usage(folder).used
         EOF
-  NodeScript6L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/gunzip.py <<'EOF'
 
 

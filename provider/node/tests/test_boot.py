@@ -12,10 +12,11 @@ from starburst_node.boot import root_mount, run, storage
 from starburst_node.boot.services import Services
 from starburst_node.boot.trino import hold_until
 from starburst_node.errors import NodeError
-from starburst_node.facts import S3Secrets, Slot
+from starburst_node.facts import Download, S3Secrets, Slot
 from starburst_node.proxy import service as proxy
 from starburst_node.render import log_excerpt
 from starburst_node.system import log, network, process
+from starburst_node.system.downloads import Downloads
 from tests.world import WORKER, OnNode
 
 OF_ALLUXIO = """2026-12-01 10:00:00,001 INFO  AlluxioMasterProcess - Starting
@@ -131,3 +132,9 @@ class Causes(OnNode):
         calls = [call.args[1:3] for call in called.call_args_list]
         actions = ["put-object", "list-objects-v2", "delete-object", "put-object"]
         self.assertEqual(calls, [("s3api", action) for action in actions])
+
+    def test_an_unreachable_download_suggests_a_mirror(self) -> None:
+        wanted = Download("presto.version", "https://downloads.example/trino.tar.gz")
+        for status, ending in [(6, "failed; without internet access, set packages.mirrorUri$"), (22, "failed$")]:
+            self.patch("starburst_node.system.process.run", side_effect=process.ProcessError("curl", status, "failed"))
+            self.assertRaisesRegex(NodeError, ending, Downloads(self.aws, "").fetch, wanted, self.home / "trino")

@@ -28,6 +28,8 @@ GZIP = b"\x1f\x8b"
 GUNZIP = shlex.join([sys.executable, "-I", str(Path(__file__).with_name("gunzip.py"))])
 # Six retries take a minute. A download that stalls for a minute restarts.
 CURL = ("curl", "-sSfL", "--connect-timeout", "20", "--speed-time", "60", "--retry", "6", "--retry-all-errors")
+# curl's statuses for a host that is unknown, refuses the connection, or does not answer.
+UNREACHABLE = (6, 7, 28)
 
 
 def shown(uri: str) -> str:
@@ -140,4 +142,6 @@ def _compare(wanted: Download, file: Path) -> None:
 def _unreadable(wanted: Download, folder: Path, cause: NodeError) -> NodeError:
     if files.free_mib(folder) < 64:
         return NodeError(f"the disk is full: {wanted.name} does not fit; raise ec2.rootVolume.sizeGiB")
-    return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}")
+    is_offline = isinstance(cause, process.ProcessError) and cause.status in UNREACHABLE
+    advice = "; without internet access, set packages.mirrorUri" if is_offline else ""
+    return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}{advice}")
