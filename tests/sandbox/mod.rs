@@ -32,7 +32,7 @@ pub struct Arguments {
     /// Port of Trino's web interface on this machine's loopback address [default: 8080, or else a free one].
     #[arg(long)]
     port: Option<u16>,
-    /// Memory that the sandbox may use. A node that would exceed it fails to launch [default: what is free].
+    /// Memory that the sandbox may use, as a number of GiB. A node that would exceed it fails to launch [default: what is free].
     #[arg(long, value_name = "GIB", value_parser = clap::value_parser!(u64).range(1..=4096))]
     memory: Option<u64>,
     /// Add Apache Superset to the package mirror. Downloads 330 MB once.
@@ -78,8 +78,9 @@ fn run_outside(arguments: &Arguments) -> Result<ExitStatus> {
     if arguments.superset {
         node_packages::superset()?;
     }
-    shell::install(folder.path())?;
-    eprintln!("{}", instructions(&trino, &node_packages::sha256_of(ALLUXIO_ARCHIVE)?, web_ui.port));
+    let url = format!("http://127.0.0.1:{}/ui/", web_ui.port);
+    shell::install(folder.path(), &url)?;
+    eprintln!("{}", instructions(&trino, &node_packages::sha256_of(ALLUXIO_ARCHIVE)?, &url));
     folder.command(std::env::args_os().skip(1))?.status().context("starting the sandbox")
 }
 
@@ -99,11 +100,11 @@ fn run_inside(arguments: &Arguments, folder: &Path) -> Result<ExitStatus> {
     Ok(status)
 }
 
-fn instructions(trino: &str, alluxio: &str, port: u16) -> String {
+fn instructions(trino: &str, alluxio: &str, web_ui: &str) -> String {
     let (subnet, bucket, mirror) = (seed::PUBLIC_SUBNET, seed::BUCKET, RealWorld::mirror());
     let release = node_packages::DEFAULT_RELEASE;
     format!(
-        "This is a sandbox with a simulated AWS in {REGION}. Give a copy of your program these inputs:
+        "This is a sandbox with a simulated AWS in {REGION}. Give a copy of your program that region, and these inputs:
 
     network.subnetId: {subnet}
     alluxio.s3RootMount: s3://{bucket}/warehouse
@@ -115,8 +116,8 @@ fn instructions(trino: &str, alluxio: &str, port: u16) -> String {
 
 Terraform spells them in snake case. Trino 476 is there too, and needs no checksum.
 Commands: pulumi, tofu, aws, pulumi-resource-starburst, and node-shell for a shell on a node.
-Trino's web interface, once a cluster runs: http://127.0.0.1:{port}/ui/
-The cluster, the bucket and Pulumi's state end with the sandbox.
+Trino's web interface, from outside this shell: {web_ui}
+The cluster, its data and Pulumi's state end with the sandbox.
 "
     )
 }

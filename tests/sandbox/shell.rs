@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 use std::fs;
-use std::os::unix::fs::symlink;
+use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -17,8 +17,8 @@ pub fn prepare() -> Result<[PathBuf; 5]> {
     Ok([plugin::pulumi()?, tools::pulumi()?.to_path_buf(), tools::tofu()?, real::image::find()?.aws, node_shell])
 }
 
-/// Installs the programs in the sandbox's folder, and the plugin for both clients.
-pub fn install(folder: &Path) -> Result<()> {
+/// Installs the programs in the sandbox's folder, and the plugin for both clients. `web_ui` is the URL for the host.
+pub fn install(folder: &Path, web_ui: &str) -> Result<()> {
     let for_pulumi = folder.join(format!("home/plugins/resource-starburst-v{}", plugin::VERSION));
     for new in [&folder.join("bin"), &folder.join("state"), &for_pulumi] {
         fs::create_dir_all(new)?;
@@ -26,6 +26,11 @@ pub fn install(folder: &Path) -> Result<()> {
     for program in prepare()? {
         symlink(&program, folder.join("bin").join(program.file_name().context("a program has a name")?))?;
     }
+    symlink(plugin::pulumi()?, folder.join("bin").join(plugin::TERRAFORM_PLUGIN))?;
+    // `connect --ui` starts the browser without a terminal. Process 1 is the sandbox.
+    let browser = format!("#!/bin/sh\necho 'Outside the sandbox, open {web_ui}' >>/proc/1/fd/2\n");
+    fs::write(folder.join("browser"), browser)?;
+    fs::set_permissions(folder.join("browser"), fs::Permissions::from_mode(0o755))?;
     symlink(plugin::pulumi()?, for_pulumi.join(plugin::PULUMI_PLUGIN))?;
     tools::install_yaml_host(&folder.join("home"))?;
     let mirror = folder.join("providers");
@@ -59,6 +64,7 @@ pub fn command(folder: &Path, aws: Vec<(String, String)>, words: &[OsString]) ->
         .env("TF_WORKSPACE", "sandbox")
         .env("CHECKPOINT_DISABLE", "1")
         .env("AWS_PAGER", "")
+        .env("BROWSER", folder.join("browser"))
         .env("STARBURST_SANDBOX", folder)
         .env("HISTFILE", folder.join("history"))
         .env("PS1", r"(sandbox) \w \$ ")

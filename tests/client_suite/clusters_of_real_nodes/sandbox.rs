@@ -79,6 +79,7 @@ fn readme_cluster() -> Result<()> {
     fs::write(folder.path().join("browsed"), "")?;
     let run = running.wait(&mut |_| ())?.success()?;
     println!("{}", run.stdout);
+    ensure!(run.stderr.contains(&format!("Outside the sandbox, open http://127.0.0.1:{port}/ui/")), "{}", run.stderr);
     ensure!(!run.stderr.contains("IAM would deny"), "{}", run.stderr);
     until_gone(&own)
 }

@@ -109,6 +109,14 @@ fn end(w: &mut State, place: &AccountRegion, name: &str, result: Result<(), Stri
     stacks::nodes::finish(w, &work.stack, &work.logical, work.run, result);
 }
 
+/// Fails the operation on a group for which the backend has no machine. CloudFormation would wait for its timeout.
+pub fn fail_unless_nodes_leave(w: &mut State, place: &AccountRegion, name: &str, problem: String) {
+    if w.region(place).groups.values().all(|group| group.live().count() == group.instances.len()) {
+        let (place, name) = (place.clone(), name.to_owned());
+        w.after(0, move |w| end(w, &place, &name, Err(problem)));
+    }
+}
+
 /// Starts the resize stage of an update, which waits for added instances before any rolling update.
 pub fn sizing(w: &mut State, place: &AccountRegion, name: &str, grown: usize) {
     let number = w.ids.number();

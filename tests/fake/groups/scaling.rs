@@ -70,7 +70,11 @@ fn launch(w: &mut State, place: &AccountRegion, name: &str, before: usize) -> bo
         }
         (version, data)
     });
-    let problem = match w.faults.launch(&logical).or_else(|| crate::machines::launch_problem(w, place, &logical)) {
+    let of_backend = crate::machines::launch_problem(w, place, &logical);
+    if let Some(problem) = &of_backend {
+        rolling::fail_unless_nodes_leave(w, place, name, problem.clone());
+    }
+    let problem = match w.faults.launch(&logical).or(of_backend) {
         Some(text) => Some(text),
         None => match &found {
             None => Some(format!("The launch template {} with version {} does not exist.", template.0, template.1)),

@@ -27,7 +27,8 @@ if prints .parquet aws s3 ls --recursive $folder/ || prints sales aws glue get-d
 echo greeting | aws s3 cp - $folder/greeting
 prints greeting node-shell worker aws s3 cp $folder/greeting -
 prints classic node-shell coordinator aws configure get s3.preferred_transfer_client
-prints 'Trino 483' pulumi-resource-starburst status $stack
+prints 'Trino 483' terraform-provider-starburst status $stack
+pulumi-resource-starburst connect $stack --ui
 pulumi-resource-starburst logs $stack --since 1h --role coordinator --service node | grep 'versions: .*haproxy 3'
 { cat /proc/[0-9]*/smaps_rollup 2>/dev/null || true; } |
   awk '/^Pss:/ { sum += $2 } END { print "measured:", int(sum / 1024), "MiB in use" }'
