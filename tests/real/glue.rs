@@ -76,6 +76,10 @@ impl Glue {
                 &format!("The role is not authorized to perform: glue:{action}"),
             ));
         }
+        // moto has no column statistics, which Hive tables need. They are accepted, and never found.
+        if action.contains("ColumnStatisticsFor") {
+            return Some(answer(200, JSON, json!({ "ColumnStatisticsList": [], "Errors": [] }).to_string()));
+        }
         let forwarded = forward(Request::from_parts(parts, Full::new(body))).await;
         Some(forwarded.unwrap_or_else(|cause| error("InvalidInputException", &format!("glue:{action}: {cause:#}"))))
     }

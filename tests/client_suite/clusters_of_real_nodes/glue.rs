@@ -13,12 +13,12 @@ const MEMORY: u64 = 7;
 /// The newest release whose Delta Lake connector is on Maven Central.
 const RELEASE: u32 = 476;
 const CATALOGS: &str = "catalogs: { bench: { tpch: {} }, lake: { iceberg: { metastore: glue } }, \
-                        files: { hive: { metastore: glue } }, delta: { delta: { metastore: glue } } }";
+                        files: { hive: { metastore: glue } }, logged: { delta: { metastore: glue } } }";
 
-fn writes(cluster: &Cluster, catalog: &str, partitioning: &str) -> Result<()> {
+fn writes(cluster: &Cluster, catalog: &str) -> Result<()> {
     let table = format!("{catalog}.sales.{catalog}_orders");
     let select = "SELECT orderkey, orderstatus FROM bench.tiny.orders";
-    cluster.query(&format!("CREATE TABLE {table} WITH ({partitioning} = ARRAY['orderstatus']) AS {select}"))?;
+    cluster.query(&format!("CREATE TABLE {table} WITH (partitioned_by = ARRAY['orderstatus']) AS {select}"))?;
     cluster.query(&format!("INSERT INTO {table} VALUES (0, 'P'), (0, 'N')"))?;
     cluster.query(&format!("DELETE FROM {table} WHERE orderstatus = 'O'"))?;
     let rows = cluster.query(&format!("SELECT orderstatus, count(*) FROM {table} GROUP BY 1 ORDER BY 1"))?;
@@ -43,8 +43,8 @@ fn hive_delta_and_iceberg_tables_are_written() -> Result<()> {
         let cluster = Cluster::of(world, wanted, program)?;
         cluster.act(UP)?;
         cluster.query(&format!("CREATE SCHEMA files.sales WITH (location = 's3://{}/alluxio/sales')", seed::BUCKET))?;
-        writes(&cluster, "files", "partitioned_by")?;
-        writes(&cluster, "delta", "partitioned_by")?;
+        writes(&cluster, "files")?;
+        writes(&cluster, "logged")?;
 
         let stack = cluster.project.outputs()?["stackName"].as_str().context("a name")?.to_owned();
         let connect =
