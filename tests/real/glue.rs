@@ -56,8 +56,8 @@ impl Glue {
         if !self.model.reached_from(peer, &self.place.region, "glue") {
             std::future::pending::<()>().await;
         }
-        let (parts, body) = request.into_parts();
-        let body = body.collect().await.ok()?.to_bytes();
+        let (mut parts, body) = request.into_parts();
+        let mut body = body.collect().await.ok()?.to_bytes();
         let action = parts.headers.get("x-amz-target")?.to_str().ok()?.trim_start_matches("AWSGlue.").to_owned();
         let Ok(keys) = self.vault.of_request(&parts.headers) else {
             return Some(error(
@@ -65,7 +65,7 @@ impl Glue {
                 "The security token included in the request is invalid.",
             ));
         };
-        let params: Value = serde_json::from_slice(&body).unwrap_or_default();
+        let mut params: Value = serde_json::from_slice(&body).unwrap_or_default();
         let is_allowed = self.model.with(|w| {
             let asked = AuthorizationRequest::of(w.region(&self.place), &self.place, "glue", &action, &params);
             authorization::check(w, &self.place, keys.instance.as_deref(), &asked)
@@ -79,6 +79,12 @@ impl Glue {
         // moto has no column statistics, which Hive tables need. They are accepted, and never found.
         if action.contains("ColumnStatisticsFor") {
             return Some(answer(200, JSON, json!({ "ColumnStatisticsList": [], "Errors": [] }).to_string()));
+        }
+        // moto cannot filter partitions by types such as `varchar(1)`. Trino filters them again itself.
+        if action == "GetPartitions" && keys.instance.is_some() {
+            params["Expression"] = json!("");
+            body = params.to_string().into();
+            parts.headers.remove(http::header::CONTENT_LENGTH);
         }
         let forwarded = forward(Request::from_parts(parts, Full::new(body))).await;
         Some(forwarded.unwrap_or_else(|cause| error("InvalidInputException", &format!("glue:{action}: {cause:#}"))))
