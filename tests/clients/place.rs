@@ -15,15 +15,20 @@ pub const COMPLETE: &str = ".complete";
 /// process that starts it has built and installed everything.
 pub const INNER_FOLDER: &str = "STARBURST_REAL_NODES_FOLDER";
 
+/// Returns the copy of the checkout from which `.ci/slow` runs this process. Its folder `bin` has the executables.
+pub fn built_copy() -> Option<PathBuf> {
+    std::env::var_os("STARBURST_BUILT_COPY").map(PathBuf::from)
+}
+
 /// Returns the root of the workspace.
 pub fn workspace() -> PathBuf {
     let manifest = Path::new(env!("CARGO_MANIFEST_DIR"));
-    manifest.ancestors().nth(2).unwrap_or(manifest).to_path_buf()
+    built_copy().unwrap_or_else(|| manifest.ancestors().nth(2).unwrap_or(manifest).to_path_buf())
 }
 
 /// Returns the folder of this module's pin files.
 pub fn pins() -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR"))
+    workspace().join("tests/clients")
 }
 
 /// Cargo writes this file into the root of every build folder, even one that it did not create.

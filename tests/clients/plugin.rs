@@ -102,6 +102,9 @@ pub fn aws_provider_mirror() -> Result<PathBuf> {
 }
 
 fn build(executables: &[&str]) -> Result<PathBuf> {
+    if let Some(copy) = place::built_copy() {
+        return Ok(copy.join("bin"));
+    }
     let target = place::target();
     let (profile, folder) = if cfg!(debug_assertions) { ("dev", "debug") } else { ("release", "release") };
     let folder = target.join(folder);

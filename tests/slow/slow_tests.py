@@ -2,6 +2,7 @@
 
 A test is due if its code or the product's code has changed since it passed. Comments do not count.
 Each test that passes is recorded in tests/slow/passed.txt: commit that file.
+The tests run from a copy, so you can edit and build once the first one has started.
 """
 
 from __future__ import annotations
@@ -13,19 +14,16 @@ import sys
 import time
 from pathlib import Path
 
+from built_copy import built_copy
 from sources import Sources
 
 ROOT = Path(__file__).resolve().parents[2]
 RECORD = Path(__file__).with_name("passed.txt")
 PREFIX = "clusters_of_real_nodes::"
-CARGO = ["cargo", "test", "--locked", "--workspace", "--test", "client_suite", "--", "--ignored"]
 
 
-def slow_tests() -> list[str]:
-    listed = subprocess.run([*CARGO, "--list"], cwd=ROOT, stdout=subprocess.PIPE, text=True)
-    if listed.returncode:
-        sys.exit("error: the tests cannot be built")
-    lines = listed.stdout.splitlines()
+def slow_tests(runner: list[str]) -> list[str]:
+    lines = subprocess.check_output([*runner, "--ignored", "--list"], text=True).splitlines()
     return [line.removeprefix(PREFIX).removesuffix(": test") for line in lines if line.startswith(PREFIX)]
 
 
@@ -34,9 +32,9 @@ def read_record() -> dict[str, str]:
     return dict(line.split() for line in RECORD.read_text().splitlines())
 
 
-def run(test: str) -> str:
+def run(runner: list[str], test: str) -> str:
     """Runs a test with its output shown, and returns `passed`, `FAILED` or `SKIPPED`."""
-    command = [*CARGO, "--nocapture", "--color", "never", "--exact", PREFIX + test]
+    command = [*runner, "--ignored", "--nocapture", "--color", "never", "--exact", PREFIX + test]
     summary = ""
     with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, text=True, errors="replace") as process:
         for line in process.stdout or ():
@@ -48,14 +46,15 @@ def run(test: str) -> str:
     return "passed" if " 1 passed;" in summary else "SKIPPED"
 
 
-def run_and_record(digests: dict[str, str]) -> bool:
+def run_and_record(runner: list[str], digests: dict[str, str]) -> bool:
     """Returns whether all tests passed. One that failed is due again, even if it passed with the same code before."""
     results = []
     for number, (test, digest) in enumerate(digests.items(), 1):
         print(f"\n=== {number} of {len(digests)}: {test}", flush=True)
         started = time.monotonic()
-        result = run(test)
+        result = run(runner, test)
         results.append((result, time.monotonic() - started, test))
+        print(f"=== {result} after {results[-1][1]:.0f} s", flush=True)
         record = read_record()
         if result == "passed":
             record[test] = digest
@@ -75,18 +74,20 @@ def main(command_line: list[str]) -> int:
     arguments = parser.parse_args(command_line)
     # With this variable no test counts as ignored, so none would be listed.
     os.environ.pop("STARBURST_REAL_NODES", None)
-    tests = slow_tests()
-    if unknown := [name for name in arguments.names if not any(name in test for test in tests)]:
-        parser.error(f"no slow test matches {', '.join(unknown)}; `.ci/slow --all --list` prints their names")
-    sources, record = Sources(ROOT), read_record()
-    named = {test: sources.digest(test) for name in arguments.names or [""] for test in tests if name in test}
-    chosen = {test: digest for test, digest in named.items() if arguments.all or record.get(test) != digest}
-    if len(chosen) < len(named):
-        print(f"{len(named) - len(chosen)} of {len(named)} tests are not due; --all includes them", file=sys.stderr)
-    if arguments.list:
-        sys.stdout.writelines(f"{test}\n" for test in chosen)
-        return 0
-    return 0 if run_and_record(chosen) else 1
+    with built_copy(ROOT) as runner:
+        tests = slow_tests(runner)
+        if unknown := [name for name in arguments.names if not any(name in test for test in tests)]:
+            parser.error(f"no slow test matches {', '.join(unknown)}; `.ci/slow --all --list` prints their names")
+        sources, record = Sources(ROOT), read_record()
+        named = {test: sources.digest(test) for name in arguments.names or [""] for test in tests if name in test}
+        chosen = {test: digest for test, digest in named.items() if arguments.all or record.get(test) != digest}
+        if len(chosen) < len(named):
+            current = len(named) - len(chosen)
+            print(f"{current} of {len(named)} tests are not due; --all includes them", file=sys.stderr)
+        if arguments.list:
+            sys.stdout.writelines(f"{test}\n" for test in chosen)
+            return 0
+        return 0 if run_and_record(runner, chosen) else 1
 
 
 if __name__ == "__main__":

@@ -31,6 +31,13 @@ SHARED = (
 )
 
 
+def files(root: Path, *pathspecs: str) -> set[Path]:
+    """Returns the files of a checkout that Git does not ignore."""
+    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", *pathspecs]
+    names = subprocess.check_output(command, cwd=root, text=True).split("\0")
+    return {root / name for name in names if (root / name).is_file()}
+
+
 def code(file: Path) -> str:
     """Returns the lines of a file without empty lines, whole-line comments and docstrings."""
     text = file.read_text(encoding="utf-8", errors="backslashreplace")
@@ -52,26 +59,21 @@ class Sources:
 
     def __init__(self, root: Path) -> None:
         self._root = root
-        self._shared = self._digest(self._files(*SHARED))
+        self._shared = self._digest(files(root, *SHARED))
 
     def digest(self, test: str) -> str:
         """Returns the digest of the shared code, the test's module, and the modules which that one uses."""
-        pending, files = [test.partition("::")[0]], set[Path]()
+        pending, paths = [test.partition("::")[0]], set[Path]()
         unused = {file.stem for file in (self._root / SUITE).glob("*.rs")} - {"mod", *pending}
         while pending:
             module = pending.pop()
-            own = self._files(f"{SUITE}/{module}.rs", f"{SUITE}/{module}/")
+            own = files(self._root, f"{SUITE}/{module}.rs", f"{SUITE}/{module}/")
             used = unused & {name for file in own for name in re.findall(r"(\w+)::", code(file))}
-            files |= own
+            paths |= own
             unused -= used
             pending += used
-        return hashlib.sha256((self._shared + self._digest(files)).encode()).hexdigest()[:16]
+        return hashlib.sha256((self._shared + self._digest(paths)).encode()).hexdigest()[:16]
 
-    def _files(self, *pathspecs: str) -> set[Path]:
-        command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", *pathspecs]
-        names = subprocess.check_output(command, cwd=self._root, text=True).split("\0")
-        return {self._root / name for name in names if (self._root / name).is_file()}
-
-    def _digest(self, files: set[Path]) -> str:
-        contents = (f"{file.relative_to(self._root)}\0{code(file)}\0" for file in sorted(files))
+    def _digest(self, paths: set[Path]) -> str:
+        contents = (f"{file.relative_to(self._root)}\0{code(file)}\0" for file in sorted(paths))
         return hashlib.sha256("".join(contents).encode()).hexdigest()

@@ -2,6 +2,7 @@
 
 import contextlib
 import io
+import json
 import subprocess
 import tempfile
 import unittest
@@ -9,6 +10,7 @@ from pathlib import Path
 from unittest import mock
 
 import slow_tests
+from built_copy import built_copy
 from sources import SUITE
 
 TESTS = ["catalogs::change", "upgrade::from_4"]
@@ -29,7 +31,7 @@ class SlowTests(unittest.TestCase):
         subprocess.run(["git", "init", "--quiet", self.root], check=True)
         for name, text in FILES.items():
             self.write(name, text)
-        patches = {"ROOT": self.root, "RECORD": self.root / "passed.txt", "slow_tests": lambda: TESTS}
+        patches = {"ROOT": self.root, "RECORD": self.root / "passed.txt", "slow_tests": lambda _: TESTS}
         self.enterContext(mock.patch.multiple(slow_tests, **patches))
         self.enterContext(contextlib.redirect_stderr(io.StringIO()))
 
@@ -37,9 +39,10 @@ class SlowTests(unittest.TestCase):
         (self.root / name).parent.mkdir(parents=True, exist_ok=True)
         (self.root / name).write_text(text)
 
-    def main(self, *arguments, cargo="echo 'test result: ok. 1 passed;'"):
+    def main(self, *arguments, runner="echo 'test result: ok. 1 passed;'"):
         output = io.StringIO()
-        with mock.patch("slow_tests.CARGO", ["sh", "-c", cargo]), contextlib.redirect_stdout(output):
+        copy = contextlib.nullcontext(["sh", "-c", runner])
+        with mock.patch("slow_tests.built_copy", return_value=copy), contextlib.redirect_stdout(output):
             return slow_tests.main(list(arguments)), output.getvalue().split()
 
     def due(self):
@@ -60,12 +63,24 @@ class SlowTests(unittest.TestCase):
             self.assertEqual(self.due(), due, name)
 
     def test_a_skipped_or_failed_test_fails_the_run_and_stays_due(self):
-        self.assertEqual(self.main(cargo="echo 'test result: ok. 0 passed; 1 ignored'")[0], 1)
+        self.assertEqual(self.main(runner="echo 'test result: ok. 0 passed; 1 ignored'")[0], 1)
         self.assertEqual(self.due(), TESTS)
         self.main()
-        self.assertEqual(self.main("--all", "upgrade", cargo="exit 101")[0], 1)
+        self.assertEqual(self.main("--all", "upgrade", runner="exit 101")[0], 1)
         self.assertEqual(self.due(), TESTS[1:])
 
     def test_a_name_that_matches_nothing_is_refused(self):
         self.assertRaises(SystemExit, self.main, "upgrade", "catalgos")
         self.assertEqual(self.due(), TESTS)
+
+    def test_edits_and_builds_do_not_change_the_copy(self):
+        name = "target/debug/deps/client_suite-1"
+        self.write(".gitignore", "target\n")
+        self.write(name, f'#!/bin/sh\ncat "$STARBURST_BUILT_COPY/{SUITE}/load.rs"\n')
+        (self.root / name).chmod(0o755)
+        message = json.dumps({"target": {"name": "client_suite"}, "executable": str(self.root / name)})
+        with mock.patch("built_copy.BUILD", ["sh", "-c", f"echo '{message}'"]), built_copy(self.root) as runner:
+            self.write(name, "#!/bin/sh\nexit 1\n")
+            self.write(f"{SUITE}/load.rs", "edited")
+            self.assertEqual(subprocess.check_output(runner, text=True), "fn during() {}\n")
+        self.assertEqual(list((self.root / "target/tmp").iterdir()), [])
