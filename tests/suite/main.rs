@@ -44,6 +44,7 @@ mod scaling;
 mod settings;
 mod spelling;
 mod status_table;
+mod structure;
 mod takeover;
 mod template_delivery;
 mod terraform;

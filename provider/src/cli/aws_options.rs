@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 use std::process::ExitCode;
 
+use async_trait::async_trait;
 use clap::Args;
-use starburst_core::failure::{Client, Failure};
-use starburst_core::ports::{Ports, Silent};
+use starburst_core::failure::{Client, Failure, Message};
+use starburst_core::ports::{Cancellation, Ports, Silent};
 use starburst_core::stack::arn;
 use starburst_core::value::Value;
+use starburst_schema::codes::observe::THROTTLED;
 
-use super::watch::{NeverCancelled, report_failure};
 use crate::aws::Aws;
 use crate::clock::SystemClock;
 use crate::files::ProgramFiles;
@@ -62,5 +63,28 @@ impl AwsOptions {
         let given: BTreeMap<String, Value> =
             settings.into_iter().filter_map(|(name, text)| Some((name.to_owned(), Value::text(text?)))).collect();
         Value::Map(given)
+    }
+}
+
+pub(super) fn report_failure(failure: &Failure, client: Client) -> ExitCode {
+    let mut failure = failure.clone();
+    // The usual hint names settings of the provider, which a command does not have.
+    if failure.code == &THROTTLED {
+        failure.hints = vec![Message::new("run the same command again later")];
+    }
+    eprintln!("{}", failure.render(client));
+    ExitCode::FAILURE
+}
+
+/// A cancellation that never fires. CLI commands are canceled by exiting the process.
+pub(super) struct NeverCancelled;
+
+#[async_trait]
+impl Cancellation for NeverCancelled {
+    fn is_cancelled(&self) -> bool {
+        false
+    }
+    async fn cancelled(&self) {
+        std::future::pending::<()>().await;
     }
 }

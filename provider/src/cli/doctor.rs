@@ -18,8 +18,7 @@ use starburst_core::value::Value;
 use starburst_schema::fields::{alluxio, ec2, network};
 use starburst_schema::format::s3_parts;
 
-use super::aws_options::AwsOptions;
-use super::watch::{NeverCancelled, report_failure};
+use super::aws_options::{AwsOptions, NeverCancelled, report_failure};
 use crate::aws::Aws;
 use crate::aws::dry_run::DryRun;
 use crate::clock::SystemClock;

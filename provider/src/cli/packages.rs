@@ -13,8 +13,7 @@ use starburst_core::failure::Client;
 use starburst_core::template::{SUPERSET_ARCHIVE, packages, prestodb, releases};
 use starburst_schema::format::Format;
 
-use super::aws_options::AwsOptions;
-use super::watch::report_failure;
+use super::aws_options::{AwsOptions, report_failure};
 use crate::system_environment::SystemEnvironment;
 use store::Mirror;
 

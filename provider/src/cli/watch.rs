@@ -5,18 +5,16 @@ use std::convert::Infallible;
 use std::io::{IsTerminal as _, Write as _};
 use std::process::ExitCode;
 
-use async_trait::async_trait;
 use clap::Args;
 use starburst_core::cluster::{self, SizeChange, fields_of_resources, guard};
-use starburst_core::failure::{Client, Failure, Message};
-use starburst_core::ports::{Cancellation, Clock as _, Ports, Progress, ProgressSink};
+use starburst_core::failure::{Client, Failure};
+use starburst_core::ports::{Clock as _, Ports, Progress, ProgressSink};
 use starburst_core::stack::{Followed, Follower, arn};
 use starburst_core::time::Millis;
-use starburst_schema::codes::observe::THROTTLED;
 use starburst_schema::format::{Format, parse_duration};
 use tokio::sync::Notify;
 
-use super::aws_options::AwsOptions;
+use super::aws_options::{AwsOptions, NeverCancelled, report_failure};
 use crate::clock::SystemClock;
 use crate::environment::Environment as _;
 use crate::progress_file::rfc3339;
@@ -166,16 +164,6 @@ async fn follow_operation(
     })
 }
 
-pub(super) fn report_failure(failure: &Failure, client: Client) -> ExitCode {
-    let mut failure = failure.clone();
-    // The usual hint names settings of the provider, which a command does not have.
-    if failure.code == &THROTTLED {
-        failure.hints = vec![Message::new("run the same command again later")];
-    }
-    eprintln!("{}", failure.render(client));
-    ExitCode::FAILURE
-}
-
 pub(super) fn duration(text: &str) -> Result<Millis, String> {
     let days = text.strip_suffix('d').and_then(|days| days.parse::<u16>().ok());
     let seconds = days
@@ -183,19 +171,6 @@ pub(super) fn duration(text: &str) -> Result<Millis, String> {
         .or_else(|| parse_duration(text))
         .ok_or_else(|| format!("must be {}", Format::Duration.describe()))?;
     Ok(Millis::from_seconds(seconds))
-}
-
-/// A cancellation that never fires. CLI commands are canceled by exiting the process.
-pub(super) struct NeverCancelled;
-
-#[async_trait]
-impl Cancellation for NeverCancelled {
-    fn is_cancelled(&self) -> bool {
-        false
-    }
-    async fn cancelled(&self) {
-        std::future::pending::<()>().await;
-    }
 }
 
 /// Prints each line to standard output immediately.

@@ -3,8 +3,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use starburst_core::cluster::inputs::marks;
-use starburst_core::cluster::{Inputs, Requester};
+use starburst_core::cluster::{Inputs, Requester, mark_outputs};
 use starburst_core::failure::{Client, Failure};
 use starburst_core::value::Value;
 use tonic::Status;
@@ -64,7 +63,7 @@ impl Provider {
 
     /// Marks the outputs derived from secrets, so that the engine encrypts them.
     pub(super) fn mark_secrets(&self, outputs: &mut Value) {
-        marks::mark_outputs(outputs, self.run().has_secret_tags);
+        mark_outputs(outputs, self.run().has_secret_tags);
     }
 
     pub(super) fn environment(&self) -> &dyn Environment {

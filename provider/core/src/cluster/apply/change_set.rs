@@ -7,7 +7,7 @@ use starburst_schema::FIELDS;
 use starburst_schema::fields::{alluxio, of_parameter, stack as stack_fields};
 
 use crate::cluster::api::{NoteTopic, Notes, Pending, Plan, Prior};
-use crate::cluster::apply::diagnosis;
+use crate::cluster::inputs::diagnosis;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Failure, Message};
 use crate::path::Path;

@@ -5,12 +5,13 @@ use starburst_schema::fields::ec2::ROLLING_UPDATE_DRAIN_TIMEOUT;
 
 use crate::cluster::api::Applied;
 use crate::cluster::api::state::ClusterState;
-use crate::cluster::apply::interruption::or_warn;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::observe::stack_groups::by_logical_id;
-use crate::cluster::observe::{drift, stack_groups};
+use crate::cluster::inputs::ownership::is_plugin_tag;
+use crate::cluster::interruption::or_warn;
+use crate::cluster::observe::drift;
 use crate::cluster::plan::isolation;
-use crate::cluster::request::ownership::is_plugin_tag;
+use crate::cluster::stack_groups;
+use crate::cluster::stack_groups::by_logical_id;
 use crate::cluster::workers::after_update::{self, SizesToRestore};
 use crate::cluster::workers::owner::Owner;
 use crate::failure::{Failure, Message};

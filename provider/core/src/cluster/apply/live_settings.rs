@@ -9,9 +9,10 @@ use starburst_schema::fields::catalogs::CATALOGS;
 
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::api::{Applied, FailedApply, Pending, Plan};
-use crate::cluster::apply::interruption::interrupted;
+use crate::cluster::inputs::diagnosis::with_path;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::observe::coordinators::{Reports, Topic, catalog_names, is_refusal, with_path};
+use crate::cluster::interruption::interrupted;
+use crate::cluster::observe::coordinators::{Reports, Topic, catalog_names, is_refusal};
 use crate::cluster::observe::drift;
 use crate::cluster::plan::catalogs::are_live;
 use crate::failure::{Failure, FailureKind, Message};

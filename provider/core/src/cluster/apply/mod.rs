@@ -1,12 +1,10 @@
 //! Create, update and delete: runs a plan through the stack engine and builds the outputs.
 
 pub(crate) mod change_set;
-pub(crate) mod diagnosis;
 mod empty_stack;
 pub(crate) mod first_steps;
 mod green_slots;
 mod groups;
-pub(crate) mod interruption;
 mod leftover_versions;
 mod live_settings;
 mod live_size;
@@ -20,7 +18,6 @@ mod undo_log;
 use starburst_schema::DerivedParameter;
 use starburst_schema::fields::{ec2, stack as stack_fields};
 
-use self::interruption::unless_cancelled;
 use self::undo_log::{End, UndoLog};
 use super::api::{Applied, Context, FailedApply, Pending, Plan, Prior, Requester};
 use super::observe::provisioned_product::{self, Action};
@@ -33,11 +30,14 @@ use super::{custom_template, preflight, workers};
 use crate::cluster::api::state::{ClusterState, STATE_KEY};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::generation;
-use crate::cluster::observe::{outputs, shared_endpoints};
+use crate::cluster::inputs::ownership::{OWNER_TAG, owner_tag};
+use crate::cluster::inputs::{diagnosis, uploads};
+use crate::cluster::interruption::unless_cancelled;
+use crate::cluster::observe::shared_endpoints;
+use crate::cluster::outputs;
 use crate::cluster::plan::blue_green;
 use crate::cluster::request::assets::Upload;
 use crate::cluster::request::builder::RequestBuilder;
-use crate::cluster::request::ownership::{OWNER_TAG, owner_tag};
 use crate::cluster::request::{assets, pending, secrets};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::{Ports, Progress, Stack, StackRequest, until_cancelled};
@@ -280,9 +280,9 @@ pub async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> 
     unless_cancelled(ports, retained_groups::before_delete(ports, prior, began + limit)).await?;
     let limit = Millis(limit.0.saturating_sub(waited.0));
     let operation = operation(requester, &prior.inputs, Goal::Delete, Some(prior), None, limit);
-    let prefix = format!("{}/", assets::prefix(&prior.inputs));
+    let prefix = format!("{}/", uploads::prefix(&prior.inputs));
     // Remove the template first: the deletion does not need it, and a run that finds the stack gone skips the cleanup.
-    let bucket = assets::bucket(&prior.inputs).unwrap_or_default();
+    let bucket = uploads::bucket(&prior.inputs).unwrap_or_default();
     let keys =
         if bucket.is_empty() { None } else { until_cancelled(ports, ports.objects.keys(&bucket, &prefix)).await };
     let keys = keys.into_iter().flatten().flatten().filter(|key| assets::is_asset(key, &prefix));

@@ -8,11 +8,11 @@ use starburst_schema::fields::stack::ON_CONFLICT;
 
 use crate::cluster::Inputs;
 use crate::cluster::api::{Plan, Prior};
-use crate::cluster::apply::interruption::{interrupted, or_warn};
 use crate::cluster::inputs::generation;
-use crate::cluster::observe::stack_groups;
-use crate::cluster::plan::node_times::SLOW_HANDOVER;
+use crate::cluster::interruption::{interrupted, or_warn};
+use crate::cluster::node_times::SLOW_HANDOVER;
 use crate::cluster::plan::{blue_green, rolls};
+use crate::cluster::stack_groups;
 use crate::failure::{Advice, Failure, FailureKind, Message};
 use crate::ports::{CallError, CallResult, Group, Ports, Progress, Stack, until_cancelled};
 use crate::stack::diagnosis::call_failure::from_call;

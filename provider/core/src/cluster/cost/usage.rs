@@ -9,7 +9,7 @@ use starburst_schema::{Field, NODE_GROUPS, Role};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::generation;
 use crate::cluster::observe::facts::Facts;
-use crate::cluster::observe::shared_endpoints;
+use crate::cluster::plan::endpoints;
 use crate::cluster::plan::rolls;
 use crate::cluster::request::derive;
 use crate::cluster::workers::owner::Range;
@@ -58,7 +58,7 @@ impl Network {
     pub fn of(inputs: &Inputs, derived: &BTreeMap<String, String>) -> Option<Self> {
         let public = &network::SUBNET_AUTO_ASSIGNS_PUBLIC_IP;
         let of_subnet = || Some(derived.get(public.parameter?.name)? == "yes");
-        let made = shared_endpoints::created_services(Some(derived.get(shared_endpoints::PARAMETER)?));
+        let made = endpoints::created_services(Some(derived.get(endpoints::PARAMETER)?));
         Some(Self {
             endpoints: made.iter().filter(|service| **service != "s3").count() as u64,
             has_public_addresses: inputs.flag(public).or_else(of_subnet)?,

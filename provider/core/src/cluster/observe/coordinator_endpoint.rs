@@ -8,8 +8,8 @@ use starburst_schema::outputs::{
 
 use super::guard;
 use super::lookup::serves;
-use crate::cluster::observe::outputs::stack_output;
-use crate::cluster::observe::stack_groups;
+use crate::cluster::outputs::stack_output;
+use crate::cluster::stack_groups;
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::Ports;
 use crate::stack::diagnosis::call_failure::from_call;

@@ -2,17 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use starburst_schema::DerivedParameter;
 use starburst_schema::fields::catalogs::CATALOGS;
-use starburst_schema::{DerivedParameter, FIELDS};
 
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::inputs::access::has_https;
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::observe::stack_groups;
 use crate::cluster::plan::{access, catalogs};
-use crate::failure::Message;
-use crate::path::Path;
+use crate::cluster::stack_groups;
 use crate::ports::{CallResult, Group, Ports, Stack};
 use crate::stack::token;
 use crate::template::{ACCESS_TAG, CATALOGS_TAG, COORDINATORS, Feature, PRELOAD_TAG, SHORT_DIGEST_LENGTH, WORKERS};
@@ -142,13 +140,4 @@ pub fn split_problems(text: &str, names: &[String]) -> Vec<String> {
 /// Returns whether a catalog problem means that the catalog was rejected, rather than that its server did not respond.
 pub fn is_refusal(problem: &str) -> bool {
     problem.split_once(": ").is_some_and(|(subject, _)| subject.ends_with(" is left out"))
-}
-
-/// Converts a problem to a message, so that a leading input path is rendered in the client's casing.
-pub fn with_path(problem: &str) -> Message {
-    let named = FIELDS.iter().filter_map(|field| Some((field, problem.strip_prefix(field.path)?)));
-    match named.max_by_key(|(field, _)| field.path.len()) {
-        Some((field, rest)) => Message::default().path(&Path::from(*field)).text(rest),
-        None => Message::new(problem),
-    }
 }

@@ -7,7 +7,7 @@ use starburst_schema::fields::network;
 use crate::cluster::custom_template::{Before, CustomTemplate};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::instance_types::architecture_of;
-use crate::cluster::observe::mirror::Mirror;
+use crate::cluster::mirror::Mirror;
 use crate::failure::Violation;
 use crate::ports::{Image, InstanceType, RouteTable, Stack, Subnet, Vpc, VpcEndpoint};
 

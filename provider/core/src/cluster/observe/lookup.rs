@@ -11,8 +11,8 @@ use starburst_schema::{Exposure, FIELDS, OUTPUTS};
 
 use super::read::read;
 use crate::cluster::api::{ReadCluster, Settings};
-use crate::cluster::apply::interruption::unless_cancelled;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::workers::last_change;
 use crate::cluster::workers::owner::Owner;
 use crate::failure::Failure;

@@ -5,22 +5,20 @@ pub(crate) mod coordinators;
 pub(crate) mod drift;
 pub(crate) mod facts;
 pub mod guard;
+pub(crate) mod list_objects;
 pub(crate) mod lookup;
-pub mod mirror;
 pub(crate) mod named_secrets;
 pub(crate) mod newer_image;
-pub(crate) mod outputs;
 pub(crate) mod provisioned_product;
 pub(crate) mod read;
 pub(crate) mod shared_endpoints;
-pub(crate) mod stack_groups;
-pub mod status;
 pub(crate) mod status_notice;
 
 use starburst_schema::{node_groups, outputs as names};
 
-use self::outputs::{Computed, stack_output};
 use crate::cluster::api::state::ClusterState;
+use crate::cluster::outputs::{Computed, stack_output};
+use crate::cluster::stack_groups;
 use crate::ports::{Ports, Stack, until_cancelled};
 use crate::value::Value;
 

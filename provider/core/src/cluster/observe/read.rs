@@ -3,19 +3,19 @@
 use starburst_schema::fields::{alluxio, stack as stack_fields, superset};
 use starburst_schema::{FIELDS, Field, ParameterEncoding, codes};
 
-use super::{drift, guard, newer_image, provisioned_product, status_notice};
+use super::{drift, guard, list_objects, newer_image, provisioned_product, status_notice};
 use crate::cluster::api::state::{ClusterState, STATE_KEY, STATE_VERSION};
 use crate::cluster::api::{Listed, Prior, ReadCluster, Settings};
-use crate::cluster::apply::interruption::unless_cancelled;
 use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::effective::{Inputs, default_of};
+use crate::cluster::inputs::long_lists;
+use crate::cluster::inputs::ownership::{CLUSTER_TAG, is_plugin_tag};
 use crate::cluster::inputs::parameters::{self, NO_ECHO};
 use crate::cluster::inputs::passwords;
+use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::observe::named_secrets;
 use crate::cluster::plan::computed_values::stored_text;
 use crate::cluster::plan::tags;
-use crate::cluster::request::long_lists;
-use crate::cluster::request::ownership::{CLUSTER_TAG, is_plugin_tag};
 use crate::cluster::workers::drift::is_kept_size;
 use crate::cluster::{custom_template, observe};
 use crate::failure::{Failure, FailureKind, Message};
@@ -91,7 +91,7 @@ async fn read_cluster(
         template_notes = custom_template::refreshed(&stack, &summary, &state, &mut inputs);
     }
     let mut inputs = passwords::with_placeholders(&inputs, state.template_version).into_owned();
-    let (with_lists, damaged) = long_lists::resolve(ports, &stack, state.template_version).await?;
+    let (with_lists, damaged) = list_objects::resolve(ports, &stack, state.template_version).await?;
     if let (None, Some(problem)) = (prior, damaged.first()) {
         let hint = Message::new("restore the object, or update the cluster with the program that created it");
         return Err(Failure::new(FailureKind::Invalid, &codes::input::LIST_EDITED, problem.clone()).hint(hint));
@@ -112,7 +112,7 @@ async fn read_cluster(
     let rotated = named_secrets::rotated(ports, &inputs, &mut state).await;
     custom_template::load_shown_outputs(ports, &stack, &mut state).await;
     let computed = observe::computed(ports, &stack, &state).await;
-    let outputs = crate::cluster::observe::outputs::assemble(&inputs, &stack, &computed, &state);
+    let outputs = crate::cluster::outputs::assemble(&inputs, &stack, &computed, &state);
     let mut notes = notes(&stack, &inputs, prior.is_none());
     if let (Some(role), true) = (&stack.role_arn, inputs.is_absent(&stack_fields::ROLE_ARN)) {
         notes.push(Message::of(&stack_fields::ROLE_ARN).text(format!(

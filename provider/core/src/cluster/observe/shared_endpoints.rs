@@ -3,27 +3,24 @@
 
 use starburst_schema::DerivedParameter;
 use starburst_schema::codes::input::{ENDPOINTS_IN_USE, NOT_CHECKED};
-use starburst_schema::fields::{ec2, monitoring, network};
+use starburst_schema::fields::network;
 
 use crate::cluster::api::Prior;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::{access, catalogs, parameters};
+use crate::cluster::inputs::ownership::CLUSTER_TAG;
+use crate::cluster::inputs::parameters;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::read::all_stacks;
 use crate::cluster::plan::computed_values::vpc_of;
-use crate::cluster::request::ownership::CLUSTER_TAG;
-use crate::cluster::workers::owner::Owner;
+use crate::cluster::plan::endpoints::{PARAMETER, created_services, is_called};
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::{CallErrorKind, CallResult, Ports, Progress, Stack, Subnet, VpcEndpoint};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
 use crate::template;
-use crate::template::{ENDPOINT_SERVICES, Feature};
 use crate::time::{Millis, Timestamp};
 
-/// The bundled template's parameter that selects the endpoints to create.
-pub const PARAMETER: &str = DerivedParameter::VpcEndpoints.name();
 /// CloudFormation's tag with the ARN of the stack that owns a resource.
 pub const STACK_TAG: &str = "aws:cloudformation:stack-id";
 /// Time allowed for a client that destroys several clusters at once to start deleting the others.
@@ -31,39 +28,9 @@ const GRACE: Millis = Millis::from_seconds(20);
 /// Interval between polls of the other clusters.
 const POLL_INTERVAL: Millis = Millis::from_seconds(10);
 
-/// Returns the services for which a value of [`PARAMETER`] creates endpoints.
-pub fn created_services(places: Option<&String>) -> Vec<&'static str> {
-    let places = places.into_iter().flat_map(|places| places.split(','));
-    places.zip(ENDPOINT_SERVICES).filter(|(place, _)| *place == "yes").map(|(_, service)| *service).collect()
-}
-
 /// Returns the last part of the name of an endpoint's service.
 pub fn service(endpoint: &VpcEndpoint) -> &str {
     endpoint.service.rsplit('.').next().unwrap_or_default()
-}
-
-/// Returns whether the nodes of these inputs call a service.
-pub fn is_called(inputs: &Inputs, template_version: u32, service: &str) -> bool {
-    let on = |field| inputs.is_on(field);
-    match service {
-        "monitoring" => {
-            on(&monitoring::CLOUD_WATCH_METRICS)
-                || Owner::of(inputs).range().is_some()
-                || access::watches_certificate(inputs)
-                || Feature::FailsClosed.is_in(template_version)
-                    && inputs.is_written(&monitoring::QUERY_LOG_RETENTION_DAYS)
-                    && inputs.is_written(&monitoring::ALARM_TOPIC_ARN)
-        }
-        "glue" => catalogs::nodes_use_glue(inputs),
-        "ssm" | "ssmmessages" => on(&ec2::SESSION_MANAGER),
-        _ => true,
-    }
-}
-
-/// Returns whether the nodes of these inputs call other services in another version of the template.
-#[must_use]
-pub fn differ_by_version(inputs: &Inputs) -> bool {
-    is_called(inputs, 1, "monitoring") != is_called(inputs, template::VERSION, "monitoring")
 }
 
 /// Returns a violation if a change deletes endpoints that other clusters need. `kept` lists the services that remain.

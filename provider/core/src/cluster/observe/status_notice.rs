@@ -4,7 +4,7 @@
 use starburst_schema::fields::stack as stack_fields;
 
 use crate::cluster::api::Prior;
-use crate::cluster::apply::diagnosis;
+use crate::cluster::inputs::diagnosis;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Failure, Message};
 use crate::ports::{CallErrorKind, Ports, Stack};

@@ -11,7 +11,7 @@ use crate::cluster::api::{Plan, Prior, StackTemplate};
 use crate::cluster::inputs::access::{CERTIFICATES, has_grant, has_https};
 use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::generation::{self, BLUE_GREEN};
-use crate::cluster::plan::node_times::{SLOW_HANDOVER, TYPICAL_BOOT, TYPICAL_HANDOVER};
+use crate::cluster::node_times::{SLOW_HANDOVER, TYPICAL_BOOT, TYPICAL_HANDOVER};
 use crate::cluster::plan::notes::counted;
 use crate::cluster::plan::{cache_mode, engine, rolls};
 use crate::cluster::workers::owner::{self, Owner};

@@ -8,8 +8,8 @@ use starburst_schema::{DerivedParameter, Effect, Role};
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::api::{Change, Prior};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::long_lists;
 use crate::cluster::inputs::{catalogs, passwords};
-use crate::cluster::request::long_lists;
 use crate::template::Feature;
 
 /// The parameter that selects Trino's catalog management mode.

@@ -10,7 +10,7 @@ use crate::cluster::api::{Plan, Prior, TemplateChange};
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::engine::{installs_trino, selected};
-use crate::cluster::observe::mirror::Mirror;
+use crate::cluster::mirror::Mirror;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::template::{Capability, Engine, Feature, releases};

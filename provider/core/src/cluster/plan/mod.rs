@@ -10,11 +10,11 @@ mod catalog_names;
 pub(crate) mod catalogs;
 pub(crate) mod computed_values;
 pub(crate) mod diff;
+pub(crate) mod endpoints;
 pub(crate) mod engine;
 mod imported;
 pub(crate) mod isolation;
 mod limits;
-pub(crate) mod node_times;
 pub(crate) mod notes;
 mod pending;
 #[cfg(test)]

@@ -9,10 +9,10 @@ use super::rolling_update::{Group, RollSchedule};
 use super::template_version;
 use crate::cluster::api::{Change, Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::plan::blue_green;
-use crate::cluster::plan::node_times::{
+use crate::cluster::node_times::{
     DECOMMISSION, LONGEST_PAUSE, SHORTEST_DRAIN, SLOW_TERMINATION, TYPICAL_BOOT, TYPICAL_TERMINATION,
 };
+use crate::cluster::plan::blue_green;
 use crate::cluster::workers::batches::{self, Batches};
 use crate::cluster::workers::owner;
 use crate::failure::{Message, Violation};

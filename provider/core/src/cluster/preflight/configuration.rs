@@ -6,13 +6,12 @@ use starburst_schema::codes::input::{COMMITS_UNSAFE, CONFIGURATION_NEEDED, NEEDS
 use starburst_schema::fields::{alluxio, catalogs::CATALOGS, presto};
 
 use super::Case;
-use super::presto_settings::routes_all_catalogs;
 use crate::cluster::inputs::cache::{CacheMode, SWITCH, is_embedded};
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::LocalEntry;
-use crate::template::CACHE_PORT;
+use crate::template::{CACHE_PORT, Capability, Feature};
 
 /// Connectors that read files in S3, and may do so through the cache.
 const FILE_CONNECTORS: &[&str] = &["hive", "hive-hadoop2", "iceberg", "hudi"];
@@ -120,6 +119,12 @@ fn embedded_cache(path: &Path, name: &str, text: &str, found: &mut Violations) {
         let message = Message::new(format!("`{name}` reads S3 directly, so its data is not cached"));
         found.warn_at(&NOT_CACHED, path.clone(), message, instead());
     }
+}
+
+/// Returns whether nodes route the root mount to Alluxio for all catalogs, including those of a folder.
+pub fn routes_all_catalogs(case: &Case<'_>) -> bool {
+    let has_one_endpoint = case.engine.is_some_and(|engine| !engine.supports(Capability::NativeS3));
+    has_one_endpoint && case.plan.template.supports(Feature::Presto) && !is_embedded(case.inputs)
 }
 
 /// Returns keys and values of a property file.

@@ -6,7 +6,7 @@ use starburst_schema::codes::input::{FOREIGN_LAUNCH_VERSION, NOT_CHECKED};
 use starburst_schema::fields::stack;
 
 use crate::cluster::api::{Plan, Prior};
-use crate::cluster::observe::stack_groups::at_generation;
+use crate::cluster::stack_groups::at_generation;
 use crate::cluster::validate::Violations;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;

@@ -57,14 +57,15 @@ use super::inputs::access::{CERTIFICATES, CONTROLS, LOGINS};
 use super::inputs::marks;
 use super::observe::guard;
 use super::observe::provisioned_product::{self, Action};
-use super::plan::engine;
+use super::plan::{endpoints, engine};
 use super::request::{assets, derive, pending};
 use super::validate::{Violations, is_local};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::ownership::{OWNER_TAG, owner_tag};
+use crate::cluster::inputs::uploads;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::shared_endpoints;
 use crate::cluster::request::inline_policies::predicted_stack;
-use crate::cluster::request::ownership::{OWNER_TAG, owner_tag};
 use crate::failure::{Advice, Failure, Message, Severity, Violation};
 use crate::path::Path;
 use crate::ports::Stack;
@@ -115,7 +116,7 @@ impl Case<'_> {
 
     /// Returns the derived parameters. Local files get placeholder names of the right length, which suffices here.
     fn derived(&self, inputs: &Inputs) -> BTreeMap<String, String> {
-        let (bucket, prefix) = (assets::bucket(inputs).unwrap_or_default(), assets::prefix(inputs));
+        let (bucket, prefix) = (uploads::bucket(inputs).unwrap_or_default(), uploads::prefix(inputs));
         let files = FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder));
         let local = files.filter(|field| is_local(inputs.written(field)));
         let uploaded =
@@ -153,7 +154,7 @@ pub async fn preflight(
     let is_custom = plan.template.is_custom();
     // Switching from a custom template to the bundled one needs the same reads as a new cluster.
     let scope = Scope { name: prior.is_none(), ..Scope::of(plan, prior.is_none() || plan.template.leaves_custom()) };
-    let has_other_endpoints = plan.template.other_version().is_some() && shared_endpoints::differ_by_version(inputs);
+    let has_other_endpoints = plan.template.other_version().is_some() && endpoints::differ_by_version(inputs);
     let scope = Scope {
         network: scope.network || has_other_endpoints,
         types: scope.types || preload::is_due(inputs, plan),
@@ -235,7 +236,7 @@ pub async fn preflight(
     if let Some(prior) =
         prior.filter(|_| scope.network && !is_custom && plan.replace.is_empty() && !inputs.has_unknown())
     {
-        let kept = shared_endpoints::created_services(case.derived(inputs).get(shared_endpoints::PARAMETER));
+        let kept = endpoints::created_services(case.derived(inputs).get(endpoints::PARAMETER));
         shared_endpoints::of_change(ports, prior, &kept).await?.into_iter().for_each(|violation| found.push(violation));
     }
     let (errors, warnings): (Vec<_>, Vec<_>) = marks::hidden(inputs, found.into_sorted())

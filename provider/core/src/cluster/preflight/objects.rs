@@ -12,7 +12,7 @@ use crate::cluster::api::Plan;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::engine::prestodb_release;
 use crate::cluster::inputs::parameters::scalar;
-use crate::cluster::observe::mirror::{Mirror, SUMS};
+use crate::cluster::mirror::{Mirror, SUMS};
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::ports::Ports;

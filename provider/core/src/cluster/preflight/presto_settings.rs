@@ -5,15 +5,14 @@ use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::presto;
 
 use super::Case;
-use super::configuration::properties;
+use super::configuration::{properties, routes_all_catalogs};
 use crate::cluster::inputs::access::has_login;
-use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::LocalEntry;
-use crate::template::{Capability, Feature};
+use crate::template::Feature;
 
 /// Prefixes of properties that only Trino has, and what to do instead.
 const OF_TRINO: [(&str, &str); 5] = [
@@ -43,12 +42,6 @@ const OWN_ACCESS: [&str; 6] = [
 ];
 /// PrestoDB reads only one of each, and passwords need both.
 const LOGIN_FILES: [&str; 2] = ["etc/password-authenticator.properties", "etc/access-control.properties"];
-
-/// Returns whether nodes route the root mount to Alluxio for all catalogs, including those of a folder.
-pub fn routes_all_catalogs(case: &Case<'_>) -> bool {
-    let has_one_endpoint = case.engine.is_some_and(|engine| !engine.supports(Capability::NativeS3));
-    has_one_endpoint && case.plan.template.supports(Feature::Presto) && !is_embedded(case.inputs)
-}
 
 /// Applies the rules to the files of a configuration folder.
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {

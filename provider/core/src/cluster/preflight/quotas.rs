@@ -9,7 +9,8 @@ use starburst_schema::{DerivedParameter, MAX_PARAMETER_BYTES};
 
 use super::Case;
 use super::reads::Bucket;
-use crate::cluster::request::{assets, long_lists, managed_policies};
+use crate::cluster::inputs::{long_lists, uploads};
+use crate::cluster::request::{assets, managed_policies};
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
@@ -70,7 +71,7 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
 }
 
 fn lacks_bucket(case: &Case<'_>) -> bool {
-    let Some(bucket) = assets::bucket(case.inputs) else {
+    let Some(bucket) = uploads::bucket(case.inputs) else {
         return [&stack::ASSET_BUCKET, &alluxio::S3_ROOT_MOUNT]
             .iter()
             .all(|field| !case.inputs.written(field).is_unknown());

@@ -9,6 +9,7 @@ use crate::cluster::custom_template::{CustomTemplate, Source, url_of};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::local_files::{local_entries, unreadable};
 use crate::cluster::inputs::parameters::Uploaded;
+use crate::cluster::inputs::uploads::{bucket, content_digest, prefix};
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::request;
 use crate::failure::{Failure, Message, Violation};
@@ -35,12 +36,6 @@ pub enum Upload {
     Template,
     /// Upload nothing, as in a normal preview.
     No,
-}
-
-/// Returns the key prefix of a cluster's assets.
-#[must_use]
-pub fn prefix(inputs: &Inputs) -> String {
-    format!("starburst/{}", inputs.stack_name().unwrap_or_default())
 }
 
 /// The inputs and uploads of the last run.
@@ -105,13 +100,6 @@ pub async fn places(
 async fn store(ports: Ports<'_>, bucket: &str, key: &str, content: Vec<u8>) -> Result<(), Failure> {
     let there = ports.objects.exists(bucket, key).await.map_err(|error| from_call(&error))?;
     if there { Ok(()) } else { ports.objects.put(bucket, key, content).await.map_err(|error| from_call(&error)) }
-}
-
-/// Returns the content digest used in a key. Nodes recompute it in `system/downloads.py`.
-pub fn content_digest(content: &[u8]) -> String {
-    let mut digest = crate::stack::token::digest(&[content]);
-    digest.truncate(UPLOAD_DIGEST_LENGTH);
-    digest
 }
 
 /// Returns whether the plugin wrote this object, based on the digest at the end of its name. Table data may be stored
@@ -220,14 +208,6 @@ async fn hosted(
         store(ports, bucket, key, text.clone().into_bytes()).await?;
     }
     Ok(TemplateSource::Hosted { url: url_of(ports, bucket, &ports.identity.region(), key), text })
-}
-
-/// Returns the bucket for the plugin's own uploads: the asset bucket, or else the root mount's bucket if it is on AWS.
-pub fn bucket(inputs: &Inputs) -> Option<String> {
-    let given = inputs.text(&fields::stack::ASSET_BUCKET);
-    let is_elsewhere = inputs.text(&fields::s3::ENDPOINT).is_some();
-    let mount = inputs.text(&fields::alluxio::S3_ROOT_MOUNT).filter(|_| !is_elsewhere);
-    given.or_else(|| mount?.strip_prefix("s3://")?.split('/').next().map(str::to_owned)).filter(|name| !name.is_empty())
 }
 
 async fn pack(ports: Ports<'_>, field: &Field, value: &Value, prefix: &str) -> Result<Option<Packed>, Failure> {

@@ -8,12 +8,14 @@ use starburst_schema::outputs::COORDINATOR_ADDRESS;
 
 use super::derive::DeriveContext;
 use super::inline_policies::predicted_stack;
-use super::{long_lists, managed_policies, pending, secrets};
+use super::{list_objects, managed_policies, pending, secrets};
 use crate::cluster::api::state::{ClusterState, STATE_VERSION};
 use crate::cluster::api::{Context, Plan, Prior, Settings};
 use crate::cluster::custom_template::CustomTemplate;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::long_lists;
 use crate::cluster::inputs::parameters::{self, Uploaded};
+use crate::cluster::inputs::uploads;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::named_secrets;
 use crate::cluster::plan::{tags, template_version};
@@ -98,7 +100,7 @@ impl RequestBuilder<'_> {
                 client_rules(version, &predicted_stack(inputs, state.derived.clone(), &partition, &region).parameters);
             additions.policies = managed_policies::documents(inputs, &state.derived, version, &region);
             if upload == Upload::Yes {
-                long_lists::upload(ports, long_lists::of(inputs, version), &state.derived).await?;
+                list_objects::upload(ports, long_lists::of(inputs, version), &state.derived).await?;
             }
         }
         assets::host_bundled(ports, inputs, &mut request, version, additions, whole, upload).await?;
@@ -202,7 +204,7 @@ async fn prepare(
     let prior = prior.map(|prior| &prior.inputs);
     let bucket = inputs.text(&stack_fields::ASSET_BUCKET);
     let before = prior.map(|inputs| assets::Before { inputs, uploaded: &state.uploaded });
-    let places = (bucket.as_deref(), assets::prefix(inputs));
+    let places = (bucket.as_deref(), uploads::prefix(inputs));
     let uploaded = assets::places(ports, inputs, before, (places.0, &places.1), upload).await?;
     if upload == Upload::Yes {
         state.secret_versions = named_secrets::versions(ports, inputs, prior, &state.secret_versions).await;

@@ -8,14 +8,15 @@ use starburst_schema::fields::{
 };
 use starburst_schema::{DERIVED, Derived, DerivedParameter as Parameter, FIELDS, Field, Role, padded_list};
 
-use super::{long_lists, managed_policies};
+use super::{list_objects, managed_policies};
 use crate::cluster::api::{Pending, Plan, Prior};
 use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::engine::installs_trino;
+use crate::cluster::inputs::long_lists;
 use crate::cluster::inputs::parameters::{Uploaded, canonical_network, encode, plain_json};
 use crate::cluster::inputs::{access, catalog_permissions, catalogs, generation, passwords, web_ports};
 use crate::cluster::observe::facts::Facts;
-use crate::cluster::observe::shared_endpoints::{self, is_called};
+use crate::cluster::plan::endpoints::{self, is_called};
 use crate::cluster::plan::{self, engine, isolation, rolls};
 use crate::cluster::request::next_generation;
 use crate::cluster::workers::schedule;
@@ -114,7 +115,7 @@ pub fn derive(from: &DeriveContext<'_>) -> BTreeMap<String, String> {
     from.fill_in_image(&ec2::IMAGE_ID, &ec2::COORDINATOR_INSTANCE_TYPE, &mut all);
     from.fill_in_image(&ec2::WORKER_IMAGE_ID, &ec2::WORKER_INSTANCE_TYPE, &mut all);
     if from.plan.template.supports(Feature::LongLists) {
-        long_lists::allow_reads(
+        list_objects::allow_reads(
             &long_lists::of(from.inputs, from.plan.template.next_version()),
             from.partition,
             &mut all,
@@ -250,7 +251,7 @@ impl<'a> DeriveContext<'a> {
             Parameter::CoordinatorsMinInService => coordinators.in_service.to_string(),
             Parameter::CoordinatorsPause => {
                 let both = rolls::boot_timeout(inputs).seconds() + rolls::drain_timeout(inputs).seconds();
-                format!("PT{}S", both.min(crate::cluster::plan::node_times::LONGEST_PAUSE.seconds()))
+                format!("PT{}S", both.min(crate::cluster::node_times::LONGEST_PAUSE.seconds()))
             }
             Parameter::NodeGeneration => self.generation.to_string(),
             Parameter::ActiveSlots => generation::slots(self.generation).to_owned(),
@@ -329,7 +330,7 @@ impl<'a> DeriveContext<'a> {
         let was_managed = self.stored.get(managed_policies::LAYOUT).is_some_and(|layout| !layout.is_empty());
         let of_catalogs = of_catalogs || was_managed && parameter == Parameter::CoordinatorReads;
         let template = &self.plan.template;
-        let of_endpoints = parameter == Parameter::VpcEndpoints && shared_endpoints::differ_by_version(self.inputs);
+        let of_endpoints = parameter == Parameter::VpcEndpoints && endpoints::differ_by_version(self.inputs);
         (of_catalogs || of_endpoints || matches!(parameter, Parameter::PasswordsRevision | Parameter::AlluxioWebPorts))
             && template.before.is_some_and(|before| before != template.after)
     }

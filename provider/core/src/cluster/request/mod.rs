@@ -6,10 +6,9 @@ pub(super) mod derive;
 #[cfg(test)]
 mod derive_tests;
 pub(super) mod inline_policies;
-pub(super) mod long_lists;
+mod list_objects;
 pub(super) mod managed_policies;
 pub(super) mod next_generation;
-pub(crate) mod ownership;
 pub(super) mod pending;
 pub(super) mod secrets;
 
@@ -19,13 +18,13 @@ use starburst_schema::codes::input::TEMPLATE_TOO_LARGE;
 use starburst_schema::fields::{self, stack as stack_fields};
 use starburst_schema::{Effect, FIELDS};
 
-use self::ownership::{CLUSTER_TAG, OWNER_TAG, owner_tag};
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::api::{Requester, Settings};
 use crate::cluster::custom_template::CustomTemplate;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::ownership::{CLUSTER_TAG, OWNER_TAG, owner_tag};
 use crate::cluster::inputs::parameters::{self, Uploaded, plain_json};
-use crate::cluster::inputs::{marks, passwords};
+use crate::cluster::inputs::{long_lists, marks, passwords};
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::{OnFailure, ParameterValue, RollbackTrigger, StackRequest, TemplateSource};

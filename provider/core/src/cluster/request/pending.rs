@@ -12,7 +12,7 @@ use starburst_schema::node_groups;
 
 use crate::cluster::api::{Applied, Requester};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::request::ownership::{OWNER_TAG, owner_tag};
+use crate::cluster::inputs::ownership::{OWNER_TAG, owner_tag};
 use crate::cluster::request::{self, ALLOW_ALL};
 use crate::failure::{Advice, Failure, FailureKind, Message};
 use crate::ports::{CallErrorKind, Ports, Progress, Stack, until_cancelled};

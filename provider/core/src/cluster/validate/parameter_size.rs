@@ -5,8 +5,8 @@ use starburst_schema::codes::input::TOO_LONG;
 use starburst_schema::{FIELDS, Field, MAX_PARAMETER_BYTES, Parameter, ParameterEncoding};
 
 use super::{Rule, View, Violations};
+use crate::cluster::inputs::long_lists;
 use crate::cluster::inputs::parameters;
-use crate::cluster::request::long_lists;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::template::MAX_LIST_BYTES;

@@ -7,7 +7,7 @@ use starburst_schema::fields::ec2;
 use starburst_schema::format::{BatchSize, parse_batch_size};
 
 use super::{Rule, View, Violations};
-use crate::cluster::plan::node_times::{DECOMMISSION, LONGEST_PAUSE, SHORTEST_DRAIN, TYPICAL_BOOT};
+use crate::cluster::node_times::{DECOMMISSION, LONGEST_PAUSE, SHORTEST_DRAIN, TYPICAL_BOOT};
 use crate::failure::Message;
 use crate::template;
 use crate::time::Millis;

@@ -8,7 +8,7 @@ use super::owner::{self, Owner};
 use super::{batches, schedule};
 use crate::cluster::api::{Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::observe::stack_groups;
+use crate::cluster::stack_groups;
 use crate::failure::Failure;
 use crate::ports::{Group, ParameterValue, Ports, Sizes, Stack, StackRequest};
 use crate::stack::diagnosis::call_failure::from_call;

@@ -6,9 +6,10 @@ use starburst_schema::DerivedParameter;
 use starburst_schema::fields::access::{GRANTS, GROUPS, PASSWORDS};
 
 use crate::cluster::api::state::ClusterState;
+use crate::cluster::inputs::diagnosis::with_path;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters;
-use crate::cluster::observe::coordinators::{Reports, Topic, is_refusal, with_path};
+use crate::cluster::observe::coordinators::{Reports, Topic, is_refusal};
 use crate::cluster::plan::catalogs::are_live;
 use crate::failure::Message;
 use crate::ports::{CallResult, Group, Ports, Stack};

@@ -27,7 +27,7 @@ use self::fields::{Difference, field_and_value, put_tag};
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::custom_template;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::observe::stack_groups;
+use crate::cluster::stack_groups;
 use crate::failure::{Failure, Message};
 use crate::path::Path;
 use crate::ports::{CallErrorKind, Group, Ports, Stack};

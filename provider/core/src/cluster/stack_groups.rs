@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use starburst_schema::outputs::WORKER_AUTO_SCALING_GROUP_NAME;
 
 use crate::cluster::inputs::generation;
-use crate::cluster::observe::outputs::stack_output;
+use crate::cluster::outputs::stack_output;
 use crate::failure::Failure;
 use crate::ports::{CallErrorKind, CallResult, Group, Ports, Stack};
 use crate::stack::diagnosis::call_failure::from_call;

@@ -10,15 +10,16 @@ use starburst_schema::node_groups::{NODE_GROUPS, WORKERS};
 use starburst_schema::outputs::WORKER_AUTO_SCALING_GROUP_NAME;
 use starburst_schema::permissions::CLUSTER_TAG;
 
-use super::coordinators::{catalog_names, split_problems};
-pub use super::outputs::stack_output;
-use super::read::all_stacks;
-use super::{guard, stack_groups};
 use crate::cluster::apply::preload::Report;
 use crate::cluster::cost;
 use crate::cluster::inputs::engine::{installs_trino, selected};
 use crate::cluster::inputs::parameters::inputs_of;
-use crate::cluster::request::long_lists;
+use crate::cluster::observe::coordinators::{catalog_names, split_problems};
+use crate::cluster::observe::guard;
+use crate::cluster::observe::list_objects;
+use crate::cluster::observe::read::all_stacks;
+pub use crate::cluster::outputs::stack_output;
+use crate::cluster::stack_groups;
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::{Group, GroupInstance, Instance, Ports, Price, Product, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
@@ -147,7 +148,7 @@ pub async fn of(ports: Ports<'_>, stack: &Stack) -> Result<Status, Failure> {
     let reports = |key| tags(key).filter_map(|tag| Some(tag.split_once(": ")?.1));
     let has_marks = reports(CATALOGS_TAG).any(|text| text.contains('#'));
     let inputs =
-        if has_marks { inputs_of(&long_lists::resolve(ports, stack, VERSION).await?.0) } else { inputs_of(stack) };
+        if has_marks { inputs_of(&list_objects::resolve(ports, stack, VERSION).await?.0) } else { inputs_of(stack) };
     let preload = reports(PRELOAD_TAG).find_map(Report::parse).filter(|_| inputs.is_written(&alluxio::PRELOAD));
     let mut problems: BTreeSet<String> = reports(ACCESS_TAG)
         .chain(reports(CATALOGS_TAG))

@@ -5,9 +5,19 @@ use starburst_schema::node_groups::InstanceType;
 use starburst_schema::{FIELDS, NODE_GROUPS, Role};
 
 use crate::cluster::inputs::effective::Inputs;
+use crate::failure::Message;
 use crate::path::Path;
 use crate::stack::{Fields, Topic};
 use crate::template;
+
+/// Converts a problem to a message, so that a leading input path is rendered in the client's casing.
+pub fn with_path(problem: &str) -> Message {
+    let named = FIELDS.iter().filter_map(|field| Some((field, problem.strip_prefix(field.path)?)));
+    match named.max_by_key(|(field, _)| field.path.len()) {
+        Some((field, rest)) => Message::default().path(&Path::from(*field)).text(rest),
+        None => Message::new(problem),
+    }
+}
 
 /// Returns [`fields_of_resources`] plus the parameters set for a custom template, which are matched by value.
 #[must_use]

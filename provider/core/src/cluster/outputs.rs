@@ -2,12 +2,16 @@
 
 use std::collections::BTreeMap;
 
+use starburst_schema::fields::stack::TAGS;
 use starburst_schema::{OUTPUTS, Output, OutputKind};
 
 use crate::cluster::api::Plan;
 use crate::cluster::api::state::{ClusterState, STATE_KEY};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::marks::{MIN_SECRET_LENGTH, secret_leaves, walk};
+use crate::path::Path;
 use crate::ports::Stack;
+use crate::template::launch_tags;
 use crate::value::Value;
 
 /// Outputs that the plugin computes rather than reads from the stack's outputs, by name.
@@ -72,4 +76,33 @@ fn is_secret(output: &Output) -> bool {
 
 fn wrap(value: Value) -> Value {
     if value.is_null() { value } else { value.secret() }
+}
+
+/// Marks outputs that contain a secret input as secret. The private state is derived from all inputs and the default
+/// tags, so it is secret if any of them is.
+pub fn mark_outputs(outputs: &mut Value, secret_default_tags: bool) {
+    let secrets = secret_leaves(outputs);
+    let contains_secret =
+        |text: &str| secrets.iter().any(|leaf| leaf.text.len() >= MIN_SECRET_LENGTH && text.contains(&leaf.text));
+    for name in OUTPUTS.iter().map(|output| output.name).chain([STATE_KEY]) {
+        let path = Path::root().key(name);
+        let value = outputs.at(&path);
+        let mut is_secret =
+            name == STATE_KEY && (secret_default_tags || !secrets.is_empty() || has_former_tags(outputs));
+        walk(value, &path, &mut |_, text| is_secret |= contains_secret(&text));
+        if is_secret && !value.is_null() {
+            outputs.put(&path, value.clone().secret());
+        }
+    }
+}
+
+/// Returns whether the private state contains a launch tag that the program no longer sets. It may have been secret.
+fn has_former_tags(outputs: &Value) -> bool {
+    let private_state = ClusterState::read(outputs).unwrap_or_default();
+    let is_present = |(key, value): (String, String)| {
+        let own = outputs.at(&Path::from(&TAGS).key(&key)).as_text();
+        own.or_else(|| Some(private_state.default_tags.as_ref()?.get(&key)?)) == Some(&value)
+    };
+    let at_launch = private_state.derived.iter().filter(|(name, _)| launch_tags::role_of(name).is_some());
+    !at_launch.flat_map(|(_, text)| launch_tags::decode(text)).all(is_present)
 }

@@ -1,0 +1,42 @@
+//! The services that nodes call, and those for which a stack has VPC endpoints.
+
+use starburst_schema::DerivedParameter;
+use starburst_schema::fields::{ec2, monitoring};
+
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::{access, catalogs};
+use crate::cluster::workers::owner::Owner;
+use crate::template::{self, ENDPOINT_SERVICES, Feature};
+
+/// The bundled template's parameter that selects the endpoints to create.
+pub const PARAMETER: &str = DerivedParameter::VpcEndpoints.name();
+
+/// Returns the services for which a value of [`PARAMETER`] creates endpoints.
+pub fn created_services(places: Option<&String>) -> Vec<&'static str> {
+    let places = places.into_iter().flat_map(|places| places.split(','));
+    places.zip(ENDPOINT_SERVICES).filter(|(place, _)| *place == "yes").map(|(_, service)| *service).collect()
+}
+
+/// Returns whether the nodes of these inputs call a service.
+pub fn is_called(inputs: &Inputs, template_version: u32, service: &str) -> bool {
+    let on = |field| inputs.is_on(field);
+    match service {
+        "monitoring" => {
+            on(&monitoring::CLOUD_WATCH_METRICS)
+                || Owner::of(inputs).range().is_some()
+                || access::watches_certificate(inputs)
+                || Feature::FailsClosed.is_in(template_version)
+                    && inputs.is_written(&monitoring::QUERY_LOG_RETENTION_DAYS)
+                    && inputs.is_written(&monitoring::ALARM_TOPIC_ARN)
+        }
+        "glue" => catalogs::nodes_use_glue(inputs),
+        "ssm" | "ssmmessages" => on(&ec2::SESSION_MANAGER),
+        _ => true,
+    }
+}
+
+/// Returns whether the nodes of these inputs call other services in another version of the template.
+#[must_use]
+pub fn differ_by_version(inputs: &Inputs) -> bool {
+    is_called(inputs, 1, "monitoring") != is_called(inputs, template::VERSION, "monitoring")
+}
