@@ -16,6 +16,7 @@ start
 The sandbox <sandbox>
 Alternatives <alternatives>
 Updating <updating>
+Replacing <replacing>
 Scaling <scaling>
 Drift <drift>
 Recovery <recovery>

@@ -187,7 +187,7 @@ async fn a_plan_shows_it_and_its_apply_executes_it(score: &mut Score) -> Result<
     let planned = bench.plan(&hcl(5, "joint-plan")).await?;
     score.previews += 1;
     let told = planned.diagnostics.iter().map(Diagnostic::text).collect::<Vec<_>>().join("\n");
-    ensure!(planned.diagnostics.iter().any(|told| told.summary == "What CloudFormation will do"), "{told}");
+    ensure!(planned.diagnostics.iter().any(|told| told.summary.starts_with("What CloudFormation will do")), "{told}");
     ensure!(told.contains("Workers (AWS::AutoScaling::AutoScalingGroup) changes in place"), "{told}");
     ensure!(told.contains("ec2.worker_count"), "the input behind it is named: {told}");
     let made = accepted(&bench.model);

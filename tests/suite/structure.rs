@@ -5,12 +5,13 @@ use real_clients::place;
 use regex::Regex;
 
 /// A module may use only those before it.
-const ORDER: [&str; 18] = [
+const ORDER: [&str; 19] = [
     "interruption",
     "mirror",
     "node_times",
     "inputs",
     "api",
+    "account",
     "outputs",
     "stack_groups",
     "workers",

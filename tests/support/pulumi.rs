@@ -35,6 +35,8 @@ pub struct Bench {
     provider: Provider,
     world: Arc<dyn Environment>,
     args: Json,
+    /// The address of the engine that gets the log, from the next restart.
+    pub engine: Option<String>,
     _server: fake::Server,
 }
 
@@ -90,15 +92,20 @@ impl Bench {
             args[key] = value.clone();
         }
         let provider = Provider::new(world.clone(), None);
-        let mut bench = Self { model, provider, world, args, _server: server };
+        let mut bench = Self { model, provider, world, args, engine: None, _server: server };
         bench.restart().await?;
         Ok(bench)
     }
 
     /// Creates and configures a new provider, as if its process had restarted.
     pub async fn restart(&mut self) -> Result<()> {
-        self.provider = Provider::new(self.world.clone(), None);
+        self.provider = Provider::new(self.world.clone(), self.engine.as_deref());
         self.configure().await.map_err(|status| anyhow!("{status}"))
+    }
+
+    /// Replaces the provider settings, effective from the next restart.
+    pub fn reconfigure(&mut self, settings: Json) {
+        self.args = settings;
     }
 
     /// The first call of each run of the engine.

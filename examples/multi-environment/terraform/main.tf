@@ -1,7 +1,7 @@
 # All differences between the environments are variables. This file is shared by all.
 
 terraform {
-  required_version = ">= 1.0"
+  required_version = ">= 1.4"
 
   required_providers {
     starburst = {
@@ -35,12 +35,22 @@ resource "starburst_presto_alluxio_cluster" "analytics" {
     s3_root_mount = var.s3_root_mount
   }
 
-  # AWS refuses to delete a protected stack. prevent_destroy takes no variable, so it cannot be used here.
+  # AWS refuses to delete a protected stack.
   stack = {
     name                   = "analytics-${var.environment}-hcl"
     owner                  = "analytics/${var.environment}"
     termination_protection = var.protected
     prevent_replacement    = var.protected
+  }
+}
+
+# prevent_destroy takes no variable, so it is on a resource that is replaced and destroyed with the cluster.
+resource "terraform_data" "protection" {
+  count            = var.protected ? 1 : 0
+  triggers_replace = starburst_presto_alluxio_cluster.analytics.id
+
+  lifecycle {
+    prevent_destroy = true
   }
 }
 

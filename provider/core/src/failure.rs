@@ -32,6 +32,8 @@ pub enum Advice {
     Refresh,
     /// Apply the program.
     Apply,
+    /// Apply only the resources that an unknown value comes from.
+    ApplyDependencies,
     /// Remove the resource from the state without touching AWS.
     Forget,
     /// Import an existing stack.
@@ -184,6 +186,10 @@ impl Advice {
             (Self::Refresh, Client::Terraform) => "`terraform apply -refresh-only`".into(),
             (Self::Apply | Self::Untaint, Client::Pulumi) => "`pulumi up`".into(),
             (Self::Apply, Client::Terraform) => "`terraform apply`".into(),
+            (Self::ApplyDependencies, Client::Pulumi) => "first apply its source with `pulumi up --target URN`".into(),
+            (Self::ApplyDependencies, Client::Terraform) => {
+                "first apply its source with `terraform apply -target=ADDRESS`".into()
+            }
             (Self::Forget, Client::Pulumi) => "`pulumi state delete URN`".into(),
             (Self::Forget, Client::Terraform) => "`terraform state rm ADDRESS`".into(),
             (Self::Import(id), Client::Pulumi) => {

@@ -104,8 +104,11 @@ fn describe(cluster: &status::Status) -> String {
         ("cost", cost),
     ];
     let problems = cluster.problems.iter().map(|problem| ("problem", Some(problem.clone())));
+    let images =
+        cluster.image_age_seconds.iter().map(|(id, seconds)| ("image", Some(format!("{id}, {} old", age(*seconds)))));
     let lines = facts
         .into_iter()
+        .chain(images)
         .chain(problems)
         .filter_map(|(label, text)| Some(format!("\n{label:<12} {}", printable(&text?))));
     format!("{nodes}\n{}", lines.collect::<String>())

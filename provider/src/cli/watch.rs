@@ -6,7 +6,7 @@ use std::io::{IsTerminal as _, Write as _};
 use std::process::ExitCode;
 
 use clap::Args;
-use starburst_core::cluster::{self, SizeChange, fields_of_resources, guard};
+use starburst_core::cluster::{self, SizeChange, account, fields_of_resources};
 use starburst_core::failure::{Client, Failure};
 use starburst_core::ports::{Clock as _, Ports, Progress, ProgressSink};
 use starburst_core::stack::{Followed, Follower, arn};
@@ -86,7 +86,7 @@ async fn follow(watch: &Watch, lines: &Lines) -> Result<ExitCode, Failure> {
     let region = arn::parse(&watch.stack).map(|arn| arn.region);
     let connection = SystemEnvironment::here().connect(&watch.aws.settings(region)).await?;
     let ports = connection.ports(&NeverCancelled, lines);
-    guard::same_region(ports, &watch.stack)?;
+    account::same_region(ports, &watch.stack)?;
     let mut follower = Follower::new(&watch.stack, fields_of_resources(), SystemClock.now(), watch.timeout);
     let mut code = ExitCode::SUCCESS;
     let mut sizes = Sizes::default();

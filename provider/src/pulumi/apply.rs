@@ -1,7 +1,7 @@
 //! Create, Update and Delete, including previews of creates and updates.
 
 use starburst_core::cluster::{self, Applied, Context, FailedApply, Inputs, PreviewUse, Previewed, Prior};
-use starburst_core::failure::{Client, Failure, FailureKind};
+use starburst_core::failure::{Failure, FailureKind};
 use starburst_core::time::Millis;
 use starburst_core::value::Value;
 use tonic::Status;
@@ -10,6 +10,7 @@ use super::check::render_violation;
 use super::decode::decode;
 use super::encode::{Unknowns, encode};
 use super::provider::{Operation, Provider, known_type};
+use super::replacement::{self, Cause};
 use super::views::{OwnerOutcome, Views};
 use super::wire::{CreateRequest, CreateResponse, DeleteRequest, UpdateRequest, UpdateResponse};
 use super::{errors, failed_update, import};
@@ -19,6 +20,13 @@ pub async fn create(provider: &Provider, request: CreateRequest) -> Result<Creat
     known_type(&request.r#type, &request.urn)?;
     let inputs = Inputs::from(decode(request.properties.as_ref())?);
     let refresh_before_update = cluster::is_wanted_before_updates(&inputs);
+    let replaced = provider.run().start_create(&request.urn);
+    if let Some(prior) = replaced {
+        let notes = replacement::admit(provider, &request.urn, &prior, &inputs, Cause::Forced).await?;
+        if request.preview {
+            replacement::report(provider, &request.urn, &notes).await;
+        }
+    }
     let mut operation =
         provider.operation_in(&request.urn, &inputs).await.map_err(|failure| errors::status(&failure))?;
     operation.hide_secrets_of(&inputs);
@@ -96,6 +104,10 @@ fn mark_secrets(provider: &Provider, result: &mut Result<Applied, FailedApply>) 
 pub async fn delete(provider: &Provider, request: DeleteRequest) -> Result<(), Status> {
     known_type(&request.r#type, &request.urn)?;
     let prior = import::stored(&request.id, request.old_inputs.as_ref(), request.properties.as_ref())?.latest;
+    let successor = provider.run().successor(&request.urn);
+    if let Some(inputs) = successor {
+        replacement::admit(provider, &request.urn, &prior, &inputs, Cause::Forced).await?;
+    }
     let mut operation =
         provider.operation_in(&request.urn, &prior.inputs).await.map_err(|failure| errors::status(&failure))?;
     operation.hide_secrets_of(&prior.inputs);
@@ -139,11 +151,7 @@ async fn preview(
     let context = Context::new(ports, &requester, connection.settings()).within(timeout);
     let previewed = cluster::preview(context, prior, inputs, PreviewUse::Shown).await;
     if let Ok(Previewed { plan, .. }) = &previewed {
-        for (topic, notes) in plan.notes.by_topic() {
-            for note in notes {
-                if topic.is_warning() { progress.warning(note.render(Client::Pulumi)) } else { progress.info(note) }
-            }
-        }
+        progress.notes(plan.notes.by_topic());
         plan.violations.iter().for_each(|warning| progress.warning(render_violation(warning)));
     }
     progress.finish().await;

@@ -18,7 +18,6 @@ pub async fn check(provider: &Provider, request: CheckRequest) -> Result<CheckRe
     known_type(&request.r#type, &request.urn)?;
     let prior = request.olds.as_ref().filter(|olds| !olds.fields.is_empty());
     let prior = prior.map(|olds| decode(Some(olds)).map(Inputs::from)).transpose()?;
-    provider.run().checked(&request.urn, prior.is_some());
     let mut inputs = without_hidden(decode(request.news.as_ref())?);
     let mut violations =
         cluster::inputs::local_files::digest_local_paths(provider.environment().files(), prior.as_ref(), &mut inputs)
@@ -31,6 +30,7 @@ pub async fn check(provider: &Provider, request: CheckRequest) -> Result<CheckRe
         naming: &naming,
     });
     marks::mark(&inputs, &mut checked.inputs);
+    provider.run().checked(&request.urn, prior.is_some(), checked.inputs.clone());
     violations.extend(checked.violations);
     let progress = provider.progress(&request.urn);
     let (errors, warnings): (Vec<_>, Vec<_>) =

@@ -36,6 +36,7 @@ mod progress;
 mod progress_tests;
 mod provider;
 mod read;
+mod replacement;
 mod run;
 mod schema;
 pub mod server;

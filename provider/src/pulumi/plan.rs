@@ -1,9 +1,9 @@
-//! Diff: converts the core's plan for the engine. Does not call AWS. The diff must be symmetric, because a refresh
-//! swaps the old and new inputs.
+//! Diff: converts the core's plan for the engine. Calls AWS only for a replacement, and never in a refresh. The diff
+//! must be symmetric, because a refresh swaps the old and new inputs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use starburst_core::cluster::{self, Inputs, NoteTopic, Plan};
+use starburst_core::cluster::{Inputs, Plan, guard};
 use starburst_core::path::{Casing, Path, Step};
 use starburst_core::value::Value;
 use tonic::Status;
@@ -12,6 +12,7 @@ use super::decode::decode;
 use super::errors;
 use super::failed_update::Stored;
 use super::provider::{Provider, known_type};
+use super::replacement::{self, Cause};
 use super::wire::diff_response::DiffChanges;
 use super::wire::property_diff::Kind;
 use super::wire::{DiffRequest, DiffResponse, PropertyDiff};
@@ -26,24 +27,29 @@ pub async fn diff(provider: &Provider, request: &DiffRequest) -> Result<DiffResp
     for path in request.ignore_changes.iter().filter_map(|text| Path::parse(text)) {
         inputs.put(&path, prior.inputs.at(&path).clone());
     }
-    let plan = provider.session.plan(Some(&prior), &inputs);
-    if plan.is_empty() {
-        // No later call would report these errors.
-        cluster::refuse_errors(&plan).map_err(|failure| errors::status(&failure))?;
+    // Two calls come without a Check. Of these, a refresh has no unknown values.
+    let is_checked = provider.run().is_checked(&request.urn);
+    let is_for_dependency = !is_checked && inputs.has_unknown();
+    if is_for_dependency {
+        inputs = replacement::inputs_without_dependency(&prior, &inputs);
     }
-    if plan.is_empty() && !plan.violations.is_empty() && provider.run().is_checked(&request.urn) {
+    let plan = provider.session.plan(Some(&prior), &inputs);
+    let replaces = !plan.replace.is_empty() && (is_checked || is_for_dependency);
+    if plan.is_empty() || replaces {
+        // No Update follows that would report these errors.
+        guard::offline(&inputs, &plan).map_err(|failure| errors::status(&failure))?;
+    }
+    if plan.is_empty() && !plan.violations.is_empty() && is_checked {
         // No update preview follows, so log the warnings here.
         let progress = provider.progress(&request.urn);
         plan.violations.iter().for_each(|warning| progress.warning(super::check::render_violation(warning)));
         progress.finish().await;
     }
-    provider.run().compared(&request.urn, &prior.id, !plan.is_empty(), !plan.replace.is_empty());
-    if !plan.replace.is_empty() {
-        // A replacement is previewed as a separate create and delete, so only Diff can report what will be lost.
-        let progress = provider.progress(&request.urn);
-        plan.notes.of(NoteTopic::Effects).iter().for_each(|note| progress.info(note));
-        progress.finish().await;
+    if replaces {
+        let notes = replacement::admit(provider, &request.urn, &prior, &inputs, Cause::Input).await?;
+        replacement::report(provider, &request.urn, &notes).await;
     }
+    provider.run().compared(&request.urn, &prior, !plan.is_empty(), replaces);
     Ok(response(&plan, &old_inputs, &prior.inputs, &inputs))
 }
 

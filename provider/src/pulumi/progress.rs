@@ -3,6 +3,7 @@
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use std::time::Duration;
 
+use starburst_core::cluster::NoteTopic;
 use starburst_core::failure::{Client, Message};
 use starburst_core::ports::{Progress as Line, ProgressSink};
 use tokio::sync::mpsc;
@@ -116,6 +117,15 @@ impl Progress {
     /// Logs a message that stays in the final diagnostics.
     pub fn info(&self, message: &Message) {
         self.line(LogSeverity::Info, message.render(Client::Pulumi), Retention::Kept);
+    }
+
+    /// Logs the notes of a plan.
+    pub fn notes<'a>(&self, by_topic: impl Iterator<Item = (NoteTopic, &'a [Message])>) {
+        for (topic, notes) in by_topic {
+            for note in notes {
+                if topic.is_warning() { self.warning(note.render(Client::Pulumi)) } else { self.info(note) }
+            }
+        }
     }
 
     pub fn warning(&self, text: String) {

@@ -39,9 +39,10 @@ pub async fn read(provider: &Provider, request: ReadRequest) -> Result<ReadRespo
     progress.show(Views::of(&request.urn, views));
     let ports = connection.ports(&cancelled, &progress);
     let reading = async {
-        // The stack does not show all inputs, such as secrets, so its status decides which ones it has.
-        if let Some(stored) = &mut stored {
-            stored.read_status(ports).await?;
+        match &mut stored {
+            // The stack does not show all inputs, such as secrets, so its status decides which ones it has.
+            Some(stored) => stored.read_status(ports).await?,
+            None => cluster::guard::import(ports, connection.settings()).await?,
         }
         cluster::read(ports, connection.settings(), &request.id, stored.as_ref().map(|stored| &stored.latest)).await
     };

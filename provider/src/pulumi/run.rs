@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use starburst_core::cluster::Replaces;
+use starburst_core::cluster::{Inputs, Prior, Replaces};
 
 /// The clusters seen so far in this run.
 #[derive(Debug, Default)]
@@ -18,27 +18,52 @@ pub struct Run {
     kept: BTreeSet<String>,
     /// IDs of the clusters that an input change replaces, by URN.
     replaced: BTreeMap<String, String>,
+    /// The clusters that Diff did not replace, by URN. A resource option can still replace them.
+    compared: BTreeMap<String, Prior>,
+    /// The inputs of the clusters that the engine has checked as new ones and not yet created, by URN.
+    to_create: BTreeMap<String, Inputs>,
     /// IDs returned by the creates of this run.
     created: BTreeSet<String>,
 }
 
 impl Run {
     /// Records a Check. The engine sends old inputs only for a resource that it may keep, not for a forced replacement.
-    pub fn checked(&mut self, urn: &str, has_old_inputs: bool) {
+    pub fn checked(&mut self, urn: &str, has_old_inputs: bool, inputs: Inputs) {
         if has_old_inputs {
+            self.to_create.remove(urn);
             self.known.insert(urn.to_owned());
         } else {
+            self.to_create.insert(urn.to_owned(), inputs);
             self.known.remove(urn);
+            // `replacementTrigger` replaces a cluster in which Diff found no change.
+            if let Some(prior) = self.compared.get(urn) {
+                self.kept.remove(&prior.id);
+            }
         }
     }
 
     /// Records a Diff. A refresh also calls Diff, but before the program registers the resource.
-    pub fn compared(&mut self, urn: &str, id: &str, changes: bool, replaces: bool) {
+    pub fn compared(&mut self, urn: &str, prior: &Prior, changes: bool, replaces: bool) {
         if replaces {
-            self.replaced.insert(urn.to_owned(), id.to_owned());
-        } else if !changes && self.known.contains(urn) {
-            self.kept.insert(id.to_owned());
+            self.compared.remove(urn);
+            self.replaced.insert(urn.to_owned(), prior.id.clone());
+        } else if self.known.contains(urn) {
+            self.compared.insert(urn.to_owned(), prior.clone());
+            self.kept.extend((!changes).then(|| prior.id.clone()));
         }
+    }
+
+    /// Records the start of a Create. Returns the cluster that it replaces because of a resource option.
+    pub fn start_create(&mut self, urn: &str) -> Option<Prior> {
+        self.to_create.remove(urn);
+        let prior = self.compared.remove(urn)?;
+        self.replaced.insert(urn.to_owned(), prior.id.clone());
+        Some(prior)
+    }
+
+    /// Returns the inputs of the new cluster, if a Delete is the first half of a replacement.
+    pub fn successor(&self, urn: &str) -> Option<Inputs> {
+        self.to_create.get(urn).cloned()
     }
 
     /// Returns whether the program has registered this existing resource. A refresh runs before that.
@@ -77,15 +102,19 @@ impl Run {
 mod tests {
     use super::*;
 
+    fn stack() -> Prior {
+        Prior::new("stack", Inputs::default(), Default::default()).expect("no private state")
+    }
+
     #[test]
     fn a_cluster_is_kept_when_the_program_has_it_unchanged() {
         let mut run = Run::default();
-        run.compared("urn", "stack", false, false);
+        run.compared("urn", &stack(), false, false);
         assert!(!run.keeps("stack"), "a refresh compares too");
-        run.checked("urn", true);
-        run.compared("urn", "stack", true, false);
+        run.checked("urn", true, Inputs::default());
+        run.compared("urn", &stack(), true, false);
         assert!(!run.keeps("stack"), "the option replaceOnChanges can turn a change into a replacement");
-        run.compared("urn", "stack", false, false);
+        run.compared("urn", &stack(), false, false);
         assert!(run.keeps("stack"));
     }
 
@@ -101,9 +130,9 @@ mod tests {
     #[test]
     fn a_forced_replacement_keeps_nothing() {
         let mut run = Run::default();
-        run.checked("urn", true);
-        run.checked("urn", false);
-        run.compared("urn", "stack", false, false);
+        run.checked("urn", true, Inputs::default());
+        run.checked("urn", false, Inputs::default());
+        run.compared("urn", &stack(), false, false);
         assert!(!run.keeps("stack"));
         assert_eq!(run.replaces("urn"), Replaces::Unknown);
     }
@@ -111,7 +140,7 @@ mod tests {
     #[test]
     fn a_replacement_by_inputs_is_known_to_the_previewed_create() {
         let mut run = Run::default();
-        run.compared("urn", "stack", true, true);
+        run.compared("urn", &stack(), true, true);
         assert_eq!(run.replaces("urn"), Replaces::Only(BTreeSet::from(["stack".to_owned()])));
         assert_eq!(run.replaces("other"), Replaces::Unknown);
     }

@@ -1,16 +1,16 @@
 //! ApplyResourceChange: create, update and delete. The response always contains the current state, even after an error.
 
+use starburst_core::cluster::guard::{self, PlannedFiles};
 use starburst_core::cluster::{self, Applied, Context, FailedApply, Inputs};
 use starburst_core::failure::{Advice, Failure, FailureKind, Message};
-use starburst_core::path::{Casing, Path};
+use starburst_core::path::Path;
 use starburst_core::value::Value;
-use starburst_schema::codes::refused::{FILE_CHANGED, NAME_TAKEN};
-use starburst_schema::fields::stack;
-use starburst_schema::terraform::{Attribute, Part};
+use starburst_schema::codes::refused::NAME_TAKEN;
+use starburst_schema::fields::{REGION, stack};
 
 use super::provider::{Operation, Provider};
 use super::values::encode::encode;
-use super::values::private::Private;
+use super::values::private::{Planned, Private};
 use super::values::shapes::CLUSTER;
 use super::values::{diagnostics, private, tree};
 use super::wire::{Diagnostic, apply_resource_change as wire};
@@ -40,7 +40,13 @@ pub async fn apply(provider: &Provider, request: wire::Request) -> wire::Respons
         diagnostics,
         ..Default::default()
     };
-    try_apply(provider, &request).await.unwrap_or_else(unchanged)
+    let mut response = try_apply(provider, &request).await.unwrap_or_else(unchanged);
+    let states = [&request.planned_state, &request.prior_state];
+    if let Some(state) = states.iter().find_map(|state| diagnostics::decoded(state.as_ref(), &CLUSTER).ok()?) {
+        let id = state.at(&Path::root().key("id")).as_text();
+        diagnostics::name_stack(&mut response.diagnostics, &tree::inputs(&state, &CLUSTER), id);
+    }
+    response
 }
 
 /// Removes the plan-only data from serialized private state. Unreadable bytes are returned unchanged.
@@ -59,7 +65,7 @@ async fn try_apply(provider: &Provider, request: &wire::Request) -> Result<wire:
     let config = object(request.config.as_ref())?.unwrap_or_default();
     let Some(planned) = planned else {
         return match stored {
-            Some(stored) => delete(provider, &stored, private).await,
+            Some(stored) => delete(provider, &stored, private, &plan).await,
             None => Ok(null_response(Vec::new())),
         };
     };
@@ -79,31 +85,9 @@ async fn inputs(provider: &Provider, change: &ApplyRequest, prior: Option<&Input
     if !errors.is_empty() {
         return Err(diagnostics::violations(&errors, &CLUSTER));
     }
-    let changed = changed_files(&checked.inputs, &change.planned, &CLUSTER);
-    if changed.is_empty() { Ok(checked.inputs) } else { Err(changed) }
-}
-
-/// Returns an error for each local file that has changed since the plan.
-fn changed_files(inputs: &Inputs, planned: &Value, attributes: &[Attribute]) -> Vec<Diagnostic> {
-    let mut changed = Vec::new();
-    for attribute in attributes {
-        let planned_value = planned.at(&Path::root().key(&attribute.key));
-        if let Part::Digest(field) = attribute.role {
-            let path = Path::from(field);
-            let (Value::File(file), Some(planned_value)) = (inputs.at(&path).peeled(), planned_value.as_text()) else {
-                continue;
-            };
-            if file.hash != planned_value {
-                let name = path.render(Casing::Snake);
-                let detail =
-                    format!("{name}: the content has changed since the plan was created. {}", FILE_CHANGED.fix);
-                let summary = format!("{FILE_CHANGED}: {}", FILE_CHANGED.title);
-                changed.push(diagnostics::at(diagnostics::error(summary, detail), &path, &CLUSTER));
-            }
-        }
-        changed.extend(changed_files(inputs, planned_value, attribute.children()));
-    }
-    changed
+    let planned = PlannedFiles::of(&tree::prior_inputs(&change.planned, &Private::default(), None, &CLUSTER));
+    let changed = planned.changed_in(&PlannedFiles::of(&checked.inputs));
+    if changed.is_empty() { Ok(checked.inputs) } else { Err(diagnostics::violations(&changed, &CLUSTER)) }
 }
 
 async fn create(provider: &Provider, change: &ApplyRequest) -> Result<wire::Response, Diagnostics> {
@@ -178,7 +162,7 @@ async fn update(provider: &Provider, stored: &Value, change: &ApplyRequest) -> R
     let context = Context::new(operation.ports(), &requester, operation.connection.settings()).within(limit);
     let changed = cluster::update(context, &prior, &inputs).await;
     let warnings = operation.finish();
-    let private = change.private.clone();
+    let private = Private { refreshed_files: PlannedFiles::default(), ..change.private.clone() };
     let mut response = match changed {
         Ok(applied) => response(change, &inputs, &applied, private),
         Err(FailedApply { failure, partial: Some(partial) }) => {
@@ -194,14 +178,29 @@ async fn update(provider: &Provider, stored: &Value, change: &ApplyRequest) -> R
     Ok(response)
 }
 
-async fn delete(provider: &Provider, stored: &Value, private: Private) -> Result<wire::Response, Diagnostics> {
-    let prior = request::prior(stored, &private, None)?;
+async fn delete(
+    provider: &Provider,
+    stored: &Value,
+    private: Private,
+    plan: &Planned,
+) -> Result<wire::Response, Diagnostics> {
+    let mut prior = request::prior(stored, &private, None)?;
+    if plan.uses_provider_region {
+        // The guard then refuses a region in which the create would fail.
+        prior.inputs.set(&REGION, Value::Null);
+    }
     if private.superseded {
         let detail = format!("Stack {} now belongs to the replacement object; nothing was deleted.", prior.id);
         return Ok(null_response(vec![diagnostics::warning("The replaced object was removed from the state", detail)]));
     }
     if provider.run().is_superseded(&prior.id, &private.apply) {
         return Ok(state_response(stored, &Private { superseded: true, ..private }, vec![same_stack(&prior.id)]));
+    }
+    // Only the plan of a replacement has these values.
+    let mut refusals = plan.files.changed_in(&plan.files.read_again(provider.environment().files()).await);
+    refusals.extend(plan.prevents_replacement.then(guard::replacement_prevented));
+    if !refusals.is_empty() {
+        return Ok(not_deleted(stored, &private, diagnostics::violations(&refusals, &CLUSTER)));
     }
     let operation = start_operation(provider, &prior.inputs).await?;
     let (requester, limit) = (provider.requester(&prior.inputs), request::timeout(stored, "delete")?);
@@ -216,9 +215,15 @@ async fn delete(provider: &Provider, stored: &Value, private: Private) -> Result
         Err(failure) => {
             let mut found = diagnostics::failure(&failure, &CLUSTER);
             found.extend(warnings);
-            Ok(state_response(stored, &private, found))
+            Ok(not_deleted(stored, &private, found))
         }
     }
+}
+
+/// Keeps the state after an error. The plan of a tainted cluster lacks the private state; without a new state, the
+/// client keeps all of its own.
+fn not_deleted(stored: &Value, private: &Private, errors: Vec<Diagnostic>) -> wire::Response {
+    if private.record.is_some() { state_response(stored, private, errors) } else { null_response(errors) }
 }
 
 /// Returns the error for a replacement that adopted the stack it was meant to replace. Deleting the old object would

@@ -1,14 +1,14 @@
 //! Validates and normalizes a resource configuration, with diagnostics per attribute. Does not call AWS.
 
 use starburst_core::cluster::{self, Inputs, StackNaming};
-use starburst_core::failure::{Severity, Violation};
-use starburst_core::value::Value;
+use starburst_core::failure::{Message, Severity, Violation};
+use starburst_core::value::{FileSource, FileValue, Value};
 
 use super::identity;
 use super::provider::Provider;
 use super::values::shapes::CLUSTER;
 use super::values::{diagnostics, tree};
-use super::wire::{ClientCapabilities, Diagnostic, validate_resource_config as wire};
+use super::wire::{ClientCapabilities, Diagnostic, diagnostic, validate_resource_config as wire};
 
 /// The oldest clients that keep write-only values out of their state.
 const WRITE_ONLY_CLIENTS: &str = "Terraform 1.11 and OpenTofu 1.11";
@@ -32,9 +32,27 @@ impl Checked {
 pub async fn checked(provider: &Provider, mut inputs: Inputs, prior: Option<&Inputs>) -> Checked {
     let mut violations =
         cluster::inputs::local_files::digest_local_paths(provider.environment().files(), prior, &mut inputs).await;
+    if let Some(prior) = prior {
+        violations.iter_mut().for_each(|unreadable| keep_upload(unreadable, prior, &mut inputs));
+    }
+    for error in violations.iter_mut().filter(|violation| violation.severity == Severity::Error) {
+        error.instead = error.instead.clone().text("; a destroy with `-refresh=false` needs no files");
+    }
     let checked = against_rules(&inputs, prior);
     violations.extend(checked.violations);
     Checked { inputs: checked.inputs, violations }
+}
+
+/// Treats a missing file as unchanged if the cluster has it from the same path. A destroy starts with an ordinary plan,
+/// which a provider cannot tell from any other. Preflight still fails if a change needs the content.
+fn keep_upload(unreadable: &mut Violation, prior: &Inputs, inputs: &mut Inputs) {
+    if let uploaded @ Value::File(FileValue { source: Some(FileSource::Path(local)), .. }) = prior.at(&unreadable.path)
+        && inputs.at(&unreadable.path).as_text() == Some(local)
+    {
+        inputs.put(&unreadable.path, uploaded.clone());
+        unreadable.severity = Severity::Warning;
+        unreadable.instead = Message::new("the cluster keeps the content that was uploaded last");
+    }
 }
 
 fn against_rules(inputs: &Inputs, prior: Option<&Inputs>) -> cluster::Checked {
@@ -55,12 +73,16 @@ pub async fn validate(provider: &Provider, request: wire::Request) -> Vec<Diagno
     let written = inputs.clone();
     let unreadable =
         cluster::inputs::local_files::digest_local_paths(provider.environment().files(), None, &mut inputs).await;
-    found.extend(diagnostics::violations(&unreadable, &CLUSTER));
     let fresh = against_rules(&inputs, None).violations;
     let existing = against_rules(&inputs, Some(&written)).violations;
     // Violations that apply only to a new cluster, or only to an existing one, are reported by the plan.
     let always = fresh.iter().filter(|violation| existing.contains(violation));
     found.extend(always.map(|violation| diagnostics::violation(violation, &CLUSTER)));
+    // A destroy validates too, so the plan reports missing files. After another error there is no plan.
+    if found.iter().any(|one| one.severity() == diagnostic::Severity::Error) {
+        found.extend(diagnostics::violations(&unreadable, &CLUSTER));
+    }
+    diagnostics::name_stack(&mut found, &inputs, None);
     found
 }
 

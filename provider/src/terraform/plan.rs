@@ -3,13 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use starburst_core::cluster::{
-    self, Context, Inputs, NoteTopic, Plan, PreviewUse, Previewed, Prior, Replaces, Requester,
-};
-use starburst_core::failure::Failure;
+use starburst_core::cluster::guard::{self, PlannedFiles};
+use starburst_core::cluster::{self, Context, Inputs, Plan, PreviewUse, Previewed, Prior, Replaces, Requester};
+use starburst_core::failure::{Failure, Message, Violation};
 use starburst_core::path::Path;
 use starburst_core::time::Millis;
 use starburst_core::value::Value;
+use starburst_schema::codes::input::UNREADABLE_FILE;
+use starburst_schema::fields::REGION;
 
 use super::planned::StatePlanner;
 use super::provider::Provider;
@@ -62,8 +63,18 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     // The client plans again during the apply. With create_before_destroy, an error in that plan would leave the old
     // cluster to be destroyed by the next run, whereas an error in the apply itself restores it.
     let replaced_stack = private.planned.as_ref().and_then(|planned| planned.stack.clone());
+    let forced = replaced_stack.as_ref().filter(|_| prior.is_none()).and_then(|id| provider.run().kept.remove(id));
+    if let Some(prior) = prior.as_ref().filter(|_| change.replace.is_empty()) {
+        provider.run().kept.insert(prior.id.clone(), prior.clone());
+    }
+    let deferred = request::deferred(provider, request.client_capabilities.as_ref());
+    if provider.session.is_unknown() && deferred.is_none() && (forced.is_some() || !change.replace.is_empty()) {
+        return Err(vec![diagnostics::violation(&guard::unchecked_replacement(), &CLUSTER)]);
+    }
+    let usage = provider.preview_use(prior.as_ref().map_or("", |prior| prior.id.as_str()));
     let replaces = replaced_stack.map_or(Replaces::Unknown, |stack| Replaces::Only(BTreeSet::from([stack])));
-    let previewed = preview(provider, prior.as_ref(), &checked.inputs, &change, (timeout, replaces)).await?;
+    let options = PreviewOptions { timeout, replaces, forced, usage };
+    let previewed = preview(provider, prior.as_ref(), &checked.inputs, &change, options).await?;
     let planner = StatePlanner {
         config: &config,
         prior: stored.as_ref(),
@@ -76,9 +87,18 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     let planned = Planned {
         stack: prior.as_ref().map(|prior| prior.id.clone()),
         left_out: tree::left_out(&config, &state, &CLUSTER),
+        files: PlannedFiles::of(&checked.inputs),
+        prevents_replacement: guard::prevents_replacement(&checked.inputs),
+        uses_provider_region: !checked.inputs.is_written(&REGION),
     };
     // Prefer the preview's plan: if operators manage the group's size, only AWS has the counts for a rolling update.
-    let found = warnings::of(previewed.as_ref().map_or(&change, |previewed| &previewed.plan), prior.is_some());
+    let mut found = warnings::of(previewed.as_ref().map_or(&change, |previewed| &previewed.plan), prior.is_some());
+    let mut of_files = Vec::from_iter(checked.violations.iter().filter(|one| *one.code == UNREADABLE_FILE).cloned());
+    if usage == PreviewUse::Again && prior.is_some() && of_files.is_empty() {
+        of_files.extend(private.refreshed_files.changed_in(&planned.files).into_iter().map(changed_since_refresh));
+    }
+    found.extend(diagnostics::violations(&of_files, &CLUSTER));
+    diagnostics::name_stack(&mut found, &checked.inputs, prior.as_ref().map(|prior| prior.id.as_str()));
     Ok(wire::Response {
         planned_state: Some(encode(Some(&state), &CLUSTER)),
         requires_replace: change
@@ -90,9 +110,17 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
         planned_private: Private { planned: Some(planned), ..private.clone() }.to_bytes(),
         diagnostics: found,
         planned_identity: identity::of(state.at(&Path::root().key("id"))),
-        deferred: request::deferred(provider, request.client_capabilities.as_ref()),
+        deferred,
         ..Default::default()
     })
+}
+
+/// Explains the error with which the client refuses the apply. It is a warning, because `plan -refresh=false` sends the
+/// same request.
+fn changed_since_refresh(changed: Violation) -> Violation {
+    let message = Message::new("the content has changed since the last refresh");
+    let instead = Message::new("if the apply stops with \"inconsistent final plan\", this is the cause: ");
+    Violation::warning(changed.code, changed.path, message, instead.then(changed.instead))
 }
 
 /// Plans a destroy. The planned state is null; a warning is added if the stack will be kept.
@@ -117,6 +145,14 @@ fn plan_destroy(provider: &Provider, stored: Option<&Value>, request: &wire::Req
     }
 }
 
+struct PreviewOptions {
+    timeout: Option<Millis>,
+    replaces: Replaces,
+    /// The cluster that this create replaces because of `-replace` or `replace_triggered_by`.
+    forced: Option<Prior>,
+    usage: PreviewUse,
+}
+
 /// Runs the checks that need AWS, unless nothing changes or the provider configuration is still unknown. The results
 /// become diagnostics; only values derived from the inputs go into the planned state.
 async fn preview(
@@ -124,10 +160,10 @@ async fn preview(
     prior: Option<&Prior>,
     inputs: &Inputs,
     change: &Plan,
-    (timeout, replaces): (Option<Millis>, Replaces),
+    PreviewOptions { timeout, replaces, forced, usage }: PreviewOptions,
 ) -> Result<Option<Previewed>, Diagnostics> {
     let to_diagnostics = |failure: Failure| diagnostics::failure(&failure, &CLUSTER);
-    cluster::refuse_errors(change).map_err(to_diagnostics)?;
+    guard::offline(inputs, change).map_err(to_diagnostics)?;
     if prior.is_some() && change.is_empty() || provider.session.is_unknown() {
         return Ok(None);
     }
@@ -135,14 +171,18 @@ async fn preview(
     operation.hide_secrets_of(inputs);
     let ports = operation.ports();
     let requester = Requester { replaces, ..provider.requester(inputs) };
-    let usage = provider.preview_use(prior.map_or("", |prior| prior.id.as_str()));
+    let replaced = forced.as_ref().or(prior.filter(|_| !change.replace.is_empty()));
+    let old = provider.operation(replaced.map_or(inputs, |prior| &prior.inputs)).await.map_err(to_diagnostics)?;
     let context = Context::new(ports, &requester, operation.connection.settings()).within(timeout);
+    let context = Context { prior_ports: old.ports(), ..context };
+    if let Some(prior) = &forced {
+        // Of this second plan, the client shows only errors.
+        cluster::preview_forced_replacement(context, prior, inputs).await.map_err(to_diagnostics)?;
+    }
     let previewed = cluster::preview(context, prior, inputs, usage).await;
     let mut previewed = previewed.map_err(to_diagnostics)?;
     if usage == PreviewUse::Again && prior.is_some() {
-        // The earlier plan already showed these.
-        previewed.plan.notes.remove(NoteTopic::ChangeSet);
-        previewed.plan.notes.remove(NoteTopic::StackStatus);
+        previewed.plan.notes.remove_repeated();
     }
     Ok(Some(previewed))
 }

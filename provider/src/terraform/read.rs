@@ -1,6 +1,7 @@
 //! ReadResource: refreshes a cluster, or completes an import or move. Starts from the stored state and overwrites the
 //! values that differ in AWS.
 
+use starburst_core::cluster::guard::{self, PlannedFiles};
 use starburst_core::cluster::{self, Inputs, Prior, ReadCluster};
 use starburst_core::path::Path;
 use starburst_core::value::Value;
@@ -56,6 +57,11 @@ async fn observed(provider: &Provider, request: &wire::Request) -> Result<wire::
     let operation =
         provider.operation(&prior.inputs).await.map_err(|failure| diagnostics::failure(&failure, &CLUSTER))?;
     operation.hide_secrets_of(&prior.inputs);
+    if is_import {
+        let admitted = guard::import(operation.ports(), operation.connection.settings()).await;
+        admitted.map_err(|failure| diagnostics::failure(&failure, &CLUSTER))?;
+    }
+    known.refreshed_files = PlannedFiles::of(&prior.inputs).read_again(provider.environment().files()).await;
     let before: Option<&Prior> = (!is_import).then_some(&prior);
     let found = cluster::read(operation.ports(), operation.connection.settings(), &prior.id, before).await;
     let warnings = operation.finish();
@@ -66,6 +72,7 @@ async fn observed(provider: &Provider, request: &wire::Request) -> Result<wire::
     provider.run().record_apply(&found.id, &known.apply);
     let mut notices = diagnostics::notes(WARNING, &found.notes);
     notices.extend(warnings);
+    diagnostics::name_stack(&mut notices, &found.inputs, Some(&found.id));
     Ok(response(&found, &stored, &known, notices))
 }
 

@@ -3,6 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use starburst_core::cluster::Prior;
+
 use super::program::DroppedArguments;
 use crate::state_location::Machine;
 
@@ -15,6 +17,8 @@ pub struct Run {
     fresh: BTreeSet<String>,
     /// Regions and names of the stacks that this process creates or created.
     created: BTreeSet<String>,
+    /// The clusters whose plan needs no replacement, by ARN. The client can still force one.
+    pub kept: BTreeMap<String, Prior>,
     /// `None` until the program's files have been read.
     dropped: Option<DroppedArguments>,
 }

@@ -1,6 +1,6 @@
 //! Converts the notes and violations of a plan to warnings, the only kind of message that Terraform shows for a plan.
 
-use starburst_core::cluster::{NoteTopic, Plan};
+use starburst_core::cluster::{Harm, NoteTopic, Plan};
 use starburst_core::failure::Severity;
 use starburst_core::path::Path;
 use starburst_schema::Effect;
@@ -23,15 +23,20 @@ pub fn of(plan: &Plan, is_update: bool) -> Vec<Diagnostic> {
 /// Returns the summary of a topic's warning, or `None` if its notes do not deserve one.
 fn summary(topic: NoteTopic, plan: &Plan, is_update: bool) -> Option<&'static str> {
     Some(match topic {
+        NoteTopic::Harm(Harm::Outage) => "This plan causes an outage",
+        NoteTopic::Harm(Harm::LostData) => "This plan loses data",
+        NoteTopic::Harm(Harm::LostAccess) => "This plan removes access",
+        NoteTopic::Unknown => "This plan depends on unknown values",
         NoteTopic::StackStatus => "The stack is not ready",
         NoteTopic::Effects if plan.is_blue_green() && plan.rolls.is_empty() => {
             "This plan moves the cluster to new nodes"
         }
-        NoteTopic::Effects if is_disruptive(plan) => "This plan takes nodes of the cluster out of service",
+        NoteTopic::Effects if plan.replaces_nodes() => "This plan takes nodes of the cluster out of service",
         NoteTopic::Effects if depends_on_template(plan, is_update) => "How the template affects this plan",
-        NoteTopic::Effects => return None,
+        NoteTopic::Effects if !is_update || only_resizes(plan) => return None,
+        NoteTopic::Effects => "About this update",
         NoteTopic::Cache => "How the cache changes",
-        NoteTopic::Access => "Who gains and loses access",
+        NoteTopic::Access => "Who gains access",
         NoteTopic::Limits => "Who gets which limit",
         NoteTopic::Cost => "What the cluster costs",
         NoteTopic::NoCatalog => "The cluster has no catalog",
@@ -42,10 +47,9 @@ fn summary(topic: NoteTopic, plan: &Plan, is_update: bool) -> Option<&'static st
     })
 }
 
-fn is_disruptive(plan: &Plan) -> bool {
-    let scales_to_zero =
-        plan.changes.iter().any(|one| one.path == Path::from(&WORKER_COUNT) && one.after.as_integer() == Some(0));
-    scales_to_zero || plan.replaces_nodes() || !plan.replace.is_empty()
+/// The diff already shows such a change.
+fn only_resizes(plan: &Plan) -> bool {
+    plan.changes.iter().all(|change| change.path == Path::from(&WORKER_COUNT))
 }
 
 /// Returns whether the plan's effect depends on a custom template or on a different version of the bundled template.

@@ -180,4 +180,6 @@ pub static CODES: &[&Code] = &[
     &NOT_BLUE_GREEN,
     &NO_DOWNGRADE,
     &MANY_WORKERS_BOOT,
+    &REPLACEMENT_UNCHECKED,
+    &USED_BY_OTHER_CLUSTER,
 ];

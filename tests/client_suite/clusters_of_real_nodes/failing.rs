@@ -27,6 +27,12 @@ fn fails(base: &Path, right: &str, wrong: &str, words: &[&str]) -> Result<()> {
     Ok(())
 }
 
+fn fails_with_script(base: &Path, script: &str, words: &[&str]) -> Result<()> {
+    let file = base.join("prepare.sh");
+    std::fs::write(&file, script)?;
+    fails(base, "packageUri", &format!("bootstrapScript: '{}'\n        packageUri", file.display()), words)
+}
+
 #[test(slow)]
 fn a_package_with_another_checksum_fails_the_boot_with_that_reason() -> Result<()> {
     super::on_real_nodes("failing::a_package_with_another_checksum_fails_the_boot_with_that_reason", MEMORY, |base| {
@@ -38,10 +44,8 @@ fn a_package_with_another_checksum_fails_the_boot_with_that_reason() -> Result<(
 #[test(slow)]
 fn a_bootstrap_script_that_fails_is_named_with_its_status() -> Result<()> {
     super::on_real_nodes("failing::a_bootstrap_script_that_fails_is_named_with_its_status", MEMORY, |base| {
-        let script = base.join("prepare.sh");
-        std::fs::write(&script, "echo \"preparing a $1\"\nexit 3\n")?;
-        let wrong = format!("bootstrapScript: '{}'\n        packageUri", script.display());
-        fails(base, "packageUri", &wrong, &["presto.bootstrapScript ended with status 3"])
+        let script = "echo \"preparing a $1\"\nexit 3\n";
+        fails_with_script(base, script, &["presto.bootstrapScript ended with status 3"])
     })
 }
 
@@ -61,20 +65,16 @@ fn a_service_that_exits_fails_the_boot_at_once_with_the_end_of_its_log() -> Resu
 #[test(slow)]
 fn a_broken_client_path_names_the_proxy() -> Result<()> {
     super::on_real_nodes("failing::a_broken_client_path_names_the_proxy", MEMORY, |base| {
-        let script = base.join("prepare.sh");
-        std::fs::write(&script, "iptables -I INPUT -p tcp --dport 39993 -j DROP\n")?;
-        let wrong = format!("bootstrapScript: '{}'\n        packageUri", script.display());
-        fails(base, "packageUri", &wrong, &["starting the proxy: the proxy (HAProxy) does not serve clients"])
+        let script = "iptables -I INPUT -p tcp --dport 39993 -j DROP\n";
+        fails_with_script(base, script, &["starting the proxy: the proxy (HAProxy) does not serve clients"])
     })
 }
 
 #[test(slow)]
 fn a_property_that_trino_does_not_know_is_named() -> Result<()> {
     super::on_real_nodes("failing::a_property_that_trino_does_not_know_is_named", MEMORY, |base| {
-        let script = base.join("prepare.sh");
-        std::fs::write(&script, "echo query.max-memroy=1GB >>/opt/starburst/presto/etc/config.properties\n")?;
-        let wrong = format!("bootstrapScript: '{}'\n        packageUri", script.display());
-        fails(base, "packageUri", &wrong, &["presto exited with status 100", "'query.max-memroy' was not used"])
+        let script = "echo query.max-memroy=1GB >>/opt/starburst/presto/etc/config.properties\n";
+        fails_with_script(base, script, &["presto exited with status 100", "'query.max-memroy' was not used"])
     })
 }
 

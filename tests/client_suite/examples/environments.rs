@@ -147,11 +147,9 @@ fn by_terraform() -> Result<()> {
     })?;
     assert_eq!((dev.planned()?, prod.planned()?), (Planned::Empty, Planned::Empty));
     // Apply each environment's variables to the other's state.
-    for (state, wrong, word) in [
-        (&dev, variables("prod", true), "prevent_replacement"),
-        // The plan finds that the name is taken, before anything is protected.
-        (&prod, variables("dev", false), "SB3002"),
-    ] {
+    for (state, wrong, word) in
+        [(&dev, variables("prod", true), "prevent_replacement"), (&prod, variables("dev", false), "SB3002")]
+    {
         state.set_variables(&wrong)?;
         backend.world().context("the model")?.clear_calls();
         let refused = state.apply(&[])?.failure()?;
@@ -160,6 +158,9 @@ fn by_terraform() -> Result<()> {
     }
     dev.set_variables(&variables("dev", false))?;
     prod.set_variables(&variables("prod", true))?;
+    let refused = prod.destroy()?.failure()?;
+    ensure!(refused.text().contains("prevent_destroy"), "{}", refused.text());
+    prod.run(&["state", "rm", "terraform_data.protection"])?.success()?;
     let refused = prod.destroy()?.failure()?;
     ensure!(refused.text().contains("termination_protection"), "{}", refused.text());
     dev.destroy()?.success()?;

@@ -185,7 +185,13 @@ impl Both {
             return Ok(Outcome::Refused(failures.iter().map(violation).collect()));
         }
         let Some(stored) = olds else { return self.pulumi_create(&inputs, Action::Create).await };
-        let diff = self.pulumi.diff(&stored, &inputs).await?;
+        let diff = match self.pulumi.diff(&stored, &inputs).await {
+            Ok(diff) => diff,
+            Err(refusal) => {
+                self.book(Phase::Plan);
+                return Ok(Outcome::Failed(codes(&refusal.to_string())));
+            }
+        };
         // After a partial failure, the engine updates even without a diff.
         if diff.changes == DiffChanges::DiffNone as i32 && self.failed_inputs.is_none() {
             // The engine stores the new inputs even if there is no diff.

@@ -10,6 +10,7 @@ use starburst_provider::pulumi::decode::SIGNATURE;
 use starburst_provider::terraform::values::tree::optional_feature;
 use starburst_schema::terraform::{Attribute, Part, Shape};
 use starburst_schema::{FIELDS, Field, Kind, OUTPUTS};
+pub use starburst_tests::support::terraform::snake;
 
 use starburst_tests::support::pulumi::REGION;
 use starburst_tests::support::terraform::bench::Phase;
@@ -117,28 +118,6 @@ pub fn stacks(model: &fake::World) -> Json {
         });
         Json::Array(each.collect())
     })
-}
-
-/// Converts a program's keys to Terraform names.
-pub fn snake(program: &Json, attributes: &[Attribute]) -> Json {
-    let Json::Object(map) = program else { return program.clone() };
-    let each = map.iter().map(|(key, value)| match attributes.iter().find(|attribute| attribute.key == *key) {
-        Some(attribute) => {
-            let value = match (&attribute.shape, value) {
-                (Shape::Objects(children), Json::Array(items)) => {
-                    Json::Array(items.iter().map(|item| snake(item, children)).collect())
-                }
-                (Shape::Named(children), Json::Object(named)) => {
-                    named.iter().map(|(name, value)| (name.clone(), snake(value, children))).collect()
-                }
-                (Shape::Object(children), value) => snake(value, children),
-                _ => value.clone(),
-            };
-            (attribute.name.clone(), value)
-        }
-        None => (key.clone(), value.clone()),
-    });
-    Json::Object(each.collect())
 }
 
 /// Converts a Terraform path to a Pulumi path.

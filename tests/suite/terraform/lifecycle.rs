@@ -18,7 +18,7 @@ async fn a_cluster_is_made_scaled_and_removed() -> Result<()> {
     let planned = bench.plan(&three_workers()).await?;
     assert_eq!(planned.action, Action::Create);
     let summaries: Vec<&str> = planned.diagnostics.iter().map(|told| told.summary.as_str()).collect();
-    assert_eq!(summaries, ["What the cluster costs", "The cluster has no catalog"]);
+    assert_eq!(summaries, ["What the cluster costs (suite-dev-joint)", "The cluster has no catalog (suite-dev-joint)"]);
     assert_eq!(planned.state["stack_name"], STACK);
     ensure!(is_unknown(&planned.state["coordinator_url"]), "{}", planned.state);
     let made = bench.apply(&three_workers()).await?;
@@ -48,7 +48,7 @@ async fn a_plan_warns_once_of_nodes_that_are_replaced_and_not_without_a_change()
     assert_eq!(bench.plan(&three_workers()).await?.diagnostics, []);
     let bigger = with(three_workers(), "/ec2/worker_instance_type", json!("r5.4xlarge"));
     let mut told = bench.plan(&bigger).await?.diagnostics;
-    told.retain(|told| told.summary != "What the cluster costs");
+    told.retain(|told| !told.summary.starts_with("What the cluster costs"));
     assert_eq!(told.len(), 1, "{told:?}");
     ensure!(told.iter().all(|told| told.text().contains("ec2.worker_instance_type")), "{told:?}");
     Ok(())

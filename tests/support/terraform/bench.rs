@@ -78,6 +78,8 @@ pub struct TerraformBench {
     pub model: Arc<fake::World>,
     /// Whether a replacement is created before its predecessor is destroyed.
     pub create_before_destroy: bool,
+    /// Whether plans have the flag `-replace`.
+    pub forces_replacement: bool,
     pub capabilities: ClientCapabilities,
     settings: Json,
     client: Client,
@@ -119,6 +121,7 @@ impl TerraformBench {
         let mut bench = Self {
             model,
             create_before_destroy,
+            forces_replacement: false,
             capabilities: client.capabilities,
             settings,
             present: Arc::new(Mutex::new(client.provider.clone())),
@@ -290,15 +293,17 @@ impl TerraformBench {
         let (mut response, mut action) = self.one_plan(basis, config).await?;
         let replace: Vec<String> = response.replace.iter().map(core::rendered).collect();
         diagnostics.append(&mut response.diagnostics);
+        if self.forces_replacement && basis.is_some() {
+            action = Action::Replace;
+        }
         if errors(&diagnostics).is_empty() && action == Action::Replace && response.deferred.is_none() {
             let first = Object { value: Json::Null, private: response.private.clone(), identity: Json::Null };
             let (mut second, of) = self.one_plan(Some(&first), config).await?;
-            ensure!(of == Action::Create, "the second half of a replacement is {of:?}");
-            for found in second.diagnostics.drain(..) {
-                // Clients show a diagnostic once.
-                if !diagnostics.contains(&found) {
-                    diagnostics.push(found);
-                }
+            // Clients drop the second call's warnings, unless it also has an error.
+            if errors(&second.diagnostics).is_empty() {
+                ensure!(of == Action::Create, "the second half of a replacement is {of:?}");
+            } else {
+                diagnostics.append(&mut second.diagnostics);
             }
             (response.state, response.private) = (second.state, second.private);
         }
@@ -416,7 +421,7 @@ impl TerraformBench {
         ensure!(failed || object.is_none(), "destroyed without an error, but a state was returned");
         done.diagnostics.extend(diagnostics);
         let tainted = self.stored().is_some_and(|stored| stored.tainted);
-        self.keep(object.as_ref(), tainted);
+        self.keep(object.as_ref().or(failed.then_some(prior)), tainted);
         Ok(())
     }
 }

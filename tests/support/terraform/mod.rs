@@ -16,6 +16,7 @@ use serde_json::{Value as Json, json};
 use starburst_provider::terraform::server::Provider;
 use starburst_provider::terraform::wire;
 use starburst_provider::terraform::wire::provider_server::Provider as _;
+use starburst_schema::terraform::{Attribute, Shape};
 use tonic::Request;
 
 use super::pulumi::STACK;
@@ -74,4 +75,26 @@ pub async fn generated(bench: &TerraformBench, state: &Json) -> Result<Json> {
     let response = into_response(bench.provider().generate_resource_config(Request::new(request)).await)?;
     ensure!(response.diagnostics.is_empty(), "{:?}", response.diagnostics);
     decode(response.config.as_ref(), &cluster)
+}
+
+/// Converts a program's keys to Terraform names.
+pub fn snake(program: &Json, attributes: &[Attribute]) -> Json {
+    let Json::Object(map) = program else { return program.clone() };
+    let each = map.iter().map(|(key, value)| match attributes.iter().find(|attribute| attribute.key == *key) {
+        Some(attribute) => {
+            let value = match (&attribute.shape, value) {
+                (Shape::Objects(children), Json::Array(items)) => {
+                    Json::Array(items.iter().map(|item| snake(item, children)).collect())
+                }
+                (Shape::Named(children), Json::Object(named)) => {
+                    named.iter().map(|(name, value)| (name.clone(), snake(value, children))).collect()
+                }
+                (Shape::Object(children), value) => snake(value, children),
+                _ => value.clone(),
+            };
+            (attribute.name.clone(), value)
+        }
+        None => (key.clone(), value.clone()),
+    });
+    Json::Object(each.collect())
 }

@@ -3,16 +3,19 @@
 //! - [`check`] normalizes and validates inputs (no IO).
 //! - [`plan`] computes the effects of a change (no IO).
 //! - [`preview`] adds the checks and data that require reading from AWS.
+//! - [`guard`] decides whether an operation may start.
 //! - [`create`], [`update`] and [`delete`] apply the change.
 //! - [`read`] returns the live state.
 //!
 //! Both front ends call these functions, so they are independent of either client's wire format. The client only
 //! affects the spelling of messages.
 
+pub mod account;
 mod api;
 mod apply;
 mod cost;
 pub mod custom_template;
+pub mod guard;
 pub mod inputs;
 mod interruption;
 pub mod mirror;
@@ -31,7 +34,7 @@ pub use crate::template::joint_template::{joint_template, node_actions};
 pub use api::state::STATE_KEY;
 pub use api::*;
 pub use apply::first_steps::next_step;
-pub use apply::preview::preview;
+pub use apply::preview::{preview, preview_forced_replacement};
 pub use apply::{create, delete, update};
 pub use inputs::cache::CacheMode;
 pub use inputs::diagnosis::fields_of_resources;
@@ -41,12 +44,11 @@ pub use inputs::ownership::owner_of;
 pub use inputs::properties::{escape as escape_property, parse_alluxio_properties, stack_name_from_arn};
 pub use observe::coordinator_endpoint::{CoordinatorEndpoint, coordinator_endpoint};
 pub use observe::drift::is_wanted_before_updates;
-pub use observe::guard;
 pub use observe::lookup::lookup;
 pub use observe::read::{list, read, stack_status};
 pub use outputs::mark_outputs;
 pub use plan::computed_values::{computed_values, may_change};
-pub use plan::{plan, plan_with_settings, refuse_errors};
+pub use plan::{plan, plan_with_settings};
 pub use validate::check::check;
 pub use validate::settings;
 pub use workers::last_change::{SizeChange, last_size_change};

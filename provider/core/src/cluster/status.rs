@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use futures_util::future::join;
+use futures_util::future::{join, join_all};
 use serde::Serialize;
 use starburst_schema::codes::observe::GONE;
 use starburst_schema::fields::{alluxio, ec2, presto};
@@ -10,12 +10,12 @@ use starburst_schema::node_groups::{NODE_GROUPS, WORKERS};
 use starburst_schema::outputs::WORKER_AUTO_SCALING_GROUP_NAME;
 use starburst_schema::permissions::CLUSTER_TAG;
 
+use crate::cluster::account;
 use crate::cluster::apply::preload::Report;
 use crate::cluster::cost;
 use crate::cluster::inputs::engine::{installs_trino, selected};
 use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::observe::coordinators::{catalog_names, split_problems};
-use crate::cluster::observe::guard;
 use crate::cluster::observe::list_objects;
 use crate::cluster::observe::read::all_stacks;
 pub use crate::cluster::outputs::stack_output;
@@ -86,6 +86,8 @@ pub struct Status {
     pub preloaded_percent: Option<u64>,
     /// The earliest date on which a coordinator's certificate expires.
     pub certificate_expires: Option<String>,
+    /// The age of each image that the stack launches, by its ID. One that EC2 no longer lists is left out.
+    pub image_age_seconds: BTreeMap<String, u64>,
     /// At On-Demand prices.
     pub cost_per_hour: Option<Price>,
 }
@@ -95,7 +97,7 @@ pub struct Status {
 /// # Errors
 /// It does not exist, or the call failed.
 pub async fn stack(ports: Ports<'_>, name: &str) -> Result<Stack, Failure> {
-    guard::same_region(ports, name)?;
+    account::same_region(ports, name)?;
     ports.cloud_formation.describe_stack(name).await.map_err(|error| from_call(&error))?.ok_or_else(|| {
         let summary = Message::new(format!("there is no stack {name} in {}", ports.identity.region()));
         Failure::new(FailureKind::Gone, &GONE, summary)
@@ -165,9 +167,20 @@ pub async fn of(ports: Ports<'_>, stack: &Stack) -> Result<Status, Failure> {
         problems,
         preloaded_percent: preload.map(|report| report.percent.into()),
         certificate_expires: tags(EXPIRY_TAG).min().cloned(),
+        image_age_seconds: image_ages(ports, stack).await,
         cost_per_hour: async { cost::per_hour(ports, &inputs, stack, running?, &others).await }.await,
         nodes,
     })
+}
+
+async fn image_ages(ports: Ports<'_>, stack: &Stack) -> BTreeMap<String, u64> {
+    let ids = NODE_GROUPS.iter().filter_map(|group| stack.parameters.get(group.image_parameter));
+    let ids: BTreeSet<&String> = ids.filter(|id| id.starts_with("ami-")).collect();
+    let ages = ids.into_iter().map(async |id| {
+        let created = chrono::DateTime::parse_from_rfc3339(&ports.compute.image(id).await.ok()??.created).ok()?;
+        Some((id.clone(), (ports.clock.now() - Timestamp(created.timestamp_millis().try_into().ok()?)).seconds()))
+    });
+    join_all(ages).await.into_iter().flatten().collect()
 }
 
 /// Returns the On-Demand price of one second of one of the workers' vCPUs.

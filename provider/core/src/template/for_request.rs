@@ -100,7 +100,11 @@ impl Version {
 
     /// Returns the parameters that a body does not declare while they have their default value.
     fn omittable_parameters(&self) -> BTreeSet<&'static str> {
-        self.fixed_parameters().pop().filter(|_| Feature::CompactRequests.is_in(self.number)).unwrap_or_default()
+        self.fixed_parameters()
+            .last()
+            .filter(|_| Feature::CompactRequests.is_in(self.number))
+            .cloned()
+            .unwrap_or_default()
     }
 
     /// Adds the defaults of the parameters that a request body omitted to a stack's parameters.

@@ -52,8 +52,10 @@ impl Version {
     }
 
     /// Returns the sets of parameters whose values can be built into an inline body. Each set includes the one before.
-    pub(super) fn fixed_parameters(&self) -> Vec<BTreeSet<&'static str>> {
-        self.fixed.and_then(|sets| serde_json::from_str(sets).ok()).unwrap_or_default()
+    pub(super) fn fixed_parameters(&self) -> &'static [BTreeSet<&'static str>] {
+        static SETS: [OnceLock<Vec<BTreeSet<&str>>>; VERSION as usize] = [const { OnceLock::new() }; VERSION as usize];
+        let Some((json, sets)) = self.fixed.zip(SETS.get(self.number as usize - 1)) else { return &[] };
+        sets.get_or_init(|| serde_json::from_str(json).unwrap_or_default())
     }
 
     /// Returns the logical ID prefix of the resources whose metadata contains the node script. Each version has its

@@ -2,8 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use starburst_core::cluster::Inputs;
+use starburst_core::cluster::inputs::marks::shortened;
 use starburst_core::failure::{Client, Failure, FailureKind, Message, Severity, Violation};
 use starburst_core::path::{Path, Step};
+use starburst_core::stack::arn;
 use starburst_core::value::Value;
 use starburst_schema::naming::snake_case;
 use starburst_schema::terraform::{Attribute, Shape};
@@ -81,6 +84,16 @@ pub fn warnings(lines: Vec<String>) -> Vec<Diagnostic> {
         None => warning("Trino and Alluxio cluster", line),
     };
     lines.into_iter().map(split).collect()
+}
+
+/// Adds the stack to the summary of each warning, because clients show only one of those with the same summary. Two
+/// clusters can have one name, so an existing cluster's region and account follow.
+pub fn name_stack(diagnostics: &mut [Diagnostic], inputs: &Inputs, id: Option<&str>) {
+    let existing = id.and_then(arn::parse).map(|arn| format!("{}, {}, {}", arn.name, arn.region, arn.account));
+    let Some(stack) = existing.or_else(|| inputs.stack_name().map(|name| shortened(&name))) else { return };
+    for warning in diagnostics.iter_mut().filter(|one| one.severity() == WireSeverity::Warning) {
+        warning.summary.extend([" (", &stack, ")"]);
+    }
 }
 
 /// Merges warnings with the same summary. Clients would print only the first and count the rest.

@@ -3,6 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 use starburst_core::cluster::STATE_KEY;
+use starburst_core::cluster::guard::PlannedFiles;
 use starburst_core::value::Value;
 use starburst_schema::Field;
 
@@ -31,6 +32,10 @@ pub struct Private {
     /// Whether another object took this one's stack over, so that there is nothing left to destroy.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub superseded: bool,
+    /// The local files at the last refresh. A saved plan contains the refreshed state, and nothing else of it reaches the
+    /// plan that the client repeats in the apply.
+    #[serde(skip_serializing_if = "PlannedFiles::is_empty")]
+    pub refreshed_files: PlannedFiles,
     /// Set only between plan and apply, never in a stored state.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub planned: Option<Planned>,
@@ -45,6 +50,12 @@ pub struct Planned {
     pub stack: Option<String>,
     /// Dotted paths of the fields that are unset in the configuration but have a value in the planned state.
     pub left_out: Vec<String>,
+    /// The local files of the new cluster. The delete of a replacement gets no configuration.
+    pub files: PlannedFiles,
+    /// For that delete too: the plan of a tainted cluster looks like a create.
+    pub prevents_replacement: bool,
+    /// For that delete too: whether the new cluster gets the provider's region.
+    pub uses_provider_region: bool,
 }
 
 /// Private state that cannot be read.

@@ -96,7 +96,8 @@ pub static BUCKET_ELSEWHERE: Code = Code::new(
     1141,
     "the bucket is in another region",
     "Access across regions is slow, and AWS charges for it. It needs template version 5 or later and a route to the \
-     internet. Data buckets also need Trino 476 or later. The exchange bucket must be in the cluster's region.",
+     internet. Data buckets also need Trino 476 or later. The exchange bucket and the bucket for uploads must be in \
+     the cluster's region.",
     "Use a bucket in the region of the cluster.",
 );
 
@@ -219,4 +220,13 @@ pub static OVER_QUOTA: Code = Code::new(
     "IAM limits the managed policies of a role, and EC2 the rules of a security group. If you have raised the \
      quota, ignore the warning.",
     "Use patterns or wider networks, or raise the quota in Service Quotas.",
+);
+
+/// Another cluster has the DNS record or the root mount.
+pub static USED_BY_OTHER_CLUSTER: Code = Code::new(
+    1212,
+    "another cluster uses this",
+    "A DNS record can belong to only one cluster. Clusters can share a root mount, but each can then overwrite and \
+     delete the other's files. Only clusters in the same account and region are compared.",
+    "Give a copy of a cluster its own DNS name and root mount. To move a record, first remove it from the old cluster.",
 );

@@ -244,3 +244,12 @@ pub static TEMPLATE_BUGS: Code = Code::new(
      expose secrets and tables, or lose data.",
     "Set `stack.templateVersion` to `6`. The preview shows which nodes the upgrade replaces.",
 );
+
+/// A replacement is planned while the provider cannot call AWS.
+pub static REPLACEMENT_UNCHECKED: Code = Code::new(
+    1211,
+    "the replacement cannot be checked",
+    "A setting of the provider is unknown, so the plan cannot check the new cluster. Terraform would delete the old one \
+     before any later check.",
+    "First apply the resources that the setting comes from, with `-target`.",
+);

@@ -6,7 +6,7 @@ pub mod state;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub use self::notes::{NoteTopic, Notes};
+pub use self::notes::{Harm, NoteTopic, Notes};
 pub use self::plan::{Change, Pending, Plan, Roll, StackTemplate, TemplateChange};
 use self::state::{ClusterState, STATE_KEY};
 use super::inputs::effective::Inputs;
@@ -155,6 +155,8 @@ impl Prior {
 pub struct Context<'a> {
     /// AWS, the program's files, progress and cancellation.
     pub ports: Ports<'a>,
+    /// The same for the existing cluster. They differ only if a replacement moves it to another region.
+    pub prior_ports: Ports<'a>,
     /// The calling client and the stack's owner.
     pub requester: &'a Requester,
     /// The provider's configuration.
@@ -167,7 +169,7 @@ impl<'a> Context<'a> {
     /// Returns a context with the default timeout.
     #[must_use]
     pub const fn new(ports: Ports<'a>, requester: &'a Requester, settings: &'a Settings) -> Self {
-        Self { ports, requester, settings, timeout: None }
+        Self { ports, prior_ports: ports, requester, settings, timeout: None }
     }
     /// Sets the timeout; `None` selects the default.
     #[must_use]

@@ -4,16 +4,37 @@ use std::collections::BTreeMap;
 
 use crate::failure::Message;
 
+/// What a change takes from the cluster's users.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Harm {
+    /// Queries fail, or a service is down.
+    Outage,
+    /// Something is deleted that no new node brings back.
+    LostData,
+    /// A user, a client or a host no longer reaches what it did.
+    LostAccess,
+}
+
+impl From<Harm> for NoteTopic {
+    fn from(harm: Harm) -> Self {
+        Self::Harm(harm)
+    }
+}
+
 /// The subject of a note. Notes are shown in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum NoteTopic {
+    /// Always shown, as a warning.
+    Harm(Harm),
+    /// Inputs that are unknown, and what may follow.
+    Unknown,
     /// The stack is not ready, and the apply has to deal with that first.
     StackStatus,
-    /// The effects of the change: rolling updates, outages and losses.
+    /// The other effects of the change, such as rolling updates.
     Effects,
     /// Preloaded folders, and the share of the cache that they take.
     Cache,
-    /// Access that is granted or revoked, and unencrypted connections.
+    /// Access that is granted, and unencrypted connections.
     Access,
     /// The limits of queries.
     Limits,
@@ -35,7 +56,7 @@ impl NoteTopic {
     /// Returns whether its notes are warnings, rather than information.
     #[must_use]
     pub const fn is_warning(self) -> bool {
-        matches!(self, Self::StackStatus | Self::ChangeSetProblem)
+        matches!(self, Self::Harm(_) | Self::Unknown | Self::StackStatus | Self::ChangeSetProblem)
     }
 }
 
@@ -45,15 +66,33 @@ pub struct Notes(BTreeMap<NoteTopic, Vec<Message>>);
 
 impl Notes {
     /// Appends notes to a topic.
-    pub fn add(&mut self, topic: NoteTopic, messages: impl IntoIterator<Item = Message>) {
+    pub fn add(&mut self, topic: impl Into<NoteTopic>, messages: impl IntoIterator<Item = Message>) {
+        let topic = topic.into();
         for message in messages {
             self.0.entry(topic).or_default().push(message);
         }
     }
 
-    /// Removes the notes of a topic.
-    pub fn remove(&mut self, topic: NoteTopic) {
-        self.0.remove(&topic);
+    /// Appends other notes, each to its topic.
+    pub fn append(&mut self, other: Self) {
+        other.0.into_iter().for_each(|(topic, messages)| self.add(topic, messages));
+    }
+
+    /// Removes what a plan that is repeated before the apply need not show again. Nothing removes a harm.
+    pub fn remove_repeated(&mut self) {
+        self.0.retain(|topic, _| !matches!(topic, NoteTopic::ChangeSet | NoteTopic::StackStatus));
+    }
+
+    /// Returns whether there is an outage, lost data or lost access.
+    #[must_use]
+    pub fn has_harm(&self) -> bool {
+        self.0.keys().any(|topic| matches!(topic, NoteTopic::Harm(_)))
+    }
+
+    /// Returns the harms, followed by the other effects.
+    pub fn effects(&self) -> impl Iterator<Item = &Message> {
+        let topics = self.0.iter().filter(|(topic, _)| matches!(topic, NoteTopic::Harm(_) | NoteTopic::Effects));
+        topics.flat_map(|(_, messages)| messages)
     }
 
     /// Returns the notes of a topic.

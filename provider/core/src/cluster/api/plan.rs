@@ -66,7 +66,7 @@ pub struct Plan {
     /// Paths that cause a blue/green update. It takes the place of a restart and of the rolling updates of coordinators
     /// and workers.
     pub blue_green: Vec<Path>,
-    /// The number of workers after an update: the live one if it was read, else the program's.
+    /// The number of workers after the operation: the live one if it was read, else the program's.
     pub workers: u32,
     /// Names of outputs that the change can alter.
     pub unknown_outputs: BTreeSet<String>,

@@ -6,8 +6,8 @@ pub(crate) mod first_steps;
 mod green_slots;
 mod groups;
 mod leftover_versions;
+mod live_plan;
 mod live_settings;
-mod live_size;
 mod old_nodes;
 pub(crate) mod preload;
 pub(crate) mod preview;
@@ -20,13 +20,11 @@ use starburst_schema::fields::{ec2, stack as stack_fields};
 
 use self::undo_log::{End, UndoLog};
 use super::api::{Applied, Context, FailedApply, Pending, Plan, Prior, Requester};
-use super::observe::provisioned_product::{self, Action};
-use super::observe::{self, guard};
-use super::plan::{isolation, plan, plan_with_settings, refuse_errors, rolls};
+use super::plan::{isolation, plan, plan_with_settings, rolls};
 use super::workers::after_update::SizesToRestore;
 use super::workers::live::Scaled;
 use super::workers::owner::Owner;
-use super::{custom_template, preflight, workers};
+use super::{account, custom_template, guard, observe, workers};
 use crate::cluster::api::state::{ClusterState, STATE_KEY};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::generation;
@@ -63,7 +61,6 @@ pub async fn create(context: Context<'_>, inputs: &Inputs) -> Result<Applied, Fa
     let Context { ports, requester, timeout, .. } = context;
     let deadline = timeout.map(|limit| ports.clock.now() + limit);
     let plan = plan(None, inputs);
-    refuse_errors(&plan)?;
     let (request, state, unconfirmed) = unless_cancelled(ports, first_request(context, inputs, &plan)).await?;
     // The resource count is unknown for a custom template, because it depends on that template's conditions.
     let resources = (state.template_version != 0)
@@ -97,7 +94,7 @@ async fn first_request(
     inputs: &Inputs,
     plan: &Plan,
 ) -> Result<(StackRequest, ClusterState, Option<Stack>), Failure> {
-    let facts = preflight::preflight(context, None, inputs, plan).await?;
+    let facts = guard::create(context, inputs, plan).await?;
     let builder = RequestBuilder { context, prior: None, inputs, plan, facts: &facts, scaled: None };
     let (request, state) = builder.build(Upload::Yes).await?;
     Ok((request, state, facts.unconfirmed))
@@ -107,7 +104,7 @@ async fn first_request(
 /// minutes or 1.5 times the preview's estimate, whichever is longer.
 ///
 /// The order of the steps:
-/// 1. The live number of workers is read first: the plan, the checks and the request depend on it.
+/// 1. The live number of workers and the newest images are read first: the plan and the request depend on them.
 /// 2. All checks and uploads run before the cluster is changed, so that a failed check leaves nothing to undo.
 /// 3. The worker group's bounds and the stack policy are set next, because the old ones can block the stack update.
 /// 4. The stack is updated. If the update did not start or was rolled back, step 3 is undone. After any other failure
@@ -122,9 +119,9 @@ async fn first_request(
 pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Result<Applied, FailedApply> {
     let Context { ports, settings, timeout, .. } = context;
     let interrupted = prior.private_state.operation.as_ref();
-    guard::same_region(ports, &prior.id)?;
+    account::same_region(ports, &prior.id)?;
     let plan = plan_with_settings(Some(settings), Some(prior), inputs);
-    refuse_errors(&plan)?;
+    guard::offline(inputs, &plan)?;
     // A stack in DELETE_FAILED cannot be updated, but a retried delete reads the resources to retain from the client's
     // state, so operational changes must still be stored.
     let half_deleted = interrupted.is_some_and(|operation| operation.status == "DELETE_FAILED");
@@ -137,6 +134,7 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Res
         });
     }
     let deadline = timeout.map(|limit| ports.clock.now() + limit);
+    unless_cancelled(ports, guard::may_update(context, prior)).await?;
     let (mut applied, mut stack, plan) = update_stack(context, prior, inputs, plan, deadline).await?;
     if plan.template.supports(Feature::BlueGreen)
         && (generation::has_green_slots(&stack.parameters) || applied.private_state.has_other_generation)
@@ -243,13 +241,13 @@ struct Checked {
 /// Runs preflight for an update and builds its request.
 async fn checked(context: Context<'_>, prior: &Prior, inputs: &Inputs, mut plan: Plan) -> Result<Checked, Failure> {
     let ports = context.ports;
-    let scaled = live_size::replan(context, prior, inputs, &mut plan).await?;
+    let scaled = live_plan::replan(context, prior, inputs, &mut plan).await?;
     if let Some(found @ Scaled { owner: Owner::Queries(_), .. }) = &scaled
         && let Some(line) = workers::notes::kept(ports, prior, found).await
     {
         ports.progress.report(Progress::Info(line));
     }
-    let facts = preflight::preflight(context, Some(prior), inputs, &plan).await?;
+    let facts = guard::update(context, prior, inputs, &plan).await?;
     let builder =
         RequestBuilder { context, prior: Some(prior), inputs, plan: &plan, facts: &facts, scaled: scaled.as_ref() };
     let (request, state) = builder.build(Upload::Yes).await?;
@@ -271,10 +269,8 @@ async fn checked(context: Context<'_>, prior: &Prior, inputs: &Inputs, mut plan:
 /// # Errors
 /// The stack still exists, or it cannot be known whether it does.
 pub async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> {
-    let Context { ports, requester, settings, timeout } = context;
-    guard::same_region(ports, &prior.id)?;
-    unless_cancelled(ports, guard::same_account(ports, settings, Some(&prior.id))).await?;
-    provisioned_product::refuse(&prior.id, Action::Delete)?;
+    let Context { ports, requester, timeout, .. } = context;
+    unless_cancelled(ports, guard::delete(context, prior)).await?;
     let (limit, began) = (timeout.unwrap_or(DEFAULT_TIMEOUT), ports.clock.now());
     let waited = unless_cancelled(ports, shared_endpoints::wait_until_unused(ports, prior, began + limit)).await?;
     unless_cancelled(ports, retained_groups::before_delete(ports, prior, began + limit)).await?;

@@ -39,9 +39,9 @@ pub struct Change<'a> {
 }
 
 /// Returns the cost of a new cluster, or the cost difference of an update. Prices are not fetched if the usage is
-/// unchanged. Returns nothing for a replacement, which is also previewed as a create.
+/// unchanged.
 pub async fn of(ports: Ports<'_>, change: Change<'_>) -> Vec<Message> {
-    if change.plan.template.involves_custom() || change.prior.is_some() && !change.plan.replace.is_empty() {
+    if change.plan.template.involves_custom() {
         return Vec::new();
     }
     let Some((before, after)) = usages(ports, change) else { return Vec::new() };

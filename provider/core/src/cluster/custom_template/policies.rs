@@ -19,10 +19,25 @@ const NODES: &[&str] = &["LaunchTemplate", "LaunchConfigurationName", "MixedInst
 /// changes, which may affect every group.
 #[must_use]
 pub fn on_change(tree: &Tree, changed: Option<&BTreeSet<String>>) -> Vec<Message> {
-    let groups = resources(tree).filter(|(_, one)| one["Type"] == GROUP);
-    let reached = groups.filter(|(_, group)| changed.is_none_or(|changed| reaches(tree, group, changed)));
     let condition = if changed.is_none() { "if its nodes change, " } else { "" };
-    reached.map(|(id, group)| Message::new(format!("group {id}: {condition}{}", describe_policy(group)))).collect()
+    reached(tree, changed)
+        .map(|(id, group)| Message::new(format!("group {id}: {condition}{}", describe_policy(group))))
+        .collect()
+}
+
+/// Returns the logical IDs of those of these groups whose update policy replaces nodes.
+#[must_use]
+pub fn replaced_groups<'a>(tree: &'a Tree, changed: Option<&BTreeSet<String>>) -> Vec<&'a str> {
+    let replaces = |policy: &Json| {
+        !policy["AutoScalingRollingUpdate"].is_null()
+            || plain(&policy["AutoScalingReplacingUpdate"]["WillReplace"]) == "true"
+    };
+    reached(tree, changed).filter(|(_, group)| replaces(&group["UpdatePolicy"])).map(|(id, _)| id.as_str()).collect()
+}
+
+fn reached<'a>(tree: &'a Tree, changed: Option<&BTreeSet<String>>) -> impl Iterator<Item = (&'a String, &'a Json)> {
+    let groups = resources(tree).filter(|(_, one)| one["Type"] == GROUP);
+    groups.filter(move |(_, group)| changed.is_none_or(|changed| reaches(tree, group, changed)))
 }
 
 /// Resource types that resize a group without a stack update.

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use starburst_schema::fields::stack;
 use starburst_schema::{DERIVED, FIELDS, Field};
 
-use super::policies::{on_change, scaled};
+use super::policies::{on_change, replaced_groups, scaled};
 use super::reading::CustomTemplate;
 use super::source::{Source, source};
 use super::{names, table};
-use crate::cluster::api::{Plan, Prior};
+use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::workers::notes::of_reset;
 use crate::failure::Message;
@@ -22,15 +22,11 @@ const SOURCES: &[&Field] =
 const MAPPING: &[&Field] =
     &[&stack::TEMPLATE_PARAMETERS, &stack::TEMPLATE_SECRET_PARAMETERS, &stack::TEMPLATE_PARAMETER_ALIASES];
 
-/// Returns the lines; none for the bundled template.
+/// Returns the notes; none for the bundled template.
 #[must_use]
-pub fn preview_notes(
-    custom: Option<&CustomTemplate>,
-    prior: Option<&Prior>,
-    inputs: &Inputs,
-    plan: &Plan,
-) -> Vec<Message> {
-    let Some(custom) = custom else { return Vec::new() };
+pub fn preview_notes(custom: Option<&CustomTemplate>, prior: Option<&Prior>, inputs: &Inputs, plan: &Plan) -> Notes {
+    let mut notes = Notes::default();
+    let Some(custom) = custom else { return notes };
     let mut lines = Vec::new();
     let other = prior.is_some() && is_exchanged(inputs, plan);
     if prior.is_none() || other || plan.changes.iter().any(|change| is_within(&change.path, MAPPING)) {
@@ -42,15 +38,20 @@ pub fn preview_notes(
     }
     if prior.is_some() && plan.replace.is_empty() {
         lines.extend(custom.tree.as_ref().into_iter().flat_map(scaled).filter_map(|group| of_reset(&group, inputs)));
-        match &custom.tree {
-            Some(tree) if other => lines.extend(on_change(tree, None)),
-            Some(tree) => lines.extend(on_change(tree, Some(&changed(custom, inputs, plan)))),
-            None => lines.push(Message::new(
+        if let Some(tree) = &custom.tree {
+            let changed = (!other).then(|| changed(custom, inputs, plan));
+            lines.extend(on_change(tree, changed.as_ref()));
+            let groups = replaced_groups(tree, changed.as_ref()).join(", ");
+            let outage = format!("queries may fail while your template replaces the nodes of {groups}");
+            notes.add(Harm::Outage, (!groups.is_empty()).then(|| Message::new(outage)));
+        } else {
+            lines.push(Message::new(
                 "your template could not be read: its update policies determine what happens to nodes",
-            )),
+            ));
         }
     }
-    lines
+    notes.add(NoteTopic::Effects, lines);
+    notes
 }
 
 /// Returns whether the plan switches the stack to another template. Keeping the current one is not a switch.

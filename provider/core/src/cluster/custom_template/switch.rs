@@ -12,6 +12,7 @@ use starburst_schema::fields::stack as fields;
 
 use super::reading::CustomTemplate;
 use super::summary::plain;
+use crate::cluster::api::{Harm, NoteTopic, Notes};
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::{ParameterValue, Stack, StackRequest, StackResource};
@@ -80,7 +81,7 @@ pub fn switch_notes(
     version: u32,
     request: &StackRequest,
     region: &str,
-) -> Vec<Message> {
+) -> Notes {
     let text = |(name, value): (&String, &ParameterValue)| match value {
         ParameterValue::Text(text) | ParameterValue::Secret(text) => Some((name.clone(), text.clone())),
         ParameterValue::Previous => Some((name.clone(), before.stack.parameters.get(name)?.clone())),
@@ -91,7 +92,7 @@ pub fn switch_notes(
         None => Expected::new(version, &stack, region),
         // Macros create resources that the template body does not show.
         Some(Some(tree)) if tree["Transform"].is_null() => Expected::over(tree.clone(), &stack, region),
-        Some(_) => return Vec::new(),
+        Some(_) => return Notes::default(),
     };
     notes(before, &next.resources())
 }
@@ -109,19 +110,19 @@ pub fn to_bundled(tree: &Tree) -> Vec<Message> {
     let before = Before { resources: all.map(resource).collect(), tree: Some(tree.clone()), ..Before::default() };
     let refused = retyped(&before, expected::tree(VERSION), false).map(|found| found.message);
     let lines = notes(&before, &Expected::new(VERSION, &Stack::default(), "").resources());
-    refused.into_iter().chain(lines).collect()
+    refused.into_iter().chain(lines.effects().cloned()).collect()
 }
 
 fn live_resources(before: &Before) -> impl Iterator<Item = &StackResource> {
     before.resources.iter().filter(|one| one.status != "DELETE_COMPLETE")
 }
 
-fn notes(before: &Before, next: &BTreeMap<String, String>) -> Vec<Message> {
+fn notes(before: &Before, next: &BTreeMap<String, String>) -> Notes {
     let (kept, dropped): (Vec<_>, Vec<_>) = live_resources(before).partition(|one| next.contains_key(&one.logical_id));
     let created: Vec<String> =
         next.keys().filter(|id| !kept.iter().any(|one| one.logical_id == **id)).cloned().collect();
     if created.is_empty() && dropped.is_empty() {
-        return Vec::new();
+        return Notes::default();
     }
     let policy = |one: &StackResource| {
         let definition = before.tree.as_ref().map(|tree| &tree["Resources"][&one.logical_id]["DeletionPolicy"]);
@@ -129,7 +130,7 @@ fn notes(before: &Before, next: &BTreeMap<String, String>) -> Vec<Message> {
     };
     let (retained, removed): (Vec<_>, Vec<_>) = dropped.into_iter().partition(|one| policy(one).starts_with("Retain"));
     let ids = |all: &[&StackResource]| all.iter().map(|one| one.logical_id.clone()).collect::<Vec<_>>();
-    let mut lines: Vec<Message> = [
+    let lines: Vec<Message> = [
         ("resources kept, and changed where the templates differ", ids(&kept)),
         ("resources created", created),
         ("resources deleted after all others are ready", ids(&removed)),
@@ -146,10 +147,12 @@ fn notes(before: &Before, next: &BTreeMap<String, String>) -> Vec<Message> {
             format!("{} ({}{after})", one.logical_id, one.resource_type)
         })
         .collect();
+    let mut notes = Notes::default();
     if !lost.is_empty() {
-        lines.push(Message::new(format!("stateful resources that are lost: {}", listed(&lost))));
+        notes.add(Harm::LostData, [Message::new(format!("stateful resources that are lost: {}", lost.join(", ")))]);
     }
-    lines
+    notes.add(NoteTopic::Effects, lines);
+    notes
 }
 
 fn listed(names: &[String]) -> String {
@@ -189,20 +192,20 @@ mod tests {
     fn what_stays_comes_and_goes_is_told_with_what_is_lost() {
         let next = [("Workers", "AWS::AutoScaling::AutoScalingGroup"), ("Slot", "AWS::EC2::NetworkInterface")];
         let next = next.map(|(id, kind)| (id.to_owned(), kind.to_owned())).into();
-        let lines: Vec<String> = notes(&before(), &next).iter().map(|line| line.render(Client::Pulumi)).collect();
+        let lines: Vec<String> = notes(&before(), &next).effects().map(|line| line.render(Client::Pulumi)).collect();
         assert_eq!(
             lines,
             [
+                "stateful resources that are lost: Disk (AWS::EC2::Volume, a snapshot is kept), Logs \
+                 (AWS::Logs::LogGroup)",
                 "resources kept, and changed where the templates differ: 1 (Workers)",
                 "resources created: 1 (Slot)",
                 "resources deleted after all others are ready: 3 (Disk, Logs, Rule)",
                 "resources removed from the stack but retained by their DeletionPolicy: 1 (Table)",
-                "stateful resources that are lost: Disk (AWS::EC2::Volume, a snapshot is kept), Logs \
-                 (AWS::Logs::LogGroup)",
             ]
         );
         let same = before().resources.iter().map(|one| (one.logical_id.clone(), one.resource_type.clone())).collect();
-        assert!(notes(&before(), &same).is_empty());
+        assert_eq!(notes(&before(), &same).effects().count(), 0);
     }
 
     #[test]

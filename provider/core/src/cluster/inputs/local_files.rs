@@ -56,7 +56,8 @@ pub fn is_local(text: &str) -> bool {
     !text.is_empty() && !text.contains("://")
 }
 
-async fn digest(files: &dyn LocalFiles, path: &str, known: Option<&str>) -> Result<String, String> {
+/// Returns the digest of a file or folder: `known`, if that stands for the same content.
+pub(crate) async fn digest(files: &dyn LocalFiles, path: &str, known: Option<&str>) -> Result<String, String> {
     let entries = files.entries(path).await?;
     let parts = entries.iter().flat_map(|entry| [entry.name.as_bytes(), entry.content.as_slice()]);
     let digest = token::digest(&parts.collect::<Vec<_>>());

@@ -6,8 +6,8 @@ use starburst_schema::outputs::{
     COORDINATOR_ADDRESS, COORDINATOR_AUTO_SCALING_GROUP_NAME, COORDINATOR_PUBLIC_ADDRESS, COORDINATOR_URL,
 };
 
-use super::guard;
 use super::lookup::serves;
+use crate::cluster::account;
 use crate::cluster::outputs::stack_output;
 use crate::cluster::stack_groups;
 use crate::failure::{Failure, FailureKind, Message};
@@ -39,7 +39,7 @@ pub struct CoordinatorEndpoint {
 /// # Errors
 /// Fails if the stack does not exist, the ARN is in another region, or an AWS call fails.
 pub async fn coordinator_endpoint(ports: Ports<'_>, id_or_name: &str) -> Result<CoordinatorEndpoint, Failure> {
-    guard::same_region(ports, id_or_name)?;
+    account::same_region(ports, id_or_name)?;
     let described = ports.cloud_formation.describe_stack(id_or_name).await.map_err(|error| from_call(&error))?;
     let stack = described.filter(|stack| stack.status != "DELETE_COMPLETE").ok_or_else(|| {
         let absent = Message::new(format!("there is no stack {id_or_name} in {}", ports.identity.region()));

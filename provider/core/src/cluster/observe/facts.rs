@@ -14,8 +14,6 @@ use crate::ports::{Image, InstanceType, RouteTable, Stack, Subnet, Vpc, VpcEndpo
 /// Results of the preflight reads. `None` or a missing entry means not read, not found or access denied.
 #[derive(Debug, Clone, Default)]
 pub struct Facts {
-    /// Account id of the caller.
-    pub account: Option<String>,
     /// The subnet.
     pub subnet: Option<Subnet>,
     /// The VPC.
@@ -40,6 +38,10 @@ pub struct Facts {
     pub leftover_status: Option<String>,
     /// That stack, if no run confirmed it.
     pub unconfirmed: Option<Stack>,
+    /// That stack, if it is complete and the client does not say whether this create replaces it.
+    pub maybe_replaced: Option<Stack>,
+    /// The services whose VPC endpoints an update deletes. With unknown inputs, those that it may delete.
+    pub deleted_endpoints: Vec<&'static str>,
     /// The custom template, if the inputs name one.
     pub custom_template: Option<CustomTemplate>,
     /// The current stack, if the inputs switch its template.

@@ -4,7 +4,6 @@ pub(crate) mod coordinator_endpoint;
 pub(crate) mod coordinators;
 pub(crate) mod drift;
 pub(crate) mod facts;
-pub mod guard;
 pub(crate) mod list_objects;
 pub(crate) mod lookup;
 pub(crate) mod named_secrets;

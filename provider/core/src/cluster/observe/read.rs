@@ -3,7 +3,8 @@
 use starburst_schema::fields::{alluxio, stack as stack_fields, superset};
 use starburst_schema::{FIELDS, Field, ParameterEncoding, codes};
 
-use super::{drift, guard, list_objects, newer_image, provisioned_product, status_notice};
+use super::{drift, list_objects, newer_image, provisioned_product, status_notice};
+use crate::cluster::account;
 use crate::cluster::api::state::{ClusterState, STATE_KEY, STATE_VERSION};
 use crate::cluster::api::{Listed, Prior, ReadCluster, Settings};
 use crate::cluster::inputs::cache::CacheMode;
@@ -15,7 +16,7 @@ use crate::cluster::inputs::passwords;
 use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::observe::named_secrets;
 use crate::cluster::plan::computed_values::stored_text;
-use crate::cluster::plan::tags;
+use crate::cluster::plan::{endpoints, tags};
 use crate::cluster::workers::drift::is_kept_size;
 use crate::cluster::{custom_template, observe};
 use crate::failure::{Failure, FailureKind, Message};
@@ -55,7 +56,7 @@ pub async fn stack_status(ports: Ports<'_>, id: &str) -> Result<Option<StackStat
 }
 
 async fn describe(ports: Ports<'_>, id: &str) -> Result<Option<Stack>, Failure> {
-    guard::same_region(ports, id)?;
+    account::same_region(ports, id)?;
     ports.cloud_formation.describe_stack(id).await.map_err(|error| from_call(&error))
 }
 
@@ -66,7 +67,7 @@ async fn read_cluster(
     prior: Option<&Prior>,
 ) -> Result<Option<ReadCluster>, Failure> {
     let Some(mut stack) = describe(ports, id).await?.filter(|stack| !is_gone(stack)) else {
-        guard::same_account(ports, settings, Some(id)).await?;
+        account::same_account(ports, settings, Some(id)).await?;
         return Ok(None);
     };
     let mut state = prior.map(|prior| prior.private_state.clone()).unwrap_or_default();
@@ -156,6 +157,20 @@ async fn all(ports: Ports<'_>) -> Result<Vec<Listed>, Failure> {
     let stacks = all_stacks(ports).await.map_err(|error| from_call(&error))?.into_iter();
     let clusters = stacks.filter(|stack| stack.parent_id.is_none() && stack.tags.contains_key(CLUSTER_TAG));
     Ok(clusters.map(|stack| Listed { id: stack.id, name: stack.name }).collect())
+}
+
+/// Returns the region's clusters that have resources, including those launched from the bundled template by hand.
+pub(crate) async fn all_clusters(ports: Ports<'_>) -> CallResult<Vec<Stack>> {
+    let mut stacks = all_stacks(ports).await?;
+    stacks.retain(|stack| {
+        let is_cluster = stack.tags.contains_key(CLUSTER_TAG) || stack.parameters.contains_key(endpoints::PARAMETER);
+        let is_empty = matches!(
+            StackStatus::from(stack.status.as_str()),
+            StackStatus::RollbackComplete | StackStatus::DeleteComplete
+        );
+        is_cluster && !is_empty && stack.parent_id.is_none()
+    });
+    Ok(stacks)
 }
 
 /// Returns all stacks of the region, sorted by name.

@@ -6,11 +6,9 @@ use starburst_schema::codes::input::{ENDPOINTS_IN_USE, NOT_CHECKED};
 use starburst_schema::fields::network;
 
 use crate::cluster::api::Prior;
-use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::ownership::CLUSTER_TAG;
 use crate::cluster::inputs::parameters;
 use crate::cluster::observe::facts::Facts;
-use crate::cluster::observe::read::all_stacks;
+use crate::cluster::observe::read::all_clusters;
 use crate::cluster::plan::computed_values::vpc_of;
 use crate::cluster::plan::endpoints::{PARAMETER, created_services, is_called};
 use crate::failure::{Failure, Message, Violation};
@@ -110,15 +108,8 @@ async fn users(ports: Ports<'_>, prior: &Prior, kept: &[&str]) -> CallResult<Vec
         return Ok(Vec::new());
     }
     let mut facts = Facts { route_tables: Some(ports.compute.route_tables(&vpc).await?), ..Facts::default() };
-    let mut stacks = all_stacks(ports).await?;
-    stacks.retain(|stack| {
-        let is_cluster = stack.tags.contains_key(CLUSTER_TAG) || stack.parameters.contains_key(PARAMETER);
-        let is_empty = matches!(
-            StackStatus::from(stack.status.as_str()),
-            StackStatus::RollbackComplete | StackStatus::DeleteComplete
-        );
-        is_cluster && !is_empty && stack.id != prior.id && stack.parent_id.is_none()
-    });
+    let mut stacks = all_clusters(ports).await?;
+    stacks.retain(|stack| stack.id != prior.id);
     stacks.retain(|stack| {
         let inputs = parameters::inputs_of(stack);
         // A long list of catalogs is not in the parameters.

@@ -7,6 +7,7 @@ use starburst_schema::{Field, Role};
 
 use super::access_summary::{self, EVERY_USER, MAX_LINES, MEMBER, PASSWORD, Right};
 use super::rolls;
+use crate::cluster::api::{Harm, NoteTopic, Notes};
 use crate::cluster::inputs::access::{
     CONTROLS, EXTERNAL_GROUPS, Grantee, LOGINS, grants, groups, has_login, has_rules, password_users,
 };
@@ -18,11 +19,13 @@ use crate::cluster::inputs::marks;
 use crate::failure::Message;
 use crate::path::Path;
 
-/// Returns the lines for a change; `before` is `None` for a new cluster. Empty if no security input is set.
+/// Returns the lines for a change; `before` is `None` for a new cluster. Empty if no security input is set. They are a
+/// harm if anybody loses access, or may lose it through a value that the preview cannot read.
 #[must_use]
-pub fn lines(before: Option<&Inputs>, after: &Inputs) -> Vec<Message> {
+pub fn notes(before: Option<&Inputs>, after: &Inputs) -> Notes {
+    let mut notes = Notes::default();
     if !has_rules(after) && !before.is_some_and(has_rules) {
-        return Vec::new();
+        return notes;
     }
     let changes = |field: &&Field| match before {
         Some(before) => !same(field, before.written(field), after.written(field)),
@@ -44,6 +47,7 @@ pub fn lines(before: Option<&Inputs>, after: &Inputs) -> Vec<Message> {
         &has,
         EXTERNAL_GROUPS.into_iter().chain([&access::RULES]).any(|field| after.is_written(field)) || !hidden.is_empty(),
     );
+    let summarized = lines.len();
     let suffix = " changes; its value is secret or not known yet";
     lines.extend(hidden.into_iter().filter(changes).map(|field| Message::of(field).text(suffix)));
     if after.is_written(&access::RULES) && [&access::RULES, &access::RULES_SHA256].iter().any(changes) {
@@ -52,6 +56,7 @@ pub fn lines(before: Option<&Inputs>, after: &Inputs) -> Vec<Message> {
     for field in EXTERNAL_GROUPS.into_iter().filter(changes) {
         lines.push(Message::of(field).text(" changes, and with it the members of groups; review them there"));
     }
+    let is_harm = before.is_some() && (!had.is_subset(&has) || lines.len() > summarized);
     let open = unencrypted(after);
     if !open.is_empty()
         && before.is_none_or(|before| !has_rules(before) || unencrypted(before) != open)
@@ -59,7 +64,8 @@ pub fn lines(before: Option<&Inputs>, after: &Inputs) -> Vec<Message> {
     {
         lines.push(Message::new(format!("not encrypted: {}", open.join("; "))));
     }
-    lines
+    notes.add(if is_harm { Harm::LostAccess.into() } else { NoteTopic::Access }, lines);
+    notes
 }
 
 /// Returns whether the names in a field are unknown. An unknown secret ARN does not count: the user name is known.

@@ -122,7 +122,7 @@ pub fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation>
         }
     }
     let has_generations = matches!(plan.template.before, Some(StackTemplate::Bundled(_))) && prior.generation() > 0;
-    if has_generations && plan.replace.is_empty() && !plan.template.supports(Feature::BlueGreen) {
+    if has_generations && !plan.template.supports(Feature::BlueGreen) {
         let path = if plan.template.is_custom() {
             Path::field(stack::TEMPLATE_PREFIX)
         } else {
@@ -168,11 +168,6 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
         Some([_, ..]) => Message::new(" and ").field(&presto::CHECKS).text(" pass"),
         _ => Message::default(),
     };
-    let of_alluxio = if cache_mode::current(prior) == CacheMode::Tiered {
-        ", and Alluxio's mounts, pins and master addresses"
-    } else {
-        ""
-    };
     let mut notes = vec![
         Message::new("blue/green update because of ").paths(&plan.blue_green).text(format!(
             ": {coordinators} and {workers} boot beside the old nodes; about {likely} with short queries, at most {at_most}"
@@ -180,9 +175,6 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
         Message::new("new queries go to them at the same URL once all are ready").then(condition).text(format!(
             "; running queries have up to {} to finish; after a failure, the old nodes keep serving",
             rolls::drain_timeout(inputs)
-        )),
-        Message::new(format!(
-            "lost: open transactions, `memory` tables, logins in progress, the web interface's history, the cache{of_alluxio}"
         )),
         Message::new(
             "both Auto Scaling groups get new names: create your own scaling policies, scheduled actions and alarms \
@@ -201,4 +193,17 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
         ));
     }
     notes
+}
+
+/// Returns what the old nodes take with them.
+pub fn lost(prior: &Prior) -> Message {
+    let of_alluxio = if cache_mode::current(prior) == CacheMode::Tiered {
+        ", and Alluxio's mounts, pins and master addresses"
+    } else {
+        ""
+    };
+    Message::new(format!(
+        "lost with the old nodes: open transactions, `memory` tables, logins in progress, the web interface's history, \
+         the cache{of_alluxio}"
+    ))
 }

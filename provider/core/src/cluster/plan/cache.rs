@@ -5,7 +5,7 @@ use starburst_schema::codes::input::{CACHE_SHARES_CHANGE, NEEDS_TIERS};
 use starburst_schema::fields::{alluxio, catalogs::CATALOGS};
 
 use super::cache_mode;
-use crate::cluster::api::{Plan, Prior};
+use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior};
 use crate::cluster::inputs::cache::CacheMode::{self, Cluster, Embedded, Tiered};
 use crate::cluster::inputs::cache::cached_catalogs;
 use crate::cluster::inputs::effective::Inputs;
@@ -15,36 +15,57 @@ use crate::template::{Capability, Feature};
 
 /// Returns notes on what a change of the cache mode or root mount replaces and loses.
 #[must_use]
-pub fn notes(prior: &Prior, plan: &Plan) -> Vec<Message> {
-    let lines: &[&str] = match (cache_mode::current(prior), plan.cache_mode) {
+pub fn notes(prior: &Prior, plan: &Plan) -> Notes {
+    const EFFECT: NoteTopic = NoteTopic::Effects;
+    const DATA: NoteTopic = NoteTopic::Harm(Harm::LostData);
+    const ACCESS: NoteTopic = NoteTopic::Harm(Harm::LostAccess);
+    let lines: &[(NoteTopic, &str)] = match (cache_mode::current(prior), plan.cache_mode) {
         (Cluster | Tiered, Some(Embedded)) => &[
-            "the cache moves into Trino: coordinators and workers are replaced by nodes without Alluxio's servers",
-            "lost: the cached data, and Alluxio's mounts, pins and TTLs; data in S3 stays",
-            "tables at alluxio:// can no longer be read, and other clients of Alluxio find no server",
+            (
+                EFFECT,
+                "the cache moves into Trino: coordinators and workers are replaced by nodes without Alluxio's servers",
+            ),
+            (DATA, "lost: the cached data, and Alluxio's mounts, pins and TTLs; data in S3 stays"),
+            (ACCESS, "tables at alluxio:// can no longer be read, and other clients of Alluxio find no server"),
         ],
         (Embedded, Some(Cluster)) => &[
-            "the cache moves to an Alluxio cluster: coordinators and workers are replaced by nodes with its servers",
-            "lost: the cached data; data in S3 stays",
-            "Trino gets less memory; Delta Lake tables and tables outside the root mount are no longer cached",
+            (
+                EFFECT,
+                "the cache moves to an Alluxio cluster: coordinators and workers are replaced by nodes with its servers",
+            ),
+            (DATA, "lost: the cached data; data in S3 stays"),
+            (
+                EFFECT,
+                "Trino gets less memory; Delta Lake tables and tables outside the root mount are no longer cached",
+            ),
         ],
         (Embedded, Some(Tiered)) => &[
-            "an Alluxio cluster joins Trino's cache: coordinators and workers are replaced by nodes with its servers",
-            "lost: the cached data; data in S3 stays",
+            (
+                EFFECT,
+                "an Alluxio cluster joins Trino's cache: coordinators and workers are replaced by nodes with its servers",
+            ),
+            (DATA, "lost: the cached data; data in S3 stays"),
         ],
         (Cluster, Some(Tiered)) => &[
-            "Trino gets its own cache, and reads only preloaded folders through Alluxio",
-            "lost: the cached data; Alluxio's other clients have only its share of the storage",
+            (EFFECT, "Trino gets its own cache, and reads only preloaded folders through Alluxio"),
+            (DATA, "lost: the cached data; Alluxio's other clients have only its share of the storage"),
         ],
         (Tiered, Some(Cluster)) => &[
-            "Trino's own cache is turned off, and everything below the root mount goes through Alluxio",
-            "lost: the cached data; Delta Lake tables and tables outside the root mount are no longer cached",
+            (EFFECT, "Trino's own cache is turned off, and everything below the root mount goes through Alluxio"),
+            (DATA, "lost: the cached data; Delta Lake tables and tables outside the root mount are no longer cached"),
         ],
+        (Cluster | Tiered, None) => {
+            &[(DATA, "the cached data, and Alluxio's journal with its mounts, pins and TTLs, may be lost")]
+        }
         _ => &[],
     };
     let keeps_masters = cache_mode::current(prior) != Embedded && plan.cache_mode != Some(Embedded);
     let journal = (keeps_masters && plan.touches(&alluxio::S3_ROOT_MOUNT))
         .then_some("the Alluxio journal is formatted: mounts, pins, TTLs and the cache are lost; data in S3 stays");
-    lines.iter().copied().chain(journal).map(Message::new).collect()
+    let mut notes = Notes::default();
+    lines.iter().for_each(|(topic, line)| notes.add(*topic, [Message::new(*line)]));
+    notes.add(DATA, journal.map(Message::new));
+    notes
 }
 
 /// Rejects a share for Alluxio if Alluxio has the whole cache.
@@ -63,7 +84,7 @@ pub fn share_without_tiers(inputs: &Inputs, plan: &Plan) -> Option<Violation> {
 /// Warns about catalogs that the coordinators reload because their share of the cache changes.
 #[must_use]
 pub fn new_shares(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Violation> {
-    if !plan.cache_mode.is_some_and(CacheMode::uses_trino) || !plan.replace.is_empty() || !plan.restart.is_empty() {
+    if !plan.cache_mode.is_some_and(CacheMode::uses_trino) || !plan.restart.is_empty() {
         return None;
     }
     let is_live = plan.changes.iter().any(|one| one.path.is_within(CATALOGS.path) && one.effect == Effect::InPlace);

@@ -1,7 +1,7 @@
 //! The services that nodes call, and those for which a stack has VPC endpoints.
 
-use starburst_schema::DerivedParameter;
 use starburst_schema::fields::{ec2, monitoring};
+use starburst_schema::{DERIVED, DerivedParameter};
 
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::{access, catalogs};
@@ -39,4 +39,11 @@ pub fn is_called(inputs: &Inputs, template_version: u32, service: &str) -> bool 
 #[must_use]
 pub fn differ_by_version(inputs: &Inputs) -> bool {
     is_called(inputs, 1, "monitoring") != is_called(inputs, template::VERSION, "monitoring")
+}
+
+/// Returns whether all inputs that select the endpoints are known.
+#[must_use]
+pub fn are_known(inputs: &Inputs) -> bool {
+    let mut sources = DERIVED.iter().filter(|row| row.name == PARAMETER).flat_map(|row| row.from);
+    sources.all(|field| !inputs.written(field).has_unknown())
 }

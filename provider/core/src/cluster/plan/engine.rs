@@ -6,7 +6,7 @@ use starburst_schema::fields::{alluxio, hive_metastore, packages, presto, stack}
 
 use super::computed_values::computed_values;
 use super::template_version::template_change;
-use crate::cluster::api::{Plan, Prior, TemplateChange};
+use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior, TemplateChange};
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::engine::{installs_trino, selected};
@@ -55,23 +55,27 @@ pub fn current(prior: &Prior) -> Option<Engine> {
 
 /// Returns notes on a change of the distribution, or on why a change of catalogs replaces nodes.
 #[must_use]
-pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
-    let Some((before, after)) = current(prior).zip(plan.engine) else { return Vec::new() };
+pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
+    let mut notes = Notes::default();
+    let Some((before, after)) = current(prior).zip(plan.engine) else { return notes };
     if before.distribution() == after.distribution() {
         let note = format!(": {after} reads catalogs only when it starts, so a change replaces the nodes");
         let is_static = plan.touches(&CATALOGS) && after.lacks(Capability::LiveCatalogs);
-        return Vec::from_iter(is_static.then(|| Message::of(&CATALOGS).text(note)));
+        notes.add(NoteTopic::Effects, is_static.then(|| Message::of(&CATALOGS).text(note)));
+        return notes;
     }
-    let mut notes = vec![Message::new(format!(
+    let drivers = format!(
         "the engine changes from {before} to {after}: clients need its driver, and views may have to be created again"
-    ))];
+    );
+    notes.add(Harm::LostAccess, [Message::new(drivers)]);
     let files = [&presto::COORDINATOR_CONFIGURATION, &presto::WORKER_CONFIGURATION, &presto::BOOTSTRAP_SCRIPT];
     let kept = files.into_iter().filter(|field| inputs.is_written(field) && !plan.touches(field)).map(Path::from);
     let catalogs = inputs.value(&CATALOGS);
     let custom = connectors(&catalogs).into_iter().filter(|one| one.form == ANY || one.pairs("properties").count() > 0);
     let paths: Vec<Path> = kept.chain(custom.map(|one| one.path())).collect();
     if !paths.is_empty() {
-        notes.push(Message::new(format!("check that {after} accepts the settings in ")).paths(&paths));
+        let check = Message::new(format!("check that {after} accepts the settings in ")).paths(&paths);
+        notes.add(NoteTopic::Effects, [check]);
     }
     notes
 }

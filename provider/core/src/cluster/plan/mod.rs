@@ -12,15 +12,17 @@ pub(crate) mod computed_values;
 pub(crate) mod diff;
 pub(crate) mod endpoints;
 pub(crate) mod engine;
+pub(crate) mod images;
 mod imported;
 pub(crate) mod isolation;
 mod limits;
+pub(crate) mod losses;
 pub(crate) mod notes;
 mod pending;
 #[cfg(test)]
 mod plan_tests;
 mod preload;
-mod replacement;
+pub(crate) mod replacement;
 pub(crate) mod rolling_update;
 pub(crate) mod rolls;
 #[cfg(test)]
@@ -28,11 +30,13 @@ mod rolls_tests;
 mod secrets;
 pub(crate) mod tags;
 pub(crate) mod template_version;
+mod unknown;
 mod upgrade_notes;
+mod uploads;
 
 use std::collections::BTreeSet;
 
-use starburst_schema::codes::input::{EXPRESS_WITH_ROLLS, REPLACEMENT_PREVENTED};
+use starburst_schema::codes::input::EXPRESS_WITH_ROLLS;
 use starburst_schema::fields::stack;
 use starburst_schema::outputs::STACK_ID;
 use starburst_schema::{AffectedBy, Effect, OUTPUTS, Role};
@@ -40,7 +44,7 @@ use starburst_schema::{AffectedBy, Effect, OUTPUTS, Role};
 use super::api::{Change, NoteTopic, Plan, Prior, Settings};
 use super::workers::owner::{self, Owner, at_size};
 use crate::cluster::inputs::effective::Inputs;
-use crate::failure::{Failure, Message, Severity, Violation};
+use crate::failure::{Message, Violation};
 use crate::path::Path;
 
 /// Inputs that change often, and on which no output of the bundled template depends.
@@ -69,7 +73,7 @@ const KEEP_STACK_OUTPUTS: [&str; 13] = [
 pub fn plan(prior: Option<&Prior>, inputs: &Inputs) -> Plan {
     match prior {
         None => creation(inputs),
-        Some(prior) => change(prior, inputs, diff::changes(prior, inputs), None),
+        Some(prior) => change(prior, inputs, diff::changes(prior, inputs), &Live::default()),
     }
 }
 
@@ -78,30 +82,29 @@ pub fn plan(prior: Option<&Prior>, inputs: &Inputs) -> Plan {
 pub fn plan_with_settings(settings: Option<&Settings>, prior: Option<&Prior>, inputs: &Inputs) -> Plan {
     match prior {
         None => creation(inputs),
-        Some(prior) => change(prior, inputs, changes_under(settings, prior, inputs), None),
+        Some(prior) => change(prior, inputs, changes_under(settings, prior, inputs), &Live::default()),
     }
 }
 
-/// Plans an update of a cluster whose size is managed outside of the program. Rolling updates and notes use the live
-/// count `workers`.
+/// Values from AWS that make the plan of an update exact.
+#[derive(Default)]
+pub struct Live {
+    /// The number of workers, if it is managed outside of the program.
+    pub workers: Option<u32>,
+    /// The images, if the update chooses any.
+    pub images: Option<images::ImageChanges>,
+}
+
+/// Plans an update with values from AWS.
 #[must_use]
-pub fn plan_at_size(settings: &Settings, prior: &Prior, inputs: &Inputs, workers: u32) -> Plan {
-    change(prior, inputs, changes_under(Some(settings), prior, inputs), Some(workers))
+pub fn plan_with_live_values(settings: &Settings, prior: &Prior, inputs: &Inputs, live: &Live) -> Plan {
+    change(prior, inputs, changes_under(Some(settings), prior, inputs), live)
 }
 
 fn changes_under(settings: Option<&Settings>, prior: &Prior, inputs: &Inputs) -> Vec<Change> {
     let mut changes = diff::changes(prior, inputs);
     tags::add_change(settings, prior, inputs, &mut changes);
     changes
-}
-
-/// Fails if the plan contains errors, which stops both the apply and the rest of the preview.
-///
-/// # Errors
-/// All violations of severity error.
-pub fn refuse_errors(plan: &Plan) -> Result<(), Failure> {
-    let errors: Vec<_> = plan.violations.iter().filter(|found| found.severity == Severity::Error).cloned().collect();
-    if errors.is_empty() { Ok(()) } else { Err(Failure::invalid(errors)) }
 }
 
 fn creation(inputs: &Inputs) -> Plan {
@@ -111,6 +114,7 @@ fn creation(inputs: &Inputs) -> Plan {
     plan.template = template_version::template_change(None, inputs);
     plan.engine = engine::resolve(None, inputs, &plan.template, None);
     plan.cache_mode = cache_mode::resolve(None, inputs);
+    plan.workers = rolls::nodes(Role::Worker, inputs);
     plan.violations = template_version::unsupported_inputs(&plan.template, inputs);
     plan.violations.extend(cache::share_without_tiers(inputs, &plan));
     plan.violations.extend(secrets::violations(None, inputs, plan.template.next_version()));
@@ -120,7 +124,7 @@ fn creation(inputs: &Inputs) -> Plan {
     plan.notes.add(NoteTopic::Effects, notes::of_creation(&plan.template));
     plan.notes.add(NoteTopic::Cache, preload::notes(None, inputs, &plan));
     plan.notes.add(NoteTopic::Limits, limits::lines(inputs, &plan));
-    plan.notes.add(NoteTopic::Access, access_lines::lines(None, inputs));
+    plan.notes.append(access_lines::notes(None, inputs));
     plan
 }
 
@@ -130,7 +134,10 @@ fn maybe_scaled(inputs: &Inputs) -> Inputs {
     if is_open { at_size(inputs, 1) } else { inputs.clone() }
 }
 
-fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Option<u32>) -> Plan {
+fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, live: &Live) -> Plan {
+    uploads::add_changes(prior, inputs, &mut changes);
+    images::set_effect_of_architecture(&mut changes);
+    live.images.iter().for_each(|images| images.set_effects(&mut changes));
     catalogs::set_effects(prior, inputs, &mut changes);
     access::set_effects(prior, inputs, &mut changes);
     preload::set_effect(prior, inputs, &mut changes);
@@ -139,7 +146,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
     };
     let replace = paths(&|effect| effect == Effect::Replace);
     let restart = if replace.is_empty() { paths(&|effect| effect == Effect::Restart) } else { Vec::new() };
-    let sized = workers.map(|workers| {
+    let sized = live.workers.map(|workers| {
         let prior = Prior { inputs: at_size(&prior.inputs, workers), ..prior.clone() };
         (prior, at_size(inputs, workers))
     });
@@ -184,23 +191,18 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, workers: Opt
     plan.replacement_conflict = replacement::conflict(prior, inputs, &plan);
     plan.workers = rolls::nodes(Role::Worker, to);
     blue_green::choose(prior, inputs, &mut plan);
-    plan.violations = violations(inputs, &plan);
-    plan.violations.extend(blue_green::violations(prior, inputs, &plan));
-    if plan.touches_stack() {
-        let kept = plan.replace.is_empty().then_some(prior);
-        plan.violations.extend(secrets::violations(kept, inputs, plan.template.next_version()));
-    }
-    plan.violations.extend(template_version::known_bugs(&plan.template).filter(|_| plan.replace.is_empty()));
-    plan.violations.extend(cache::new_shares(prior, inputs, &plan));
-    plan.violations.extend(isolation::warning(inputs, &plan));
-    plan.violations.extend(engine::hidden_tables(inputs, &plan));
-    plan.violations.extend(pending::warnings(&prior.private_state).into_iter().filter(|_| keeps_stack));
-    plan.notes.add(NoteTopic::Effects, notes::of_change(from, to, &plan));
+    plan.violations =
+        if plan.replace.is_empty() { violations(prior, inputs, &plan) } else { creation(inputs).violations };
+    let of_images = live.images.as_ref().map(|images| images.notes(prior, inputs, &plan));
+    plan.notes.add(NoteTopic::Effects, of_images.unwrap_or_default());
+    plan.notes.add(NoteTopic::Effects, uploads::note(prior, inputs, &plan));
+    plan.notes.append(notes::of_change(from, to, &plan));
     plan.notes.add(NoteTopic::Cache, preload::notes(Some(prior), inputs, &plan));
     plan.notes.add(NoteTopic::Limits, limits::lines(inputs, &plan));
-    plan.notes.add(NoteTopic::Access, access_lines::lines(Some(&prior.inputs), inputs));
+    plan.notes.append(access_lines::notes(Some(&prior.inputs), inputs));
     plan.notes.add(NoteTopic::DefaultTags, tags::of_settings(prior, inputs, &plan.changes));
     plan.notes.add(NoteTopic::LaunchTags, tags::launch_tags_note(inputs, &plan));
+    plan.notes.add(NoteTopic::Unknown, unknown::notes(inputs, &plan));
     plan
 }
 
@@ -229,32 +231,10 @@ fn reaches(reach: AffectedBy, changes: &[Change], replaced: bool, is_custom: boo
     }
 }
 
-/// Checks the rules that apply to the change, rather than to the inputs alone.
-fn violations(inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
+/// Checks the rules that apply to an update, rather than to the inputs alone.
+fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     let mut violations = template_version::unsupported_inputs(&plan.template, inputs);
     violations.extend(cache::share_without_tiers(inputs, plan));
-    let prevented = inputs.is_on(&stack::PREVENT_REPLACEMENT);
-    if prevented && plan.template.switches_kind() {
-        let message = Message::new("switching templates replaces all nodes and most other resources, and ")
-            .field(&stack::PREVENT_REPLACEMENT)
-            .text(" forbids that");
-        let instead = Message::new("keep the template as it is, or allow the replacement first");
-        violations.push(Violation::error(
-            &REPLACEMENT_PREVENTED,
-            Path::field(stack::TEMPLATE_PREFIX),
-            message,
-            instead,
-        ));
-    }
-    if prevented {
-        for path in &plan.replace {
-            let message = Message::new("this change needs a new stack, and ")
-                .field(&stack::PREVENT_REPLACEMENT)
-                .text(" forbids that");
-            let instead = Message::new("revert the change, or allow the replacement first");
-            violations.push(Violation::error(&REPLACEMENT_PREVENTED, path.clone(), message, instead));
-        }
-    }
     violations.extend(rolls::long_drain_of_coordinators(inputs, plan));
     if plan.replaces_nodes() && inputs.is(&stack::DEPLOYMENT_MODE, "express") {
         let because: BTreeSet<_> =
@@ -266,5 +246,14 @@ fn violations(inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
         let instead = Message::new("use `standard` for this change");
         violations.push(Violation::error(&EXPRESS_WITH_ROLLS, path, message, instead));
     }
+    violations.extend(blue_green::violations(prior, inputs, plan));
+    if plan.touches_stack() {
+        violations.extend(secrets::violations(Some(prior), inputs, plan.template.next_version()));
+    }
+    violations.extend(template_version::known_bugs(&plan.template));
+    violations.extend(cache::new_shares(prior, inputs, plan));
+    violations.extend(isolation::warning(inputs, plan));
+    violations.extend(engine::hidden_tables(inputs, plan));
+    violations.extend(pending::warnings(&prior.private_state).into_iter().filter(|_| !plan.template.is_custom()));
     violations
 }

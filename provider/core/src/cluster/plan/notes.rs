@@ -2,15 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use starburst_schema::fields::{ec2, hive_metastore as hive, network, presto, stack, superset};
+use starburst_schema::fields::{ec2, network, stack, superset};
 use starburst_schema::{Field, Role};
 
-use super::{cache, engine, isolation, rolls, template_version, upgrade_notes};
-use crate::cluster::api::{Plan, Prior, Roll, TemplateChange};
+use super::{cache, engine, isolation, losses, replacement, rolls, template_version, upgrade_notes};
+use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::plan::blue_green;
 use crate::cluster::workers;
+use crate::cluster::workers::owner::Owner;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::template::Feature;
@@ -47,35 +48,49 @@ pub fn of_older_types(inputs: &Inputs, newer: &BTreeMap<String, String>) -> impl
     })
 }
 
-/// Returns the notes for an update or a replacement.
+/// Returns the harms and the other effects of an update or a replacement.
 #[must_use]
-pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
-    let mut notes = Vec::new();
+pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     if !plan.replace.is_empty() {
-        notes.extend(of_replacement(prior, plan));
-        return notes;
+        return replacement::notes(prior, inputs, plan);
     }
+    if plan.template.involves_custom() {
+        return of_template_switch(&plan.template);
+    }
+    let mut notes = Notes::default();
     let mut advice = blue_green::advice(prior, inputs, plan);
     if !plan.restart.is_empty() {
         let second_cluster =
             "to avoid the outage, create a second cluster with the new values before deleting this one";
-        notes.extend([restart(inputs, plan), advice.take().unwrap_or_else(|| Message::new(second_cluster))]);
+        notes.add(Harm::Outage, [restart(inputs, plan), advice.take().unwrap_or_else(|| Message::new(second_cluster))]);
     }
-    notes.extend(blue_green::notes(prior, inputs, plan));
-    if plan.template.switches_kind() {
-        notes.extend(swap(&plan.template));
+    notes.add(NoteTopic::Effects, blue_green::notes(prior, inputs, plan));
+    notes.append(engine::notes(prior, inputs, plan));
+    let loses_all_workers = Owner::of(inputs) == Owner::Program && rolls::nodes(Role::Worker, inputs) == 0;
+    notes.add(outage_if(loses_all_workers), workers::notes::of_change(prior, inputs, plan));
+    for roll in &plan.rolls {
+        let fails_queries = roll.floor == 0 || roll.role == Role::Coordinator && !forwards_queries(plan);
+        notes.add(outage_if(fails_queries), [of_roll(inputs, plan, roll)]);
     }
-    if plan.template.involves_custom() {
-        return notes;
-    }
-    notes.extend(engine::notes(prior, inputs, plan));
-    notes.extend(template_version::notes(&plan.template, prior, inputs));
-    notes.extend(upgrade_notes::of(&plan.template, prior, inputs));
-    notes.extend(isolation::note(inputs, plan, &prior.private_state));
-    notes.extend(workers::notes::of_change(prior, inputs, plan));
-    notes.extend(plan.rolls.iter().map(|roll| of_roll(inputs, plan, roll)));
-    notes.extend(order(plan));
-    notes.extend(advice);
+    notes.add(NoteTopic::Effects, order(plan));
+    notes.add(Harm::Outage, advice);
+    notes.add(Harm::Outage, template_version::catalog_outage(&plan.template, inputs));
+    notes.add(NoteTopic::Effects, isolation::note(inputs, plan, &prior.private_state));
+    notes.add(NoteTopic::Effects, side_effects(inputs, plan));
+    notes.append(cache::notes(prior, plan));
+    notes.add(Harm::LostData, losses::of_data(prior, inputs, plan));
+    notes.add(Harm::LostAccess, losses::of_access(prior, inputs, plan));
+    notes.add(Harm::LostAccess, upgrade_notes::of(&plan.template, prior, inputs));
+    notes.add(NoteTopic::Effects, template_version::notes(&plan.template, prior, inputs));
+    notes
+}
+
+fn outage_if(is_outage: bool) -> NoteTopic {
+    if is_outage { Harm::Outage.into() } else { NoteTopic::Effects }
+}
+
+fn side_effects(inputs: &Inputs, plan: &Plan) -> Vec<Message> {
+    let mut notes = Vec::new();
     if plan.touches(&ec2::HA_COORDINATOR_COUNT) && !is_embedded(inputs) {
         notes.push(Message::new(
             "the Alluxio masters' quorum changes: members join and leave one at a time, and a majority has to be up throughout",
@@ -85,46 +100,27 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
         let why = " is removed, but the stack keeps using the role: CloudFormation can change a role but not remove it";
         notes.push(Message::of(&stack::ROLE_ARN).text(why));
     }
-    notes.extend(losses(prior, inputs, plan));
+    if plan.touches(&network::VPC_ENDPOINTS) && !inputs.is(&network::VPC_ENDPOINTS, "none") {
+        notes.push(Message::new("other hosts in the VPC also use the VPC endpoints that the stack creates"));
+    }
     notes
 }
 
 /// Notes for switching between the bundled and a custom template, which keeps the stack but replaces most resources.
-fn swap(template: &TemplateChange) -> Vec<Message> {
+fn of_template_switch(template: &TemplateChange) -> Notes {
+    let mut notes = Notes::default();
+    if !template.switches_kind() {
+        return notes;
+    }
     let (new, old) =
         if template.is_custom() { ("your template", "the bundled one") } else { ("the bundled template", "yours") };
-    vec![
-        Message::new(format!(
-            "{new} replaces {old}: resources with the same logical ID are updated, new ones are created, and then \
-             those that only the old template has are deleted"
-        )),
-        Message::new(
-            "queries on the old nodes are then terminated, Alluxio's cache and journal are lost, and addresses change; \
-             data in S3 stays",
-        ),
-    ]
-}
-
-fn of_replacement(prior: &Prior, plan: &Plan) -> Vec<Message> {
-    let order = match plan.replacement_conflict {
-        Some(conflict) => format!("; the old one is deleted first: {conflict}"),
-        None => {
-            "; both can exist together, so the new one is created first in Pulumi if `deleteBeforeReplace` is false, \
-             and in Terraform with `create_before_destroy`"
-                .to_owned()
-        }
-    };
-    let why = Message::new("a new stack replaces the old one because of ").paths(&plan.replace).text(order);
-    let of_alluxio = "Alluxio's cache and journal (mounts, pins, TTLs)";
-    let mut lost = vec![if is_embedded(&prior.inputs) { "the cache" } else { of_alluxio }, "all running queries"];
-    if rolls::nodes(Role::Metastore, &prior.inputs) == 1 && is_standalone(&prior.inputs) {
-        lost.push("the metadata of the standalone metastore (a snapshot of its volume stays)");
-    }
-    if rolls::nodes(Role::Superset, &prior.inputs) == 1 {
-        lost.push("Superset's dashboards and users (a snapshot of their volume stays)");
-    }
-    let mut notes = vec![why, Message::new(format!("lost with the old stack: {}", lost.join("; ")))];
-    notes.push(Message::new("addresses and URLs of the cluster change; data in S3 stays"));
+    let switch = format!(
+        "{new} replaces {old}: resources with the same logical ID are updated, new ones are created, and then \
+         those that only the old template has are deleted"
+    );
+    notes.add(Harm::Outage, [&switch, "queries on the old nodes are then terminated"].map(Message::new));
+    notes.add(Harm::LostData, [Message::new("Alluxio's cache and journal are lost; data in S3 stays")]);
+    notes.add(Harm::LostAccess, [Message::new("addresses and URLs of the cluster change")]);
     notes
 }
 
@@ -175,12 +171,12 @@ fn of_roll(inputs: &Inputs, plan: &Plan, roll: &Roll) -> Message {
 }
 
 /// The template version of the old coordinators decides what happens to new queries.
+fn forwards_queries(plan: &Plan) -> bool {
+    plan.template.supports(Feature::Proxy) && !plan.template.adds(Feature::Proxy)
+}
+
 fn queries_in_handover(inputs: &Inputs, plan: &Plan) -> String {
-    if plan.template.is_custom() {
-        return "running queries fail at each failover".to_owned();
-    }
-    let forwards = plan.template.supports(Feature::Proxy) && !plan.template.adds(Feature::Proxy);
-    let new = if forwards { "go to a standby" } else { "fail" };
+    let new = if forwards_queries(plan) { "go to a standby" } else { "fail" };
     format!("running queries have up to {} to finish while new ones {new}", rolls::drain_timeout(inputs))
 }
 
@@ -189,36 +185,6 @@ fn order(plan: &Plan) -> Option<Message> {
     let rolls = |role| plan.rolls.iter().any(|roll| roll.role == role);
     let waits = rolls(Role::Coordinator) && rolls(Role::Worker);
     waits.then(|| Message::new("coordinators are replaced first, and workers when all coordinators are ready"))
-}
-
-/// Returns notes on what an in-place update or a restart loses.
-fn losses(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
-    let mut notes = cache::notes(prior, plan);
-    if plan.touches(&hive::TYPE) && is_standalone(&prior.inputs) && !is_standalone(inputs) {
-        notes.push(Message::new(
-            "the standalone metastore and its database are deleted: table definitions are lost, except for a snapshot \
-             of the volume",
-        ));
-    }
-    let enabled = |inputs: &Inputs| inputs.is_on(&superset::ENABLED);
-    if plan.touches(&superset::ENABLED) && enabled(&prior.inputs) && !enabled(inputs) {
-        notes.push(Message::new(
-            "Superset is deleted: dashboards and users are lost, except for a snapshot of the volume",
-        ));
-    }
-    if plan.touches(&network::VPC_ENDPOINTS) {
-        notes.push(Message::new(
-            "VPC endpoints of the stack are created or deleted; other hosts in the VPC may use them",
-        ));
-    }
-    if plan.touches(&presto::HTTP_PORT) || plan.touches(&presto::HTTPS_PORT) {
-        notes.push(Message::new("clients of the cluster have to use the new port"));
-    }
-    notes
-}
-
-fn is_standalone(inputs: &Inputs) -> bool {
-    inputs.is(&hive::TYPE, "standalone")
 }
 
 pub(super) fn counted(number: u32, one: &str, many: &str) -> String {

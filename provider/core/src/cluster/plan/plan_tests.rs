@@ -8,7 +8,7 @@ use starburst_schema::{AffectedBy, Effect, FIELDS, Field, Kind, OUTPUTS, Role};
 use crate::cluster::api::state::STATE_KEY;
 use crate::cluster::api::{Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::{NoteTopic, plan};
+use crate::cluster::plan;
 use crate::failure::{Client, Severity};
 use crate::path::{Casing, Path};
 use crate::value::{FileSource, FileValue, Value};
@@ -47,7 +47,7 @@ fn changed(plan: &Plan) -> Vec<String> {
 }
 
 pub(crate) fn lines(plan: &Plan) -> Vec<String> {
-    plan.notes.of(NoteTopic::Effects).iter().map(|note| note.render(Client::Pulumi)).collect()
+    plan.notes.effects().map(|note| note.render(Client::Pulumi)).collect()
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn equal_meaning_is_no_change() {
     for (before, after) in rows {
         let plan = between(before.clone(), &after);
         assert!(plan.is_empty(), "{before:?} {after:?} {:?}", changed(&plan));
-        assert!(!plan.touches_stack() && plan.notes.of(NoteTopic::Effects).is_empty() && plan.rolls.is_empty());
+        assert!(!plan.touches_stack() && lines(&plan).is_empty() && plan.rolls.is_empty());
     }
 }
 
@@ -174,7 +174,7 @@ fn every_field_does_what_its_row_says() {
             Effect::Replace => assert_eq!(plan.replace, [Path::from(*field)]),
             Effect::Restart => assert_eq!(plan.restart, [Path::from(*field)]),
             Effect::Operational => {
-                assert!(!plan.touches_stack() && plan.notes.of(NoteTopic::Effects).is_empty(), "{}", field.path);
+                assert!(!plan.touches_stack() && lines(&plan).is_empty(), "{}", field.path);
                 assert!(plan.unknown_outputs.is_empty(), "{}", field.path);
             }
             Effect::Roll(roles) => {
@@ -276,19 +276,12 @@ fn superset_rolls_only_while_it_runs() {
 }
 
 #[test]
-fn a_replacement_loses_things_and_can_be_prevented() {
+fn a_replacement_names_its_losses() {
     let after = with(&[("network.subnetId", json!("subnet-00000002")), ("ec2.keyName", json!("k"))]);
     let plan = between(base(), &after);
     assert!(plan.rolls.is_empty() && plan.restart.is_empty());
     assert!(lines(&plan).iter().any(|line| line.starts_with("lost with the old stack")), "{:?}", lines(&plan));
     assert_eq!(plan.stable_outputs.iter().map(String::as_str).collect::<Vec<_>>(), ["region", "stackName"]);
-    let mut prevented = after;
-    prevented.put(&Path::field("stack.preventReplacement"), Value::Bool(true));
-    let violations = between(base(), &prevented).violations;
-    assert_eq!(
-        violations.iter().map(|found| (found.code.number, found.severity)).collect::<Vec<_>>(),
-        [(1117, Severity::Error)]
-    );
 }
 
 #[test]

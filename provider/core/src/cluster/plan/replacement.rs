@@ -1,11 +1,13 @@
-//! Whether the two clusters of a replacement can exist together.
+//! The harms of a replacement, and whether its two clusters can exist together.
 
-use starburst_schema::fields::{network, presto, stack};
+use starburst_schema::fields::{hive_metastore, network, presto, stack, superset};
 
 use super::computed_values::vpc_of;
-use crate::cluster::api::{Plan, Prior};
+use crate::cluster::api::{Harm, Notes, Plan, Prior};
+use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::plan::endpoints;
+use crate::failure::{Advice, Message};
 use crate::path::Path;
 
 /// Returns why the old cluster must be deleted before the new one is created; `None` if both can exist together.
@@ -26,4 +28,45 @@ pub fn conflict(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<&'static 
     } else {
         None
     }
+}
+
+/// Returns the harms of a replacement that inputs cause.
+#[must_use]
+pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
+    let order = match plan.replacement_conflict {
+        Some(conflict) => format!("; the old one is deleted first: {conflict}"),
+        None => {
+            "; both can exist together, so the new one is created first in Pulumi if `deleteBeforeReplace` is false, \
+             and in Terraform with `create_before_destroy`"
+                .to_owned()
+        }
+    };
+    let why = Message::new("a new stack replaces the old one because of ").paths(&plan.replace).text(order);
+    let mut notes = harms(&prior.inputs, why);
+    if plan.replace.iter().all(|path| inputs.at(path).has_unknown()) {
+        let unknown = Message::new("the only cause is an unknown value in ")
+            .paths(&plan.replace)
+            .text(": the cluster may be replaced even if that value stays the same; to avoid that, ");
+        notes.add(Harm::Outage, [unknown.command(Advice::ApplyDependencies)]);
+    }
+    notes
+}
+
+/// Returns this outage, and what is lost with a cluster that has the inputs `old`.
+#[must_use]
+pub fn harms(old: &Inputs, outage: Message) -> Notes {
+    let of_alluxio = "Alluxio's cache and journal (mounts, pins, TTLs)";
+    let mut lost =
+        vec![if is_embedded(old) { "the cache" } else { of_alluxio }, "all running queries", "the nodes' logs"];
+    if old.is(&hive_metastore::TYPE, "standalone") {
+        lost.push("the metadata of the standalone metastore (a snapshot of its volume stays)");
+    }
+    if old.is_on(&superset::ENABLED) {
+        lost.push("Superset's dashboards and users (a snapshot of their volume stays)");
+    }
+    let mut notes = Notes::default();
+    notes.add(Harm::Outage, [outage]);
+    notes.add(Harm::LostData, [Message::new(format!("lost with the old stack: {}", lost.join("; ")))]);
+    notes.add(Harm::LostAccess, [Message::new("addresses and URLs of the cluster change; data in S3 stays")]);
+    notes
 }

@@ -159,6 +159,9 @@ fn lacking_among(versions: &[Version], number: u32, inputs: &Inputs) -> Vec<Viol
 /// Returns the roles whose nodes a version change replaces.
 #[must_use]
 pub fn rolled(template: &TemplateChange, prior: &Prior, inputs: &Inputs) -> Vec<Role> {
+    if inputs.written(&fields::TEMPLATE_VERSION).is_unknown() {
+        return NODE_GROUPS.iter().map(|group| group.role).collect();
+    }
     let Some((from, to)) = template.other_version() else { return Vec::new() };
     let (stack, region) = predicted_stack(prior, inputs);
     let (before, after) = (Expected::new(from, &stack, &region), Expected::new(to, &stack, &region));
@@ -187,14 +190,17 @@ pub fn notes(template: &TemplateChange, prior: &Prior, inputs: &Inputs) -> Vec<M
     }
     let mut notes = vec![Message::new(format!("{versions}; for this cluster that changes:"))];
     notes.extend(lines.into_iter().map(|line| Message::new(format!("  {line}"))));
-    if catalogs::for_nodes(inputs, from).at(&Path::from(&CATALOGS))
-        != catalogs::for_nodes(inputs, to).at(&Path::from(&CATALOGS))
-    {
-        let outage =
-            ": catalogs with a password in a property, or with a secret user, fail until all nodes are replaced";
-        notes.push(Message::of(&CATALOGS).text(outage));
-    }
     notes
+}
+
+/// Returns the outage of catalogs whose files differ between the two versions.
+#[must_use]
+pub fn catalog_outage(template: &TemplateChange, inputs: &Inputs) -> Option<Message> {
+    let (from, to) = template.other_version()?;
+    let path = Path::from(&CATALOGS);
+    let outage = ": catalogs with a password in a property, or with a secret user, fail until all nodes are replaced";
+    (catalogs::for_nodes(inputs, from).at(&path) != catalogs::for_nodes(inputs, to).at(&path))
+        .then(|| Message::of(&CATALOGS).text(outage))
 }
 
 /// Bugs of released versions, each with the versions that have it.

@@ -66,7 +66,7 @@ pub async fn exchange(
     custom: Option<&CustomTemplate>,
     found: &mut Violations,
 ) -> Result<Option<Before>, Failure> {
-    let switch_notes = |_: &&Prior| plan.replace.is_empty() && custom_template::is_exchanged(inputs, plan);
+    let switch_notes = |_: &&Prior| custom_template::is_exchanged(inputs, plan);
     let Some(prior) = prior.filter(switch_notes) else { return Ok(None) };
     let before = match read(ports, &prior.id).await {
         Ok(before) => before,

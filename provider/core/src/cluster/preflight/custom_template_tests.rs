@@ -4,7 +4,6 @@ use serde_json::{Value as Json, json};
 
 use super::fake_aws::FakeAws;
 use super::tests::{ARN, run, violations, world};
-use crate::cluster::NoteTopic;
 use crate::cluster::api::Prior;
 use crate::cluster::custom_template::{self, Given};
 use crate::cluster::inputs::effective::Inputs;
@@ -331,7 +330,7 @@ fn a_preview_shows_the_mapping_and_what_becomes_of_nodes() {
     let world = world();
     let lines = |prior: Option<&Prior>, inputs: &Inputs| -> Vec<String> {
         let previewed = run(&world, prior, inputs).map_err(|failure| failure.render(Client::Pulumi)).expect("accepted");
-        previewed.plan.notes.of(NoteTopic::Effects).iter().map(|note| note.render(Client::Pulumi)).collect()
+        previewed.plan.notes.effects().map(|note| note.render(Client::Pulumi)).collect()
     };
     let preview_lines = lines(None, &inputs(&[]));
     assert!(
@@ -358,7 +357,7 @@ fn another_template_in_place_is_told_and_can_be_prevented() {
         inputs(&all)
     };
     let previewed = run(&world, Some(&prior), &bundled(&[])).map_err(|failure| failure.render(Client::Pulumi));
-    let notes = previewed.expect("accepted").plan.notes.of(NoteTopic::Effects).to_vec();
+    let notes = previewed.expect("accepted").plan.notes.effects().cloned().collect::<Vec<_>>();
     let is_reported = notes.iter().any(|note| note.render(Client::Pulumi).contains("replaces yours"));
     assert!(is_reported, "{notes:?}");
     let refused = violations(run(&world, Some(&prior), &bundled(&[("stack.preventReplacement", json!(true))])));

@@ -1,8 +1,8 @@
 //! Compares the estimated duration of an operation with the lifetime of the credentials and with its timeouts.
 
+use starburst_schema::Field;
 use starburst_schema::codes::input::{LONGER_THAN_CREDENTIALS, LONGER_THAN_TIMEOUT, MANY_WORKERS_BOOT};
 use starburst_schema::fields::{ec2, packages, stack};
-use starburst_schema::{Field, Role};
 
 use super::Case;
 use crate::cluster::api::Prior;
@@ -20,8 +20,7 @@ const LONG_BOOT: Millis = Millis::from_seconds(30 * 60);
 /// Warns if many workers boot at once with a short timeout, or without a mirror.
 pub fn of_boot(case: &Case<'_>, found: &mut Violations) {
     let Case { inputs, plan, .. } = case;
-    let is_new = case.prior.is_none() || !plan.replace.is_empty();
-    let workers = if case.prior.is_none() { rolls::nodes(Role::Worker, inputs) } else { plan.workers };
+    let (is_new, workers) = (case.prior.is_none(), plan.workers);
     if workers < MANY_WORKERS || !(is_new || plan.is_blue_green() || !plan.restart.is_empty()) {
         return;
     }

@@ -6,7 +6,7 @@ use super::fake_aws::now;
 use super::tests::{ARN, inputs, prior, requester, run, violations, world};
 use crate::cluster::api::{Context, PreviewUse, Prior, Settings};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::{NoteTopic, plan, preview};
+use crate::cluster::{plan, preview};
 use crate::failure::Client;
 use crate::path::Path;
 use crate::ports::*;
@@ -95,8 +95,7 @@ fn a_preview_of_an_external_size_reads_it_and_counts_with_it() {
     let previewed = run(&world, Some(&prior), &rolling(&external)).expect("no failure");
     let roll = previewed.plan.rolls.first().expect("a roll");
     assert_eq!((roll.nodes, roll.batch_size, roll.batches, roll.floor, roll.largest), (20, 2, 10, 20, 22));
-    let notes: Vec<String> =
-        previewed.plan.notes.of(NoteTopic::Effects).iter().map(|note| note.render(Client::Pulumi)).collect();
+    let notes: Vec<String> = previewed.plan.notes.effects().map(|note| note.render(Client::Pulumi)).collect();
     assert!(notes.iter().any(|note| note.starts_with("workers: 20 now, set by operators")), "{notes:?}");
     let pure = plan(Some(&prior), &rolling(&external));
     assert_eq!(pure.rolls.first().map(|roll| roll.nodes), Some(3), "a plan reads nothing");

@@ -25,8 +25,7 @@ pub async fn rules(
     found: &mut Violations,
 ) -> Result<(), Failure> {
     let tags = Path::from(&stack::TAGS);
-    let Some(prior) = prior.filter(|_| plan.replace.is_empty() && plan.changes.iter().any(|one| one.path == tags))
-    else {
+    let Some(prior) = prior.filter(|_| plan.changes.iter().any(|one| one.path == tags)) else {
         return Ok(());
     };
     let state = &prior.private_state;

@@ -23,6 +23,7 @@ mod network;
 mod node_paths;
 mod nodes;
 mod objects;
+mod other_clusters;
 mod policy_size;
 mod preload;
 mod presto_settings;
@@ -31,6 +32,7 @@ mod quotas;
 mod reads;
 mod references;
 mod removed;
+mod replaced;
 mod scope;
 mod single_machine;
 mod storage;
@@ -55,8 +57,6 @@ use self::scope::Scope;
 use super::api::{Context, Plan, Prior, Replaces, Requester, Settings};
 use super::inputs::access::{CERTIFICATES, CONTROLS, LOGINS};
 use super::inputs::marks;
-use super::observe::guard;
-use super::observe::provisioned_product::{self, Action};
 use super::plan::{endpoints, engine};
 use super::request::{assets, derive, pending};
 use super::validate::{Violations, is_local};
@@ -68,7 +68,7 @@ use crate::cluster::observe::shared_endpoints;
 use crate::cluster::request::inline_policies::predicted_stack;
 use crate::failure::{Advice, Failure, Message, Severity, Violation};
 use crate::path::Path;
-use crate::ports::Stack;
+use crate::ports::{Ports, Stack};
 use crate::stack::Goal;
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
@@ -140,17 +140,7 @@ pub async fn preflight(
     inputs: &Inputs,
     plan: &Plan,
 ) -> Result<Facts, Failure> {
-    let Context { ports, requester, settings, timeout } = context;
-    if let Some(prior) = prior {
-        guard::same_region(ports, &prior.id)?;
-        provisioned_product::refuse(&prior.id, Action::Update)?;
-    }
-    let guarded = !settings.allowed_accounts.is_empty() || !settings.forbidden_accounts.is_empty();
-    let account = if prior.is_some() || guarded {
-        Some(guard::same_account(ports, settings, prior.map(|prior| prior.id.as_str())).await?)
-    } else {
-        None
-    };
+    let Context { ports, requester, settings, timeout, .. } = context;
     let is_custom = plan.template.is_custom();
     // Switching from a custom template to the bundled one needs the same reads as a new cluster.
     let scope = Scope { name: prior.is_none(), ..Scope::of(plan, prior.is_none() || plan.template.leaves_custom()) };
@@ -162,12 +152,10 @@ pub async fn preflight(
     };
     let scope = if is_custom { scope.for_custom_template() } else { scope };
     let mut read = reads::read(ports, inputs, scope).await?;
-    read.facts.account = account;
-    let current = plan
-        .template
-        .versions()
-        .filter(|_| plan.replace.is_empty())
-        .and_then(|(number, _)| crate::template::version(number));
+    if prior.is_none() {
+        replaced::release(ports, requester, inputs, &mut read).await?;
+    }
+    let current = plan.template.versions().and_then(|(number, _)| crate::template::version(number));
     if let Some((prior, version)) = prior.zip(current).filter(|(_, version)| Feature::BlueGreen.is_in(version.number)) {
         read.facts.stack = ports.cloud_formation.describe_stack(&prior.id).await.map_err(|error| from_call(&error))?;
         read.facts.stack.iter_mut().for_each(|stack| version.add_left_out(&mut stack.parameters));
@@ -211,6 +199,7 @@ pub async fn preflight(
         quotas::rules(&case, &mut found);
         user_data::rules(&case, &mut found);
         references::rules(ports, &case, &mut found).await;
+        other_clusters::rules(ports, &case, requester, &mut found).await;
         nat::rules(ports, &case, &mut found).await;
         known_bugs::rules(&case, &mut found);
         duration::of_boot(&case, &mut found);
@@ -232,12 +221,17 @@ pub async fn preflight(
     if scope.assets || case.nodes_differ() {
         files::rules(ports, &case, &mut found).await?;
     }
-    // A replacement is checked at deletion instead, because the other clusters may be replaced along with it.
-    if let Some(prior) =
-        prior.filter(|_| scope.network && !is_custom && plan.replace.is_empty() && !inputs.has_unknown())
-    {
+    let mut deleted_endpoints = Vec::new();
+    if let Some(prior) = prior.filter(|_| scope.network && !is_custom) {
         let kept = endpoints::created_services(case.derived(inputs).get(endpoints::PARAMETER));
-        shared_endpoints::of_change(ports, prior, &kept).await?.into_iter().for_each(|violation| found.push(violation));
+        deleted_endpoints = endpoints::created_services(prior.private_state.derived.get(endpoints::PARAMETER));
+        if endpoints::are_known(inputs) {
+            deleted_endpoints.retain(|service| !kept.contains(service));
+            shared_endpoints::of_change(ports, prior, &kept)
+                .await?
+                .into_iter()
+                .for_each(|violation| found.push(violation));
+        }
     }
     let (errors, warnings): (Vec<_>, Vec<_>) = marks::hidden(inputs, found.into_sorted())
         .into_iter()
@@ -248,12 +242,22 @@ pub async fn preflight(
     }
     let mut facts = read.facts;
     // A stack with another owner was rejected above.
+    facts.maybe_replaced = read.existing_stack.clone().filter(|_| warnings.iter().any(|one| *one.code == NAME_TAKEN));
     facts.leftover_status = read.existing_stack.as_ref().map(|existing_stack| existing_stack.status.clone());
     facts.leftover_stack_id = read.existing_stack.map(|existing_stack| existing_stack.id);
+    facts.deleted_endpoints = deleted_endpoints;
     facts.custom_template = template;
     facts.before = before;
     facts.warnings.extend(warnings);
     Ok(facts)
+}
+
+/// Reads only the instance types and images of the inputs.
+///
+/// # Errors
+/// An AWS call failed.
+pub async fn read_images(ports: Ports<'_>, inputs: &Inputs) -> Result<Facts, Failure> {
+    Ok(reads::read(ports, inputs, Scope { types: true, images: true, ..Scope::default() }).await?.facts)
 }
 
 fn is_error(violation: &Violation) -> bool {

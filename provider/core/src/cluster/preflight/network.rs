@@ -77,7 +77,7 @@ fn vpc_and_subnet(case: &Case<'_>, found: &mut Violations) {
 }
 
 /// Returns the number of IP addresses needed: one per node, plus one per coordinator slot.
-fn addresses_needed(inputs: &Inputs) -> u32 {
+pub fn addresses_needed(inputs: &Inputs) -> u32 {
     let roles = NODE_GROUPS.iter().map(|group| group.role);
     let nodes: u32 = roles.map(|role| rolls::nodes(role, inputs)).sum();
     nodes + rolls::nodes(Role::Coordinator, inputs) * (1 + u32::from(generation::is_enabled(inputs)))

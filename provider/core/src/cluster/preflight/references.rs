@@ -126,6 +126,7 @@ fn of_zone(zone: &str, name: &str) -> Option<Problem> {
     })
 }
 
-fn domain(name: &str) -> String {
+/// Returns a domain name in the form in which two are compared.
+pub fn domain(name: &str) -> String {
     name.trim_end_matches('.').to_lowercase()
 }

@@ -102,6 +102,7 @@ impl Scope {
                 &access::RULES,
                 &access::GROUPS_FILE,
                 &stack::ASSET_BUCKET,
+                &stack::TEMPLATE_BODY,
             ]),
             name: false,
         }

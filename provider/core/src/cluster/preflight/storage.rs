@@ -1,14 +1,15 @@
 //! Checks of the S3 buckets that inputs name.
 
-use starburst_schema::Field;
 use starburst_schema::codes::input::{BUCKET_ABSENT, BUCKET_ELSEWHERE};
-use starburst_schema::fields::{alluxio, presto, s3};
+use starburst_schema::fields::{alluxio, presto, s3, stack};
+use starburst_schema::{FIELDS, Field, Kind};
 
 use super::Case;
 use super::reads::Bucket;
-use crate::cluster::validate::Violations;
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::validate::{Violations, is_local};
 use crate::failure::Message;
-use crate::template::{Capability, Feature};
+use crate::template::{Capability, Feature, MAX_BODY_BYTES};
 
 /// Checks that each bucket exists and is in the cluster's region.
 pub fn rules(case: &Case<'_>, found: &mut Violations) {
@@ -38,7 +39,10 @@ fn elsewhere(case: &Case<'_>, field: &Field, message: Message, found: &mut Viola
     let version = case.plan.template.next_version();
     let is_read_by_nodes = version > 0 && (is(&alluxio::S3_ROOT_MOUNT) || is(&s3::DATA_BUCKETS));
     let is_isolated = is_read_by_nodes && case.read.facts.has_internet_access(case.inputs) == Some(false);
-    let why = if is(&presto::EXCHANGE_URI) {
+    let gets_uploads = is(&stack::ASSET_BUCKET) && has_uploads(case.inputs);
+    let why = if gets_uploads {
+        "the provider cannot upload to another one"
+    } else if is(&presto::EXCHANGE_URI) {
         "Trino cannot use another region for its exchange"
     } else if is_isolated {
         "the subnet has no route to the internet, and an endpoint for S3 serves only its own region"
@@ -54,9 +58,14 @@ fn elsewhere(case: &Case<'_>, field: &Field, message: Message, found: &mut Viola
     };
     let instead = Message::new(format!("use a bucket in the cluster's region: {why}"));
     // No node boots without its root mount.
-    if is(&presto::EXCHANGE_URI) || is_isolated && is(&alluxio::S3_ROOT_MOUNT) {
+    if gets_uploads || is(&presto::EXCHANGE_URI) || is_isolated && is(&alluxio::S3_ROOT_MOUNT) {
         found.error(&BUCKET_ELSEWHERE, field, message, instead);
     } else {
         found.warn(&BUCKET_ELSEWHERE, field, message, instead);
     }
+}
+
+fn has_uploads(inputs: &Inputs) -> bool {
+    FIELDS.iter().any(|field| matches!(field.kind, Kind::File | Kind::Folder) && is_local(inputs.written(field)))
+        || inputs.text(&stack::TEMPLATE_BODY).is_some_and(|body| body.len() > MAX_BODY_BYTES)
 }

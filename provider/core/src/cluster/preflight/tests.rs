@@ -438,6 +438,17 @@ fn bad_credentials_and_an_unreachable_endpoint_are_failures() {
 }
 
 #[test]
+fn a_replacement_can_be_prevented() {
+    let prior = Prior::new(ARN, inputs(&[]), Value::Null).expect("a known form");
+    let after = inputs(&[("stack.name", json!("next")), ("stack.preventReplacement", json!(true))]);
+    let world = world();
+    let (requester, settings) = (requester(), Settings::default());
+    let refused =
+        now(preview(Context::new(world.ports(), &requester, &settings), Some(&prior), &after, PreviewUse::Shown));
+    assert_eq!(Vec::from_iter(refused.expect_err("refused").violations.iter().map(|found| found.code.number)), [1117]);
+}
+
+#[test]
 fn guards_of_the_account_come_first() {
     let world = world();
     let settings = Settings { forbidden_accounts: vec!["123456789012".into()], ..Settings::default() };

@@ -6,6 +6,7 @@ use super::call_failure::from_call_while;
 use super::cause::{self, Diagnosis};
 use super::hints::{Fields, Topic};
 use crate::failure::{Advice, Failure, FailureKind, Message};
+use crate::path::Path;
 use crate::ports::{CallError, Stack, StackEvent, ValidationFinding};
 use crate::stack::machine::step::Step;
 use crate::stack::operation::{Goal, Operation};
@@ -199,29 +200,35 @@ pub(crate) fn express_cannot_roll_back(operation: &Operation, status: &StackStat
     failure.hint(hint.command(Advice::Apply).text(" once: an update can continue from here"))
 }
 
+/// The stack has termination protection. `input` switches it off.
+pub(crate) fn protected(name: &str, stack: Option<&Stack>, input: Option<&Path>) -> Failure {
+    let failure = Failure::new(
+        FailureKind::Refused,
+        &refused::PROTECTED,
+        Message::new(format!("stack {name} is protected against deletion")),
+    );
+    let status = stack.map_or(StackStatus::Absent, |stack| StackStatus::from(stack.status.as_str()));
+    if !matches!(table::decide(&status, Goal::Update), Decision::Update) {
+        // The stack cannot be updated, so an apply cannot turn the protection off.
+        let id = stack.map_or(name, |stack| stack.id.as_str());
+        let command = format!(
+            "aws cloudformation update-termination-protection --no-enable-termination-protection --stack-name {id}"
+        );
+        return failure.hint(Message::new("switch the protection off: ").command(Advice::Aws(command)));
+    }
+    match input {
+        Some(path) => {
+            failure.hint(Message::new("switch ").path(path).text(" off with ").command(Advice::Apply).text(" first"))
+        }
+        None => failure.hint(Message::new("switch the protection off first")),
+    }
+}
+
 /// AWS refused a mutating call.
 pub(crate) fn refused(operation: &Operation, step: &Step, error: &CallError, stack: Option<&Stack>) -> Failure {
     let what = format!("stack {} could not be {}", operation.name, operation.goal.past());
     if error.message.contains("TerminationProtection") {
-        let failure = Failure::new(
-            FailureKind::Refused,
-            &refused::PROTECTED,
-            Message::new(format!("stack {} is protected against deletion", operation.name)),
-        );
-        let status = stack.map_or(StackStatus::Absent, |stack| StackStatus::from(stack.status.as_str()));
-        if !matches!(table::decide(&status, Goal::Update), Decision::Update) {
-            // The stack cannot be updated, so an apply cannot turn the protection off.
-            let id = stack.map_or(operation.name.as_str(), |stack| stack.id.as_str());
-            let command = format!(
-                "aws cloudformation update-termination-protection --no-enable-termination-protection --stack-name {id}"
-            );
-            return failure.hint(Message::new("switch the protection off: ").command(Advice::Aws(command)));
-        }
-        return match operation.fields.find(Topic::TerminationProtection, "") {
-            Some(path) => failure
-                .hint(Message::new("switch ").path(path).text(" off with ").command(Advice::Apply).text(" first")),
-            None => failure.hint(Message::new("switch the protection off first")),
-        };
+        return protected(&operation.name, stack, operation.fields.find(Topic::TerminationProtection, ""));
     }
     let mut failure = from_call_while(error, &what);
     if let Some(hint) = crate::stack::diagnosis::hints::find(&error.message) {

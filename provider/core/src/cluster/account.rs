@@ -45,12 +45,12 @@ pub fn region_mismatch(id: &str, region: &str) -> Option<Violation> {
     Some(Violation::error(&codes::refused::OTHER_REGION, path, Message::new(message), Message::new(instead)))
 }
 
-/// Returns the caller's account after checking it against the ARN and the provider's account lists. Makes one STS call,
+/// Checks the caller's account against the ARN and the provider's account lists. Makes one STS call,
 /// which is cached per process.
 ///
 /// # Errors
 /// Fails if the account does not match or is not allowed, or if the STS call fails.
-pub async fn same_account(ports: Ports<'_>, settings: &Settings, id: Option<&str>) -> Result<String, Failure> {
+pub async fn same_account(ports: Ports<'_>, settings: &Settings, id: Option<&str>) -> Result<(), Failure> {
     let caller = ports.identity.caller().await.map_err(|error| from_call(&error))?;
     let refused = |message: String, list: Option<&str>| {
         let hint = Message::new("use credentials of the right account");
@@ -76,6 +76,6 @@ pub async fn same_account(ports: Ports<'_>, settings: &Settings, id: Option<&str
             ),
             None,
         )),
-        _ => Ok(caller.account),
+        _ => Ok(()),
     }
 }

@@ -1,0 +1,153 @@
+//! Decides whether an operation may start. Previews and applies of both front ends ask here before anything changes.
+//!
+//! | guard | create | update | replacement | delete | import |
+//! | --- | --- | --- | --- | --- | --- |
+//! | the provider's lists of accounts | yes | yes | yes | yes | yes |
+//! | the stack's account and region | | yes | yes | yes | yes |
+//! | ownership: a taken name, Service Catalog | yes | yes | yes | yes | |
+//! | `stack.preventReplacement` | | another template | yes | | |
+//! | termination protection | | | yes | yes | |
+//! | the plan's errors, and preflight | yes | yes | of the new cluster | | |
+//! | [files changed since a saved plan](PlannedFiles) | yes | yes | yes | | |
+
+mod files;
+mod protection;
+
+use starburst_schema::codes::refused::NAME_TAKEN;
+use starburst_schema::fields::REGION;
+
+pub use self::files::PlannedFiles;
+pub use self::protection::{prevents_replacement, replacement_prevented, unchecked_replacement};
+use super::account;
+use super::api::{CheckRequest, Context, Plan, Prior, Replaces, Requester, Settings, StackNaming};
+use super::inputs::effective::Inputs;
+use super::interruption::unless_cancelled;
+use super::observe::facts::Facts;
+use super::observe::provisioned_product::{self, Action};
+use super::observe::shared_endpoints;
+use super::plan::plan;
+use super::preflight::preflight;
+use super::request::assets::Upload;
+use super::request::builder::RequestBuilder;
+use super::validate::check::check;
+use crate::failure::{Failure, Severity, Violation};
+use crate::ports::{Ports, Stack};
+use crate::stack::diagnosis::call_failure::from_call;
+use crate::stack::status::StackStatus;
+
+/// Applies the guards that need no AWS call.
+///
+/// # Errors
+/// All errors of the plan, and a forbidden switch of template.
+pub fn offline(inputs: &Inputs, plan: &Plan) -> Result<(), Failure> {
+    refuse(plan.violations.iter().cloned().chain(protection::of_template_switch(inputs, plan)))
+}
+
+/// Admits a create, and returns what it read from AWS.
+pub(super) async fn create(context: Context<'_>, inputs: &Inputs, plan: &Plan) -> Result<Facts, Failure> {
+    offline(inputs, plan)?;
+    allowed_account(context.ports, context.settings).await?;
+    let facts = preflight(context, None, inputs, plan).await?;
+    // If a protected stack has the name, the create fails whether or not it is part of a replacement.
+    let protections = facts.maybe_replaced.as_ref().map(|stack| protection::of_replacement(stack, inputs, &[]));
+    if let Some(protections) = protections.filter(|found| !found.is_empty()) {
+        let taken = facts.warnings.iter().filter(|warning| *warning.code == NAME_TAKEN);
+        refuse(taken.map(|taken| Violation { severity: Severity::Error, ..taken.clone() }).chain(protections))?;
+    }
+    Ok(facts)
+}
+
+/// Checks that these credentials may update the cluster. This comes before the reads that complete the plan.
+pub(super) async fn may_update(context: Context<'_>, prior: &Prior) -> Result<(), Failure> {
+    may_change(context, prior, Action::Update).await
+}
+
+/// Admits an update with its final plan, and returns what it read from AWS.
+pub(super) async fn update(
+    context: Context<'_>,
+    prior: &Prior,
+    inputs: &Inputs,
+    plan: &Plan,
+) -> Result<Facts, Failure> {
+    offline(inputs, plan)?;
+    may_update(context, prior).await?;
+    preflight(context, Some(prior), inputs, plan).await
+}
+
+/// Admits a replacement in either order: the old cluster may be deleted, and the new one passes every check whose
+/// inputs are known. Returns what it read about the new cluster.
+pub(super) async fn replacement(
+    context: Context<'_>,
+    prior: &Prior,
+    inputs: &Inputs,
+    change: &Plan,
+) -> Result<Facts, Failure> {
+    // Only the input moves a cluster, never the region of a shell or a profile.
+    if !inputs.is_written(&REGION) {
+        account::same_region(context.ports, &prior.id)?;
+    }
+    may_change(context, prior, Action::Delete).await?;
+    let old = existing_stack(context, prior).await?;
+    let protections = old.map(|stack| protection::of_replacement(&stack, inputs, &change.replace)).unwrap_or_default();
+    let requester = Requester { replaces: Replaces::Only([prior.id.clone()].into()), ..context.requester.clone() };
+    let mut facts = match successor(Context { requester: &requester, ..context }, inputs).await {
+        Ok(facts) => refuse(protections).map(|()| facts)?,
+        Err(failure) if protections.is_empty() => return Err(failure),
+        Err(failure) => return Err(Failure::invalid([protections, failure.violations].concat())),
+    };
+    // The other clusters may be replaced in the same run, so only the delete refuses.
+    let in_use = shared_endpoints::of_change(context.prior_ports, prior, &[]).await?;
+    facts.warnings.extend(in_use.map(|violation| Violation { severity: Severity::Warning, ..violation }));
+    Ok(facts)
+}
+
+/// Checks the inputs as those of a new cluster, which keeps no value of the old one.
+async fn successor(context: Context<'_>, inputs: &Inputs) -> Result<Facts, Failure> {
+    let request = CheckRequest { requester: context.requester, inputs, prior: None, naming: &StackNaming::Required };
+    refuse(check(&request).violations)?;
+    let plan = plan(None, inputs);
+    let facts = create(context, inputs, &plan).await?;
+    if !inputs.has_unknown() {
+        RequestBuilder { context, prior: None, inputs, plan: &plan, facts: &facts, scaled: None }
+            .build(Upload::No)
+            .await?;
+    }
+    Ok(facts)
+}
+
+/// Admits a delete. CloudFormation enforces termination protection too, but uploads and retained groups go first.
+pub(super) async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> {
+    may_change(context, prior, Action::Delete).await?;
+    existing_stack(context, prior).await?.map_or(Ok(()), |stack| protection::of_delete(&stack))
+}
+
+/// Admits an import. The read then compares the stack's account and region, as it does in a refresh.
+///
+/// # Errors
+/// The provider's settings do not allow the account.
+pub async fn import(ports: Ports<'_>, settings: &Settings) -> Result<(), Failure> {
+    unless_cancelled(ports, allowed_account(ports, settings)).await
+}
+
+async fn allowed_account(ports: Ports<'_>, settings: &Settings) -> Result<(), Failure> {
+    let allows_any = settings.allowed_accounts.is_empty() && settings.forbidden_accounts.is_empty();
+    if allows_any { Ok(()) } else { account::same_account(ports, settings, None).await }
+}
+
+async fn may_change(context: Context<'_>, prior: &Prior, action: Action) -> Result<(), Failure> {
+    account::same_region(context.prior_ports, &prior.id)?;
+    account::same_account(context.prior_ports, context.settings, Some(&prior.id)).await?;
+    provisioned_product::refuse(&prior.id, action)
+}
+
+async fn existing_stack(context: Context<'_>, prior: &Prior) -> Result<Option<Stack>, Failure> {
+    let stack =
+        context.prior_ports.cloud_formation.describe_stack(&prior.id).await.map_err(|error| from_call(&error))?;
+    Ok(stack.filter(|stack| StackStatus::from(stack.status.as_str()) != StackStatus::DeleteComplete))
+}
+
+/// Fails with the errors among these violations.
+fn refuse(violations: impl IntoIterator<Item = Violation>) -> Result<(), Failure> {
+    let errors: Vec<_> = violations.into_iter().filter(|found| found.severity == Severity::Error).collect();
+    if errors.is_empty() { Ok(()) } else { Err(Failure::invalid(errors)) }
+}

@@ -1,0 +1,30 @@
+//! The notes on inputs that are unknown until the apply.
+
+use starburst_schema::Effect;
+use starburst_schema::fields::ec2;
+
+use crate::cluster::api::Plan;
+use crate::cluster::inputs::effective::Inputs;
+use crate::failure::Message;
+
+/// Names the unknown inputs on which the plan's effects depend, and what may follow.
+#[must_use]
+pub fn notes(inputs: &Inputs, plan: &Plan) -> Vec<Message> {
+    let unknown =
+        plan.changes.iter().filter(|change| change.effect != Effect::Operational && change.after.has_unknown());
+    let paths = Vec::from_iter(unknown.map(|change| &change.path));
+    let names = Message::new("unknown until the apply: ").paths(paths.iter().copied());
+    if !plan.replace.is_empty() {
+        let risk = "; the new cluster may fail on such a value after the old one is deleted";
+        return Vec::from_iter((!paths.is_empty()).then(|| names.text(risk)));
+    }
+    let mut notes = Vec::new();
+    if !paths.is_empty() && (plan.replaces_nodes() || plan.notes.has_harm()) {
+        notes.push(names.text("; the preview shows what may follow, and the apply may do less"));
+    }
+    let minimum = plan.replaces_workers().then_some(&ec2::ROLLING_UPDATE_MIN_IN_SERVICE);
+    for field in minimum.into_iter().chain([&ec2::WORKER_COUNT]).filter(|field| inputs.written(field).is_unknown()) {
+        notes.push(Message::of(field).text(" is unknown: with 0, there may be no worker to run queries"));
+    }
+    notes
+}

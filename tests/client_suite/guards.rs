@@ -1,0 +1,267 @@
+//! Each guard on each path, with the real clients and with the benches.
+
+pub mod files;
+
+use anyhow::{Context, Result, anyhow, ensure};
+use fake_aws::seed;
+use real_clients::or_skip;
+use serde_json::json;
+use starburst_tests::support::deployment::outcome::{Inventory, apply_as_previewed};
+use starburst_tests::support::deployment::{Deployment, Force, Program, Tool};
+use starburst_tests::support::pulumi::{REGION, STACK};
+
+const SUBNET: &str = "network.subnetId";
+const PREVENT: &str = "stack.preventReplacement";
+const REPLACEMENTS: [Path; 4] = [Path::DeleteFirst, Path::CreateFirst, Path::Flag, Path::Option];
+
+/// A way to change or delete a cluster.
+#[derive(Debug, Clone, Copy, PartialEq)]
+enum Path {
+    Update,
+    DeleteFirst,
+    CreateFirst,
+    Flag,
+    Option,
+    /// The subnet is replaced, and deleted first.
+    Dependency,
+    Destroy,
+}
+
+impl Path {
+    fn of(self, program: &Program) -> Program {
+        let updated = program.with("ec2.workerCount", 3);
+        match self {
+            Self::Update => updated,
+            Self::DeleteFirst => program.with("ec2.rolePath", "/analytics/"),
+            Self::CreateFirst => Program { creates_first: true, ..program.with("stack.name", "next") },
+            Self::Flag => Program { force: Some(Force::Flag), ..program.clone() },
+            Self::Option => Program { force: Some(Force::Option), ..updated },
+            Self::Dependency => program.with(SUBNET, seed::PRIVATE_SUBNET),
+            Self::Destroy => program.clone(),
+        }
+    }
+}
+
+/// A running cluster and its program.
+pub struct Cluster {
+    pub tool: Tool,
+    pub client: Box<dyn Deployment>,
+    pub program: Program,
+}
+
+impl Cluster {
+    /// Expects each path to fail with `code`, with and without a preview, and to leave AWS and the state as they are.
+    fn refuses(&mut self, code: &str, program: &Program, paths: &[Path]) -> Result<()> {
+        for path in paths {
+            self.stays(|client, tool| {
+                let changed = path.of(program);
+                if *path == Path::Destroy {
+                    return client.destroy(&changed)?.refused(code).map(drop);
+                }
+                // Pulumi previews `--replace` like a new cluster, so only the delete sees the old one's ARN.
+                let lacks_arn = tool.is_pulumi()
+                    && *path == Path::Flag
+                    && (program.account, program.region) != (fake_aws::ACCOUNT, REGION);
+                if !lacks_arn {
+                    client.preview(&changed)?.refused(code).context("preview")?;
+                }
+                client.apply(&changed)?.refused(code).map(drop)
+            })
+            .with_context(|| format!("{code}, {path:?}"))?;
+        }
+        Ok(())
+    }
+
+    fn stays(&mut self, attempt: impl FnOnce(&mut dyn Deployment, Tool) -> Result<()>) -> Result<()> {
+        let before = self.inventory();
+        attempt(self.client.as_mut(), self.tool)?;
+        ensure!(self.inventory() == before, "AWS changed from {before:#?} to {:#?}", self.inventory());
+        let again = self.client.preview(&self.program)?.success()?;
+        ensure!(!again.has_changes, "the previous program has changes: {}", again.text);
+        Ok(())
+    }
+
+    pub fn inventory(&self) -> Inventory {
+        Inventory::of(&self.client.simulator())
+    }
+
+    fn call(&self, action: &str, request: serde_json::Value) -> Result<()> {
+        self.client.simulator().call("cloudformation", action, request).map(drop).map_err(|error| anyhow!("{error}"))
+    }
+}
+
+/// Creates a cluster with each of these tools, and tests it.
+pub fn with_cluster(tools: &[Tool], program: &Program, test: impl Fn(&mut Cluster) -> Result<()>) -> Result<()> {
+    let run = |tool: Tool| {
+        let mut cluster = Cluster { tool, client: tool.start()?, program: program.clone() };
+        cluster.client.apply(program)?.success().context("create")?;
+        test(&mut cluster)
+    };
+    or_skip(tools.iter().try_for_each(|tool| run(*tool).with_context(|| format!("{tool:?}"))))
+}
+
+fn dependent() -> Program {
+    Program { dependency: Some(SUBNET), ..Program::default() }
+}
+
+#[test]
+fn prevent_replacement() -> Result<()> {
+    let program = dependent().with(PREVENT, true);
+    with_cluster(&Tool::ALL, &program, |cluster| {
+        cluster.refuses("SB1117", &program, &[Path::Dependency])?;
+        let program = Program { dependency: None, ..program.clone() };
+        cluster.program = program.clone();
+        cluster.refuses("SB1117", &program, &REPLACEMENTS)?;
+        cluster.refuses("SB1117", &Program { unknown: Some(PREVENT), ..program.clone() }, &[Path::DeleteFirst])?;
+        cluster.refuses("SB1117", &program.with("stack.template.body", "Resources: {}"), &[Path::Update])?;
+        cluster.client.destroy(&program)?.success().map(drop)
+    })
+}
+
+#[test]
+fn termination_protection() -> Result<()> {
+    let program = dependent().with("stack.terminationProtection", true);
+    with_cluster(&Tool::ALL, &program, |cluster| {
+        cluster.refuses("SB3004", &program, &[Path::Dependency, Path::Destroy])?;
+        cluster.program.dependency = None;
+        // A replacement does not update the old stack, so the program's new value does not count.
+        cluster.refuses("SB3004", &Program::default(), &REPLACEMENTS)
+    })
+}
+
+fn wrong_credentials(code: &str, wrong: &Program) -> Result<()> {
+    with_cluster(&Tool::ALL, &dependent(), |cluster| {
+        cluster.refuses(code, &Program { dependency: Some(SUBNET), ..wrong.clone() }, &[Path::Dependency])?;
+        cluster.program.dependency = None;
+        cluster.refuses(code, wrong, &[&REPLACEMENTS[..], &[Path::Update]].concat())?;
+        // The credentials change between a saved plan and its apply.
+        for path in [Path::Update, Path::DeleteFirst] {
+            cluster.stays(|client, _| {
+                client.preview(&path.of(&Program::default()))?.success()?;
+                client.apply(&path.of(wrong))?.refused(code).map(drop)
+            })?;
+        }
+        if wrong.region != REGION && !cluster.tool.is_pulumi() {
+            // Terraform's state has the cluster's region.
+            return cluster.stays(|client, _| client.refresh(wrong)?.success().map(drop));
+        }
+        cluster.stays(|client, _| client.refresh(wrong)?.refused(code).map(drop))?;
+        cluster.refuses(code, wrong, &[Path::Destroy])
+    })
+}
+
+#[test]
+fn another_account() -> Result<()> {
+    wrong_credentials("SB2003", &Program { account: "222222222222", ..Program::default() })
+}
+
+#[test]
+fn another_region() -> Result<()> {
+    wrong_credentials("SB2004", &Program { region: "eu-west-1", ..Program::default() })
+}
+
+#[test]
+fn forbidden_account() -> Result<()> {
+    let forbidden = Program { forbids_account: true, ..Program::default() };
+    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+        cluster.refuses("SB2003", &forbidden, &[&REPLACEMENTS[..], &[Path::Update, Path::Destroy]].concat())?;
+        cluster.client.apply(&Program::default())?.success()?;
+        cluster.client.destroy(&Program::default())?.success()?;
+        cluster.client.apply(&forbidden)?.refused("SB2003")?;
+        assert_eq!(cluster.inventory().stacks.len(), 0);
+        create_foreign_stack(cluster)?;
+        cluster.client.import(&forbidden, "next")?.refused("SB2003").map(drop)
+    })
+}
+
+fn create_foreign_stack(cluster: &Cluster) -> Result<()> {
+    cluster.call(
+        "CreateStack",
+        json!({ "StackName": "next", "TemplateBody": "Resources: {T: {Type: 'AWS::SNS::Topic'}}" }),
+    )?;
+    let simulator = cluster.client.simulator();
+    simulator.advance_to(simulator.now().plus_ms(1000));
+    Ok(())
+}
+
+#[test]
+fn the_new_cluster_is_checked_first() -> Result<()> {
+    let program = Program::default();
+    with_cluster(&Tool::ALL, &program, |cluster| {
+        cluster.refuses("does not exist", &program.with(SUBNET, "subnet-0a0a0a0a0a0a0a0a1"), &[Path::Update])?;
+        cluster.refuses("key pair `typo`", &program.with("ec2.keyName", "typo"), &REPLACEMENTS)?;
+        // The inputs are unchanged, but what they name is gone.
+        cluster.client.simulator().remove_ec2(REGION, "subnet", seed::PUBLIC_SUBNET);
+        cluster.refuses("does not exist", &program, &[Path::DeleteFirst])
+    })
+}
+
+#[test]
+fn a_taken_name() -> Result<()> {
+    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+        create_foreign_stack(cluster)?;
+        cluster.refuses("SB3002", &Program::default().with("stack.name", "next"), &REPLACEMENTS)
+    })
+}
+
+#[test]
+fn the_old_name_and_addresses_count_as_free() -> Result<()> {
+    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+        cluster.client.simulator().with(|state| {
+            let subnets = state.places.values_mut().flat_map(|region| region.kind("subnet").values_mut());
+            subnets.for_each(|subnet| subnet["availableIpAddressCount"] = json!(0));
+        });
+        for path in [Path::DeleteFirst, Path::Flag] {
+            cluster.client.preview(&path.of(&Program::default()))?.success()?;
+        }
+        cluster.refuses("has 4 free addresses", &Program::default().with("ec2.workerCount", 3), &[Path::DeleteFirst])
+    })
+}
+
+#[test]
+fn each_path_replaces_an_unprotected_cluster() -> Result<()> {
+    with_cluster(&Tool::ALL, &dependent(), |cluster| {
+        for path in [Path::Dependency, Path::DeleteFirst, Path::Flag, Path::Option, Path::CreateFirst] {
+            let (before, program) = (cluster.inventory().stacks, path.of(&cluster.program));
+            let preview = cluster.client.preview(&program)?.success()?;
+            if cluster.tool.is_pulumi() || program.force.is_none() {
+                preview.shows("lost with the old stack")?;
+            }
+            cluster.client.apply(&program)?.success()?;
+            let after = cluster.inventory().stacks;
+            ensure!(after.len() == 1 && after.keys().ne(before.keys()), "{path:?}: {after:?}");
+            cluster.program = Program { inputs: program.inputs, ..Program::default() };
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn a_replaced_bucket_keeps_the_cluster() -> Result<()> {
+    let program =
+        Program { dependency: Some("stack.assetBucket"), ..Program::default().with("stack.assetBucket", seed::BUCKET) };
+    with_cluster(&Tool::ALL, &program, |cluster| {
+        let before = cluster.inventory();
+        apply_as_previewed(cluster.client.as_mut(), &program.with("stack.assetBucket", seed::OTHER_BUCKET))?
+            .success()?;
+        assert_eq!(cluster.inventory(), before);
+        Ok(())
+    })
+}
+
+#[test]
+fn no_replacement_guard_blocks_a_refresh() -> Result<()> {
+    let program = Program::default().with(PREVENT, true).with("stack.terminationProtection", true);
+    with_cluster(&Tool::ALL, &program, |cluster| {
+        cluster.client.simulator().with(|state| {
+            let stacks = state.places.values_mut().flat_map(|region| region.stacks.values_mut());
+            for subnet in
+                stacks.filter(|stack| stack.name == STACK).filter_map(|stack| stack.config.parameters.get_mut("Subnet"))
+            {
+                subnet.value = json!(seed::PRIVATE_SUBNET);
+            }
+        });
+        cluster.client.refresh(&program)?.success()?;
+        cluster.client.apply(&program)?.refused("SB1117")?.shows("SB3004").map(drop)
+    })
+}

@@ -1,0 +1,110 @@
+//! Changes whose preview must match their apply, with the real clients and with the benches.
+
+use anyhow::{Result, ensure};
+use fake_aws::seed;
+use real_clients::terraform::ProjectOptions;
+use real_clients::{Client, TerraformProject, or_skip};
+use serde_json::json;
+use starburst_tests::demo::Aws;
+use starburst_tests::demo::backend::Backend;
+use starburst_tests::support::deployment::outcome::apply_as_previewed;
+use starburst_tests::support::deployment::{Output, Program, Tool};
+
+use crate::guards::files::with_script;
+use crate::guards::{Cluster, with_cluster};
+
+fn apply(cluster: &mut Cluster, program: &Program) -> Result<Output> {
+    apply_as_previewed(cluster.client.as_mut(), program)?.success()
+}
+
+/// Applies one change. Its preview must have these texts, in this order.
+fn announces(before: &Program, after: &Program, texts: &[&str]) -> Result<()> {
+    with_cluster(&Tool::ALL, before, |cluster| {
+        let preview = apply(cluster, after)?.text;
+        let places: Option<Vec<usize>> = texts.iter().map(|text| preview.find(text)).collect();
+        ensure!(places.is_some_and(|places| places.is_sorted()), "{texts:?} in: {preview}");
+        Ok(())
+    })
+}
+
+fn unknown(path: &'static str, program: Program) -> Program {
+    Program { unknown: Some(path), ..program }
+}
+
+#[test]
+fn lost_dashboards_come_before_the_cost() -> Result<()> {
+    let before = Program::default().with("superset.enabled", true);
+    announces(&before, &Program::default(), &["dashboards and users are lost", "a month"])
+}
+
+#[test]
+fn an_outage_comes_before_the_resources() -> Result<()> {
+    let version = |number| Program::default().with("stack.templateVersion", number);
+    announces(&version("5"), &version("6"), &["the cluster is down", "(AWS::EC2::LaunchTemplate)"])
+}
+
+#[test]
+fn an_unknown_subnet_is_named_as_the_cause() -> Result<()> {
+    let after = unknown("network.subnetId", Program::default());
+    announces(&Program::default(), &after, &["the only cause is an unknown value in network.subnet", "-target"])
+}
+
+#[test]
+fn uploads_move_with_the_bucket() -> Result<()> {
+    let (program, _file) = with_script()?;
+    with_cluster(&Tool::ALL, &program, |cluster| {
+        let moved = program.with("stack.assetBucket", seed::OTHER_BUCKET);
+        apply(cluster, &moved)?.shows("the coordinator is replaced")?;
+        let nodes = cluster.inventory().nodes;
+        apply(cluster, &moved.with("stack.tags", json!({ "team": "bi" })))?;
+        assert_eq!(cluster.inventory().nodes, nodes);
+        Ok(())
+    })
+}
+
+#[test]
+fn an_image_refresh_replaces_nodes_only_for_a_newer_image() -> Result<()> {
+    let program = Program::default().with("ec2.rollingUpdate.strategy", "blueGreen");
+    with_cluster(&Tool::ALL, &program, |cluster| {
+        let nodes = cluster.inventory().nodes;
+        apply(cluster, &program.with("ec2.imageRefresh", "1"))?.shows("already the newest")?;
+        assert_eq!(cluster.inventory().nodes, nodes);
+        cluster.client.simulator().with(|state| {
+            let images = state.places.values_mut().filter_map(|region| region.kind("image").get_mut(seed::OLD_X86));
+            images.for_each(|image| image["creationDate"] = json!("2099-01-01T00:00:00.000Z"));
+        });
+        let change = format!("worker image: {} → {}", seed::IMAGE_X86, seed::OLD_X86);
+        apply(cluster, &program.with("ec2.imageRefresh", "2"))?
+            .shows(&change)?
+            .shows("blue/green update because")
+            .map(drop)
+    })
+}
+
+#[test]
+fn terraform_shows_the_outage_of_each_cluster() -> Result<()> {
+    let test = || {
+        let backend = Backend::start(Aws::Model, 600.0)?;
+        let file = r#"
+            terraform {
+              required_providers { starburst = { source = "presto-alluxio/starburst" } }
+            }
+            variable "port" { default = 8080 }
+            resource "starburst_presto_alluxio_cluster" "all" {
+              for_each = toset(["dev", "prod"])
+              network  = { subnet_id = "subnet-0a0a0a0a0a0a0a0a0" }
+              ec2      = { worker_count = 1 }
+              alluxio  = { s3_root_mount = "s3://analytics-data/${each.key}" }
+              presto   = { http_port = var.port }
+              stack    = { name = each.key }
+            }"#;
+        let options = ProjectOptions::new(Client::Terraform115, &[("main.tf", file)]);
+        let project = TerraformProject::new(ProjectOptions { env: backend.env(), ..options })?;
+        project.apply(&[])?.success()?;
+        let plan = project.plan(&["-var", "port=8081"])?.success()?.text();
+        ensure!(plan.contains("causes an outage (dev,") && plan.contains("causes an outage (prod,"), "{plan}");
+        ensure!(!plan.contains("similar warning"), "{plan}");
+        Ok(())
+    };
+    or_skip(test())
+}

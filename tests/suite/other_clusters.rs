@@ -1,0 +1,59 @@
+//! A copy of a program collides with the original, or shares a bucket with it.
+
+use anyhow::{Result, ensure};
+use fake_aws::seed;
+use serde_json::{Value as Json, json};
+use starburst_tests::support::pulumi::{REGION, created};
+use starburst_tests::support::terraform::core::Action;
+use starburst_tests::support::with;
+
+use crate::parity::both::{Both, Outcome, named_cluster};
+use crate::preview_warnings::{says, with_folder};
+
+/// Returns empty states, and accounts in which this program runs as the cluster `prod`.
+async fn beside(program: &Json) -> Result<Both> {
+    let (mut both, prod) = (Both::instant().await?, with(program.clone(), "/stack/name", json!("prod")));
+    created(&both.pulumi, &prod).await?;
+    let config = both.config(&prod);
+    both.terraform.apply(&config).await?;
+    both.terraform.store(None);
+    Ok(both)
+}
+
+#[tokio::test]
+async fn a_copied_dns_name_is_refused() -> Result<()> {
+    let named = |name| with(named_cluster(), "/presto/dns", json!({ "name": name, "hostedZoneId": seed::HOSTED_ZONE }));
+    let mut both = beside(&named("trino.corp.example")).await?;
+    for expected in [Action::Create, Action::NoOp] {
+        says(&both.previewed(&named("trino.corp.example")).await?, &["belongs to the cluster prod"])?;
+        assert_eq!(both.apply(&named("trino.corp.example")).await?, Outcome::failed("SB1212"));
+        assert_eq!(both.apply(&named("staging.corp.example")).await?, Outcome::Done(expected));
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn an_overlapping_root_mount_is_a_warning() -> Result<()> {
+    let mut both = beside(&named_cluster()).await?;
+    for (folder, overlaps) in [("/alluxio", true), ("/alluxio/staging", true), ("", true), ("/alluxio2", false)] {
+        let program = with(named_cluster(), "/alluxio/s3RootMount", json!(format!("s3://analytics-data{folder}")));
+        let preview = both.previewed(&program).await?;
+        ensure!(preview.contains("in the root mount of prod") == overlaps, "{folder}: {preview}");
+    }
+    assert_eq!(both.apply(&named_cluster()).await?, Outcome::Done(Action::Create));
+    Ok(())
+}
+
+#[tokio::test]
+async fn uploads_to_another_region_are_refused() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let home = fake_aws::state::AccountRegion { account: fake_aws::ACCOUNT.into(), region: REGION.into() };
+    for simulator in both.models() {
+        simulator.with(|state| state.region(&home).buckets.insert("team-uploads".into(), Default::default()));
+    }
+    let (_folder, program) = with_folder(&[("etc/config.properties", "task.concurrency=8")])?;
+    let program = with(with(program, "/stack/assetBucket", json!("team-uploads")), "/region", json!("eu-west-1"));
+    says(&both.previewed(&program).await?, &["stack.asset_bucket", "cannot upload"])?;
+    assert_eq!(both.apply(&program).await?, Outcome::failed("SB1141"));
+    Ok(())
+}

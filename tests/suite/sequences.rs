@@ -1,0 +1,72 @@
+//! Property test: in a random sequence of changes, each apply does what its preview said.
+
+mod generator;
+
+use std::ops::Range;
+
+use anyhow::{Context, Result, bail, ensure};
+use starburst_tests::support::deployment::outcome::apply_as_previewed;
+use starburst_tests::support::deployment::{Program, Tool};
+
+use self::generator::Generator;
+use crate::parity::furnish;
+
+/// The changes that each sequence applies after its create.
+const CHANGES: usize = 5;
+/// Previews refuse many random programs.
+const ATTEMPTS: usize = 100;
+
+#[test]
+fn pulumi_applies_what_it_previews() -> Result<()> {
+    run_all(Tool::PulumiBench, Tool::Pulumi, 0..20)
+}
+
+#[test]
+fn terraform_applies_what_it_previews() -> Result<()> {
+    run_all(Tool::TerraformBench, Tool::Terraform, 20..40)
+}
+
+fn run_all(bench: Tool, client: Tool, mut seeds: Range<usize>) -> Result<()> {
+    if let Ok(range) = std::env::var("STARBURST_SEQUENCES") {
+        let (start, end) = range.split_once("..").context("STARBURST_SEQUENCES is a range, such as 0..1000")?;
+        seeds = start.parse()?..end.parse()?;
+    }
+    let tool = if std::env::var_os("STARBURST_REAL_CLIENTS").is_some() { client } else { bench };
+    let mut failed = Vec::new();
+    for seed in seeds {
+        let mut history = Vec::new();
+        if let Err(error) = run(tool, seed, &mut history) {
+            println!("{tool:?}, seed {seed}: {error:#}\n  {}", history.join("\n  "));
+            failed.push(seed);
+        }
+    }
+    ensure!(failed.is_empty(), "these seeds failed: {failed:?}");
+    Ok(())
+}
+
+fn run(tool: Tool, seed: usize, history: &mut Vec<String>) -> Result<()> {
+    let mut deployment = tool.start()?;
+    furnish(&deployment.simulator());
+    let mut generator = Generator::new(seed, tool)?;
+    let mut program = Program::default();
+    for _ in 0..ATTEMPTS {
+        let mut next = generator.change(&program, history.len())?;
+        // Only a preview with all values can refuse a wrong one.
+        if next.unknown.is_some() && !deployment.preview(&Program { unknown: None, ..next.clone() })?.passed {
+            continue;
+        }
+        history.push(generator::describe(&program, &next));
+        let preview = apply_as_previewed(deployment.as_mut(), &next)?;
+        if !preview.passed || !preview.has_changes {
+            history.pop();
+        }
+        if preview.passed {
+            next.unknown = None;
+            program = next;
+        }
+        if history.len() > CHANGES {
+            return Ok(());
+        }
+    }
+    bail!("only {} programs were applied", history.len())
+}

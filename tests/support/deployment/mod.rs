@@ -1,0 +1,188 @@
+//! One cluster on the simulator, deployed by a real client or by an in-process bench. All take the same programs, so a
+//! test that runs on each also compares the benches with the clients.
+
+pub mod outcome;
+mod pulumi_bench;
+mod pulumi_cli;
+mod terraform_bench;
+mod terraform_cli;
+
+use std::sync::Arc;
+
+use anyhow::{Result, ensure};
+use fake_aws::{self as fake, seed};
+use serde_json::{Value as Json, json};
+use tokio::runtime::{Builder, Runtime};
+
+use super::pulumi::{REGION, STACK};
+use super::{model_world, with};
+
+/// What deploys the cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Tool {
+    Pulumi,
+    Terraform,
+    PulumiBench,
+    TerraformBench,
+}
+
+impl Tool {
+    pub const ALL: [Self; 4] = [Self::PulumiBench, Self::TerraformBench, Self::Pulumi, Self::Terraform];
+
+    pub fn is_pulumi(self) -> bool {
+        matches!(self, Self::Pulumi | Self::PulumiBench)
+    }
+
+    /// Starts a simulator whose operations finish instantly, with an empty state.
+    pub fn start(self) -> Result<Box<dyn Deployment>> {
+        Ok(match self {
+            Self::Pulumi => Box::new(pulumi_cli::PulumiCli::start()?),
+            Self::Terraform => Box::new(terraform_cli::TerraformCli::start()?),
+            Self::PulumiBench => Box::new(pulumi_bench::InProcess::start()?),
+            Self::TerraformBench => Box::new(terraform_bench::InProcess::start()?),
+        })
+    }
+}
+
+/// The commands of a client. An `Err` is a failure of the test, and not of the command.
+pub trait Deployment {
+    fn simulator(&self) -> Arc<fake::World>;
+    /// Terraform saves the plan.
+    fn preview(&mut self, program: &Program) -> Result<Output>;
+    /// Applies the saved plan if there is one. Pulumi skips its preview.
+    fn apply(&mut self, program: &Program) -> Result<Output>;
+    fn refresh(&mut self, program: &Program) -> Result<Output>;
+    fn destroy(&mut self, program: &Program) -> Result<Output>;
+    fn import(&mut self, program: &Program, id: &str) -> Result<Output>;
+}
+
+/// A program, with the flags and credentials of one command.
+#[derive(Debug, Clone)]
+pub struct Program {
+    /// In Pulumi's spelling.
+    pub inputs: Json,
+    /// An input that is unknown in the preview.
+    pub unknown: Option<&'static str>,
+    /// An input that comes from another resource. When it changes, that resource is replaced, and deleted first.
+    pub dependency: Option<&'static str>,
+    pub creates_first: bool,
+    pub force: Option<Force>,
+    pub account: &'static str,
+    pub region: &'static str,
+    /// Whether the provider's settings forbid the account.
+    pub forbids_account: bool,
+}
+
+/// How a user forces a replacement.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Force {
+    Flag,
+    /// `replaceOnChanges` or `replace_triggered_by`. An input must change too.
+    Option,
+}
+
+impl Default for Program {
+    fn default() -> Self {
+        let inputs = json!({
+            "network": { "subnetId": seed::PUBLIC_SUBNET },
+            "ec2": { "workerCount": 2 },
+            "alluxio": { "s3RootMount": "s3://analytics-data/alluxio" },
+            "stack": { "name": STACK },
+        });
+        let (account, region) = (fake::ACCOUNT, REGION);
+        Self {
+            inputs,
+            unknown: None,
+            dependency: None,
+            creates_first: false,
+            force: None,
+            account,
+            region,
+            forbids_account: false,
+        }
+    }
+}
+
+impl Program {
+    /// Returns the program with another value at a dotted path.
+    pub fn with(&self, path: &str, value: impl Into<Json>) -> Self {
+        Self { inputs: self.inputs_with(Some(path), value), ..self.clone() }
+    }
+
+    /// Returns the value at a dotted path.
+    pub fn at(&self, path: &str) -> &Json {
+        path.split('.').fold(&self.inputs, |value, name| &value[name])
+    }
+
+    fn inputs_with(&self, path: Option<&str>, value: impl Into<Json>) -> Json {
+        path.map_or_else(
+            || self.inputs.clone(),
+            |path| with(self.inputs.clone(), &path.replace('.', "/"), value.into()),
+        )
+    }
+
+    fn forbidden_accounts(&self) -> Json {
+        json!([if self.forbids_account { self.account } else { "999999999999" }])
+    }
+
+    /// The simulator takes an access key of twelve digits for the account.
+    fn environment(&self) -> [(&str, &str); 3] {
+        [("AWS_REGION", self.region), ("AWS_ACCESS_KEY_ID", self.account), ("AWS_SECRET_ACCESS_KEY", "simulated")]
+    }
+}
+
+/// The result of a command.
+#[derive(Debug)]
+pub struct Output {
+    pub passed: bool,
+    /// Only for a preview.
+    pub has_changes: bool,
+    /// The messages, with single spaces between their words.
+    pub text: String,
+}
+
+impl Output {
+    fn new(passed: bool, has_changes: bool, text: &str) -> Self {
+        Self { passed, has_changes, text: text.split_whitespace().collect::<Vec<_>>().join(" ") }
+    }
+
+    pub fn success(self) -> Result<Self> {
+        ensure!(self.passed, "it failed: {}", self.text);
+        Ok(self)
+    }
+
+    /// Expects a failure with this text.
+    pub fn refused(self, text: &str) -> Result<Self> {
+        ensure!(!self.passed, "it passed: {}", self.text);
+        self.shows(text)
+    }
+
+    pub fn shows(self, text: &str) -> Result<Self> {
+        ensure!(self.text.contains(text), "`{text}` is missing from: {}", self.text);
+        Ok(self)
+    }
+}
+
+/// A simulator on the real clock, for a real client.
+struct Simulator {
+    world: Arc<fake::World>,
+    server: fake::Server,
+    _runtime: Runtime,
+}
+
+impl Simulator {
+    fn start() -> Result<Self> {
+        let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
+        let world = fake::World::new(fake::WorldConfig {
+            durations: model_world::instantly(),
+            ..fake::WorldConfig::real(600.0)
+        });
+        Ok(Self { server: runtime.block_on(fake::serve(world.clone()))?, world, _runtime: runtime })
+    }
+
+    fn environment(&self) -> Vec<(String, String)> {
+        let program = Program::default();
+        let all = program.environment().into_iter().chain([("AWS_ENDPOINT_URL", self.server.endpoint.as_str())]);
+        all.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
+    }
+}

@@ -1,0 +1,125 @@
+//! Compares the text of a preview with what its apply does in the simulator.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::{Context, Result, bail, ensure};
+use fake_aws::World;
+use fake_aws::state::AccountRegion;
+
+use super::{Deployment, Output, Program};
+
+const RESTART: &str = "the whole cluster restarts";
+const BLUE_GREEN: &str = "blue/green update because of";
+const REPLACEMENT: &str = "a new stack replaces the old one";
+/// A switch of template announces the loss of everything.
+const SWITCHES: [&str; 2] = ["your template replaces the bundled one", "the bundled template replaces yours"];
+/// The words that announce the replacement of each group's nodes.
+const GROUPS: [(&str, &[&str]); 4] = [
+    ("Coordinators", &["the coordinator is replaced:", "coordinators are replaced:", RESTART, BLUE_GREEN]),
+    ("Workers", &["workers are replaced:", RESTART, BLUE_GREEN]),
+    ("Metastore", &["the metastore is replaced:"]),
+    ("Superset", &["Superset is replaced:"]),
+];
+
+/// What exists in all accounts and regions.
+#[derive(Debug, Default, PartialEq)]
+pub struct Inventory {
+    /// The number of events of each stack, by ARN.
+    pub stacks: BTreeMap<String, usize>,
+    /// Instance IDs, by the logical ID of their group.
+    pub nodes: BTreeMap<String, BTreeSet<String>>,
+    /// Volumes and VPC endpoints, as logical and physical ID.
+    resources: BTreeSet<(String, String)>,
+    objects: BTreeSet<String>,
+}
+
+impl Inventory {
+    pub fn of(simulator: &World) -> Self {
+        let mut all = Self::default();
+        simulator.with(|state| {
+            for region in state.places.values() {
+                for stack in region.stacks.values().filter(|stack| stack.deleted.is_none()) {
+                    all.stacks.insert(stack.arn.clone(), stack.events.len());
+                    let lasting = stack
+                        .resources
+                        .values()
+                        .filter(|one| ["AWS::EC2::Volume", "AWS::EC2::VPCEndpoint"].contains(&one.kind.as_str()));
+                    all.resources.extend(lasting.map(|one| (one.logical.clone(), one.physical.clone())));
+                }
+                for group in region.groups.values() {
+                    all.nodes
+                        .entry(group.logical.clone())
+                        .or_default()
+                        .extend(group.live().map(|node| node.id.clone()));
+                }
+                all.objects.extend(region.buckets.values().flat_map(|bucket| bucket.objects.keys().cloned()));
+            }
+        });
+        all
+    }
+}
+
+/// Previews a program, and applies it unless the preview fails. Fails if the two disagree, or if the next preview is
+/// not empty. Returns the preview.
+pub fn apply_as_previewed(deployment: &mut dyn Deployment, program: &Program) -> Result<Output> {
+    let simulator = deployment.simulator();
+    let before = Inventory::of(&simulator);
+    let preview = deployment.preview(program)?;
+    ensure!(Inventory::of(&simulator).nodes == before.nodes, "the preview changed nodes");
+    if !preview.passed {
+        return Ok(preview);
+    }
+    before.stacks.keys().for_each(|arn| simulator.observe(&AccountRegion::of_arn(arn).region, arn));
+    deployment.apply(program)?.success().context("the preview passed, and the apply did not")?;
+    if let Err(difference) = compare(&simulator, &before, &preview.text, program.unknown.is_some()) {
+        bail!("{difference}\npreview: {}", preview.text);
+    }
+    let known = Program { unknown: None, ..program.clone() };
+    deployment.refresh(&known)?.success().context("refresh")?;
+    let next = deployment.preview(&known)?.success().context("the next preview")?;
+    ensure!(!next.has_changes, "the next preview is not empty: {}", next.text);
+    Ok(preview)
+}
+
+fn compare(simulator: &World, before: &Inventory, preview: &str, has_unknown: bool) -> Result<()> {
+    let (Some(arn), after) = (before.stacks.keys().next(), Inventory::of(simulator)) else { return Ok(()) };
+    let shows = |phrases: &[&str]| phrases.iter().any(|phrase| preview.contains(phrase));
+    let is_uncertain = has_unknown && shows(&["unknown until the apply"]);
+    let is_kept = after.stacks.contains_key(arn);
+    ensure!(after.stacks.len() == 1, "there are {} stacks", after.stacks.len());
+    if shows(&[REPLACEMENT]) {
+        ensure!(!is_kept || is_uncertain, "the stack was not replaced");
+        return Ok(());
+    }
+    ensure!(is_kept, "the stack was replaced unannounced");
+    if shows(&SWITCHES) {
+        return Ok(());
+    }
+    let is_custom = shows(&["may fail while your template replaces"]);
+    for (group, phrases) in GROUPS {
+        let [old, new] = [before, &after].map(|all| all.nodes.get(group).filter(|nodes| !nodes.is_empty()));
+        let Some((old, new)) = old.zip(new) else { continue };
+        let kept = old.intersection(new).count();
+        if shows(phrases) {
+            ensure!(kept == 0 || is_uncertain, "{group}: announced, but not replaced");
+        } else {
+            ensure!(kept == old.len().min(new.len()) || is_custom, "{group}: replaced unannounced");
+        }
+    }
+    for (logical, _) in before.resources.difference(&after.resources) {
+        let phrase = match logical.as_str() {
+            "SupersetVolume" => "dashboards and users are lost",
+            "MetastoreVolume" => "table definitions are lost",
+            name if name.contains("Endpoint") => "the stack's VPC endpoints for",
+            _ => "journal volumes",
+        };
+        ensure!(shows(&[phrase]), "{logical}: deleted unannounced");
+    }
+    let fewest = simulator.observed(&AccountRegion::of_arn(arn).region, arn);
+    let had = |group: &str| before.nodes.get(group).is_some_and(|nodes| !nodes.is_empty());
+    let is_down = is_custom || shows(&["the cluster is down"]);
+    ensure!(fewest.coordinators > 0 || !had("Coordinators") || is_down, "no coordinator served, unannounced");
+    let has_no_workers = is_down || shows(&["no query can run", "at least 0 workers", "may be no worker"]);
+    ensure!(fewest.workers > 0 || !had("Workers") || has_no_workers, "no worker served, unannounced");
+    Ok(())
+}
