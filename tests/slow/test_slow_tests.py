@@ -28,12 +28,17 @@ FILES = {
 class SlowTests(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        subprocess.run(["git", "init", "--quiet", self.root], check=True)
+        self.git("init", "--quiet")
         for name, text in FILES.items():
             self.write(name, text)
+        self.git("add", ".")
+        self.git("-c", "user.name=Test", "-c", "user.email=test@example.com", "commit", "--message", "Start")
         patches = {"ROOT": self.root, "RECORD": self.root / "passed.txt", "slow_tests": lambda _: TESTS}
         self.enterContext(mock.patch.multiple(slow_tests, **patches))
         self.enterContext(contextlib.redirect_stderr(io.StringIO()))
+
+    def git(self, *arguments):
+        return subprocess.check_output(["git", *arguments], cwd=self.root, text=True).strip()
 
     def write(self, name, text):
         (self.root / name).parent.mkdir(parents=True, exist_ok=True)
@@ -46,7 +51,7 @@ class SlowTests(unittest.TestCase):
             return slow_tests.main(list(arguments)), output.getvalue().split()
 
     def due(self):
-        return self.main("--list")[1]
+        return sorted(self.main("--list")[1])
 
     def test_code_makes_a_test_due_and_a_comment_does_not(self):
         for name, text, due in [
@@ -68,6 +73,23 @@ class SlowTests(unittest.TestCase):
         self.main()
         self.assertEqual(self.main("--all", "upgrade", runner="exit 101")[0], 1)
         self.assertEqual(self.due(), TESTS[1:])
+
+    def test_a_limited_run_takes_the_oldest_tests_that_fit(self):
+        self.write("passed.txt", f"{TESTS[0]} 1 120 2026-02-01T10:00Z a\n{TESTS[1]} 2 600 2026-01-01T10:00Z b\n")
+        for minutes, tests in [("12", TESTS[::-1]), ("11", TESTS[1:]), ("5", TESTS[:1]), ("1", [])]:
+            self.assertEqual(self.main("--list", "--minutes", minutes)[1], tests)
+        self.assertEqual(self.main("--minutes", "5")[0], 0)
+        self.assertEqual(self.due(), TESTS[1:])
+
+    def test_a_record_has_the_duration_and_the_commit(self):
+        commit = self.git("rev-parse", "--short", "HEAD")
+        self.main("upgrade")
+        with mock.patch("slow_tests.time.monotonic", side_effect=[0, 10, 100]):
+            self.main("catalogs")
+        self.assertEqual(slow_tests.last_pass(TESTS[0])[1::2], ("90", commit))
+        self.write(f"{SUITE}/load.rs", "edited")
+        self.main("upgrade")
+        self.assertEqual(slow_tests.last_pass(TESTS[1]).commit, f"{commit}-dirty")
 
     def test_a_name_that_matches_nothing_is_refused(self):
         self.assertRaises(SystemExit, self.main, "upgrade", "catalgos")
