@@ -128,7 +128,7 @@ pub struct Running {
 }
 
 impl Running {
-    /// Lets the current queries finish.
+    /// Lets the current queries finish, without further pauses.
     pub fn stop(mut self) -> Result<Seen> {
         for input in self.clients.iter_mut().filter_map(|(_, client, _)| client.stdin.as_mut()) {
             // The client may have finished.

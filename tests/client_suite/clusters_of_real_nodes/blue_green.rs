@@ -1,7 +1,7 @@
 //! Blue/green updates under queries from Trino's own clients.
 
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow, ensure};
 use real_clients::node_packages::Presto;
@@ -15,7 +15,7 @@ use starburst_tests::real::{Options, RealWorld, Wait, presto};
 
 use super::cache_mode::Mode;
 use super::catalogs::{needs_of, with_script};
-use super::handover::start_long;
+use super::handover::{LONG_TIME, start_long};
 use super::login::secured::Secured;
 use super::on_real_nodes_with;
 
@@ -106,14 +106,16 @@ fn long_query_and_write(cluster: &Cluster, load: &Load) -> Result<()> {
     while cluster.nodes("worker").len() < 2 {
         wait.pause("no new worker is launched")?;
     }
-    let long = start_long(load)?;
+    // The queries must outlast the boot of the new worker, even on a slow machine.
+    let (long, started) = (start_long(load, 3 * LONG_TIME)?, Instant::now());
     cluster.until_logged(&old, &["draining, 2 queries left"])?;
     let new = cluster.nodes("coordinator").into_iter().find(|node| *node != old).context("a new coordinator")?;
     ensure!(cluster.world.on(&new, "ls", &["/opt/starburst/presto/lib"])?.contains(&format!("trino-main-{NEW}")));
     assert_eq!(ask(read)?, [json!([new, 1])]);
     query(old_url.as_str().context("a URL")?, "INSERT INTO hive.new.events VALUES 2", LIMIT)?;
     assert_eq!(ask(read)?, [json!([new, 3])]);
-    println!("measured: long: {}", long.wait()?.all_answered()?);
+    std::thread::sleep(LONG_TIME.saturating_sub(started.elapsed()));
+    println!("measured: long: {}", long.stop()?.all_answered()?);
     Ok(())
 }
 

@@ -23,6 +23,7 @@ const MEMORY: u64 = 14;
 const RELEASE: u32 = 483;
 /// 300 MB, much more than Trino and the clients buffer.
 const LONG: &str = "SELECT 1, rpad(comment, 1000, 'x') FROM tpch.sf1.orders LIMIT 300000";
+pub const LONG_TIME: Duration = Duration::from_secs(5 * 60);
 const LIMIT: Duration = Duration::from_secs(60);
 
 fn run(name: &str, body: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
@@ -57,9 +58,9 @@ fn up(secured: &Secured) -> Result<[Load; 2]> {
     Ok([Load::short(&format!("http://{}:8080", secured.address()?)), secured.load("tpch")])
 }
 
-/// Starts one query for each client, whose result it reads for five minutes.
-pub fn start_long(load: &Load) -> Result<Running> {
-    Load { query: (LONG.to_owned(), 300_000), repeats: 1, row_pause: Duration::from_secs(1), ..load.clone() }.start()
+/// Starts one query for each client, whose result it reads for this time, or until it is stopped.
+pub fn start_long(load: &Load, time: Duration) -> Result<Running> {
+    Load { query: (LONG.to_owned(), 300_000), repeats: 1, row_pause: time / 300, ..load.clone() }.start()
 }
 
 #[test(slow)]
@@ -70,7 +71,7 @@ fn no_query_fails_while_three_coordinators_are_replaced() -> Result<()> {
         forwarded_headers_have_no_effect(&secured)?;
         let (old, active) = (secured.cluster.nodes("coordinator"), secured.cluster.world.holder(&secured.address()?));
         // The clients start and Trino warms up before the waits are measured.
-        let long = [start_long(&http)?, start_long(&https)?];
+        let long = [start_long(&http, LONG_TIME)?, start_long(&https, LONG_TIME)?];
         Load { repeats: 5, ..https.clone() }.start()?.wait()?.all_answered()?;
         let short = [http.start()?, https.start()?];
         secured.configure("query.max-history=101\n")?;
@@ -110,7 +111,7 @@ fn new_queries_fail_with_version_4() -> Result<()> {
         let mut secured = prepared(base, &Options::default(), 2, Mode::Embedded)?;
         secured.sections["stack"] = json!({ "assetBucket": seed::BUCKET, "templateVersion": "4" });
         let [http, https] = up(&secured)?;
-        let (_long, short) = (start_long(&http)?, [http.start()?, https.start()?]);
+        let (_long, short) = (start_long(&http, LONG_TIME)?, [http.start()?, https.start()?]);
         secured.cluster.replace(&secured.cluster.world.holder(&secured.address()?))?;
         // Version 4 denies queries over HTTPS after 50 seconds.
         std::thread::sleep(Duration::from_secs(75));

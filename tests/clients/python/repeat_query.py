@@ -19,7 +19,7 @@ def main() -> None:
             for number, row in enumerate(cursor.execute(sql), 1):
                 total += row[0]
                 if number % 1000 == 0:
-                    time.sleep(int(row_pause) / 1000)
+                    select.select([sys.stdin], [], [], int(row_pause) / 1000)
             result = f"answered {total}"
         except Exception as error:
             result = f"{'failed' if cursor.query_id else 'refused'} {error!r}"

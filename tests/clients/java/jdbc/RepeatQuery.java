@@ -18,12 +18,12 @@ public class RepeatQuery {
         }
     }
 
-    private static String run(Connection connection, String sql, long rowPause) throws InterruptedException {
+    private static String run(Connection connection, String sql, long rowPause) throws Exception {
         try (var statement = connection.createStatement(); var rows = statement.executeQuery(sql)) {
             long total = 0;
             for (long number = 1; rows.next(); number++) {
                 total += rows.getLong(1);
-                if (number % 1000 == 0) {
+                if (number % 1000 == 0 && System.in.available() == 0) {
                     Thread.sleep(rowPause);
                 }
             }
