@@ -1,6 +1,7 @@
 //! Each guard on each path, with the real clients and with the benches.
 
 pub mod files;
+mod two_clusters;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::seed;
@@ -115,6 +116,39 @@ fn prevent_replacement() -> Result<()> {
         cluster.refuses("SB1117", &Program { unknown: Some(PREVENT), ..program.clone() }, &[Path::DeleteFirst])?;
         cluster.refuses("SB1117", &program.with("stack.template.body", "Resources: {}"), &[Path::Update])?;
         cluster.client.destroy(&program)?.success().map(drop)
+    })
+}
+
+#[test]
+fn a_tainted_cluster() -> Result<()> {
+    let program = Program::default();
+    with_cluster(&Tool::ALL, &program, |cluster| {
+        let protected = program.with(PREVENT, true);
+        for (wrong, error) in [
+            (protected.with("stack.name", "next"), "SB1117"),
+            (protected, "SB1117"),
+            (program.with("ec2.keyName", "typo"), "key pair `typo`"),
+        ] {
+            cluster.stays(|client, _| {
+                client.set_tainted(true)?;
+                client.apply(&wrong)?.refused(error)?;
+                client.set_tainted(false)
+            })?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn the_input_moves_a_cluster_to_another_region() -> Result<()> {
+    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+        let moved = Program::default().with("region", "eu-west-1");
+        cluster.refuses("SB1117", &moved.with(PREVENT, true), &[Path::Update])?;
+        cluster.client.simulator().remove_ec2("eu-west-1", "subnet", seed::PRIVATE_SUBNET);
+        cluster.refuses("does not exist", &moved.with(SUBNET, seed::PRIVATE_SUBNET), &[Path::Update])?;
+        apply_as_previewed(cluster.client.as_mut(), &moved)?.success()?;
+        ensure!(cluster.inventory().stacks.keys().all(|arn| arn.contains("eu-west-1")));
+        Ok(())
     })
 }
 
@@ -258,7 +292,7 @@ fn no_replacement_guard_blocks_a_refresh() -> Result<()> {
             for subnet in
                 stacks.filter(|stack| stack.name == STACK).filter_map(|stack| stack.config.parameters.get_mut("Subnet"))
             {
-                subnet.value = json!(seed::PRIVATE_SUBNET);
+                subnet.given = seed::PRIVATE_SUBNET.to_owned();
             }
         });
         cluster.client.refresh(&program)?.success()?;

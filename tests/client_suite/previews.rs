@@ -2,13 +2,10 @@
 
 use anyhow::{Result, ensure};
 use fake_aws::seed;
-use real_clients::terraform::ProjectOptions;
-use real_clients::{Client, TerraformProject, or_skip};
 use serde_json::json;
-use starburst_tests::demo::Aws;
-use starburst_tests::demo::backend::Backend;
 use starburst_tests::support::deployment::outcome::apply_as_previewed;
 use starburst_tests::support::deployment::{Output, Program, Tool};
+use starburst_tests::support::model_world::publish_image;
 
 use crate::guards::files::with_script;
 use crate::guards::{Cluster, with_cluster};
@@ -50,6 +47,18 @@ fn an_unknown_subnet_is_named_as_the_cause() -> Result<()> {
 }
 
 #[test]
+fn an_unknown_template_may_lose_every_volume() -> Result<()> {
+    let program = Program::default().with("superset.enabled", true);
+    let after = unknown("stack.template.body", program.with("stack.template.body", "Resources: {}"));
+    with_cluster(&Tool::ALL, &program, |cluster| {
+        let preview =
+            cluster.client.preview(&after)?.shows("stateful resources that may be lost")?.shows("SupersetVolume")?;
+        ensure!(!preview.text.contains("resources kept"), "{}", preview.text);
+        Ok(())
+    })
+}
+
+#[test]
 fn uploads_move_with_the_bucket() -> Result<()> {
     let (program, _file) = with_script()?;
     with_cluster(&Tool::ALL, &program, |cluster| {
@@ -69,42 +78,11 @@ fn an_image_refresh_replaces_nodes_only_for_a_newer_image() -> Result<()> {
         let nodes = cluster.inventory().nodes;
         apply(cluster, &program.with("ec2.imageRefresh", "1"))?.shows("already the newest")?;
         assert_eq!(cluster.inventory().nodes, nodes);
-        cluster.client.simulator().with(|state| {
-            let images = state.places.values_mut().filter_map(|region| region.kind("image").get_mut(seed::OLD_X86));
-            images.for_each(|image| image["creationDate"] = json!("2099-01-01T00:00:00.000Z"));
-        });
-        let change = format!("worker image: {} → {}", seed::IMAGE_X86, seed::OLD_X86);
+        publish_image(&cluster.client.simulator(), "ami-0123456789abcdef1");
+        let change = format!("worker image: {} → ami-0123456789abcdef1", seed::IMAGE_X86);
         apply(cluster, &program.with("ec2.imageRefresh", "2"))?
             .shows(&change)?
             .shows("blue/green update because")
             .map(drop)
     })
-}
-
-#[test]
-fn terraform_shows_the_outage_of_each_cluster() -> Result<()> {
-    let test = || {
-        let backend = Backend::start(Aws::Model, 600.0)?;
-        let file = r#"
-            terraform {
-              required_providers { starburst = { source = "presto-alluxio/starburst" } }
-            }
-            variable "port" { default = 8080 }
-            resource "starburst_presto_alluxio_cluster" "all" {
-              for_each = toset(["dev", "prod"])
-              network  = { subnet_id = "subnet-0a0a0a0a0a0a0a0a0" }
-              ec2      = { worker_count = 1 }
-              alluxio  = { s3_root_mount = "s3://analytics-data/${each.key}" }
-              presto   = { http_port = var.port }
-              stack    = { name = each.key }
-            }"#;
-        let options = ProjectOptions::new(Client::Terraform115, &[("main.tf", file)]);
-        let project = TerraformProject::new(ProjectOptions { env: backend.env(), ..options })?;
-        project.apply(&[])?.success()?;
-        let plan = project.plan(&["-var", "port=8081"])?.success()?.text();
-        ensure!(plan.contains("causes an outage (dev,") && plan.contains("causes an outage (prod,"), "{plan}");
-        ensure!(!plan.contains("similar warning"), "{plan}");
-        Ok(())
-    };
-    or_skip(test())
 }

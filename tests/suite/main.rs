@@ -50,4 +50,5 @@ mod structure;
 mod takeover;
 mod template_delivery;
 mod terraform;
+mod unknown_values;
 mod values_as_given;

@@ -51,7 +51,7 @@ async fn uploads_to_another_region_are_refused() -> Result<()> {
     for simulator in both.models() {
         simulator.with(|state| state.region(&home).buckets.insert("team-uploads".into(), Default::default()));
     }
-    let (_folder, program) = with_folder(&[("etc/config.properties", "task.concurrency=8")])?;
+    let (_folder, program) = with_folder(&[("config.properties", "task.concurrency=8")])?;
     let program = with(with(program, "/stack/assetBucket", json!("team-uploads")), "/region", json!("eu-west-1"));
     says(&both.previewed(&program).await?, &["stack.asset_bucket", "cannot upload"])?;
     assert_eq!(both.apply(&program).await?, Outcome::failed("SB1141"));

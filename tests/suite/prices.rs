@@ -62,7 +62,7 @@ async fn every_node_volume_and_endpoint_of_the_stack_counts() -> Result<()> {
 async fn a_change_that_costs_nothing_asks_for_no_price() -> Result<()> {
     let mut both = Both::instant().await?;
     both.apply(&named_cluster()).await?;
-    let of_tags = "Tags of the nodes\n\
+    let of_tags = "Tags of the nodes (suite-dev-joint, us-east-1, 123456789012)\n\
                    - the nodes' root volumes and interfaces get the new tags at their next rolling update, not before";
     for (program, said) in
         [(named_cluster(), ""), (with(named_cluster(), "/stack/tags", json!({ "team": "data" })), of_tags)]

@@ -89,20 +89,6 @@ impl Roll {
         Ok((notes, self.started.model.calls().len()))
     }
 
-    /// Publishes a newer image.
-    fn publish(&self, id: &str) {
-        self.started.model.with(|state| {
-            for region in state.places.values_mut() {
-                let images = region.kind("image");
-                if let Some(mut image) = images.get(seed::IMAGE_X86).cloned() {
-                    image["imageId"] = json!(id);
-                    image["creationDate"] = json!("2026-11-16T22:01:33.000Z");
-                    images.insert(id.to_owned(), image);
-                }
-            }
-        });
-    }
-
     /// Returns the images of the workers.
     fn images(&self) -> Result<Vec<String>> {
         let ids = self.ids()?;
@@ -327,7 +313,7 @@ async fn a_newer_image_is_a_word_at_a_refresh_and_replaces_no_node_until_it_is_a
     let mut roll = Roll::of(json!({})).await?;
     let (notes, calls) = roll.refresh().await?;
     ensure!(notes.is_empty() && calls <= 5, "{calls} calls, {notes:?}");
-    roll.publish(NEWER);
+    model_world::publish_image(&roll.started.model, NEWER);
     let (notes, calls) = roll.refresh().await?;
     ensure!(notes.len() == 1 && notes[0].contains(NEWER) && notes[0].contains("ec2.imageRefresh"), "{notes:?}");
     ensure!(calls <= 5, "{calls} calls");

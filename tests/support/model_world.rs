@@ -15,6 +15,20 @@ use starburst_provider::aws::{self, Aws, AwsConfig, StaticKeys};
 use starburst_provider::environment::{Connection, Environment};
 use starburst_provider::files::ProgramFiles;
 
+/// Publishes a newer image of Amazon Linux.
+pub fn publish_image(model: &fake::World, id: &str) {
+    model.with(|state| {
+        for region in state.places.values_mut() {
+            let images = region.kind("image");
+            if let Some(mut image) = images.get(fake::seed::IMAGE_X86).cloned() {
+                image["imageId"] = id.into();
+                image["creationDate"] = "2026-11-16T22:01:33.000Z".into();
+                images.insert(id.to_owned(), image);
+            }
+        }
+    });
+}
+
 /// Returns the IDs of all group instances that are not terminating.
 pub fn nodes(model: &fake::World) -> BTreeSet<String> {
     model.with(|state| {

@@ -36,6 +36,8 @@ pub enum Advice {
     ApplyDependencies,
     /// Remove the resource from the state without touching AWS.
     Forget,
+    /// Tell the client that a resource has a new name in the program.
+    Rename,
     /// Import an existing stack.
     Import(String),
     /// In a replacement, delete the old cluster before creating the new one.
@@ -190,6 +192,8 @@ impl Advice {
             (Self::ApplyDependencies, Client::Terraform) => {
                 "first apply its source with `terraform apply -target=ADDRESS`".into()
             }
+            (Self::Rename, Client::Pulumi) => "add its old name to the option `aliases`".into(),
+            (Self::Rename, Client::Terraform) => "add a `moved` block".into(),
             (Self::Forget, Client::Pulumi) => "`pulumi state delete URN`".into(),
             (Self::Forget, Client::Terraform) => "`terraform state rm ADDRESS`".into(),
             (Self::Import(id), Client::Pulumi) => {

@@ -104,7 +104,7 @@ fn mark_secrets(provider: &Provider, result: &mut Result<Applied, FailedApply>) 
 pub async fn delete(provider: &Provider, request: DeleteRequest) -> Result<(), Status> {
     known_type(&request.r#type, &request.urn)?;
     let prior = import::stored(&request.id, request.old_inputs.as_ref(), request.properties.as_ref())?.latest;
-    let successor = provider.run().successor(&request.urn);
+    let successor = provider.run().start_delete(&request.urn);
     if let Some(inputs) = successor {
         replacement::admit(provider, &request.urn, &prior, &inputs, Cause::Forced).await?;
     }

@@ -5,7 +5,7 @@ use prost::Message as _;
 use prost_types::Any;
 use starburst_core::cluster::{FailedApply, ReadCluster, is_wanted_before_updates};
 use starburst_core::failure::{Client, Failure, FailureKind, Message};
-use starburst_schema::codes::refused::CREDENTIALS;
+use starburst_schema::codes::refused::{ACCOUNT_NOT_ALLOWED, CREDENTIALS, OTHER_REGION};
 use tonic::{Code, Status};
 
 use super::encode::{Unknowns, encode};
@@ -32,14 +32,17 @@ pub fn status(failure: &Failure) -> Status {
 }
 
 /// Converts a failure of `pulumi refresh` or `pulumi destroy`. Both read the provider settings from the state, so they
-/// only see rotated keys if they run the program.
+/// only see new ones if they run the program.
 pub fn without_program(failure: Failure, has_keys: bool, command: &str) -> Status {
-    let is_old = has_keys && failure.code == &CREDENTIALS;
-    let hint = format!(
-        "`pulumi {command}` reads the provider's credentials from the state: after changing `accessKey`, run \
+    let (what, setting) = match failure.code {
+        code if has_keys && *code == CREDENTIALS => ("credentials", "`accessKey`"),
+        code if [&ACCOUNT_NOT_ALLOWED, &OTHER_REGION].contains(&code) => ("settings", "them"),
+        _ => return status(&failure),
+    };
+    status(&failure.hint(Message::new(format!(
+        "`pulumi {command}` reads the provider's {what} from the state: after changing {setting}, run \
          `pulumi {command} --run-program`"
-    );
-    status(&if is_old { failure.hint(Message::new(hint)) } else { failure })
+    ))))
 }
 
 /// Converts a failed create or update. A partial result is saved in the engine's state.

@@ -61,8 +61,9 @@ impl Run {
         Some(prior)
     }
 
-    /// Returns the inputs of the new cluster, if a Delete is the first half of a replacement.
-    pub fn successor(&self, urn: &str) -> Option<Inputs> {
+    /// Records the start of a Delete. Returns the inputs of the new cluster, if it is the first half of a replacement.
+    pub fn start_delete(&mut self, urn: &str) -> Option<Inputs> {
+        self.compared.remove(urn);
         self.to_create.get(urn).cloned()
     }
 

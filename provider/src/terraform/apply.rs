@@ -1,16 +1,15 @@
 //! ApplyResourceChange: create, update and delete. The response always contains the current state, even after an error.
 
-use starburst_core::cluster::guard::{self, PlannedFiles};
+use starburst_core::cluster::guard::{PlannedFiles, Successor};
 use starburst_core::cluster::{self, Applied, Context, FailedApply, Inputs};
 use starburst_core::failure::{Advice, Failure, FailureKind, Message};
 use starburst_core::path::Path;
 use starburst_core::value::Value;
-use starburst_schema::codes::refused::NAME_TAKEN;
-use starburst_schema::fields::{REGION, stack};
 
+use super::duplicates::{same_name, same_stack};
 use super::provider::{Operation, Provider};
 use super::values::encode::encode;
-use super::values::private::{Planned, Private};
+use super::values::private::Private;
 use super::values::shapes::CLUSTER;
 use super::values::{diagnostics, private, tree};
 use super::wire::{Diagnostic, apply_resource_change as wire};
@@ -42,7 +41,9 @@ pub async fn apply(provider: &Provider, request: wire::Request) -> wire::Respons
     };
     let mut response = try_apply(provider, &request).await.unwrap_or_else(unchanged);
     let states = [&request.planned_state, &request.prior_state];
-    if let Some(state) = states.iter().find_map(|state| diagnostics::decoded(state.as_ref(), &CLUSTER).ok()?) {
+    if !response.diagnostics.is_empty()
+        && let Some(state) = states.iter().find_map(|state| diagnostics::decoded(state.as_ref(), &CLUSTER).ok()?)
+    {
         let id = state.at(&Path::root().key("id")).as_text();
         diagnostics::name_stack(&mut response.diagnostics, &tree::inputs(&state, &CLUSTER), id);
     }
@@ -65,7 +66,7 @@ async fn try_apply(provider: &Provider, request: &wire::Request) -> Result<wire:
     let config = object(request.config.as_ref())?.unwrap_or_default();
     let Some(planned) = planned else {
         return match stored {
-            Some(stored) => delete(provider, &stored, private, &plan).await,
+            Some(stored) => delete(provider, &stored, private, &plan.successor).await,
             None => Ok(null_response(Vec::new())),
         };
     };
@@ -96,7 +97,7 @@ async fn create(provider: &Provider, change: &ApplyRequest) -> Result<wire::Resp
     let limit = request::timeout(&change.config, "create")?;
     let name = operation.stack_name(&inputs);
     if !provider.run().claim(&name) {
-        return Err(vec![same_name(&inputs.stack_name().unwrap_or_default())]);
+        return Err(vec![same_name(&inputs)]);
     }
     let requester = provider.requester(&inputs);
     let context = Context::new(operation.ports(), &requester, operation.connection.settings()).within(limit);
@@ -141,18 +142,6 @@ fn partial_create_diagnostics(mut failure: Failure) -> Vec<Diagnostic> {
     diagnostics::failure(&failure, &CLUSTER)
 }
 
-/// Returns the error for two resources with the same stack name. They would share one stack, and destroying either
-/// would delete it.
-fn same_name(name: &str) -> Diagnostic {
-    let path = Path::from(&stack::NAME);
-    let detail = format!(
-        "Another resource of this configuration creates the stack {name}. With count or for_each, make the name of \
-         each instance different, for example with count.index or each.key in stack.name."
-    );
-    let summary = format!("{NAME_TAKEN}: {}", NAME_TAKEN.title);
-    diagnostics::at(diagnostics::error(summary, detail), &path, &CLUSTER)
-}
-
 async fn update(provider: &Provider, stored: &Value, change: &ApplyRequest) -> Result<wire::Response, Diagnostics> {
     let prior = request::prior(stored, &change.private, Some(&change.config))?;
     let inputs = inputs(provider, change, Some(&prior.inputs)).await?;
@@ -182,13 +171,9 @@ async fn delete(
     provider: &Provider,
     stored: &Value,
     private: Private,
-    plan: &Planned,
+    successor: &Successor,
 ) -> Result<wire::Response, Diagnostics> {
-    let mut prior = request::prior(stored, &private, None)?;
-    if plan.uses_provider_region {
-        // The guard then refuses a region in which the create would fail.
-        prior.inputs.set(&REGION, Value::Null);
-    }
+    let prior = request::prior(stored, &private, None)?;
     if private.superseded {
         let detail = format!("Stack {} now belongs to the replacement object; nothing was deleted.", prior.id);
         return Ok(null_response(vec![diagnostics::warning("The replaced object was removed from the state", detail)]));
@@ -196,12 +181,10 @@ async fn delete(
     if provider.run().is_superseded(&prior.id, &private.apply) {
         return Ok(state_response(stored, &Private { superseded: true, ..private }, vec![same_stack(&prior.id)]));
     }
-    // Only the plan of a replacement has these values.
-    let mut refusals = plan.files.changed_in(&plan.files.read_again(provider.environment().files()).await);
-    refusals.extend(plan.prevents_replacement.then(guard::replacement_prevented));
-    if !refusals.is_empty() {
-        return Ok(not_deleted(stored, &private, diagnostics::violations(&refusals, &CLUSTER)));
-    }
+    let prior = match successor.admit(prior, provider.environment().files()).await {
+        Ok(prior) => prior,
+        Err(failure) => return Ok(not_deleted(stored, &private, diagnostics::failure(&failure, &CLUSTER))),
+    };
     let operation = start_operation(provider, &prior.inputs).await?;
     let (requester, limit) = (provider.requester(&prior.inputs), request::timeout(stored, "delete")?);
     let context = Context::new(operation.ports(), &requester, operation.connection.settings()).within(limit);
@@ -224,17 +207,6 @@ async fn delete(
 /// client keeps all of its own.
 fn not_deleted(stored: &Value, private: &Private, errors: Vec<Diagnostic>) -> wire::Response {
     if private.record.is_some() { state_response(stored, private, errors) } else { null_response(errors) }
-}
-
-/// Returns the error for a replacement that adopted the stack it was meant to replace. Deleting the old object would
-/// delete the new one too.
-fn same_stack(id: &str) -> Diagnostic {
-    let detail = format!(
-        "The replacement was created first and has the same name, so both objects refer to stack {id}; nothing was \
-         changed. Remove create_before_destroy from the resource's lifecycle, or use a different stack name, and run \
-         `terraform apply` again: it removes the old object from the state and keeps the stack."
-    );
-    diagnostics::error("create_before_destroy cannot work with the same stack name", detail)
 }
 
 async fn start_operation(provider: &Provider, inputs: &Inputs) -> Result<Operation, Diagnostics> {

@@ -23,6 +23,7 @@ mod check;
 mod codec_tests;
 mod config;
 mod data;
+mod duplicates;
 mod ephemeral;
 mod functions;
 mod generate;

@@ -3,23 +3,22 @@
 
 use std::collections::BTreeSet;
 
-use starburst_core::cluster::guard::{self, PlannedFiles};
+use starburst_core::cluster::guard::{self, PlannedFiles, Successor};
 use starburst_core::cluster::{self, Context, Inputs, Plan, PreviewUse, Previewed, Prior, Replaces, Requester};
 use starburst_core::failure::{Failure, Message, Violation};
 use starburst_core::path::Path;
 use starburst_core::time::Millis;
 use starburst_core::value::Value;
 use starburst_schema::codes::input::UNREADABLE_FILE;
-use starburst_schema::fields::REGION;
 
 use super::planned::StatePlanner;
-use super::provider::Provider;
+use super::provider::{Operation, Provider};
 use super::values::encode::encode;
 use super::values::private::{Planned, Private};
 use super::values::shapes::CLUSTER;
 use super::values::{diagnostics, private, tree};
 use super::wire::{Diagnostic, plan_resource_change as wire};
-use super::{check, identity, request, warnings};
+use super::{check, duplicates, identity, request, warnings};
 
 type Diagnostics = Vec<Diagnostic>;
 
@@ -64,9 +63,8 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     // cluster to be destroyed by the next run, whereas an error in the apply itself restores it.
     let replaced_stack = private.planned.as_ref().and_then(|planned| planned.stack.clone());
     let forced = replaced_stack.as_ref().filter(|_| prior.is_none()).and_then(|id| provider.run().kept.remove(id));
-    if let Some(prior) = prior.as_ref().filter(|_| change.replace.is_empty()) {
-        provider.run().kept.insert(prior.id.clone(), prior.clone());
-    }
+    let replaced_stack =
+        replaced_stack.or(duplicates::record(&mut provider.run(), prior.as_ref(), &checked.inputs, &change)?);
     let deferred = request::deferred(provider, request.client_capabilities.as_ref());
     if provider.session.is_unknown() && deferred.is_none() && (forced.is_some() || !change.replace.is_empty()) {
         return Err(vec![diagnostics::violation(&guard::unchecked_replacement(), &CLUSTER)]);
@@ -87,15 +85,14 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     let planned = Planned {
         stack: prior.as_ref().map(|prior| prior.id.clone()),
         left_out: tree::left_out(&config, &state, &CLUSTER),
-        files: PlannedFiles::of(&checked.inputs),
-        prevents_replacement: guard::prevents_replacement(&checked.inputs),
-        uses_provider_region: !checked.inputs.is_written(&REGION),
+        successor: Successor::of(&checked.inputs),
     };
     // Prefer the preview's plan: if operators manage the group's size, only AWS has the counts for a rolling update.
     let mut found = warnings::of(previewed.as_ref().map_or(&change, |previewed| &previewed.plan), prior.is_some());
     let mut of_files = Vec::from_iter(checked.violations.iter().filter(|one| *one.code == UNREADABLE_FILE).cloned());
     if usage == PreviewUse::Again && prior.is_some() && of_files.is_empty() {
-        of_files.extend(private.refreshed_files.changed_in(&planned.files).into_iter().map(changed_since_refresh));
+        let changed = private.refreshed_files.changed_in(&PlannedFiles::of(&checked.inputs));
+        of_files.extend(changed.into_iter().map(changed_since_refresh));
     }
     found.extend(diagnostics::violations(&of_files, &CLUSTER));
     diagnostics::name_stack(&mut found, &checked.inputs, prior.as_ref().map(|prior| prior.id.as_str()));
@@ -131,16 +128,21 @@ fn plan_destroy(provider: &Provider, stored: Option<&Value>, request: &wire::Req
     if let Ok(private) = Private::parse(&request.prior_private) {
         provider.run().record_apply(id, &private.apply);
         superseded = private.superseded || provider.run().is_superseded(id, &private.apply);
-        if superseded && !private.superseded {
-            planned_private = Private { superseded, ..private }.to_bytes();
+        // A crash in an apply leaves its plan in the state.
+        if superseded != private.superseded || private.planned.is_some() {
+            planned_private = Private { superseded, ..private.without_plan() }.to_bytes();
         }
     }
     let detail = "The stack now belongs to the replacement object; this object is only removed from the state.";
-    let warning = superseded.then(|| diagnostics::warning("The stack will not be deleted", detail));
+    let found = if superseded {
+        Some(diagnostics::warning("The stack will not be deleted", detail))
+    } else {
+        duplicates::record_destroy(&mut provider.run(), id)
+    };
     wire::Response {
         planned_state: Some(encode(None, &CLUSTER)),
         planned_private,
-        diagnostics: warning.into_iter().collect(),
+        diagnostics: found.into_iter().collect(),
         ..Default::default()
     }
 }
@@ -172,9 +174,12 @@ async fn preview(
     let ports = operation.ports();
     let requester = Requester { replaces, ..provider.requester(inputs) };
     let replaced = forced.as_ref().or(prior.filter(|_| !change.replace.is_empty()));
-    let old = provider.operation(replaced.map_or(inputs, |prior| &prior.inputs)).await.map_err(to_diagnostics)?;
+    let old = match replaced {
+        Some(prior) => Some(provider.operation(&prior.inputs).await.map_err(to_diagnostics)?),
+        None => None,
+    };
     let context = Context::new(ports, &requester, operation.connection.settings()).within(timeout);
-    let context = Context { prior_ports: old.ports(), ..context };
+    let context = Context { prior_ports: old.as_ref().map_or(ports, Operation::ports), ..context };
     if let Some(prior) = &forced {
         // Of this second plan, the client shows only errors.
         cluster::preview_forced_replacement(context, prior, inputs).await.map_err(to_diagnostics)?;

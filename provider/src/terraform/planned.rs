@@ -62,6 +62,10 @@ impl StatePlanner<'_> {
             return Value::Null;
         }
         let planned = self.object(attribute.children(), config, prior);
+        // With a custom template, a section has no defaults and may be null.
+        if config.is_null() && planned.has_unknown() && self.inputs.has_unknown_template() {
+            return Value::Unknown;
+        }
         if config.is_null() && tree::is_all_null(&planned) {
             // A create with unknown values stores the section even if they all resolve to null.
             return if tree::is_all_null(prior) { prior.clone() } else { Value::Null };
@@ -73,6 +77,10 @@ impl StatePlanner<'_> {
     fn input(&self, field: &'static Field, config: &Value, prior: &Value) -> Value {
         if !config.is_null() {
             return if !prior.is_null() && same(field, prior, config) { prior.clone() } else { config.clone() };
+        }
+        let has_default = field.default.is_some() || field.computed;
+        if has_default && field.parameter.is_some() && self.inputs.has_unknown_template() {
+            return Value::Unknown;
         }
         let default = self.default_for(field);
         if !default.is_null() {

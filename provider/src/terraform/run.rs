@@ -3,7 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use starburst_core::cluster::Prior;
+use starburst_core::cluster::{Inputs, Prior};
+use starburst_schema::fields::REGION;
 
 use super::program::DroppedArguments;
 use crate::state_location::Machine;
@@ -19,11 +20,39 @@ pub struct Run {
     created: BTreeSet<String>,
     /// The clusters whose plan needs no replacement, by ARN. The client can still force one.
     pub kept: BTreeMap<String, Prior>,
+    /// ARNs of the clusters whose destroy is planned.
+    pub destroyed: BTreeSet<String>,
+    /// The plans that create a stack, by its region and name.
+    new_stacks: BTreeMap<(Option<String>, String), NewStack>,
     /// `None` until the program's files have been read.
     dropped: Option<DroppedArguments>,
 }
 
+/// The plans for one stack name. A replacement is planned twice, the second time as a create.
+#[derive(Debug, Default)]
+pub struct NewStack {
+    /// ARN of the stack that it replaces.
+    pub replaces: Option<String>,
+    /// The number of planned creates.
+    pub creates: usize,
+}
+
 impl Run {
+    /// Returns the plans for the stack of these inputs, if its region and name are known.
+    pub fn new_stack(&mut self, inputs: &Inputs) -> Option<&mut NewStack> {
+        let name = inputs.stack_name().filter(|_| !inputs.written(&REGION).is_unknown())?;
+        Some(self.new_stacks.entry((inputs.text(&REGION), name)).or_default())
+    }
+
+    /// Returns whether one object destroys the stack that another one keeps, after an import. Two objects that were
+    /// both created are [superseded](Self::is_superseded) instead.
+    #[must_use]
+    pub fn destroys_kept(&self, id: &str) -> bool {
+        self.kept.contains_key(id)
+            && self.destroyed.contains(id)
+            && self.applies.get(id).is_none_or(|all| all.len() < 2)
+    }
+
     /// Returns the warnings about arguments that the client drops. Reads the program's files at the first call.
     pub fn dropped(&mut self) -> &mut DroppedArguments {
         self.dropped.get_or_insert_with(|| DroppedArguments::find(&Machine::here()))

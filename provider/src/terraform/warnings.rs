@@ -31,7 +31,9 @@ fn summary(topic: NoteTopic, plan: &Plan, is_update: bool) -> Option<&'static st
         NoteTopic::Effects if plan.is_blue_green() && plan.rolls.is_empty() => {
             "This plan moves the cluster to new nodes"
         }
-        NoteTopic::Effects if plan.replaces_nodes() => "This plan takes nodes of the cluster out of service",
+        NoteTopic::Effects if plan.rolls.iter().any(|roll| roll.floor > 0) => {
+            "This plan takes nodes of the cluster out of service"
+        }
         NoteTopic::Effects if depends_on_template(plan, is_update) => "How the template affects this plan",
         NoteTopic::Effects if !is_update || only_resizes(plan) => return None,
         NoteTopic::Effects => "About this update",

@@ -281,3 +281,18 @@ async fn a_provider_whose_settings_are_unknown_defers_or_plans_without_aws() -> 
     assert_eq!(bench.model.calls().len(), 0);
     Ok(())
 }
+
+#[tokio::test]
+async fn unknown_settings_refuse_a_replacement() -> Result<()> {
+    let mut bench = TerraformBench::instant().await?;
+    bench.apply(&three_workers()).await?;
+    bench.reconfigure(&json!({ "region": starburst_tests::support::terraform::value::unknown() }))?;
+    let mut renamed = three_workers();
+    renamed["stack"]["name"] = json!("next");
+    for (config, is_forced) in [(renamed, false), (three_workers(), true)] {
+        bench.forces_replacement = is_forced;
+        let found = format!("{:?}", errors(&bench.try_plan(&config).await?.diagnostics));
+        ensure!(found.contains("SB1211"), "{found}");
+    }
+    Ok(())
+}

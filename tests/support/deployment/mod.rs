@@ -54,6 +54,7 @@ pub trait Deployment {
     fn refresh(&mut self, program: &Program) -> Result<Output>;
     fn destroy(&mut self, program: &Program) -> Result<Output>;
     fn import(&mut self, program: &Program, id: &str) -> Result<Output>;
+    fn set_tainted(&mut self, is_tainted: bool) -> Result<()>;
 }
 
 /// A program, with the flags and credentials of one command.

@@ -103,7 +103,9 @@ fn compare(simulator: &World, before: &Inventory, preview: &str, has_unknown: bo
         if shows(phrases) {
             ensure!(kept == 0 || is_uncertain, "{group}: announced, but not replaced");
         } else {
-            ensure!(kept == old.len().min(new.len()) || is_custom, "{group}: replaced unannounced");
+            let may_be_replaced =
+                is_custom || phrases.contains(&BLUE_GREEN) && shows(&["may turn out to be blue/green"]);
+            ensure!(kept == old.len().min(new.len()) || may_be_replaced, "{group}: replaced unannounced");
         }
     }
     for (logical, _) in before.resources.difference(&after.resources) {

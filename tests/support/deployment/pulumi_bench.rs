@@ -34,6 +34,7 @@ impl Engine for Log {
 pub struct InProcess {
     bench: Bench,
     state: Option<Stored>,
+    is_tainted: bool,
     log: Log,
     runtime: Runtime,
 }
@@ -46,7 +47,12 @@ impl InProcess {
         bench.engine = Some(listener.local_addr()?.to_string());
         let incoming = TcpIncoming::from(listener).with_nodelay(Some(true));
         runtime.spawn(Server::builder().add_service(EngineServer::new(log.clone())).serve_with_incoming(incoming));
-        Ok(Self { bench, state: None, log, runtime })
+        Ok(Self { bench, state: None, is_tainted: false, log, runtime })
+    }
+
+    /// The engine treats a taint like `--replace`.
+    fn with_taint(&self, program: &Program) -> Program {
+        Program { force: self.is_tainted.then_some(Force::Flag).or(program.force), ..program.clone() }
     }
 
     /// Runs a command with a new provider. It returns whether the cluster changes.
@@ -126,10 +132,12 @@ impl Deployment for InProcess {
     }
 
     fn preview(&mut self, program: &Program) -> Result<Output> {
+        let program = &self.with_taint(program);
         self.run(program, async |bench, state| up(bench, &mut state.clone(), program, true).await)
     }
 
     fn apply(&mut self, program: &Program) -> Result<Output> {
+        let program = &self.with_taint(program);
         self.run(program, async |bench, state| up(bench, state, program, false).await)
     }
 
@@ -151,6 +159,11 @@ impl Deployment for InProcess {
             *state = None;
             Ok(true)
         })
+    }
+
+    fn set_tainted(&mut self, is_tainted: bool) -> Result<()> {
+        self.is_tainted = is_tainted;
+        Ok(())
     }
 
     fn import(&mut self, program: &Program, id: &str) -> Result<Output> {

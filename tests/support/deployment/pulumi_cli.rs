@@ -90,6 +90,10 @@ impl Deployment for PulumiCli {
         self.run(program, resources(program, false), &["destroy", "--yes", "--skip-preview", &settings])
     }
 
+    fn set_tainted(&mut self, is_tainted: bool) -> Result<()> {
+        self.project.run(&["state", if is_tainted { "taint" } else { "untaint" }, "--yes", URN])?.success().map(drop)
+    }
+
     fn import(&mut self, program: &Program, id: &str) -> Result<Output> {
         self.run(program, json!({}), &["import", "--yes", "--generate-code=false", TYPE, "joint", id])
     }

@@ -8,7 +8,7 @@ use starburst_schema::terraform::resource;
 use tokio::runtime::{Builder, Runtime};
 
 use super::{Deployment, Output, Program};
-use crate::support::terraform::bench::{Applied, Planned, TerraformBench};
+use crate::support::terraform::bench::{Applied, Planned, Stored, TerraformBench};
 use crate::support::terraform::client::{Diagnostic, errors};
 use crate::support::terraform::core::Action;
 use crate::support::terraform::snake;
@@ -80,9 +80,14 @@ impl Deployment for InProcess {
             return if self.saved.is_some() { self.apply(program) } else { Ok(shown) };
         };
         self.applied = program.clone();
+        // The objects around an unknown value stay in the configuration if it turns out to be null.
+        let mut inputs = program.inputs.clone();
+        if let Some(path) = program.unknown {
+            *path.split('.').fold(&mut inputs, |value, name| &mut value[name]) = program.at(path).clone();
+        }
         self.run(program, async |bench| {
             bench.restart().await?;
-            bench.apply_planned(planned, &snake(&program.inputs, &resource::cluster())).await
+            bench.apply_planned(planned, &snake(&inputs, &resource::cluster())).await
         })
     }
 
@@ -94,6 +99,11 @@ impl Deployment for InProcess {
         // The client refreshes by an ordinary plan.
         let plan = self.preview(program)?;
         if plan.passed { self.run(program, async |bench| bench.try_destroy().await) } else { Ok(plan) }
+    }
+
+    fn set_tainted(&mut self, is_tainted: bool) -> Result<()> {
+        self.bench.store(self.bench.stored().map(|stored| Stored { tainted: is_tainted, ..stored }));
+        Ok(())
     }
 
     fn import(&mut self, program: &Program, id: &str) -> Result<Output> {

@@ -59,7 +59,8 @@ impl TerraformCli {
         program.environment().iter().for_each(|(name, value)| self.project.set_env(name, value));
         let run = self.project.run(&[&flags, arguments].concat())?;
         let (passed, text) = (run.status.success(), run.text());
-        let has_changes = ["will be", "must be"].iter().any(|verb| text.contains(&format!("# {ADDRESS} {verb}")));
+        let has_changes =
+            ["will be", "must be", "is tainted"].iter().any(|verb| text.contains(&format!("# {ADDRESS} {verb}")));
         self.has_saved_plan = command == "plan" && passed && has_changes;
         Ok(Output::new(passed, has_changes, &text))
     }
@@ -84,6 +85,10 @@ impl Deployment for TerraformCli {
 
     fn destroy(&mut self, program: &Program) -> Result<Output> {
         self.run(program, "destroy", &["-auto-approve"])
+    }
+
+    fn set_tainted(&mut self, is_tainted: bool) -> Result<()> {
+        self.project.run(&[if is_tainted { "taint" } else { "untaint" }, ADDRESS])?.success().map(drop)
     }
 
     fn import(&mut self, program: &Program, id: &str) -> Result<Output> {

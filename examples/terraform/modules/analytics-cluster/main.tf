@@ -66,3 +66,13 @@ resource "starburst_presto_alluxio_cluster" "this" {
     aws_s3_bucket_versioning.this,
   ]
 }
+
+# prevent_destroy takes no variable, so it is on a resource that is replaced and destroyed with the cluster.
+resource "terraform_data" "protection" {
+  count            = var.protect ? 1 : 0
+  triggers_replace = starburst_presto_alluxio_cluster.this.id
+
+  lifecycle {
+    prevent_destroy = true
+  }
+}

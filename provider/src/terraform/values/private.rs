@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 use starburst_core::cluster::STATE_KEY;
-use starburst_core::cluster::guard::PlannedFiles;
+use starburst_core::cluster::guard::{PlannedFiles, Successor};
 use starburst_core::value::Value;
 use starburst_schema::Field;
 
@@ -50,12 +50,8 @@ pub struct Planned {
     pub stack: Option<String>,
     /// Dotted paths of the fields that are unset in the configuration but have a value in the planned state.
     pub left_out: Vec<String>,
-    /// The local files of the new cluster. The delete of a replacement gets no configuration.
-    pub files: PlannedFiles,
-    /// For that delete too: the plan of a tainted cluster looks like a create.
-    pub prevents_replacement: bool,
-    /// For that delete too: whether the new cluster gets the provider's region.
-    pub uses_provider_region: bool,
+    /// For the delete of a replacement, which gets no configuration.
+    pub successor: Successor,
 }
 
 /// Private state that cannot be read.

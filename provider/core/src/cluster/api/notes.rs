@@ -95,12 +95,6 @@ impl Notes {
         topics.flat_map(|(_, messages)| messages)
     }
 
-    /// Returns the notes of a topic.
-    #[must_use]
-    pub fn of(&self, topic: NoteTopic) -> &[Message] {
-        self.0.get(&topic).map_or(&[], Vec::as_slice)
-    }
-
     /// Returns each topic that has notes.
     pub fn by_topic(&self) -> impl Iterator<Item = (NoteTopic, &[Message])> {
         self.0.iter().map(|(topic, messages)| (*topic, messages.as_slice()))

@@ -8,8 +8,8 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::observe::facts::Facts;
-use crate::cluster::observe::{self, status_notice};
-use crate::cluster::plan::{blue_green, losses, notes, plan_with_settings, replacement};
+use crate::cluster::observe::{self, shared_endpoints, status_notice};
+use crate::cluster::plan::{blue_green, endpoints, losses, notes, plan_with_settings, replacement};
 use crate::cluster::request::assets::Upload;
 use crate::cluster::request::builder::RequestBuilder;
 use crate::cluster::request::pending;
@@ -34,7 +34,7 @@ pub async fn preview(
     let facts = match prior {
         None => unless_cancelled(ports, of_create(context, inputs, &mut plan)).await?,
         Some(prior) if !plan.replace.is_empty() => {
-            unless_cancelled(ports, guard::replacement(context, prior, inputs, &plan)).await?
+            unless_cancelled(ports, of_replacement(context, prior, inputs, &mut plan)).await?
         }
         Some(prior) if plan.touches_stack() => of_update(context, prior, inputs, usage, &mut plan).await?,
         Some(_) => Facts::default(),
@@ -57,11 +57,26 @@ pub async fn preview_forced_replacement(
     prior: &Prior,
     inputs: &Inputs,
 ) -> Result<Notes, Failure> {
-    unless_cancelled(context.ports, guard::replacement(context, prior, inputs, &Plan::default())).await?;
-    Ok(replacement::harms(
-        &prior.inputs,
-        Message::new("a flag or a resource option replaces the cluster with a new stack"),
-    ))
+    let why = Message::new("a flag or a resource option replaces the cluster with a new stack");
+    let mut plan = Plan { notes: replacement::harms(&prior.inputs, why), ..Plan::default() };
+    unless_cancelled(context.ports, of_replacement(context, prior, inputs, &mut plan)).await?;
+    Ok(plan.notes)
+}
+
+async fn of_replacement(
+    context: Context<'_>,
+    prior: &Prior,
+    inputs: &Inputs,
+    plan: &mut Plan,
+) -> Result<Facts, Failure> {
+    let facts = guard::replacement(context, prior, inputs, plan).await?;
+    let services = endpoints::created_services(prior.private_state.derived.get(endpoints::PARAMETER));
+    plan.notes.add(Harm::LostAccess, losses::of_endpoints(&prior.inputs, &services));
+    // The other clusters may be replaced in the same run, so only the delete refuses.
+    let in_use = shared_endpoints::of_change(context.prior_ports, prior, &[]).await?;
+    let note = in_use.map(|found| found.message.text(format!(" ({}); ", found.code)).then(found.instead));
+    plan.notes.add(Harm::LostAccess, note);
+    Ok(facts)
 }
 
 async fn of_create(context: Context<'_>, inputs: &Inputs, plan: &mut Plan) -> Result<Facts, Failure> {
@@ -125,7 +140,11 @@ async fn of_update(
         let (request, state) = unless_cancelled(ports, builder.build(upload)).await?;
         if let Some(before) = &facts.before {
             let (own, region) = (facts.custom_template.as_ref(), ports.identity.region());
-            plan.notes.append(custom_template::switch_notes(before, own, state.template_version, &request, &region));
+            plan.notes.append(if own.is_none() && plan.template.is_custom() {
+                custom_template::unknown_switch_notes(before)
+            } else {
+                custom_template::switch_notes(before, own, state.template_version, &request, &region)
+            });
         }
         if by_change_set {
             change_set::preview(ports, prior, inputs, request, usage == PreviewUse::Shown, &mut plan.notes).await?;

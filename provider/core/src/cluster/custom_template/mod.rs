@@ -36,5 +36,5 @@ pub use report::report;
 pub use rules::violations;
 pub use source::{Source, digest, is_as_imported, policy_digest, source};
 pub use summary::summary_of;
-pub use switch::{Before, retyped, switch_notes};
+pub use switch::{Before, retyped, switch_notes, unknown_switch_notes};
 pub use table::lines;

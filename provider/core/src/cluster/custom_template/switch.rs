@@ -92,9 +92,22 @@ pub fn switch_notes(
         None => Expected::new(version, &stack, region),
         // Macros create resources that the template body does not show.
         Some(Some(tree)) if tree["Transform"].is_null() => Expected::over(tree.clone(), &stack, region),
-        Some(_) => return Notes::default(),
+        Some(_) => return unknown_switch_notes(before),
     };
     notes(before, &next.resources())
+}
+
+/// Returns the harms of a switch to a template whose resources are not known before the apply.
+#[must_use]
+pub fn unknown_switch_notes(before: &Before) -> Notes {
+    let stateful = live_resources(before).filter(|one| STATEFUL_TYPES.contains(&one.resource_type.as_str()));
+    let names = Vec::from_iter(stateful.map(|one| one.logical_id.as_str())).join(", ");
+    let outage = "the new template's resources are unknown, so queries may fail while your template replaces nodes";
+    let lost = format!("stateful resources that may be lost: {names}");
+    let mut notes = Notes::default();
+    notes.add(Harm::Outage, [Message::new(outage)]);
+    notes.add(Harm::LostData, (!names.is_empty()).then(|| Message::new(lost)));
+    notes
 }
 
 /// Describes a switch to the bundled template from the templates alone. Assumes that every condition of the old one

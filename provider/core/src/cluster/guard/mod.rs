@@ -12,28 +12,28 @@
 
 mod files;
 mod protection;
+mod successor;
 
 use starburst_schema::codes::refused::NAME_TAKEN;
 use starburst_schema::fields::REGION;
 
 pub use self::files::PlannedFiles;
-pub use self::protection::{prevents_replacement, replacement_prevented, unchecked_replacement};
+pub use self::protection::unchecked_replacement;
+pub use self::successor::Successor;
 use super::account;
 use super::api::{CheckRequest, Context, Plan, Prior, Replaces, Requester, Settings, StackNaming};
 use super::inputs::effective::Inputs;
 use super::interruption::unless_cancelled;
 use super::observe::facts::Facts;
 use super::observe::provisioned_product::{self, Action};
-use super::observe::shared_endpoints;
+use super::observe::read::existing_stack;
 use super::plan::plan;
 use super::preflight::preflight;
 use super::request::assets::Upload;
 use super::request::builder::RequestBuilder;
 use super::validate::check::check;
 use crate::failure::{Failure, Severity, Violation};
-use crate::ports::{Ports, Stack};
-use crate::stack::diagnosis::call_failure::from_call;
-use crate::stack::status::StackStatus;
+use crate::ports::Ports;
 
 /// Applies the guards that need no AWS call.
 ///
@@ -62,7 +62,7 @@ pub(super) async fn may_update(context: Context<'_>, prior: &Prior) -> Result<()
     may_change(context, prior, Action::Update).await
 }
 
-/// Admits an update with its final plan, and returns what it read from AWS.
+/// Admits an update with its final plan, after [`may_update`], and returns what it read from AWS.
 pub(super) async fn update(
     context: Context<'_>,
     prior: &Prior,
@@ -70,7 +70,6 @@ pub(super) async fn update(
     plan: &Plan,
 ) -> Result<Facts, Failure> {
     offline(inputs, plan)?;
-    may_update(context, prior).await?;
     preflight(context, Some(prior), inputs, plan).await
 }
 
@@ -87,22 +86,18 @@ pub(super) async fn replacement(
         account::same_region(context.ports, &prior.id)?;
     }
     may_change(context, prior, Action::Delete).await?;
-    let old = existing_stack(context, prior).await?;
+    let old = existing_stack(context.prior_ports, &prior.id).await?;
     let protections = old.map(|stack| protection::of_replacement(&stack, inputs, &change.replace)).unwrap_or_default();
     let requester = Requester { replaces: Replaces::Only([prior.id.clone()].into()), ..context.requester.clone() };
-    let mut facts = match successor(Context { requester: &requester, ..context }, inputs).await {
-        Ok(facts) => refuse(protections).map(|()| facts)?,
-        Err(failure) if protections.is_empty() => return Err(failure),
-        Err(failure) => return Err(Failure::invalid([protections, failure.violations].concat())),
-    };
-    // The other clusters may be replaced in the same run, so only the delete refuses.
-    let in_use = shared_endpoints::of_change(context.prior_ports, prior, &[]).await?;
-    facts.warnings.extend(in_use.map(|violation| Violation { severity: Severity::Warning, ..violation }));
-    Ok(facts)
+    match new_cluster(Context { requester: &requester, ..context }, inputs).await {
+        Ok(facts) => refuse(protections).map(|()| facts),
+        Err(failure) if protections.is_empty() => Err(failure),
+        Err(failure) => Err(Failure::invalid([protections, failure.violations].concat())),
+    }
 }
 
 /// Checks the inputs as those of a new cluster, which keeps no value of the old one.
-async fn successor(context: Context<'_>, inputs: &Inputs) -> Result<Facts, Failure> {
+async fn new_cluster(context: Context<'_>, inputs: &Inputs) -> Result<Facts, Failure> {
     let request = CheckRequest { requester: context.requester, inputs, prior: None, naming: &StackNaming::Required };
     refuse(check(&request).violations)?;
     let plan = plan(None, inputs);
@@ -118,7 +113,7 @@ async fn successor(context: Context<'_>, inputs: &Inputs) -> Result<Facts, Failu
 /// Admits a delete. CloudFormation enforces termination protection too, but uploads and retained groups go first.
 pub(super) async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> {
     may_change(context, prior, Action::Delete).await?;
-    existing_stack(context, prior).await?.map_or(Ok(()), |stack| protection::of_delete(&stack))
+    existing_stack(context.prior_ports, &prior.id).await?.map_or(Ok(()), |stack| protection::of_delete(&stack))
 }
 
 /// Admits an import. The read then compares the stack's account and region, as it does in a refresh.
@@ -138,12 +133,6 @@ async fn may_change(context: Context<'_>, prior: &Prior, action: Action) -> Resu
     account::same_region(context.prior_ports, &prior.id)?;
     account::same_account(context.prior_ports, context.settings, Some(&prior.id)).await?;
     provisioned_product::refuse(&prior.id, action)
-}
-
-async fn existing_stack(context: Context<'_>, prior: &Prior) -> Result<Option<Stack>, Failure> {
-    let stack =
-        context.prior_ports.cloud_formation.describe_stack(&prior.id).await.map_err(|error| from_call(&error))?;
-    Ok(stack.filter(|stack| StackStatus::from(stack.status.as_str()) != StackStatus::DeleteComplete))
 }
 
 /// Fails with the errors among these violations.

@@ -271,6 +271,19 @@ pub fn variables(inputs: &Inputs) -> BTreeSet<String> {
     lines.filter_map(|line| if let Line::Secret(_, arn) = line { Some(arn) } else { None }).collect()
 }
 
+/// Returns whether an unknown value may turn out to be a secret that needs an environment variable.
+#[must_use]
+pub fn has_unknown_variables(inputs: &Inputs) -> bool {
+    let catalogs = inputs.written(&CATALOGS);
+    let has_unknown_property =
+        |one: &Connector<'_>| ["properties", "secretProperties"].iter().any(|key| one.value(key).has_unknown());
+    let has_unknown_entry = |map: &Value| map.as_map().is_some_and(|map| map.values().any(Value::is_unknown));
+    catalogs.is_unknown()
+        || has_unknown_entry(catalogs)
+        || catalogs.as_map().is_some_and(|catalogs| catalogs.values().any(has_unknown_entry))
+        || connectors(catalogs).iter().any(has_unknown_property)
+}
+
 /// ARNs of the secrets that the nodes read for catalogs.
 #[must_use]
 pub fn secrets(inputs: &Inputs) -> BTreeSet<String> {

@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 
-use starburst_schema::Field;
 use starburst_schema::fields::{ec2, hive_metastore, stack};
 use starburst_schema::format::{host_and_port, parse_duration};
+use starburst_schema::{FIELDS, Field};
 
 use crate::path::Path;
 use crate::time::Millis;
@@ -142,6 +142,28 @@ impl Inputs {
             || self.is_written(&stack::TEMPLATE_BODY)
             || current.is_unknown()
             || current.as_bool() == Some(true)
+    }
+
+    /// Returns the inputs as they are if each unknown one turns out to be unset.
+    fn without_unknown(&self) -> Self {
+        let mut known = Self::default();
+        for field in FIELDS.iter().filter(|field| !self.written(field).is_unknown()) {
+            known.set(field, self.written(field).clone());
+        }
+        known
+    }
+
+    /// Returns whether a feature is switched on or off since `before`, or may be because an input is unknown.
+    #[must_use]
+    pub fn may_switch(&self, before: &Self, is_on: fn(&Self) -> bool) -> bool {
+        is_on(before) != is_on(self) || self.has_unknown() && is_on(before) != is_on(&self.without_unknown())
+    }
+
+    /// Returns whether an unknown value decides between the bundled and a custom template.
+    #[must_use]
+    pub fn has_unknown_template(&self) -> bool {
+        self.at(&Path::field(stack::TEMPLATE_PREFIX)).has_unknown()
+            && self.uses_custom_template() != self.without_unknown().uses_custom_template()
     }
 
     /// Sets the value of a field; `Null` removes it.

@@ -60,6 +60,12 @@ async fn describe(ports: Ports<'_>, id: &str) -> Result<Option<Stack>, Failure> 
     ports.cloud_formation.describe_stack(id).await.map_err(|error| from_call(&error))
 }
 
+/// Returns the stack, unless it has been deleted.
+pub(crate) async fn existing_stack(ports: Ports<'_>, id: &str) -> Result<Option<Stack>, Failure> {
+    let stack = describe(ports, id).await?;
+    Ok(stack.filter(|stack| StackStatus::from(stack.status.as_str()) != StackStatus::DeleteComplete))
+}
+
 async fn read_cluster(
     ports: Ports<'_>,
     settings: &Settings,

@@ -23,7 +23,8 @@ pub fn is_live(field: &Field, template_version: u32) -> bool {
 /// Sets the effect of changes that nodes only pick up at boot, such as turning a feature on or off.
 pub fn set_effects(prior: &Prior, inputs: &Inputs, changes: &mut [Change]) {
     let before = &prior.inputs;
-    let switches = |is_on: fn(&Inputs) -> bool| is_on(before) != is_on(inputs);
+    let switches = |is_on: fn(&Inputs) -> bool| inputs.may_switch(before, is_on);
+    let has_query_log = |inputs: &Inputs| inputs.is_written(&monitoring::QUERY_LOG_RETENTION_DAYS);
     let both = |is_on: &dyn Fn(&Inputs) -> bool| is_on(before) && is_on(inputs);
     let keeps_superset = both(&|inputs| inputs.flag(&superset::ENABLED) != Some(false));
     let superset_logs_in = keeps_superset && both(&has_login);
@@ -40,7 +41,7 @@ pub fn set_effects(prior: &Prior, inputs: &Inputs, changes: &mut [Change]) {
             Effect::Roll(&[Role::Coordinator, Role::Superset])
         } else if is(&[&presto::DNS_NAME]) && superset_logs_in {
             Effect::Roll(SUPERSET)
-        } else if is(&[&monitoring::QUERY_LOG_RETENTION_DAYS]) && change.before.is_null() != change.after.is_null() {
+        } else if is(&[&monitoring::QUERY_LOG_RETENTION_DAYS]) && switches(has_query_log) {
             Effect::Roll(COORDINATORS)
         } else {
             continue;

@@ -32,22 +32,25 @@ const CHANGED_OUTPUTS: [&str; 5] = [
 /// Turns the plan into a blue/green update if the program asks for one and nothing prevents it.
 pub fn choose(prior: &Prior, inputs: &Inputs, plan: &mut Plan) {
     let causes = causes_of_outage(prior, plan);
-    let is_enabled = generation::is_enabled(inputs);
-    // An unknown input counts as an obstacle, but can turn out to be unchanged.
-    let may_be_enabled = is_enabled || inputs.written(&ROLLING_UPDATE_STRATEGY).is_unknown();
-    let is_undecided = may_be_enabled && !causes.is_empty() && inputs.has_unknown();
     let may_resume = prior.has_pending_operation() && prior.generation() > 0;
-    if is_enabled && !causes.is_empty() && obstacles(prior, inputs, plan).is_empty() {
+    if generation::is_enabled(inputs) && !causes.is_empty() && obstacles(prior, inputs, plan).is_empty() {
         plan.blue_green = causes;
         plan.restart.clear();
         plan.rolls.retain(|roll| !matches!(roll.role, Role::Coordinator | Role::Worker));
     }
-    if plan.is_blue_green() || is_undecided || may_resume {
+    if plan.is_blue_green() || is_undecided(prior, inputs, plan) || may_resume {
         for name in CHANGED_OUTPUTS {
             plan.stable_outputs.remove(name);
             plan.unknown_outputs.insert(name.to_owned());
         }
     }
+}
+
+/// Returns whether an update that is planned with an outage may turn out to be blue/green. An unknown input counts as an
+/// obstacle, but can turn out to be unchanged.
+pub fn is_undecided(prior: &Prior, inputs: &Inputs, plan: &Plan) -> bool {
+    let may_be_enabled = generation::is_enabled(inputs) || inputs.written(&ROLLING_UPDATE_STRATEGY).is_unknown();
+    may_be_enabled && !causes_of_outage(prior, plan).is_empty() && inputs.has_unknown()
 }
 
 /// Returns whether a blue/green update also enables the strategy, so that the stack lacks the second set of slots.
@@ -78,9 +81,11 @@ fn obstacles(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<(&'static Field
         (&stack::TEMPLATE_VERSION, "old and new nodes must have the same template version"),
     ];
     found.extend(before.is_written(&presto::EXCHANGE_URI).then_some((&presto::EXCHANGE_URI, ROLES)));
-    found.extend(
-        CERTIFICATES.map(|field| (field, PORTS)).into_iter().filter(|_| has_https(before) != has_https(inputs)),
-    );
+    found.extend(CERTIFICATES.map(|field| (field, PORTS)).into_iter().filter(|_| inputs.may_switch(before, has_https)));
+    let unknown = [&presto::DISTRIBUTION, &presto::PACKAGE_URI, &presto::RELEASE, &alluxio::MODE]
+        .into_iter()
+        .filter(|field| inputs.written(field).is_unknown());
+    found.extend(unknown.map(|field| (field, "that takes the same engine, and a mode other than `cluster`")));
     found.retain(|(field, _)| plan.touches(field));
     if engine::current(prior).zip(plan.engine).is_some_and(|(old, new)| old.distribution() != new.distribution()) {
         found.push((&presto::DISTRIBUTION, "clients need another driver for the new engine"));
@@ -116,7 +121,12 @@ pub fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation>
     let mut found = Vec::new();
     if generation::is_enabled(inputs) && !causes_of_outage(prior, plan).is_empty() {
         for (field, why) in obstacles(prior, inputs, plan) {
-            let message = Message::new(format!("this update has an outage, and cannot be blue/green: {why}"));
+            let outcome = if inputs.written(field).is_unknown() {
+                "this value is unknown, so the update may have an outage, and not"
+            } else {
+                "this update has an outage, and cannot"
+            };
+            let message = Message::new(format!("{outcome} be blue/green: {why}"));
             let instead = Message::new("apply it at a quiet time");
             found.push(Violation::warning(&NOT_BLUE_GREEN, Path::from(field), message, instead));
         }

@@ -15,7 +15,7 @@ use crate::template::{Capability, Feature};
 
 /// Returns notes on what a change of the cache mode or root mount replaces and loses.
 #[must_use]
-pub fn notes(prior: &Prior, plan: &Plan) -> Notes {
+pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     const EFFECT: NoteTopic = NoteTopic::Effects;
     const DATA: NoteTopic = NoteTopic::Harm(Harm::LostData);
     const ACCESS: NoteTopic = NoteTopic::Harm(Harm::LostAccess);
@@ -54,9 +54,11 @@ pub fn notes(prior: &Prior, plan: &Plan) -> Notes {
             (EFFECT, "Trino's own cache is turned off, and everything below the root mount goes through Alluxio"),
             (DATA, "lost: the cached data; Delta Lake tables and tables outside the root mount are no longer cached"),
         ],
-        (Cluster | Tiered, None) => {
-            &[(DATA, "the cached data, and Alluxio's journal with its mounts, pins and TTLs, may be lost")]
-        }
+        (Cluster | Tiered, None) if inputs.written(&alluxio::MODE).is_unknown() => &[
+            (DATA, "the cached data, and Alluxio's journal with its mounts, pins and TTLs, may be lost"),
+            (ACCESS, "tables at alluxio:// may no longer be readable, and other clients of Alluxio may find no server"),
+        ],
+        (_, None) => &[(DATA, "the cached data may be lost")],
         _ => &[],
     };
     let keeps_masters = cache_mode::current(prior) != Embedded && plan.cache_mode != Some(Embedded);

@@ -49,7 +49,7 @@ pub fn set_effects(prior: &Prior, inputs: &Inputs, changes: &mut [Change]) {
         let passwords = (Feature::HiddenPasswords.is_in(version)).then(|| passwords::of(inputs, &fields::CATALOGS));
         (catalogs::variables(&catalogs::for_nodes(inputs, version)), passwords)
     };
-    if !is_dynamic(state) || variables(&prior.inputs) != variables(inputs) {
+    if !is_dynamic(state) || catalogs::has_unknown_variables(inputs) || variables(&prior.inputs) != variables(inputs) {
         return;
     }
     let effect = if are_live(state, inputs) { Effect::InPlace } else { Effect::Roll(&[Role::Coordinator]) };

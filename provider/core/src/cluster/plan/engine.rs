@@ -57,6 +57,14 @@ pub fn current(prior: &Prior) -> Option<Engine> {
 #[must_use]
 pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     let mut notes = Notes::default();
+    if let Some(field) =
+        [&presto::DISTRIBUTION, &presto::PACKAGE_URI].iter().find(|field| inputs.written(field).is_unknown())
+    {
+        notes.add(
+            Harm::LostAccess,
+            [Message::of(field).text(" is unknown: with another engine, clients need its driver")],
+        );
+    }
     let Some((before, after)) = current(prior).zip(plan.engine) else { return notes };
     if before.distribution() == after.distribution() {
         let note = format!(": {after} reads catalogs only when it starts, so a change replaces the nodes");

@@ -76,7 +76,8 @@ pub fn of_access(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     const PORT: &str = "clients of the cluster have to use the new port";
     const HTTPS: &str = "clients can no longer use HTTPS";
     let before = &prior.inputs;
-    let (had_record, loses_https) = (before.is_written(&presto::DNS_HOSTED_ZONE_ID), !has_https(inputs));
+    let (had_record, loses_https) =
+        (before.is_written(&presto::DNS_HOSTED_ZONE_ID), has_https(before) && inputs.may_switch(before, has_https));
     let all = [
         (&presto::HTTP_PORT, true, PORT),
         (&presto::HTTPS_PORT, has_https(before), PORT),

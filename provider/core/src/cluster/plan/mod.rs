@@ -202,7 +202,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, live: &Live)
     plan.notes.append(access_lines::notes(Some(&prior.inputs), inputs));
     plan.notes.add(NoteTopic::DefaultTags, tags::of_settings(prior, inputs, &plan.changes));
     plan.notes.add(NoteTopic::LaunchTags, tags::launch_tags_note(inputs, &plan));
-    plan.notes.add(NoteTopic::Unknown, unknown::notes(inputs, &plan));
+    plan.notes.add(NoteTopic::Unknown, unknown::notes(prior, inputs, &plan));
     plan
 }
 

@@ -9,7 +9,7 @@ use crate::cluster::api::state::STATE_KEY;
 use crate::cluster::api::{Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::plan;
-use crate::failure::{Client, Severity};
+use crate::failure::Client;
 use crate::path::{Casing, Path};
 use crate::value::{FileSource, FileValue, Value};
 

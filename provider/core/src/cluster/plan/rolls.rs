@@ -175,21 +175,23 @@ pub fn long_drain_of_coordinators(inputs: &Inputs, plan: &Plan) -> Option<Violat
     Some(Violation::warning(&LONG_COORDINATOR_DRAIN, path, message, Message::new(instead)))
 }
 
-/// Returns the number of nodes of a role. An unknown worker or coordinator count is treated as 1.
+/// Returns the number of nodes of a role. An unknown number is treated as 1.
 #[must_use]
 pub fn nodes(role: Role, inputs: &Inputs) -> u32 {
     match role {
         Role::Worker => owner::written(inputs).unwrap_or(1),
         Role::Coordinator => inputs.count(&ec2::HA_COORDINATOR_COUNT).unwrap_or(1),
         Role::Metastore => u32::from(has_metastore_node(&inputs.value(&hive::TYPE))),
-        Role::Superset => u32::from(inputs.is_on(&superset::ENABLED)),
+        Role::Superset => {
+            u32::from(inputs.is_on(&superset::ENABLED) || inputs.written(&superset::ENABLED).is_unknown())
+        }
     }
 }
 
-/// Returns whether a metastore of this type has a node.
+/// Returns whether a metastore of this type has a node, or may have one.
 #[must_use]
 pub fn has_metastore_node(kind: &Value) -> bool {
-    matches!(kind.as_text(), Some("standalone" | "mysql" | "postgresql"))
+    kind.is_unknown() || matches!(kind.as_text(), Some("standalone" | "mysql" | "postgresql"))
 }
 
 /// Returns how long a node may take to boot.

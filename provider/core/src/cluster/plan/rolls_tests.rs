@@ -4,11 +4,15 @@ use serde_json::{Value as Json, json};
 use starburst_schema::Role;
 
 use super::plan_tests::{base, between, lines, prior, with};
-use super::{plan_at_size, rolls};
+use super::{Live, plan_with_live_values, rolls};
 use crate::cluster::api::Settings;
 use crate::path::Path;
 use crate::time::Millis;
 use crate::value::Value;
+
+fn running(workers: u32) -> Live {
+    Live { workers: Some(workers), ..Live::default() }
+}
 
 #[test]
 fn a_roll_of_workers_is_told_in_numbers() {
@@ -81,7 +85,7 @@ fn a_roll_at_the_operators_size_tells_their_number() {
     let mut after = with(&external);
     after.put(&Path::field("ec2.workerInstanceType"), Value::text("r5.4xlarge"));
     after.put(&Path::field("ec2.workerCount"), Value::integer(4));
-    let plan = plan_at_size(&Settings::default(), &prior(with(&external)), &after, 20);
+    let plan = plan_with_live_values(&Settings::default(), &prior(with(&external)), &after, &running(20));
     let roll = plan.rolls.first().expect("a roll");
     assert_eq!((roll.nodes, roll.batch_size, roll.batches, roll.floor, roll.largest), (20, 2, 10, 20, 22));
     let lines = lines(&plan);
@@ -102,7 +106,7 @@ fn a_cluster_that_scales_never_exceeds_its_largest_size() {
     after.put(&Path::field("ec2.workerInstanceType"), Value::text("r5.4xlarge"));
     // Current workers; then the minimum in service and the peak size.
     for (workers, expected) in [(6, (6, 7)), (19, (19, 20)), (20, (18, 20))] {
-        let plan = plan_at_size(&Settings::default(), &prior(before.clone()), &after, workers);
+        let plan = plan_with_live_values(&Settings::default(), &prior(before.clone()), &after, &running(workers));
         let roll = plan.rolls.first().expect("a roll");
         assert_eq!((roll.floor, roll.largest), expected, "{workers} workers");
     }

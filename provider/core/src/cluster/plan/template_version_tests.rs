@@ -70,11 +70,9 @@ fn an_upgrade_names_the_versions_and_what_differs_for_this_cluster() {
     assert_eq!((&change.before, &change.after), (&Value::text("1"), &Value::text(VERSION.to_string())));
     assert!(found.touches_stack());
     let messages = lines(&found);
-    assert_eq!(
-        messages[0],
-        format!("the bundled template goes from version 1 to version {VERSION}; for this cluster that changes:")
-    );
+    assert!(messages[0].contains("the cluster is down"), "{messages:?}");
     for line in [
+        &format!("the bundled template goes from version 1 to version {VERSION}; for this cluster that changes:"),
         "  AlluxioAccess (AWS::EC2::PrefixList) is new",
         "  CoordinatorNode (AWS::EC2::LaunchTemplate): LaunchTemplateData, TagSpecifications, Metadata",
         "  CoordinatorsMissing (AWS::CloudWatch::Alarm): OKActions",
@@ -98,7 +96,7 @@ fn an_upgrade_names_the_versions_and_what_differs_for_this_cluster() {
     let without = lines(&plan(Some(&at(1, base())), &with(&[input])));
     assert_eq!(without, ["the bundled template goes from version 1 to version 2; nothing changes for this cluster"]);
     let foreign = lines(&plan(Some(&at(VERSION + 1, base())), &written("1")));
-    assert!(foreign[0].contains("not known to this version of the plugin"), "{foreign:?}");
+    assert!(foreign.iter().any(|line| line.contains("not known to this version of the plugin")), "{foreign:?}");
 }
 
 #[test]

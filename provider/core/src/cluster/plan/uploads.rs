@@ -6,7 +6,7 @@ use starburst_schema::{Effect, FIELDS, Field};
 
 use crate::cluster::api::{Change, Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::validate::is_local;
+use crate::cluster::validate::local_fields;
 use crate::failure::Message;
 use crate::path::Path;
 
@@ -40,8 +40,8 @@ pub fn note(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Message> {
 }
 
 fn in_other_bucket(prior: &Prior, inputs: &Inputs) -> impl Iterator<Item = &'static Field> {
-    FIELDS.iter().copied().filter(|field| {
+    local_fields(inputs).filter(|field| {
         let uploaded = prior.private_state.uploaded.get(field.path).and_then(|uri| s3_parts(uri));
-        uploaded.is_some_and(|(bucket, _)| !inputs.is(&ASSET_BUCKET, bucket) && is_local(inputs.written(field)))
+        uploaded.is_some_and(|(bucket, _)| !inputs.is(&ASSET_BUCKET, bucket))
     })
 }

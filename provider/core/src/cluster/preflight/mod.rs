@@ -47,10 +47,10 @@ mod tests;
 
 use std::collections::BTreeMap;
 
+use starburst_schema::Field;
 use starburst_schema::codes::input::TYPE_NOT_OFFERED;
 use starburst_schema::codes::refused::NAME_TAKEN;
 use starburst_schema::fields::{alluxio, presto, settings, stack};
-use starburst_schema::{FIELDS, Field, Kind};
 
 use self::reads::Readings;
 use self::scope::Scope;
@@ -59,7 +59,7 @@ use super::inputs::access::{CERTIFICATES, CONTROLS, LOGINS};
 use super::inputs::marks;
 use super::plan::{endpoints, engine};
 use super::request::{assets, derive, pending};
-use super::validate::{Violations, is_local};
+use super::validate::{Violations, local_fields};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::ownership::{OWNER_TAG, owner_tag};
 use crate::cluster::inputs::uploads;
@@ -117,10 +117,8 @@ impl Case<'_> {
     /// Returns the derived parameters. Local files get placeholder names of the right length, which suffices here.
     fn derived(&self, inputs: &Inputs) -> BTreeMap<String, String> {
         let (bucket, prefix) = (uploads::bucket(inputs).unwrap_or_default(), uploads::prefix(inputs));
-        let files = FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder));
-        let local = files.filter(|field| is_local(inputs.written(field)));
-        let uploaded =
-            local.map(|field| (Path::from(*field), format!("s3://{bucket}/{}", assets::key_of(&prefix, field, &[]))));
+        let uploaded = local_fields(inputs)
+            .map(|field| (Path::from(field), format!("s3://{bucket}/{}", assets::key_of(&prefix, field, &[]))));
         derive::derive(&derive::DeriveContext {
             uploaded: &uploaded.collect(),
             ..derive::DeriveContext::new(self.prior, inputs, self.plan, &self.read.facts, &self.region, &self.partition)
@@ -294,7 +292,9 @@ fn name(case: &Case<'_>, requester: &Requester, found: &mut Violations) {
         existing_stack.name, existing_stack.id
     ));
     let instead = Message::new("use another name, or import the stack with ")
-        .command(Advice::Import(existing_stack.name.clone()));
+        .command(Advice::Import(existing_stack.name.clone()))
+        .text("; for a renamed resource, ")
+        .command(Advice::Rename);
     found.error_at(&NAME_TAKEN, Path::from(&stack::NAME), message, instead);
 }
 
@@ -308,12 +308,14 @@ fn name_with_same_owner(existing_stack: &Stack, requester: &Requester, found: &m
     );
     let instead = Message::new("do one of these:\n  - for a second cluster, use another name\n  - for a replacement, ")
         .command(Advice::DeleteFirst)
+        .text("\n  - for a renamed resource, ")
+        .command(Advice::Rename)
         .text("\n  - if an earlier run was interrupted or the state was lost, import the cluster: ")
         .command(Advice::Import(existing_stack.id.clone()));
     match &requester.replaces {
         Replaces::Only(_) => found.error_at(&NAME_TAKEN, path, Message::new(exists), instead),
         Replaces::Unknown => {
-            let message = Message::new(format!("{exists}: nothing is created while it exists"));
+            let message = Message::new(format!("{exists}: the create fails unless this run deletes that stack first"));
             found.warn_at(&NAME_TAKEN, path, message, instead);
         }
     }

@@ -1,13 +1,13 @@
 //! Checks of the S3 buckets that inputs name.
 
+use starburst_schema::Field;
 use starburst_schema::codes::input::{BUCKET_ABSENT, BUCKET_ELSEWHERE};
 use starburst_schema::fields::{alluxio, presto, s3, stack};
-use starburst_schema::{FIELDS, Field, Kind};
 
 use super::Case;
 use super::reads::Bucket;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::validate::{Violations, is_local};
+use crate::cluster::validate::{Violations, local_fields};
 use crate::failure::Message;
 use crate::template::{Capability, Feature, MAX_BODY_BYTES};
 
@@ -66,6 +66,6 @@ fn elsewhere(case: &Case<'_>, field: &Field, message: Message, found: &mut Viola
 }
 
 fn has_uploads(inputs: &Inputs) -> bool {
-    FIELDS.iter().any(|field| matches!(field.kind, Kind::File | Kind::Folder) && is_local(inputs.written(field)))
+    local_fields(inputs).next().is_some()
         || inputs.text(&stack::TEMPLATE_BODY).is_some_and(|body| body.len() > MAX_BODY_BYTES)
 }

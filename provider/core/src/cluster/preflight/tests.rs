@@ -538,9 +538,16 @@ fn a_preview_keeps_what_stays_and_has_every_output() {
 #[test]
 fn a_plan_with_errors_calls_nothing() {
     let world = world();
-    let after = inputs(&[("stack.preventReplacement", json!(true)), ("network.subnetId", json!("subnet-00000002"))]);
-    assert_eq!(violations(run(&world, Some(&prior()), &after)), [(1117, "network.subnetId".to_owned())]);
+    let after = inputs(&[("stack.preventReplacement", json!(true)), ("stack.template.body", json!("Resources: {}"))]);
+    assert_eq!(violations(run(&world, Some(&prior()), &after)), [(1117, "stack.template".to_owned())]);
     assert!(world.calls.lock().expect("calls").is_empty());
+}
+
+#[test]
+fn a_replacement_reports_all_errors_at_once() {
+    let after = inputs(&[("stack.preventReplacement", json!(true)), ("network.subnetId", json!("subnet-00000002"))]);
+    let expected = [1117, 1131].map(|code| (code, "network.subnetId".to_owned()));
+    assert_eq!(violations(run(&world(), Some(&prior()), &after)), expected);
 }
 
 #[test]
@@ -557,8 +564,8 @@ fn every_rule_with_reads_has_a_row() {
     let codes = codes.filter(|number| *number >= 1130 && *number != 1161);
     // Scenarios of `tests/suite`: `canaries/properties.rs`, `preview_warnings.rs`, `cache_modes.rs`, `endpoints.rs`,
     // `access.rs`, `isolation.rs`, `roles.rs`, `preload.rs`, `proxy.rs`, `first_cluster.rs`, `settings.rs`,
-    // `access/large.rs` and `mirror.rs`.
-    let on_the_simulator = (1168..=1210).collect::<Vec<_>>();
+    // `access/large.rs`, `mirror.rs`, `terraform/faults.rs` and `other_clusters.rs`.
+    let on_the_simulator = (1168..=1212).collect::<Vec<_>>();
     assert_eq!(
         codes.collect::<Vec<_>>(),
         [&here[..], of_custom_templates, &[1164, 1165, 1166, 1167], &on_the_simulator].concat()

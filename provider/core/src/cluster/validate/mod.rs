@@ -47,7 +47,7 @@ pub use names::settle as settle_name;
 pub use presto::port_in_use;
 pub use shape::normalize;
 pub use tags::{rejected_tags, too_many};
-pub use view::{View, is_local};
+pub use view::{View, local_fields};
 pub use violations::Violations;
 
 /// A cross-field validation rule.

@@ -4,7 +4,7 @@
 use std::ops::Deref;
 
 use starburst_schema::fields::stack;
-use starburst_schema::{FIELDS, Field};
+use starburst_schema::{FIELDS, Field, Kind};
 
 use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::local_files;
@@ -127,11 +127,18 @@ impl Deref for View<'_> {
 }
 
 /// Returns whether a value refers to a local file or folder.
-#[must_use]
-pub fn is_local(value: &Value) -> bool {
+fn is_local(value: &Value) -> bool {
     match value.peeled() {
         Value::Text(text) => local_files::is_local(text),
         Value::File(file) => !matches!(&file.source, Some(FileSource::Uri(uri)) if uri.starts_with("s3://")),
         _ => false,
     }
+}
+
+/// Returns the inputs that name a local file or folder.
+pub fn local_fields(inputs: &Inputs) -> impl Iterator<Item = &'static Field> {
+    FIELDS
+        .iter()
+        .copied()
+        .filter(|field| matches!(field.kind, Kind::File | Kind::Folder) && is_local(inputs.written(field)))
 }
