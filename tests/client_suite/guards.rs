@@ -144,6 +144,8 @@ fn the_input_moves_a_cluster_to_another_region() -> Result<()> {
     with_cluster(&Tool::ALL, &Program::default(), |cluster| {
         let moved = Program::default().with("region", "eu-west-1");
         cluster.refuses("SB1117", &moved.with(PREVENT, true), &[Path::Update])?;
+        let alarms = json!([{ "arn": "arn:aws:cloudwatch:us-east-1:123456789012:alarm:slow" }]);
+        cluster.refuses("SB1213", &moved.with("stack.rollback.triggers", alarms), &[Path::Update])?;
         cluster.client.simulator().remove_ec2("eu-west-1", "subnet", seed::PRIVATE_SUBNET);
         cluster.refuses("does not exist", &moved.with(SUBNET, seed::PRIVATE_SUBNET), &[Path::Update])?;
         apply_as_previewed(cluster.client.as_mut(), &moved)?.success()?;
@@ -224,6 +226,9 @@ fn the_new_cluster_is_checked_first() -> Result<()> {
     with_cluster(&Tool::ALL, &program, |cluster| {
         cluster.refuses("does not exist", &program.with(SUBNET, "subnet-0a0a0a0a0a0a0a0a1"), &[Path::Update])?;
         cluster.refuses("key pair `typo`", &program.with("ec2.keyName", "typo"), &REPLACEMENTS)?;
+        cluster.refuses("SB1199", &program.with("ec2.kmsKeyId", "alias/typo"), &[Path::DeleteFirst])?;
+        let script = program.with("presto.bootstrapScript", "s3://analytics-data/typo.sh");
+        cluster.refuses("typo.sh does not exist", &script, &[Path::Flag])?;
         // The inputs are unchanged, but what they name is gone.
         cluster.client.simulator().remove_ec2(REGION, "subnet", seed::PUBLIC_SUBNET);
         cluster.refuses("does not exist", &program, &[Path::DeleteFirst])

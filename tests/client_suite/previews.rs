@@ -1,6 +1,6 @@
 //! Changes whose preview must match their apply, with the real clients and with the benches.
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
 use serde_json::json;
 use starburst_tests::support::deployment::outcome::apply_as_previewed;
@@ -54,6 +54,31 @@ fn an_unknown_template_may_lose_every_volume() -> Result<()> {
         let preview =
             cluster.client.preview(&after)?.shows("stateful resources that may be lost")?.shows("SupersetVolume")?;
         ensure!(!preview.text.contains("resources kept"), "{}", preview.text);
+        Ok(())
+    })
+}
+
+#[test]
+fn an_unknown_value_turns_out_unchanged() -> Result<()> {
+    let (program, _file) = with_script()?;
+    with_cluster(&Tool::ALL, &program, |cluster| {
+        for path in ["superset.instanceType", "stack.template.current", "stack.assetBucket"] {
+            apply(cluster, &unknown(path, program.clone())).context(path)?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn a_stack_policy_may_refuse_the_update() -> Result<()> {
+    let policy =
+        json!({ "Statement": [{ "Effect": "Allow", "Action": "Update:Modify", "Principal": "*", "Resource": "*" }] });
+    let program =
+        Program::default().with("stack.policyBody", policy.to_string()).with("ec2.rollingUpdate.strategy", "blueGreen");
+    with_cluster(&Tool::ALL, &program, |cluster| {
+        let nodes = cluster.inventory().nodes;
+        apply_as_previewed(cluster.client.as_mut(), &program.with("ec2.keyName", seed::KEY_PAIR))?.refused("SB4001")?;
+        assert_eq!(cluster.inventory().nodes, nodes);
         Ok(())
     })
 }

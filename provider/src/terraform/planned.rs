@@ -1,7 +1,7 @@
 //! Computes the planned state from the configuration, the defaults, previously computed values and the known outputs.
 //! The apply must preserve every known value in it.
 
-use starburst_core::cluster::{Inputs, Plan, may_change, same};
+use starburst_core::cluster::{Change, Inputs, Plan, may_change, same};
 use starburst_core::path::Path;
 use starburst_core::value::Value;
 use starburst_schema::fields::stack::TEMPLATE_PREFIX;
@@ -62,8 +62,9 @@ impl StatePlanner<'_> {
             return Value::Null;
         }
         let planned = self.object(attribute.children(), config, prior);
-        // With a custom template, a section has no defaults and may be null.
-        if config.is_null() && planned.has_unknown() && self.inputs.has_unknown_template() {
+        // A section without defaults is null.
+        let may_lack_defaults = || self.inputs.has_unknown_template() || prior.is_null() && self.may_be_empty();
+        if config.is_null() && planned.has_unknown() && may_lack_defaults() {
             return Value::Unknown;
         }
         if config.is_null() && tree::is_all_null(&planned) {
@@ -85,6 +86,9 @@ impl StatePlanner<'_> {
         let default = self.default_for(field);
         if !default.is_null() {
             // State from an older plugin lacks newer inputs. Their defaults alone must not cause a diff.
+            if prior.is_null() && self.may_be_empty() {
+                return Value::Unknown;
+            }
             let is_new_input = prior.is_null() && self.prior.is_some() && self.plan.is_empty();
             return if is_new_input || same(field, prior, &default) { prior.clone() } else { default };
         }
@@ -100,6 +104,12 @@ impl StatePlanner<'_> {
         let is_resolved = !prior.is_null() || self.keeps_custom_template() || self.keeps_release(field);
         let kept = is_resolved && !changes && !may_change(self.plan, field);
         if kept { prior.clone() } else { Value::Unknown }
+    }
+
+    /// Returns whether an update may turn out to change nothing, because only unknown values cause it.
+    fn may_be_empty(&self) -> bool {
+        let may_stay = |change: &Change| change.after.has_unknown() || change.after == change.before;
+        self.prior.is_some() && self.inputs.has_unknown() && self.plan.changes.iter().all(may_stay)
     }
 
     /// Returns the value of an unset input, if the plan can tell it without AWS.

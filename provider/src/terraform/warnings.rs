@@ -37,6 +37,7 @@ fn summary(topic: NoteTopic, plan: &Plan, is_update: bool) -> Option<&'static st
         NoteTopic::Effects if depends_on_template(plan, is_update) => "How the template affects this plan",
         NoteTopic::Effects if !is_update || only_resizes(plan) => return None,
         NoteTopic::Effects => "About this update",
+        NoteTopic::StackPolicy => "The stack policy may refuse this update",
         NoteTopic::Cache => "How the cache changes",
         NoteTopic::Access => "Who gains access",
         NoteTopic::Limits => "Who gets which limit",

@@ -182,4 +182,5 @@ pub static CODES: &[&Code] = &[
     &MANY_WORKERS_BOOT,
     &REPLACEMENT_UNCHECKED,
     &USED_BY_OTHER_CLUSTER,
+    &ARN_ELSEWHERE,
 ];

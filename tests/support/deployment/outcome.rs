@@ -60,7 +60,7 @@ impl Inventory {
 }
 
 /// Previews a program, and applies it unless the preview fails. Fails if the two disagree, or if the next preview is
-/// not empty. Returns the preview.
+/// not empty. Returns the preview, or the apply if a stack policy refused it as announced.
 pub fn apply_as_previewed(deployment: &mut dyn Deployment, program: &Program) -> Result<Output> {
     let simulator = deployment.simulator();
     let before = Inventory::of(&simulator);
@@ -70,8 +70,12 @@ pub fn apply_as_previewed(deployment: &mut dyn Deployment, program: &Program) ->
         return Ok(preview);
     }
     before.stacks.keys().for_each(|arn| simulator.observe(&AccountRegion::of_arn(arn).region, arn));
-    deployment.apply(program)?.success().context("the preview passed, and the apply did not")?;
-    if let Err(difference) = compare(&simulator, &before, &preview.text, program.unknown.is_some()) {
+    let applied = deployment.apply(program)?;
+    if preview.text.contains("is checked only in the apply") && applied.text.contains("by stack policy") {
+        return applied.refused("is back in its former state");
+    }
+    applied.success().context("the preview passed, and the apply did not")?;
+    if let Err(difference) = compare(&simulator, &before, &preview.text, program) {
         bail!("{difference}\npreview: {}", preview.text);
     }
     let known = Program { unknown: None, ..program.clone() };
@@ -81,10 +85,10 @@ pub fn apply_as_previewed(deployment: &mut dyn Deployment, program: &Program) ->
     Ok(preview)
 }
 
-fn compare(simulator: &World, before: &Inventory, preview: &str, has_unknown: bool) -> Result<()> {
+fn compare(simulator: &World, before: &Inventory, preview: &str, program: &Program) -> Result<()> {
     let (Some(arn), after) = (before.stacks.keys().next(), Inventory::of(simulator)) else { return Ok(()) };
     let shows = |phrases: &[&str]| phrases.iter().any(|phrase| preview.contains(phrase));
-    let is_uncertain = has_unknown && shows(&["unknown until the apply"]);
+    let is_uncertain = program.unknown.is_some() && shows(&["unknown until the apply"]);
     let is_kept = after.stacks.contains_key(arn);
     ensure!(after.stacks.len() == 1, "there are {} stacks", after.stacks.len());
     if shows(&[REPLACEMENT]) {
@@ -122,6 +126,8 @@ fn compare(simulator: &World, before: &Inventory, preview: &str, has_unknown: bo
     let is_down = is_custom || shows(&["the cluster is down"]);
     ensure!(fewest.coordinators > 0 || !had("Coordinators") || is_down, "no coordinator served, unannounced");
     let has_no_workers = is_down || shows(&["no query can run", "at least 0 workers", "may be no worker"]);
-    ensure!(fewest.workers > 0 || !had("Workers") || has_no_workers, "no worker served, unannounced");
+    // An idle cluster that scales to zero starts a worker for the next query.
+    let may_be_idle = !program.at("ec2.autoScaling.idleStop").is_null();
+    ensure!(fewest.workers > 0 || may_be_idle || !had("Workers") || has_no_workers, "no worker served, unannounced");
     Ok(())
 }

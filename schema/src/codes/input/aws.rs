@@ -192,7 +192,8 @@ pub static OBJECT_MISSING: Code = Code::new(
     1190,
     "a file that nodes need is not in S3",
     "An input names an object that does not exist, or the package mirror lacks its list of checksums or the release of \
-     Trino. Nodes do not boot without them. This is a warning, because the same apply may still upload the file.",
+     Trino. Nodes do not boot without them. This is a warning, because the same apply may still upload the file. \
+     In a replacement it is an error.",
     "Correct the URI, upload the file, or run `packages mirror`.",
 );
 
@@ -201,7 +202,7 @@ pub static REFERENCE_UNUSABLE: Code = Code::new(
     1199,
     "a secret, certificate, hosted zone or key cannot be used",
     "The apply or the boot of a node would fail. This is a warning because the same apply may still create or \
-     complete the resource.",
+     complete the resource. In a replacement it is an error.",
     "Correct the input, or create the resource first.",
 );
 
@@ -229,4 +230,12 @@ pub static USED_BY_OTHER_CLUSTER: Code = Code::new(
     "A DNS record can belong to only one cluster. Clusters can share a root mount, but each can then overwrite and \
      delete the other's files. Only clusters in the same account and region are compared.",
     "Give a copy of a cluster its own DNS name and root mount. To move a record, first remove it from the old cluster.",
+);
+
+/// An ARN names another region.
+pub static ARN_ELSEWHERE: Code = Code::new(
+    1213,
+    "an alarm, topic or key is in another region",
+    "Rollback triggers, the topic for alarms and the key for volumes must be in the cluster's region.",
+    "Create the resource in that region, and use its ARN.",
 );

@@ -32,6 +32,8 @@ pub enum NoteTopic {
     StackStatus,
     /// The other effects of the change, such as rolling updates.
     Effects,
+    /// The stack policy may refuse the update.
+    StackPolicy,
     /// Preloaded folders, and the share of the cache that they take.
     Cache,
     /// Access that is granted, and unencrypted connections.

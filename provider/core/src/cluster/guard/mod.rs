@@ -14,6 +14,7 @@ mod files;
 mod protection;
 mod successor;
 
+use starburst_schema::codes::input::{OBJECT_MISSING, REFERENCE_UNUSABLE};
 use starburst_schema::codes::refused::NAME_TAKEN;
 use starburst_schema::fields::REGION;
 
@@ -32,7 +33,7 @@ use super::preflight::preflight;
 use super::request::assets::Upload;
 use super::request::builder::RequestBuilder;
 use super::validate::check::check;
-use crate::failure::{Failure, Severity, Violation};
+use crate::failure::{Advice, Failure, Severity, Violation};
 use crate::ports::Ports;
 
 /// Applies the guards that need no AWS call.
@@ -48,11 +49,11 @@ pub(super) async fn create(context: Context<'_>, inputs: &Inputs, plan: &Plan) -
     offline(inputs, plan)?;
     allowed_account(context.ports, context.settings).await?;
     let facts = preflight(context, None, inputs, plan).await?;
-    // If a protected stack has the name, the create fails whether or not it is part of a replacement.
-    let protections = facts.maybe_replaced.as_ref().map(|stack| protection::of_replacement(stack, inputs, &[]));
-    if let Some(protections) = protections.filter(|found| !found.is_empty()) {
+    // If a stack has the name, the create can only succeed as part of a replacement.
+    let errors = |stack| [protection::of_replacement(stack, inputs, &[]), missing_resources(&facts)].concat();
+    if let Some(errors) = facts.maybe_replaced.as_ref().map(errors).filter(|found| !found.is_empty()) {
         let taken = facts.warnings.iter().filter(|warning| *warning.code == NAME_TAKEN);
-        refuse(taken.map(|taken| Violation { severity: Severity::Error, ..taken.clone() }).chain(protections))?;
+        refuse(taken.map(|taken| Violation { severity: Severity::Error, ..taken.clone() }).chain(errors))?;
     }
     Ok(facts)
 }
@@ -102,12 +103,26 @@ async fn new_cluster(context: Context<'_>, inputs: &Inputs) -> Result<Facts, Fai
     refuse(check(&request).violations)?;
     let plan = plan(None, inputs);
     let facts = create(context, inputs, &plan).await?;
+    refuse(missing_resources(&facts))?;
     if !inputs.has_unknown() {
         RequestBuilder { context, prior: None, inputs, plan: &plan, facts: &facts, scaled: None }
             .build(Upload::No)
             .await?;
     }
     Ok(facts)
+}
+
+/// Returns the missing secrets, keys and files as errors. A create only warns of them, because the same apply may still
+/// create them, but a replacement cannot be rolled back.
+fn missing_resources(facts: &Facts) -> Vec<Violation> {
+    let missing =
+        facts.warnings.iter().filter(|warning| [&REFERENCE_UNUSABLE, &OBJECT_MISSING].contains(&warning.code));
+    let error = |warning: Violation| Violation {
+        severity: Severity::Error,
+        instead: warning.instead.text("; if this program creates it, ").command(Advice::ApplyDependencies),
+        ..warning
+    };
+    missing.cloned().map(error).collect()
 }
 
 /// Admits a delete. CloudFormation enforces termination protection too, but uploads and retained groups go first.

@@ -28,6 +28,7 @@ pub(crate) mod rolls;
 #[cfg(test)]
 mod rolls_tests;
 mod secrets;
+mod stack_policy;
 pub(crate) mod tags;
 pub(crate) mod template_version;
 mod unknown;
@@ -202,6 +203,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, live: &Live)
     plan.notes.append(access_lines::notes(Some(&prior.inputs), inputs));
     plan.notes.add(NoteTopic::DefaultTags, tags::of_settings(prior, inputs, &plan.changes));
     plan.notes.add(NoteTopic::LaunchTags, tags::launch_tags_note(inputs, &plan));
+    plan.notes.add(NoteTopic::StackPolicy, stack_policy::note(inputs, &plan));
     plan.notes.add(NoteTopic::Unknown, unknown::notes(prior, inputs, &plan));
     plan
 }

@@ -1,18 +1,20 @@
 //! The notes on inputs that are unknown until the apply.
 
 use starburst_schema::Effect;
-use starburst_schema::fields::ec2;
+use starburst_schema::fields::{ec2, stack};
 
 use super::blue_green;
-use crate::cluster::api::{Plan, Prior};
+use crate::cluster::api::{Change, Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::Message;
 
 /// Names the unknown inputs on which the plan's effects depend, and what may follow.
 #[must_use]
 pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
-    let unknown =
-        plan.changes.iter().filter(|change| change.effect != Effect::Operational && change.after.has_unknown());
+    // Uploads follow the bucket.
+    let has_effect =
+        |change: &&Change| change.effect != Effect::Operational || change.path.is_within(stack::ASSET_BUCKET.path);
+    let unknown = plan.changes.iter().filter(has_effect).filter(|change| change.after.has_unknown());
     let paths = Vec::from_iter(unknown.map(|change| &change.path));
     let names = Message::new("unknown until the apply: ").paths(paths.iter().copied());
     if !plan.replace.is_empty() {

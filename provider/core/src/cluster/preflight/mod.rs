@@ -31,6 +31,7 @@ mod proxy;
 mod quotas;
 mod reads;
 mod references;
+mod regions;
 mod removed;
 mod replaced;
 mod scope;
@@ -207,6 +208,7 @@ pub async fn preflight(
         preload::rules(ports, &case, &mut found).await;
         tags::of_services(settings, inputs, &mut found);
     }
+    regions::rules(&case, &mut found);
     storage::rules(&case, &mut found);
     duration::rules(&case, ports, timeout, &mut found);
     tags::count(settings, inputs, &mut found);
