@@ -144,7 +144,8 @@ fn the_input_moves_a_cluster_to_another_region() -> Result<()> {
     with_cluster(&Tool::ALL, &Program::default(), |cluster| {
         let moved = Program::default().with("region", "eu-west-1");
         cluster.refuses("SB1117", &moved.with(PREVENT, true), &[Path::Update])?;
-        let alarms = json!([{ "arn": "arn:aws:cloudwatch:us-east-1:123456789012:alarm:slow" }]);
+        let alarm = "arn:aws:cloudwatch:us-east-1:123456789012:alarm:slow";
+        let alarms = json!([{ "arn": alarm, "type": "AWS::CloudWatch::Alarm" }]);
         cluster.refuses("SB1213", &moved.with("stack.rollback.triggers", alarms), &[Path::Update])?;
         cluster.client.simulator().remove_ec2("eu-west-1", "subnet", seed::PRIVATE_SUBNET);
         cluster.refuses("does not exist", &moved.with(SUBNET, seed::PRIVATE_SUBNET), &[Path::Update])?;

@@ -15,7 +15,7 @@ fn program() -> Json {
     with(named_cluster(), "/packages", json!({ "mirrorUri": "s3://analytics-data/mirror" }))
 }
 
-fn published(release: u32) -> String {
+pub fn published(release: u32) -> String {
     format!("{}  {}\n", releases::checksum(release).unwrap_or_default(), releases::file(release))
 }
 

@@ -52,6 +52,8 @@ async fn share(first: usize) -> Result<()> {
         bench.model.with(|state| state.places.clear());
         bench.model.with(|state| state.zones = fake_aws::seed::zones());
         bench.model.clear_calls();
+        // Within one run, the next create would count as a replacement of the previous cluster.
+        bench.configure().await?;
         one(&bench, &tree.current()).await.with_context(|| format!("program {number}: {:?}", tree.current()))?;
     }
     Ok(())

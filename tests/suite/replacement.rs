@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 use fake_aws::seed;
 use serde_json::{Value as Json, json};
-use starburst_tests::support::pulumi::{Bench, created};
+use starburst_tests::support::pulumi::{Bench, REGION, created};
 use starburst_tests::support::with;
 
 use crate::parity::both::{Both, isolated, named_cluster};
@@ -16,7 +16,10 @@ fn renamed(program: &Json) -> Json {
 
 /// Returns whether Pulumi must delete first, and the diagnostics of Terraform's plan.
 async fn order(before: &Json, after: &Json) -> Result<(bool, String)> {
-    let bench = Bench::instant().await?;
+    let (bench, mut both) = (Bench::instant().await?, Both::instant().await?);
+    for model in both.models().iter().chain([&bench.model]) {
+        model.put_object(REGION, seed::BUCKET, "mirror/SHA256SUMS", crate::mirror::published(483));
+    }
     let stored = created(&bench, before).await?;
     let diff = bench.diff(&stored, &bench.checked(Some(&stored.inputs), after).await?).await?;
     ensure!(!diff.replaces.is_empty(), "it is no replacement");
@@ -24,7 +27,6 @@ async fn order(before: &Json, after: &Json) -> Result<(bool, String)> {
         created(&bench, after).await?;
         bench.delete_in_run(&stored).await?;
     }
-    let mut both = Both::instant().await?;
     both.apply(before).await?;
     Ok((diff.delete_before_replace, both.previewed(after).await?))
 }

@@ -109,7 +109,7 @@ impl Bench {
     }
 
     /// The first call of each run of the engine.
-    async fn configure(&self) -> std::result::Result<(), Status> {
+    pub async fn configure(&self) -> std::result::Result<(), Status> {
         let configure = wire::ConfigureRequest { args: Some(to_struct(&self.args)), ..Default::default() };
         self.provider.configure(Request::new(configure)).await.map(drop)
     }

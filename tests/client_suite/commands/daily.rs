@@ -25,6 +25,7 @@ impl Aws {
             ("WorkersCount", &workers.to_string()),
             ("AlluxioS3RootMount", "s3://analytics-data/a"),
             ("QueryLogDays", "30"),
+            ("ImageId", seed::IMAGE_X86),
         ];
         let parameters = parameters.map(|(key, value)| json!({ "ParameterKey": key, "ParameterValue": value }));
         let url = aws.world.host_template("us-east-1", starburst_core::template::BODY);
@@ -79,7 +80,7 @@ async fn list_and_status_show_a_thousand_workers() -> Result<()> {
     let tag = json!({ "Key": "starburst:catalogs", "Value": "0: catalogs.crm is left out: \u{9b}2J" });
     aws.call("ec2", "CreateTags", json!({ "ResourceId": [nodes[0]["id"]], "Tag": [tag] }))?;
     assert!(aws.text("status large").await?.ends_with("problem      catalogs.crm is left out: \\u{9b}2J\n"));
-    let age = aws.json("status large --json").await?["imageAgeSeconds"][fake_aws::seed::IMAGE_X86].as_u64();
+    let age = aws.json("status large").await?["imageAgeSeconds"][fake_aws::seed::IMAGE_X86].as_u64();
     let line = format!("image        {}, {} days old", fake_aws::seed::IMAGE_X86, age.unwrap_or_default() / 86_400);
     assert!(aws.text("status large").await?.contains(&line), "{line}");
     assert!(aws.run(&["status", "other"]).await?.stderr.contains("there is no stack other"));

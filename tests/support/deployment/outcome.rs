@@ -63,9 +63,11 @@ impl Inventory {
 /// not empty. Returns the preview, or the apply if a stack policy refused it as announced.
 pub fn apply_as_previewed(deployment: &mut dyn Deployment, program: &Program) -> Result<Output> {
     let simulator = deployment.simulator();
-    let before = Inventory::of(&simulator);
+    let stacks = Inventory::of(&simulator).stacks;
     let preview = deployment.preview(program)?;
-    ensure!(Inventory::of(&simulator).nodes == before.nodes, "the preview changed nodes");
+    // Auto scaling can add and remove workers during the preview.
+    let before = Inventory::of(&simulator);
+    ensure!(before.stacks == stacks, "the preview changed a stack");
     if !preview.passed {
         return Ok(preview);
     }

@@ -328,6 +328,26 @@ pub fn tree(version: u32) -> &'static Json {
     OLDER.get(version as usize).map_or(&Json::Null, |tree| tree.get_or_init(read))
 }
 
+/// Returns the resources of a bundled template whose condition depends on one of these parameters.
+pub fn switched_by(version: u32, parameters: &[&str]) -> impl Iterator<Item = String> {
+    fn depends(conditions: &Json, node: &Json, parameters: &[&str]) -> bool {
+        match node {
+            Json::Array(items) => items.iter().any(|item| depends(conditions, item, parameters)),
+            Json::Object(map) => map.iter().any(|(key, value)| match (key.as_str(), value.as_str()) {
+                ("Ref", Some(name)) => parameters.contains(&name),
+                ("Condition", Some(name)) => depends(conditions, &conditions[name], parameters),
+                _ => depends(conditions, value, parameters),
+            }),
+            _ => false,
+        }
+    }
+    let (conditions, resources) = (&tree(version)["Conditions"], tree(version)["Resources"].as_object());
+    let switched = resources.into_iter().flatten().filter(move |(_, resource)| {
+        resource["Condition"].as_str().is_some_and(|name| depends(conditions, &conditions[name], parameters))
+    });
+    switched.map(|(id, _)| id.clone())
+}
+
 /// Returns a request's parameter values, with the template's defaults filled in.
 fn texts(tree: &Json, given: &BTreeMap<String, ParameterValue>) -> BTreeMap<String, String> {
     let declared = tree["Parameters"].as_object().into_iter().flatten();

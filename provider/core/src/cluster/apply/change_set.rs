@@ -4,12 +4,13 @@
 use std::collections::BTreeSet;
 
 use starburst_schema::FIELDS;
-use starburst_schema::fields::{alluxio, of_parameter, stack as stack_fields};
+use starburst_schema::fields::{alluxio, ec2, of_parameter, stack as stack_fields};
 
 use crate::cluster::api::{NoteTopic, Notes, Pending, Plan, Prior};
 use crate::cluster::inputs::diagnosis;
 use crate::cluster::inputs::effective::Inputs;
-use crate::failure::{Failure, Message};
+use crate::cluster::plan::blue_green;
+use crate::failure::{Advice, Failure, Message};
 use crate::path::Path;
 use crate::ports::{ChangeDetail, Ports, ResourceChange, StackRequest};
 use crate::stack::{self, ChangeSetUse, Fields, Goal, Operation, Outcome, PlannedChanges, Prepared};
@@ -28,6 +29,17 @@ const MAX_DETAILS: usize = 6;
 #[must_use]
 pub fn is_wanted(inputs: &Inputs) -> bool {
     inputs.is(&stack_fields::PREVIEW, "changeSet")
+}
+
+/// Returns why a preview cannot create the change set that the apply would execute.
+#[must_use]
+pub fn obstacle(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Message> {
+    let message = Message::new("no change set was created, because ");
+    if blue_green::adds_slots(prior, plan) {
+        let why = "this takes two updates of the stack; to see one, first apply only ";
+        return Some(message.text(why).field(&ec2::ROLLING_UPDATE_STRATEGY));
+    }
+    inputs.has_unknown().then(|| message.text("a value is unknown; to see one, ").command(Advice::ApplyDependencies))
 }
 
 /// Creates or finds the update's change set and describes it in `notes`. `renew` allows creating a new one.
@@ -82,6 +94,8 @@ pub fn shown(plan: &Plan) -> PlannedChanges {
     let (from, to) = plan.template.other_version().unwrap_or_default();
     let of_former = expected::tree(from)["Resources"].as_object().into_iter().flatten().map(|(id, _)| id.clone());
     let removed = of_former.filter(|id| expected::tree(to)["Resources"][id].is_null());
+    let of_inputs = starburst_schema::DERIVED.iter().filter(|row| changed.iter().any(|path| row.is_from(path)));
+    let switches = Vec::from_iter(parameters.clone().map(|one| one.name).chain(of_inputs.map(|row| row.name)));
     PlannedChanges {
         parameters: parameters.map(|parameter| parameter.name.to_owned()).chain(derived).collect(),
         resources: template::FIELDS_OF_RESOURCES
@@ -92,6 +106,7 @@ pub fn shown(plan: &Plan) -> PlannedChanges {
             .chain(passwords)
             .chain(open_ports)
             .chain(removed)
+            .chain(expected::switched_by(plan.template.next_version(), &switches))
             .collect(),
     }
 }

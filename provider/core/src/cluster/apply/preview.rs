@@ -1,7 +1,5 @@
 //! Previews: a plan plus the checks and data that require reading from AWS.
 
-use starburst_schema::fields::ec2::ROLLING_UPDATE_STRATEGY;
-
 use super::{change_set, first_steps, live_plan};
 use crate::cluster::api::{Context, Harm, NoteTopic, Notes, Plan, PreviewUse, Previewed, Prior};
 use crate::cluster::inputs::effective::Inputs;
@@ -9,7 +7,7 @@ use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::{self, shared_endpoints, status_notice};
-use crate::cluster::plan::{blue_green, endpoints, losses, notes, plan_with_settings, replacement};
+use crate::cluster::plan::{endpoints, losses, notes, plan_with_settings, replacement};
 use crate::cluster::request::assets::Upload;
 use crate::cluster::request::builder::RequestBuilder;
 use crate::cluster::request::pending;
@@ -128,10 +126,8 @@ async fn of_update(
     plan.notes
         .add(NoteTopic::StackStatus, unless_cancelled(ports, status_notice::of_update(ports, prior, inputs)).await?);
     let mut by_change_set = change_set::is_wanted(inputs);
-    if by_change_set && blue_green::adds_slots(prior, plan) {
-        let why =
-            "no change set was created, because this takes two updates of the stack; to see one, first apply only ";
-        plan.notes.add(NoteTopic::ChangeSet, [Message::new(why).field(&ROLLING_UPDATE_STRATEGY)]);
+    if by_change_set && let Some(why) = change_set::obstacle(prior, inputs, plan) {
+        plan.notes.add(NoteTopic::ChangeSet, [why]);
         by_change_set = false;
     }
     if by_change_set || facts.before.is_some() {

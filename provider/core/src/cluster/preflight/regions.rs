@@ -9,11 +9,12 @@ use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
 
-/// Checks the ARNs that this change adds. A custom template may use its parameters in any way.
+/// Checks the rollback triggers, which go with every request, and the parameters that change. A custom template may use
+/// its parameters in any way.
 pub fn rules(case: &Case<'_>, found: &mut Violations) {
     let fields = [&stack::ROLLBACK_TRIGGERS, &monitoring::ALARM_TOPIC_ARN, &ec2::KMS_KEY_ID].into_iter();
     let checked = fields.filter(|field| field.parameter.is_none() || !case.plan.template.is_custom());
-    for field in checked.filter(|field| case.plan.touches(field)) {
+    for field in checked.filter(|field| field.parameter.is_none() || case.plan.touches(field)) {
         marks::walk(case.inputs.written(field), &Path::from(field), &mut |path, text| {
             let region = text.strip_prefix("arn:").and_then(|rest| rest.split(':').nth(2));
             if let Some(region) = region.filter(|region| *region != case.region) {
