@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 74289f8150e21900fc0e7816b0a39d9777da7a1fc0e4d44dc168be2bfb3bb049 && exec bash node.sh boot
+        sha256sum node.sh | grep -q ceda719ebcf064c2a3c3604c40deea020a8743c21eabaa0a4e1feb89bbe7b033 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -11189,6 +11189,8 @@ Resources:
 
         TIMEOUT = 3600
 
+        ROLE_SECONDS = 150
+
         UPLOAD = re.compile(rf"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{{{UPLOAD_DIGEST_LENGTH}}})\.(?:zip|sh|json|txt)")
         GZIP = b"\x1f\x8b"
         GUNZIP = shlex.join([sys.executable, "-I", str(Path(__file__).with_name("gunzip.py"))])
@@ -11274,10 +11276,9 @@ Resources:
                     log.info("fetching %s", shown(wanted.uri))
                 try:
                     if wanted.uri.startswith("s3://"):
-
                         command = ("aws", "s3", "cp", "--only-show-errors", wanted.uri, file)
                         copy = partial(process.run, *command, timeout=TIMEOUT, environment=self.aws.environment)
-                        waiting.retry(copy, 15 if self.is_repeated else 150)
+                        waiting.retry(copy, 15 if self.is_repeated else ROLE_SECONDS)
                     else:
                         process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=TIMEOUT)
                 except NodeError as error:

@@ -9,9 +9,9 @@ use serde_json::json;
 use super::Engine;
 use super::excerpt::Excerpt;
 use super::screen::Screen;
-use crate::real::cluster::{Cluster, Wanted};
 use crate::real::load::{Driver, Load};
-use crate::real::{self, RealWorld, inside, presto, table, world};
+use crate::real::program::{CACHE_PERCENT, WORKERS};
+use crate::real::{self, Cluster, Options, Program, inside, presto, table};
 use fake_aws::seed;
 use real_clients::node_packages::Presto;
 use real_clients::pulumi::{DESTROY, PREVIEW, UP};
@@ -54,13 +54,14 @@ pub fn run_demo(engine: Engine, verbose: bool) -> Result<()> {
 
 /// Starts the environment and writes the table's files. The cluster is not created yet.
 fn prepared(folder: &std::path::Path, engine: Engine) -> Result<Cluster> {
-    let world = RealWorld::start(folder, &world::Options::default())?;
-    table::fill(&world, FILES, LINES)?;
-    let wanted = Wanted { coordinators: 1, workers: 2, metastore: "standalone" };
-    match engine {
-        Engine::Trino => Cluster::with(folder, world, wanted),
-        Engine::Prestodb => Cluster::of(world, wanted, presto::program(folder, wanted, Presto::Pinned)?),
-    }
+    let program = match engine {
+        Engine::Trino => Program::custom(folder)?,
+        Engine::Prestodb => presto::program(folder, Presto::Pinned)?,
+    };
+    let program = program.metastore().s3_endpoint().with_config(WORKERS, "workerCount", 2);
+    let cluster = Cluster::with(folder, Options::without_shortcuts(), program)?;
+    table::fill(&cluster.world, FILES, LINES)?;
+    Ok(cluster)
 }
 
 struct Story {
@@ -129,7 +130,7 @@ impl Story {
         let one_split = SLOW.replace("split_count = 6", "split_count = 1").replace("page = 10", "page = 60");
         self.cluster.query(if self.engine == Engine::Prestodb { &one_split } else { SLOW })?;
         let before = self.cluster.nodes("worker");
-        self.cluster.project.config_set("percent", "11")?;
+        self.cluster.set(CACHE_PERCENT, 11)?;
         self.cluster.set_preload(&["sales/orders"])?;
         self.act(PREVIEW)?;
         let started = Instant::now();

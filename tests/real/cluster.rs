@@ -1,15 +1,15 @@
 //! A cluster of real nodes, driven as a user would: with a Pulumi program and SQL. Errors include the node logs.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
-use super::{RealWorld, Wait, query, s3, world};
-use fake_aws::seed;
+use super::{Options, Program, RealWorld, Wait, query};
 use real_clients::pulumi::{DESTROY, UP};
-use real_clients::{Line, Options, Program, PulumiProject, Run, node_packages, plugin};
+use real_clients::{Line, PulumiProject, Run, plugin};
 
 /// Timeout for one client command.
 const LIMIT: Duration = Duration::from_secs(20 * 60);
@@ -18,56 +18,30 @@ const COUNT: &str = "SELECT count(*) FROM tpch.tiny.orders";
 /// Timeout for one query.
 const QUERY: Duration = Duration::from_secs(300);
 
-/// The desired cluster layout.
-#[derive(Debug, Clone, Copy)]
-pub struct Wanted {
-    pub coordinators: u32,
-    pub workers: u32,
-    /// Value of `hiveMetastore.type`.
-    pub metastore: &'static str,
-}
-
 /// A test environment and the Pulumi project that deploys to it. Constructors do not deploy.
 pub struct Cluster {
     pub world: RealWorld,
     pub project: PulumiProject,
+    program: Mutex<Program>,
+    /// The output `coordinatorUrl`, if it was read since the last command.
+    url: Mutex<Option<String>>,
     started: Instant,
 }
 
 impl Cluster {
-    pub fn new(base: &Path, wanted: Wanted) -> Result<Self> {
-        let world = RealWorld::start(base, &world::Options::default())?;
-        Self::with(base, world, wanted)
+    pub fn new(base: &Path, program: Program) -> Result<Self> {
+        Self::with(base, Options::default(), program)
     }
 
-    /// Uses an environment that is already running.
-    pub fn with(base: &Path, world: RealWorld, wanted: Wanted) -> Result<Self> {
-        Self::of(world, wanted, program(base, wanted)?)
-    }
-
-    /// Introduces a mistake into the program by replacing `right` with `wrong`.
-    pub fn with_a_mistake(base: &Path, wanted: Wanted, right: &str, wrong: &str) -> Result<Self> {
-        let text = program(base, wanted)?;
-        ensure!(text.contains(right), "the program has no {right}");
-        let world = RealWorld::start(base, &world::Options::default())?;
-        Self::of(world, wanted, text.replacen(right, wrong, 1))
-    }
-
-    /// Uses a custom program.
-    pub fn of(world: RealWorld, wanted: Wanted, program: String) -> Result<Self> {
-        let options = Options::new(Program::Yaml(program));
-        let project = PulumiProject::with(Options {
+    pub fn with(base: &Path, options: Options, program: Program) -> Result<Self> {
+        let world = RealWorld::start(base, &Options { glue: program.uses_glue(), ..options })?;
+        let project = PulumiProject::with(real_clients::Options {
             plugin: Some(plugin::folder()?.to_path_buf()),
             env: world.env(),
             limit: LIMIT,
-            ..options
+            ..real_clients::Options::new(real_clients::Program::Yaml(program.yaml()?))
         })?;
-        project.config_set_all(&[
-            ("workerCount", &wanted.workers.to_string()),
-            ("refresh", "r1"),
-            ("percent", "10"),
-        ])?;
-        Ok(Self { world, project, started: Instant::now() })
+        Ok(Self { world, project, program: Mutex::new(program), url: Mutex::default(), started: Instant::now() })
     }
 
     pub fn say(&self, text: &str) {
@@ -83,12 +57,23 @@ impl Cluster {
 
     /// Like [`Self::act`], but passes each output line to `each`.
     pub fn command(&self, arguments: &[&str], each: &mut dyn FnMut(&Line)) -> Result<Run> {
-        let run = self.project.stream(arguments, each)?;
+        let run = self.stream(arguments, each)?;
         let output = run.text();
         // The cause comes first, because the output is long, and the log of a CI run may be cut.
         let cause = output.rfind("Diagnostics:").map_or("", |at| &output[at..]);
         ensure!(run.status.success(), "{cause}\n{output}\n{}", self.world.logs());
         Ok(run)
+    }
+
+    /// Runs `pulumi up`, which may fail.
+    pub fn try_up(&self) -> Result<Run> {
+        self.stream(UP, &mut |_| {})
+    }
+
+    fn stream(&self, arguments: &[&str], each: &mut dyn FnMut(&Line)) -> Result<Run> {
+        let run = self.project.stream(arguments, each);
+        *lock(&self.url) = None;
+        run
     }
 
     pub fn with_logs(&self, error: &anyhow::Error) -> anyhow::Error {
@@ -142,29 +127,42 @@ impl Cluster {
 
     /// Returns the stack's `coordinatorUrl` output.
     pub fn coordinator(&self) -> Result<String> {
-        let outputs = self.project.outputs()?;
-        Ok(outputs["coordinatorUrl"].as_str().context("the cluster has a URL")?.to_owned())
+        let mut url = lock(&self.url);
+        let current = url.take().map_or_else(|| self.output("coordinatorUrl"), Ok)?;
+        Ok(url.insert(current).clone())
+    }
+
+    /// Returns an output, even a secret one.
+    pub fn output(&self, name: &str) -> Result<String> {
+        Ok(self.project.run(&["stack", "output", name, "--show-secrets"])?.success()?.stdout.trim().to_owned())
     }
 
     pub fn query(&self, sql: &str) -> Result<Vec<Value>> {
         query::query(&self.coordinator()?, sql, QUERY).map_err(|error| self.with_logs(&error))
     }
 
+    pub fn program(&self) -> Program {
+        lock(&self.program).clone()
+    }
+
     /// Replaces the program, without deploying it.
-    pub fn set_program(&self, program: &str) -> Result<()> {
+    pub fn set_program(&self, program: Program) -> Result<()> {
         let file = self.project.folder().join("Pulumi.yaml");
         let before = std::fs::read_to_string(&file)?;
         let plugins = &before[before.find("\nplugins:").context("the project names its plugin")?..];
-        Ok(std::fs::write(file, format!("{program}{plugins}"))?)
+        std::fs::write(file, program.yaml()? + plugins)?;
+        *lock(&self.program) = program;
+        Ok(())
+    }
+
+    /// Sets an input of the program, without deploying it.
+    pub fn set(&self, path: &str, value: impl Into<Value>) -> Result<()> {
+        self.set_program(self.program().with(path, value))
     }
 
     /// Sets `alluxio.preload` in the program, without deploying it.
     pub fn set_preload(&self, folders: &[&str]) -> Result<()> {
-        let file = self.project.folder().join("Pulumi.yaml");
-        let text = std::fs::read_to_string(&file)?;
-        let others: String = text.split_inclusive('\n').filter(|line| !line.starts_with("        preload:")).collect();
-        let lines = format!("        preload: {}\n        s3RootMount:", json!(folders));
-        Ok(std::fs::write(file, others.replace("        s3RootMount:", &lines))?)
+        self.set("alluxio.preload", folders)
     }
 
     /// Waits until the coordinator has preloaded all folders on exactly the running workers, without a problem.
@@ -207,76 +205,6 @@ impl Cluster {
     }
 }
 
-/// Returns a program with small nodes and a custom Trino package, and writes its configuration folders to `base`.
-/// Workers use only a tenth of their memory for the cache, so that Trino has enough.
-pub fn program(base: &Path, wanted: Wanted) -> Result<String> {
-    let configuration = configuration(base)?;
-    Ok(format!(
-        "name: real-nodes
-runtime: yaml
-config:
-  workerCount: {{ type: integer }}
-  refresh: {{ type: string }}
-  percent: {{ type: integer }}
-resources:
-  analytics:
-    type: starburst:PrestoAlluxioCluster
-    properties:
-      network: {{ vpcId: {vpc}, subnetId: {subnet}, securityGroupIds: [{group}] }}
-      ec2:
-        workerCount: ${{workerCount}}
-        workerInstanceType: t3.large
-        coordinatorInstanceType: t3.large
-        haCoordinatorCount: {coordinators}
-        rollingUpdate: {{ minInService: 1, bootTimeout: 10m, drainTimeout: 5m }}
-      presto:
-        packageUri: '{mirror}/{engine}'
-        packageSha256: '{sum}'
-        coordinatorConfiguration: '{folder}/coordinator'
-        workerConfiguration: '{folder}/worker'
-      alluxio:
-        packageUri: '{mirror}/{alluxio}'
-        packageSha256: '{alluxio_sum}'
-        s3RootMount: 's3://{bucket}/alluxio'
-        workerStorage: {{ percent: '${{percent}}' }}
-        properties: {{ alluxio.test.revision: '${{refresh}}' }}
-      hiveMetastore: {{ type: {metastore} }}
-      s3: {{ endpoint: '{s3}' }}
-      packages: {{ mirrorUri: '{mirror}' }}
-      stack: {{ assetBucket: {bucket} }}
-outputs:
-  coordinatorUrl: ${{analytics.coordinatorUrl}}
-",
-        vpc = seed::VPC,
-        subnet = seed::PUBLIC_SUBNET,
-        group = seed::SECURITY_GROUP,
-        coordinators = wanted.coordinators,
-        metastore = wanted.metastore,
-        engine = node_packages::SMALL_ENGINE,
-        sum = node_packages::sha256_of(node_packages::SMALL_ENGINE)?,
-        alluxio = node_packages::ALLUXIO_ARCHIVE,
-        alluxio_sum = node_packages::sha256_of(node_packages::ALLUXIO_ARCHIVE)?,
-        folder = configuration.display(),
-        bucket = seed::BUCKET,
-        s3 = s3::endpoint(),
-        mirror = RealWorld::mirror(),
-    ))
-}
-
-/// Writes the nodes' configuration folders: catalogs that generate their own data, and a reduced heap.
-///
-/// The shutdown grace period is ten seconds instead of Trino's two minutes. With five, on a machine overloaded
-/// threefold, the coordinator sent a query to a worker that had already exited.
-fn configuration(base: &Path) -> Result<PathBuf> {
-    let folder = base.join("configuration");
-    for (role, own) in [("coordinator", ""), ("worker", "shutdown.grace-period=10s\n")] {
-        let etc = folder.join(role).join("etc");
-        std::fs::create_dir_all(etc.join("catalog"))?;
-        for catalog in ["tpch", "blackhole"] {
-            std::fs::write(etc.join(format!("catalog/{catalog}.properties")), format!("connector.name={catalog}\n"))?;
-        }
-        std::fs::write(etc.join("jvm.config"), "-Xmx1400M\n")?;
-        std::fs::write(etc.join("config.properties"), own)?;
-    }
-    Ok(folder)
+fn lock<T>(value: &Mutex<T>) -> MutexGuard<'_, T> {
+    value.lock().unwrap_or_else(PoisonError::into_inner)
 }

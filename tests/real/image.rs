@@ -6,6 +6,8 @@ use std::process::Command;
 use anyhow::Result;
 
 use super::firewall::Nft;
+use super::options::Options;
+use super::unpacked::Unpacked;
 use real_clients::python::Environment;
 use real_clients::{HaProxy, Missing, conda, debian, place};
 
@@ -35,8 +37,10 @@ pub struct Image {
     pub iproute: PathBuf,
     /// The environment with `curl` and `openssl`. Without it, nodes have the host's.
     pub curl: Option<PathBuf>,
-    /// Whether Java's heaps are capped: see `image/small-heap`.
-    pub small_heaps: bool,
+    /// The packages that nodes need not download.
+    pub unpacked: Unpacked,
+    /// What the test has chosen.
+    pub options: Options,
     /// The unpacked packages of the real systemd, if nodes run it.
     pub systemd: Option<PathBuf>,
     /// Enforces security groups from outside the nodes.
@@ -79,7 +83,8 @@ pub fn find() -> Result<Image> {
         haproxy: HaProxy::Current.folder()?,
         iproute: debian::of_release("trixie", "iproute2", &["usr/bin/ip", "usr/bin/ss"])?,
         curl: optional("node-curl")?.and_then(|bin| bin.parent().map(Path::to_path_buf)),
-        small_heaps: false,
+        unpacked: Unpacked::default(),
+        options: Options::default(),
         systemd: None,
         nft: Nft::find()?,
         binds,

@@ -47,6 +47,8 @@ impl Machine {
         let folder = folder(base, &launch.id);
         fs::create_dir_all(&folder).with_context(|| format!("creating {}", folder.display()))?;
         fs::create_dir_all(base.join("volumes"))?;
+        image.unpacked.install(&launch.user_data, &folder.join("disk/opt"))?;
+        let options = &image.options;
         let facts = [
             ("host", format!("ip-{}.ec2.internal", launch.address.replace('.', "-"))),
             ("image", image.folder.display().to_string()),
@@ -61,7 +63,9 @@ impl Machine {
             ("haproxy", image.haproxy.display().to_string()),
             ("iproute", image.iproute.display().to_string()),
             ("curl", image.curl.as_ref().map(|folder| folder.display().to_string()).unwrap_or_default()),
-            ("small_heaps", if image.small_heaps { "yes" } else { "" }.to_owned()),
+            ("heaps", format!("{} {}", options.engine_heap, options.memory.map_or("engine", |_| "all"))),
+            ("preloaded_aws", options.preloaded_aws.to_string()),
+            ("timers", options.timers.join(" ")),
             ("systemd", image.systemd.as_ref().map(|folder| folder.display().to_string()).unwrap_or_default()),
             ("cgroup", systemd::cgroup(&folder)),
             ("volumes", base.join("volumes").display().to_string()),
@@ -213,6 +217,27 @@ pub fn command(base: &Path, id: &str, program: &str) -> Result<Command> {
 #[must_use]
 pub fn folder(base: &Path, id: &str) -> PathBuf {
     base.join("nodes").join(id)
+}
+
+/// Returns the log files of a node and its services, whether or not it still runs.
+#[must_use]
+pub fn logs(base: &Path, id: &str) -> Vec<PathBuf> {
+    let folders = ["", "disk/opt", "disk/var/log", "disk/var/log/starburst"].map(|part| folder(base, id).join(part));
+    let files = folders.into_iter().flat_map(fs::read_dir).flatten().flatten().map(|entry| entry.path());
+    files.filter(|file| !file.is_symlink() && file.extension().is_some_and(|end| end == "log")).collect()
+}
+
+/// Copies the logs of all nodes to a folder.
+pub fn copy_logs(base: &Path, target: &Path) -> Result<()> {
+    let nodes = base.join("nodes");
+    for node in fs::read_dir(&nodes).into_iter().flatten().flatten() {
+        for file in logs(base, &node.file_name().to_string_lossy()) {
+            let copy = target.join(file.strip_prefix(&nodes)?);
+            fs::create_dir_all(copy.parent().context("a folder")?)?;
+            fs::copy(&file, copy)?;
+        }
+    }
+    Ok(())
 }
 
 /// Returns `/proc/meminfo` for a freshly booted machine with `total` KiB of memory.

@@ -7,7 +7,8 @@
 //! - [`metadata`]: IMDSv2. [`credentials`]: the keys it issues. [`iam`]: cross-checks the nodes' AWS calls.
 //! - [`endpoint`]: all AWS services, among them [`s3`] and [`glue`]. [`web`]: the HTTP server for those and IMDS.
 //! - [`query`]: a Trino client. [`thrift`]: a metastore client. [`databases`]: PostgreSQL and MariaDB.
-//! - [`world`]: the assembled environment. [`cluster`]: a cluster deployed by the plugin. [`table`]: test data.
+//! - [`world`]: the assembled environment. [`cluster`]: a cluster deployed by the plugin, from a [`program`].
+//! - [`table`]: test data. [`unpacked`]: packages that the image already has.
 //!
 //! `SPEC.md` describes the simulated behavior. The environment needs root, `ip`, `unshare` and Java, and reports any
 //! that are missing.
@@ -30,16 +31,22 @@ pub mod machines;
 pub mod memory;
 pub mod metadata;
 pub mod network;
+mod options;
 pub mod presto;
+pub mod program;
 pub mod query;
 pub mod s3;
 pub mod systemd;
 pub mod table;
 pub mod thrift;
+pub mod unpacked;
 mod wait;
 pub mod web;
 pub mod world;
 
+pub use cluster::Cluster;
 pub use inside::inside;
+pub use options::Options;
+pub use program::{Mode, Program};
 pub use wait::Wait;
-pub use world::{Options, RealWorld};
+pub use world::RealWorld;

@@ -2,12 +2,11 @@
 
 use std::path::Path;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use real_clients::node_packages::{self, Presto};
 use real_clients::tools;
 
-use super::cluster::{self, Wanted};
-use super::{RealWorld, image};
+use super::{Program, image};
 
 /// Downloads what a cluster of this engine and its clients need.
 pub fn prepare(engine: Presto) -> Result<()> {
@@ -19,22 +18,21 @@ pub fn prepare(engine: Presto) -> Result<()> {
     tools::pulumi().map(drop)
 }
 
-/// Returns [`cluster::program`] for this engine.
-pub fn program(base: &Path, wanted: Wanted, engine: Presto) -> Result<String> {
-    let usual = cluster::program(base, wanted)?;
-    let sum = format!("packageSha256: '{}'", node_packages::sha256_of(&engine.archive())?);
-    let lines = match engine {
-        Presto::Pinned => vec!["distribution: prestodb".to_owned()],
-        Presto::Assembled => vec!["distribution: prestodb".to_owned(), format!("release: '{}'", engine.release()), sum],
-        Presto::Sql => vec![format!("packageUri: '{}/{}'", RealWorld::mirror(), engine.archive()), sum],
-    };
-    for role in ["coordinator", "worker"].into_iter().filter(|_| engine == Presto::Assembled) {
-        let etc = base.join("configuration").join(role).join("etc");
-        std::fs::remove_file(etc.join("catalog/blackhole.properties"))?;
-        let options = "-Xmx1400M\n-cp\n/opt/starburst/presto/lib/*:/opt/starburst/presto/lib/old/*\n";
-        std::fs::write(etc.join("jvm.config"), options)?;
+/// Returns [`Program::custom`] for this engine.
+pub fn program(base: &Path, engine: Presto) -> Result<Program> {
+    let custom = Program::custom(base)?;
+    if engine == Presto::Sql {
+        return custom.package("presto", &engine.archive());
     }
-    let (start, end) =
-        usual.find("packageUri").zip(usual.find("\n        coordinatorConfiguration")).context("a package")?;
-    Ok(format!("{}{}{}", &usual[..start], lines.join("\n        "), &usual[end..]))
+    let mut program = custom.with("presto.distribution", "prestodb").without("presto.packageUri");
+    if engine == Presto::Pinned {
+        return Ok(program.without("presto.packageSha256"));
+    }
+    for role in ["coordinator", "worker"] {
+        std::fs::remove_file(base.join(role).join("etc/catalog/blackhole.properties"))?;
+        let options = "-Xmx1400M\n-cp\n/opt/starburst/presto/lib/*:/opt/starburst/presto/lib/old/*\n";
+        program = program.folder(base, role, &[("jvm.config", options)])?;
+    }
+    let sum = node_packages::sha256_of(&engine.archive())?;
+    Ok(program.with("presto.release", engine.release()).with("presto.packageSha256", sum))
 }

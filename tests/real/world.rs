@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Duration;
 
 use anyhow::{Context, Result};
 use serde_json::Value;
@@ -13,13 +12,15 @@ use super::credentials::{self, Vault};
 use super::endpoint::{self, Services};
 use super::glue::Glue;
 use super::machines::Nodes;
+use super::options::Options;
 use super::s3::{S3, hosts};
+use super::unpacked::Unpacked;
 use super::web::Web;
 use super::{iam, image, machine, metadata, network};
 use fake_aws::resources::network::addresses;
 use fake_aws::state::AccountRegion;
 use fake_aws::{self as fake, ACCOUNT, World, WorldConfig};
-use real_clients::{HaProxy, node_packages};
+use real_clients::node_packages;
 
 /// The region that clusters run in.
 pub const REGION: &str = "us-east-1";
@@ -31,39 +32,6 @@ pub const FAR_BUCKETS: [&str; 2] = ["far-warehouse", "far-data"];
 pub const PACKAGES: &str = "packages";
 /// Key prefix of the package mirror in that bucket.
 const MIRROR: &str = "mirror";
-
-/// Options for [`RealWorld::start`].
-#[derive(Debug, Clone)]
-pub struct Options {
-    /// Lifetime of node credentials.
-    pub keys: Duration,
-    /// Whether nodes find the package mirror.
-    pub packages: bool,
-    /// Whether Java runs with its default JIT settings, for benchmarks.
-    pub usual_java: bool,
-    /// Whether nodes have the real systemd and cloud-init, and block devices.
-    pub systemd: bool,
-    /// The coordinators' HAProxy.
-    pub haproxy: HaProxy,
-    /// Whether AWS Glue answers.
-    pub glue: bool,
-    /// The MiB that the environment may use. With a limit, heaps are capped, and a node that exceeds it fails to launch.
-    pub memory: Option<u64>,
-}
-
-impl Default for Options {
-    fn default() -> Self {
-        Self {
-            keys: Duration::from_secs(6 * 3600),
-            packages: true,
-            usual_java: false,
-            systemd: false,
-            haproxy: HaProxy::Current,
-            glue: false,
-            memory: None,
-        }
-    }
-}
 
 /// A running environment. Dropping it stops its nodes.
 pub struct RealWorld {
@@ -84,7 +52,10 @@ impl RealWorld {
         if options.usual_java {
             image.java_options = "";
         }
-        (image.haproxy, image.small_heaps) = (options.haproxy.folder()?, options.memory.is_some());
+        if options.packages && !options.downloads {
+            image.unpacked = Unpacked::of_mirror()?;
+        }
+        (image.haproxy, image.options) = (options.haproxy.folder()?, options.clone());
         image.systemd = options.systemd.then(super::systemd::packages).transpose()?;
         let packages = options.packages.then(node_packages::mirror).transpose()?;
         network::prepare()?;
@@ -220,14 +191,8 @@ impl RealWorld {
     /// Returns the last lines of a node's log and of its services' logs.
     #[must_use]
     pub fn log(&self, id: &str) -> String {
-        let folder = machine::folder(&self.base, id);
-        let mut files = vec![folder.join("init.log"), folder.join("node.log"), folder.join("disk/opt/node.log")];
-        let logs = ["disk/var/log", "disk/var/log/starburst"].map(|part| std::fs::read_dir(folder.join(part)));
-        let services = logs.into_iter().flatten().flatten().flatten();
-        files
-            .extend(services.map(|entry| entry.path()).filter(|path| path.extension().is_some_and(|end| end == "log")));
         let mut out = String::new();
-        for file in files {
+        for file in machine::logs(&self.base, id) {
             let Ok(text) = std::fs::read(&file) else { continue };
             let text = String::from_utf8_lossy(&text).into_owned();
             let lines: Vec<&str> = text.lines().collect();
@@ -294,6 +259,10 @@ pub fn left() -> Result<Vec<String>> {
 
 /// Shortens AWS delays that do not matter to these tests.
 fn quick(durations: &mut fake::durations::Durations) {
+    durations.stack_start = 500;
+    durations.event = 100;
+    durations.resource = 500;
+    durations.cleanup = 500;
     durations.instance_profile = 2_000;
     durations.vpc_endpoint = 2_000;
     durations.instance_running = 1_000;

@@ -86,7 +86,8 @@ fn run_outside(arguments: &Arguments) -> Result<ExitStatus> {
 
 fn run_inside(arguments: &Arguments, folder: &Path) -> Result<ExitStatus> {
     let memory = arguments.memory.map_or_else(real::memory::available, |gib| gib * 1024);
-    let world = RealWorld::start(folder, &Options { glue: true, memory: Some(memory), ..Options::default() })?;
+    let world =
+        RealWorld::start(folder, &Options { glue: true, memory: Some(memory), ..Options::without_shortcuts() })?;
     if arguments.superset {
         world.add_superset()?;
     }

@@ -94,17 +94,28 @@ def main(command_line: list[str]) -> int:
         metavar="N",
         help="only the tests that fit in N minutes after the build",
     )
+    parser.add_argument("--step", help="only this step of one test, and those that it needs; records nothing")
+    parser.add_argument("--measure", action="store_true", help="all rounds of the benchmarks; records nothing")
     arguments = parser.parse_args(command_line)
+    variables = [f"STARBURST_STEP={arguments.step}"] if arguments.step else []
+    variables += ["STARBURST_MEASURE=1"] if arguments.measure else []
+    if variables and arguments.minutes < math.inf:
+        parser.error("--minutes does not work with --step or --measure, whose durations are not recorded")
     if not arguments.minutes > 0:
         parser.error("--minutes must be more than 0")
-    # With this variable no test counts as ignored, so none would be listed.
-    os.environ.pop("STARBURST_REAL_NODES", None)
+    # With the first, no test counts as ignored, so none would be listed. The others would falsify the records.
+    for variable in ("STARBURST_REAL_NODES", "STARBURST_STEP", "STARBURST_MEASURE"):
+        os.environ.pop(variable, None)
     with built_copy(ROOT) as runner:
         tests = sorted(slow_tests(runner), key=lambda test: (last_pass(test).time, last_pass(test).digest != MISSING))
         if unknown := [name for name in arguments.names if not any(name in test for test in tests)]:
             parser.error(f"no slow test matches {', '.join(unknown)}; `.ci/slow --all --list` prints their names")
         sources, seconds = Sources(ROOT), 60 * arguments.minutes
         named = {test: sources.digest(test) for name in arguments.names or [""] for test in tests if name in test}
+        if arguments.step and len(named) > 1:
+            parser.error(f"--step needs one test, and {len(named)} match; `--all --list` prints their names")
+        if variables and not arguments.list:
+            return 0 if {run(["env", *variables, *runner], test) for test in named} == {"passed"} else 1
         chosen = {test: digest for test, digest in named.items() if arguments.all or last_pass(test).digest != digest}
         if len(chosen) < len(named):
             current = len(named) - len(chosen)

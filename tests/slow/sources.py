@@ -23,6 +23,7 @@ SHARED = (
     "tests/fake",
     "tests/real",
     f"{SUITE}/mod.rs",
+    f"{SUITE}/steps.rs",
     ":!provider/src/terraform",
     ":!*/tests/*",
     ":!*tests.rs",

@@ -53,6 +53,15 @@ class SlowTests(unittest.TestCase):
     def due(self):
         return sorted(self.main("--list")[1])
 
+    def test_a_step_or_a_measurement_is_not_recorded(self):
+        runner = 'echo "$STARBURST_STEP/$STARBURST_MEASURE"; echo "test result: ok. 1 passed;"'
+        for options, variables in [(["--step", "drain"], "drain/"), (["--measure"], "/1")]:
+            status, words = self.main("upgrade", *options, runner=runner)
+            self.assertEqual((status, words[0]), (0, variables))
+            self.assertEqual(self.main("upgrade", *options, runner="false")[0], 1)
+        self.assertEqual(self.due(), TESTS)
+        self.assertRaises(SystemExit, self.main, "--step", "drain")
+
     def test_code_makes_a_test_due_and_a_comment_does_not(self):
         for name, text, due in [
             ("provider/node/starburst_node/boot.py", '"""Boots\na node."""\n\n# Why.\nPORT = 1\n', []),

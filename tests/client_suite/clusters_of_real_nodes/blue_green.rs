@@ -1,20 +1,17 @@
 //! Blue/green updates under queries from Trino's own clients.
 
-use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow, ensure};
 use real_clients::node_packages::Presto;
 use real_clients::pulumi::UP;
 use serde_json::json;
-use starburst_tests::real::cluster::{Cluster, Wanted};
 use starburst_tests::real::load::{Driver, Load};
+use starburst_tests::real::program::COORDINATORS;
 use starburst_tests::real::query::query;
 use starburst_tests::real::table::{self, TABLE};
-use starburst_tests::real::{Options, RealWorld, Wait, presto};
+use starburst_tests::real::{Cluster, Mode, Program, Wait, presto};
 
-use super::cache_mode::Mode;
-use super::catalogs::{needs_of, with_script};
 use super::handover::{LONG_TIME, start_long};
 use super::login::secured::Secured;
 use super::on_real_nodes_with;
@@ -22,29 +19,17 @@ use super::on_real_nodes_with;
 const MEMORY: u64 = 14;
 const OLD: u32 = 476;
 const NEW: u32 = 483;
-const SINGLE: Wanted = Wanted { coordinators: 1, workers: 1, metastore: "none" };
+const COORDINATOR_TYPE: &str = "ec2.coordinatorInstanceType";
 const LIMIT: Duration = Duration::from_secs(120);
-/// The ID of the instance that runs a query. `version()` is 476 in all test archives, which share one launcher.
+/// The ID of the instance that runs a query.
 const COORDINATOR: &str = "(SELECT node_id FROM system.runtime.nodes WHERE coordinator)";
 /// The new release does not start while this object exists.
 const BREAKS: &str =
     "if ls ../lib | grep -q main-483 && aws s3 cp s3://analytics-data/alluxio/broken - | grep -q yes; then
 echo no-such-property=1 >>config.properties; fi\n";
 
-fn run(name: &str, body: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
-    on_real_nodes_with(&format!("blue_green::{name}"), MEMORY, || needs_of(NEW), body)
-}
-
-fn program(base: &Path, wanted: Wanted, release: u32, mode: Mode) -> Result<String> {
-    let text = mode.program(&with_script(base, wanted, release, BREAKS)?)?;
-    Ok(text
-        .replace("catalogs: {}", "catalogs: { tpch: { connector: { name: tpch } } }")
-        .replace("drainTimeout: 5m", "drainTimeout: 10m"))
-}
-
-fn blue_green(program: &str, checks: &[&str]) -> String {
-    let presto = format!("      presto:\n        checks: {}\n", json!(checks));
-    program.replace("rollingUpdate: {", "rollingUpdate: { strategy: blueGreen,").replace("      presto:\n", &presto)
+fn blue_green(program: Program, checks: &[&str]) -> Program {
+    program.with("ec2.rollingUpdate.strategy", "blueGreen").with("presto.checks", checks)
 }
 
 /// Runs `change` under short queries, and fails unless all are answered.
@@ -66,10 +51,8 @@ fn replace_all(cluster: &Cluster) -> Result<()> {
 
 #[test(slow)]
 fn a_new_release_fails_no_query_and_misses_no_write() -> Result<()> {
-    run("a_new_release_fails_no_query_and_misses_no_write", |base| {
-        let wanted = Wanted { metastore: "standalone", ..SINGLE };
-        let world = RealWorld::start(base, &Options::default())?;
-        let cluster = Cluster::of(world, wanted, program(base, wanted, OLD, Mode::Tiered)?)?;
+    super::on_real_nodes(MEMORY, |base| {
+        let cluster = Cluster::new(base, Program::readme()?.release(OLD).metastore())?;
         table::fill(&cluster.world, 2, 1_000)?;
         cluster.set_preload(&["sales"])?;
         cluster.up_and_query(1)?;
@@ -79,8 +62,7 @@ fn a_new_release_fails_no_query_and_misses_no_write() -> Result<()> {
         cluster.until_preloaded()?;
 
         let checks = [&format!("SELECT count(*) = 2000 FROM {TABLE}"), "SELECT * FROM hive.new.events;"];
-        cluster.set_program(&blue_green(&program(base, wanted, NEW, Mode::Tiered)?, &checks))?;
-        cluster.set_preload(&["sales"])?;
+        cluster.set_program(blue_green(cluster.program().release(NEW), &checks))?;
         let load = Load::short(&cluster.coordinator()?);
         under_load(&cluster, &load, "476 to 483", || {
             std::thread::scope(|threads| {
@@ -121,10 +103,9 @@ fn long_query_and_write(cluster: &Cluster, load: &Load) -> Result<()> {
 
 #[test(slow)]
 fn the_only_coordinator_changes_its_type_twice_behind_a_login() -> Result<()> {
-    run("the_only_coordinator_changes_its_type_twice_behind_a_login", |base| {
-        let text =
-            blue_green(&program(base, SINGLE, NEW, Mode::Embedded)?, &["SELECT count(*) FROM bench.tiny.nation"]);
-        let mut secured = Secured::of_program(RealWorld::start(base, &Options::default())?, base, SINGLE, text)?;
+    super::on_real_nodes(MEMORY, |base| {
+        let program = blue_green(Program::readme()?.mode(Mode::Embedded), &["SELECT count(*) FROM bench.tiny.nation"]);
+        let mut secured = Secured::new(base, program)?;
         secured.presto["authentication"]["oidc"].take();
         secured.presto["internalTls"] = true.into();
         let grants = ["dbt", "starburst-node"].map(|user| json!({ "user": user, "allow": "read", "tables": "*.*.*" }));
@@ -132,11 +113,10 @@ fn the_only_coordinator_changes_its_type_twice_behind_a_login() -> Result<()> {
         secured.write()?;
         secured.cluster.act(UP)?;
         secured.resolve_name()?;
-        for types in [["t3.large", "m5.large"], ["m5.large", "t3.large"]] {
-            let [before, after] = types.map(|name| format!("coordinatorInstanceType: {name}"));
-            secured.usual = secured.usual.replace(&before, &after);
+        for kind in ["m5.large", "r7i.large"] {
+            secured.usual = secured.usual.with(COORDINATOR_TYPE, kind);
             secured.write()?;
-            under_load(&secured.cluster, &secured.load("bench"), &after, || replace_all(&secured.cluster))?;
+            under_load(&secured.cluster, &secured.load("bench"), kind, || replace_all(&secured.cluster))?;
             // The old worker has the same release, and announced itself at the same address.
             assert_eq!(secured.ask("dbt", "SELECT count(DISTINCT node_id) FROM system.runtime.nodes")?, [json!([2])]);
         }
@@ -147,13 +127,12 @@ fn the_only_coordinator_changes_its_type_twice_behind_a_login() -> Result<()> {
 
 #[test(slow)]
 fn the_old_nodes_keep_serving_after_a_failed_boot_or_check() -> Result<()> {
-    run("the_old_nodes_keep_serving_after_a_failed_boot_or_check", |base| {
-        let world = RealWorld::start(base, &Options::default())?;
-        let cluster = Cluster::of(world, SINGLE, program(base, SINGLE, OLD, Mode::Embedded)?)?;
+    super::on_real_nodes(MEMORY, |base| {
+        let cluster = Cluster::new(base, Program::readme()?.release(OLD).mode(Mode::Embedded).script(base, BREAKS)?)?;
         cluster.up_and_query(1)?;
         let nodes = cluster.nodes("");
         let checks = ["SELECT 1", "SELECT * FROM tpch.tiny.missing"];
-        cluster.set_program(&blue_green(&program(base, SINGLE, NEW, Mode::Embedded)?, &checks))?;
+        cluster.set_program(blue_green(cluster.program().release(NEW), &checks))?;
         // A result from another coordinator counts as a failure.
         let sql = format!(
             "SELECT count(*) FROM tpch.tiny.nation WHERE {COORDINATOR} = '{}'",
@@ -166,7 +145,7 @@ fn the_old_nodes_keep_serving_after_a_failed_boot_or_check() -> Result<()> {
         {
             cluster.world.put(fake_aws::seed::BUCKET, "alluxio/broken", is_broken.as_bytes())?;
             under_load(&cluster, &load, error, || {
-                let output = cluster.project.run(UP)?.text();
+                let output = cluster.try_up()?.text();
                 let diagnosis = &output[output.rfind("SB4001").unwrap_or_default()..];
                 println!("{diagnosis}");
                 ensure!(diagnosis.contains(error), "{output}\n{}", cluster.world.logs());
@@ -180,18 +159,17 @@ fn the_old_nodes_keep_serving_after_a_failed_boot_or_check() -> Result<()> {
 
 #[test(slow)]
 fn an_idle_cluster_with_a_standby_returns_to_an_older_release() -> Result<()> {
-    run("an_idle_cluster_with_a_standby_returns_to_an_older_release", |base| {
-        let wanted = Wanted { coordinators: 2, ..SINGLE };
-        let elastic = "      ec2:\n        autoScaling: { minWorkers: 1, maxWorkers: 1, idleStop: 30m }\n        spot: { percentage: 100 }\n";
-        let of = |release| -> Result<String> {
-            Ok(blue_green(&program(base, wanted, release, Mode::Embedded)?, &["SELECT 1"])
-                .replace("      ec2:\n", elastic))
-        };
-        let cluster = Cluster::of(RealWorld::start(base, &Options::default())?, wanted, of(NEW)?)?;
+    super::on_real_nodes(MEMORY, |base| {
+        let program = Program::readme()?
+            .mode(Mode::Embedded)
+            .with(COORDINATORS, 2)
+            .with("ec2.autoScaling", json!({ "minWorkers": 1, "maxWorkers": 1, "idleStop": "30m" }))
+            .with("ec2.spot.percentage", 100);
+        let cluster = Cluster::new(base, blue_green(program, &["SELECT 1"]))?;
         cluster.act(UP)?;
         cluster.world.model.set_group_size(starburst_tests::real::world::REGION, "Workers", 0, 0, 1);
         cluster.until_drained()?;
-        cluster.set_program(&of(OLD)?)?;
+        cluster.set_program(cluster.program().release(OLD))?;
         replace_all(&cluster)?;
         let load = Load::short(&cluster.coordinator()?);
         let address = load.url.split([':', '/']).nth(3).context("a host")?;
@@ -210,11 +188,11 @@ fn an_idle_cluster_with_a_standby_returns_to_an_older_release() -> Result<()> {
 fn prestodb_replaces_its_only_coordinator() -> Result<()> {
     let engine = Presto::Assembled;
     let needs = || presto::prepare(engine);
-    on_real_nodes_with("blue_green::prestodb_replaces_its_only_coordinator", MEMORY, needs, |base| {
-        let text = blue_green(&presto::program(base, SINGLE, engine)?, &["SELECT count(*) = 25 FROM tpch.tiny.nation"]);
-        let cluster = Cluster::of(RealWorld::start(base, &Options::default())?, SINGLE, text.clone())?;
+    on_real_nodes_with(MEMORY, needs, |base| {
+        let program = blue_green(presto::program(base, engine)?, &["SELECT count(*) = 25 FROM tpch.tiny.nation"]);
+        let cluster = Cluster::new(base, program)?;
         cluster.act(UP)?;
-        cluster.set_program(&text.replace("coordinatorInstanceType: t3.large", "coordinatorInstanceType: m5.large"))?;
+        cluster.set(COORDINATOR_TYPE, "m5.large")?;
         let load = Load { drivers: vec![Driver::Presto(engine)], ..Load::short(&cluster.coordinator()?) };
         under_load(&cluster, &load, "PrestoDB", || replace_all(&cluster))?;
         cluster.world.end().map(drop)

@@ -9,14 +9,14 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use real_clients::pulumi::UP;
-use starburst_tests::real::cluster::{Cluster, Wanted};
-use starburst_tests::real::{self, RealWorld};
+use serde_json::json;
+use starburst_tests::real::program::WORKERS;
+use starburst_tests::real::{Cluster, Options, Program};
 
-use super::catalogs::{SHORT_GRACE, needs_of, with_script};
+use super::steps::{required_step, step};
 use rounds::{Bench, Costs, ROUNDS, Run, Work};
 use tables::{REMOTE, Tables, Way};
 
-const RELEASE: u32 = 483;
 /// Four workers with full caches.
 const MEMORY: u64 = 20;
 /// Time until Alluxio's clients have refreshed their worker list. Trino's coordinator is faster.
@@ -24,37 +24,36 @@ const NEW_WORKER_IS_KNOWN: Duration = Duration::from_secs(25);
 
 #[test(slow)]
 fn all_modes() -> Result<()> {
-    let body = |base: &std::path::Path| {
-        let wanted = Wanted { coordinators: 1, workers: 1, metastore: "standalone" };
-        let program = with_script(base, wanted, RELEASE, &format!("{SHORT_GRACE}{}", tables::OTHER_CATALOGS))?
-            .replace("catalogs: {}", "catalogs: { lake: { iceberg: {} }, gen: { tpch: {} } }")
-            .replace("workerStorage: {", "workerStorage: { alluxioPercent: 50,")
-            .replace("minInService: 1, ", "");
-        let world = RealWorld::start(base, &real::Options { usual_java: true, ..real::Options::default() })?;
-        let cluster = Cluster::of(world, wanted, program)?;
-        grow(&cluster, "1")?;
+    super::on_real_nodes(MEMORY, |base| {
+        let program = Program::readme()?
+            .small_nodes()
+            .metastore()
+            .s3_endpoint()
+            .with("catalogs", json!({ "lake": { "iceberg": {} }, "gen": { "tpch": {} } }))
+            .with("alluxio.workerStorage.alluxioPercent", 50)
+            .script(base, tables::OTHER_CATALOGS)?;
+        let cluster = Cluster::with(base, Options { usual_java: true, ..Options::default() }, program)?;
+        grow(&cluster, 1)?;
         let bench = Bench::new(&cluster, Tables::new(&cluster, base)?)?;
-        // The checks come last, so that one failure does not hide the other figures.
-        let mut checks = vec![check_bytes(&measure(&cluster, &bench, "one worker")?)];
-        grow(&cluster, "3")?;
-        checks.push(check_bytes(&measure(&cluster, &bench, "three workers")?));
-        checks.extend(Way::CACHED.map(|way| one_copy(&cluster, &bench, way)));
-        checks.push(still_cached_with_a_fourth_worker(&cluster, &bench));
-        checks.push(preloaded(&cluster, &bench));
-        let failures: Vec<_> = checks.into_iter().filter_map(Result::err).collect();
-        ensure!(failures.is_empty(), "{failures:#?}");
+        step("one-worker", || check_bytes(&measure(&cluster, &bench, "one worker")?));
+        required_step("scale-out", || grow(&cluster, 3));
+        step("three-workers", || check_bytes(&measure(&cluster, &bench, "three workers")?));
+        for way in Way::CACHED {
+            step(&format!("copies-{way:?}").to_lowercase(), || one_copy(&cluster, &bench, way));
+        }
+        step("fourth-worker", || still_cached_with_a_fourth_worker(&cluster, &bench));
+        step("preloaded", || preloaded(&cluster, &bench));
         cluster.world.end().map(drop)
-    };
-    super::on_real_nodes_with("cache_compared::all_modes", MEMORY, || needs_of(RELEASE), body)
+    })
 }
 
-fn resize(cluster: &Cluster, workers: &str) -> Result<()> {
-    cluster.project.config_set("workerCount", workers)?;
+fn resize(cluster: &Cluster, workers: u32) -> Result<()> {
+    cluster.set(WORKERS, workers)?;
     cluster.act(UP)?;
     cluster.until_drained()
 }
 
-fn grow(cluster: &Cluster, workers: &str) -> Result<()> {
+fn grow(cluster: &Cluster, workers: u32) -> Result<()> {
     resize(cluster, workers)?;
     for node in [cluster.nodes("coordinator"), cluster.nodes("worker")].concat() {
         cluster.world.on(&node, "python3", &["-c", tables::START_CLUSTER_PROXY])?;
@@ -64,10 +63,12 @@ fn grow(cluster: &Cluster, workers: &str) -> Result<()> {
 }
 
 fn measure(cluster: &Cluster, bench: &Bench<'_>, title: &str) -> Result<Costs> {
-    // Warms up the JIT compilers.
-    bench.round(0, &mut Costs::new())?;
+    if super::is_measuring() {
+        // Warms up the JIT compilers.
+        bench.round(0, &mut Costs::new())?;
+    }
     let mut costs = Costs::new();
-    for number in 1..=ROUNDS {
+    for number in 1..=super::rounds(ROUNDS) {
         bench.round(number, &mut costs)?;
         cluster.say(&format!("round {number}"));
     }
@@ -102,7 +103,7 @@ fn still_cached_with_a_fourth_worker(cluster: &Cluster, bench: &Bench<'_>) -> Re
     let read = |way: &Way| bench.run(Work::Small, &rounds::read(Work::Small, &way.table("hive", &name)));
     let read_all = || Way::CACHED.iter().map(read).collect::<Result<Vec<_>>>();
     let (cold, _) = (read_all()?, read_all()?);
-    grow(cluster, "4")?;
+    grow(cluster, 4)?;
     for ((way, cold), after) in Way::CACHED.into_iter().zip(cold).zip(read_all()?) {
         let kept = 1.0 - after.megabytes / cold.megabytes;
         println!("measured: {way:?} has {:.0} % still cached with a fourth worker", kept * 100.0);
@@ -115,7 +116,7 @@ fn still_cached_with_a_fourth_worker(cluster: &Cluster, bench: &Bench<'_>) -> Re
 /// tables, so they are smaller than the others.
 fn preloaded(cluster: &Cluster, bench: &Bench<'_>) -> Result<()> {
     let mut tables = Vec::new();
-    for _ in 0..ROUNDS {
+    for _ in 0..super::rounds(ROUNDS) {
         for (work, format, files) in [(Work::Small, "hive", &bench.small), (Work::Full, "lake", &bench.large.times(1))]
         {
             tables.push((work, format, bench.tables.with(files, format, "alluxio/hot")?));
@@ -123,8 +124,8 @@ fn preloaded(cluster: &Cluster, bench: &Bench<'_>) -> Result<()> {
     }
     cluster.set_preload(&["hot"])?;
     let url = cluster.coordinator()?;
-    for (title, sizes) in [("preloaded", &["3"][..]), ("preloaded on new workers", &["0", "3"])] {
-        sizes.iter().try_for_each(|workers| resize(cluster, workers))?;
+    for (title, sizes) in [("preloaded", &[3][..]), ("preloaded on new workers", &[0, 3])] {
+        sizes.iter().try_for_each(|workers| resize(cluster, *workers))?;
         cluster.until_preloaded()?;
         let mut costs = Costs::new();
         for (work, format, name) in &tables {

@@ -11,80 +11,88 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed::BUCKET;
 use fake_aws::state::AccountRegion;
+use real_clients::pulumi::UP;
 use serde_json::json;
-use starburst_tests::real::cluster::{Cluster, Wanted};
-use starburst_tests::real::{self, RealWorld, Wait};
+use starburst_tests::real::program::{CACHE_PERCENT, WORKERS};
+use starburst_tests::real::{self, Cluster, Mode, Options, Program, Wait};
 
-use super::cache_mode::Mode;
-use super::catalogs::{self, safety};
+use super::catalogs::safety;
+use super::steps::{required_step, step};
 use files::Table;
 
 /// A coordinator, two workers and a metastore.
 const MEMORY: u64 = 9;
 /// One percent of two workers with 8 GiB.
 const CACHE_BYTES: u64 = 2 * 81 * (1 << 20);
-const DELTA: &str = "catalogs: { lake: { iceberg: {} }, events: { delta: { properties: { delta.enable-non-concurrent-writes: 'true' } } } }";
+/// These tests wait for the metrics of the cache, and for each change of the preloaded folders.
+const TIMERS: &[&str] = &["watch.cache.PERIOD=15", "watch.preload.READ_SECONDS=5", "watch.preload.PUBLISH_SECONDS=15"];
 
 #[test(slow)]
 fn in_the_alluxio_cluster() -> Result<()> {
-    never_wrong("in_the_alluxio_cluster", Mode::Cluster, Mode::Embedded)
+    never_wrong(Mode::Cluster, Mode::Embedded)
 }
 
 #[test(slow)]
 fn inside_trino() -> Result<()> {
-    never_wrong("inside_trino", Mode::Embedded, Mode::Cluster)
+    never_wrong(Mode::Embedded, Mode::Cluster)
 }
 
 #[test(slow)]
 fn in_two_tiers() -> Result<()> {
-    never_wrong("in_two_tiers", Mode::Tiered, Mode::Cluster)
+    never_wrong(Mode::Tiered, Mode::Cluster)
 }
 
-fn never_wrong(name: &str, mode: Mode, other: Mode) -> Result<()> {
-    super::on_real_nodes(&format!("cache_faults::{name}"), MEMORY, |base| {
-        let wanted = Wanted { coordinators: 1, workers: 2, metastore: "standalone" };
-        let first = catalogs::of_release(base, wanted, 476)?
-            .replace("      packages:", "      monitoring: { cloudWatchMetrics: true }\n      packages:");
-        let cluster = Cluster::of(RealWorld::start(base, &real::Options::default())?, wanted, first.clone())?;
-        cluster.project.config_set("percent", "1")?;
-        mode.apply(&cluster, &first)?;
-        servers_run(&cluster, mode)?;
+/// Returns a program with two workers whose cache has this share of their memory.
+fn program(percent: u32) -> Result<Program> {
+    Ok(Program::readme()?
+        .release(476)
+        .small_nodes()
+        .metastore()
+        .with(WORKERS, 2)
+        .with(CACHE_PERCENT, percent)
+        .with("catalogs", json!({}))
+        .with("monitoring.cloudWatchMetrics", true))
+}
+
+fn with_iceberg_and_delta(program: Program) -> Program {
+    let properties = json!({ "delta.enable-non-concurrent-writes": "true" });
+    program.with("catalogs.lake.iceberg", json!({})).with("catalogs.events.delta.properties", properties)
+}
+
+fn never_wrong(mode: Mode, other: Mode) -> Result<()> {
+    super::on_real_nodes(MEMORY, |base| {
+        let cluster = &Cluster::with(base, Options { timers: TIMERS, ..Options::default() }, program(1)?.mode(mode))?;
+        cluster.act(UP)?;
+        servers_run(cluster, mode)?;
         cluster.query("CREATE SCHEMA hive.web")?;
-        let mut failures = Vec::new();
-        // A cluster takes minutes, so a step that fails does not keep the later ones from running.
-        let mut step = |outcome: Result<()>| {
-            failures.extend(outcome.err().inspect(|error| cluster.say(&format!("failed: {error:.400}"))))
-        };
-        step(changes_of_others_are_seen(&cluster, mode));
-        step(the_dashboard_has_its_numbers(&cluster, mode));
-        step(catalogs_come(&cluster, mode, &first.replace("catalogs: {}", DELTA)));
-        step(safety::delta_commits_stay(&cluster));
+        required_step("changed-files", || changes_of_others_are_seen(cluster, mode));
+        step("metrics", || the_dashboard_has_its_numbers(cluster, mode));
+        required_step("new-catalogs", || catalogs_come(cluster, mode));
+        step("delta-commits", || safety::delta_commits_stay(cluster));
         if mode == Mode::Cluster {
-            step(of_alluxio::ranges_leave_no_connection_open(&cluster));
-            step(of_alluxio::a_hanging_interface_is_restarted(&cluster));
+            step("ranges", || of_alluxio::ranges_leave_no_connection_open(cluster));
+            step("hanging-proxy", || of_alluxio::a_hanging_interface_is_restarted(cluster));
         }
-        step(room_runs_out(&cluster));
-        let table = Table::new(&cluster, "of_two_workers", 12, 20_000)?;
-        step(a_worker_is_lost(&cluster, &table));
-        cluster.project.config_set("workerCount", "1")?;
-        switch(&cluster, other, &first)?;
-        step(servers_run(&cluster, other).and_then(|()| table.check()));
+        step("full-cache", || room_runs_out(cluster));
+        let table = Table::new(cluster, "of_two_workers", 12, 20_000)?;
+        step("lost-worker", || a_worker_is_lost(cluster, &table));
+        required_step("other-mode", || switch(cluster, other).and_then(|()| table.check()));
         if other == Mode::Cluster {
-            step(preloaded::first_query_needs_no_s3(&cluster));
+            step("preload", || preloaded::first_query_needs_no_s3(cluster));
         }
-        ensure!(failures.is_empty(), "{failures:#?}");
         cluster.world.end().map(drop)
     })
 }
 
 /// Waits for the old nodes that still run. The lost one stays in its group until its lifecycle hook times out.
-fn switch(cluster: &Cluster, mode: Mode, usual: &str) -> Result<()> {
+fn switch(cluster: &Cluster, mode: Mode) -> Result<()> {
     let (old, mut wait) = ([cluster.nodes("coordinator"), cluster.nodes("worker")].concat(), Wait::new(&cluster.world));
-    mode.apply(cluster, usual)?;
+    cluster.set_program(program(1)?.mode(mode).with(WORKERS, 1))?;
+    cluster.act(UP)?;
     while cluster.nodes("").iter().any(|node| old.contains(node)) {
         wait.pause("nodes of the old mode do not leave")?;
     }
-    Ok(())
+    servers_run(cluster, mode)
 }
 
 fn servers_run(cluster: &Cluster, mode: Mode) -> Result<()> {
@@ -136,9 +144,10 @@ fn the_dashboard_has_its_numbers(cluster: &Cluster, mode: Mode) -> Result<()> {
     Ok(())
 }
 
-fn catalogs_come(cluster: &Cluster, mode: Mode, usual: &str) -> Result<()> {
+fn catalogs_come(cluster: &Cluster, mode: Mode) -> Result<()> {
     let nodes = cluster.nodes("");
-    let said = mode.apply(cluster, usual)?;
+    cluster.set_program(with_iceberg_and_delta(cluster.program()))?;
+    let said = cluster.command(UP, &mut |_| {})?.text();
     ensure!(
         said.contains("all catalogs are available") && cluster.nodes("") == nodes,
         "{said}\n{}",

@@ -3,59 +3,23 @@
 
 pub mod safety;
 
-use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
+use real_clients::place;
 use real_clients::pulumi::UP;
-use real_clients::{node_packages, place, plugin, tools};
 use serde_json::json;
-use starburst_tests::real::cluster::{Cluster, Wanted, program};
 use starburst_tests::real::databases::{self, Database, Kind};
 use starburst_tests::real::network::HOST_ADDRESS;
-use starburst_tests::real::{self, RealWorld};
+use starburst_tests::real::{Cluster, Mode, Program, RealWorld};
 
-use super::cache_mode::Mode;
+use super::steps::{required_step, step};
 
 /// A coordinator, a worker, a metastore, and two databases.
 const MEMORY: u64 = 10;
 /// Contains characters that are special in Java properties, SQL and the shell.
 const PASSWORD: &str = r#"it's a "\u0041" & $HOME ü"#;
-/// A line of a bootstrap script.
-pub const SHORT_GRACE: &str = "[[ $1 == coordinator ]] || echo shutdown.grace-period=10s >>config.properties\n";
-
-/// Returns the default program for a Trino release, without configuration folders, whose access rules could forbid
-/// catalog changes. A bootstrap script shrinks the heaps and shortens the workers' grace period.
-pub fn of_release(base: &Path, wanted: Wanted, release: u32) -> Result<String> {
-    with_script(base, wanted, release, SHORT_GRACE)
-}
-
-/// Like [`of_release`], but the bootstrap script ends with `lines`.
-pub fn with_script(base: &Path, wanted: Wanted, release: u32, lines: &str) -> Result<String> {
-    let script = base.join("small.sh");
-    std::fs::write(&script, format!("cd /opt/starburst/presto/etc && echo -Xmx1400M >>jvm.config\n{lines}"))?;
-    let mut text = String::new();
-    for line in program(base, wanted)?.lines() {
-        match line.trim_start().split(':').next().unwrap_or_default() {
-            "packageUri" if !text.contains("version:") => {
-                text.push_str(&format!(
-                    "        version: {release}\n        bootstrapScript: '{}'\n",
-                    script.display()
-                ));
-            }
-            // The archive of a later release is not the published one.
-            "packageSha256" if !text.contains("alluxio:") && release > 476 => {
-                text.push_str(&format!("        packageSha256: '{}'\n", node_packages::release(release)?));
-            }
-            "packageSha256" if !text.contains("alluxio:") => {}
-            "coordinatorConfiguration" | "workerConfiguration" => {}
-            "hiveMetastore" => text.push_str(&format!("      catalogs: {{}}\n{line}\n")),
-            _ => text.push_str(&format!("{line}\n")),
-        }
-    }
-    Ok(text)
-}
 
 pub fn secret(cluster: &Cluster, name: &str, text: &str) -> Result<String> {
     let request = json!({ "Name": name, "SecretString": text });
@@ -66,19 +30,16 @@ pub fn secret(cluster: &Cluster, name: &str, text: &str) -> Result<String> {
 
 /// Writes these catalogs into the program.
 fn write(cluster: &Cluster, catalogs: &serde_json::Value) -> Result<()> {
-    let file = cluster.project.folder().join("Pulumi.yaml");
-    let text = std::fs::read_to_string(&file)?;
-    let line = text.lines().find(|line| line.starts_with("      catalogs: ")).context("the program has catalogs")?;
     // Keep the catalog with a password in a property, because changing it would replace the nodes.
     let mut catalogs = catalogs.clone();
-    if line.contains(safety::CANARY) {
+    if cluster.program().inputs()["catalogs"]["by_url"].is_object() {
         catalogs["by_url"] = by_url();
     }
-    Ok(std::fs::write(&file, text.replace(line, &format!("      catalogs: {catalogs}")))?)
+    cluster.set("catalogs", catalogs)
 }
 
 /// Runs `pulumi up` with these catalogs. Returns its output and the time of its start.
-fn change(cluster: &Cluster, catalogs: &serde_json::Value) -> Result<(String, Instant)> {
+pub fn change(cluster: &Cluster, catalogs: &serde_json::Value) -> Result<(String, Instant)> {
     write(cluster, catalogs)?;
     let begun = Instant::now();
     let run = safety::watched(cluster, || cluster.command(UP, &mut |_| {}))?;
@@ -106,12 +67,12 @@ fn by_url() -> serde_json::Value {
 }
 
 /// An Iceberg catalog that can register existing tables.
-fn lake() -> serde_json::Value {
+pub fn lake() -> serde_json::Value {
     json!({ "iceberg": { "properties": { "iceberg.register-table-procedure.enabled": "true" } } })
 }
 
 /// Reads the table twice. The second read must come from the cache.
-fn read_iceberg_table(cluster: &Cluster) -> Result<()> {
+pub fn read_iceberg_table(cluster: &Cluster) -> Result<()> {
     cluster.query("CREATE SCHEMA lake.web")?;
     let place = format!("s3://{}/alluxio/lake/visits", seed::BUCKET);
     cluster.query(&format!("CALL lake.system.register_table('web', 'visits', '{place}')"))?;
@@ -131,91 +92,18 @@ fn read_iceberg_table(cluster: &Cluster) -> Result<()> {
 }
 
 #[test(slow)]
-fn the_default_release_takes_catalogs_while_it_runs() -> Result<()> {
-    on("the_default_release_takes_catalogs_while_it_runs", 483, "standalone", |cluster| {
-        let first = json!({ "files": { "hive": {} }, "lake": lake() });
-        takes(
-            cluster,
-            &first,
-            "SELECT count(*) FROM files.information_schema.schemata WHERE schema_name = 'default'",
-            1,
-        )?;
-        read_iceberg_table(cluster)?;
-        change(cluster, &json!({ "lake": lake() }))?;
-        let rows = cluster.query("SELECT count(*) FROM lake.web.visits")?;
-        ensure!(rows == [json!([60_000])], "another catalog goes on: {rows:?}");
-        ensure!(!cluster.query("SHOW CATALOGS")?.contains(&json!(["files"])), "it is gone");
-        Ok(())
-    })
-}
-
-/// The repository has no other plugin of this release.
-#[test(slow)]
-fn a_release_between_takes_catalogs_while_it_runs() -> Result<()> {
-    on("a_release_between_takes_catalogs_while_it_runs", 478, "none", |cluster| {
-        let more = json!({ "bench": { "tpch": {} }, "2024-other": { "tpch": {} } });
-        takes(cluster, &more, r#"SELECT count(*) FROM "2024-other".tiny.nation"#, 25)?;
-        change(cluster, &json!({ "bench": { "tpch": {} } }))?;
-        let left = cluster.query("SHOW CATALOGS")?;
-        ensure!(left.contains(&json!(["bench"])) && !left.contains(&json!(["2024-other"])), "{left:?}");
-        Ok(())
-    })
-}
-
-/// Adds the first catalogs, and checks that they work and that both coordinators confirm them.
-fn takes(cluster: &Cluster, catalogs: &serde_json::Value, sql: &str, count: u32) -> Result<()> {
-    let (said, begun) = change(cluster, catalogs)?;
-    let rows = cluster.query(sql)?;
-    cluster.say(&format!("the first answer of a new catalog came after {} s", begun.elapsed().as_secs()));
-    ensure!(rows == [json!([count])], "{rows:?}\n{said}");
-    ensure!(said.contains("all catalogs are available"), "{said}\n{}", cluster.world.logs());
-    Ok(())
-}
-
-/// Downloads the packages and tools for a cluster of this release.
-pub fn needs_of(release: u32) -> Result<()> {
-    node_packages::release(release)?;
-    plugin::folder()?;
-    tools::pulumi().map(drop)
-}
-
-/// Runs a test on a cluster with a standby, which must apply the changes too. These releases are assembled with only a
-/// few connectors ([`node_packages::release`]), none of them for databases.
-fn on(name: &str, release: u32, metastore: &'static str, body: impl Fn(&Cluster) -> Result<()>) -> Result<()> {
-    let needs = || needs_of(release);
-    super::on_real_nodes_with(&format!("catalogs::{name}"), MEMORY + 2, needs, |base| {
-        let wanted = Wanted { coordinators: 2, workers: 1, metastore };
-        let text = of_release(base, wanted, release)?;
-        let world = RealWorld::start(base, &real::Options::default())?;
-        put_iceberg_table(&world)?;
-        let cluster = Cluster::of(world, wanted, text)?;
-        cluster.act(UP)?;
-        let nodes = cluster.nodes("");
-        body(&cluster)?;
-        assert_eq!(cluster.nodes(""), nodes, "a node was replaced");
-        cluster.down()
-    })
-}
-
-#[test(slow)]
 fn catalogs_change_while_the_cluster_runs() -> Result<()> {
     let kinds = [Kind::PostgreSql, Kind::MariaDb];
-    let needs = || {
-        node_packages::mirror()?;
-        kinds.iter().try_for_each(|kind| databases::find(*kind).map(drop))?;
-        plugin::folder()?;
-        tools::pulumi()?;
-        Ok(())
-    };
-    super::on_real_nodes_with("catalogs::catalogs_change_while_the_cluster_runs", MEMORY, needs, |base| {
-        let wanted = Wanted { coordinators: 1, workers: 1, metastore: "standalone" };
-        let key = format!("properties: {{ fs.azure.account.key.lake.dfs.core.windows.net: {}, ", safety::CANARY);
-        let text = Mode::Cluster
-            .program(&of_release(base, wanted, 476)?)?
-            .replace("catalogs: {}", &format!("catalogs: {}", json!({ "by_url": by_url() })))
-            .replace("properties: { ", &key);
-        let world = RealWorld::start(base, &real::Options::default())?;
-        put_iceberg_table(&world)?;
+    let needs = || kinds.iter().try_for_each(|kind| databases::find(*kind).map(drop));
+    super::on_real_nodes_with(MEMORY, needs, |base| {
+        let program = Program::readme()?
+            .release(476)
+            .metastore()
+            .mode(Mode::Cluster)
+            .with("catalogs", json!({ "by_url": by_url() }))
+            .with("alluxio.properties", json!({ "fs.azure.account.key.lake.dfs.core.windows.net": safety::CANARY }));
+        let cluster = Cluster::new(base, program)?;
+        put_iceberg_table(&cluster.world)?;
         let postgresql = Database::start(Kind::PostgreSql, &databases::find(Kind::PostgreSql)?)?;
         let mariadb = Database::start(Kind::MariaDb, &databases::find(Kind::MariaDb)?)?;
         let quoted = PASSWORD.replace('\'', "''");
@@ -231,7 +119,6 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
         let quoted = quoted.replace('\\', "\\\\");
         mariadb.sql("", &format!("create user trino identified by '{quoted}'; grant select on shop.* to trino"))?;
 
-        let cluster = Cluster::of(world, wanted, text)?;
         cluster.act(UP)?;
         let nodes = cluster.nodes("");
         let rows = cluster.query("SELECT count(*) FROM by_url.public.customers")?;
@@ -263,15 +150,15 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
             cluster.query("SELECT count(*) FROM bench.tiny.nation")? == [json!([25])],
             "a connector without inputs"
         );
-        read_iceberg_table(&cluster)?;
-        safety::delta_commits_stay(&cluster)?;
-        safety::abandoned_parts_go(&cluster)?;
+        required_step("iceberg", || read_iceberg_table(&cluster));
+        step("delta-commits", || safety::delta_commits_stay(&cluster));
+        step("abandoned-upload", || safety::abandoned_parts_go(&cluster));
 
         let nowhere = json!({ "mysql": { "host": "nowhere.invalid", "userName": "trino" } });
         let refused = json!({ "memory": { "properties": { "memory.nonsense": "1" } } });
         let all = json!({ "crm": database(&right), "old": database(&wrong), "away": nowhere, "odd": refused });
         write(&cluster, &all)?;
-        let said = safety::watched(&cluster, || cluster.project.run(UP))?.failure()?.text();
+        let said = safety::watched(&cluster, || cluster.try_up())?.failure()?.text();
         let warnings = ["catalogs.old: ", "password authentication failed", "catalogs.away: "];
         for words in warnings.into_iter().chain(["SB4008", "catalogs.odd is left out: ", "nonsense"]) {
             ensure!(said.contains(words), "{words} is not said:\n{said}\n{}", cluster.world.logs());

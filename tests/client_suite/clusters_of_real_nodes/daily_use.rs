@@ -10,51 +10,44 @@ use anyhow::{Context, Result, ensure};
 use real_clients::{command, plugin};
 use serde_json::{Value, json};
 use starburst_tests::real::network::HOST_ADDRESS;
+use starburst_tests::real::{Mode, Program};
 
-use super::cache_mode::Mode;
-use super::catalogs::needs_of;
 use super::login::secured::Secured;
+use super::steps::{required_step, step};
 
 const MEMORY: u64 = 6;
-const RELEASE: u32 = 483;
 const LIMIT: Duration = Duration::from_secs(120);
 const LONG: &str = "SELECT count(*) FROM bench.sf100000.lineitem WHERE comment LIKE '%none%'";
 
 #[test(slow)]
 fn limits_hold_and_the_commands_show_it() -> Result<()> {
-    super::on_real_nodes_with(
-        "daily_use::limits_hold_and_the_commands_show_it",
-        MEMORY,
-        || needs_of(RELEASE),
-        |base| {
-            let mut secured = Secured::new(base, RELEASE, 1, Mode::Embedded)?;
-            let requests = add_table_bucket(&mut secured)?;
-            secured.sections["network"] = json!({ "subnetId": fake_aws::seed::PUBLIC_SUBNET });
-            secured.sections["monitoring"] = json!({ "queryLog": { "retentionDays": 1 } });
-            let pem = json!({ "crt": secured.certificate.certificate, "key": secured.certificate.key });
-            secured.presto["https"] = json!({ "certificateSecretArn": secured.secret("as-json", &pem.to_string())? });
-            secured.presto["authentication"].as_object_mut().context("a login")?.remove("oidc");
-            secured.presto["accessControl"] = json!({ "groups": { "b.i": ["ben", "a.b"] } });
-            secured.presto["properties"] = json!({ "sql.default-catalog": "lake", "sql.default-schema": "tiny" });
-            secured.presto["coordinatorProperties"] = json!({ "sql.default-catalog": "bench" });
-            let queues = json!([{ "group": "b.i", "maxRunning": 1, "maxQueued": 1 }, { "maxRunning": 2 }]);
-            secured.presto["limits"] = json!({ "maxRunTime": "40s", "maxMemoryGiB": 1, "queues": queues });
-            secured.up()?.success().map_err(|error| secured.cluster.with_logs(&error))?;
-            secured.resolve_name()?;
+    super::on_real_nodes(MEMORY, |base| {
+        let mut secured = Secured::new(base, Program::readme()?.mode(Mode::Embedded))?;
+        let requests = add_table_bucket(&mut secured)?;
+        secured.sections["network"] = json!({ "subnetId": fake_aws::seed::PUBLIC_SUBNET });
+        secured.sections["monitoring"] = json!({ "queryLog": { "retentionDays": 1 } });
+        let pem = json!({ "crt": secured.certificate.certificate, "key": secured.certificate.key });
+        secured.presto["https"] = json!({ "certificateSecretArn": secured.secret("as-json", &pem.to_string())? });
+        secured.presto["authentication"].as_object_mut().context("a login")?.remove("oidc");
+        secured.presto["accessControl"] = json!({ "groups": { "b.i": ["ben", "a.b"] } });
+        secured.presto["properties"] = json!({ "sql.default-catalog": "lake", "sql.default-schema": "tiny" });
+        secured.presto["coordinatorProperties"] = json!({ "sql.default-catalog": "bench" });
+        let queues = json!([{ "group": "b.i", "maxRunning": 1, "maxQueued": 1 }, { "maxRunning": 2 }]);
+        secured.presto["limits"] = json!({ "maxRunTime": "40s", "maxMemoryGiB": 1, "queues": queues });
+        secured.up()?.success().map_err(|error| secured.cluster.with_logs(&error))?;
+        secured.resolve_name()?;
 
-            assert_eq!(secured.ask("dbt", "SELECT count(*) FROM nation")?, [json!([25])]);
-            limits(&secured)?;
-            commands(&secured)?;
-            ensure!(secured.ask("dbt", "SHOW SCHEMAS FROM sales")?.contains(&json!(["shop"])));
-            let first = requests.recv_timeout(LIMIT)?;
-            ensure!(first.contains("warehouse=arn") && first.contains("/eu-west-1/s3tables/aws4_request"), "{first}");
-            let is_assumed = |call: &fake_aws::CallRecord| {
-                call.action == "AssumeRole" && call.params.to_string().contains("TablesRole")
-            };
-            ensure!(secured.cluster.world.model.calls().iter().any(is_assumed));
-            secured.cluster.world.end().map(drop)
-        },
-    )
+        assert_eq!(secured.ask("dbt", "SELECT count(*) FROM nation")?, [json!([25])]);
+        required_step("limits", || limits(&secured));
+        step("commands", || commands(&secured));
+        ensure!(secured.ask("dbt", "SHOW SCHEMAS FROM sales")?.contains(&json!(["shop"])));
+        let first = requests.recv_timeout(LIMIT)?;
+        ensure!(first.contains("warehouse=arn") && first.contains("/eu-west-1/s3tables/aws4_request"), "{first}");
+        let is_assumed =
+            |call: &fake_aws::CallRecord| call.action == "AssumeRole" && call.params.to_string().contains("TablesRole");
+        ensure!(secured.cluster.world.model.calls().iter().any(is_assumed));
+        secured.cluster.world.end().map(drop)
+    })
 }
 
 /// Adds a catalog whose REST endpoint has one namespace. Returns the heads of the requests to it.
@@ -62,7 +55,6 @@ fn add_table_bucket(secured: &mut Secured) -> Result<mpsc::Receiver<String>> {
     let (listener, (sender, requests)) = (TcpListener::bind((HOST_ADDRESS, 0))?, mpsc::channel());
     let (_, sts) =
         secured.cluster.world.env().into_iter().find(|(name, _)| name == "AWS_ENDPOINT_URL").context("an endpoint")?;
-    secured.sections["s3"] = json!({});
     secured.sections["catalogs"]["sales"]["iceberg"] = json!({
         "tableBucketArn": "arn:aws:s3tables:eu-west-1:123456789012:bucket/sales",
         "metastore": format!("http://{}/iceberg", listener.local_addr()?),
@@ -112,7 +104,7 @@ fn limits(secured: &Secured) -> Result<()> {
 }
 
 fn commands(secured: &Secured) -> Result<()> {
-    let name = secured.output("stackName")?;
+    let name = secured.cluster.output("stackName")?;
     let run = |line: &str| -> Result<String> {
         let mut plugin = Command::new(plugin::pulumi()?);
         plugin.envs(secured.cluster.world.env()).env("BROWSER", "true").current_dir(&secured.folder);

@@ -8,36 +8,21 @@ use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
 use real_clients::pulumi::UP;
 use serde_json::{Value, json};
-use starburst_tests::real::cluster::{Cluster, Wanted, program};
 use starburst_tests::real::load::Load;
 use starburst_tests::real::query::query;
-use starburst_tests::real::{self, RealWorld, Wait};
+use starburst_tests::real::{Cluster, Program, Wait};
 use starburst_tests::support::pulumi::REGION;
+
+use super::steps::step;
 
 /// Timeout for one query.
 const LIMIT: Duration = Duration::from_secs(900);
-/// The table's location. It is outside the root mount, so it is not cached.
+/// The table's location. Its catalog has no cache.
 const PREFIX: &str = "slow/visits";
 /// Each is a split. A worker of two processors has four threads.
 const FILES: usize = 16;
 const LINES: usize = 100;
-const COUNT: &str = "SELECT count(*) FROM hive.web.visits";
-
-/// Adds auto scaling and Spot workers to the program.
-fn elastic(text: &str) -> Result<String> {
-    let mut text = text.to_owned();
-    for (at, more) in [
-        (
-            "      ec2:\n",
-            "        autoScaling: { minWorkers: 1, maxWorkers: 3, idleStop: 5m }\n        spot: { percentage: 100 }\n",
-        ),
-        ("      presto:\n", &format!("        exchangeUri: 's3://{}/exchange'\n", seed::BUCKET)),
-    ] {
-        ensure!(text.contains(at), "the program has no {at}");
-        text = text.replacen(at, &format!("{at}{more}"), 1);
-    }
-    Ok(text.replacen("s3: { ", &format!("s3: {{ dataBuckets: [{}], ", seed::BUCKET), 1))
-}
+const COUNT: &str = "SELECT count(*) FROM uncached.web.visits";
 
 /// Returns the workers whose status tag is `ready`. The group reports them as in service much earlier, at launch.
 fn workers(cluster: &Cluster) -> Vec<String> {
@@ -76,46 +61,53 @@ fn under_load(cluster: &Cluster) -> Result<()> {
 
 /// Creates a cluster with one worker and a table, and queries the table once.
 fn started(base: &Path) -> Result<Cluster> {
-    let world = RealWorld::start(base, &real::Options::default())?;
+    // Only this release has the exchange manager in tests.
+    let program = Program::readme()?
+        .release(476)
+        .metastore()
+        .with("ec2.autoScaling", json!({ "minWorkers": 1, "maxWorkers": 3, "idleStop": "5m" }))
+        .with("ec2.spot.percentage", 100)
+        .with("presto.exchangeUri", format!("s3://{}/exchange", seed::BUCKET))
+        .with("catalogs.uncached.hive.properties", json!({ "fs.cache.enabled": "false" }))
+        .with("s3.dataBuckets", [seed::BUCKET]);
+    let cluster = Cluster::new(base, program)?;
     for file in 0..FILES {
         let text = (0..LINES).fold(String::new(), |text, line| format!("{text}{}\n", file * LINES + line));
-        world.s3.store().put(seed::BUCKET, &format!("{PREFIX}/{file}.txt"), text.as_bytes())?;
+        cluster.world.s3.store().put(seed::BUCKET, &format!("{PREFIX}/{file}.txt"), text.as_bytes())?;
     }
-    let wanted = Wanted { coordinators: 1, workers: 1, metastore: "standalone" };
-    let cluster = Cluster::of(world, wanted, elastic(&program(base, wanted)?)?)?;
     cluster.act(UP)?;
-    cluster.query("CREATE SCHEMA hive.web")?;
+    cluster.query("CREATE SCHEMA uncached.web")?;
     cluster.query(&format!(
-        "CREATE TABLE hive.web.visits (id BIGINT) WITH (format = 'TEXTFILE', external_location = 's3://{}/{PREFIX}')",
+        "CREATE TABLE uncached.web.visits (id BIGINT) WITH (format = 'TEXTFILE', external_location = 's3://{}/{PREFIX}')",
         seed::BUCKET
     ))?;
     ensure!(cluster.query(COUNT)? == [json!([FILES * LINES])], "the table holds something else");
     Ok(cluster)
 }
 
-#[test(slow)]
-fn workers_come_with_the_queries_and_none_fails_with_a_lost_worker() -> Result<()> {
-    let name = "elastic::workers_come_with_the_queries_and_none_fails_with_a_lost_worker";
-    super::on_real_nodes(name, super::short::MEMORY + 1, |base| {
-        let cluster = started(base)?;
-        cluster.world.s3.store().slow_down(PREFIX, Duration::from_secs(10));
-        let load = Load::of(&cluster.coordinator()?, COUNT, u64::try_from(FILES * LINES)?);
-        let seen = Load { drivers: load.drivers.repeat(2), ..load }.during(|| under_load(&cluster))?;
-        cluster.say(&seen.all_answered().map_err(|error| cluster.with_logs(&error))?.to_string());
-        cluster.down()
-    })
+fn stop_and_start(cluster: &Cluster) -> Result<()> {
+    until(cluster, "no worker is left", || cluster.nodes("worker").is_empty())?;
+    let begun = Instant::now();
+    let rows = query(&cluster.coordinator()?, COUNT, LIMIT).map_err(|error| cluster.with_logs(&error))?;
+    ensure!(rows == [json!([FILES * LINES])], "{rows:?}");
+    cluster.say(&format!("the first answer came after {} s", begun.elapsed().as_secs()));
+    Ok(())
+}
+
+fn scale_out(cluster: &Cluster) -> Result<()> {
+    cluster.world.s3.store().slow_down(PREFIX, Duration::from_secs(10));
+    let load = Load::of(&cluster.coordinator()?, COUNT, u64::try_from(FILES * LINES)?);
+    let seen = Load { drivers: load.drivers.repeat(2), ..load }.during(|| under_load(cluster))?;
+    cluster.say(&seen.all_answered().map_err(|error| cluster.with_logs(&error))?.to_string());
+    Ok(())
 }
 
 #[test(slow)]
-fn without_queries_all_workers_leave_and_the_next_query_waits_for_one() -> Result<()> {
-    let name = "elastic::without_queries_all_workers_leave_and_the_next_query_waits_for_one";
-    super::on_real_nodes(name, super::short::MEMORY - 2, |base| {
+fn workers_follow_the_queries() -> Result<()> {
+    super::on_real_nodes(super::short::MEMORY + 1, |base| {
         let cluster = started(base)?;
-        until(&cluster, "no worker is left", || cluster.nodes("worker").is_empty())?;
-        let begun = Instant::now();
-        let rows = query(&cluster.coordinator()?, COUNT, LIMIT).map_err(|error| cluster.with_logs(&error))?;
-        ensure!(rows == [json!([FILES * LINES])], "{rows:?}");
-        cluster.say(&format!("the first answer came after {} s", begun.elapsed().as_secs()));
+        step("idle", || stop_and_start(&cluster));
+        step("load", || scale_out(&cluster));
         cluster.down()
     })
 }

@@ -3,18 +3,18 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
-use real_clients::pulumi::{DESTROY, UP};
-
-use starburst_tests::real::cluster::{Cluster, Wanted};
+use real_clients::pulumi::DESTROY;
+use serde_json::json;
+use starburst_tests::real::{Cluster, Options, Program, RealWorld, s3};
 
 /// A coordinator that gets as far as Alluxio's master at most.
 const MEMORY: u64 = 3;
-const ONE: Wanted = Wanted { coordinators: 1, workers: 1, metastore: "none" };
+/// A missing file is otherwise requested for minutes.
+const TIMERS: &[&str] = &["system.downloads.ROLE_SECONDS=5"];
 
-/// Replaces `right` with `wrong` in the program. The create must fail with all of `words`, and leave nothing behind.
-fn fails(base: &Path, right: &str, wrong: &str, words: &[&str]) -> Result<()> {
-    let cluster = Cluster::with_a_mistake(base, ONE, right, wrong)?;
-    let run = cluster.project.run(UP)?;
+/// The create must fail with all of `words`, and leave nothing behind.
+fn check(cluster: &Cluster, words: &[&str]) -> Result<()> {
+    let run = cluster.try_up()?;
     let text = run.text();
     ensure!(!run.status.success(), "the cluster came up\n{text}");
     for word in words {
@@ -27,94 +27,80 @@ fn fails(base: &Path, right: &str, wrong: &str, words: &[&str]) -> Result<()> {
     Ok(())
 }
 
-fn fails_with_script(base: &Path, script: &str, words: &[&str]) -> Result<()> {
-    let file = base.join("prepare.sh");
-    std::fs::write(&file, script)?;
-    fails(base, "packageUri", &format!("bootstrapScript: '{}'\n        packageUri", file.display()), words)
+fn fails(words: &[&str], program: impl FnOnce(&Path) -> Result<Program>) -> Result<()> {
+    super::on_real_nodes(MEMORY, |base| {
+        check(&Cluster::with(base, Options { timers: TIMERS, ..Options::default() }, program(base)?)?, words)
+    })
+}
+
+fn fails_with_input(path: &str, value: impl Into<serde_json::Value>, words: &[&str]) -> Result<()> {
+    fails(words, |_| Ok(Program::readme()?.with(path, value)))
+}
+
+fn fails_with_script(script: &str, words: &[&str]) -> Result<()> {
+    fails(words, |base| Program::readme()?.script(base, script))
 }
 
 #[test(slow)]
 fn a_package_with_another_checksum_fails_the_boot_with_that_reason() -> Result<()> {
-    super::on_real_nodes("failing::a_package_with_another_checksum_fails_the_boot_with_that_reason", MEMORY, |base| {
-        let sum = real_clients::node_packages::sha256_of(real_clients::node_packages::SMALL_ENGINE)?;
-        fails(base, &sum, &"0".repeat(64), &["has another checksum than 000000000000", "input: presto.packageUri"])
+    super::on_real_nodes(MEMORY, |base| {
+        let program = Program::custom(base)?.with("presto.packageSha256", "a".repeat(64));
+        let cluster = Cluster::with(base, Options { downloads: true, ..Options::default() }, program)?;
+        check(&cluster, &["has another checksum than aaaaaaaaaaaa", "input: presto.packageUri"])
     })
 }
 
 #[test(slow)]
 fn a_bootstrap_script_that_fails_is_named_with_its_status() -> Result<()> {
-    super::on_real_nodes("failing::a_bootstrap_script_that_fails_is_named_with_its_status", MEMORY, |base| {
-        let script = "echo \"preparing a $1\"\nexit 3\n";
-        fails_with_script(base, script, &["presto.bootstrapScript ended with status 3"])
-    })
+    fails_with_script("echo \"preparing a $1\"\nexit 3\n", &["presto.bootstrapScript ended with status 3"])
 }
 
 #[test(slow)]
 fn a_service_that_exits_fails_the_boot_at_once_with_the_end_of_its_log() -> Result<()> {
-    super::on_real_nodes(
-        "failing::a_service_that_exits_fails_the_boot_at_once_with_the_end_of_its_log",
-        MEMORY,
-        |base| {
-            let wrong = "properties: { alluxio.master.web.bind.host: 10.0.3.250,";
-            let words = ["alluxio exited with status", "Cannot assign requested address", "the last lines of its log"];
-            fails(base, "properties: {", wrong, &words)
-        },
-    )
+    let words = ["alluxio exited with status", "Cannot assign requested address", "the last lines of its log"];
+    fails_with_input("alluxio.properties", json!({ "alluxio.master.web.bind.host": "10.0.3.250" }), &words)
 }
 
 #[test(slow)]
 fn a_broken_client_path_names_the_proxy() -> Result<()> {
-    super::on_real_nodes("failing::a_broken_client_path_names_the_proxy", MEMORY, |base| {
-        let script = "iptables -I INPUT -p tcp --dport 39993 -j DROP\n";
-        fails_with_script(base, script, &["starting the proxy: the proxy (HAProxy) does not serve clients"])
-    })
+    let script = "iptables -I INPUT -p tcp --dport 39993 -j DROP\n";
+    fails_with_script(script, &["starting the proxy: the proxy (HAProxy) does not serve clients"])
 }
 
 #[test(slow)]
 fn a_property_that_trino_does_not_know_is_named() -> Result<()> {
-    super::on_real_nodes("failing::a_property_that_trino_does_not_know_is_named", MEMORY, |base| {
-        let script = "echo query.max-memroy=1GB >>/opt/starburst/presto/etc/config.properties\n";
-        fails_with_script(base, script, &["presto exited with status 100", "'query.max-memroy' was not used"])
-    })
+    let script = "echo query.max-memroy=1GB >>config.properties\n";
+    fails_with_script(script, &["presto exited with status 100", "'query.max-memroy' was not used"])
 }
 
 #[test(slow)]
 fn a_root_mount_that_cannot_be_written_fails_before_alluxio_starts() -> Result<()> {
-    let name = "failing::a_root_mount_that_cannot_be_written_fails_before_alluxio_starts";
-    super::on_real_nodes(name, MEMORY, |base| {
-        // The nodes' role may write to any root mount. Keys that S3 does not know may not.
-        let wrong = "accessKey: AKIAAAAAAAAAAAAAAAAA, secretKey: made-up, endpoint:";
-        fails(base, "endpoint:", wrong, &["alluxio.s3RootMount", "cannot be written"])
-    })
+    // The nodes' role may write to any root mount. Keys that S3 does not know may not.
+    let keys = json!({ "accessKey": "AKIAAAAAAAAAAAAAAAAA", "secretKey": "made-up", "endpoint": s3::endpoint() });
+    fails_with_input("s3", keys, &["alluxio.s3RootMount", "cannot be written"])
 }
 
 #[test(slow)]
 fn a_missing_package_is_named_with_its_uri() -> Result<()> {
-    super::on_real_nodes("failing::a_missing_package_is_named_with_its_uri", MEMORY, |base| {
-        fails(base, "few-plugins", "no-plugins", &["trino-server-476-no-plugins.tar.gz cannot be read"])
+    let uri = format!("{}/trino-server-476-no-plugins.tar.gz", RealWorld::mirror());
+    fails(&["trino-server-476-no-plugins.tar.gz cannot be read"], |base| {
+        Ok(Program::custom(base)?.with("presto.packageUri", uri))
     })
 }
 
 #[test(slow)]
 fn a_configuration_that_cannot_be_read_is_named_with_its_uri() -> Result<()> {
-    super::on_real_nodes("failing::a_configuration_that_cannot_be_read_is_named_with_its_uri", MEMORY, |base| {
-        let folder = format!("'{}/configuration/coordinator'", base.display());
-        fails(base, &folder, "s3://analytics-data/none.zip", &["s3://analytics-data/none.zip cannot be read"])
-    })
+    let uri = "s3://analytics-data/none.zip";
+    fails_with_input("presto.coordinatorConfiguration", uri, &[&format!("{uri} cannot be read")])
 }
 
 #[test(slow)]
 fn a_metastore_that_does_not_answer_is_named_with_its_address() -> Result<()> {
-    super::on_real_nodes("failing::a_metastore_that_does_not_answer_is_named_with_its_address", MEMORY, |base| {
-        let wrong = "type: external, host: 10.0.0.1, port: 9";
-        fails(base, "type: none", wrong, &["hiveMetastore: nothing answers at 10.0.0.1:9"])
-    })
+    let metastore = json!({ "type": "external", "host": "10.0.0.1", "port": 9 });
+    fails_with_input("hiveMetastore", metastore, &["hiveMetastore: nothing answers at 10.0.0.1:9"])
 }
 
 #[test(slow)]
 fn a_machine_with_too_little_memory_is_told_before_or_at_its_boot() -> Result<()> {
-    super::on_real_nodes("failing::a_machine_with_too_little_memory_is_told_before_or_at_its_boot", MEMORY, |base| {
-        let (right, wrong) = ("coordinatorInstanceType: t3.large", "coordinatorInstanceType: t3.small");
-        fails(base, right, wrong, &["ec2.coordinatorInstanceType"])
-    })
+    fails_with_input("ec2.coordinatorInstanceType", "t3.small", &["ec2.coordinatorInstanceType"])
 }

@@ -5,10 +5,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use starburst_tests::real;
-use starburst_tests::real::Wait;
-
-use starburst_tests::real::cluster::{Cluster, Wanted};
+use starburst_tests::real::program::COORDINATORS;
+use starburst_tests::real::{self, Cluster, Program, Wait};
 
 /// Three coordinators with a heap of 1.4 GB and an Alluxio master each, and a worker.
 const MEMORY: u64 = 12;
@@ -17,9 +15,8 @@ const ANSWER: Duration = Duration::from_secs(10);
 
 #[test(slow)]
 fn a_standby_takes_over_from_a_coordinator_that_dies_hangs_or_is_removed() -> Result<()> {
-    let name = "failover::a_standby_takes_over_from_a_coordinator_that_dies_hangs_or_is_removed";
-    super::on_real_nodes(name, MEMORY, |base| {
-        let cluster = Cluster::new(base, Wanted { coordinators: 3, workers: 1, metastore: "none" })?;
+    super::on_real_nodes(MEMORY, |base| {
+        let cluster = Cluster::new(base, Program::readme()?.with(COORDINATORS, 3))?;
         cluster.up_and_query(1)?;
         let url = cluster.coordinator()?;
         let address = url.trim_start_matches("http://").split(':').next().context("the URL has a host")?.to_owned();

@@ -3,17 +3,15 @@
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
 use real_clients::pulumi::UP;
-use real_clients::python::Environment;
 use serde_json::json;
 use starburst_tests::demo::iceberg;
-use starburst_tests::real::cluster::{Cluster, Wanted};
-use starburst_tests::real::{self, Options, RealWorld, endpoint};
+use starburst_tests::real::{Cluster, Program, endpoint};
+
+use super::steps::step;
 
 const MEMORY: u64 = 7;
 /// The newest release whose Delta Lake connector is on Maven Central.
 const RELEASE: u32 = 476;
-const CATALOGS: &str = "catalogs: { bench: { tpch: {} }, lake: { iceberg: { metastore: glue } }, \
-                        files: { hive: { metastore: glue } }, logged: { delta: { metastore: glue } } }";
 
 fn writes(cluster: &Cluster, catalog: &str) -> Result<()> {
     let table = format!("{catalog}.sales.{catalog}_orders");
@@ -30,26 +28,25 @@ fn writes(cluster: &Cluster, catalog: &str) -> Result<()> {
 
 #[test(slow)]
 fn hive_delta_and_iceberg_tables_are_written() -> Result<()> {
-    let needs = || Environment::Moto.bin().and_then(|_| real_clients::node_packages::mirror()).map(drop);
-    super::on_real_nodes_with("glue::hive_delta_and_iceberg_tables_are_written", MEMORY, needs, |base| {
-        let wanted = Wanted { coordinators: 1, workers: 1, metastore: "none" };
-        let program = super::catalogs::with_script(base, wanted, RELEASE, "")?
-            .replace("catalogs: {}", CATALOGS)
-            .replace(&format!("      s3: {{ endpoint: '{}' }}\n", real::s3::endpoint()), "")
-            .replace("      ec2:\n", "      ec2:\n        sessionManager: true\n")
-            .replace("type: none", "type: none, glueDatabases: [sales, trial]")
-            + "  stackName: ${analytics.stackName}\n";
-        let world = RealWorld::start(base, &Options { glue: true, ..Options::default() })?;
-        let cluster = Cluster::of(world, wanted, program)?;
+    super::on_real_nodes(MEMORY, |base| {
+        let program = Program::readme()?
+            .release(RELEASE)
+            .default_grace_period()
+            .without("catalogs.tpch")
+            .with("catalogs.bench.tpch", json!({}))
+            .with("catalogs.files.hive.metastore", "glue")
+            .with("catalogs.logged.delta.metastore", "glue")
+            .with("hiveMetastore.glueDatabases", ["sales", "trial"]);
+        let cluster = Cluster::new(base, program)?;
         cluster.act(UP)?;
         cluster.query(&format!("CREATE SCHEMA files.sales WITH (location = 's3://{}/alluxio/sales')", seed::BUCKET))?;
-        writes(&cluster, "files")?;
-        writes(&cluster, "logged")?;
+        step("hive", || writes(&cluster, "files"));
+        step("delta", || writes(&cluster, "logged"));
 
-        let stack = cluster.project.outputs()?["stackName"].as_str().context("a name")?.to_owned();
+        let stack = cluster.output("stackName")?;
         let connect =
             |sql: &str| crate::connect::command(base, &endpoint::url(), &[&stack, sql, "--via=session-manager"]);
-        iceberg::create_read_and_drop("trial", &connect).map_err(|error| cluster.with_logs(&error))?;
+        step("iceberg", || iceberg::create_read_and_drop("trial", &connect));
 
         let denied =
             cluster.query("CREATE SCHEMA lake.other").err().context("a database outside the list is created")?;

@@ -9,32 +9,24 @@ use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::seed;
 use real_clients::pulumi::{PREVIEW, UP};
 use serde_json::json;
-use starburst_tests::real::cluster::Wanted;
 use starburst_tests::real::load::{Load, Running};
+use starburst_tests::real::program::COORDINATORS;
 use starburst_tests::real::query::query_as;
-use starburst_tests::real::{Options, RealWorld};
+use starburst_tests::real::{Mode, Options, Program};
 
-use super::cache_mode::Mode;
-use super::catalogs::{needs_of, of_release};
 use super::login::secured::{Secured, URL};
-use super::on_real_nodes_with;
+use super::steps::step;
 
 const MEMORY: u64 = 14;
-const RELEASE: u32 = 483;
 /// 300 MB, much more than Trino and the clients buffer.
 const LONG: &str = "SELECT 1, rpad(comment, 1000, 'x') FROM tpch.sf1.orders LIMIT 300000";
 pub const LONG_TIME: Duration = Duration::from_secs(5 * 60);
 const LIMIT: Duration = Duration::from_secs(60);
 
-fn run(name: &str, body: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
-    on_real_nodes_with(&format!("handover::{name}"), MEMORY, || needs_of(RELEASE), body)
-}
-
 /// Prepares a cluster that has a certificate and no login. The user's security group opens its HTTP port too.
-fn prepared(base: &Path, options: &Options, coordinators: u32, mode: Mode) -> Result<Secured> {
-    let wanted = Wanted { coordinators, workers: 1, metastore: "none" };
-    let program = mode.program(&of_release(base, wanted, RELEASE)?)?.replace("drainTimeout: 5m", "drainTimeout: 10m");
-    let mut secured = Secured::of_program(RealWorld::start(base, options)?, base, wanted, program)?;
+fn prepared(base: &Path, options: Options, coordinators: u32, mode: Mode) -> Result<Secured> {
+    let program = Program::readme()?.mode(mode).with(COORDINATORS, coordinators);
+    let mut secured = Secured::with(base, options, program.with("network.securityGroupIds", [seed::SECURITY_GROUP]))?;
     secured.presto["authentication"].take();
     secured.presto["accessControl"].take();
     secured.sections = json!({ "catalogs": { "tpch": { "connector": { "name": "tpch" } } } });
@@ -65,8 +57,8 @@ pub fn start_long(load: &Load, time: Duration) -> Result<Running> {
 
 #[test(slow)]
 fn no_query_fails_while_three_coordinators_are_replaced() -> Result<()> {
-    run("no_query_fails_while_three_coordinators_are_replaced", |base| {
-        let mut secured = prepared(base, &Options::default(), 3, Mode::Tiered)?;
+    super::on_real_nodes(MEMORY, |base| {
+        let mut secured = prepared(base, Options::default(), 3, Mode::Tiered)?;
         let [http, https] = up(&secured)?;
         forwarded_headers_have_no_effect(&secured)?;
         let (old, active) = (secured.cluster.nodes("coordinator"), secured.cluster.world.holder(&secured.address()?));
@@ -107,9 +99,9 @@ fn forwarded_headers_have_no_effect(secured: &Secured) -> Result<()> {
 
 #[test(slow)]
 fn new_queries_fail_with_version_4() -> Result<()> {
-    run("new_queries_fail_with_version_4", |base| {
-        let mut secured = prepared(base, &Options::default(), 2, Mode::Embedded)?;
-        secured.sections["stack"] = json!({ "assetBucket": seed::BUCKET, "templateVersion": "4" });
+    super::on_real_nodes(MEMORY, |base| {
+        let mut secured = prepared(base, Options::default(), 2, Mode::Embedded)?;
+        secured.usual = secured.usual.default_grace_period().with("stack.templateVersion", "4");
         let [http, https] = up(&secured)?;
         let (_long, short) = (start_long(&http, LONG_TIME)?, [http.start()?, https.start()?]);
         secured.cluster.replace(&secured.cluster.world.holder(&secured.address()?))?;
@@ -129,11 +121,11 @@ fn new_queries_fail_with_version_4() -> Result<()> {
 
 #[test(slow)]
 fn one_coordinator_restarts_and_gets_client_certificates() -> Result<()> {
-    run("one_coordinator_restarts_and_gets_client_certificates", |base| {
-        let mut secured = prepared(base, &Options::default(), 1, Mode::Embedded)?;
+    super::on_real_nodes(MEMORY, |base| {
+        let mut secured = prepared(base, Options::default(), 1, Mode::Embedded)?;
         let loads = up(&secured)?;
         let (world, node) = (&secured.cluster.world, secured.cluster.world.holder(&secured.address()?));
-        benchmark::short_queries(&secured, &node)?;
+        step("short-queries", || benchmark::short_queries(&secured, &node));
         world.on(&node, "systemctl", &["kill", "-s", "KILL", "client-proxy"])?;
         secured.cluster.until_logged(&node, &["no answer from client-proxy"])?;
         secured.until("the proxy is back", || secured.serves_certificate())?;
@@ -141,14 +133,14 @@ fn one_coordinator_restarts_and_gets_client_certificates() -> Result<()> {
         for clients in loads.map(|load| Load { repeats: 1, ..load }.start()) {
             println!("measured: while Trino restarts: {}", clients?.wait()?.all_answered()?);
         }
-        client_certificates_work(&mut secured)?;
+        step("client-certificates", || client_certificates_work(&mut secured));
         secured.cluster.world.end().map(drop)
     })
 }
 
 fn client_certificates_work(secured: &mut Secured) -> Result<()> {
     secured.configure("http-server.authentication.type=CERTIFICATE\nhttp-server.https.truststore.path=etc/ca.pem\n")?;
-    std::fs::write(secured.folder.join("folder/etc/ca.pem"), &secured.authority.pem)?;
+    std::fs::write(secured.folder.join("coordinator/etc/ca.pem"), &secured.authority.pem)?;
     secured.write()?;
     let output = secured.cluster.command(PREVIEW, &mut |_| {})?.text();
     ensure!(output.contains("SB1198"), "{output}");

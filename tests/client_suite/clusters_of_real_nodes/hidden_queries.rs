@@ -8,9 +8,8 @@ use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::seed;
 use real_clients::pulumi::UP;
 use serde_json::json;
-use starburst_tests::real::cluster::{Cluster, Wanted};
 use starburst_tests::real::query::{query, query_as};
-use starburst_tests::real::{self, RealWorld, Wait};
+use starburst_tests::real::{self, Cluster, Program, RealWorld, Wait};
 
 /// A coordinator and a worker.
 const MEMORY: u64 = 6;
@@ -20,23 +19,17 @@ const RULES: &str =
 /// Keeps the worker's threads busy for longer than the test runs.
 const LONG: &str = "SELECT count(*) FROM tpch.sf100000.lineitem WHERE comment LIKE '%none%'";
 
-fn program(base: &Path, wanted: Wanted) -> Result<String> {
-    let folder = base.join("single");
-    std::fs::create_dir_all(folder.join("etc/catalog"))?;
-    for (name, text) in [
+fn program(base: &Path) -> Result<Program> {
+    let files = [
         ("config.properties", "coordinator=false\ndiscovery.uri=http://localhost:1\n"),
         ("node.properties", "node.id=one\nnode.data-dir=/var/trino\n"),
         ("jvm.config", "-agentpath:/usr/lib/trino/bin/libjvmkill.so\n"),
         ("catalog/tpch.properties", "connector.name=tpch\n"),
         ("access-control.properties", "access-control.name=file\nsecurity.config-file=etc/own.json\n"),
         ("own.json", RULES),
-    ] {
-        std::fs::write(folder.join("etc").join(name), text)?;
-    }
-    let presto = format!("      presto:\n        coordinatorConfiguration: '{}'\n", folder.display());
-    let ec2 = "      ec2:\n        autoScaling: { minWorkers: 0, maxWorkers: 1 }\n";
-    let text = super::catalogs::of_release(base, wanted, 483)?;
-    Ok(text.replacen("      presto:\n", &presto, 1).replacen("      ec2:\n", ec2, 1))
+    ];
+    let program = Program::readme()?.with("catalogs", json!({})).folder(base, "coordinator", &files)?;
+    Ok(program.with("ec2.autoScaling", json!({ "minWorkers": 0, "maxWorkers": 1 })))
 }
 
 /// Creates unrelated groups that fill the first pages of every listing.
@@ -83,35 +76,27 @@ fn under_the_query(cluster: &Cluster, coordinator: &str) -> Result<()> {
 
 #[test(slow)]
 fn scaling_and_draining_see_queries_that_rules_hide() -> Result<()> {
-    let name = "hidden_queries::scaling_and_draining_see_queries_that_rules_hide";
-    super::on_real_nodes_with(
-        name,
-        MEMORY,
-        || super::catalogs::needs_of(483),
-        |base| {
-            let wanted = Wanted { coordinators: 1, workers: 1, metastore: "none" };
-            let cluster =
-                Cluster::of(RealWorld::start(base, &real::Options::default())?, wanted, program(base, wanted)?)?;
-            crowd(&cluster.world)?;
-            cluster.act(UP)?;
-            ensure!(
-                cluster.world.model.stack_status(real::world::REGION, "a").as_deref() == Some("CREATE_COMPLETE"),
-                "the other groups"
-            );
-            let url = cluster.coordinator()?;
-            let as_ada =
-                |login: &str| query_as(&["-u", login, "-H", "X-Trino-User: ada"], &url, "SELECT current_user", LIMIT);
-            ensure!(as_ada("superset:")? == [json!(["ada"])], "the user's rule lets Superset act for Ada");
-            ensure!(as_ada("ben:").is_err(), "and nobody else");
-            ensure!(query(&url, "NO SQL", LIMIT).is_err(), "a query that never starts must not count as running");
-            // Without a minimum the idle worker is one too many. The alarm that would remove it takes five minutes.
-            until_missing(&cluster, |missing| missing < 0.0)?;
+    super::on_real_nodes(MEMORY, |base| {
+        let cluster = Cluster::new(base, program(base)?)?;
+        crowd(&cluster.world)?;
+        cluster.act(UP)?;
+        ensure!(
+            cluster.world.model.stack_status(real::world::REGION, "a").as_deref() == Some("CREATE_COMPLETE"),
+            "the other groups"
+        );
+        let url = cluster.coordinator()?;
+        let as_ada =
+            |login: &str| query_as(&["-u", login, "-H", "X-Trino-User: ada"], &url, "SELECT current_user", LIMIT);
+        ensure!(as_ada("superset:")? == [json!(["ada"])], "the user's rule lets Superset act for Ada");
+        ensure!(as_ada("ben:").is_err(), "and nobody else");
+        ensure!(query(&url, "NO SQL", LIMIT).is_err(), "a query that never starts must not count as running");
+        // Without a minimum the idle worker is one too many. The alarm that would remove it takes five minutes.
+        until_missing(&cluster, |missing| missing < 0.0)?;
 
-            let coordinator = cluster.nodes("coordinator").pop().context("a coordinator")?;
-            // The query runs until the nodes are shut down.
-            std::thread::spawn(move || query(&url, LONG, LIMIT));
-            under_the_query(&cluster, &coordinator)?;
-            cluster.world.end().map(drop)
-        },
-    )
+        let coordinator = cluster.nodes("coordinator").pop().context("a coordinator")?;
+        // The query runs until the nodes are shut down.
+        std::thread::spawn(move || query(&url, LONG, LIMIT));
+        under_the_query(&cluster, &coordinator)?;
+        cluster.world.end().map(drop)
+    })
 }

@@ -4,9 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
-use starburst_tests::real::{self, RealWorld};
-
-use starburst_tests::real::cluster::{Cluster, Wanted, program};
+use starburst_tests::real::{self, Cluster, Options, Program};
 
 /// A coordinator and a worker.
 const MEMORY: u64 = 6;
@@ -17,27 +15,21 @@ const PASSWORDS: &str = "alice:1000:5b4240333032306164:3e6c289e6bd8152a92a71e79d
 
 #[test(slow)]
 fn clients_come_in_by_password_over_tls_and_the_coordinator_is_not_taken_for_dead() -> Result<()> {
-    let name = "https::clients_come_in_by_password_over_tls_and_the_coordinator_is_not_taken_for_dead";
-    super::on_real_nodes(name, MEMORY, |base| {
-        let world = RealWorld::start(base, &real::Options::default())?;
+    super::on_real_nodes(MEMORY, |base| {
+        let authenticator =
+            "password-authenticator.name=file\nfile.password-file=/opt/starburst/presto/etc/password.db\n";
+        let files = [
+            ("password.db", PASSWORDS),
+            ("password-authenticator.properties", authenticator),
+            ("config.properties", "http-server.authentication.type=PASSWORD\n"),
+        ];
+        let options = Options { timers: &["decide.health.KILL_AFTER=30"], ..Options::default() };
+        let cluster = Cluster::with(base, options, Program::readme()?.folder(base, "coordinator", &files)?)?;
         // Clients use the secondary address of the first slot, which is not known yet.
         let names: Vec<String> = (4..64).map(|last| format!("10.0.0.{last}")).collect();
         let made = rcgen::generate_simple_self_signed(names).context("a certificate")?;
-        let secret = world.model.call(
-            "secretsmanager",
-            "CreateSecret",
-            json!({ "Name": "tls", "SecretString": format!("{}{}", made.cert.pem(), made.signing_key.serialize_pem()) }),
-        );
-        let arn = secret.map_err(|error| anyhow::anyhow!("{error}"))?["ARN"].as_str().context("an ARN")?.to_owned();
-        let wanted = Wanted { coordinators: 1, workers: 1, metastore: "none" };
-        let text = program(base, wanted)?;
-        let etc = base.join("configuration/coordinator/etc");
-        std::fs::write(etc.join("password.db"), PASSWORDS)?;
-        let file = "password-authenticator.name=file\nfile.password-file=/opt/starburst/presto/etc/password.db\n";
-        std::fs::write(etc.join("password-authenticator.properties"), file)?;
-        std::fs::write(etc.join("config.properties"), "http-server.authentication.type=PASSWORD\n")?;
-        let https = format!("https: {{ certificateSecretArn: '{arn}' }}\n        packageUri");
-        let cluster = Cluster::of(world, wanted, text.replacen("packageUri", &https, 1))?;
+        let pem = made.cert.pem() + &made.signing_key.serialize_pem();
+        cluster.set("presto.https.certificateSecretArn", super::catalogs::secret(&cluster, "tls", &pem)?)?;
         cluster.act(real_clients::pulumi::UP)?;
         let url = cluster.coordinator()?;
         ensure!(url.starts_with("https://") && url.ends_with(":8443"), "the cluster's URL is {url}");
@@ -58,7 +50,9 @@ fn clients_come_in_by_password_over_tls_and_the_coordinator_is_not_taken_for_dea
         );
         // Wait longer than the health check does before it kills a hung service.
         let before = cluster.nodes("");
-        std::thread::sleep(Duration::from_secs(200));
+        std::thread::sleep(Duration::from_secs(50));
+        let log = cluster.world.log(&cluster.nodes("coordinator")[0]);
+        ensure!(log.contains("all services answer") && !log.contains("presto hangs"), "{log}");
         ensure!(ask("a-password").is_ok() && cluster.nodes("") == before, "the coordinator was taken for dead");
         cluster.say("asked by password over TLS");
         cluster.down()

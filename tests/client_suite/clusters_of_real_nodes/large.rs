@@ -5,14 +5,14 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
-use real_clients::{node_packages, tools};
 use serde_json::json;
 use starburst_tests::real::databases::{self, Database, Kind};
 use starburst_tests::real::ldap::{self, Directory};
 use starburst_tests::real::network::HOST_ADDRESS;
+use starburst_tests::real::{Mode, Program};
 
-use super::cache_mode::Mode;
 use super::login::secured::{Secured, password};
+use super::steps::step;
 
 const MEMORY: u64 = 14;
 /// The newest release whose archive has the PostgreSQL connector in tests.
@@ -21,50 +21,40 @@ const CATALOGS: usize = 300;
 
 #[test(slow)]
 fn a_running_cluster_takes_the_lists_of_a_large_organisation() -> Result<()> {
-    let needs = || {
-        databases::find(Kind::PostgreSql).and(ldap::find()).and(node_packages::mirror()).and(tools::pulumi()).map(drop)
-    };
-    super::on_real_nodes_with(
-        "large::a_running_cluster_takes_the_lists_of_a_large_organisation",
-        MEMORY,
-        needs,
-        |base| {
-            let mut secured = Secured::new(base, RELEASE, 1, Mode::Embedded)?;
-            let database = Database::start(Kind::PostgreSql, &databases::find(Kind::PostgreSql)?)?;
-            database.sql("", "create view who as select current_user::text; grant select on who to public")?;
-            database.sql(
-                "",
-                &String::from_iter((0..=CATALOGS).map(|n| format!("create role db{n} login password 'canary-{n}';"))),
-            )?;
-            secured.presto["authentication"].as_object_mut().context("a login")?.remove("oidc");
-            let grant = json!({ "group": "staff", "tables": "*.public.*", "allow": "read" });
-            secured.presto["accessControl"] = json!({ "groups": { "staff": ["dbt", "ben"] }, "grants": [grant] });
-            (secured.sections["catalogs"], secured.sections["monitoring"]) = (json!({}), json!({}));
-            add_catalogs(&mut secured, 0..3)?;
-            let (nodes, with_few) = (secured.cluster.nodes(""), add_catalogs(&mut secured, 3..4)?);
-            let few_calls = calls_per_minute(&secured);
+    let needs = || databases::find(Kind::PostgreSql).and(ldap::find()).map(drop);
+    super::on_real_nodes_with(MEMORY, needs, |base| {
+        let mut secured = Secured::new(base, Program::readme()?.release(RELEASE).mode(Mode::Embedded))?;
+        let database = Database::start(Kind::PostgreSql, &databases::find(Kind::PostgreSql)?)?;
+        database.sql("", "create view who as select current_user::text; grant select on who to public")?;
+        database.sql(
+            "",
+            &String::from_iter((0..=CATALOGS).map(|n| format!("create role db{n} login password 'canary-{n}';"))),
+        )?;
+        secured.presto["authentication"].as_object_mut().context("a login")?.remove("oidc");
+        let grant = json!({ "group": "staff", "tables": "*.public.*", "allow": "read" });
+        secured.presto["accessControl"] = json!({ "groups": { "staff": ["dbt", "ben"] }, "grants": [grant] });
+        (secured.sections["catalogs"], secured.sections["monitoring"]) = (json!({}), json!({}));
+        add_catalogs(&mut secured, 0..3)?;
+        let (nodes, with_few) = (secured.cluster.nodes(""), add_catalogs(&mut secured, 3..4)?);
+        print_calls_per_minute(&secured);
 
-            add_people(&mut secured)?;
-            add_catalogs(&mut secured, 4..CATALOGS)?;
-            let ratio = add_catalogs(&mut secured, CATALOGS..CATALOGS + 1)?.div_duration_f64(with_few);
-            secured.cluster.say(&format!("one more catalog takes {ratio:.2} times as long as with three"));
-            ensure!(reads(&secured, "job299", 0)? && !reads(&secured, "axb", 0)?);
-            secured.cluster.world.put(seed::BUCKET, "groups.txt", "\u{feff}staff: a.b\r\n".as_bytes())?;
-            secured.rotate("jobs/298", "canary, rotated")?;
-            secured.until("the file's member reads", || reads(&secured, "a.b", 0))?;
-            secured.until("the new password works", || {
-                Ok(secured.ask_with("job298", "canary, rotated", "SELECT 1").is_ok())
-            })?;
-            secured.cluster.say(&format!(
-                "{} calls to Secrets Manager per minute, and {few_calls} before",
-                calls_per_minute(&secured)
-            ));
-            a_changed_object_is_refused(&mut secured)?;
-            assert_eq!(secured.cluster.nodes(""), nodes);
-            groups_come_from_ldap(&mut secured)?;
-            secured.cluster.world.end().map(drop)
-        },
-    )
+        add_people(&mut secured)?;
+        add_catalogs(&mut secured, 4..CATALOGS)?;
+        let ratio = add_catalogs(&mut secured, CATALOGS..CATALOGS + 1)?.div_duration_f64(with_few);
+        secured.cluster.say(&format!("one more catalog takes {ratio:.2} times as long as with three"));
+        ensure!(reads(&secured, "job299", 0)? && !reads(&secured, "axb", 0)?);
+        secured.cluster.world.put(seed::BUCKET, "groups.txt", "\u{feff}staff: a.b\r\n".as_bytes())?;
+        secured.rotate("jobs/298", "canary, rotated")?;
+        secured.until("the file's member reads", || reads(&secured, "a.b", 0))?;
+        secured.until("the new password works", || {
+            Ok(secured.ask_with("job298", "canary, rotated", "SELECT 1").is_ok())
+        })?;
+        print_calls_per_minute(&secured);
+        step("changed-object", || a_changed_object_is_refused(&mut secured));
+        assert_eq!(secured.cluster.nodes(""), nodes);
+        step("ldap", || groups_come_from_ldap(&mut secured));
+        secured.cluster.world.end().map(drop)
+    })
 }
 
 fn up(secured: &Secured) -> Result<()> {
@@ -112,11 +102,15 @@ fn add_people(secured: &mut Secured) -> Result<()> {
     Ok(())
 }
 
-fn calls_per_minute(secured: &Secured) -> usize {
+fn print_calls_per_minute(secured: &Secured) {
+    if !super::is_measuring() {
+        return;
+    }
     let model = &secured.cluster.world.model;
     model.clear_calls();
     std::thread::sleep(Duration::from_secs(60));
-    model.calls().iter().filter(|call| call.action.contains("Secret")).count()
+    let calls = model.calls().iter().filter(|call| call.action.contains("Secret")).count();
+    println!("measured: {calls} calls to Secrets Manager per minute");
 }
 
 fn a_changed_object_is_refused(secured: &mut Secured) -> Result<()> {

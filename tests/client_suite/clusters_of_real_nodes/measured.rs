@@ -5,15 +5,17 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
-use starburst_tests::real::RealWorld;
-use starburst_tests::real::cluster::{Cluster, Wanted, program};
+use starburst_tests::real::program::WORKERS;
 use starburst_tests::real::query::{query, query_as};
 use starburst_tests::real::table::{self, TABLE};
-use starburst_tests::real::world::Options;
+use starburst_tests::real::{Cluster, Mode, Options, Program};
+
+use super::steps::step;
+use super::{is_measuring, rounds};
 
 /// 2.2 GB as text.
 const LINES: &str = "tpch.sf3.lineitem";
-const QUERIES: u32 = 1_000;
+const QUERIES: usize = 1_000;
 /// Query timeout, long enough for the large table.
 const LIMIT: Duration = Duration::from_secs(20 * 60);
 
@@ -29,39 +31,25 @@ done"#;
 const LOGGED: &str = "cat /var/log/starburst/*.log | wc -c";
 
 #[test(slow)]
-fn what_a_boot_and_a_thousand_queries_take() -> Result<()> {
-    measured("measured::what_a_boot_and_a_thousand_queries_take", |cluster| {
-        for role in ["coordinator", "worker", "metastore"] {
-            for seconds in on_each(cluster, role, BOOT)? {
-                println!("measured: a {role} boots in {seconds} s");
-            }
-        }
-        table::register(cluster)?;
-        logs(cluster)
-    })
-}
-
-#[test(slow)]
-fn what_a_large_table_takes() -> Result<()> {
-    measured("measured::what_a_large_table_takes", |cluster| {
-        let folder = |path: &str| format!("s3://{}/{path}", seed::BUCKET);
-        write(cluster, "past the cache", "past", &folder("past"))?;
-        write(cluster, "through the cache", "cached", &folder("alluxio/cached"))
-    })
-}
-
-/// A cluster of two workers for one measurement.
-fn measured(name: &str, measure: impl FnOnce(&Cluster) -> Result<()>) -> Result<()> {
-    super::on_real_nodes(name, super::short::MEMORY + 4, |base| {
-        let wanted = Wanted { coordinators: 1, workers: 2, metastore: "standalone" };
+fn boots_logs_and_large_tables() -> Result<()> {
+    super::on_real_nodes(super::short::MEMORY + 4, |base| {
+        let program = Program::readme()?.small_nodes().metastore().s3_endpoint().mode(Mode::Cluster).with(WORKERS, 2);
+        let options = if is_measuring() {
+            Options { usual_java: true, ..Options::without_shortcuts() }
+        } else {
+            Options::default()
+        };
         // The uncached table is outside the root mount.
-        let beside = format!("s3: {{ dataBuckets: [{}], ", seed::BUCKET);
-        let program = program(base, wanted)?.replace("s3: { ", &beside);
-        let cluster =
-            Cluster::of(RealWorld::start(base, &Options { usual_java: true, ..Options::default() })?, wanted, program)?;
+        let cluster = &Cluster::with(base, options, program.with("s3.dataBuckets", [seed::BUCKET]))?;
         table::fill(&cluster.world, 4, 1_000)?;
         cluster.up_and_query(2)?;
-        measure(&cluster)?;
+        for role in ["coordinator", "worker", "metastore"] {
+            println!("measured: a {role} boots in {:?} s", on_each(cluster, role, BOOT)?);
+        }
+        step("logs", || table::register(cluster).and_then(|()| logs(cluster)));
+        let folder = |path: &str| format!("s3://{}/{path}", seed::BUCKET);
+        step("direct-write", || write(cluster, "past the cache", "past", &folder("past")));
+        step("cached-write", || write(cluster, "through the cache", "cached", &folder("alluxio/cached")));
         cluster.down()
     })
 }
@@ -76,12 +64,15 @@ fn logs(cluster: &Cluster) -> Result<()> {
     let logged = || -> Result<u64> { Ok(on_each(cluster, "", LOGGED)?.iter().sum()) };
     let (coordinator, sql) = (cluster.coordinator()?, format!("SELECT sum(amount) FROM {TABLE}"));
     let (before, begun) = (logged()?, Instant::now());
-    for _ in 0..QUERIES {
+    let queries = rounds(QUERIES);
+    for _ in 0..queries {
         query(&coordinator, &sql, LIMIT).map_err(|error| cluster.with_logs(&error))?;
     }
+    // Trino logs a query after its last response.
+    std::thread::sleep(Duration::from_secs(2));
     let bytes = logged()? - before;
     ensure!(bytes > 0, "nothing was logged");
-    println!("measured: {QUERIES} queries log {} kB in {:.0} s", bytes / 1_000, begun.elapsed().as_secs_f64());
+    println!("measured: {queries} queries log {} kB in {:.0} s", bytes / 1_000, begun.elapsed().as_secs_f64());
     Ok(())
 }
 

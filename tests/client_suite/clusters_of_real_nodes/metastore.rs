@@ -6,7 +6,6 @@ use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
-use real_clients::node_packages;
 use serde_json::{Value, json};
 use starburst_core::template::NEWEST;
 use starburst_core::template::document::mentioned;
@@ -192,12 +191,9 @@ impl Node {
 }
 
 /// Runs a single-node test with a database server for each of `kinds`.
-fn one(name: &str, kinds: &[Kind], body: impl FnOnce(RealWorld, Vec<Database>) -> Result<()>) -> Result<()> {
-    let needs = || {
-        node_packages::mirror()?;
-        kinds.iter().try_for_each(|kind| databases::find(*kind).map(drop))
-    };
-    super::on_real_nodes_with(&format!("metastore::{name}"), MEMORY, needs, |base: &Path| {
+fn one(kinds: &[Kind], body: impl FnOnce(RealWorld, Vec<Database>) -> Result<()>) -> Result<()> {
+    let needs = || kinds.iter().try_for_each(|kind| databases::find(*kind).map(drop));
+    super::on_real_nodes_with(MEMORY, needs, |base: &Path| {
         let world = RealWorld::start(base, &real::Options::default())?;
         let start = |kind: &Kind| Database::start(*kind, &databases::find(*kind)?);
         let servers = kinds.iter().map(start).collect::<Result<Vec<_>>>()?;
@@ -210,7 +206,7 @@ fn one(name: &str, kinds: &[Kind], body: impl FnOnce(RealWorld, Vec<Database>) -
 
 #[test(slow)]
 fn a_standalone_metastore_keeps_its_databases_when_it_is_killed_and_when_its_node_goes() -> Result<()> {
-    one("a_standalone_metastore_keeps_its_databases_when_it_is_killed_and_when_its_node_goes", &[], |world, _| {
+    one(&[], |world, _| {
         let (node, up) = Node::boot(world, &[("MetastoreType", "standalone")])?;
         ensure!(up, "the node does not come up:\n{}", node.world.logs());
         ensure!(node.databases()? == ["default"], "a new metastore has one database");
@@ -287,8 +283,8 @@ impl Dialect {
     }
 
     /// Checks that each invalid configuration fails with the right reason, and then that a valid one boots.
-    fn boots(&self, name: &str) -> Result<()> {
-        one(name, &[self.kind], |world, servers| {
+    fn boots(&self) -> Result<()> {
+        one(&[self.kind], |world, servers| {
             let server = servers.first().context("the server runs")?;
             self.prepare(server)?;
             let host = real::network::HOST_ADDRESS.to_string();
@@ -348,10 +344,10 @@ impl Dialect {
 
 #[test(slow)]
 fn over_postgresql_the_schema_is_made_in_an_empty_database_only() -> Result<()> {
-    POSTGRESQL.boots("over_postgresql_the_schema_is_made_in_an_empty_database_only")
+    POSTGRESQL.boots()
 }
 
 #[test(slow)]
 fn over_mariadb_the_schema_is_made_in_an_empty_database_only() -> Result<()> {
-    MARIADB.boots("over_mariadb_the_schema_is_made_in_an_empty_database_only")
+    MARIADB.boots()
 }

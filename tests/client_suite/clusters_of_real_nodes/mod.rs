@@ -6,7 +6,6 @@ mod alluxio_jars;
 mod blue_green;
 mod cache_compared;
 mod cache_faults;
-mod cache_mode;
 mod cached;
 mod catalogs;
 mod daily_use;
@@ -29,9 +28,11 @@ mod private;
 mod proxy;
 mod regions;
 mod releases;
+mod rolling;
 mod sandbox;
 mod short;
 mod speed;
+mod steps;
 mod superset;
 mod systemd;
 mod under_queries;
@@ -41,8 +42,9 @@ mod user_data;
 use std::path::Path;
 use std::time::Duration;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use real_clients::missing::or_skip;
+use real_clients::python::Environment;
 use real_clients::{Missing, linters, node, node_packages, place, plugin, tools};
 use starburst_tests::real;
 
@@ -52,47 +54,57 @@ const LIMIT: Duration = Duration::from_secs(75 * 60);
 /// The prefix of the names of these tests.
 pub const MODULE: &str = "clusters_of_real_nodes";
 
-/// Runs a test that uses Pulumi in private namespaces. `memory` is the GiB that its nodes need; 1 stands for nodes that
-/// install nothing.
-fn on_real_nodes(name: &str, memory: u64, body: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
-    let prepare = || {
-        if memory > 1 {
-            node_packages::mirror()?;
-        }
-        tools::pulumi().map(drop)
-    };
-    on_real_nodes_with(name, memory, prepare, body)
+/// Returns whether benchmarks measure. Otherwise they do only as much as their assertions need.
+fn is_measuring() -> bool {
+    std::env::var_os("STARBURST_MEASURE").is_some()
 }
 
-/// Runs a test in private namespaces. They have no network, so `prepare` first downloads what the test needs.
+/// Returns the number of a benchmark's rounds: `measured`, or one.
+fn rounds(measured: usize) -> usize {
+    if is_measuring() { measured } else { 1 }
+}
+
+/// Runs the calling test in private namespaces. `memory` is the GiB that its nodes need; 1 stands for nodes that
+/// install nothing.
+fn on_real_nodes(memory: u64, body: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
+    on_real_nodes_with(memory, || Ok(()), body)
+}
+
+/// The namespaces have no network, so `needs` first downloads what the test needs beyond the README's cluster.
 fn on_real_nodes_with(
-    name: &str,
     memory: u64,
-    prepare: impl FnOnce() -> Result<()>,
+    needs: impl FnOnce() -> Result<()>,
     body: impl FnOnce(&Path) -> Result<()>,
 ) -> Result<()> {
-    let run = || {
-        let free = real::memory::available() / 1024;
-        if free < memory {
-            let why = format!("the nodes of this test need that much, and {free} GiB are free");
-            return Err(Missing::new(format!("{memory} GiB of memory"), why).into());
-        }
-        real::image::find()?;
-        real::load::prepare()?;
-        node::modules()?;
-        plugin::folder()?;
-        prepare()?;
-        if memory > 1 {
-            real::disk::ensure_free(&place::target(), real::disk::CLUSTER_GIB)?;
-        }
-        real::inside(&format!("{MODULE}::{name}"), LIMIT, |folder| {
-            body(folder)?;
+    let name = std::thread::current().name().context("the runner names the thread after its test")?.to_owned();
+    let prepared = if real::inside::folder().is_some() { Ok(()) } else { prepare(memory).and_then(|()| needs()) };
+    or_skip(prepared.and_then(|()| {
+        real::inside(&name, LIMIT, |folder| {
+            steps::run(name.trim_start_matches(&format!("{MODULE}::")), folder, || body(folder))?;
             let refused = real::iam::refused_of_nodes(folder)?;
             ensure!(refused.is_empty(), "IAM would refuse these calls of nodes: {refused:#?}");
             Ok(())
         })
-    };
-    or_skip(run())
+    }))
+}
+
+fn prepare(memory: u64) -> Result<()> {
+    let free = real::memory::available() / 1024;
+    if free < memory {
+        let why = format!("the nodes of this test need that much, and {free} GiB are free");
+        return Err(Missing::new(format!("{memory} GiB of memory"), why).into());
+    }
+    real::image::find()?;
+    real::load::prepare()?;
+    node::modules()?;
+    plugin::folder()?;
+    if memory > 1 {
+        tools::pulumi()?;
+        Environment::Moto.bin()?;
+        node_packages::release(node_packages::DEFAULT_RELEASE)?;
+        real::disk::ensure_free(&place::target(), real::disk::CLUSTER_GIB)?;
+    }
+    Ok(())
 }
 
 #[test]
@@ -104,7 +116,7 @@ fn shellcheck_finds_nothing_in_the_stand_ins_of_the_image() -> Result<()> {
             "tests/client_suite/clusters_of_real_nodes/sandbox/readme.sh",
             "tests/client_suite/clusters_of_real_nodes/proxy/lease.sh",
         ];
-        let files = std::fs::read_dir(&folder)?.flatten().map(|entry| entry.path());
+        let files = std::fs::read_dir(&folder)?.flatten().map(|entry| entry.path()).filter(|path| path.is_file());
         for file in files.chain(others.map(|path| place::workspace().join(path))) {
             let said = linters::shellcheck(&file)?;
             ensure!(said.is_empty(), "{said}");

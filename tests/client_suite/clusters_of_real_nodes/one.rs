@@ -7,8 +7,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use fake_aws::seed;
 use serde_json::{Value, json};
-use starburst_tests::real::Wait;
-use starburst_tests::real::{self, RealWorld};
+use starburst_tests::real::{self, RealWorld, Wait};
 
 const STACK: &str = "one";
 
@@ -95,7 +94,7 @@ pub fn gone(world: &RealWorld) -> Result<()> {
 
 #[test]
 fn a_node_finds_its_metadata_and_nothing_else_opens_s3() -> Result<()> {
-    super::on_real_nodes("one::a_node_finds_its_metadata_and_nothing_else_opens_s3", 1, |base| {
+    super::on_real_nodes(1, |base| {
         let checks = "
 plain() { curl -s -o /dev/null -w '%{http_code}' \"$@\"; }
 [[ $(plain http://169.254.169.254/latest/meta-data/instance-id) == 401 ]]
@@ -123,7 +122,7 @@ refused env AWS_ACCESS_KEY_ID=$(field AccessKeyId) AWS_SECRET_ACCESS_KEY=x AWS_S
 
 #[test]
 fn a_node_has_programs_like_those_of_amazon_linux() -> Result<()> {
-    super::on_real_nodes("one::a_node_has_programs_like_those_of_amazon_linux", 1, |base| {
+    super::on_real_nodes(1, |base| {
         let checks = "
 cd /opt/starburst
 aws s3 cp --quiet s3://analytics-data/node.sh node.sh
@@ -151,7 +150,7 @@ python3 -c 'from starburst_node.system import versions; print(*versions.installe
 
 #[test]
 fn a_node_keeps_services_going_and_mounts_its_volume() -> Result<()> {
-    super::on_real_nodes("one::a_node_keeps_services_going_and_mounts_its_volume", 1, |base| {
+    super::on_real_nodes(1, |base| {
         let checks = "
 refused dnf -y -q install no-such-package
 refused test -e /usr/lib/jvm/java-17-amazon-corretto.x86_64
@@ -224,14 +223,12 @@ mountpoint -q /data"
 
 #[test]
 fn a_node_on_nitro_finds_its_volumes() -> Result<()> {
-    super::on_real_nodes("one::a_node_on_nitro_finds_its_volumes", 1, |base| {
+    super::on_real_nodes(1, |base| {
         finds_its_volumes("m5.large", "disk/by-id/nvme-Amazon_Elastic_Block_Store_${volume/-/}", base)
     })
 }
 
 #[test]
 fn a_node_of_the_usual_type_which_is_on_xen_finds_its_volumes() -> Result<()> {
-    super::on_real_nodes("one::a_node_of_the_usual_type_which_is_on_xen_finds_its_volumes", 1, |base| {
-        finds_its_volumes("r4.4xlarge", "xvdj", base)
-    })
+    super::on_real_nodes(1, |base| finds_its_volumes("r4.4xlarge", "xvdj", base))
 }

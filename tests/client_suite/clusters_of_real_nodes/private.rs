@@ -2,21 +2,19 @@
 
 use anyhow::{Context, Result, ensure};
 use fake_aws::{ACCOUNT, seed, state::AccountRegion};
-use real_clients::pulumi::{DESTROY, UP};
+use real_clients::pulumi::DESTROY;
 use serde_json::json;
-use starburst_tests::real::Wait;
-use starburst_tests::real::cluster::{Cluster, Wanted};
 use starburst_tests::real::world::REGION;
+use starburst_tests::real::{Cluster, Options, Program, Wait};
 
 /// A coordinator and a worker.
 const MEMORY: u64 = 6;
-const SMALL: Wanted = Wanted { coordinators: 1, workers: 1, metastore: "none" };
 
 #[test(slow)]
 fn a_cluster_without_a_way_out_boots_through_the_endpoints_that_its_stack_makes() -> Result<()> {
-    let name = "private::a_cluster_without_a_way_out_boots_through_the_endpoints_that_its_stack_makes";
-    super::on_real_nodes(name, MEMORY, |base| {
-        let cluster = Cluster::with_a_mistake(base, SMALL, seed::PUBLIC_SUBNET, seed::ISOLATED_SUBNET)?;
+    super::on_real_nodes(MEMORY, |base| {
+        let program = Program::readme()?.with("network.subnetId", seed::ISOLATED_SUBNET);
+        let cluster = Cluster::with(base, Options { downloads: true, ..Options::default() }, program)?;
         cluster.up_and_query(1)?;
         let endpoints = cluster.world.model.with(|w| {
             let place = AccountRegion { account: ACCOUNT.to_owned(), region: REGION.to_owned() };
@@ -31,11 +29,10 @@ fn a_cluster_without_a_way_out_boots_through_the_endpoints_that_its_stack_makes(
 
 #[test(slow)]
 fn nodes_that_lose_every_way_to_aws_fail_within_their_boot_time() -> Result<()> {
-    let name = "private::nodes_that_lose_every_way_to_aws_fail_within_their_boot_time";
-    super::on_real_nodes(name, MEMORY, |base| {
-        let cluster = Cluster::with_a_mistake(base, SMALL, "bootTimeout: 10m", "bootTimeout: 5m")?;
+    super::on_real_nodes(MEMORY, |base| {
+        let cluster = Cluster::new(base, Program::readme()?.with("ec2.rollingUpdate.bootTimeout", "5m"))?;
         let run = std::thread::scope(|scope| {
-            let up = scope.spawn(|| cluster.project.run(UP));
+            let up = scope.spawn(|| cluster.try_up());
             let cut = cut_off(&cluster);
             let run = up.join().ok().context("the client's thread ended")?;
             cut.and(run)

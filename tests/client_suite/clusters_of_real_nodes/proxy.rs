@@ -76,18 +76,18 @@ fn serves_clients(base: &Path, haproxy: HaProxy) -> Result<()> {
     one::gone(&world)
 }
 
-fn on(name: &str, haproxy: HaProxy) -> Result<()> {
-    super::on_real_nodes_with(name, 1, || haproxy.folder().map(drop), |base| serves_clients(base, haproxy))
+fn on(haproxy: HaProxy) -> Result<()> {
+    super::on_real_nodes_with(1, || haproxy.folder().map(drop), |base| serves_clients(base, haproxy))
 }
 
 #[test]
 fn current_haproxy_serves_clients() -> Result<()> {
-    on("proxy::current_haproxy_serves_clients", HaProxy::Current)
+    on(HaProxy::Current)
 }
 
 #[test]
 fn haproxy_2_6_serves_clients() -> Result<()> {
-    on("proxy::haproxy_2_6_serves_clients", HaProxy::Old)
+    on(HaProxy::Old)
 }
 
 #[test]
@@ -96,7 +96,7 @@ fn the_slots_address_survives_a_handover() -> Result<()> {
         let missing = ["networkctl", "dbus-daemon"].into_iter().find(|program| place::on_path(program).is_none());
         missing.map_or(Ok(()), |program| Err(Missing::new(program, "install systemd and dbus").into()))
     };
-    super::on_real_nodes_with("proxy::the_slots_address_survives_a_handover", 1, needs, |_| {
+    super::on_real_nodes_with(1, needs, |_| {
         let mut script = Command::new("bash");
         script.args(["-c", include_str!("proxy/lease.sh")]).current_dir(place::workspace().join("provider/node"));
         let losses = command::run(&mut script, Duration::from_secs(600))?.success()?.stdout;

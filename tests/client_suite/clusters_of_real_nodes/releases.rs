@@ -1,73 +1,104 @@
 //! Trino releases selected by `presto.version`. They differ in how workers announce themselves, how nodes sign internal
 //! requests, and which file systems the `hive` catalog uses.
 
-use std::path::Path;
-
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
+use real_clients::node_packages;
 use real_clients::pulumi::UP;
-use real_clients::{node_packages, plugin, tools};
 use serde_json::json;
-use starburst_tests::real::cluster::{Cluster, Wanted, program};
+use starburst_tests::real::program::{COORDINATORS, WORKERS};
 use starburst_tests::real::table::{self, TABLE};
-use starburst_tests::real::{self, RealWorld};
+use starburst_tests::real::{Cluster, Program};
 
-/// A coordinator, a metastore, and two workers at most.
-const MEMORY: u64 = 11;
+use super::catalogs::{change, lake, put_iceberg_table, read_iceberg_table};
+use super::steps::step;
 
-#[test(slow)]
-fn the_newest_release_reads_tables_through_the_cache_and_its_workers_drain() -> Result<()> {
-    on("the_newest_release_reads_tables_through_the_cache_and_its_workers_drain", 483, "standalone", |cluster| {
-        table::fill(&cluster.world, 4, 1_000)?;
-        cluster.up_and_query(2)?;
-        table::register(cluster)?;
-        table::unaltered(cluster)?;
-        let rows = cluster.query(&format!("SELECT count(*), sum(amount) FROM {TABLE}"))?;
-        ensure!(rows == [json!([4_000, 1_998_000])], "the table holds something else: {rows:?}");
-        one_leaves(cluster)
-    })
-}
+/// Two coordinators, two workers and a metastore.
+const MEMORY: u64 = 13;
 
 #[test(slow)]
-fn a_release_between_the_default_and_the_newest_boots_and_its_workers_drain() -> Result<()> {
-    on("a_release_between_the_default_and_the_newest_boots_and_its_workers_drain", 478, "none", |cluster| {
-        cluster.up_and_query(2)?;
-        one_leaves(cluster)
-    })
-}
-
-fn on(name: &str, release: u32, metastore: &'static str, body: impl Fn(&Cluster) -> Result<()>) -> Result<()> {
-    let needs = || {
-        node_packages::release(release)?;
-        plugin::folder()?;
-        tools::pulumi()?;
-        Ok(())
-    };
-    super::on_real_nodes_with(&format!("releases::{name}"), MEMORY, needs, |base| {
-        let wanted = Wanted { coordinators: 1, workers: 2, metastore };
-        let text = of_release(base, wanted, release)?;
-        let cluster = Cluster::of(RealWorld::start(base, &real::Options::default())?, wanted, text)?;
-        body(&cluster)?;
+fn trino_483() -> Result<()> {
+    super::on_real_nodes(MEMORY, |base| {
+        let cluster = Cluster::new(base, program(483)?.metastore())?;
+        cluster.act(UP)?;
+        step("catalogs", || on_the_same_nodes(&cluster, change_catalogs_in_s3));
+        step("hive-table", || read_hive_table(&cluster));
+        step("drain", || one_leaves(&cluster));
         cluster.down()
     })
 }
 
-/// Returns the default program with a version instead of a package. The archive is not the published one, so its
-/// checksum is set. Trino listens on a privileged port.
-fn of_release(base: &Path, wanted: Wanted, release: u32) -> Result<String> {
-    let text = program(base, wanted)?;
-    for role in ["coordinator", "worker"] {
-        std::fs::remove_file(base.join(format!("configuration/{role}/etc/catalog/blackhole.properties")))?;
-    }
-    let package = text.lines().find(|line| line.contains("packageUri")).context("the program names a package")?;
-    let text = text.replace(package, &format!("        version: {release}\n        httpPort: 80"));
-    let usual = node_packages::sha256_of(node_packages::SMALL_ENGINE)?;
-    Ok(text.replace(&usual, &node_packages::release(release)?))
+/// Maven Central has no other plugin of this release than TPC-H.
+#[test(slow)]
+fn trino_478() -> Result<()> {
+    let needs = || node_packages::release(478).map(drop);
+    super::on_real_nodes_with(MEMORY, needs, |base| {
+        let cluster = Cluster::new(base, program(478)?)?;
+        cluster.act(UP)?;
+        step("catalogs", || on_the_same_nodes(&cluster, change_tpch_catalogs));
+        step("drain", || one_leaves(&cluster));
+        cluster.down()
+    })
+}
+
+/// The standby must apply the changes of catalogs too. Trino listens on a privileged port.
+fn program(release: u32) -> Result<Program> {
+    let program = Program::readme()?.release(release).with(COORDINATORS, 2).with(WORKERS, 2);
+    Ok(program.with("catalogs", json!({})).with("presto.httpPort", 80))
+}
+
+fn on_the_same_nodes(cluster: &Cluster, changes: fn(&Cluster) -> Result<()>) -> Result<()> {
+    let nodes = cluster.nodes("");
+    changes(cluster)?;
+    ensure!(cluster.nodes("") == nodes, "a node was replaced");
+    Ok(())
+}
+
+/// Adds the first catalogs, and checks that they work and that both coordinators confirm them.
+fn takes(cluster: &Cluster, catalogs: &serde_json::Value, sql: &str, count: u32) -> Result<()> {
+    let (said, begun) = change(cluster, catalogs)?;
+    let rows = cluster.query(sql)?;
+    cluster.say(&format!("the first answer of a new catalog came after {} s", begun.elapsed().as_secs()));
+    ensure!(rows == [json!([count])], "{rows:?}\n{said}");
+    ensure!(said.contains("all catalogs are available"), "{said}\n{}", cluster.world.logs());
+    Ok(())
+}
+
+fn change_catalogs_in_s3(cluster: &Cluster) -> Result<()> {
+    put_iceberg_table(&cluster.world)?;
+    let sql = "SELECT count(*) FROM files.information_schema.schemata WHERE schema_name = 'default'";
+    takes(cluster, &json!({ "files": { "hive": {} }, "lake": lake() }), sql, 1)?;
+    read_iceberg_table(cluster)?;
+    change(cluster, &json!({ "lake": lake() }))?;
+    let rows = cluster.query("SELECT count(*) FROM lake.web.visits")?;
+    ensure!(rows == [json!([60_000])], "the other catalog has {rows:?}");
+    ensure!(!cluster.query("SHOW CATALOGS")?.contains(&json!(["files"])), "the removed catalog is still listed");
+    Ok(())
+}
+
+fn change_tpch_catalogs(cluster: &Cluster) -> Result<()> {
+    let more = json!({ "bench": { "tpch": {} }, "2024-other": { "tpch": {} } });
+    takes(cluster, &more, r#"SELECT count(*) FROM "2024-other".tiny.nation"#, 25)?;
+    change(cluster, &json!({ "bench": { "tpch": {} } }))?;
+    let left = cluster.query("SHOW CATALOGS")?;
+    ensure!(left.contains(&json!(["bench"])) && !left.contains(&json!(["2024-other"])), "{left:?}");
+    Ok(())
+}
+
+fn read_hive_table(cluster: &Cluster) -> Result<()> {
+    table::fill(&cluster.world, 4, 1_000)?;
+    table::register(cluster)?;
+    table::unaltered(cluster)?;
+    let rows = cluster.query(&format!("SELECT count(*), sum(amount) FROM {TABLE}"))?;
+    ensure!(rows == [json!([4_000, 1_998_000])], "the table holds something else: {rows:?}");
+    Ok(())
 }
 
 /// Removes one of two workers, and checks that it drained and that queries still succeed.
 fn one_leaves(cluster: &Cluster) -> Result<()> {
+    cluster.set_program(cluster.program().tpch())?;
+    cluster.up_and_query(2)?;
     let before = cluster.nodes("worker");
-    cluster.project.config_set("workerCount", "1")?;
+    cluster.set(WORKERS, 1)?;
     cluster.act(UP)?;
     cluster.until_drained()?;
     let after = cluster.nodes("worker");

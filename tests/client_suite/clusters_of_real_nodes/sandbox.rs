@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use real_clients::{Missing, Running, command, or_skip, place};
-use serde_json::Value;
 use starburst_tests::{real, sandbox};
 
 const LIMIT: Duration = Duration::from_secs(40 * 60);
@@ -23,10 +22,7 @@ fn sandbox(folder: &Path, options: &[&str], script: &str) -> Command {
 
 /// Writes the README's program to the folder, with the inputs that the sandbox prints.
 fn write_program(folder: &Path) -> Result<()> {
-    let readme = fs::read_to_string(place::workspace().join("README.md"))?;
-    let (program, _) =
-        readme.split_once("```yaml\n").and_then(|(_, rest)| rest.split_once("```")).context("a program")?;
-    let mut program: Value = serde_yaml_ng::from_str(program)?;
+    let mut program = real::program::of_readme()?;
     let printed = command::run(&mut sandbox(folder, &[], "true"), LIMIT)?.success()?.stderr;
     for (path, value) in printed.lines().filter_map(|line| line.strip_prefix("    ")?.split_once(": ")) {
         let (section, input) = path.split_once('.').context("the path of an input")?;

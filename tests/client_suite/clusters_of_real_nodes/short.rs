@@ -1,4 +1,5 @@
 //! The basic lifecycle of a coordinator, two workers and a metastore: create, query, add a worker, destroy.
+//! This cluster has a custom package, configuration folders and `s3.endpoint`; `sandbox` has the README's.
 
 use std::path::Path;
 use std::time::Duration;
@@ -6,8 +7,9 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
 use real_clients::command;
+use starburst_tests::real::program::WORKERS;
+use starburst_tests::real::{Cluster, Options, Program};
 
-use starburst_tests::real::cluster::{Cluster, Wanted};
 use starburst_tests::real::table::{self, TABLE};
 
 /// Covers a coordinator and three workers (1.4 GB heap plus Alluxio each), the metastore, the client and the harness.
@@ -30,8 +32,9 @@ fn connect_reads_the_table(base: &Path, cluster: &Cluster) -> Result<()> {
 
 #[test]
 fn a_cluster_of_real_nodes_answers_grows_and_leaves_nothing() -> Result<()> {
-    super::on_real_nodes("short::a_cluster_of_real_nodes_answers_grows_and_leaves_nothing", MEMORY, |base| {
-        let cluster = Cluster::new(base, Wanted { coordinators: 1, workers: 2, metastore: "standalone" })?;
+    super::on_real_nodes(MEMORY, |base| {
+        let program = Program::custom(base)?.metastore().s3_endpoint().with_config(WORKERS, "workerCount", 2);
+        let cluster = Cluster::with(base, Options { downloads: true, ..Options::default() }, program)?;
         // The data exists before the cluster does.
         table::fill(&cluster.world, 4, 1_000)?;
         cluster.up_and_query(2)?;
@@ -48,27 +51,6 @@ fn a_cluster_of_real_nodes_answers_grows_and_leaves_nothing() -> Result<()> {
         cluster.say("a table at s3:// is read");
         cluster.project.config_set("workerCount", "3")?;
         cluster.up_and_query(3)?;
-        cluster.down()
-    })
-}
-
-#[test(slow)]
-fn a_roll_replaces_every_real_node_and_mounts_and_tables_survive() -> Result<()> {
-    let name = "short::a_roll_replaces_every_real_node_and_mounts_and_tables_survive";
-    super::on_real_nodes(name, MEMORY, |base| {
-        let cluster = Cluster::new(base, Wanted { coordinators: 1, workers: 2, metastore: "standalone" })?;
-        table::fill(&cluster.world, 4, 1_000)?;
-        cluster.up_and_query(2)?;
-        table::register(&cluster)?;
-        let before = cluster.nodes("");
-        cluster.project.config_set("refresh", "r2")?;
-        cluster.up_and_query(2)?;
-        let after = cluster.nodes("");
-        let kept: Vec<&String> = after.iter().filter(|id| before.contains(id)).collect();
-        // A change to Alluxio's properties does not replace the metastore.
-        ensure!(after.len() == 4 && kept.len() == 1, "three nodes are others: {before:?} {after:?}");
-        let rows = cluster.query(&format!("SELECT count(*) FROM {TABLE}"))?;
-        ensure!(rows == [serde_json::json!([4_000])], "the table is lost: {rows:?}");
         cluster.down()
     })
 }

@@ -1,18 +1,16 @@
 //! Node benchmark: compares template version 3 with the newest, on the default Trino release. Prints each phase, and
-//! asserts no timing.
+//! asserts no timing. Version 3 runs only in a measurement.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use real_clients::HaProxy;
 use real_clients::pulumi::UP;
 use starburst_core::template::VERSION;
-use starburst_tests::real::cluster::{Cluster, Wanted};
 use starburst_tests::real::load::Load;
-use starburst_tests::real::{self, RealWorld, Wait};
+use starburst_tests::real::program::{CACHE_PERCENT, COORDINATORS, WORKERS};
+use starburst_tests::real::{Cluster, Options, Program, Wait};
 
-const RELEASE: u32 = 483;
 /// A command that succeeds only on nodes of version 5 and later.
 const SORTS_JARS: &str = "test -d /opt/starburst/starburst_node/relay";
 /// Old workers drain while new ones already run.
@@ -20,36 +18,27 @@ const MEMORY: u64 = 12;
 
 type Times = Vec<(&'static str, Duration)>;
 
-/// Downloads the dependencies of [`cluster`] while the network is available.
-pub fn needs() -> Result<()> {
-    super::catalogs::needs_of(RELEASE)
-}
-
-/// Returns a cluster whose template version is the configuration value `version`. `script` ends its bootstrap script.
-pub fn cluster(base: &Path, wanted: Wanted, script: &str, haproxy: HaProxy) -> Result<Cluster> {
+/// Returns a program that works with every template version from 3 on. `script` ends its bootstrap script.
+pub fn program(base: &Path, script: &str) -> Result<Program> {
     // Nodes before version 5 boot with only one order of Alluxio's jars.
     let script = format!("if ! {SORTS_JARS}; then\n{}fi\n{script}", super::alluxio_jars::putting_first("server"));
-    let program = super::catalogs::with_script(base, wanted, RELEASE, &script)?
-        .replace("config:\n", "config:\n  version: { type: integer }\n")
-        .replace("stack: { ", "stack: { templateVersion: '${version}', ")
-        .replace("catalogs: {}", "catalogs: { tpch: { connector: { name: tpch } } }")
-        .replace("minInService: 1, ", "");
-    Cluster::of(RealWorld::start(base, &real::Options { haproxy, ..real::Options::default() })?, wanted, program)
+    Program::readme()?.default_grace_period().script(base, &script)
 }
 
-fn compare(name: &str, wanted: Wanted, measure: impl Fn(&Cluster, u32) -> Result<Times>) -> Result<()> {
-    super::on_real_nodes_with(name, MEMORY, needs, |base| {
-        // Workers keep Trino's own grace period.
-        let cluster = cluster(base, wanted, "", HaProxy::Current)?;
+fn compare(coordinators: u32, workers: u32, measure: impl Fn(&Cluster, u32) -> Result<Times>) -> Result<()> {
+    super::on_real_nodes(MEMORY, |base| {
+        let program = program(base, "")?.with(COORDINATORS, coordinators).with(WORKERS, workers);
+        let options = if super::is_measuring() { Options::without_shortcuts() } else { Options::default() };
+        let cluster = Cluster::with(base, options, program.clone())?;
         let of_version = |version: u32| {
             cluster.say(&format!("template version {version}"));
-            let (number, workers) = (version.to_string(), wanted.workers.to_string());
-            cluster.project.config_set_all(&[("version", &number), ("workerCount", &workers), ("percent", "10")])?;
+            cluster.set_program(program.clone().with("stack.templateVersion", version.to_string()))?;
             measure(&cluster, version)
         };
         let new = of_version(VERSION)?;
         cluster.act(real_clients::pulumi::DESTROY)?;
-        for ((what, old), (_, new)) in of_version(3)?.into_iter().zip(new) {
+        let old = if super::is_measuring() { of_version(3)? } else { Times::new() };
+        for ((what, old), (_, new)) in old.into_iter().zip(new) {
             println!(
                 "measured: {what}: {old:.1?} with version 3, {new:.1?} with {VERSION}: {:.2}",
                 new.div_duration_f64(old)
@@ -73,12 +62,12 @@ pub fn print_phases(cluster: &Cluster, node: &str) {
 
 #[test(slow)]
 fn of_workers() -> Result<()> {
-    compare("speed::of_workers", Wanted { coordinators: 1, workers: 2, metastore: "none" }, |cluster, _| {
+    compare(1, 2, |cluster, _| {
         let up = timed(|| cluster.up_and_query(2))?;
-        cluster.project.config_set("workerCount", "3")?;
+        cluster.set(WORKERS, 3)?;
         let grown = timed(|| cluster.up_and_query(3))?;
         let first = cluster.nodes("");
-        cluster.project.config_set("percent", "11")?;
+        cluster.set(CACHE_PERCENT, 11)?;
         let replaced = timed(|| {
             let seen = Load::short(&cluster.coordinator()?).during(|| cluster.up_and_query(3))?;
             seen.all_answered().map(drop).map_err(|error| cluster.with_logs(&error))
@@ -109,7 +98,7 @@ fn replace_active(cluster: &Cluster) -> Result<()> {
 
 #[test(slow)]
 fn of_coordinators() -> Result<()> {
-    compare("speed::of_coordinators", Wanted { coordinators: 3, workers: 1, metastore: "none" }, |cluster, version| {
+    compare(3, 1, |cluster, version| {
         cluster.act(UP)?;
         cluster.query("SELECT count(*) FROM tpch.tiny.nation")?;
         let seen = Load::short(&cluster.coordinator()?).during(|| replace_active(cluster))?;

@@ -5,9 +5,8 @@ use std::process::Command;
 use anyhow::{Context, Result, ensure};
 use real_clients::pulumi::UP;
 use real_clients::{Missing, browser, node_packages, place};
-use starburst_tests::real::RealWorld;
-use starburst_tests::real::cluster::{Cluster, Wanted, program};
-use starburst_tests::real::world::Options;
+use serde_json::json;
+use starburst_tests::real::{Cluster, Program};
 
 use super::ports::{self, Setup};
 
@@ -17,27 +16,17 @@ const QUERY: &str = "SELECT count(*) AS orders FROM tpch.tiny.orders";
 
 #[test(slow)]
 fn a_user_logs_in_with_the_clusters_password_and_asks_the_cluster() -> Result<()> {
-    let name = "superset::a_user_logs_in_with_the_clusters_password_and_asks_the_cluster";
     let needs = || {
-        node_packages::mirror()?;
         browser::find()?;
         node_packages::superset()?;
         python_of_nodes()
     };
-    super::on_real_nodes_with(name, MEMORY, needs, |base| {
-        let world = RealWorld::start(base, &Options::default())?;
-        world.add_superset()?;
-        let text = program(base, Wanted { coordinators: 1, workers: 1, metastore: "none" })?;
-        let superset = "superset: { enabled: true, instanceType: t3.large }\n      stack:";
-        let text = text.replacen("stack:", superset, 1)
-            + "  url: ${analytics.supersetUrl}\n  password: ${analytics.supersetAdminPassword}\n";
-        let cluster = Cluster::of(world, Wanted { coordinators: 1, workers: 1, metastore: "none" }, text)?;
+    super::on_real_nodes_with(MEMORY, needs, |base| {
+        let superset = json!({ "enabled": true, "instanceType": "t3.large" });
+        let cluster = Cluster::new(base, Program::readme()?.with("superset", superset))?;
+        cluster.world.add_superset()?;
         cluster.act(UP)?;
-        let output = |name: &str| {
-            let run = cluster.project.run(&["stack", "output", name, "--show-secrets"])?.success()?;
-            anyhow::Ok(run.stdout.trim().to_owned())
-        };
-        let (url, password) = (output("url")?, output("password")?);
+        let (url, password) = (cluster.output("supersetUrl")?, cluster.output("supersetAdminPassword")?);
         ensure!(password.len() == 32, "the password has {} characters", password.len());
         let shown = cluster.project.run(&["stack", "output"])?.success()?;
         ensure!(!shown.stdout.contains(&password), "the password is shown without being asked for");

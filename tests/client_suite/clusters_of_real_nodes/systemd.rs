@@ -1,13 +1,9 @@
 //! A coordinator and a worker under the real systemd and cloud-init, with XFS on a block device.
 
 use anyhow::{Context, Result, ensure};
-use starburst_tests::real::cluster::{Cluster, Wanted};
-use starburst_tests::real::{self, RealWorld, Wait};
-
-use super::catalogs::{SHORT_GRACE, needs_of, with_script};
+use starburst_tests::real::{self, Cluster, Options, Program, Wait};
 
 const MEMORY: u64 = 7;
-const RELEASE: u32 = 483;
 /// Starts a service that fails, and prints what the boot would find out about it.
 const ENDING: &str = "from starburst_node.system import machine; import time
 machine.start('fails', 'root', ['/bin/sh', '-c', 'exit 7']); time.sleep(2)
@@ -15,13 +11,10 @@ print(machine.ending('fails'), '|', machine.ending('presto'))";
 
 #[test(slow)]
 fn a_coordinator_and_a_worker_boot_and_answer_a_query() -> Result<()> {
-    let needs = || real::systemd::packages().and_then(|_| needs_of(RELEASE));
-    super::on_real_nodes_with("systemd::a_coordinator_and_a_worker_boot_and_answer_a_query", MEMORY, needs, |base| {
-        let wanted = Wanted { coordinators: 1, workers: 1, metastore: "none" };
-        let program = with_script(base, wanted, RELEASE, SHORT_GRACE)?
-            .replace("catalogs: {}", "catalogs: { tpch: { connector: { name: tpch } } }");
-        let world = RealWorld::start(base, &real::Options { systemd: true, ..real::Options::default() })?;
-        let cluster = Cluster::of(world, wanted, program)?;
+    let needs = || real::systemd::packages().map(drop);
+    super::on_real_nodes_with(MEMORY, needs, |base| {
+        let cluster =
+            Cluster::with(base, Options { systemd: true, ..Options::without_shortcuts() }, Program::readme()?)?;
         cluster.up_and_query(1)?;
         let node = cluster.nodes("coordinator").pop().context("a coordinator")?;
         let on_node = |script: &str| cluster.world.on(&node, "bash", &["-c", script]);

@@ -6,8 +6,8 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use real_clients::pulumi::UP;
 use starburst_tests::real::load::{Driver, Load};
-
-use starburst_tests::real::cluster::{Cluster, Wanted};
+use starburst_tests::real::program::{CACHE_PERCENT, WORKERS};
+use starburst_tests::real::{Cluster, Program};
 
 /// Five workers.
 const MEMORY: u64 = 14;
@@ -18,9 +18,10 @@ const ROWS: u64 = 12 * 60 * 10;
 
 #[test(slow)]
 fn no_query_fails_when_workers_come_and_go() -> Result<()> {
-    let name = "under_queries::no_query_fails_when_workers_come_and_go";
-    super::on_real_nodes(name, MEMORY, |base| {
-        let cluster = Cluster::new(base, Wanted { coordinators: 1, workers: 3, metastore: "none" })?;
+    super::on_real_nodes(MEMORY, |base| {
+        // Only this release has the connector in tests.
+        let program = Program::readme()?.release(476).with("catalogs.blackhole.connector.name", "blackhole");
+        let cluster = Cluster::new(base, program.with(WORKERS, 3))?;
         cluster.up_and_query(3)?;
         cluster.query(SLOW)?;
         let load = Load::of(&cluster.coordinator()?, "SELECT count(*) FROM blackhole.default.slow", ROWS);
@@ -48,9 +49,9 @@ fn no_query_fails_when_workers_come_and_go() -> Result<()> {
 /// Scales from three workers to five and back, then replaces them all. Returns the terminated workers.
 fn come_and_go(cluster: &Cluster) -> Result<Vec<String>> {
     let mut left = Vec::new();
-    for (key, value) in [("workerCount", "5"), ("workerCount", "3"), ("percent", "11")] {
+    for (key, value) in [(WORKERS, 5), (WORKERS, 3), (CACHE_PERCENT, 11)] {
         let before = cluster.nodes("worker");
-        cluster.project.config_set(key, value)?;
+        cluster.set(key, value)?;
         cluster.act(UP)?;
         cluster.until_drained()?;
         let after = cluster.nodes("worker");

@@ -5,17 +5,16 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
 use real_clients::HaProxy;
-use real_clients::pulumi::UP;
 use starburst_core::template::VERSION;
-use starburst_tests::real::Wait;
-use starburst_tests::real::cluster::{Cluster, Wanted};
 use starburst_tests::real::load::Load;
+use starburst_tests::real::{Cluster, Options, Wait};
 
-use super::catalogs::SHORT_GRACE;
 use super::ports;
 use super::speed;
 
 const MEMORY: u64 = 7;
+/// Versions 3 and 4 have no `presto.workerProperties`.
+const SHORT_GRACE: &str = "[[ $1 == coordinator ]] || echo shutdown.grace-period=10s >>config.properties\n";
 /// A command that succeeds only on nodes of version 6.
 const IS_NEW: &str = "test -e /opt/starburst/starburst_node/proxy/client_path.py";
 /// New queries fail while the only coordinator is replaced. An outage of several boots means that the update has stalled.
@@ -27,8 +26,8 @@ fn are_new(cluster: &Cluster) -> Vec<bool> {
 
 fn roll_back_then_upgrade(cluster: &Cluster) -> Result<()> {
     let workers = cluster.nodes("worker");
-    cluster.project.config_set("version", &VERSION.to_string())?;
-    let said = cluster.project.run(UP)?.text();
+    cluster.set("stack.templateVersion", VERSION.to_string())?;
+    let said = cluster.try_up()?.text();
     ensure!(said.contains("presto.bootstrapScript ended with status 1"), "{said}\n{}", cluster.world.logs());
     cluster.until_drained()?;
     ensure!(are_new(cluster) == [false; 2], "a node of the new version is left\n{said}");
@@ -55,40 +54,34 @@ fn the_watch_comes_back(cluster: &Cluster) -> Result<()> {
     }
 }
 
-fn no_accepted_query_fails(name: &str, version: &str, haproxy: HaProxy) -> Result<()> {
-    super::on_real_nodes_with(
-        name,
-        MEMORY,
-        || haproxy.folder().and_then(|_| speed::needs()),
-        |base| {
-            let wanted = Wanted { coordinators: 1, workers: 1, metastore: "none" };
-            // New workers fail until an object exists. By then the coordinator is new.
-            let fails =
-                format!("[[ $1 == coordinator ]] || ! {IS_NEW} || aws s3 cp s3://analytics-data/alluxio/fixed -\n");
-            let cluster = speed::cluster(base, wanted, &format!("{SHORT_GRACE}{fails}"), haproxy)?;
-            cluster.project.config_set("version", version)?;
-            cluster.up_and_query(1)?;
-            let seen = Load::short(&cluster.coordinator()?).during(|| roll_back_then_upgrade(&cluster))?;
-            cluster.say(&seen.to_string());
-            the_watch_comes_back(&cluster)?;
-            ensure!(seen.failed.is_empty(), "{:#?}", seen.failed);
-            ensure!(seen.longest_gap < STALL, "no query was answered for {:.0?}", seen.longest_gap);
-            cluster.down()
-        },
-    )
+fn no_accepted_query_fails(version: &str, haproxy: HaProxy) -> Result<()> {
+    let needs = || haproxy.folder().map(drop);
+    super::on_real_nodes_with(MEMORY, needs, |base| {
+        // New workers fail until an object exists. By then the coordinator is new.
+        let fails = format!("[[ $1 == coordinator ]] || ! {IS_NEW} || aws s3 cp s3://analytics-data/alluxio/fixed -\n");
+        let program = speed::program(base, &format!("{SHORT_GRACE}{fails}"))?.with("stack.templateVersion", version);
+        let cluster = Cluster::with(base, Options { haproxy, ..Options::default() }, program)?;
+        cluster.up_and_query(1)?;
+        let seen = Load::short(&cluster.coordinator()?).during(|| roll_back_then_upgrade(&cluster))?;
+        cluster.say(&seen.to_string());
+        the_watch_comes_back(&cluster)?;
+        ensure!(seen.failed.is_empty(), "{:#?}", seen.failed);
+        ensure!(seen.longest_gap < STALL, "no query was answered for {:.0?}", seen.longest_gap);
+        cluster.down()
+    })
 }
 
 #[test(slow)]
 fn no_accepted_query_fails_in_an_upgrade_or_its_rollback() -> Result<()> {
-    no_accepted_query_fails("upgrade::no_accepted_query_fails_in_an_upgrade_or_its_rollback", "4", HaProxy::Current)
+    no_accepted_query_fails("4", HaProxy::Current)
 }
 
 #[test(slow)]
 fn the_same_holds_from_version_3() -> Result<()> {
-    no_accepted_query_fails("upgrade::the_same_holds_from_version_3", "3", HaProxy::Current)
+    no_accepted_query_fails("3", HaProxy::Current)
 }
 
 #[test(slow)]
 fn from_version_5_on_haproxy_2_6() -> Result<()> {
-    no_accepted_query_fails("upgrade::from_version_5_on_haproxy_2_6", "5", HaProxy::Old)
+    no_accepted_query_fails("5", HaProxy::Old)
 }

@@ -22,6 +22,8 @@ from starburst_node.system.log import log
 
 # CloudFormation's maximum wait for a boot.
 TIMEOUT = 3600
+# A new IAM role takes time to propagate.
+ROLE_SECONDS = 150
 # The plugin names an upload by the first half of the SHA-256 of its length, in eight bytes, and its content.
 UPLOAD = re.compile(rf"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{{{UPLOAD_DIGEST_LENGTH}}})\.(?:zip|sh|json|txt)")
 GZIP = b"\x1f\x8b"
@@ -108,10 +110,9 @@ class Downloads:
             log.info("fetching %s", shown(wanted.uri))
         try:
             if wanted.uri.startswith("s3://"):
-                # A new IAM role takes time to propagate.
                 command = ("aws", "s3", "cp", "--only-show-errors", wanted.uri, file)
                 copy = partial(process.run, *command, timeout=TIMEOUT, environment=self.aws.environment)
-                waiting.retry(copy, 15 if self.is_repeated else 150)
+                waiting.retry(copy, 15 if self.is_repeated else ROLE_SECONDS)
             else:
                 process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=TIMEOUT)
         except NodeError as error:

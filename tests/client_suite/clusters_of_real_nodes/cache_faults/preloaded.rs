@@ -6,12 +6,13 @@ use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::seed::BUCKET;
 use real_clients::pulumi::UP;
 use serde_json::json;
-use starburst_tests::real::cluster::{Cluster, Wanted};
-use starburst_tests::real::{self, RealWorld, Wait, table};
+use starburst_tests::real::program::CACHE_PERCENT;
+use starburst_tests::real::{Cluster, Options, Wait, table};
 
 use super::super::on_real_nodes;
 use super::files::{self, Table};
-use super::{CACHE_BYTES, DELTA, MEMORY, catalogs, safety};
+use super::{CACHE_BYTES, MEMORY, TIMERS, program, safety, with_iceberg_and_delta};
+use crate::clusters_of_real_nodes::steps::step;
 
 const ORDERS: &str = "sales/orders";
 const ORDER_FILES: u64 = 4;
@@ -21,31 +22,21 @@ const NEXT_SECOND: Duration = Duration::from_millis(1100);
 
 #[test(slow)]
 fn folders_stay_loaded_and_correct() -> Result<()> {
-    on_real_nodes("cache_faults::preloaded::folders_stay_loaded_and_correct", MEMORY + 2, |base| {
-        let wanted = Wanted { coordinators: 1, workers: 2, metastore: "standalone" };
-        let program = catalogs::of_release(base, wanted, 476)?
-            .replace("catalogs: {}", &DELTA.replace("{ lake:", "{ tpch: { connector: { name: tpch } }, lake:"))
-            .replace("      packages:", "      monitoring: { cloudWatchMetrics: true }\n      packages:");
-        let cluster = Cluster::of(RealWorld::start(base, &real::Options::default())?, wanted, program)?;
+    on_real_nodes(MEMORY + 2, |base| {
         // Alluxio's half is `CACHE_BYTES`.
-        cluster.project.config_set("percent", "2")?;
+        let program = with_iceberg_and_delta(program(2)?).tpch();
+        let cluster = Cluster::with(base, Options { timers: TIMERS, ..Options::default() }, program)?;
         table::fill(&cluster.world, ORDER_FILES, LINES)?;
         let output = preload(&cluster, &[ORDERS])?;
         ensure!(output.contains("100% of the data is loaded"), "{output}\n{}", cluster.world.logs());
         table::register(&cluster)?;
         orders_need_no_s3(&cluster)?;
         cluster.query("CREATE SCHEMA hive.web")?;
-        let mut failures = Vec::new();
-        for step in [
-            a_read_costs_one_request,
-            files_change_with_the_list,
-            writes_are_seen_at_once,
-            the_master_fails,
-            workers_are_replaced,
-        ] {
-            failures.extend(step(&cluster).err().inspect(|error| cluster.say(&format!("failed: {error:.1500}"))));
-        }
-        ensure!(failures.is_empty(), "{failures:#?}");
+        step("requests", || a_read_costs_one_request(&cluster));
+        step("changed-list", || files_change_with_the_list(&cluster));
+        step("writes", || writes_are_seen_at_once(&cluster));
+        step("failed-master", || the_master_fails(&cluster));
+        step("new-workers", || workers_are_replaced(&cluster));
         let is_published = cluster.world.model.with(|state| {
             let mut all = state.places.values().flat_map(|region| &region.metrics.data);
             all.any(|(metric, data)| metric.name == "PreloadedPercent" && data.iter().any(|one| one.value == 100.0))
@@ -206,7 +197,7 @@ fn the_master_fails(cluster: &Cluster) -> Result<()> {
 
 fn workers_are_replaced(cluster: &Cluster) -> Result<()> {
     let before = cluster.nodes("worker");
-    cluster.project.config_set("percent", "3")?;
+    cluster.set(CACHE_PERCENT, 3)?;
     preload(cluster, &[ORDERS])?;
     cluster.until_preloaded()?;
     ensure!(cluster.nodes("worker").iter().all(|id| !before.contains(id)), "a worker was not replaced");

@@ -5,28 +5,26 @@ use std::time::{Duration, Instant};
 use anyhow::{Result, anyhow, ensure};
 use fake_aws::seed::BUCKET;
 use real_clients::pulumi::UP;
-use starburst_tests::real::cluster::{Cluster, Wanted};
+use serde_json::json;
 use starburst_tests::real::query::query_as;
-use starburst_tests::real::{self, RealWorld};
+use starburst_tests::real::{Cluster, Mode, Options, Program};
 
-use super::super::{catalogs, on_real_nodes_with};
-use super::Mode;
+use super::super::on_real_nodes;
 
 const WRITERS: usize = 8;
 /// A worker of eight cores has 5 GiB or more, and queries may take as much of it as of this heap.
-const SCRIPT: &str = "echo -Xmx2G >>jvm.config
-printf 'query.max-memory-per-node=1GB\\ntask.max-worker-threads=16\\ntask.min-drivers=16\\n' >>config.properties\n";
+const HEAP_MIB: u32 = 2048;
 const ONE_FILE: &str =
     "X-Trino-Session: hive.compression_codec=NONE,hive.target_max_file_size=2GB,task_scale_writers_enabled=false";
 
 #[test(slow)]
 fn eight_files_of_a_gigabyte_fit_a_heap_of_two() -> Result<()> {
-    let name = "cache_faults::writers::eight_files_of_a_gigabyte_fit_a_heap_of_two";
-    let body = |base: &std::path::Path| {
-        let wanted = Wanted { coordinators: 1, workers: 1, metastore: "standalone" };
-        let program = Mode::Cluster.program(&catalogs::with_script(base, wanted, 483, SCRIPT)?)?;
-        let world = RealWorld::start(base, &real::Options { usual_java: true, ..real::Options::default() })?;
-        let cluster = Cluster::of(world, wanted, program)?;
+    on_real_nodes(9, |base| {
+        let properties =
+            json!({ "query.max-memory-per-node": "1GB", "task.max-worker-threads": "16", "task.min-drivers": "16" });
+        let program = Program::readme()?.small_nodes().metastore().s3_endpoint().mode(Mode::Cluster);
+        let options = Options { usual_java: true, engine_heap: HEAP_MIB, ..Options::default() };
+        let cluster = Cluster::with(base, options, program.with("presto.properties", properties))?;
         cluster.act(UP)?;
         cluster.query("CREATE SCHEMA hive.large")?;
         let (url, begun) = (cluster.coordinator()?, Instant::now());
@@ -49,6 +47,5 @@ fn eight_files_of_a_gigabyte_fit_a_heap_of_two() -> Result<()> {
         sizes.retain(|size| *size > 0);
         ensure!(sizes == [1_000_000_000; WRITERS], "the files have {sizes:?} bytes");
         cluster.world.end().map(drop)
-    };
-    on_real_nodes_with(name, 9, || catalogs::needs_of(483), body)
+    })
 }

@@ -6,11 +6,11 @@ use std::time::Duration;
 use anyhow::Result;
 use real_clients::python::Environment;
 use real_clients::{command, place};
-use starburst_tests::real::Options;
 use starburst_tests::real::load::{Driver, Load};
+use starburst_tests::real::{Mode, Options};
 
-use super::{Mode, Secured, prepared, run, up};
-use crate::clusters_of_real_nodes::ports;
+use super::{MEMORY, Secured, prepared, up};
+use crate::clusters_of_real_nodes::{on_real_nodes, ports, rounds};
 
 /// About 1 GB of JSON that compresses poorly.
 const LARGE: &str = "SELECT 1, concat_ws('', transform(sequence(1, 8), part -> \
@@ -33,8 +33,8 @@ pub fn short_queries(secured: &Secured, node: &str) -> Result<()> {
 
 #[test(slow)]
 fn with_and_without_the_proxy() -> Result<()> {
-    run("benchmark::with_and_without_the_proxy", |base| {
-        let secured = prepared(base, &Options { usual_java: true, ..Options::default() }, 1, Mode::Embedded)?;
+    on_real_nodes(MEMORY, |base| {
+        let secured = prepared(base, Options { usual_java: true, ..Options::default() }, 1, Mode::Embedded)?;
         let loads = up(&secured)?;
         let (world, node) = (&secured.cluster.world, secured.cluster.world.holder(&secured.address()?));
         let bypass = |action| world.on(&node, "iptables", &["-t", "nat", action, "PREROUTING", "-j", "ACCEPT"]);
@@ -47,12 +47,12 @@ fn with_and_without_the_proxy() -> Result<()> {
                 bypass("-D").map(|_| took)
             };
             let mut ratios = Vec::new();
-            for round in 0..ROUNDS {
+            for round in 0..rounds(ROUNDS) {
                 let early = (round % 2 == 1).then(direct).transpose()?;
                 ratios.push(timed()?.div_duration_f64(early.map_or_else(direct, Ok)?));
             }
             ratios.sort_by(f64::total_cmp);
-            println!("measured: 1 GB, {}: {:.2} of {ratios:.2?}", load.url, ratios[ROUNDS / 2]);
+            println!("measured: 1 GB, {}: {:.2} of {ratios:.2?}", load.url, ratios[ratios.len() / 2]);
         }
         world.end().map(drop)
     })

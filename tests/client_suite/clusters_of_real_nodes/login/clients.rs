@@ -92,7 +92,7 @@ fn connect_logs_in(secured: &Secured) -> Result<()> {
     let authority = secured.folder.join("authority.pem");
     let mut connect = Command::new(plugin::folder()?.join("pulumi-resource-starburst"));
     connect
-        .args(["connect", &secured.output("stackName")?, "SELECT current_user", "--user", "a.b", "--ca-file"])
+        .args(["connect", &secured.cluster.output("stackName")?, "SELECT current_user", "--user", "a.b", "--ca-file"])
         .arg(authority);
     connect.envs(secured.cluster.world.env()).env("TRINO_PASSWORD", password("a.b"));
     ensure!(run(&mut connect, LIMIT)?.success()?.stdout.contains("a.b"));

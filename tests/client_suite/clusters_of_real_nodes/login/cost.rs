@@ -4,9 +4,11 @@ use std::time::Instant;
 
 use anyhow::{Result, ensure};
 use serde_json::Value;
+use starburst_tests::real::program::WORKERS;
+use starburst_tests::real::{Mode, Options, Program};
 
 use super::secured::Secured;
-use crate::clusters_of_real_nodes::cache_mode::Mode;
+use crate::clusters_of_real_nodes::{is_measuring, on_real_nodes};
 
 /// A coordinator and two workers.
 const MEMORY: u64 = 8;
@@ -23,26 +25,27 @@ const QUERIES: [(&str, &str); 2] = [
 
 /// Returns the answer to each query, and its median in seconds.
 fn measure(secured: &Secured) -> Result<Vec<(Vec<Value>, f64)>> {
+    let (warm_up, rounds) = if is_measuring() { (WARM_UP, ROUNDS) } else { (0, 1) };
     let of_query = |(_, sql): &(&str, &str)| {
         let (mut rows, mut times) = (Vec::new(), Vec::new());
-        for _ in 0..WARM_UP + ROUNDS {
+        for _ in 0..warm_up + rounds {
             let began = Instant::now();
             rows = secured.ask("dbt", sql)?;
             times.push(began.elapsed().as_secs_f64());
         }
-        let times = &mut times[WARM_UP..];
+        let times = &mut times[warm_up..];
         times.sort_by(f64::total_cmp);
         secured.cluster.say(&format!("{times:.2?}"));
-        Ok((rows, times[ROUNDS / 2]))
+        Ok((rows, times[rounds / 2]))
     };
     QUERIES.iter().map(of_query).collect()
 }
 
 #[test(slow)]
 fn of_tls_between_nodes() -> Result<()> {
-    crate::clusters_of_real_nodes::on_real_nodes("login::cost::of_tls_between_nodes", MEMORY, |base| {
-        let mut secured = Secured::with_usual_java(base, 476, Mode::Embedded)?;
-        secured.cluster.project.config_set_all(&[("workerCount", "2")])?;
+    on_real_nodes(MEMORY, |base| {
+        let program = Program::readme()?.release(476).mode(Mode::Embedded).with(WORKERS, 2);
+        let mut secured = Secured::with(base, Options { usual_java: is_measuring(), ..Options::default() }, program)?;
         secured.presto["authentication"]["oidc"] = Value::Null;
         secured.sections["monitoring"] = Value::Null;
         secured.up()?.success()?;

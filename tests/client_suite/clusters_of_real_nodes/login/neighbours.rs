@@ -6,10 +6,10 @@ use serde_json::{Value, json};
 use starburst_tests::real::authority::{Authority, LAST_YEAR};
 use starburst_tests::real::databases::{self, Database, Kind};
 use starburst_tests::real::network::HOST_ADDRESS;
+use starburst_tests::real::{Mode, Program};
 
 use super::secured::Secured;
-use super::{Step, run};
-use crate::clusters_of_real_nodes::cache_mode::Mode;
+use crate::clusters_of_real_nodes::steps::step;
 use crate::clusters_of_real_nodes::superset::python_of_nodes;
 
 /// A coordinator, a worker, the metastore, Superset, two databases and a browser.
@@ -27,7 +27,7 @@ fn catalogs(secret: &str) -> Value {
 }
 
 fn of_superset(secured: &mut Secured) -> Result<()> {
-    let (url, password) = (secured.output("supersetUrl")?, secured.output("supersetAdminPassword")?);
+    let (url, password) = (secured.cluster.output("supersetUrl")?, secured.cluster.output("supersetAdminPassword")?);
     let (query, picture) =
         ("SELECT count(*) AS orders FROM bench.tiny.orders", place::target().join("tmp/superset.png"));
     browser::find()?.superset_query(&url, &password, query, "15000", &picture)
@@ -49,9 +49,8 @@ fn superset_logs_in_and_databases_are_verified() -> Result<()> {
         [Kind::PostgreSql, Kind::MariaDb].into_iter().try_for_each(|kind| databases::find(kind).map(drop))?;
         python_of_nodes()
     };
-    let name = "login::neighbours::superset_logs_in_and_databases_are_verified";
-    crate::clusters_of_real_nodes::on_real_nodes_with(name, MEMORY, needs, |base| {
-        let mut secured = Secured::new(base, 476, 1, Mode::Cluster)?;
+    crate::clusters_of_real_nodes::on_real_nodes_with(MEMORY, needs, |base| {
+        let mut secured = Secured::new(base, Program::readme()?.release(476).mode(Mode::Cluster))?;
         secured.cluster.world.add_superset()?;
         let start = |kind, authority: &Authority| {
             Database::with_tls(kind, &databases::find(kind)?, &authority.issue(&HOST_ADDRESS.to_string(), LAST_YEAR)?)
@@ -82,8 +81,9 @@ fn superset_logs_in_and_databases_are_verified() -> Result<()> {
         let said = secured.up()?.success().map_err(|error| secured.cluster.with_logs(&error))?.text();
         ensure!(said.contains("catalogs.shop: ") && !said.contains("catalogs.crm: "), "{said}");
         secured.resolve_name()?;
-        let steps: [Step; 3] = [("databases", of_databases), ("Superset", of_superset), ("ports", super::scan_ports)];
-        run(&mut secured, &steps)?;
+        step("databases", || of_databases(&mut secured));
+        step("superset", || of_superset(&mut secured));
+        step("ports", || super::scan_ports(&mut secured));
         secured.cluster.world.end().map(drop)
     })
 }

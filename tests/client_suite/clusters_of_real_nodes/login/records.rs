@@ -24,7 +24,7 @@ fn with_text(records: Vec<Value>, part: &str) -> Vec<Value> {
 }
 
 pub fn of_queries(secured: &mut Secured) -> Result<()> {
-    let group = secured.output("queryLogGroupName")?;
+    let group = secured.cluster.output("queryLogGroupName")?;
     let numbered = || {
         with_text(records(secured, &group), "/* number ").into_iter().filter(|record| record["user"] == "axb").count()
     };
@@ -47,7 +47,7 @@ pub fn of_queries(secured: &mut Secured) -> Result<()> {
 
 /// A record waits for free disk space. If Trino exits meanwhile, the record counts as lost.
 pub fn on_a_full_disk(secured: &mut Secured) -> Result<()> {
-    let (world, group) = (&secured.cluster.world, secured.output("queryLogGroupName")?);
+    let (world, group) = (&secured.cluster.world, secured.cluster.output("queryLogGroupName")?);
     let node = secured.cluster.nodes("coordinator").pop().context("a coordinator")?;
     let on_node = |script: &str| world.on(&node, "bash", &["-c", script]);
     let ask_on_full_disk = |text: &str| {
@@ -109,7 +109,7 @@ pub fn show_no_password(secured: &mut Secured) -> Result<()> {
 
 /// Destroys the cluster right after a query.
 pub fn outlive_the_stack(secured: &Secured) -> Result<()> {
-    let group = secured.output("queryLogGroupName")?;
+    let group = secured.cluster.output("queryLogGroupName")?;
     secured.ask("dbt", "SELECT 'the last one'")?;
     secured.cluster.act(real_clients::pulumi::DESTROY)?;
     let key = ("AWS::Logs::LogGroup".to_owned(), group.clone());

@@ -7,18 +7,14 @@ use anyhow::{Context, Result, anyhow};
 use fake_aws::services::acm::Certificate;
 use fake_aws::{ACCOUNT, seed};
 use real_clients::Run;
-use real_clients::pulumi::UP;
 use serde_json::{Value, json};
 use starburst_tests::real::authority::{Authority, Issued, LAST_YEAR};
-use starburst_tests::real::cluster::{Cluster, Wanted};
 use starburst_tests::real::load::Load;
 use starburst_tests::real::query::query_as;
-use starburst_tests::real::world::{Options, REGION};
-use starburst_tests::real::{RealWorld, Wait, network};
+use starburst_tests::real::world::REGION;
+use starburst_tests::real::{Cluster, Options, Program, Wait, network};
 
 use super::login_server::{self, LoginServer};
-use crate::clusters_of_real_nodes::cache_mode::Mode;
-use crate::clusters_of_real_nodes::catalogs::of_release;
 
 pub const NAME: &str = "trino.corp.example";
 pub const URL: &str = "https://trino.corp.example:8443";
@@ -51,7 +47,7 @@ pub struct Secured {
     /// Output of the first preview.
     pub preview: String,
     /// The program that the inputs above are added to.
-    pub usual: String,
+    pub usual: Program,
     versions: u32,
 }
 
@@ -62,29 +58,13 @@ pub fn password(user: &str) -> String {
 
 impl Secured {
     /// Prepares a cluster without creating it.
-    pub fn new(base: &Path, release: u32, coordinators: u32, mode: Mode) -> Result<Self> {
-        Self::in_world(RealWorld::start(base, &Options::default())?, base, release, coordinators, mode)
+    pub fn new(base: &Path, program: Program) -> Result<Self> {
+        Self::with(base, Options::default(), program)
     }
 
-    /// Like [`Self::new`], but with default JVM settings, for benchmarks.
-    pub fn with_usual_java(base: &Path, release: u32, mode: Mode) -> Result<Self> {
-        Self::in_world(
-            RealWorld::start(base, &Options { usual_java: true, ..Options::default() })?,
-            base,
-            release,
-            1,
-            mode,
-        )
-    }
-
-    fn in_world(world: RealWorld, base: &Path, release: u32, coordinators: u32, mode: Mode) -> Result<Self> {
-        let wanted = Wanted { coordinators, workers: 1, metastore: "none" };
-        Self::of_program(world, base, wanted, mode.program(&of_release(base, wanted, release)?)?)
-    }
-
-    /// Like [`Self::new`], for any program.
-    pub fn of_program(world: RealWorld, base: &Path, wanted: Wanted, usual: String) -> Result<Self> {
-        let (cluster, authority) = (Cluster::of(world, wanted, usual.clone())?, Authority::new()?);
+    pub fn with(base: &Path, options: Options, program: Program) -> Result<Self> {
+        let usual = program.asset_bucket().without("catalogs");
+        let (cluster, authority) = (Cluster::with(base, options, usual.clone())?, Authority::new()?);
         std::fs::write(base.join("authority.pem"), &authority.pem)?;
         let mut secured = Self {
             certificate: authority.issue(NAME, LAST_YEAR)?,
@@ -133,8 +113,7 @@ impl Secured {
 
     /// Enables auto scaling with a fixed size, so that the coordinator measures load but no worker is added.
     pub fn measure_load(&mut self) {
-        let scaling = "      ec2:\n        autoScaling: { minWorkers: 1, maxWorkers: 1 }\n";
-        self.usual = self.usual.replacen("      ec2:\n", scaling, 1);
+        self.usual = self.usual.clone().with("ec2.autoScaling", json!({ "minWorkers": 1, "maxWorkers": 1 }));
     }
 
     /// Creates a secret and returns its ARN.
@@ -183,30 +162,19 @@ impl Secured {
 
     /// Writes the program.
     pub fn write(&self) -> Result<()> {
-        let lines = |inputs: &Value, indent: &str| -> String {
-            let written = inputs.as_object().into_iter().flatten().filter(|(_, value)| !value.is_null());
-            written.map(|(name, value)| format!("{indent}{name}: {value}\n")).collect()
-        };
-        let is_replaced = |line: &str| {
-            line.strip_prefix("      ")
-                .and_then(|line| line.split_once(':'))
-                .is_some_and(|(name, _)| !self.sections[name].is_null())
-        };
-        let kept: String = self.usual.split_inclusive('\n').filter(|line| !is_replaced(line)).collect();
-        let presto = format!("{}      presto:\n{}", lines(&self.sections, "      "), lines(&self.presto, "        "));
-        let outputs = ["queryLogGroupName", "supersetUrl", "supersetAdminPassword", "stackName"];
-        let outputs: String = outputs.map(|name| format!("  {name}: ${{analytics.{name}}}\n")).concat();
-        self.cluster.set_program(&(kept.replacen("      presto:\n", &presto, 1) + &outputs))
+        let mut program = self.usual.clone();
+        for (prefix, inputs) in [("", &self.sections), ("presto.", &self.presto)] {
+            for (name, value) in inputs.as_object().into_iter().flatten() {
+                program = program.with(&format!("{prefix}{name}"), value.clone());
+            }
+        }
+        self.cluster.set_program(program)
     }
 
     /// Runs `pulumi up` with the inputs as they are now. It may fail.
     pub fn up(&self) -> Result<Run> {
         self.write()?;
-        self.cluster.project.stream(UP, &mut |_| {})
-    }
-
-    pub fn output(&self, name: &str) -> Result<String> {
-        Ok(self.cluster.project.run(&["stack", "output", name, "--show-secrets"])?.success()?.stdout.trim().to_owned())
+        self.cluster.try_up()
     }
 
     /// Returns the address in the stack's DNS record.
@@ -247,10 +215,7 @@ impl Secured {
 
     /// Gives the coordinators a folder with this `config.properties`.
     pub fn configure(&mut self, properties: &str) -> Result<()> {
-        let folder = self.folder.join("folder");
-        std::fs::create_dir_all(folder.join("etc"))?;
-        std::fs::write(folder.join("etc/config.properties"), properties)?;
-        self.presto["coordinatorConfiguration"] = folder.display().to_string().into();
+        self.usual = self.usual.clone().folder(&self.folder, "coordinator", &[("config.properties", properties)])?;
         Ok(())
     }
 

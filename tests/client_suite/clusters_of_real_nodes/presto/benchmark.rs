@@ -7,36 +7,33 @@ use fake_aws::seed::BUCKET;
 use real_clients::node_packages::Presto;
 use real_clients::pulumi::UP;
 use serde_json::json;
-use starburst_tests::real::cluster::Cluster;
 use starburst_tests::real::query::query_as;
 use starburst_tests::real::s3::{Link, Object};
-use starburst_tests::real::{self, RealWorld, presto};
+use starburst_tests::real::{Cluster, Mode, Options, presto};
 
-use super::{MEMORY, WANTED, with_catalogs};
+use super::MEMORY;
 use crate::clusters_of_real_nodes::cache_compared::cost;
 use crate::clusters_of_real_nodes::cache_compared::rounds::{self, Costs, ROUNDS, Run, Work};
 use crate::clusters_of_real_nodes::cache_compared::tables::{COLUMNS, S3, Way};
-use crate::clusters_of_real_nodes::on_real_nodes_with;
+use crate::clusters_of_real_nodes::{is_measuring, on_real_nodes_with};
 
 #[test(slow)]
 fn both_releases() -> Result<()> {
     let needs = || [Presto::Pinned, Presto::Assembled].into_iter().try_for_each(presto::prepare);
-    on_real_nodes_with("presto::benchmark::both_releases", MEMORY, needs, |base| {
+    on_real_nodes_with(MEMORY, needs, |base| {
         let catalogs = json!({ "plain_hive": { "hive": { "properties": { "cache.enabled": "false" } } } });
         let program = |engine| {
-            let text = with_catalogs(&presto::program(base, WANTED, engine)?, &catalogs);
-            anyhow::Ok(text.replace("s3: {", &format!("s3: {{ dataBuckets: [{BUCKET}],")))
+            let program = presto::program(base, engine)?.metastore().s3_endpoint();
+            anyhow::Ok(program.with("catalogs", catalogs.clone()).with("s3.dataBuckets", [BUCKET]))
         };
-        let world = RealWorld::start(base, &real::Options { usual_java: true, ..real::Options::default() })?;
-        let cluster = Cluster::of(world, WANTED, program(Presto::Pinned)?)?;
+        let cluster =
+            Cluster::with(base, Options { usual_java: true, ..Options::default() }, program(Presto::Pinned)?)?;
         cluster.act(UP)?;
         cluster.query(&format!("CREATE SCHEMA hive.bench WITH (location = 's3://{BUCKET}/seed')"))?;
         let (large, small) = (file_of(&cluster, 1_500_000)?, file_of(&cluster, 3_500)?);
         let works = [(Work::Full, &large, 3), (Work::Selective, &large, 3), (Work::Small, &small, 150)];
         measure(&cluster, "PrestoDB 0.287", Way::Cluster, &works)?;
-        cluster.set_program(
-            &program(Presto::Assembled)?.replace("      alluxio:\n", "      alluxio:\n        mode: tiered\n"),
-        )?;
+        cluster.set_program(program(Presto::Assembled)?.mode(Mode::Tiered))?;
         cluster.act(UP)?;
         cluster.until_drained()?;
         measure(&cluster, "PrestoDB 0.296", Way::Tiered, &works)?;
@@ -72,7 +69,7 @@ fn measure(cluster: &Cluster, title: &str, cached: Way, works: &[(Work, &Object,
     let (url, mut costs) = (cluster.coordinator()?, Costs::new());
     cluster.world.s3.store().set_link(S3);
     // Round 0 warms up the JIT compilers.
-    for round in 0..=ROUNDS {
+    for round in if is_measuring() { 0..=ROUNDS } else { 1..=1 } {
         for (work, file, copies) in works {
             let (name, mut answers) = (format!("{cached:?}_{work:?}_{round}").to_lowercase(), Vec::new());
             for way in rounds::shuffled(&name, [Way::Plain, cached]) {

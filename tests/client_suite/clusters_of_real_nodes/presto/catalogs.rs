@@ -3,8 +3,8 @@
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed::BUCKET;
 use serde_json::{Value, json};
+use starburst_tests::real::Cluster;
 use starburst_tests::real::authority::{Authority, LAST_YEAR};
-use starburst_tests::real::cluster::Cluster;
 use starburst_tests::real::databases::{self, Database, Kind};
 use starburst_tests::real::network::HOST_ADDRESS;
 
@@ -62,7 +62,7 @@ pub fn work(cluster: &Cluster, output: &str) -> Result<()> {
 }
 
 /// The engine's old driver ignores the URL parameter that Trino's driver takes.
-pub fn mysql_requires_tls(cluster: &Cluster, without_tls: Option<Database>) -> Result<()> {
+pub fn mysql_requires_tls(cluster: &Cluster, without_tls: Database) -> Result<()> {
     ensure!(cluster.query("SHOW SCHEMAS FROM encrypted").is_err(), "`tls: require` connects without TLS");
     drop(without_tls);
     let certificate = Authority::new()?.issue("database.example", LAST_YEAR)?;

@@ -6,13 +6,14 @@ use anyhow::{Context, Result, ensure};
 use real_clients::node_packages::{self, Presto};
 use real_clients::{browser, command, place};
 use serde_json::json;
-use starburst_tests::real::cluster::Wanted;
 use starburst_tests::real::load::{Driver, Load};
+use starburst_tests::real::presto;
+use starburst_tests::real::program::COORDINATORS;
 use starburst_tests::real::query::query_as;
-use starburst_tests::real::{self, RealWorld, presto};
 
 use crate::clusters_of_real_nodes::login::secured::{Secured, URL, password};
 use crate::clusters_of_real_nodes::ports::{self, Setup};
+use crate::clusters_of_real_nodes::steps::{required_step, step};
 use crate::clusters_of_real_nodes::{on_real_nodes_with, superset};
 
 const MEMORY: u64 = 16;
@@ -34,12 +35,10 @@ fn nothing_gets_around_them() -> Result<()> {
         superset::python_of_nodes()?;
         presto::prepare(Presto::Pinned)
     };
-    on_real_nodes_with("presto::passwords::nothing_gets_around_them", MEMORY, needs, |base| {
-        let wanted = Wanted { coordinators: 3, workers: 1, metastore: "none" };
-        let world = RealWorld::start(base, &real::Options::default())?;
-        world.add_superset()?;
-        let program = presto::program(base, wanted, Presto::Pinned)?.replace("bootTimeout: 10m", "bootTimeout: 20m");
-        let mut secured = Secured::of_program(world, base, wanted, program)?;
+    on_real_nodes_with(MEMORY, needs, |base| {
+        let program = presto::program(base, Presto::Pinned)?.with(COORDINATORS, 3);
+        let mut secured = Secured::new(base, program.with("ec2.rollingUpdate.bootTimeout", "20m"))?;
+        secured.cluster.world.add_superset()?;
         secured.presto["accessControl"].take();
         secured.presto["authentication"] = json!({ "passwords": secured.presto["authentication"]["passwords"] });
         secured.sections["monitoring"] = json!({ "cloudWatchMetrics": true });
@@ -60,20 +59,16 @@ fn nothing_gets_around_them() -> Result<()> {
             cluster.world.on(&active, "systemctl", &["kill", "-s", "CONT", "presto"])?;
             secured.until("it answers", works)
         };
-        super::run_all(
-            cluster,
-            &[
-                &|| {
-                    secured.until("the renewed certificate is served", || Ok(secured.serves_certificate()? && works()?))
-                },
-                &|| others_are_refused(secured),
-                &|| ports::match_the_manual(cluster, Setup { has_certificate: true, has_login: true }),
-                &|| clients_log_in(secured),
-                &|| super::until_published(cluster, "MissingWorkers"),
-                &|| hands_over(secured),
-                &fails_over,
-            ],
-        )
+        required_step("renewal", || {
+            secured.until("the renewed certificate is served", || Ok(secured.serves_certificate()? && works()?))
+        });
+        step("no-bypass", || others_are_refused(secured));
+        step("ports", || ports::match_the_manual(cluster, Setup { has_certificate: true, has_login: true }));
+        step("clients", || clients_log_in(secured));
+        step("scaling", || super::until_published(cluster, "MissingWorkers"));
+        step("handover", || hands_over(secured));
+        step("failover", fails_over);
+        cluster.down()
     })
 }
 
@@ -105,7 +100,7 @@ fn clients_log_in(secured: &Secured) -> Result<()> {
     let mut connect = super::connect(&secured.cluster, "SELECT current_user")?;
     connect.args(["--user", "a.b", "--ca-file"]).arg(secured.folder.join("authority.pem"));
     ensure!(command::run(connect.env("TRINO_PASSWORD", password("a.b")), LIMIT)?.success()?.stdout.contains("a.b"));
-    let (url, password) = (secured.output("supersetUrl")?, secured.output("supersetAdminPassword")?);
+    let (url, password) = (secured.cluster.output("supersetUrl")?, secured.cluster.output("supersetAdminPassword")?);
     let picture = place::target().join("tmp/superset-prestodb.png");
     browser::find()?.superset_query(&url, &password, QUERY, "15000", &picture).map(drop)
 }
