@@ -18,7 +18,7 @@ const ATTEMPTS: usize = 100;
 
 #[test]
 fn pulumi_applies_what_it_previews() -> Result<()> {
-    run_all(Tool::PulumiBench, Tool::Pulumi, 0..20)
+    run_all(Tool::PulumiBench, Tool::Pulumi, 100..120)
 }
 
 #[test]
