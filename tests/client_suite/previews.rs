@@ -35,6 +35,22 @@ fn lost_dashboards_come_before_the_cost() -> Result<()> {
 }
 
 #[test]
+fn tables_in_memory_are_lost_with_their_catalog_or_nodes() -> Result<()> {
+    let before = Program::default().with("catalogs", json!({ "scratch": { "memory": {} } }));
+    with_cluster(&Tool::ALL, &before, |cluster| {
+        for (after, is_lost) in [
+            (Program::default(), true),
+            (before.with("ec2.workerInstanceType", "r5.4xlarge"), true),
+            (before.with("catalogs", json!({ "scratch": { "memory": {} }, "bench": { "tpch": {} } })), false),
+        ] {
+            let preview = cluster.client.preview(&after)?.success()?.text;
+            ensure!(preview.contains("the in-memory tables of catalogs") == is_lost, "{preview}");
+        }
+        Ok(())
+    })
+}
+
+#[test]
 fn an_outage_comes_before_the_resources() -> Result<()> {
     let version = |number| Program::default().with("stack.templateVersion", number);
     announces(&version("5"), &version("6"), &["the cluster is down", "(AWS::EC2::LaunchTemplate)"])

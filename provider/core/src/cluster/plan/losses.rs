@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use starburst_schema::Field;
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::{alluxio, ec2, hive_metastore, monitoring, network, presto, s3, superset};
+use starburst_schema::{Field, Role};
 
 use super::{blue_green, endpoints};
 use crate::cluster::api::{Plan, Prior};
@@ -26,7 +26,7 @@ static ALLOWED: [(&Field, &str); 7] = [
     (&CATALOGS, "queries that use such a catalog fail"),
 ];
 
-/// Returns a note for each volume that is deleted, and for logs that expire earlier.
+/// Returns a note for each volume that is deleted, for tables in memory, and for logs that expire earlier.
 #[must_use]
 pub fn of_data(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     let before = &prior.inputs;
@@ -67,7 +67,25 @@ pub fn of_data(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
             "records of the query log that are older than the new retention are deleted",
         ),
     ];
-    applicable(all, inputs, plan).chain(plan.is_blue_green().then(|| blue_green::lost(prior))).collect()
+    let loses_nodes = plan.replaces(Role::Coordinator) || plan.replaces_workers() || is_lowered(&ec2::WORKER_COUNT);
+    applicable(all, inputs, plan)
+        .chain(of_memory_catalogs(before, inputs, loses_nodes))
+        .chain(plan.is_blue_green().then(|| blue_green::lost(prior)))
+        .collect()
+}
+
+/// The coordinator has the definitions of these tables, and the workers have their rows.
+fn of_memory_catalogs(before: &Inputs, inputs: &Inputs, loses_nodes: bool) -> Option<Message> {
+    let is_memory = |path: &Path| {
+        !before.at(&path.key("memory")).is_null()
+            || before.at(&path.key("connector").key("name")).as_text() == Some("memory")
+    };
+    let value = |inputs: &Inputs, path: &Path| inputs.at(path).exposed().without_nulls();
+    let paths = before.written(&CATALOGS).as_map()?.keys().map(|name| Path::from(&CATALOGS).key(name));
+    let lost = Vec::from_iter(
+        paths.filter(is_memory).filter(|path| loses_nodes || value(before, path) != value(inputs, path)),
+    );
+    (!lost.is_empty()).then(|| Message::new("the in-memory tables of ").paths(&lost).text(" are lost"))
 }
 
 /// Returns a note for each way to the cluster or to its tables that closes. Logins and grants have their own summary.
