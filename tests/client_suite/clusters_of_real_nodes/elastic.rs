@@ -70,7 +70,7 @@ fn started(base: &Path) -> Result<Cluster> {
         .with("presto.exchangeUri", format!("s3://{}/exchange", seed::BUCKET))
         .with("catalogs.uncached.hive.properties", json!({ "fs.cache.enabled": "false" }))
         .with("s3.dataBuckets", [seed::BUCKET]);
-    let cluster = Cluster::new(base, program)?;
+    let cluster = Cluster::with(base, super::timed_boots(), program)?;
     for file in 0..FILES {
         let text = (0..LINES).fold(String::new(), |text, line| format!("{text}{}\n", file * LINES + line));
         cluster.world.s3.store().put(seed::BUCKET, &format!("{PREFIX}/{file}.txt"), text.as_bytes())?;

@@ -10,8 +10,8 @@ use starburst_tests::real::query::{query, query_as};
 use starburst_tests::real::table::{self, TABLE};
 use starburst_tests::real::{Cluster, Mode, Options, Program};
 
+use super::rounds;
 use super::steps::step;
-use super::{is_measuring, rounds};
 
 /// 2.2 GB as text.
 const LINES: &str = "tpch.sf3.lineitem";
@@ -34,11 +34,7 @@ const LOGGED: &str = "cat /var/log/starburst/*.log | wc -c";
 fn boots_logs_and_large_tables() -> Result<()> {
     super::on_real_nodes(super::short::MEMORY + 4, |base| {
         let program = Program::readme()?.small_nodes().metastore().s3_endpoint().mode(Mode::Cluster).with(WORKERS, 2);
-        let options = if is_measuring() {
-            Options { usual_java: true, ..Options::without_shortcuts() }
-        } else {
-            Options::default()
-        };
+        let options = Options { usual_java: true, ..super::timed_boots() };
         // The uncached table is outside the root mount.
         let cluster = &Cluster::with(base, options, program.with("s3.dataBuckets", [seed::BUCKET]))?;
         table::fill(&cluster.world, 4, 1_000)?;

@@ -64,6 +64,11 @@ fn rounds(measured: usize) -> usize {
     if is_measuring() { measured } else { 1 }
 }
 
+/// Returns the options for a benchmark whose times include a boot.
+fn timed_boots() -> real::Options {
+    if is_measuring() { real::Options::without_shortcuts() } else { real::Options::default() }
+}
+
 /// Runs the calling test in private namespaces. `memory` is the GiB that its nodes need; 1 stands for nodes that
 /// install nothing.
 fn on_real_nodes(memory: u64, body: impl FnOnce(&Path) -> Result<()>) -> Result<()> {

@@ -9,7 +9,7 @@ use real_clients::pulumi::UP;
 use starburst_core::template::VERSION;
 use starburst_tests::real::load::Load;
 use starburst_tests::real::program::{CACHE_PERCENT, COORDINATORS, WORKERS};
-use starburst_tests::real::{Cluster, Options, Program, Wait};
+use starburst_tests::real::{Cluster, Program, Wait};
 
 /// A command that succeeds only on nodes of version 5 and later.
 const SORTS_JARS: &str = "test -d /opt/starburst/starburst_node/relay";
@@ -28,8 +28,7 @@ pub fn program(base: &Path, script: &str) -> Result<Program> {
 fn compare(coordinators: u32, workers: u32, measure: impl Fn(&Cluster, u32) -> Result<Times>) -> Result<()> {
     super::on_real_nodes(MEMORY, |base| {
         let program = program(base, "")?.with(COORDINATORS, coordinators).with(WORKERS, workers);
-        let options = if super::is_measuring() { Options::without_shortcuts() } else { Options::default() };
-        let cluster = Cluster::with(base, options, program.clone())?;
+        let cluster = Cluster::with(base, super::timed_boots(), program.clone())?;
         let of_version = |version: u32| {
             cluster.say(&format!("template version {version}"));
             cluster.set_program(program.clone().with("stack.templateVersion", version.to_string()))?;
