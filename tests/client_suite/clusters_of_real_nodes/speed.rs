@@ -22,7 +22,8 @@ type Times = Vec<(&'static str, Duration)>;
 pub fn program(base: &Path, script: &str) -> Result<Program> {
     // Nodes before version 5 boot with only one order of Alluxio's jars.
     let script = format!("if ! {SORTS_JARS}; then\n{}fi\n{script}", super::alluxio_jars::putting_first("server"));
-    Program::readme()?.default_grace_period().script(base, &script)
+    let program = Program::readme()?.with("network.securityGroupIds", [fake_aws::seed::SECURITY_GROUP]);
+    program.default_grace_period().script(base, &script)
 }
 
 fn compare(coordinators: u32, workers: u32, measure: impl Fn(&Cluster, u32) -> Result<Times>) -> Result<()> {
