@@ -60,7 +60,9 @@ class Sources:
 
     def __init__(self, root: Path) -> None:
         self._root = root
-        self._shared = self._digest(files(root, *SHARED))
+        # The tests start from the README's first program.
+        program = (root / "README.md").read_text().partition("```yaml\n")[2].partition("```")[0]
+        self._shared = self._digest(files(root, *SHARED)) + program
 
     def digest(self, test: str) -> str:
         """Returns the digest of the shared code, the test's module, and the modules which that one uses."""

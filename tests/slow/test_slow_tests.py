@@ -22,6 +22,7 @@ FILES = {
     f"{SUITE}/speed.rs": "fn cluster() { super::load::during() }\n",
     f"{SUITE}/load.rs": "fn during() {}\n",
     "passed.txt": "",
+    "README.md": "```yaml\nworkerCount: 1\n```\n",
 }
 
 
@@ -66,6 +67,8 @@ class SlowTests(unittest.TestCase):
         for name, text, due in [
             ("provider/node/starburst_node/boot.py", '"""Boots\na node."""\n\n# Why.\nPORT = 1\n', []),
             ("provider/core/src/catalogs.rs", "/// Writes.\nfn write() {}\n", []),
+            ("README.md", "A program:\n```yaml\nworkerCount: 1\n```\n", []),
+            ("README.md", "```yaml\nworkerCount: 2\n```\n", TESTS),
             ("provider/node/tests/test_boot.py", "assert True\n", []),
             ("provider/node/starburst_node/boot.py", "PORT = 2\n", TESTS),
             ("provider/core/src/catalogs.rs", "#[cfg(test)]\nfn write() {}\n", TESTS),
