@@ -22,7 +22,7 @@ const GROUPS: [(&str, &[&str]); 4] = [
 ];
 
 /// What exists in all accounts and regions.
-#[derive(Debug, Default, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct Inventory {
     /// The number of events of each stack, by ARN.
     pub stacks: BTreeMap<String, usize>,
@@ -31,6 +31,7 @@ pub struct Inventory {
     /// Volumes and VPC endpoints, as logical and physical ID.
     resources: BTreeSet<(String, String)>,
     objects: BTreeSet<String>,
+    has_scaling_policy: bool,
 }
 
 impl Inventory {
@@ -40,6 +41,7 @@ impl Inventory {
             for region in state.places.values() {
                 for stack in region.stacks.values().filter(|stack| stack.deleted.is_none()) {
                     all.stacks.insert(stack.arn.clone(), stack.events.len());
+                    all.has_scaling_policy |= stack.resources.values().any(|one| one.kind.ends_with("::ScalingPolicy"));
                     let lasting = stack
                         .resources
                         .values()
@@ -57,17 +59,23 @@ impl Inventory {
         });
         all
     }
+
+    /// Auto scaling can add and remove workers at any time.
+    fn without_scaled_workers(&self) -> Self {
+        let mut rest = self.clone();
+        rest.nodes.retain(|group, _| !(self.has_scaling_policy && group.contains("Workers")));
+        rest
+    }
 }
 
 /// Previews a program, and applies it unless the preview fails. Fails if the two disagree, or if the next preview is
 /// not empty. Returns the preview, or the apply if a stack policy refused it as announced.
 pub fn apply_as_previewed(deployment: &mut dyn Deployment, program: &Program) -> Result<Output> {
     let simulator = deployment.simulator();
-    let stacks = Inventory::of(&simulator).stacks;
+    let first = Inventory::of(&simulator);
     let preview = deployment.preview(program)?;
-    // Auto scaling can add and remove workers during the preview.
     let before = Inventory::of(&simulator);
-    ensure!(before.stacks == stacks, "the preview changed a stack");
+    ensure!(before.without_scaled_workers() == first.without_scaled_workers(), "the preview changed something");
     if !preview.passed {
         return Ok(preview);
     }
