@@ -22,8 +22,6 @@ pub struct Image {
     pub java_17: PathBuf,
     /// Java 25, for Trino.
     pub java_25: PathBuf,
-    /// Options for every Java process.
-    pub java_options: &'static str,
     /// The `aws` command.
     pub aws: PathBuf,
     /// The system's Python.
@@ -75,7 +73,6 @@ pub fn find() -> Result<Image> {
         java_11: java(11).unwrap_or_else(|_| place::tool_folder("conda-java-11").join("root/lib/jvm")),
         java_17: java(17)?,
         java_25: java(25)?,
-        java_options: BRIEF,
         aws,
         python,
         agent_python,

@@ -55,13 +55,12 @@ impl Nodes {
     pub fn start(
         base: PathBuf,
         image: Image,
-        memory: Option<u64>,
         objects: Arc<Store>,
         model: &Arc<World>,
         place: AccountRegion,
     ) -> Arc<Self> {
         let (orders, taken) = mpsc::channel();
-        let model = Arc::downgrade(model);
+        let (model, memory) = (Arc::downgrade(model), image.options.memory);
         let mut supervisor = Supervisor { base, image, place: place.clone(), model, running: BTreeMap::new() };
         let thread = std::thread::spawn(move || {
             loop {

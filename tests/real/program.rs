@@ -55,7 +55,7 @@ impl Program {
             .with("alluxio.s3RootMount", format!("s3://{}/alluxio", seed::BUCKET))
             .with("packages.mirrorUri", RealWorld::mirror())
             .with(WORKERS, 1)
-            .with("ec2.rollingUpdate", json!({ "bootTimeout": "10m", "drainTimeout": "10m" }))
+            .with("ec2.rollingUpdate", json!({ "bootTimeout": "10m", "drainTimeout": "5m" }))
             .with("presto.workerProperties", json!({ GRACE_PERIOD.0: GRACE_PERIOD.1 }))
             .package("alluxio", ALLUXIO_ARCHIVE)
             .map(|program| program.release(DEFAULT_RELEASE))
@@ -138,6 +138,11 @@ impl Program {
     /// Sets `s3.endpoint`, which has no TLS. In a benchmark, S3's encryption would take time from the nodes' cores.
     pub fn s3_endpoint(self) -> Self {
         self.with("s3.endpoint", s3::endpoint())
+    }
+
+    /// Lets a node drain for ten minutes. A lost node then delays a destroy by as long.
+    pub fn long_drains(self) -> Self {
+        self.with("ec2.rollingUpdate.drainTimeout", "10m")
     }
 
     pub fn default_grace_period(self) -> Self {

@@ -49,9 +49,6 @@ impl RealWorld {
     /// Starts everything below `base`.
     pub fn start(base: &Path, options: &Options) -> Result<Self> {
         let mut image = image::find()?;
-        if options.usual_java {
-            image.java_options = "";
-        }
         if options.packages && !options.downloads {
             image.unpacked = Unpacked::of_mirror()?;
         }
@@ -87,7 +84,7 @@ impl RealWorld {
             let metadata = metadata::start(Arc::clone(&model), place.clone(), vault).await?;
             anyhow::Ok([metadata, s3.start().await?, services.start(None).await?, services.start(Some(tls)).await?])
         })?;
-        let nodes = Nodes::start(base.to_path_buf(), image, options.memory, Arc::clone(&s3.store), &model, place);
+        let nodes = Nodes::start(base.to_path_buf(), image, Arc::clone(&s3.store), &model, place);
         model.use_machines(Arc::clone(&nodes) as Arc<dyn fake::machines::Machines>);
         Ok(Self { model, s3, nodes, base: base.to_path_buf(), _servers: servers, runtime })
     }

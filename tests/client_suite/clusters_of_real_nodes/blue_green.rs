@@ -52,7 +52,7 @@ fn replace_all(cluster: &Cluster) -> Result<()> {
 #[test(slow)]
 fn a_new_release_fails_no_query_and_misses_no_write() -> Result<()> {
     super::on_real_nodes(MEMORY, |base| {
-        let cluster = Cluster::new(base, Program::readme()?.release(OLD).metastore())?;
+        let cluster = Cluster::new(base, Program::readme()?.long_drains().release(OLD).metastore())?;
         table::fill(&cluster.world, 2, 1_000)?;
         cluster.set_preload(&["sales"])?;
         cluster.up_and_query(1)?;

@@ -25,7 +25,7 @@ const LIMIT: Duration = Duration::from_secs(60);
 
 /// Prepares a cluster that has a certificate and no login. The user's security group opens its HTTP port too.
 fn prepared(base: &Path, options: Options, coordinators: u32, mode: Mode) -> Result<Secured> {
-    let program = Program::readme()?.mode(mode).with(COORDINATORS, coordinators);
+    let program = Program::readme()?.long_drains().mode(mode).with(COORDINATORS, coordinators);
     let mut secured = Secured::with(base, options, program.with("network.securityGroupIds", [seed::SECURITY_GROUP]))?;
     secured.presto["authentication"].take();
     secured.presto["accessControl"].take();

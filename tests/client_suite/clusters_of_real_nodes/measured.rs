@@ -64,11 +64,12 @@ fn logs(cluster: &Cluster) -> Result<()> {
     for _ in 0..queries {
         query(&coordinator, &sql, LIMIT).map_err(|error| cluster.with_logs(&error))?;
     }
+    let seconds = begun.elapsed().as_secs();
     // Trino logs a query after its last response.
     std::thread::sleep(Duration::from_secs(2));
     let bytes = logged()? - before;
     ensure!(bytes > 0, "nothing was logged");
-    println!("measured: {queries} queries log {} kB in {:.0} s", bytes / 1_000, begun.elapsed().as_secs_f64());
+    println!("measured: {queries} queries log {} kB in {seconds} s", bytes / 1_000);
     Ok(())
 }
 

@@ -6,8 +6,7 @@ use real_clients::node_packages;
 use real_clients::pulumi::UP;
 use serde_json::json;
 use starburst_tests::real::program::{COORDINATORS, WORKERS};
-use starburst_tests::real::table::{self, TABLE};
-use starburst_tests::real::{Cluster, Program};
+use starburst_tests::real::{Cluster, Program, table};
 
 use super::catalogs::{change, lake, put_iceberg_table, read_iceberg_table};
 use super::steps::step;
@@ -88,9 +87,7 @@ fn read_hive_table(cluster: &Cluster) -> Result<()> {
     table::fill(&cluster.world, 4, 1_000)?;
     table::register(cluster)?;
     table::unaltered(cluster)?;
-    let rows = cluster.query(&format!("SELECT count(*), sum(amount) FROM {TABLE}"))?;
-    ensure!(rows == [json!([4_000, 1_998_000])], "the table holds something else: {rows:?}");
-    Ok(())
+    table::read(cluster, 4, 1_000).map(drop)
 }
 
 /// Removes one of two workers, and checks that it drained and that queries still succeed.

@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 use starburst_tests::real::program::WORKERS;
 use starburst_tests::real::table::{self, TABLE};
-use starburst_tests::real::{Cluster, Program};
+use starburst_tests::real::{Cluster, Options, Program};
 
 use super::alluxio_jars::{master_runs_with, putting_first};
 use super::steps::{required_step, step};
@@ -17,7 +17,9 @@ fn tables_survive_the_replacement_of_all_nodes() -> Result<()> {
         let [old, new] = ["client", "server"].map(putting_first);
         let script =
             format!("if grep -q test.revision /etc/alluxio/alluxio-site.properties; then\n{new}else\n{old}fi\n");
-        let cluster = Cluster::new(base, Program::readme()?.metastore().with(WORKERS, 2).script(base, &script)?)?;
+        let program = Program::readme()?.metastore().with(WORKERS, 2).script(base, &script)?;
+        // The image's copies of the jars are split.
+        let cluster = Cluster::with(base, Options { downloads: true, ..Options::default() }, program)?;
         table::fill(&cluster.world, 4, 1_000)?;
         cluster.up_and_query(2)?;
         step("client-jar-first", || master_runs_with(&cluster, "client"));

@@ -16,6 +16,7 @@ use crate::clusters_of_real_nodes::{on_real_nodes, ports, rounds};
 const LARGE: &str = "SELECT 1, concat_ws('', transform(sequence(1, 8), part -> \
                      to_hex(sha512(to_big_endian_64(orderkey * 8 + part))))) FROM tpch.sf1.orders LIMIT 1000000";
 const ROUNDS: usize = 3;
+const SHORT_ROUNDS: usize = 250;
 
 /// The node's own address bypasses the proxy. Use a cluster without the optimizing JIT compiler, which makes the times
 /// of short queries vary for minutes.
@@ -23,7 +24,7 @@ pub fn short_queries(secured: &Secured, node: &str) -> Result<()> {
     let hosts = [secured.address()?, ports::address(&secured.cluster, node)?];
     for (scheme, port) in [("http", 8080), ("https", 8443)] {
         let mut python = Command::new(Environment::Browser.bin()?.join("python"));
-        python.env_clear().arg(place::pins().join("python/compare_addresses.py"));
+        python.env_clear().arg(place::pins().join("python/compare_addresses.py")).arg(rounds(SHORT_ROUNDS).to_string());
         python.args(hosts.iter().map(|host| format!("{scheme}://{host}:{port}")));
         let times = command::run(&mut python, Duration::from_secs(600))?.success()?.stdout;
         println!("measured: short query, {scheme}, with and without the proxy: {}", times.trim());
