@@ -195,8 +195,38 @@ impl Cluster {
         Ok(())
     }
 
-    /// Runs `pulumi destroy` and checks that the nodes left nothing behind.
+    /// Runs `pulumi destroy`, and checks that the workers drained and that the nodes left nothing behind.
     pub fn down(&self) -> Result<()> {
+        let workers = self.nodes("worker");
+        self.destroy()?;
+        for log in workers.iter().map(|worker| self.world.log(worker)) {
+            ensure!(log.contains("status: drained"), "a worker did not drain:\n{log}");
+        }
+        Ok(())
+    }
+
+    /// Like [`Self::down`], but a minute faster: it first deletes the lifecycle hooks, and ends their open actions.
+    pub fn down_without_drains(&self) -> Result<()> {
+        let mut actions = Vec::new();
+        self.world.in_region(|region| {
+            for (name, group) in &mut region.groups {
+                group.hooks.clear();
+                actions.extend(group.instances.iter().filter_map(|node| node.held.as_ref()).map(|held| {
+                    json!({
+                        "AutoScalingGroupName": name, "LifecycleHookName": held.hook,
+                        "LifecycleActionToken": held.token, "LifecycleActionResult": "CONTINUE",
+                    })
+                }));
+            }
+        });
+        for action in actions {
+            // The node may have completed it meanwhile.
+            let _ = self.world.model.call("autoscaling", "CompleteLifecycleAction", action);
+        }
+        self.destroy()
+    }
+
+    fn destroy(&self) -> Result<()> {
         self.act(DESTROY)?;
         ensure!(self.world.instances().is_empty(), "an instance is left");
         let left = self.world.end()?;

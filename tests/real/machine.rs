@@ -9,7 +9,7 @@ use std::process::{Child, Command, Stdio};
 use anyhow::{Context, Result};
 
 use super::firewall::{self, Nft};
-use super::image::{BRIEF, Image};
+use super::image::Image;
 use super::{endpoint, network, s3, systemd};
 use fake_aws::ingress::Opening;
 use fake_aws::machines::Launch;
@@ -55,7 +55,7 @@ impl Machine {
             ("jdk11", image.java_11.display().to_string()),
             ("jdk17", image.java_17.display().to_string()),
             ("jdk25", image.java_25.display().to_string()),
-            ("java", if options.usual_java { "" } else { BRIEF }.to_owned()),
+            ("java", options.java()),
             ("aws", image.aws.display().to_string()),
             ("python", image.python.display().to_string()),
             ("agent_python", image.agent_python.display().to_string()),

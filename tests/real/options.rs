@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use real_clients::HaProxy;
 
+use super::image::BRIEF;
+
 /// Options for [`super::RealWorld::start`].
 #[derive(Debug, Clone)]
 pub struct Options {
@@ -17,6 +19,8 @@ pub struct Options {
     pub preloaded_aws: bool,
     /// Constants of the node program that get another value, such as `decide.health.KILL_AFTER=30`.
     pub timers: &'static [&'static str],
+    /// Whether Alluxio's clients refresh their list of workers every two seconds. A draining worker waits for that.
+    pub quick_worker_list: bool,
     /// The cap of the query engine's heap, in MiB.
     pub engine_heap: u32,
     /// Whether Java runs with its default JIT settings, for benchmarks.
@@ -39,6 +43,7 @@ impl Default for Options {
             downloads: false,
             preloaded_aws: true,
             timers: &[],
+            quick_worker_list: true,
             engine_heap: 1400,
             usual_java: false,
             systemd: false,
@@ -53,6 +58,12 @@ impl Options {
     /// Returns the options with which a node boots as on AWS's own image.
     #[must_use]
     pub fn without_shortcuts() -> Self {
-        Self { downloads: true, preloaded_aws: false, ..Self::default() }
+        Self { downloads: true, preloaded_aws: false, quick_worker_list: false, ..Self::default() }
+    }
+
+    /// Returns the options for every Java process.
+    pub(super) fn java(&self) -> String {
+        let worker_list = self.quick_worker_list.then_some("-Dalluxio.user.worker.list.refresh.interval=2s");
+        Vec::from_iter((!self.usual_java).then_some(BRIEF).into_iter().chain(worker_list)).join(" ")
     }
 }

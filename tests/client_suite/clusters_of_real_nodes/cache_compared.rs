@@ -19,8 +19,8 @@ use tables::{REMOTE, Tables, Way};
 
 /// Four workers with full caches.
 const MEMORY: u64 = 20;
-/// Time until Alluxio's clients have refreshed their worker list. Trino's coordinator is faster.
-const NEW_WORKER_IS_KNOWN: Duration = Duration::from_secs(25);
+/// Time until Alluxio's clients and Trino's coordinator have refreshed their lists of workers.
+const NEW_WORKER_IS_KNOWN: Duration = Duration::from_secs(15);
 
 #[test(slow)]
 fn all_modes() -> Result<()> {

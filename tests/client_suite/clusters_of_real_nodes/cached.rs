@@ -24,7 +24,7 @@ fn the_second_read_of_a_large_table_comes_from_the_cache() -> Result<()> {
         step("reads", || read_twice(&cluster));
         step("large-write", || table::write_large(&cluster));
         step("other-regions", || regions::tables_work(&cluster, seed::BUCKET));
-        cluster.down()
+        cluster.down_without_drains()
     })
 }
 

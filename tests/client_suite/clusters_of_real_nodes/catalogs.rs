@@ -175,6 +175,6 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
             cluster.query("CREATE CATALOG mine USING memory").err().context("anybody may create a catalog")?;
         ensure!(format!("{refused:#}").contains("Cannot create catalog"), "{refused:#}");
         assert_eq!(cluster.nodes(""), nodes, "a node was replaced");
-        cluster.down()
+        cluster.down_without_drains()
     })
 }

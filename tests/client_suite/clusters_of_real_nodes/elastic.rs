@@ -108,6 +108,6 @@ fn workers_follow_the_queries() -> Result<()> {
         let cluster = started(base)?;
         step("idle", || stop_and_start(&cluster));
         step("load", || scale_out(&cluster));
-        cluster.down()
+        cluster.down_without_drains()
     })
 }

@@ -35,7 +35,7 @@ fn a_standby_takes_over_from_a_coordinator_that_dies_hangs_or_is_removed() -> Re
             all
         })?;
         ensure!(!two.load(Ordering::Relaxed), "two nodes answered for {address} at a time");
-        cluster.down()
+        cluster.down_without_drains()
     })
 }
 

@@ -56,6 +56,6 @@ fn hive_delta_and_iceberg_tables_are_written() -> Result<()> {
                 .iter_mut()
                 .for_each(|all| all.retain(|_, call| !call["resource"].to_string().contains("/other")));
         });
-        cluster.down()
+        cluster.down_without_drains()
     })
 }

@@ -46,7 +46,7 @@ fn boots_logs_and_large_tables() -> Result<()> {
         let folder = |path: &str| format!("s3://{}/{path}", seed::BUCKET);
         step("direct-write", || write(cluster, "past the cache", "past", &folder("past")));
         step("cached-write", || write(cluster, "through the cache", "cached", &folder("alluxio/cached")));
-        cluster.down()
+        cluster.down_without_drains()
     })
 }
 

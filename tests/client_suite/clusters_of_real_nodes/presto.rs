@@ -90,7 +90,7 @@ fn life(cluster: &Cluster, engine: Presto, own_steps: impl FnOnce()) -> Result<(
     own_steps();
     step("new-workers", || replaces_workers(cluster, engine));
     step("metrics", || publishes_metrics(cluster));
-    cluster.down()
+    cluster.down_without_drains()
 }
 
 fn has_tables_in_alluxio(cluster: &Cluster) -> Result<()> {

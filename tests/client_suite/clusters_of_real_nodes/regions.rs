@@ -40,7 +40,7 @@ fn with_a_root_mount_there(mode: Mode) -> Result<()> {
         let cluster = Cluster::new(base, program(mode, FAR_BUCKETS[0])?)?;
         cluster.act(UP)?;
         tables_work(&cluster, FAR_BUCKETS[0])?;
-        cluster.down()
+        cluster.down_without_drains()
     })
 }
 

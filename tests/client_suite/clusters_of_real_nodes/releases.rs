@@ -22,7 +22,7 @@ fn trino_483() -> Result<()> {
         step("catalogs", || on_the_same_nodes(&cluster, change_catalogs_in_s3));
         step("hive-table", || read_hive_table(&cluster));
         step("drain", || one_leaves(&cluster));
-        cluster.down()
+        cluster.down_without_drains()
     })
 }
 
@@ -35,7 +35,7 @@ fn trino_478() -> Result<()> {
         cluster.act(UP)?;
         step("catalogs", || on_the_same_nodes(&cluster, change_tpch_catalogs));
         step("drain", || one_leaves(&cluster));
-        cluster.down()
+        cluster.down_without_drains()
     })
 }
 

@@ -25,7 +25,7 @@ fn tables_survive_the_replacement_of_all_nodes() -> Result<()> {
         step("client-jar-first", || master_runs_with(&cluster, "client"));
         required_step("update", || replace_nodes(&cluster));
         step("server-jar-first", || master_runs_with(&cluster, "server"));
-        cluster.down()
+        cluster.down_without_drains()
     })
 }
 

@@ -41,7 +41,7 @@ fn a_user_logs_in_with_the_clusters_password_and_asks_the_cluster() -> Result<()
         let key = cluster.world.on(&node, "stat", &["-c", "%a %U", "/var/lib/starburst/key"])?;
         ensure!(key.trim() == "600 superset", "others may read the key of Superset: {key}");
         ports::match_the_manual(&cluster, Setup::default())?;
-        cluster.down()
+        cluster.down_without_drains()
     })
 }
 

@@ -42,7 +42,7 @@ fn no_query_fails_when_workers_come_and_go() -> Result<()> {
             let line = log.lines().find(|line| line.contains("draining, "));
             ensure!(line.is_some(), "{id} had no query when it was drained:\n{log}");
         }
-        cluster.down()
+        cluster.down_without_drains()
     })
 }
 

@@ -67,7 +67,7 @@ fn no_accepted_query_fails(version: &str, haproxy: HaProxy) -> Result<()> {
         the_watch_comes_back(&cluster)?;
         ensure!(seen.failed.is_empty(), "{:#?}", seen.failed);
         ensure!(seen.longest_gap < STALL, "no query was answered for {:.0?}", seen.longest_gap);
-        cluster.down()
+        cluster.down_without_drains()
     })
 }
 
