@@ -10,7 +10,7 @@ use starburst_tests::real::load::{Driver, Load};
 use starburst_tests::real::{Mode, Options};
 
 use super::{MEMORY, Secured, prepared, up};
-use crate::clusters_of_real_nodes::{on_real_nodes, ports, rounds};
+use crate::clusters_of_real_nodes::{is_measuring, on_real_nodes, ports, rounds};
 
 /// About 1 GB of JSON that compresses poorly.
 const LARGE: &str = "SELECT 1, concat_ws('', transform(sequence(1, 8), part -> \
@@ -42,13 +42,17 @@ fn with_and_without_the_proxy() -> Result<()> {
         for load in loads {
             let load = Load { drivers: vec![Driver::Python], query: (LARGE.to_owned(), 1_000_000), repeats: 1, ..load };
             let timed = || anyhow::Ok(load.start()?.wait()?.all_answered()?.median());
+            if !is_measuring() {
+                timed()?;
+                continue;
+            }
             let direct = || {
                 bypass("-I")?;
                 let took = timed()?;
                 bypass("-D").map(|_| took)
             };
             let mut ratios = Vec::new();
-            for round in 0..rounds(ROUNDS) {
+            for round in 0..ROUNDS {
                 let early = (round % 2 == 1).then(direct).transpose()?;
                 ratios.push(timed()?.div_duration_f64(early.map_or_else(direct, Ok)?));
             }
