@@ -205,8 +205,14 @@ impl Cluster {
         Ok(())
     }
 
-    /// Like [`Self::down`], but a minute faster: it first deletes the lifecycle hooks, and ends their open actions.
+    /// Like [`Self::down`], but a minute faster.
     pub fn down_without_drains(&self) -> Result<()> {
+        self.delete_hooks();
+        self.destroy()
+    }
+
+    /// Deletes the lifecycle hooks and completes their open actions, so that nodes terminate at once.
+    pub fn delete_hooks(&self) {
         let mut actions = Vec::new();
         self.world.in_region(|region| {
             for (name, group) in &mut region.groups {
@@ -223,7 +229,6 @@ impl Cluster {
             // The node may have completed it meanwhile.
             let _ = self.world.model.call("autoscaling", "CompleteLifecycleAction", action);
         }
-        self.destroy()
     }
 
     fn destroy(&self) -> Result<()> {

@@ -140,7 +140,7 @@ impl Program {
         self.with("s3.endpoint", s3::endpoint())
     }
 
-    /// Lets a node drain for ten minutes. A lost node then delays a destroy by as long.
+    /// Lets a node drain for ten minutes, for tests with long queries.
     pub fn long_drains(self) -> Self {
         self.with("ec2.rollingUpdate.drainTimeout", "10m")
     }

@@ -41,7 +41,6 @@ fn a_standby_takes_over_from_a_coordinator_that_dies_hangs_or_is_removed() -> Re
 
 fn takeovers(cluster: &Cluster, url: &str, address: &str) -> Result<()> {
     let mut told = Vec::new();
-    // Terminate first: a terminated node never completes its lifecycle hook, which would delay the destroy.
     for (name, how) in [("removed", ""), ("killed", "KILL"), ("stopped", "STOP")] {
         let active = cluster.world.holder(address);
         ensure!(!active.is_empty(), "nobody holds {address}");

@@ -60,5 +60,7 @@ fn cut_off(cluster: &Cluster) -> Result<()> {
             table["routeSet"] = json!([]);
         }
     });
+    // The node cannot complete its hook either, so the rollback would wait ten more minutes.
+    cluster.delete_hooks();
     Ok(())
 }
