@@ -61,7 +61,9 @@ impl Cluster {
         let output = run.text();
         // The cause comes first, because the output is long, and the log of a CI run may be cut.
         let cause = output.rfind("Diagnostics:").map_or("", |at| &output[at..]);
-        ensure!(run.status.success(), "{cause}\n{output}\n{}", self.world.logs());
+        let summary =
+            cause.lines().find(|line| line.to_lowercase().contains("error")).unwrap_or("pulumi failed").trim();
+        ensure!(run.status.success(), "{summary}\n{cause}\n{output}\n{}", self.world.logs());
         Ok(run)
     }
 

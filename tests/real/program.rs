@@ -118,7 +118,7 @@ impl Program {
         }
     }
 
-    /// Adds the catalog `tpch`. Pulumi YAML's type checker rejects `tpch: { tpch: {} }`.
+    /// Adds the catalog `tpch`. Pulumi YAML's type checker then rejects any catalog of the kind `tpch`.
     pub fn tpch(self) -> Self {
         self.with("catalogs.tpch.connector.name", "tpch")
     }

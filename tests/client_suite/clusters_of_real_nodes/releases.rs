@@ -92,7 +92,7 @@ fn read_hive_table(cluster: &Cluster) -> Result<()> {
 
 /// Removes one of two workers, and checks that it drained and that queries still succeed.
 fn one_leaves(cluster: &Cluster) -> Result<()> {
-    cluster.set_program(cluster.program().tpch())?;
+    cluster.set_program(cluster.program().without("catalogs").tpch())?;
     cluster.up_and_query(2)?;
     let before = cluster.nodes("worker");
     cluster.set(WORKERS, 1)?;
