@@ -201,9 +201,13 @@ impl Cluster {
     pub fn down(&self) -> Result<()> {
         let workers = self.nodes("worker");
         self.destroy()?;
-        for log in workers.iter().map(|worker| self.world.log(worker)) {
-            ensure!(log.contains("status: drained"), "a worker did not drain:\n{log}");
-        }
+        workers.iter().try_for_each(|worker| self.ensure_drained(worker))
+    }
+
+    /// Fails unless this worker finished its drain.
+    pub fn ensure_drained(&self, worker: &str) -> Result<()> {
+        let log = self.world.log(worker);
+        ensure!(log.contains("status: drained"), "{worker} did not drain:\n{log}");
         Ok(())
     }
 
@@ -215,22 +219,20 @@ impl Cluster {
 
     /// Deletes the lifecycle hooks and completes their open actions, so that nodes terminate at once.
     pub fn delete_hooks(&self) {
-        let mut actions = Vec::new();
-        self.world.in_region(|region| {
-            for (name, group) in &mut region.groups {
-                group.hooks.clear();
-                actions.extend(group.instances.iter().filter_map(|node| node.held.as_ref()).map(|held| {
-                    json!({
-                        "AutoScalingGroupName": name, "LifecycleHookName": held.hook,
-                        "LifecycleActionToken": held.token, "LifecycleActionResult": "CONTINUE",
-                    })
-                }));
+        self.world.model.with(|state| {
+            let mut actions = Vec::new();
+            for (place, region) in &mut state.places {
+                for (name, group) in &mut region.groups {
+                    group.hooks.clear();
+                    actions.extend(group.instances.iter().filter_map(|node| {
+                        Some((place.clone(), name.clone(), node.id.clone(), node.held.as_ref()?.hook.clone()))
+                    }));
+                }
+            }
+            for (place, group, node, hook) in actions {
+                fake_aws::groups::nodes::complete(state, &place, &group, &node, &hook, "CONTINUE");
             }
         });
-        for action in actions {
-            // The node may have completed it meanwhile.
-            let _ = self.world.model.call("autoscaling", "CompleteLifecycleAction", action);
-        }
     }
 
     fn destroy(&self) -> Result<()> {

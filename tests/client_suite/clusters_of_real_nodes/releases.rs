@@ -100,8 +100,7 @@ fn one_leaves(cluster: &Cluster) -> Result<()> {
     cluster.until_drained()?;
     let after = cluster.nodes("worker");
     let Some(left) = before.iter().find(|id| !after.contains(id)) else { anyhow::bail!("no worker left") };
-    let log = cluster.world.log(left);
-    ensure!(log.contains("status: drained"), "{left} did not drain:\n{log}");
+    cluster.ensure_drained(left)?;
     let rows = cluster.query("SELECT count(*) FROM tpch.tiny.nation")?;
     ensure!(rows == [json!([25])], "{rows:?}");
     Ok(())

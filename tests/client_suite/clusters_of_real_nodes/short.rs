@@ -40,8 +40,7 @@ fn a_cluster_of_real_nodes_answers_grows_and_leaves_nothing() -> Result<()> {
         cluster.up_and_query(2)?;
         table::register(&cluster)?;
         table::unaltered(&cluster)?;
-        let rows = cluster.query(&format!("SELECT count(*), sum(amount) FROM {TABLE}"))?;
-        ensure!(rows == [serde_json::json!([4_000, 1_998_000])], "the table holds something else: {rows:?}");
+        table::read(&cluster, 4, 1_000)?;
         connect_reads_the_table(base, &cluster)?;
         super::ports::match_the_manual(&cluster, super::ports::Setup::default())?;
         table::write_large(&cluster)?;
