@@ -37,7 +37,8 @@ jobs:
   # One job for each module: together, the tests take longer than a job may run.
   run:
     needs: list
-    if: needs.list.outputs.modules != '[]'
+    # A failed short test does not stop these.
+    if: ${{ !cancelled() && needs.list.outputs.modules && needs.list.outputs.modules != '[]' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     strategy:
@@ -55,3 +56,12 @@ jobs:
       - run: sudo -E env PATH="$PATH" .ci/slow "$MODULE::"
         env:
           MODULE: ${{ matrix.module }}
+      - if: failure()
+        run: sudo chown -R "$USER" target/failed
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: ${{ matrix.module }}
+          path: |
+            tests/slow/passed.txt
+            target/failed/

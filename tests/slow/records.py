@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
+import sys
 from pathlib import Path
 from typing import NamedTuple
 
 MISSING = "-"
 # The estimate for a test whose duration is not recorded.
 DEFAULT_SECONDS = 15 * 60
+LINE = re.compile(r"[\w:]+ \S+ (\d+|-) \S+ \S+")
 
 
 class Record(NamedTuple):
-    """The columns after the test's name."""
+    """The columns after the test's name. A failure removes the digest."""
 
     digest: str = MISSING
     seconds: str = MISSING
@@ -24,7 +27,15 @@ class Record(NamedTuple):
 
 
 def read(file: Path) -> dict[str, Record]:
-    return {name: Record(*columns) for name, *columns in map(str.split, file.read_text().splitlines())}
+    """Returns the newest record of each test. After a merge, the file has those of both branches."""
+    records: dict[str, list[Record]] = {}
+    for number, line in enumerate(file.read_text().splitlines(), 1):
+        if LINE.fullmatch(line.strip()):
+            name, *columns = line.split()
+            records.setdefault(name, []).append(Record(*columns))
+        elif line.strip():
+            sys.exit(f"error: {file}:{number} is not a record; delete that line")
+    return {name: max(own, key=lambda one: (one.time, one.digest == MISSING)) for name, own in records.items()}
 
 
 def write(file: Path, test: str, record: Record) -> None:

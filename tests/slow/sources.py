@@ -55,6 +55,10 @@ def _docstring_lines(text: str) -> set[int]:
     return {line for node in strings for line in range(node.lineno, (node.end_lineno or node.lineno) + 1)}
 
 
+def _matches(pattern: str, paths: set[Path]) -> set[str]:
+    return {match for file in paths for match in re.findall(pattern, code(file))}
+
+
 class Sources:
     """The files of a checkout."""
 
@@ -69,13 +73,20 @@ class Sources:
         pending, paths = [test.partition("::")[0]], set[Path]()
         unused = {file.stem for file in (self._root / SUITE).glob("*.rs")} - {"mod", *pending}
         while pending:
-            module = pending.pop()
-            own = files(self._root, f"{SUITE}/{module}.rs", f"{SUITE}/{module}/")
-            used = unused & {name for file in own for name in re.findall(r"(\w+)::", code(file))}
-            paths |= own
+            own = self._module(pending.pop())
+            used = unused & _matches(r"(\w+)::", own)
+            outside = ((self._root / SUITE).with_name(f"{name}.rs") for name in _matches(r"crate::(\w+)", own))
+            paths |= own | set(filter(Path.is_file, outside))
             unused -= used
             pending += used
         return hashlib.sha256((self._shared + self._digest(paths)).encode()).hexdigest()[:16]
+
+    def steps(self, module: str) -> list[str]:
+        """Returns the names of the steps in a module's tests."""
+        return sorted(_matches(r'step\(\s*"([^"]+)"', self._module(module)))
+
+    def _module(self, name: str) -> set[Path]:
+        return files(self._root, f"{SUITE}/{name}.rs", f"{SUITE}/{name}/")
 
     def _digest(self, paths: set[Path]) -> str:
         contents = (f"{file.relative_to(self._root)}\0{code(file)}\0" for file in sorted(paths))

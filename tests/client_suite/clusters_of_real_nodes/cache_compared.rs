@@ -38,9 +38,7 @@ fn all_modes() -> Result<()> {
         step("one-worker", || check_bytes(&measure(&cluster, &bench, "one worker")?));
         required_step("scale-out", || grow(&cluster, 3));
         step("three-workers", || check_bytes(&measure(&cluster, &bench, "three workers")?));
-        for way in Way::CACHED {
-            step(&format!("copies-{way:?}").to_lowercase(), || one_copy(&cluster, &bench, way));
-        }
+        step("copies", || Way::CACHED.into_iter().try_for_each(|way| one_copy(&cluster, &bench, way)));
         step("fourth-worker", || still_cached_with_a_fourth_worker(&cluster, &bench));
         step("preloaded", || preloaded(&cluster, &bench));
         cluster.world.end().map(drop)

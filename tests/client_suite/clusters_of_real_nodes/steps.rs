@@ -1,5 +1,6 @@
 //! Named steps of a test, which share its cluster. A cluster takes minutes to boot, so a failed step does not stop the
-//! later ones. `.ci/slow TEST --step NAME` runs one alone.
+//! later ones. `.ci/slow TEST --step NAME` runs one alone. It finds the names in the source, so they must
+//! be literals.
 
 use std::cell::RefCell;
 use std::fs;
