@@ -53,6 +53,9 @@ fn resize(cluster: &Cluster, workers: u32) -> Result<()> {
 
 fn grow(cluster: &Cluster, workers: u32) -> Result<()> {
     resize(cluster, workers)?;
+    if !super::is_measuring() {
+        cost::limit_socket_buffers(cluster)?;
+    }
     for node in [cluster.nodes("coordinator"), cluster.nodes("worker")].concat() {
         cluster.world.on(&node, "python3", &["-c", tables::START_CLUSTER_PROXY])?;
     }

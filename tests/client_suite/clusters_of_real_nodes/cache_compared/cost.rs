@@ -54,6 +54,16 @@ pub fn of(cluster: &Cluster, url: &str, sql: &str) -> Result<(Vec<Value>, Cost)>
     Ok((rows, cost))
 }
 
+/// Alluxio requests a file up to its end, and disconnects after one block. Meanwhile S3 fills the socket buffers, so a
+/// slow JVM costs megabytes more for each block. Small buffers make the bytes of a single round independent of that.
+/// Both settings belong to network namespaces of the test.
+pub fn limit_socket_buffers(cluster: &Cluster) -> Result<()> {
+    const SIZES: &str = "4096 131072 262144";
+    std::fs::write("/proc/sys/net/ipv4/tcp_wmem", SIZES)?;
+    let script = format!("echo {SIZES} >/proc/sys/net/ipv4/tcp_rmem");
+    cluster.nodes("worker").iter().try_for_each(|id| cluster.world.on(id, "sh", &["-c", &script]).map(drop))
+}
+
 /// Returns the median of each figure.
 pub fn median(costs: &[Cost]) -> Cost {
     let of = |figure: fn(&Cost) -> f64| {
