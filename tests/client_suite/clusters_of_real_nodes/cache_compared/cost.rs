@@ -8,16 +8,9 @@ use serde_json::Value;
 use starburst_tests::real::cluster::Cluster;
 use starburst_tests::real::query::query_as;
 
-/// A write gives one file, and Hive's own GZIP would hide all other costs.
-pub const CLIENT: [&str; 6] = [
-    "-H",
-    "X-Presto-User: test",
-    "-H",
-    "X-Trino-User: test",
-    "-H",
-    "X-Trino-Session: task_scale_writers_enabled=false,hive.compression_codec=SNAPPY,plain_hive.compression_codec=SNAPPY,\
-     cluster_hive.compression_codec=SNAPPY,embedded_hive.compression_codec=SNAPPY",
-];
+const HIVE_CATALOGS: [&str; 4] = ["hive", "plain_hive", "cluster_hive", "embedded_hive"];
+/// Hive's own GZIP would hide all other costs. By default it also reads one in twenty new files again, at random.
+const HIVE_SESSION: [&str; 2] = ["compression_codec=SNAPPY", "parquet_optimized_writer_validation_percentage=0"];
 const LIMIT: Duration = Duration::from_secs(300);
 /// S3 counts as idle after this long without traffic.
 const QUIET: Duration = Duration::from_millis(100);
@@ -34,11 +27,18 @@ pub struct Cost {
     pub megabytes: f64,
 }
 
-/// Runs a statement. Background fetches after the result count too, except in `seconds`.
+/// Runs a statement in the benchmark's session, in which a write gives one file.
+pub fn query(url: &str, sql: &str) -> Result<Vec<Value>> {
+    let of_hive = HIVE_CATALOGS.map(|catalog| HIVE_SESSION.map(|property| format!("{catalog}.{property}"))).concat();
+    let session = format!("X-Trino-Session: task_scale_writers_enabled=false,{}", of_hive.join(","));
+    query_as(&["-H", "X-Presto-User: test", "-H", "X-Trino-User: test", "-H", &session], url, sql, LIMIT)
+}
+
+/// Measures a statement. Background fetches after the result count too, except in `seconds`.
 pub fn of(cluster: &Cluster, url: &str, sql: &str) -> Result<(Vec<Value>, Cost)> {
     let counted = || cluster.world.s3.store().counted(BUCKET);
     let (before, processor, begun) = (counted(), processor_seconds()?, Instant::now());
-    let rows = query_as(&CLIENT, url, sql, LIMIT).map_err(|error| cluster.with_logs(&error))?;
+    let rows = query(url, sql).map_err(|error| cluster.with_logs(&error))?;
     let seconds = begun.elapsed().as_secs_f64();
     let mut after = before;
     while after != counted() && begun.elapsed() < LIMIT {

@@ -7,7 +7,6 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed::BUCKET;
 use starburst_tests::real::cluster::Cluster;
-use starburst_tests::real::query::query_as;
 use starburst_tests::real::s3::{Link, Object};
 
 /// Mount point of the shared `volumes` folder on the nodes.
@@ -113,7 +112,7 @@ impl<'a> Tables<'a> {
              WITH (location = 's3://{BUCKET}/{folder}', compression_codec = 'SNAPPY') AS \
              SELECT * FROM gen.sf1.lineitem LIMIT {rows}"
         );
-        query_as(&super::cost::CLIENT, &self.cluster.coordinator()?, &sql, Duration::from_secs(300))?;
+        super::cost::query(&self.cluster.coordinator()?, &sql)?;
         let mut written = self.cluster.world.s3.store().below(BUCKET, &format!("{folder}/data/"));
         ensure!(written.len() == 1, "Trino wrote {} files", written.len());
         Ok(Files { object: written.pop().context("a file")?.1, count: 1 })
