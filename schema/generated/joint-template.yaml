@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q ceda719ebcf064c2a3c3604c40deea020a8743c21eabaa0a4e1feb89bbe7b033 && exec bash node.sh boot
+        sha256sum node.sh | grep -q f4a28386c57914038778995b73abd3217faa6cc805a50ae6a474bcbe06f87f48 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -4311,6 +4311,8 @@ Resources:
             of_user, executables = read_folder(node, settings)
             of_user = folder.with_inline_properties(settings, of_user)
             etc = folder.merge(settings, etc, of_user)
+            if settings.exchange:
+                etc[trino.EXCHANGE_MANAGER] = trino.with_https_endpoint(etc[trino.EXCHANGE_MANAGER])
             if ignored := folder.ignored(settings, of_user):
                 log.info("ignored in presto.%sConfiguration: %s", settings.role, ", ".join(ignored))
             if not cluster.engine.resolves_secrets:
@@ -4364,7 +4366,7 @@ Resources:
                 files.write(node.home / "drain-user", user, reader="root")
                 etc |= access.of_worker(user)
             if settings.exchange:
-                etc["exchange-manager.properties"] = trino.exchange_manager(settings, place.region, has_keys=cluster.has_keys)
+                etc[trino.EXCHANGE_MANAGER] = trino.exchange_manager(settings, place.region, has_keys=cluster.has_keys)
             if settings.license:
                 wanted = Download("presto.licenseUri", settings.license, settings.license_sha256)
                 etc["starburstdata.license"] = Downloads(node.aws, settings.mirror).text(wanted, node.home)
@@ -8923,11 +8925,15 @@ Resources:
 
             config = {
 
-                "hive.s3.endpoint": f"https://s3.{region}.amazonaws.com{'.cn' if region.startswith('cn-') else ''}",
+                "hive.s3.endpoint": s3_endpoint(region),
 
                 "hive.s3.staging-directory": str(TRINO_UPLOADS),
             }
             return config | ({"hive.s3.socket-timeout": "10m", "hive.s3.multipart.min-file-size": "5GB"} if has_alluxio else {})
+
+
+        def s3_endpoint(region):
+            return f"https://s3.{region}.amazonaws.com{'.cn' if region.startswith('cn-') else ''}"
 
 
         def key_variables(prefix):
@@ -10007,8 +10013,10 @@ Resources:
         from starburst_node.engines.base import Engine
         from starburst_node.facts import Place
         from starburst_node.render import limits, login, properties, trino_cache
-        from starburst_node.render.catalogs import key_variables
+        from starburst_node.render.catalogs import key_variables, s3_endpoint
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
+
+        EXCHANGE_MANAGER = "exchange-manager.properties"
 
 
         def node_properties(settings, place):
@@ -10111,6 +10119,14 @@ Resources:
             if has_keys:
                 config |= key_variables("exchange.s3")
             return properties.write(config)
+
+
+        def with_https_endpoint(exchange):
+
+            config = properties.read(exchange)
+            if "exchange.s3.endpoint" in config:
+                return exchange
+            return properties.write({"exchange.s3.endpoint": s3_endpoint(config["exchange.s3.region"].strip())}) + exchange
         EOF
         cat >starburst_node/render/trino_cache.py <<'EOF'
 

@@ -36,6 +36,12 @@ class Trino(unittest.TestCase):
             text = catalog(release, "hive")
             self.assertEqual((name in text, text.count("s3.socket-")), (True, 1), release)
 
+    def test_the_exchange_manager_uses_https(self) -> None:
+        for own, expected in [("", "https://s3.eu-west-3.amazonaws.com"), ("http://minio:9000", "http://minio:9000")]:
+            settings = replace(WORKER, exchange="s3://bucket/exchange", s3_endpoint=own)
+            text = trino.with_https_endpoint(trino.exchange_manager(settings, "eu-west-3", has_keys=False))
+            self.assertEqual(properties.read(text)["exchange.s3.endpoint"], expected)
+
     def test_java_keeps_the_traces_of_frequent_errors(self) -> None:
         self.assertIn("-XX:-OmitStackTraceInFastThrow", trino.jvm_config(releases.trino(483), 1024).split())
 

@@ -61,6 +61,8 @@ def write(
     of_user, executables = read_folder(node, settings)
     of_user = folder.with_inline_properties(settings, of_user)
     etc = folder.merge(settings, etc, of_user)
+    if settings.exchange:
+        etc[trino.EXCHANGE_MANAGER] = trino.with_https_endpoint(etc[trino.EXCHANGE_MANAGER])
     if ignored := folder.ignored(settings, of_user):
         log.info("ignored in presto.%sConfiguration: %s", settings.role, ", ".join(ignored))
     if not cluster.engine.resolves_secrets:
@@ -114,7 +116,7 @@ def _of_server(node: Node, settings: TrinoSettings, cluster: Cluster, heap: int)
         files.write(node.home / "drain-user", user, reader="root")
         etc |= access.of_worker(user)
     if settings.exchange:
-        etc["exchange-manager.properties"] = trino.exchange_manager(settings, place.region, has_keys=cluster.has_keys)
+        etc[trino.EXCHANGE_MANAGER] = trino.exchange_manager(settings, place.region, has_keys=cluster.has_keys)
     if settings.license:
         wanted = Download("presto.licenseUri", settings.license, settings.license_sha256)
         etc["starburstdata.license"] = Downloads(node.aws, settings.mirror).text(wanted, node.home)

@@ -173,11 +173,15 @@ def _hadoop_s3(region: str, *, has_alluxio: bool) -> dict[str, str]:
     """Configures the older S3 file system, which has one endpoint. `AlluxioRoutes.java` applies the mapping to it."""
     config = {
         # The default is in us-east-1, which a private subnet cannot reach.
-        "hive.s3.endpoint": f"https://s3.{region}.amazonaws.com{'.cn' if region.startswith('cn-') else ''}",
+        "hive.s3.endpoint": s3_endpoint(region),
         # Whole files are buffered here, and /tmp is in memory.
         "hive.s3.staging-directory": str(TRINO_UPLOADS),
     }
     return config | ({"hive.s3.socket-timeout": "10m", "hive.s3.multipart.min-file-size": "5GB"} if has_alluxio else {})
+
+
+def s3_endpoint(region: str) -> str:
+    return f"https://s3.{region}.amazonaws.com{'.cn' if region.startswith('cn-') else ''}"
 
 
 def key_variables(prefix: str) -> dict[str, str]:

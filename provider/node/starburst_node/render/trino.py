@@ -6,8 +6,10 @@ from starburst_node import paths
 from starburst_node.engines.base import Engine
 from starburst_node.facts import Place
 from starburst_node.render import limits, login, properties, trino_cache
-from starburst_node.render.catalogs import key_variables
+from starburst_node.render.catalogs import key_variables, s3_endpoint
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
+
+EXCHANGE_MANAGER = "exchange-manager.properties"
 
 
 def node_properties(settings: TrinoSettings, place: Place) -> str:
@@ -110,3 +112,11 @@ def exchange_manager(settings: TrinoSettings, region: str, *, has_keys: bool) ->
     if has_keys:
         config |= key_variables("exchange.s3")
     return properties.write(config)
+
+
+def with_https_endpoint(exchange: str) -> str:
+    """Without an endpoint, the exchange manager uses plain HTTP, which many bucket policies and firewalls refuse."""
+    config = properties.read(exchange)
+    if "exchange.s3.endpoint" in config:
+        return exchange
+    return properties.write({"exchange.s3.endpoint": s3_endpoint(config["exchange.s3.region"].strip())}) + exchange

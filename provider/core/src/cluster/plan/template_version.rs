@@ -204,7 +204,7 @@ pub fn catalog_outage(template: &TemplateChange, inputs: &Inputs) -> Option<Mess
 }
 
 /// Bugs of released versions, each with the versions that have it.
-const BUGS: [(RangeInclusive<u32>, &str); 12] = [
+const BUGS: [(RangeInclusive<u32>, &str); 13] = [
     (
         5..=5,
         "on a current image of Amazon Linux, whose HAProxy is 3.0.16 or later, coordinators reset every connection",
@@ -222,6 +222,7 @@ const BUGS: [(RangeInclusive<u32>, &str); 12] = [
     (1..=4, "new queries fail while a coordinator drains"),
     (4..=4, "tokens of other applications log in, and a user mapping in a folder is dropped"),
     (4..=4, "refused or removed access rules can leave all tables open"),
+    (3..=5, "task retries reach S3 without TLS"),
     (1..=5, "a Glue catalog with a customer managed key is unreadable"),
 ];
 
