@@ -58,6 +58,10 @@ pub fn on_a_full_disk(secured: &mut Secured) -> Result<()> {
     let is_lost =
         || world.in_region(|region| region.metrics.data.keys().any(|metric| metric.name == "LostQueryRecords"));
 
+    // The first record creates the file.
+    secured.ask("dbt", "SELECT 'it is written'")?;
+    secured.until("the log works", || Ok(with_text(records(secured, &group), "it is written").len() == 1))?;
+
     ask_on_full_disk("it waits")?;
     on_node(&format!("umount -l {FILE}"))?;
     secured.until("the record arrives", || Ok(with_text(records(secured, &group), "it waits").len() == 1))?;
