@@ -37,11 +37,16 @@ fn folders_stay_loaded_and_correct() -> Result<()> {
         step("writes", || writes_are_seen_at_once(&cluster));
         step("failed-master", || the_master_fails(&cluster));
         step("new-workers", || workers_are_replaced(&cluster));
-        let is_published = cluster.world.model.with(|state| {
-            let mut all = state.places.values().flat_map(|region| &region.metrics.data);
-            all.any(|(metric, data)| metric.name == "PreloadedPercent" && data.iter().any(|one| one.value == 100.0))
-        });
-        ensure!(is_published, "the dashboard never showed that everything is loaded");
+        let is_published = || {
+            cluster.world.model.with(|state| {
+                let mut all = state.places.values().flat_map(|region| &region.metrics.data);
+                all.any(|(metric, data)| metric.name == "PreloadedPercent" && data.iter().any(|one| one.value == 100.0))
+            })
+        };
+        let mut wait = Wait::new(&cluster.world);
+        while !is_published() {
+            wait.pause("the dashboard never showed that everything is loaded")?;
+        }
         cluster.world.end().map(drop)
     })
 }
