@@ -134,6 +134,17 @@ impl Cluster {
         Ok(url.insert(current).clone())
     }
 
+    /// Returns the instance that has the client address.
+    pub fn active(&self) -> Result<String> {
+        let address = self.world.in_region(|region| {
+            let mut tags = region.groups.values().flat_map(|group| &group.tags);
+            Some(tags.find(|tag| tag["Key"] == "starburst:address")?["Value"].as_str()?.to_owned())
+        });
+        let holder = self.world.holder(&address.context("no group names the client address")?);
+        ensure!(!holder.is_empty(), "no coordinator has the client address");
+        Ok(holder)
+    }
+
     /// Returns an output, even a secret one.
     pub fn output(&self, name: &str) -> Result<String> {
         Ok(self.project.run(&["stack", "output", name, "--show-secrets"])?.success()?.stdout.trim().to_owned())
@@ -155,6 +166,13 @@ impl Cluster {
         std::fs::write(file, program.yaml()? + plugins)?;
         *lock(&self.program) = program;
         Ok(())
+    }
+
+    /// Makes later commands use the plugin in this folder.
+    pub fn set_plugin(&self, folder: &Path) -> Result<()> {
+        let file = self.project.folder().join("Pulumi.yaml");
+        let [old, new] = [plugin::folder()?, folder].map(|folder| json!(folder).to_string());
+        Ok(std::fs::write(&file, std::fs::read_to_string(&file)?.replace(&old, &new))?)
     }
 
     /// Sets an input of the program, without deploying it.

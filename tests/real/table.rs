@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::time::{Duration, Instant};
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use serde_json::json;
 
 use super::RealWorld;
@@ -91,4 +91,18 @@ pub fn read(cluster: &Cluster, files: u64, lines: u64) -> Result<Read> {
     // Blocks are cached asynchronously, and their bytes count toward this read.
     std::thread::sleep(Duration::from_secs(5));
     Ok(Read { bytes: sent() - before, took })
+}
+
+/// Checks that a query fails with these words if S3 refuses to list its table. Alluxio itself lists that folder as empty.
+pub fn denied_listing_fails(cluster: &Cluster, words: &str) -> Result<()> {
+    let store = cluster.world.s3.store();
+    store.put(seed::BUCKET, "alluxio/denied/", b"")?;
+    cluster.query("CREATE SCHEMA hive.denied")?;
+    let with = format!("format = 'TEXTFILE', external_location = 's3://{}/alluxio/denied'", seed::BUCKET);
+    cluster.query(&format!("CREATE TABLE hive.denied.one (a BIGINT) WITH ({with})"))?;
+    store.deny_listing("alluxio/denied/");
+    store.put(seed::BUCKET, "alluxio/denied/file", b"1\n")?;
+    let error = cluster.query("SELECT a FROM hive.denied.one").err().context("the table appears empty")?.to_string();
+    ensure!(error.lines().next().is_some_and(|line| line.contains(words)), "{error}");
+    Ok(())
 }

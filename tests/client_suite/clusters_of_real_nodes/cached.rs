@@ -1,6 +1,6 @@
 //! An existing table is read through Alluxio without changing its location. The second read comes from the cache.
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use fake_aws::seed;
 use starburst_tests::real::program::WORKERS;
 use starburst_tests::real::{Cluster, Mode, Options, table};
@@ -23,7 +23,7 @@ fn the_second_read_of_a_large_table_comes_from_the_cache() -> Result<()> {
         cluster.up_and_query(2)?;
         step("reads", || read_twice(&cluster));
         step("large-write", || table::write_large(&cluster));
-        step("denied-listing", || a_denied_listing_is_an_error(&cluster));
+        step("denied-listing", || table::denied_listing_fails(&cluster, "/alluxio/denied"));
         step("other-regions", || regions::tables_work(&cluster, seed::BUCKET));
         cluster.down_without_drains()
     })
@@ -42,21 +42,5 @@ fn read_twice(cluster: &Cluster) -> Result<()> {
     ensure!(first.bytes >= 300_000_000, "the first read took {} bytes", first.bytes);
     table::unaltered(cluster)?;
     ensure!(second.bytes * 20 <= first.bytes, "the second read took {} bytes from S3", second.bytes);
-    Ok(())
-}
-
-/// Alluxio itself lists this folder as empty.
-fn a_denied_listing_is_an_error(cluster: &Cluster) -> Result<()> {
-    let store = cluster.world.s3.store();
-    store.put(seed::BUCKET, "alluxio/denied/", b"")?;
-    cluster.query("CREATE SCHEMA hive.denied")?;
-    let location = format!("s3://{}/alluxio/denied", seed::BUCKET);
-    cluster.query(&format!(
-        "CREATE TABLE hive.denied.one (a BIGINT) WITH (format = 'TEXTFILE', external_location = '{location}')"
-    ))?;
-    store.deny_listing("alluxio/denied/");
-    store.put(seed::BUCKET, "alluxio/denied/file", b"1\n")?;
-    let error = cluster.query("SELECT a FROM hive.denied.one").err().context("the table appears empty")?.to_string();
-    ensure!(error.lines().next().is_some_and(|line| line.contains(&location)), "{error}");
     Ok(())
 }

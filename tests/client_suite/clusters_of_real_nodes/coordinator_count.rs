@@ -1,10 +1,9 @@
 //! The number of coordinators changes in a running cluster.
 
-use anyhow::{Context, Result, ensure};
-use real_clients::pulumi::UP;
+use anyhow::Result;
 use starburst_tests::real::load::Load;
 use starburst_tests::real::program::COORDINATORS;
-use starburst_tests::real::{Cluster, Options, Program, Wait};
+use starburst_tests::real::{Cluster, Mode, Options, Program, Wait};
 
 use super::failover::{set_launches, silence};
 use super::steps::{required_step, step};
@@ -15,58 +14,81 @@ const TIMERS: &[&str] = &["watch.leaving.LAST_SLOW_REQUEST=10"];
 
 #[test(slow)]
 fn it_changes_in_a_tiered_cache() -> Result<()> {
+    changes(Mode::Tiered, false)
+}
+
+#[test(slow)]
+fn it_changes_in_the_alluxio_cluster() -> Result<()> {
+    changes(Mode::Cluster, false)
+}
+
+#[test(slow)]
+fn it_changes_without_alluxio() -> Result<()> {
+    changes(Mode::Embedded, false)
+}
+
+#[test(slow)]
+fn it_changes_after_a_blue_green_update() -> Result<()> {
+    changes(Mode::Tiered, true)
+}
+
+fn changes(mode: Mode, is_green: bool) -> Result<()> {
     super::on_real_nodes(MEMORY, |base| {
         let options = Options { timers: TIMERS, ..Options::default() };
-        let cluster = &Cluster::with(base, options, Program::readme()?.without("catalogs.lake"))?;
+        let cluster = &Cluster::with(base, options, Program::readme()?.without("catalogs.lake").mode(mode))?;
         cluster.up_and_query(1)?;
-        required_step("two", || raise(cluster, 2));
-        step("failover", || a_standby_takes_over(cluster));
-        required_step("three", || raise(cluster, 3));
-        step("one", || {
-            cluster.set(COORDINATORS, 1)?;
+        if is_green {
+            cluster.set("ec2.rollingUpdate.strategy", "blueGreen")?;
+            cluster.set("ec2.coordinatorInstanceType", "r5.large")?;
             cluster.up_and_query(1)?;
-            until_alluxio_works(cluster, 1)
-        });
+        }
+        required_step("two", || set_count(cluster, mode, 2));
+        if mode != Mode::Cluster {
+            step("failover-of-two", || a_standby_takes_over(cluster, mode, 2));
+        }
+        required_step("three", || set_count(cluster, mode, 3));
+        step("failover-of-three", || a_standby_takes_over(cluster, mode, 3));
+        step("one", || set_count(cluster, mode, 1));
         cluster.world.end().map(drop)
     })
 }
 
-fn raise(cluster: &Cluster, count: usize) -> Result<()> {
+fn set_count(cluster: &Cluster, mode: Mode, count: usize) -> Result<()> {
     cluster.set(COORDINATORS, count)?;
-    let seen =
-        Load::short(&cluster.coordinator()?).during(|| cluster.act(UP).and_then(|()| cluster.until_drained()))?;
-    cluster.say(&format!("{count} coordinators: {}", seen.all_answered()?));
-    until_alluxio_works(cluster, count)
+    if count > 1 && mode != Mode::Cluster {
+        let seen = Load::short(&cluster.coordinator()?).during(|| cluster.up_and_query(1))?;
+        cluster.say(&format!("{count} coordinators: {}", seen.all_answered()?));
+    } else {
+        cluster.up_and_query(1)?;
+    }
+    until_all_work(cluster, mode, count)
 }
 
-/// Waits until each coordinator's journal has exactly `count` members, and the worker has registered with the leader.
-fn until_alluxio_works(cluster: &Cluster, count: usize) -> Result<()> {
+/// Waits until all coordinators run. With Alluxio, each journal must have exactly `count` members, and the worker must have
+/// registered with the leader.
+fn until_all_work(cluster: &Cluster, mode: Mode, count: usize) -> Result<()> {
     let members = "grep -aoh '[0-9.]*_19200' /var/lib/starburst/journal/raft/*/current/raft-meta.conf | sort -u";
     let print = |node: &String, line: &str| cluster.world.on(node, "bash", &["-c", line]).unwrap_or_default();
-    let has_members = |node: &String| print(node, members).lines().count() == count;
-    let works = |node: &String| print(node, "/usr/local/bin/starburst-node status").contains("Alluxio works");
+    let has_members = |node: &String| mode == Mode::Embedded || print(node, members).lines().count() == count;
+    let words = if mode == Mode::Embedded { "all services answer" } else { "Alluxio works" };
+    let works = |node: &String| print(node, "starburst-node status").contains(words);
     let mut wait = Wait::new(&cluster.world);
-    while !cluster.nodes("coordinator").iter().all(has_members) || !cluster.nodes("").iter().all(works) {
-        wait.pause("Alluxio does not work with the new members")?;
+    loop {
+        let coordinators = cluster.nodes("coordinator");
+        if coordinators.len() == count && coordinators.iter().all(has_members) && cluster.nodes("").iter().all(works) {
+            return Ok(());
+        }
+        wait.pause(&format!("the cluster does not work with {count} coordinators"))?;
     }
-    ensure!(cluster.nodes("coordinator").len() == count, "there are not {count} coordinators");
-    Ok(())
 }
 
-/// The remaining master has no majority, until the replacement boots.
-fn a_standby_takes_over(cluster: &Cluster) -> Result<()> {
-    let url = cluster.coordinator()?;
-    let address = url.trim_start_matches("http://").split(':').next().context("the URL has a host")?;
-    let active = cluster.world.holder(address);
+/// Of two masters, the remaining one has no majority until the replacement boots.
+fn a_standby_takes_over(cluster: &Cluster, mode: Mode, count: usize) -> Result<()> {
     set_launches(cluster, "SuspendProcesses")?;
-    cluster.world.terminate(&active)?;
-    let seconds = silence(cluster, &url)?;
+    cluster.world.terminate(&cluster.active()?)?;
+    let seconds = silence(cluster, &cluster.coordinator()?)?;
     cluster.say(&format!("a standby answered after {seconds} s"));
     cluster.complete_hooks();
     set_launches(cluster, "ResumeProcesses")?;
-    let mut wait = Wait::new(&cluster.world);
-    while cluster.nodes("coordinator").len() < 2 {
-        wait.pause("no replacement is launched")?;
-    }
-    until_alluxio_works(cluster, 2)
+    until_all_work(cluster, mode, count)
 }

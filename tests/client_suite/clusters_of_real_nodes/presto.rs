@@ -85,7 +85,7 @@ fn life(cluster: &Cluster, engine: Presto, own_steps: impl FnOnce()) -> Result<(
     required_step("cache", || caches(cluster));
     step("other-tables", || reads::finds_other_tables(cluster));
     step("long-listing", || reads::finds_all_files(cluster));
-    step("failed-listing", || reads::reports_a_failed_listing(cluster));
+    step("failed-listing", || table::denied_listing_fails(cluster, "AccessDenied"));
     step("connect", || connects(cluster));
     own_steps();
     step("new-workers", || replaces_workers(cluster, engine));

@@ -25,7 +25,7 @@ echo '{"mappings": [{"endpoint": "http://127.0.0.1:29990/api/v1/s3", "region": "
 cd catalog
 for name in hive lake; do
   grep -v -e fs.cache -e refresh-period $name.properties | sed s/s3.json/cluster.json/ >cluster_$name.properties
-  echo s3.streaming.part-size=64MB >>cluster_$name.properties
+  printf 's3.streaming.part-size=64MB\ns3.socket-timeout=10m\n' >>cluster_$name.properties
   grep -v -e security-mapping $name.properties | sed -e s,/opt/starburst/cache,/mnt/embedded, -e 's/max-sizes=.*/max-sizes=205MB/' >embedded_$name.properties
   grep -v fs.cache embedded_$name.properties >plain_$name.properties
   printf 'fs.local.enabled=true\nlocal.location=/\n' >>plain_$name.properties

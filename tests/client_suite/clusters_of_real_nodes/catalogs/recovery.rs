@@ -56,7 +56,7 @@ fn until_tagged(cluster: &Cluster, text: &str, is_wanted: bool) -> Result<()> {
 /// For a while, Trino cannot store a new catalog.
 fn a_failed_statement_is_retried(cluster: &Cluster, coordinator: &str) -> Result<()> {
     cluster.world.on(coordinator, "chmod", &["u-w", FILES])?;
-    cluster.set("catalogs.bench.tpch", json!({}))?;
+    cluster.set("catalogs.bench.connector.name", "tpch")?;
     std::thread::scope(|threads| {
         let update = threads.spawn(|| cluster.act(UP));
         let log = cluster.until_logged(coordinator, &["catalogs.bench is "])?;

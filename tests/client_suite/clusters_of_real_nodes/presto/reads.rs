@@ -74,16 +74,3 @@ pub fn finds_all_files(cluster: &Cluster) -> Result<()> {
     ensure!(rows == [json!([20])], "{rows:?}");
     Ok(())
 }
-
-/// Alluxio itself lists this folder as empty.
-pub fn reports_a_failed_listing(cluster: &Cluster) -> Result<()> {
-    let store = cluster.world.s3.store();
-    store.put(BUCKET, "alluxio/denied/", b"")?;
-    create(cluster, "denied", BUCKET, "alluxio/denied")?;
-    store.deny_listing("alluxio/denied/");
-    store.put(BUCKET, "alluxio/denied/file", b"1\n")?;
-    let error = cluster.query("SELECT a FROM hive.sales.denied").err().context("the table appears empty")?;
-    let reason = error.to_string();
-    ensure!(reason.lines().next().is_some_and(|line| line.contains("AccessDenied")), "{reason}");
-    Ok(())
-}
