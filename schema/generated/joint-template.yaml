@@ -198,8 +198,8 @@ Parameters:
     Type: "String"
   HACoordinatorsCount:
     Description: >-
-      Number of coordinators, 1 to 5. One is active and the others are on standby. They are also the Alluxio masters,
-      which need a quorum, so choose 1, 3 or 5: an even number adds no fault tolerance.
+      Number of coordinators, 1 to 5. One is active and the others are on standby. Unless the cache is `embedded`,
+      they are also Alluxio's masters, which need a quorum, so choose 1, 3 or 5.
     Default: 1
     MaxValue: 5
     MinValue: 1

@@ -4,7 +4,8 @@
 //!   [`node`]. [`descriptors`] and [`sdk`] produce files with them.
 //! - Packages: [`node_packages`] (the mirror that cluster nodes install from), [`debian`], [`haproxy`] and
 //!   [`browser`] (Chromium).
-//! - Projects: [`program`], [`pulumi`] and [`terraform`]. [`plugin`] builds the plugin under test.
+//! - Projects: [`program`], [`pulumi`] and [`terraform`]. [`plugin`] builds the plugin under test, and
+//!   [`next_template`] its successor.
 //! - Third-party checks: [`schema_check`] (the Pulumi schema), [`linters`] (linters), [`cargo_deny`] (dependencies) and
 //!   [`ministack`] (an AWS emulator).
 //! - Utilities: [`place`], [`command`], [`progress`], [`missing`] and [`memory`].
@@ -25,6 +26,7 @@ pub mod linters;
 pub mod memory;
 pub mod ministack;
 pub mod missing;
+pub mod next_template;
 pub mod node;
 pub mod node_packages;
 pub mod place;

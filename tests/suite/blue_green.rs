@@ -1,7 +1,7 @@
 //! Blue/green updates on the simulator, with both clients and under load.
 
 mod interrupted;
-mod preview;
+pub mod preview;
 
 use anyhow::{Result, ensure};
 use fake_aws::cluster::Load;

@@ -5,6 +5,7 @@ use serde_json::{Value as Json, json};
 use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
 
+use crate::blue_green::preview::preview;
 use crate::parity::both::{Both, Outcome, named_cluster};
 use crate::preview_warnings::says;
 
@@ -13,12 +14,6 @@ const NEW_JOURNAL: &str = "Alluxio starts a new journal";
 fn cluster(version: &str, mode: &str, count: u32) -> Json {
     let program = with(named_cluster(), "/stack/templateVersion", json!(version));
     with(with(program, "/alluxio/mode", json!(mode)), "/ec2/haCoordinatorCount", json!(count))
-}
-
-async fn preview(before: &Json, after: &Json) -> Result<String> {
-    let mut both = Both::instant().await?;
-    both.apply(before).await?;
-    both.previewed(after).await
 }
 
 #[tokio::test]

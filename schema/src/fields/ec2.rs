@@ -140,8 +140,8 @@ pub static HA_COORDINATOR_COUNT: Field = Field::new("ec2.haCoordinatorCount", Ki
     .node_setting("count", QUERY_NODES)
     .parameter(Parameter::number("HACoordinatorsCount").aliases(&["CoordinatorInstanceCount"]))
     .doc(
-        "Number of coordinators, 1 to 5. One is active and the others are on standby. They are also the Alluxio \
-         masters, which need a quorum, so choose 1, 3 or 5: an even number adds no fault tolerance.",
+        "Number of coordinators, 1 to 5. One is active and the others are on standby. Unless the cache is \
+         `embedded`, they are also Alluxio's masters, which need a quorum, so choose 1, 3 or 5.",
     )
     .example("3");
 

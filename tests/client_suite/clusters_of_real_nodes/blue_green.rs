@@ -1,5 +1,7 @@
 //! Blue/green updates under queries from Trino's own clients.
 
+mod next_version;
+
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow, ensure};
@@ -183,9 +185,8 @@ fn an_idle_cluster_with_a_standby_returns_to_an_older_release() -> Result<()> {
         cluster.set_program(cluster.program().release(OLD))?;
         replace_all(&cluster)?;
         let load = Load::short(&cluster.coordinator()?);
-        let address = load.url.split([':', '/']).nth(3).context("a host")?;
         under_load(&cluster, &load, "a handover within the new generation", || {
-            cluster.replace(&cluster.world.holder(address))?;
+            cluster.replace(&cluster.active()?)?;
             cluster.until_drained()?;
             // An announcement expires after 30 seconds.
             std::thread::sleep(Duration::from_secs(45));

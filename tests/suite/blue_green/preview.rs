@@ -8,7 +8,8 @@ use super::{created, old, succeeds, upgraded};
 use crate::parity::both::{Both, Outcome};
 use crate::preview_warnings::{says, with_folder};
 
-async fn preview(before: &Json, after: &Json) -> Result<String> {
+/// Returns what both clients show for a change of a new cluster.
+pub async fn preview(before: &Json, after: &Json) -> Result<String> {
     let mut both = Both::instant().await?;
     succeeds(&mut both, before).await?;
     both.previewed(after).await
@@ -103,6 +104,12 @@ async fn an_unchecked_switch_gets_a_warning() -> Result<()> {
         assert_eq!(shown.contains("the switch is unchecked"), warns, "{shown}");
     }
     Ok(())
+}
+
+#[tokio::test]
+async fn an_upgrade_from_version_5_has_an_outage() -> Result<()> {
+    let of = |version: &str| with(upgraded(&old(), 476), "/stack/templateVersion", json!(version));
+    says(&preview(&of("5"), &of("6")).await?, &["SB1208", "differ only in the node program", "the cluster is down"])
 }
 
 #[tokio::test]

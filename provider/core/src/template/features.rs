@@ -57,6 +57,8 @@ pub enum Feature {
     DirectWrites,
     /// Coordinators hand over to added ones, and Alluxio's masters start a new journal when their number changes.
     CoordinatorCountChanges,
+    /// Coordinators can hand over to a generation that runs the node program of another version.
+    BlueGreenUpgrades,
 }
 
 impl Feature {
@@ -88,7 +90,8 @@ impl Feature {
             | Self::SparesParameters
             | Self::OwnS3Settings
             | Self::DirectWrites
-            | Self::CoordinatorCountChanges => 6,
+            | Self::CoordinatorCountChanges
+            | Self::BlueGreenUpgrades => 6,
         }
     }
 

@@ -82,6 +82,22 @@ impl Version {
         resources.map(|(id, _)| id).filter(|id| id.starts_with(&self.node_script())).cloned().collect()
     }
 
+    /// Returns whether the two versions are equal apart from their number, the node script and the user data that loads
+    /// it.
+    #[must_use]
+    pub fn differs_only_in_node_script(&self, other: &Self) -> bool {
+        let trees = self.tree().zip(other.tree());
+        trees.is_some_and(|(own, others)| self.without_script(own) == other.without_script(others))
+    }
+
+    fn without_script(&self, tree: &Value) -> Value {
+        let (mut rest, prefix) = (tree.clone(), self.node_script());
+        rest["Metadata"]["Starburst"].take();
+        rest["Mappings"]["Node"]["User"]["Data"].take();
+        rest["Resources"].as_object_mut().into_iter().for_each(|all| all.retain(|id, _| !id.starts_with(&prefix)));
+        rest
+    }
+
     /// Returns the packed node script, in the parts that its resources hold.
     pub(super) fn packed_pieces(&self) -> Vec<String> {
         let text = |id: &String| self.tree()?["Resources"][id]["Metadata"]["Node"].as_str();
@@ -138,7 +154,28 @@ impl Version {
 mod tests {
     use starburst_schema::{DERIVED, FIELDS};
 
-    use super::{VERSION, version};
+    use super::{JSON, NEWEST, VERSION, Version, version};
+
+    #[test]
+    fn only_the_node_script_may_differ() -> serde_json::Result<()> {
+        let (own, next) = (NEWEST.without_script(super::super::tree()), Version { number: VERSION + 1, ..NEWEST });
+        let renamed = JSON.replace(&NEWEST.node_script(), &next.node_script());
+        for (old, new, is_equal) in [
+            (r#""TemplateVersion":"#, r#""TemplateVersion":1"#, true),
+            (r#""Metadata":{"Node":""#, r#""Metadata":{"Node":"more"#, true),
+            ("sha256sum node.sh | grep -q ", "sha256sum node.sh | grep -q 0", true),
+            (r#""HeartbeatTimeout":600"#, r#""HeartbeatTimeout":60"#, false),
+            ("ec2:CreateTags", "ec2:DeleteTags", false),
+            ("role=worker", "kind=worker", false),
+        ] {
+            assert!(renamed.contains(old), "{old}");
+            let changed = serde_json::from_str(&renamed.replace(old, new))?;
+            assert_eq!(next.without_script(&changed) == own, is_equal, "{new}");
+        }
+        assert!(NEWEST.differs_only_in_node_script(&NEWEST));
+        assert!([1, 5].into_iter().filter_map(version).all(|old| !old.differs_only_in_node_script(&NEWEST)));
+        Ok(())
+    }
 
     #[test]
     fn every_number_up_to_the_newest_is_a_version_that_says_so_itself() {

@@ -17,7 +17,7 @@ use crate::cluster::plan::{cache_mode, engine, rolls};
 use crate::cluster::workers::owner::{self, Owner};
 use crate::failure::{Message, Violation};
 use crate::path::Path;
-use crate::template::{Feature, NODE_USER};
+use crate::template::{self, Feature, NODE_USER};
 use crate::time::Millis;
 
 /// The outputs that name a group or a slot.
@@ -78,8 +78,10 @@ fn obstacles(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<(&'static Field
         (&ec2::INSTANCE_PROFILE, ROLES),
         (&hive_metastore::TYPE, "old and new nodes share the metastore"),
         (&ec2::HA_COORDINATOR_COUNT, "both sets of nodes must have the same number of coordinators"),
-        (&stack::TEMPLATE_VERSION, "old and new nodes must have the same template version"),
     ];
+    if !changes_only_node_program(plan) {
+        found.push((&stack::TEMPLATE_VERSION, "the two template versions must differ only in the node program"));
+    }
     found.extend(before.is_written(&presto::EXCHANGE_URI).then_some((&presto::EXCHANGE_URI, ROLES)));
     found.extend(CERTIFICATES.map(|field| (field, PORTS)).into_iter().filter(|_| inputs.may_switch(before, has_https)));
     let unknown = [&presto::DISTRIBUTION, &presto::PACKAGE_URI, &presto::RELEASE, &alluxio::MODE]
@@ -101,6 +103,14 @@ fn obstacles(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<(&'static Field
         found.push((&ROLLING_UPDATE_STRATEGY, "this stack has no volumes for its coordinators"));
     }
     found
+}
+
+/// Both generations share all other resources, such as their roles and security groups.
+fn changes_only_node_program(plan: &Plan) -> bool {
+    let Some((from, to)) = plan.template.other_version() else { return false };
+    let versions = template::version(from).zip(template::version(to));
+    Feature::BlueGreenUpgrades.is_in(from.min(to))
+        && versions.is_some_and(|(old, new)| old.differs_only_in_node_script(&new))
 }
 
 /// Returns the advice to enable the strategy, if that would avoid this plan's outage.

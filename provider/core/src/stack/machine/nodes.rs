@@ -12,6 +12,7 @@ use super::timers::Reason;
 use super::{Machine, Phase};
 use crate::failure::Message;
 use crate::ports::{CallError, CallErrorKind, CallResult, Group, GroupInstance, InstanceTags, Progress, StackEvent};
+use crate::template::DEGRADED_STATUS;
 use crate::time::{Millis, Timestamp};
 
 /// Delay between the start of a group's change and the first poll of its nodes.
@@ -222,8 +223,7 @@ impl Watched {
             let words = match (is_leaving(node), tag) {
                 (true, Some(tag)) if is_shutdown_status(&tag) => tag,
                 (true, _) => LEAVING.to_owned(),
-                // A problem can follow, which does not keep the node from serving.
-                (false, Some(tag)) if tag.split(',').next() == Some(READY) => READY.to_owned(),
+                (false, Some(tag)) if tag.starts_with(DEGRADED_STATUS) => READY.to_owned(),
                 (false, Some(tag)) => tag,
                 (false, None) if node.lifecycle_state.starts_with("Pending") => LAUNCHING.to_owned(),
                 (false, None) if tags.is_none() => "in service".to_owned(),
