@@ -1,4 +1,5 @@
-# Runs the short tests on real nodes, and the slow ones that are due. It was never run on GitHub.
+# Runs the short tests on real nodes, the slow ones that are due, and a new seed of the soak test.
+# It was never run on GitHub.
 name: slow
 
 on:
@@ -29,7 +30,7 @@ jobs:
       - id: due
         shell: bash
         run: |
-          modules=$(.ci/slow --list | jq -Rnc '[inputs | split("::")[0]] | unique')
+          modules=$(.ci/slow --list | jq -Rnc '[inputs | split("::")[0]] + ["new-seed"] | unique')
           echo "modules=$modules" >>"$GITHUB_OUTPUT"
       - run: STARBURST_PROGRAMS=2000 cargo test --locked --workspace --test suite -- create_then_refresh
       - run: sudo apt-get install -y debian-archive-keyring
@@ -39,7 +40,7 @@ jobs:
   run:
     needs: list
     # A failed short test does not stop these.
-    if: ${{ !cancelled() && needs.list.outputs.modules && needs.list.outputs.modules != '[]' }}
+    if: ${{ !cancelled() && needs.list.outputs.modules }}
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     strategy:
@@ -54,7 +55,10 @@ jobs:
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with: { node-version: "20" }
       - run: sudo apt-get install -y debian-archive-keyring
-      - run: sudo -E env PATH="$PATH" .ci/slow "$MODULE::"
+      - if: matrix.module == 'new-seed'
+        run: sudo -E env PATH="$PATH" .ci/slow soak --scenario "$((1000 + GITHUB_RUN_NUMBER))"
+      - if: matrix.module != 'new-seed'
+        run: sudo -E env PATH="$PATH" .ci/slow "$MODULE::"
         env:
           MODULE: ${{ matrix.module }}
       - if: failure()

@@ -30,6 +30,8 @@ pub enum Environment {
     Browser,
     /// `mypy` and `ruff`.
     Types,
+    /// PrestoDB's own client.
+    Presto,
 }
 
 impl Environment {
@@ -42,6 +44,7 @@ impl Environment {
             Self::Aws => "python-awscli",
             Self::Browser => "python-browser",
             Self::Types => "python-types",
+            Self::Presto => "python-presto",
         }
     }
 
@@ -54,6 +57,7 @@ impl Environment {
             Self::Aws => "requirements-aws.txt",
             Self::Browser => "requirements-browser.txt",
             Self::Types => "requirements-types.txt",
+            Self::Presto => "requirements-presto.txt",
         })
     }
 

@@ -7,7 +7,7 @@
 use std::fmt;
 use std::fs::File;
 use std::io::{Read as _, Seek as _, Write as _};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
@@ -36,6 +36,30 @@ pub enum Driver {
     Jdbc,
     /// The JDBC driver of this release.
     Presto(Presto),
+    /// PrestoDB's Python client.
+    PrestoPython,
+}
+
+impl Driver {
+    /// Returns the command that runs one of the two programs with this library. Its first argument is the cluster's URL.
+    pub fn command(self, [script, source]: [PathBuf; 2], url: &str, authority: Option<&Path>) -> Result<Command> {
+        let python = |environment: Environment| {
+            let mut python = Command::new(environment.bin()?.join("python"));
+            python.env_clear().arg(&script).arg(url).envs(authority.map(|file| ("REQUESTS_CA_BUNDLE", file)));
+            Ok(python)
+        };
+        let (jar, scheme) = match self {
+            Self::Python => return python(Environment::Browser),
+            Self::PrestoPython => return python(Environment::Presto),
+            Self::Jdbc => (node_packages::jdbc_driver()?, "trino"),
+            Self::Presto(engine) => (engine.jdbc_driver()?, "presto"),
+        };
+        let tls = authority.map(|file| format!("?SSL=true&SSLTrustStorePath={}", file.display()));
+        let mut java = Command::new(image::find()?.java_17.join("bin/java"));
+        java.args([image::BRIEF, "-Xmx512m", "-cp"]).arg(jar).arg(source);
+        java.arg(format!("jdbc:{scheme}:{}{}", url.split_once(':').context("a URL")?.1, tls.unwrap_or_default()));
+        Ok(java)
+    }
 }
 
 /// A query that each of the drivers repeats.
@@ -91,7 +115,10 @@ impl Load {
     pub fn start(&self) -> Result<Running> {
         let mut running = Running { clients: Vec::new(), expected: format!("answered {}", self.query.1) };
         for driver in &self.drivers {
-            let (mut command, output) = (self.command(*driver)?, tempfile::tempfile()?);
+            let programs =
+                ["python/repeat_query.py", "java/jdbc/RepeatQuery.java"].map(|file| place::pins().join(file));
+            let mut command = driver.command(programs, &self.url, self.authority.as_deref())?;
+            let output = tempfile::tempfile()?;
             command.arg(self.login.as_ref().map_or("test", |(user, _)| user)).arg(&self.query.0);
             command.args([PAUSE, self.row_pause].map(|pause| pause.as_millis().to_string()));
             command.envs(self.login.iter().map(|(_, password)| ("PASSWORD", password)));
@@ -99,24 +126,6 @@ impl Load {
             running.clients.push((*driver, command.spawn()?, output));
         }
         Ok(running)
-    }
-
-    fn command(&self, driver: Driver) -> Result<Command> {
-        let (jar, scheme) = match driver {
-            Driver::Python => {
-                let mut python = Command::new(Environment::Browser.bin()?.join("python"));
-                python.env_clear().arg(place::pins().join("python/repeat_query.py")).arg(&self.url);
-                python.envs(self.authority.iter().map(|file| ("REQUESTS_CA_BUNDLE", file)));
-                return Ok(python);
-            }
-            Driver::Jdbc => (node_packages::jdbc_driver()?, "trino"),
-            Driver::Presto(engine) => (engine.jdbc_driver()?, "presto"),
-        };
-        let tls = self.authority.as_ref().map(|file| format!("?SSL=true&SSLTrustStorePath={}", file.display()));
-        let mut java = Command::new(image::find()?.java_17.join("bin/java"));
-        java.args([image::BRIEF, "-Xmx512m", "-cp"]).arg(jar).arg(place::pins().join("java/jdbc/RepeatQuery.java"));
-        java.arg(format!("jdbc:{scheme}:{}{}", self.url.split_once(':').context("a URL")?.1, tls.unwrap_or_default()));
-        Ok(java)
     }
 }
 

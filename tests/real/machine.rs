@@ -10,7 +10,7 @@ use anyhow::{Context, Result};
 
 use super::firewall::{self, Nft};
 use super::image::Image;
-use super::{endpoint, network, s3, systemd};
+use super::{disk, endpoint, network, s3, systemd};
 use fake_aws::ingress::Opening;
 use fake_aws::machines::Launch;
 
@@ -47,8 +47,13 @@ impl Machine {
         let folder = folder(base, &launch.id);
         fs::create_dir_all(&folder).with_context(|| format!("creating {}", folder.display()))?;
         fs::create_dir_all(base.join("volumes"))?;
-        image.unpacked.install(&launch.user_data, &folder.join("disk/opt"))?;
         let options = &image.options;
+        if options.own_disks {
+            disk::create(base, &launch.id)?;
+        }
+        let packages = folder.join(if options.own_disks { "packages" } else { "disk/opt" });
+        fs::create_dir_all(&packages)?;
+        image.unpacked.install(&launch.user_data, &packages)?;
         let facts = [
             ("host", format!("ip-{}.ec2.internal", launch.address.replace('.', "-"))),
             ("image", image.folder.display().to_string()),
@@ -180,8 +185,8 @@ impl Machine {
         let _ = network::leave(&self.id);
         let kept = self.folder.join("node.log");
         let _ = fs::copy(self.folder.join("disk/opt/node.log"), kept);
-        for part in ["opt", "data", "tmp", "var/lib"] {
-            let _ = fs::remove_dir_all(self.folder.join("disk").join(part));
+        for part in ["packages", "disk/opt", "disk/data", "disk/tmp", "disk/var/lib"] {
+            let _ = fs::remove_dir_all(self.folder.join(part));
         }
     }
 }

@@ -31,6 +31,8 @@ pub struct Options {
     pub haproxy: HaProxy,
     /// Whether AWS Glue answers.
     pub glue: bool,
+    /// Whether each node writes to its own file system, which a test can fill.
+    pub own_disks: bool,
     /// The MiB that the environment may use. With a limit, all heaps are capped, and a node beyond it fails to launch.
     pub memory: Option<u64>,
 }
@@ -49,6 +51,7 @@ impl Default for Options {
             systemd: false,
             haproxy: HaProxy::Current,
             glue: false,
+            own_disks: false,
             memory: None,
         }
     }

@@ -144,6 +144,7 @@ def options() -> argparse.ArgumentParser:
     )
     parser.add_argument("--step", help="only this step of one test, and those that it needs; records nothing")
     parser.add_argument("--measure", action="store_true", help="all rounds of these benchmarks; records nothing")
+    parser.add_argument("--scenario", help="a seed or a list of steps for the test `soak`; records nothing")
     return parser
 
 
@@ -153,14 +154,15 @@ def main(command_line: list[str]) -> int:
     names = [name.removeprefix(PREFIX) for name in arguments.names]
     variables = [f"STARBURST_STEP={arguments.step}"] if arguments.step is not None else []
     variables += ["STARBURST_MEASURE=1"] if arguments.measure else []
+    variables += [f"STARBURST_SCENARIO={arguments.scenario}"] if arguments.scenario is not None else []
     if variables and not names:
-        parser.error("--step and --measure need a test's name; `.ci/slow --all --list` prints the names")
+        parser.error("--step, --measure and --scenario need a test's name; `.ci/slow --all --list` prints the names")
     if variables and arguments.minutes < math.inf:
-        parser.error("--minutes does not work with --step or --measure, whose durations are not recorded")
+        parser.error("--minutes does not work with --step, --measure or --scenario, whose durations are not recorded")
     if not arguments.minutes > 0:
         parser.error("--minutes must be more than 0")
     # With the first, no test counts as ignored, so none would be listed. The others would falsify the records.
-    for variable in ("STARBURST_REAL_NODES", "STARBURST_STEP", "STARBURST_MEASURE"):
+    for variable in ("STARBURST_REAL_NODES", "STARBURST_STEP", "STARBURST_MEASURE", "STARBURST_SCENARIO"):
         os.environ.pop(variable, None)
     # These act like Ctrl-C, unless `nohup` has disabled one.
     for number in (signal.SIGTERM, signal.SIGHUP):

@@ -56,8 +56,8 @@ class SlowTests(unittest.TestCase):
         return sorted(self.main("--list")[1])
 
     def test_a_step_or_a_measurement_is_not_recorded(self):
-        runner = 'echo "$STARBURST_STEP/$STARBURST_MEASURE"; echo "test result: ok. 1 passed;"'
-        for options, variables in [(["--step", "drain"], "drain/"), (["--measure"], "/1")]:
+        runner = 'echo "$STARBURST_STEP/$STARBURST_MEASURE$STARBURST_SCENARIO"; echo "test result: ok. 1 passed;"'
+        for options, variables in [(["--step", "drain"], "drain/"), (["--measure"], "/1"), (["--scenario", "7"], "/7")]:
             status, words = self.main("upgrade", *options, runner=runner)
             self.assertEqual(status, 0)
             self.assertIn(variables, words)

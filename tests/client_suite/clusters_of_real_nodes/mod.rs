@@ -33,6 +33,7 @@ mod releases;
 mod rolling;
 mod sandbox;
 mod short;
+mod soak;
 mod speed;
 mod steps;
 mod superset;
@@ -51,7 +52,7 @@ use real_clients::{Missing, linters, node, node_packages, place, plugin, tools};
 use starburst_tests::real;
 
 /// The deadline of one test, against hangs.
-const LIMIT: Duration = Duration::from_secs(75 * 60);
+const LIMIT: Duration = Duration::from_secs(90 * 60);
 
 /// The prefix of the names of these tests.
 pub const MODULE: &str = "clusters_of_real_nodes";

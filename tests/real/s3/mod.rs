@@ -142,6 +142,9 @@ impl S3 {
         let query = form_urlencoded::parse(parts.uri.query().unwrap_or_default().as_bytes()).into_owned().collect();
         let is_of_user = header("authorization").contains(credentials::USER.0);
         let call = Call { bucket: bucket.to_owned(), key: key.to_owned(), query, is_of_user };
+        if self.store.is_down() && !is_of_user {
+            return Err((503, "ServiceUnavailable"));
+        }
         if let Some(answer) = self.wrong_region(&call, host, header("authorization")) {
             return Ok(answer);
         }

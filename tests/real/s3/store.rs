@@ -94,6 +94,7 @@ struct Inner {
     /// A key prefix that cannot be listed.
     unlisted: Option<String>,
     link: Link,
+    is_down: bool,
 }
 
 /// All buckets.
@@ -226,6 +227,15 @@ impl Store {
 
     pub(super) fn link(&self) -> Link {
         self.inner().link
+    }
+
+    /// Starts or ends an outage, in which nodes get status 503.
+    pub fn set_down(&self, is_down: bool) {
+        self.inner().is_down = is_down;
+    }
+
+    pub(super) fn is_down(&self) -> bool {
+        self.inner().is_down
     }
 
     /// Delays all later reads under `prefix`, so that a query occupies threads without using CPU.
