@@ -14,33 +14,26 @@ const TIMERS: &[&str] = &["watch.leaving.LAST_SLOW_REQUEST=10"];
 
 #[test(slow)]
 fn it_changes_in_a_tiered_cache() -> Result<()> {
-    changes(Mode::Tiered, false)
+    changes(Mode::Tiered)
 }
 
 #[test(slow)]
 fn it_changes_in_the_alluxio_cluster() -> Result<()> {
-    changes(Mode::Cluster, false)
+    changes(Mode::Cluster)
 }
 
 #[test(slow)]
 fn it_changes_without_alluxio() -> Result<()> {
-    changes(Mode::Embedded, false)
+    changes(Mode::Embedded)
 }
 
-#[test(slow)]
-fn it_changes_after_a_blue_green_update() -> Result<()> {
-    changes(Mode::Tiered, true)
-}
-
-fn changes(mode: Mode, is_green: bool) -> Result<()> {
+fn changes(mode: Mode) -> Result<()> {
     super::on_real_nodes(MEMORY, |base| {
         let options = Options { timers: TIMERS, ..Options::default() };
         let cluster = &Cluster::with(base, options, Program::readme()?.without("catalogs.lake").mode(mode))?;
         cluster.up_and_query(1)?;
-        if is_green {
-            cluster.set("ec2.rollingUpdate.strategy", "blueGreen")?;
-            cluster.set("ec2.coordinatorInstanceType", "r5.large")?;
-            cluster.up_and_query(1)?;
+        if mode == Mode::Tiered {
+            step("blue-green", || move_to_green_slots(cluster));
         }
         required_step("two", || set_count(cluster, mode, 2));
         if mode != Mode::Cluster {
@@ -51,6 +44,12 @@ fn changes(mode: Mode, is_green: bool) -> Result<()> {
         step("one", || set_count(cluster, mode, 1));
         cluster.world.end().map(drop)
     })
+}
+
+fn move_to_green_slots(cluster: &Cluster) -> Result<()> {
+    cluster.set("ec2.rollingUpdate.strategy", "blueGreen")?;
+    cluster.set("ec2.coordinatorInstanceType", "r5.large")?;
+    cluster.up_and_query(1)
 }
 
 fn set_count(cluster: &Cluster, mode: Mode, count: usize) -> Result<()> {
