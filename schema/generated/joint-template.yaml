@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q e185da6c48b90a68067c40a5b16cfd275b362da0c72e03db612847908baf577b && exec bash node.sh boot
+        sha256sum node.sh | grep -q a0cfe2e35e9a340480da082399744ec6952ea264fcfa885eea8c7dc02f0c7549 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -10472,6 +10472,10 @@ Resources:
 
         SCHEMA = "3.1.0"
 
+        LOCK_SECONDS = 300
+
+        TASKS = ("events.EventCleanerTask", "txn.AcidHouseKeeperService")
+
 
         @dataclass(frozen=True)
         class Dialect:
@@ -10532,7 +10536,9 @@ Resources:
                 "metastore.warehouse.dir": f"{settings.root}/warehouse",
 
                 "metastore.expression.proxy": "org.apache.hadoop.hive.metastore.DefaultPartitionExpressionProxy",
-                "metastore.task.threads.always": "org.apache.hadoop.hive.metastore.events.EventCleanerTask",
+                "metastore.task.threads.always": ",".join(f"org.apache.hadoop.hive.metastore.{task}" for task in TASKS),
+                "metastore.txn.timeout": f"{LOCK_SECONDS}s",
+                "metastore.timedout.txn.reaper.interval": "15s",
                 "fs.s3.impl": "org.apache.hadoop.fs.s3a.S3AFileSystem",
                 "fs.s3a.endpoint.region": region,
                 "fs.alluxio.impl": "alluxio.hadoop.FileSystem",

@@ -1,5 +1,5 @@
-//! A minimal Hive metastore client that lists and creates databases. Sources: the specification of Thrift's binary
-//! protocol, and `hive_metastore.thrift`.
+//! A minimal Hive metastore client that lists and creates databases, and locks tables. Sources: the specification of
+//! Thrift's binary protocol, and `hive_metastore.thrift`.
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
@@ -14,6 +14,8 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 const CALL: [u8; 4] = [0x80, 0x01, 0x00, 0x01];
 /// Header of a reply.
 const REPLY: [u8; 4] = [0x80, 0x01, 0x00, 0x02];
+const I32: u8 = 8;
+const I64: u8 = 10;
 const STRING: u8 = 11;
 const STRUCT: u8 = 12;
 const LIST: u8 = 15;
@@ -44,6 +46,46 @@ pub fn create_database(address: &str, name: &str) -> Result<()> {
     // An exception: a structure whose first member is its text.
     let [STRING, _, _] = take(&mut stream)? else { bail!("the metastore answers with exception {field}") };
     bail!("the metastore answers: {}", text(&mut stream)?)
+}
+
+/// A lock that a client has requested.
+#[derive(Debug, Clone, Copy)]
+pub struct Lock {
+    pub id: u64,
+    pub is_acquired: bool,
+}
+
+/// Requests the exclusive lock of a table in the database `default`, as an Iceberg commit does.
+///
+/// # Errors
+/// The metastore does not respond, or throws an exception.
+pub fn lock(address: &str, table: &str) -> Result<Lock> {
+    let (exclusive, of_table) = ([I32, 0, 1, 0, 0, 0, 3], [I32, 0, 2, 0, 0, 0, 2]);
+    let mut arguments = [&[STRUCT, 0, 1, LIST, 0, 1, STRUCT, 0, 0, 0, 1][..], &exclusive, &of_table].concat();
+    // The component's database and table, and then the request's user and host.
+    for texts in [["default", table], ["test", "localhost"]] {
+        for (field, text) in [3, 4].into_iter().zip(texts) {
+            arguments.extend([STRING, 0, field]);
+            put(&mut arguments, text)?;
+        }
+        arguments.push(0);
+    }
+    arguments.push(0);
+    lock_call(address, "lock", &arguments)
+}
+
+/// Returns the current state of a lock, and renews it.
+///
+/// # Errors
+/// Those of [`lock`].
+pub fn check_lock(address: &str, lock: Lock) -> Result<Lock> {
+    lock_call(address, "check_lock", &[&[STRUCT, 0, 1, I64, 0, 1][..], &lock.id.to_be_bytes(), &[0, 0]].concat())
+}
+
+fn lock_call(address: &str, method: &str, arguments: &[u8]) -> Result<Lock> {
+    let (kind, field, mut stream) = call(address, method, arguments)?;
+    ensure!((kind, field, take(&mut stream)?) == (STRUCT, 0, [I64, 0, 1]), "{method} fails with exception {field}");
+    Ok(Lock { id: u64::from_be_bytes(take(&mut stream)?), is_acquired: take(&mut stream)? == [I32, 0, 2, 0, 0, 0, 1] })
 }
 
 /// Calls a method. Returns the type and ID of the reply's first field, and the stream positioned after them.

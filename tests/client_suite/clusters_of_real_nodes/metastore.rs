@@ -167,6 +167,14 @@ impl Node {
         self.wait("the metastore", || Ok(thrift::databases(&address).ok()))
     }
 
+    /// Checks that a table gets a new owner, although the first one never releases its lock.
+    fn expires_locks(&self) -> Result<()> {
+        let address = self.address()?;
+        let (first, second) = (thrift::lock(&address, "orders")?, thrift::lock(&address, "orders")?);
+        ensure!(first.is_acquired && !second.is_acquired, "{first:?}, {second:?}");
+        self.wait("the second lock", || Ok(thrift::check_lock(&address, second)?.is_acquired.then_some(())))
+    }
+
     /// Checks that the password is not in process arguments, logs or files that other users can read.
     fn keeps_its_secret(&self) -> Result<()> {
         let words = "u0041 a|<secret>|lt;secret>";
@@ -194,7 +202,8 @@ impl Node {
 fn one(kinds: &[Kind], body: impl FnOnce(RealWorld, Vec<Database>) -> Result<()>) -> Result<()> {
     let needs = || kinds.iter().try_for_each(|kind| databases::find(*kind).map(drop));
     super::on_real_nodes_with(MEMORY, needs, |base: &Path| {
-        let world = RealWorld::start(base, &real::Options::default())?;
+        let options = real::Options { timers: &["render.metastore.LOCK_SECONDS=10"], ..real::Options::default() };
+        let world = RealWorld::start(base, &options)?;
         let start = |kind: &Kind| Database::start(*kind, &databases::find(*kind)?);
         let servers = kinds.iter().map(start).collect::<Result<Vec<_>>>()?;
         for server in &servers {
@@ -217,6 +226,7 @@ fn a_standalone_metastore_keeps_its_databases_when_it_is_killed_and_when_its_nod
         ensure!(node.databases()? == ["default", "sales"], "a new node has another metastore");
         let folder = node.world.s3.store().get(seed::BUCKET, "alluxio/warehouse/sales.db/");
         ensure!(folder.is_some(), "the metastore made no folder in S3");
+        node.expires_locks()?;
         node.end()
     })
 }
@@ -318,6 +328,7 @@ impl Dialect {
             )?;
             ensure!(self.tables(server, "hive")? == 0, "a boot that failed made tables");
             self.comes_up(&node, server)?;
+            node.expires_locks()?;
             node.end()
         })
     }

@@ -43,7 +43,8 @@ fn one_cluster_survives() -> Result<()> {
         let cluster = deployment.cluster();
         cluster.say(&format!("scenario: {scenario}"));
         let clients = Clients::start(&deployment)?;
-        health::wait(&deployment, &clients, faults::SERVICE_START)?;
+        let at_start = Allowed { failed_queries: false, new_nodes: false, healing: faults::SERVICE_START };
+        health::wait(&deployment, &clients, &at_start)?;
         let (mut tried, mut passed) = (Vec::new(), 0);
         for &next in scenario.steps.iter().take_while(|_| started.elapsed() < LAST_START) {
             tried.push(next);
@@ -78,7 +79,7 @@ fn take(step: Step, deployment: &Deployment, clients: &Clients) -> Result<Vec<St
         Step::Change(change) => changes::apply(change, deployment, clients)?,
         Step::Fault(fault) => faults::inject(fault, deployment)?,
     };
-    health::wait(deployment, clients, allowed.healing)?;
+    health::wait(deployment, clients, &allowed)?;
     let mut failures = clients.take_failures();
     cluster.say(&format!("healed; {} queries failed, allowed: {}", failures.len(), allowed.failed_queries));
     if allowed.failed_queries {

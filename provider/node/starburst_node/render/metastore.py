@@ -12,6 +12,10 @@ from starburst_node.render import properties
 from starburst_node.settings import MetastoreSettings
 
 SCHEMA = "3.1.0"
+# Hive's default. Trino does not renew a lock while it commits, so a shorter time could let two commits overlap.
+LOCK_SECONDS = 300
+# The second one expires locks. A client that dies in an Iceberg commit would otherwise lock its table forever.
+TASKS = ("events.EventCleanerTask", "txn.AcidHouseKeeperService")
 
 
 @dataclass(frozen=True)
@@ -73,7 +77,9 @@ def site(settings: MetastoreSettings, region: str, password: str, secrets: S3Sec
         "metastore.warehouse.dir": f"{settings.root}/warehouse",
         # The defaults are classes of Hive itself, which is not installed.
         "metastore.expression.proxy": "org.apache.hadoop.hive.metastore.DefaultPartitionExpressionProxy",
-        "metastore.task.threads.always": "org.apache.hadoop.hive.metastore.events.EventCleanerTask",
+        "metastore.task.threads.always": ",".join(f"org.apache.hadoop.hive.metastore.{task}" for task in TASKS),
+        "metastore.txn.timeout": f"{LOCK_SECONDS}s",
+        "metastore.timedout.txn.reaper.interval": "15s",
         "fs.s3.impl": "org.apache.hadoop.fs.s3a.S3AFileSystem",
         "fs.s3a.endpoint.region": region,
         "fs.alluxio.impl": "alluxio.hadoop.FileSystem",

@@ -9,6 +9,7 @@ use real_clients::{command, plugin};
 use serde_json::{Value, json};
 use starburst_tests::real::program::{COORDINATORS, WORKERS};
 
+use super::Allowed;
 use super::changes::{EXTRA_CATALOG, has_guest};
 use super::clients::Clients;
 use super::rows::TABLES;
@@ -16,6 +17,10 @@ use super::setup::{Deployment, GUEST, STRANGER, Setup, WRITER};
 
 /// A solved problem leaves `status` within this time.
 const STATUS_LAG: Duration = Duration::from_secs(120);
+/// The time for a round of the clients on cold nodes.
+const ROUND: Duration = Duration::from_secs(120);
+/// The metastore expires the lock of an interrupted Iceberg commit within this time.
+const LOCK_EXPIRY: Duration = Duration::from_secs(315);
 /// Succeeds on a node without a stopped process, whose services run and answer its own checks.
 const NODE_WORKS: &str = r"
 ! grep -qs '^State:.T' /proc/[0-9]*/status || { echo a process is frozen; exit 1; }
@@ -36,18 +41,19 @@ fn until(deadline: Instant, check: impl Fn() -> Result<()>) -> Result<()> {
 }
 
 /// Waits until all nodes work, and the clients have then inserted into all tables and read them.
-pub fn wait(deployment: &Deployment, clients: &Clients, limit: Duration) -> Result<()> {
-    let deadline = Instant::now() + limit;
+pub fn wait(deployment: &Deployment, clients: &Clients, allowed: &Allowed) -> Result<()> {
+    let deadline = Instant::now() + allowed.healing;
     let healed = until(deadline, || nodes_work(deployment)).and_then(|()| {
-        let since = Instant::now();
-        until(deadline.max(since + STATUS_LAG), || {
+        let (since, has_locks) = (Instant::now(), !deployment.cluster().nodes("metastore").is_empty());
+        let lock_wait = if allowed.failed_queries && has_locks { LOCK_EXPIRY } else { Duration::ZERO };
+        until(deadline.max(since + ROUND + lock_wait), || {
             ensure!(clients.have_worked_since(since), "the clients' queries fail or hang");
             Ok(())
         })
     });
     healed.with_context(|| {
         let failures = clients.take_failures();
-        format!("not healed within {limit:?}; the last failure: {:?}", failures.last())
+        format!("the cluster did not heal in time; the last failure: {:?}", failures.last())
     })
 }
 

@@ -204,7 +204,7 @@ pub fn catalog_outage(template: &TemplateChange, inputs: &Inputs) -> Option<Mess
 }
 
 /// Bugs of released versions, each with the versions that have it.
-const BUGS: [(RangeInclusive<u32>, &str); 19] = [
+const BUGS: [(RangeInclusive<u32>, &str); 20] = [
     (
         5..=5,
         "on a current image of Amazon Linux, whose HAProxy is 3.0.16 or later, coordinators reset every connection",
@@ -230,6 +230,7 @@ const BUGS: [(RangeInclusive<u32>, &str); 19] = [
     (1..=5, "changing the number of coordinators can stop the cluster"),
     (1..=5, "a full or damaged Alluxio journal keeps every new coordinator from booting"),
     (5..=5, "a read of a preloaded Hive table can fail while it is written"),
+    (1..=5, "with a metastore node, a crash during a commit can lock an Iceberg table forever"),
 ];
 
 /// Warns that the stack stays on an older version, and lists the bugs that an upgrade fixes.
