@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q a0cfe2e35e9a340480da082399744ec6952ea264fcfa885eea8c7dc02f0c7549 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 210f689232546784c1e875af0e5e7ee9c846b77de7c3175dc44f1b640d053ec6 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -3891,6 +3891,8 @@ Resources:
                 self._digest = _digest(site, settings.alluxio, settings.alluxio_sha256)
                 self._answered_at = self._repair_at = time.monotonic()
 
+                self._led_at: float | None = None
+
             def has_proven_settings(self):
                 return files.read(PROVEN) == self._digest
 
@@ -3901,8 +3903,10 @@ Resources:
                     self._drop_outdated_journal()
                     self._start()
                 if problem := self._check_process():
+                    self._led_at = None
                     return problem
                 leader = alluxio.leader(self._place.coordinators)
+                self._end_if_stuck(is_leading=bool(leader))
                 if not leader or not alluxio.master_answers(self._place.address):
                     return Problem(SERVICE, "the Alluxio masters have no leader, or this one is not among them", 300)
                 self._start_proxy()
@@ -3968,6 +3972,15 @@ Resources:
                     log.info("%s hangs: ending it", SERVICE)
                     machine.kill(SERVICE)
                 return Problem(SERVICE, "the Alluxio master does not answer", 300)
+
+            def _end_if_stuck(self, *, is_leading):
+
+                if is_leading and len(self._place.coordinators) == 1:
+                    self._led_at = time.monotonic()
+                elif self._led_at is not None and time.monotonic() - self._led_at > health.KILL_AFTER:
+                    log.info("%s no longer leads: ending it", SERVICE)
+                    machine.kill(SERVICE)
+                    self._led_at = None
 
             def _prepare_root(self, leader):
 
@@ -6672,8 +6685,11 @@ Resources:
 
         from __future__ import annotations
 
-        from dataclasses import dataclass
+        from collections.abc import Mapping
+        from dataclasses import dataclass, field
 
+
+        REPORT_AFTER = 30
 
         KILL_AFTER = 180
 
@@ -6684,10 +6700,12 @@ Resources:
 
         @dataclass(frozen=True)
         class State:
+            polled_at: float
 
+            answered_at: Mapping[str, float] = field(default_factory=dict)
+            killed_at: Mapping[str, float] = field(default_factory=dict)
 
-            kill_wait: float
-            replace_wait: float
+            replace_wait: float | None = None
 
 
         @dataclass(frozen=True)
@@ -6695,19 +6713,29 @@ Resources:
             state: State
             reason: str
 
+            problem: str = ""
+
             kill: tuple[str, ...] = ()
             replace_node: bool = False
 
 
         def decide(state, role, silent, now):
             if not silent:
-                return Decision(State(now, now), "all services answer")
-            kill = now - state.kill_wait > (KILL_PROXY_AFTER if PROXIES.issuperset(silent) else KILL_AFTER)
-            replace = now - state.replace_wait > REPLACE_AFTER
+                return Decision(State(now), "all services answer")
+            answered_at = {service: state.answered_at.get(service, state.polled_at) for service in silent}
+            killed_at = {service: at for service, at in state.killed_at.items() if service in silent}
+            kill = tuple(
+                service
+                for service, since in (answered_at | killed_at).items()
+                if now - since > (KILL_PROXY_AFTER if PROXIES.issuperset(silent) else KILL_AFTER) and _may_kill(role, service)
+            )
+            replace_wait = state.polled_at if state.replace_wait is None else state.replace_wait
+            replace = now - replace_wait > REPLACE_AFTER
             return Decision(
-                State(now if kill else state.kill_wait, now if replace else state.replace_wait),
+                State(now, answered_at, killed_at | dict.fromkeys(kill, now), now if replace else replace_wait),
                 f"no answer from {', '.join(silent)}",
-                tuple(service for service in silent if kill and _may_kill(role, service)),
+                "; ".join(f"{service} does not answer" for service in silent if now - answered_at[service] >= REPORT_AFTER),
+                kill,
                 replace,
             )
 
@@ -7221,6 +7249,7 @@ Resources:
 
         import contextlib
         import json
+        import threading
         from collections.abc import Iterator
         from dataclasses import asdict, dataclass
         from pathlib import Path
@@ -7240,6 +7269,9 @@ Resources:
 
         CONSOLE_LINES = 50
         READY = "ready"
+
+        UNREPORTED = "unreported"
+        _TAGGING = threading.Lock()
 
 
         @contextlib.contextmanager
@@ -7273,26 +7305,42 @@ Resources:
             def report(self, status):
 
                 self.status = status
+                self._show()
 
-                with tolerated("the status tag was not set"):
-                    self._show(files.read(self._problem_file))
+            def report_problem(self, source, problem):
 
-            def report_problem(self, problem):
-
-                if problem != files.read(self._problem_file):
+                if files.read(file := paths.RUN / f"{source}.problem") != problem:
+                    files.write(file, problem, reader="root")
                     if self.status == READY:
-                        self._show(problem)
-                    files.write(self._problem_file, problem, reader="root")
+                        self._show()
 
-            @property
-            def _problem_file(self):
-                return paths.RUN / "problem"
+            def repeat_lost_report(self):
 
-            def _show(self, problem):
-                status = redact(DEGRADED_STATUS + problem if problem and self.status == READY else self.status)
+                if (paths.RUN / UNREPORTED).exists():
+                    self._set_tag()
+
+            def _full_status(self):
+                problems = "; ".join(filter(None, map(files.read, sorted(paths.RUN.glob("*.problem")))))
+                return redact(DEGRADED_STATUS + problems if problems and self.status == READY else self.status)
+
+            def _show(self):
+                status = self._full_status()
                 log.info("status: %s", status)
                 self._write_to_console([status])
-                self.aws.tag(STATUS_TAG, status)
+
+                with tolerated("the status tag was not set"):
+                    self._set_tag()
+
+            def _set_tag(self):
+
+                with _TAGGING:
+                    try:
+                        self.aws.tag(STATUS_TAG, self._full_status())
+                    except NodeError:
+                        with contextlib.suppress(OSError):
+                            (paths.RUN / UNREPORTED).touch()
+                        raise
+                    (paths.RUN / UNREPORTED).unlink(missing_ok=True)
 
             def keep_end_of_log(self, text):
 
@@ -9467,6 +9515,7 @@ Resources:
             return [
                 f"{java_home}/bin/java",
                 f"-Xmx{heap}m",
+                "-XX:+ExitOnOutOfMemoryError",
                 f"-Dalluxio.home={paths.ALLUXIO}",
                 f"-Dalluxio.conf.dir={paths.ALLUXIO}/conf",
 
@@ -14236,9 +14285,9 @@ Resources:
 
                 if not problem or (problem.is_elsewhere and self._node.aws.member.role == "worker"):
                     self._worked_at = time.monotonic()
-                    self._node.report_problem("")
+                    self._node.report_problem("alluxio", "")
                 elif time.monotonic() - self._worked_at >= REPORT_AFTER:
-                    self._node.report_problem(problem.text)
+                    self._node.report_problem("alluxio", problem.text)
                 return PollResult("Alluxio's servers", problem.text if problem else "Alluxio works", 3 if problem else 8)
 
 
@@ -14862,7 +14911,7 @@ Resources:
                 self._node = node
                 self._is_essential = is_essential
                 self._answers = answers
-                self._state = health.State(time.monotonic(), time.monotonic())
+                self._state = health.State(time.monotonic())
                 self._has_reported = False
 
             def poll(self):
@@ -14873,6 +14922,9 @@ Resources:
                     log.info("%s hangs: ending it", service)
                     with tolerated(f"{service} was not ended"):
                         machine.kill(service)
+                if self._is_essential:
+                    with tolerated("the problem was not reported"):
+                        self._node.report_problem("services", decision.problem)
                 if decision.replace_node and self._is_essential:
                     self._node.report("unhealthy for five minutes")
                     self._node.ask_for_replacement()
@@ -15316,6 +15368,7 @@ Resources:
                 if leaving.wait(0.5):
                     leave_group(node)
                     return 0
+            _start({"lost reports": lambda: _repeat_lost_report(node)}, leaving)
             own = settings.parse(text)
             if isinstance(own, settings.TrinoSettings):
                 _run_with_engine(node, own, leaving)
@@ -15442,6 +15495,11 @@ Resources:
                 return PollResult("the group keeps this node", "stay", 1)
             leaving.set()
             return PollResult("the group lets this node go", "drain", 0)
+
+
+        def _repeat_lost_report(node):
+            node.repeat_lost_report()
+            return PollResult(node.status, "the tag shows the status", 10)
 
 
         def _shorten_logs():

@@ -31,7 +31,8 @@ async fn raising_it_has_no_outage() -> Result<()> {
 async fn other_changes_announce_their_outage() -> Result<()> {
     for (before, after, expected) in [
         (cluster("6", "cluster", 1), cluster("6", "cluster", 3), ["the whole cluster restarts", NEW_JOURNAL]),
-        (cluster("6", "tiered", 3), cluster("6", "tiered", 1), ["if the active coordinator is removed", NEW_JOURNAL]),
+        (cluster("6", "tiered", 3), cluster("6", "tiered", 2), ["if the active coordinator is removed", NEW_JOURNAL]),
+        (cluster("6", "tiered", 3), cluster("6", "tiered", 1), ["the cluster is down", NEW_JOURNAL]),
         (cluster("5", "tiered", 1), cluster("6", "tiered", 3), ["while new ones fail", NEW_JOURNAL]),
         (cluster("5", "tiered", 1), cluster("5", "tiered", 3), ["while new ones fail", "can lose their quorum"]),
     ] {

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import threading
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass
 from pathlib import Path
@@ -23,6 +24,9 @@ from starburst_node.system.trino import Trino
 
 CONSOLE_LINES = 50
 READY = "ready"
+# This file exists while the status tag is outdated.
+UNREPORTED = "unreported"
+_TAGGING = threading.Lock()
 
 
 @contextlib.contextmanager
@@ -56,26 +60,42 @@ class Node:
     def report(self, status: str) -> None:
         """Shows a status in the log, on the console and in a tag. A signal to CloudFormation carries no reason."""
         self.status = status
-        # Stack deletion removes the EC2 endpoint while nodes still drain.
-        with tolerated("the status tag was not set"):
-            self._show(files.read(self._problem_file))
+        self._show()
 
-    def report_problem(self, problem: str) -> None:
+    def report_problem(self, source: str, problem: str) -> None:
         """Adds a problem to the status `ready`, or removes it with "". The file outlives a restart of the watch."""
-        if problem != files.read(self._problem_file):
+        if files.read(file := paths.RUN / f"{source}.problem") != problem:
+            files.write(file, problem, reader="root")
             if self.status == READY:
-                self._show(problem)
-            files.write(self._problem_file, problem, reader="root")
+                self._show()
 
-    @property
-    def _problem_file(self) -> Path:
-        return paths.RUN / "problem"
+    def repeat_lost_report(self) -> None:
+        """Sets the tag if the last attempt failed, in this process or in the boot."""
+        if (paths.RUN / UNREPORTED).exists():
+            self._set_tag()
 
-    def _show(self, problem: str) -> None:
-        status = redact(DEGRADED_STATUS + problem if problem and self.status == READY else self.status)
+    def _full_status(self) -> str:
+        problems = "; ".join(filter(None, map(files.read, sorted(paths.RUN.glob("*.problem")))))
+        return redact(DEGRADED_STATUS + problems if problems and self.status == READY else self.status)
+
+    def _show(self) -> None:
+        status = self._full_status()
         log.info("status: %s", status)
         self._write_to_console([status])
-        self.aws.tag(STATUS_TAG, status)
+        # Stack deletion removes the EC2 endpoint while nodes still drain.
+        with tolerated("the status tag was not set"):
+            self._set_tag()
+
+    def _set_tag(self) -> None:
+        # An older status must not arrive after a newer one.
+        with _TAGGING:
+            try:
+                self.aws.tag(STATUS_TAG, self._full_status())
+            except NodeError:
+                with contextlib.suppress(OSError):
+                    (paths.RUN / UNREPORTED).touch()
+                raise
+            (paths.RUN / UNREPORTED).unlink(missing_ok=True)
 
     def keep_end_of_log(self, text: str) -> None:
         """Copies a log's tail to the console and tags, which outlive the log group. The plugin shows the tags."""

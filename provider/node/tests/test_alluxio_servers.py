@@ -35,7 +35,6 @@ class WithServers(OnNode):
         super().setUp()
         self.journal = self.home / "journal"
         for name, path in [
-            ("paths.RUN", self.home),
             ("paths.LOGS", self.home),
             ("paths.HOME", self.home / "disk"),
             ("render.alluxio.JOURNAL", self.journal),
@@ -204,6 +203,37 @@ class Watch(WithServers):
         Servers(replace(self.node), failing).poll()
         tags = [request["Tags"][0]["Value"] for request in self.aws.requests("create-tags")]
         self.assertEqual(tags, [f"ready, but {EXITED.text}", "ready"])
+
+    def test_a_silent_engine_is_in_the_status_too(self):
+        answers = mock.Mock(return_value=False)
+        health, servers = Health(self.node, {"presto": answers}), Servers(self.node, mock.Mock(advance=lambda: EXITED))
+        for self.clock.return_value, answers.return_value in [(10, False), (40, False), (50, True)]:
+            health.poll()
+            servers.poll()
+        tags = [request["Tags"][0]["Value"] for request in self.aws.requests("create-tags")]
+        problems = ["presto does not answer", f"{EXITED.text}; presto does not answer", EXITED.text]
+        self.assertEqual(tags, [f"ready, but {problem}" for problem in problems])
+
+    def test_a_lost_status_is_sent_again(self):
+        tag = self.patch("starburst_node.system.aws.Aws.tag", side_effect=[NodeError("503"), NodeError("503"), None])
+        replace(self.node).report("ready")
+        self.assertRaises(NodeError, self.node.repeat_lost_report)
+        for _ in range(2):
+            self.node.repeat_lost_report()
+        self.assertEqual([call.args[-1] for call in tag.call_args_list], ["ready"] * 3)
+
+    def test_a_single_master_that_stops_leading_is_restarted(self):
+        kill = self.patch("starburst_node.system.machine.kill")
+        for place, expected in [(OF_THREE, 0), (ALONE, 1)]:
+            running = self.master(place)
+            for self.clock.return_value, self.leader.return_value in [
+                (0, LEADER),
+                (170, None),
+                (190, None),
+                (999, None),
+            ]:
+                running.advance()
+            self.assertEqual(kill.call_count, expected)
 
     def test_alluxio_alone_replaces_no_node(self):
         kill = self.patch("starburst_node.system.machine.kill")

@@ -7,7 +7,7 @@ from starburst_node.decide import catalogs, drain, health, scaling
 
 class Health(unittest.TestCase):
     def test_a_hanging_service_is_killed_before_its_node_is_replaced(self) -> None:
-        state, actions = health.State(0, 0), []
+        state, actions = health.State(0), []
         for now in range(400):
             decision = health.decide(state, "coordinator", ["presto", "alluxio"], now)
             state = decision.state
@@ -16,11 +16,17 @@ class Health(unittest.TestCase):
         self.assertEqual(actions, [(181, ("presto",), False), (301, (), True), (362, ("presto",), False)])
 
     def test_the_s3_interface_is_killed_after_a_minute(self) -> None:
-        kills = [health.decide(health.State(0, 0), "worker", ["alluxio-proxy"], now).kill for now in (60, 61)]
+        kills = [health.decide(health.State(0), "worker", ["alluxio-proxy"], now).kill for now in (60, 61)]
         self.assertEqual(kills, [(), ("alluxio-proxy",)])
 
     def test_one_answer_begins_both_waits_anew(self) -> None:
-        self.assertEqual(health.decide(health.State(0, 0), "worker", [], 170).state, health.State(170, 170))
+        silent = health.decide(health.State(0), "worker", ["presto"], 160).state
+        self.assertEqual(health.decide(silent, "worker", [], 170).state, health.State(170))
+
+    def test_each_service_has_its_own_wait(self) -> None:
+        state = health.decide(health.State(0), "worker", ["alluxio"], 179).state
+        decision = health.decide(state, "worker", ["presto", "alluxio"], 181)
+        self.assertEqual((decision.kill, decision.problem), (("alluxio",), "alluxio does not answer"))
 
 
 class Scaling(unittest.TestCase):

@@ -165,4 +165,5 @@ class Replacement(OnNode):
         health = Health(self.node, {"presto": answers})
         for clock.return_value in (301, 302, 303):
             health.poll()
-        self.assertEqual((self.tagged(), len(self.aws.requests("create-tags"))), ("ready", 2))
+        tags = [request["Tags"][0]["Value"] for request in self.aws.requests("create-tags")]
+        self.assertEqual(tags, ["ready, but presto does not answer", "unhealthy for five minutes", "ready"])

@@ -63,6 +63,7 @@ class OnNode(unittest.TestCase):
         self.node = Node(self.aws, mock.Mock(), self.home, self.home / "console")
         self.patch("time.sleep")
         self.patch("starburst_node.catalog_list.SAVED", new=self.home / "saved")
+        self.patch("starburst_node.paths.RUN", new=self.home)
         # Only root can give a file to another group.
         self.patch("os.fchown")
 

@@ -50,6 +50,8 @@ class Master(Server):
         self._site = properties.read(site)
         self._digest = _digest(site, settings.alluxio, settings.alluxio_sha256)
         self._answered_at = self._repair_at = time.monotonic()
+        # When a single master last led. None while it starts, which can take long.
+        self._led_at: float | None = None
 
     def has_proven_settings(self) -> bool:
         return files.read(PROVEN) == self._digest
@@ -61,8 +63,10 @@ class Master(Server):
             self._drop_outdated_journal()
             self._start()
         if problem := self._check_process():
+            self._led_at = None
             return problem
         leader = alluxio.leader(self._place.coordinators)
+        self._end_if_stuck(is_leading=bool(leader))
         if not leader or not alluxio.master_answers(self._place.address):
             return Problem(SERVICE, "the Alluxio masters have no leader, or this one is not among them", 300)
         self._start_proxy()
@@ -128,6 +132,15 @@ class Master(Server):
             log.info("%s hangs: ending it", SERVICE)
             machine.kill(SERVICE)
         return Problem(SERVICE, "the Alluxio master does not answer", 300)
+
+    def _end_if_stuck(self, *, is_leading: bool) -> None:
+        """A single master needs no majority, so it stops leading only if a part of it hangs."""
+        if is_leading and len(self._place.coordinators) == 1:
+            self._led_at = time.monotonic()
+        elif self._led_at is not None and time.monotonic() - self._led_at > health.KILL_AFTER:
+            log.info("%s no longer leads: ending it", SERVICE)
+            machine.kill(SERVICE)
+            self._led_at = None
 
     def _prepare_root(self, leader: Leader) -> None:
         """Mounts the root again at /BUCKET/FOLDER, where the S3 proxy looks for s3://BUCKET/FOLDER.

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 
+# A restart takes less.
+REPORT_AFTER = 30
 # GC pauses on a large heap can last many seconds, and startup takes minutes on a small node.
 KILL_AFTER = 180
 # Alluxio's S3 proxy and HAProxy have no state and no long pauses, and queries depend on them.
@@ -14,16 +17,20 @@ REPLACE_AFTER = 300
 
 @dataclass(frozen=True)
 class State:
-    """Start times of the waits: the last healthy poll, or the last such action."""
-
-    kill_wait: float
-    replace_wait: float
+    polled_at: float
+    # For each silent service, the time of its last answer and of its last kill.
+    answered_at: Mapping[str, float] = field(default_factory=dict)
+    killed_at: Mapping[str, float] = field(default_factory=dict)
+    # The last poll at which all services answered, or the replacement was requested. None if that was the last poll.
+    replace_wait: float | None = None
 
 
 @dataclass(frozen=True)
 class Decision:
     state: State
     reason: str
+    # For the node's status.
+    problem: str = ""
     # systemd restarts killed services.
     kill: tuple[str, ...] = ()
     replace_node: bool = False
@@ -31,13 +38,21 @@ class Decision:
 
 def decide(state: State, role: str, silent: list[str], now: float) -> Decision:
     if not silent:
-        return Decision(State(now, now), "all services answer")
-    kill = now - state.kill_wait > (KILL_PROXY_AFTER if PROXIES.issuperset(silent) else KILL_AFTER)
-    replace = now - state.replace_wait > REPLACE_AFTER
+        return Decision(State(now), "all services answer")
+    answered_at = {service: state.answered_at.get(service, state.polled_at) for service in silent}
+    killed_at = {service: at for service, at in state.killed_at.items() if service in silent}
+    kill = tuple(
+        service
+        for service, since in (answered_at | killed_at).items()
+        if now - since > (KILL_PROXY_AFTER if PROXIES.issuperset(silent) else KILL_AFTER) and _may_kill(role, service)
+    )
+    replace_wait = state.polled_at if state.replace_wait is None else state.replace_wait
+    replace = now - replace_wait > REPLACE_AFTER
     return Decision(
-        State(now if kill else state.kill_wait, now if replace else state.replace_wait),
+        State(now, answered_at, killed_at | dict.fromkeys(kill, now), now if replace else replace_wait),
         f"no answer from {', '.join(silent)}",
-        tuple(service for service in silent if kill and _may_kill(role, service)),
+        "; ".join(f"{service} does not answer" for service in silent if now - answered_at[service] >= REPORT_AFTER),
+        kill,
         replace,
     )
 

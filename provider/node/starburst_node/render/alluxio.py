@@ -52,6 +52,7 @@ def command(java_home: Path, jars: Iterable[Path], heap: int, *arguments: str) -
     return [
         f"{java_home}/bin/java",
         f"-Xmx{heap}m",
+        "-XX:+ExitOnOutOfMemoryError",
         f"-Dalluxio.home={paths.ALLUXIO}",
         f"-Dalluxio.conf.dir={paths.ALLUXIO}/conf",
         # The install folder is owned by root.

@@ -29,9 +29,9 @@ class Servers:
         # The coordinators report a missing leader.
         if not problem or (problem.is_elsewhere and self._node.aws.member.role == "worker"):
             self._worked_at = time.monotonic()
-            self._node.report_problem("")
+            self._node.report_problem("alluxio", "")
         elif time.monotonic() - self._worked_at >= REPORT_AFTER:
-            self._node.report_problem(problem.text)
+            self._node.report_problem("alluxio", problem.text)
         return PollResult("Alluxio's servers", problem.text if problem else "Alluxio works", 3 if problem else 8)
 
 

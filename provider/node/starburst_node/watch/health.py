@@ -52,7 +52,7 @@ class Health:
         self._node = node
         self._is_essential = is_essential
         self._answers = answers
-        self._state = health.State(time.monotonic(), time.monotonic())
+        self._state = health.State(time.monotonic())
         self._has_reported = False
 
     def poll(self) -> PollResult:
@@ -63,6 +63,9 @@ class Health:
             log.info("%s hangs: ending it", service)
             with tolerated(f"{service} was not ended"):
                 machine.kill(service)
+        if self._is_essential:
+            with tolerated("the problem was not reported"):
+                self._node.report_problem("services", decision.problem)
         if decision.replace_node and self._is_essential:
             self._node.report("unhealthy for five minutes")
             self._node.ask_for_replacement()

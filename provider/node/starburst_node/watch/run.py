@@ -52,6 +52,7 @@ def run(node: Node, text: str) -> int:
         if leaving.wait(0.5):
             leave_group(node)
             return 0
+    _start({"lost reports": lambda: _repeat_lost_report(node)}, leaving)
     own = settings.parse(text)
     if isinstance(own, settings.TrinoSettings):
         _run_with_engine(node, own, leaving)
@@ -178,6 +179,11 @@ def _poll_lifecycle(node: Node, leaving: threading.Event) -> PollResult:
         return PollResult("the group keeps this node", "stay", 1)
     leaving.set()
     return PollResult("the group lets this node go", "drain", 0)
+
+
+def _repeat_lost_report(node: Node) -> PollResult:
+    node.repeat_lost_report()
+    return PollResult(node.status, "the tag shows the status", 10)
 
 
 def _shorten_logs() -> PollResult:

@@ -40,7 +40,8 @@ fn changes_members(prior: &Prior, plan: &Plan) -> bool {
 pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     let mut notes = Notes::default();
     let mut add = |topic: NoteTopic, text: &str| notes.add(topic, [Message::of(&COUNT).text(text)]);
-    let is_lowered = inputs.count(&COUNT).is_none_or(|count| Some(count) < prior.inputs.count(&COUNT));
+    // The replacement of a single coordinator has its own note.
+    let is_lowered = inputs.count(&COUNT).is_none_or(|count| count > 1 && Some(count) < prior.inputs.count(&COUNT));
     if plan.touches(&COUNT) && is_lowered && prior.inputs.count(&COUNT) > Some(1) && plan.restart.is_empty() {
         add(
             Harm::Outage.into(),

@@ -74,6 +74,7 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     notes.add(NoteTopic::Effects, order(plan));
     notes.append(coordinator_count::notes(prior, inputs, plan));
     notes.add(Harm::Outage, advice);
+    notes.add(Harm::Outage, template_version::downgrade_outage(&plan.template));
     notes.add(Harm::Outage, template_version::catalog_outage(&plan.template, inputs));
     notes.add(NoteTopic::Effects, isolation::note(inputs, plan, &prior.private_state));
     notes.add(NoteTopic::Effects, side_effects(inputs, plan));

@@ -203,6 +203,17 @@ pub fn catalog_outage(template: &TemplateChange, inputs: &Inputs) -> Option<Mess
         .then(|| Message::of(&CATALOGS).text(outage))
 }
 
+/// Returns the outage of a downgrade to the version whose proxy fails on current images.
+#[must_use]
+pub fn downgrade_outage(template: &TemplateChange) -> Option<Message> {
+    template.other_version().filter(|(from, to)| from > to && *to == Feature::Proxy.since()).map(|(_, to)| {
+        Message::of(&fields::TEMPLATE_VERSION).text(format!(
+            ": on a current image of Amazon Linux, the coordinators of version {to} reset every connection, so the \
+             cluster stays down until you upgrade again"
+        ))
+    })
+}
+
 /// Bugs of released versions, each with the versions that have it.
 const BUGS: [(RangeInclusive<u32>, &str); 20] = [
     (

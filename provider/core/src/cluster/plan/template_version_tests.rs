@@ -114,6 +114,14 @@ fn a_cluster_that_stays_behind_is_told_of_the_newer_version() {
 }
 
 #[test]
+fn a_downgrade_to_version_5_announces_a_lasting_outage() {
+    for (from, to, is_announced) in [(VERSION, "5", true), (VERSION, "4", false), (4, "5", false)] {
+        let shown = lines(&plan(Some(&at(from, base())), &written(to))).concat();
+        assert_eq!(shown.contains("stays down until you upgrade again"), is_announced, "{shown}");
+    }
+}
+
+#[test]
 fn templates_of_the_users_have_no_version() {
     let own = with(&[("stack.template.body", json!("Resources: {}"))]);
     assert_eq!(template_change(Some(&at(0, own.clone())), &written("latest")).other_version(), None);
