@@ -23,7 +23,8 @@ fn the_second_read_of_a_large_table_comes_from_the_cache() -> Result<()> {
         cluster.up_and_query(2)?;
         step("reads", || read_twice(&cluster));
         step("large-write", || table::write_large(&cluster));
-        step("denied-listing", || table::denied_listing_fails(&cluster, "/alluxio/denied"));
+        let denied = format!("s3://{}/alluxio/denied", seed::BUCKET);
+        step("denied-listing", || table::denied_listing_fails(&cluster, &denied));
         step("other-regions", || regions::tables_work(&cluster, seed::BUCKET));
         cluster.down_without_drains()
     })

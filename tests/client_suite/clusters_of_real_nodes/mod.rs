@@ -52,7 +52,7 @@ use real_clients::{Missing, linters, node, node_packages, place, plugin, tools};
 use starburst_tests::real;
 
 /// The deadline of one test, against hangs.
-const LIMIT: Duration = Duration::from_secs(90 * 60);
+const LIMIT: Duration = Duration::from_secs(75 * 60);
 
 /// The prefix of the names of these tests.
 pub const MODULE: &str = "clusters_of_real_nodes";
@@ -84,10 +84,20 @@ fn on_real_nodes_with(
     needs: impl FnOnce() -> Result<()>,
     body: impl FnOnce(&Path) -> Result<()>,
 ) -> Result<()> {
+    on_real_nodes_within(LIMIT, memory, needs, body)
+}
+
+/// The same with another deadline.
+fn on_real_nodes_within(
+    limit: Duration,
+    memory: u64,
+    needs: impl FnOnce() -> Result<()>,
+    body: impl FnOnce(&Path) -> Result<()>,
+) -> Result<()> {
     let name = std::thread::current().name().context("the runner names the thread after its test")?.to_owned();
     let prepared = if real::inside::folder().is_some() { Ok(()) } else { prepare(memory).and_then(|()| needs()) };
     or_skip(prepared.and_then(|()| {
-        real::inside(&name, LIMIT, |folder| {
+        real::inside(&name, limit, |folder| {
             steps::run(name.trim_start_matches(&format!("{MODULE}::")), folder, || body(folder))?;
             let refused = real::iam::refused_of_nodes(folder)?;
             ensure!(refused.is_empty(), "IAM would refuse these calls of nodes: {refused:#?}");

@@ -12,6 +12,7 @@ mod setup;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail, ensure};
+use starburst_tests::real::{Cluster, Wait};
 
 use super::steps::step;
 use clients::Clients;
@@ -21,7 +22,8 @@ use setup::Deployment;
 /// Three coordinators and two workers, twice in a blue/green update. They rarely use their whole heaps.
 const MEMORY: u64 = 18;
 const FIXED: &str = "default worker-count kill:alluxio:active fill-disk:active no-s3 interrupted-update reboot:worker";
-/// No step starts after this time, so that a run ends within 90 minutes.
+const LIMIT: Duration = Duration::from_secs(90 * 60);
+/// No step starts after this time, so that a run ends within the limit.
 const LAST_START: Duration = Duration::from_secs(65 * 60);
 
 /// What the preview or the manual allows a step to do.
@@ -37,7 +39,7 @@ fn one_cluster_survives() -> Result<()> {
     let text = std::env::var("STARBURST_SCENARIO").unwrap_or_else(|_| FIXED.to_owned());
     let scenario = Scenario::parse(&text)?;
     let needs = || setup::prepare(scenario.setup);
-    super::on_real_nodes_with(MEMORY, needs, |base| {
+    super::on_real_nodes_within(LIMIT, MEMORY, needs, |base| {
         let started = Instant::now();
         let deployment = Deployment::create(base, scenario.setup)?;
         let cluster = deployment.cluster();
@@ -93,4 +95,13 @@ fn take(step: Step, deployment: &Deployment, clients: &Clients) -> Result<Vec<St
     }
     failures.extend(clients.take_failures());
     Ok([clients.take_wrong_results(), problems, failures].concat())
+}
+
+/// Waits until a node runs that is not among these.
+fn until_launched(cluster: &Cluster, old: &[String]) -> Result<()> {
+    let mut wait = Wait::new(&cluster.world);
+    while cluster.nodes("").iter().all(|node| old.contains(node)) {
+        wait.pause("no new node is launched")?;
+    }
+    Ok(())
 }

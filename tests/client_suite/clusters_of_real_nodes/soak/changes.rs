@@ -8,7 +8,7 @@ use real_clients::node_packages::DEFAULT_RELEASE;
 use real_clients::pulumi::UP;
 use serde_json::{Value, json};
 use starburst_tests::real::program::{CACHE_PERCENT, COORDINATORS, WORKERS};
-use starburst_tests::real::{Cluster, Program, Wait};
+use starburst_tests::real::{Cluster, Program};
 
 use super::Allowed;
 use super::clients::Clients;
@@ -117,10 +117,7 @@ pub fn apply(change: Change, deployment: &Deployment, clients: &Clients) -> Resu
 /// Starts an apply, and interrupts it once a node is launched.
 fn interrupt(cluster: &Cluster) -> Result<()> {
     let (old, apply) = (cluster.nodes(""), cluster.project.spawn(UP)?);
-    let mut wait = Wait::new(&cluster.world);
-    while cluster.nodes("").iter().all(|node| old.contains(node)) {
-        wait.pause("the update launches no node")?;
-    }
+    super::until_launched(cluster, &old)?;
     apply.interrupt()?;
     apply.wait(&mut |_| {})?.failure().map(drop)
 }

@@ -8,7 +8,7 @@ use anyhow::{Context, Result};
 use clap::ValueEnum;
 use fake_aws::ApiError;
 use fake_aws::faults::Effect;
-use starburst_tests::real::{Cluster, Wait, disk};
+use starburst_tests::real::{Cluster, disk};
 
 use super::Allowed;
 use super::scenario::name;
@@ -166,10 +166,7 @@ pub fn inject(fault: Fault, deployment: &Deployment) -> Result<Allowed> {
 fn lose(cluster: &Cluster, id: &str) -> Result<()> {
     let old = cluster.nodes("");
     cluster.world.terminate(id)?;
-    let mut wait = Wait::new(&cluster.world);
-    while cluster.nodes("").iter().all(|node| old.contains(node)) {
-        wait.pause("no replacement is launched")?;
-    }
+    super::until_launched(cluster, &old)?;
     cluster.complete_hooks();
     Ok(())
 }

@@ -10,10 +10,10 @@ use real_clients::node_packages::Presto;
 use real_clients::pulumi::UP;
 use real_clients::python::Environment;
 use serde_json::{Value, json};
-use starburst_tests::real::query::{query, query_as};
+use starburst_tests::real::query::query;
 use starburst_tests::real::{Cluster, Mode, Options, Program, presto};
 
-use super::super::login::secured::{Secured, URL, password};
+use super::super::login::secured::Secured;
 use super::rows::{SCHEMA, TABLES};
 
 /// With a login, this user writes the tables.
@@ -102,9 +102,7 @@ impl Deployment {
     pub fn query(&self, user: &str, sql: &str) -> Result<Vec<Value>> {
         match &self.access {
             Access::Open(_) => query(&self.url, sql, QUERY_LIMIT),
-            Access::Login(secured) => {
-                query_as(&secured.curl(user, &password(user)).each_ref().map(String::as_str), URL, sql, QUERY_LIMIT)
-            }
+            Access::Login(secured) => secured.ask(user, sql),
         }
     }
 
