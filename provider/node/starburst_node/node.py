@@ -26,6 +26,8 @@ CONSOLE_LINES = 50
 READY = "ready"
 # This file exists while the status tag is outdated.
 UNREPORTED = "unreported"
+CANCELED = "boot-canceled"
+CLUSTER_FILE = "cluster.json"
 _TAGGING = threading.Lock()
 
 
@@ -52,6 +54,14 @@ class Node:
     @property
     def is_booted(self) -> bool:
         return (self.home / "booted").exists()
+
+    @property
+    def is_boot_canceled(self) -> bool:
+        return (paths.RUN / CANCELED).exists()
+
+    def cancel_boot(self) -> None:
+        """Tells the boot that its services are being stopped on purpose."""
+        (paths.RUN / CANCELED).touch()
 
     def begin(self, step: str) -> None:
         self.step = step
@@ -138,11 +148,11 @@ class Cluster:
         return next((slot for slot in self.slots if slot.address == self.place.address), None)
 
     def save(self, home: Path) -> None:
-        files.write(home / "cluster.json", json.dumps(asdict(self), indent=2))
+        files.write(home / CLUSTER_FILE, json.dumps(asdict(self), indent=2))
 
     @staticmethod
     def load(home: Path) -> Cluster:
-        saved = json.loads(files.read(home / "cluster.json"))
+        saved = json.loads(files.read(home / CLUSTER_FILE))
         slots = [Slot(**slot) for slot in saved["slots"]]
         place, engine = Place(**saved["place"]), engines.create(**saved["engine"])
         return Cluster(place, engine, slots, saved["has_keys"])

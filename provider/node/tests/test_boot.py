@@ -66,6 +66,18 @@ class BesideAlluxio(OnNode):
         self.assertEqual(self.kill.mock_calls, [mock.call("presto", "STOP")])
 
 
+class FromImage(OnNode):
+    def test_the_state_of_another_node_is_removed(self):
+        for name in ("booted", "cluster.json"):
+            (self.home / name).write_text("of another node")
+        self.patch("starburst_node.system.network.reserve_ports")
+        self.patch("starburst_node.system.aws.Aws.use_classic_transfers")
+        self.patch("starburst_node.paths.LOGS", new=self.home)
+        self.patch("starburst_node.boot.run._start_watch", side_effect=NodeError("the test ends here"))
+        run.run(self.node, "")
+        self.assertEqual((self.node.is_booted, (self.home / "cluster.json").exists()), (False, False))
+
+
 class Ports(OnNode):
     def test_every_port_that_outgoing_connections_could_take_is_reserved(self) -> None:
         sources = "".join(file.read_text() for file in Path(run.__file__).parents[1].rglob("*.py"))

@@ -8,7 +8,7 @@ from starburst_node.boot import metastore, services, superset, trino
 from starburst_node.boot.preparation import Preparation
 from starburst_node.constants import CACHE_PORT, PROXY_FIRST_PORT
 from starburst_node.errors import NodeError, ServiceError
-from starburst_node.node import Node, tolerated
+from starburst_node.node import CLUSTER_FILE, Node, tolerated
 from starburst_node.render import agent, log_excerpt
 from starburst_node.system import files, machine, network, process, waiting
 from starburst_node.system.log import log
@@ -24,6 +24,9 @@ def run(node: Node, text: str) -> int:
     try:
         _boot(node, text)
     except Exception as error:
+        if node.is_boot_canceled:
+            log.info("the boot ends, because this node leaves its group")
+            return 0
         if not isinstance(error, NodeError):
             log.exception("the boot met an unexpected error")
         of_node = files.tail(node.home / "node.log", log_excerpt.LOG_BYTES)
@@ -59,6 +62,9 @@ def _boot(node: Node, text: str) -> None:
         configured.result()
     for folder in (paths.RUN, paths.LOGS):
         folder.mkdir(parents=True, exist_ok=True)
+    # An image that was made from another node has these.
+    for name in ("booted", CLUSTER_FILE):
+        (node.home / name).unlink(missing_ok=True)
     # Start the watch first: it completes the lifecycle hook even if the boot fails.
     _start_watch()
     node.begin("reading the configuration")

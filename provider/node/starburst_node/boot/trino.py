@@ -73,6 +73,7 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
         engine_config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
         proxy.start(settings, place, engine_config, files.read(paths.KEYSTORE))
         ClientPath(settings, place).wait()
+    cluster.save(node.home)
     storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares, found))
     _start(engine)
     started = services.Services(lambda service: service == "presto" and _leave_out_refused(node, loaded))
@@ -80,7 +81,6 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     node.begin(f"starting {engine.title}")
     started.wait_for("presto", cluster.trino(settings).is_ready, START_SECONDS, f"{engine.title} does not answer")
     _report_catalogs(node, settings, loaded)
-    cluster.save(node.home)
     if isinstance(settings, CoordinatorSettings):
         node.begin("trying the clients' path")
         ClientPath(settings, place).wait()

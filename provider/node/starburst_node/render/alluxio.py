@@ -91,6 +91,8 @@ def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
         "alluxio.user.worker.list.refresh.interval": "20s",
         # Every table has blocks on a lost worker, so reads wait for this timeout. The default is five minutes.
         "alluxio.master.worker.timeout": "30s",
+        # Without pings, a write to a lost worker waits for 30 minutes. Workers refuse more frequent ones.
+        "alluxio.user.network.streaming.keepalive.time": "30s",
         # The check sends cluster details to Alluxio's vendor.
         "alluxio.master.update.check.enabled": "false",
         # Nothing uses Alluxio's own catalog of tables.

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from starburst_node import node_rules
 from starburst_node.decide.drain import NOTICE, Seen
-from starburst_node.facts import Slot
+from starburst_node.facts import Place, Slot
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.proxy import service as proxy
 from starburst_node.render import query_log
@@ -32,6 +32,14 @@ PATIENCE = 30
 LONGEST_EXTENSION = 240
 
 
+def leave_alluxio(place: Place) -> None:
+    # After a change of `alluxio.mode`, the new coordinators have no masters.
+    leader = alluxio.leader(place.coordinators)
+    if leader and place.address in leader.workers:
+        with tolerated("Alluxio was not left in order"):
+            alluxio.decommission(place.address)
+
+
 class Worker:
     pause = 2.0
     extension = 0.0
@@ -40,7 +48,7 @@ class Worker:
         self._home = node.home
         self._place = cluster.place
         self._trino = trino
-        self._masters = cluster.place.coordinators if settings.has_alluxio else ()
+        self._has_alluxio = settings.has_alluxio
         self._shuts_down = False
         self._known_queries: set[str] = set()
         self._used_at = time.monotonic()
@@ -67,10 +75,8 @@ class Worker:
             return Seen(runs, queries)
 
     def leave(self) -> None:
-        # After a change of `alluxio.mode`, the new coordinators have no masters.
-        if alluxio.leader(self._masters):
-            with tolerated("Alluxio was not left in order"):
-                alluxio.decommission(self._trino.address)
+        if self._has_alluxio:
+            leave_alluxio(self._place)
 
     def _oldest_query(self) -> float | None:
         """During a handover, a standby has queries too."""

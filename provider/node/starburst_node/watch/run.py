@@ -14,13 +14,13 @@ from starburst_node.blue_green import stage, worker
 from starburst_node.blue_green.handover import Handover
 from starburst_node.blue_green.takeover import Takeover
 from starburst_node.facts import Place
-from starburst_node.node import Cluster, Node, tolerated
+from starburst_node.node import CLUSTER_FILE, Cluster, Node, tolerated
 from starburst_node.own_queries import OwnQueries
 from starburst_node.preload import routes
 from starburst_node.proxy import service as proxy
 from starburst_node.render import memory
 from starburst_node.system import alluxio, files, machine, network
-from starburst_node.watch import cache, health
+from starburst_node.watch import cache, health, membership
 from starburst_node.watch.access import Access
 from starburst_node.watch.alluxio import Servers, take_checkpoint
 from starburst_node.watch.catalogs import Catalogs
@@ -50,7 +50,7 @@ def run(node: Node, text: str) -> int:
     Duty("logs", _shorten_logs, paths.RUN).start(leaving)
     while not node.is_booted:
         if leaving.wait(0.5):
-            leave_group(node)
+            _leave_during_boot(node, text)
             return 0
     _start({"lost reports": lambda: _repeat_lost_report(node)}, leaving)
     own = settings.parse(text)
@@ -61,6 +61,15 @@ def run(node: Node, text: str) -> int:
         leaving.wait()
         leave_group(node)
     return 0
+
+
+def _leave_during_boot(node: Node, text: str) -> None:
+    # The boot saves this file before it starts the engine and Alluxio.
+    own = settings.parse(text) if (node.home / CLUSTER_FILE).exists() else None
+    if isinstance(own, settings.WorkerSettings):
+        membership.leave_during_boot(node, own, Cluster.load(node.home))
+    else:
+        leave_group(node)
 
 
 def _report_reboot(node: Node) -> None:
@@ -140,6 +149,8 @@ def _duties(node: Node, own: settings.TrinoSettings, cluster: Cluster, queries: 
     if own.has_alluxio and not own.is_tiered:
         services |= health.of_alluxio(own.role, trino.address)
     duties: Duties = {"health": health.Health(node, services).poll}
+    if own.role == "worker":
+        duties["registration"] = membership.Registration(node, cluster.place, trino).poll
     if own.has_alluxio:
         duties |= _duties_of_alluxio(node, own, cluster.place)
     if own.metrics and not cluster.engine.supports("openmetrics"):

@@ -1,0 +1,78 @@
+"""A worker that leaves before its boot has ended, and one that the coordinator has lost."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from unittest import mock
+
+from starburst_node import releases
+from starburst_node.boot import run as boot
+from starburst_node.errors import NodeError
+from starburst_node.facts import Leader, S3Secrets
+from starburst_node.node import Cluster
+from starburst_node.render import alluxio, properties
+from starburst_node.watch import run
+from tests.world import PLACE, WORKER, OnNode, workers_group
+
+CLUSTER = Cluster(PLACE, releases.trino(483), [], has_keys=False)
+
+
+class DuringBoot(OnNode):
+    def setUp(self):
+        super().setUp()
+        self.aws.answers["describe-auto-scaling-groups"] = workers_group()
+        self.patch("starburst_node.settings.parse", return_value=WORKER)
+        self.patch("starburst_node.watch.duty.Duty.start")
+        self.listed = self.patch("starburst_node.system.trino.Trino.workers", return_value=[])
+        self.leader = self.patch("starburst_node.system.alluxio.leader", return_value=Leader(0, {PLACE.address: 1}, []))
+        self.steps = []
+        self.patch("starburst_node.system.machine.kill")
+        self.patch("starburst_node.system.machine.stop", side_effect=self.steps.append)
+        self.patch("starburst_node.system.alluxio.decommission", side_effect=self.steps.append)
+
+    def leave(self, cluster=CLUSTER):
+        if cluster:
+            cluster.save(self.home)
+        run.run(self.node, "")
+        return self.steps, len(self.aws.requests("complete-lifecycle-action"))
+
+    def test_alluxio_is_decommissioned(self):
+        self.assertEqual(self.leave(), (["presto", PLACE.address, "alluxio"], 1))
+        self.assertEqual(self.aws.requests("create-tags"), [], "the tag keeps the cause of a failed boot")
+
+    def test_services_cannot_join_later(self):
+        self.leader.return_value = Leader(0, {}, [])
+        self.listed.side_effect = NodeError("no coordinator")
+        self.assertEqual(self.leave(), (["presto", "alluxio"], 1))
+
+    def test_an_engine_that_has_joined_drains(self):
+        self.listed.return_value = [PLACE.address]
+        drain = self.patch("starburst_node.watch.drain.Drain.run")
+        self.assertEqual((self.leave(), drain.call_count), (([], 0), 1))
+
+    def test_a_worker_without_clients_leaves_at_once(self):
+        self.assertEqual(self.leave(None), ([], 1))
+        self.assertEqual(self.leave(replace(CLUSTER, place=replace(PLACE, awaits_handover=True))), ([], 2))
+
+    def test_stopped_services_fail_no_update(self):
+        self.leave()
+        self.patch("starburst_node.boot.run._boot", side_effect=NodeError("presto was ended by signal 9"))
+        boot.run(self.node, "")
+        self.assertEqual(self.aws.requests("signal-resource"), [])
+
+
+class LostWorker(OnNode):
+    def test_streams_to_alluxio_have_a_keepalive(self):
+        site = properties.read(alluxio.site(WORKER, PLACE, S3Secrets()))
+        self.assertEqual(site.get("alluxio.user.network.streaming.keepalive.time"), "30s")
+
+    def test_status_shows_a_worker_that_is_not_listed(self):
+        listed = self.patch("starburst_node.system.trino.Trino.workers")
+        self.patch("starburst_node.system.trino.Trino.answers", return_value=True)
+        poll = run._duties(self.node, replace(WORKER, mode="embedded"), CLUSTER, mock.Mock())["registration"]
+        self.node.report("ready")
+        lost, down = "ready, but the coordinator does not know this worker", NodeError("no coordinator")
+        for answer, expected in [([], "ready"), (down, "ready"), ([], "ready"), ([], lost), ([PLACE.address], "ready")]:
+            listed.side_effect = [answer]
+            poll()
+            self.assertEqual(self.tagged(), expected)
