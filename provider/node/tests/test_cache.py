@@ -96,14 +96,24 @@ class OnWorker(OnNode):
         server = Trino(releases.trino(483), "i-1", "127.0.0.1", self.serve({"/metrics": "\n".join(lines)}), "")
         self.assertEqual((list(server.cache_bytes("External").values()), server.cache_bytes("Cache")), ([53003052], {}))
 
-    def test_a_worker_without_connections_is_unhealthy_until_it_starts_again(self) -> None:
+    def test_a_worker_without_connections_is_unhealthy_until_it_reads_or_restarts(self) -> None:
         log = self.home / "alluxio.log"
         started = "INFO  AlluxioWorkerProcess Alluxio worker started. id=1\n"
         starved = "SdkClientException: Unable to execute HTTP request: Timeout waiting for connection from pool\n"
-        self.assertTrue(alluxio.worker_reaches_s3(log))
-        for text, is_healthy in [(started, True), (started + starved, False), (starved + started, True)]:
-            log.write_text(text)
-            self.assertEqual(alluxio.worker_reaches_s3(log), is_healthy, text)
+        counters, pool = self.patch("starburst_node.system.alluxio._counters"), alluxio.S3Connections(log)
+        self.assertTrue(pool.are_available())
+        for line, fetched, is_healthy in [
+            (started, 0, True),
+            (starved, 5, False),
+            ("other\n", 5, False),
+            ("other\n", 6, True),
+            (starved, 7, False),
+            (started, 0, True),
+        ]:
+            with log.open("a") as file:
+                file.write(line)
+            counters.return_value = {"Worker.BytesReadPerUfs.UFS:s3": fetched}
+            self.assertEqual(pool.are_available(), is_healthy, (line, fetched))
 
     def test_an_interface_that_refuses_the_question_still_answers(self) -> None:
         self.assertTrue(alluxio.proxy_answers(self.serve({})))

@@ -149,15 +149,35 @@ class Draining(OnNode):
 
 class Replacement(OnNode):
     def test_a_rebooted_node_asks_for_it_at_once(self) -> None:
-        self.patch("starburst_node.watch.run.Duty")
-        self.patch("starburst_node.watch.run._run_with_engine")
-        self.patch("starburst_node.settings.parse", return_value=WORKER)
-        # An image of another node boots, this node reboots, and then the watch alone restarts.
-        for booted, folder, requests in [("i-other", "a", 0), ("i-1", "b", 1), ("i-1", "b", 1)]:
-            files.write(self.home / "booted", booted)
-            self.patch("starburst_node.paths.RUN", new=self.home / folder)
-            run.run(self.node, "")
+        # An image of another node boots, and then this node reboots.
+        for booted, folder, requests in [("i-other", "a", 0), ("i-1", "b", 1)]:
+            self.start_watch(booted, folder)
             self.assertEqual(len(self.aws.requests("set-instance-health")), requests)
+
+    def test_a_restarted_watch_does_not_ask(self) -> None:
+        self.assertFalse(self.start_watch("i-1", "."))
+        self.assertEqual(self.aws.requests("set-instance-health"), [])
+
+    def test_a_rebooted_node_only_leaves(self) -> None:
+        # The second time, only the watch has restarted.
+        self.assertEqual([self.start_watch("i-1", "run") for _ in range(2)], [True, True])
+
+    def start_watch(self, booted, folder):
+        """Returns whether the node is leaving before its duties start. The group follows a request at once."""
+
+        def start(duty, leaving):
+            if duty._name == "replacement":
+                duty.turn()
+                leaving.set()
+
+        self.node.metadata.is_terminating.return_value = False
+        self.patch("starburst_node.watch.run.Duty.start", new=start)
+        with_engine = self.patch("starburst_node.watch.run._run_with_engine")
+        self.patch("starburst_node.settings.parse", return_value=WORKER)
+        self.patch("starburst_node.paths.RUN", new=self.home / folder)
+        files.write(self.home / "booted", booted)
+        run.run(self.node, "")
+        return with_engine.call_args.args[2].is_set()
 
     def test_a_node_that_recovers_first_is_ready_again(self) -> None:
         clock, answers = self.patch("time.monotonic", return_value=0), mock.Mock(side_effect=[False, True, True])

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-# A restart takes less.
+# A restart or an election takes less.
 REPORT_AFTER = 30
 # GC pauses on a large heap can last many seconds, and startup takes minutes on a small node.
 KILL_AFTER = 180

@@ -21,9 +21,10 @@ from starburst_node.system.log import log
 JAVA = 17
 SHELL = "alluxio.cli.fs.FileSystemShell"
 ADMIN_SHELL = "alluxio.cli.fsadmin.FileSystemAdminShell"
+FETCHED = "Worker.BytesReadPerUfs"
 # Alluxio 2.9.4 worker log lines.
-NO_CONNECTION = "Timeout waiting for connection from pool\n"
-WORKER_STARTED = "Alluxio worker started"
+NO_CONNECTION = b"Timeout waiting for connection from pool\n"
+WORKER_STARTED = b"Alluxio worker started"
 
 
 def command(heap: int, *arguments: str) -> list[str]:
@@ -96,10 +97,26 @@ def worker_answers(address: str) -> bool:
     return bool(web.answer(f"http://{address}:30000/api/v1/worker/info"))
 
 
-def worker_reaches_s3(log_file: Path = paths.LOGS / "alluxio.log") -> bool:
-    """Returns False if the worker ran out of connections since it started. Only its log shows that."""
-    end = files.tail(log_file, 2**20)
-    return end.rfind(NO_CONNECTION) <= end.rfind(WORKER_STARTED)
+class S3Connections:
+    """The worker's pool. Only the log shows that it is empty, and only a later read that it has recovered."""
+
+    def __init__(self, log_file: Path = paths.LOGS / "alluxio.log") -> None:
+        self._log_file = log_file
+        # The offset of the last timeout in the log, and the bytes that the worker had read from S3 by then.
+        self._timeout = self._fetched = -1
+
+    def are_available(self) -> bool:
+        offset, end = files.last_bytes(self._log_file, 2**20)
+        found = end.rfind(NO_CONNECTION)
+        if found <= end.rfind(WORKER_STARTED):
+            return True
+        try:
+            fetched = sum(_named(_counters(30000), FETCHED).values())
+        except NodeError:
+            return False
+        if offset + found != self._timeout:
+            self._timeout, self._fetched = offset + found, fetched
+        return fetched > self._fetched
 
 
 def cache_counts() -> CacheCounts:
@@ -109,7 +126,7 @@ def cache_counts() -> CacheCounts:
     info = json.loads(web.request("http://127.0.0.1:30000/api/v1/worker/info", timeout=30))
     return CacheCounts(
         _named(worker, "Worker.BytesReadCache") | _named(proxy, "Proxy.Client.BytesReadLocal"),
-        _named(worker, "Worker.BytesReadPerUfs"),
+        _named(worker, FETCHED),
         info["capacity"]["used"],
     )
 

@@ -21,12 +21,16 @@ def read(path: Path) -> str:
 
 def tail(path: Path, length: int) -> str:
     """Returns the last bytes as text, or "" for a missing file."""
+    return last_bytes(path, length)[1].decode(errors="replace")
+
+
+def last_bytes(path: Path, length: int) -> tuple[int, bytes]:
+    """Returns their offset too."""
     try:
         with path.open("rb") as file:
-            file.seek(max(0, file.seek(0, os.SEEK_END) - length))
-            return file.read(length).decode(errors="replace")
+            return file.seek(max(0, file.seek(0, os.SEEK_END) - length)), file.read(length)
     except FileNotFoundError:
-        return ""
+        return 0, b""
 
 
 def write(path: Path, text: str, *, reader: str = "", executable: bool = False) -> None:

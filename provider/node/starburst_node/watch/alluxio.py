@@ -6,13 +6,12 @@ import time
 
 from starburst_node.alluxio_servers import journal
 from starburst_node.alluxio_servers.server import Server
+from starburst_node.decide.health import REPORT_AFTER
 from starburst_node.facts import Place
 from starburst_node.node import Node
 from starburst_node.system import alluxio
 from starburst_node.watch.duty import PollResult
 
-# A restart or an election takes less.
-REPORT_AFTER = 30
 # About 200,000 files.
 CHECKPOINT_BYTES = 64 * 2**20
 CHECKPOINT_SECONDS = 600

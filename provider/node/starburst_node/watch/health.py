@@ -31,11 +31,12 @@ def of_trino(settings: TrinoSettings, place: Place, trino: Trino) -> dict[str, C
 
 def of_alluxio(role: str, address: str) -> dict[str, Callable[[], bool]]:
     """A coordinator may start them late, after older masters have left."""
+    connections = alluxio.S3Connections()
 
     def answers() -> bool:
         if role == "coordinator":
             return alluxio.master_answers(address)
-        return alluxio.worker_answers(address) and alluxio.worker_reaches_s3()
+        return alluxio.worker_answers(address) and connections.are_available()
 
     return {
         server.SERVICE: lambda: not server.is_started(server.SERVICE) or answers(),

@@ -34,6 +34,7 @@ from starburst_node.watch.scaling import Scaling
 
 LARGEST_LOG = 256 * 2**20
 ABANDONED_AFTER = 24 * 3600
+REBOOTED = "rebooted"
 
 Duties = dict[str, Callable[[], PollResult]]
 
@@ -48,6 +49,10 @@ def run(node: Node, text: str) -> int:
     lifecycle.turn()
     lifecycle.start(leaving)
     Duty("logs", _shorten_logs, paths.RUN).start(leaving)
+    if (paths.RUN / REBOOTED).exists():
+        # The other duties would start Alluxio without its volumes.
+        _start({"replacement": lambda: _ask_for_replacement(node)}, leaving)
+        leaving.wait()
     while not node.is_booted:
         if leaving.wait(0.5):
             _leave_during_boot(node, text)
@@ -79,7 +84,12 @@ def _report_reboot(node: Node) -> None:
         return
     node.report(f"{'unhealthy' if node.is_booted else 'boot failed'}: the machine restarted")
     if node.is_booted or not node.signal("FAILURE"):
-        node.ask_for_replacement()
+        (paths.RUN / REBOOTED).touch()
+
+
+def _ask_for_replacement(node: Node) -> PollResult:
+    node.aws.set_unhealthy()
+    return PollResult("a restart of the machine", "wait for the replacement", 60)
 
 
 def _run_with_engine(node: Node, own: settings.TrinoSettings, leaving: threading.Event) -> None:
