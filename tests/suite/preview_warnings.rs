@@ -251,5 +251,6 @@ async fn version_5_warns_of_a_current_image() -> Result<()> {
     let old = with(named_cluster(), "/stack/templateVersion", json!("5"));
     both.apply(&old).await?;
     let said = both.previewed(&with(old, "/ec2/workerCount", json!(4))).await?;
+    says(&said, &["fail every query", "its old database", "encryption", "number of coordinators", "Alluxio journal"])?;
     says(&said, &["SB1173", "current image", "reset every connection", "use `6` to upgrade"])
 }

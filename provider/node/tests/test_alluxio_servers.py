@@ -14,7 +14,8 @@ from starburst_node.facts import Leader
 from starburst_node.render import alluxio as render
 from starburst_node.render.memory import Shares
 from starburst_node.system import files
-from starburst_node.watch.alluxio import Servers, take_checkpoint
+from starburst_node.watch import run
+from starburst_node.watch.alluxio import Servers
 from starburst_node.watch.health import Health
 from tests.world import COORDINATOR, PLACE, WORKER, OnNode
 
@@ -49,6 +50,7 @@ class WithServers(OnNode):
             self.patch(f"starburst_node.system.{name}")
         self.patch("starburst_node.system.machine.ending", return_value="exited with status 255")
         self.patch("starburst_node.system.alluxio.master_hangs", return_value=False)
+        self.patch("starburst_node.render.memory.share", return_value=SHARES)
         self.clock = self.patch("time.monotonic", return_value=0)
         self.started = self.patch("starburst_node.system.machine.start")
         self.runs = self.patch("starburst_node.system.machine.runs")
@@ -103,15 +105,37 @@ class Journal(WithServers):
         self.assertTrue(journal.lacks_beginning())
         self.write_journal(ALONE, "sm/snapshot.2_548/MOUNT_TABLE")
         self.assertFalse(journal.lacks_beginning())
+        files.remove(self.journal / "raft/group/sm")
+        self.master().advance()
+        self.assertEqual(self.set_aside(), [self.home])
 
     def test_one_that_fills_its_volume_moves_to_the_disk(self):
         self.write_journal(ALONE)
         paths.HOME.mkdir()
-        self.patch("starburst_node.system.files.free_mib", return_value=0)
+        self.patch("starburst_node.system.files.free_mib", side_effect=lambda path: 9000 * (path == paths.HOME))
         for used, expected in [(2**30, []), (100, [paths.HOME])]:
             self.patch("starburst_node.system.files.used_bytes", return_value=used)
             self.master().advance()
             self.assertEqual(self.set_aside(), expected)
+
+    def test_it_stays_if_the_disk_has_no_room_either(self):
+        self.write_journal(ALONE)
+        paths.HOME.mkdir()
+        self.patch("starburst_node.system.files.free_mib", return_value=0)
+        self.patch("starburst_node.system.files.used_bytes", return_value=100)
+        self.assertIn("ec2.rootVolume.sizeGiB", self.master().advance().cause)
+        self.assertEqual((self.set_aside(), journal.is_empty()), ([], False))
+
+    def test_a_failed_repair_is_continued(self):
+        self.write_journal(ALONE)
+        running = self.master()
+        running.advance()
+        self.tool.side_effect = NodeError("the format failed")
+        self.exit_with(running, CORRUPT)
+        self.tool.side_effect = None
+        self.started.reset_mock()
+        running.advance()
+        self.assertEqual([call.args[0] for call in self.started.call_args_list], ["alluxio"])
 
     def test_a_new_one_starts_after_the_ids_of_cached_blocks(self):
         self.patch("starburst_node.paths.ALLUXIO", new=self.home)
@@ -127,7 +151,7 @@ class Journal(WithServers):
         for size, leader, count in [(100, LEADER, 0), (2**27, None, 0), (2**27, LEADER, 1)]:
             self.patch("starburst_node.alluxio_servers.journal.bytes_since_checkpoint", return_value=size)
             self.leader.return_value = leader
-            take_checkpoint(ALONE)
+            run._duties_of_alluxio(self.node, TIERED, ALONE)["checkpoints"]()
             self.assertEqual(self.tool.call_count, count)
 
 
@@ -139,7 +163,7 @@ class Members(WithServers):
     def test_a_new_master_waits_for_those_with_other_members(self):
         self.listening.add("10.0.0.7")
         self.publish(ALONE)
-        self.assertTrue(self.master(OF_THREE).advance().is_elsewhere)
+        self.assertTrue(self.master(OF_THREE).advance().is_tolerated)
         self.started.assert_not_called()
         self.publish(OF_THREE)
         self.assertIsNone(self.master(OF_THREE).advance())
@@ -178,6 +202,13 @@ class Boot(WithServers):
             self.assertEqual(self.fails(problem, "UPDATE_COMPLETE"), "")
             self.assertEqual(self.fails(problem, "UPDATE_IN_PROGRESS", is_proven=True), "")
             self.assertIn(problem.text, self.fails(problem, "UPDATE_COMPLETE", mode="cluster"))
+
+    def test_a_long_replay_fails_no_upgrade(self):
+        self.write_journal(ALONE)
+        self.leader.return_value = None
+        for size, expected in [(100, True), (2**30, False)]:
+            self.patch("starburst_node.alluxio_servers.journal.bytes_since_checkpoint", return_value=size)
+            self.assertEqual(bool(self.fails(self.master().advance(), "UPDATE_IN_PROGRESS")), expected)
 
     def test_settings_are_proven_by_a_working_master(self):
         self.assertFalse(self.master().has_proven_settings())
@@ -237,7 +268,8 @@ class Watch(WithServers):
 
     def test_alluxio_alone_replaces_no_node(self):
         kill = self.patch("starburst_node.system.machine.kill")
-        health = Health(self.node, {server.PROXY: lambda: False}, is_essential=False)
+        self.patch("starburst_node.watch.health.of_alluxio", return_value={server.PROXY: lambda: False})
+        duties = run._duties_of_alluxio(self.node, TIERED, ALONE)
         self.clock.return_value = 3600
-        health.poll()
+        duties["health of Alluxio"]()
         self.assertEqual((kill.call_count, self.aws.calls), (1, []))

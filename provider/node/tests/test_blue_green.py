@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from unittest import mock
 
 from starburst_node import catalog_files, engines
-from starburst_node.blue_green import checks, stage
+from starburst_node.blue_green import checks, comparison, stage
 from starburst_node.blue_green.handover import Handover
 from starburst_node.blue_green.takeover import Takeover
 from starburst_node.boot import access, run, storage, topology
@@ -120,6 +120,9 @@ class OnNewCoordinator(TwoGenerations):
         self.loaded = self.patch(f"{catalog_files.__name__}.Loaded.load", return_value=mock.Mock(left_out={}))()
         self.patch("starburst_node.paths.TRINO_ETC", new=self.home)
         files.write(self.home / "catalog/crm.properties", "")
+        # The old coordinator serves this folder.
+        public = self.home / "public"
+        self.patch("starburst_node.system.web.answer", new=lambda url, *_: files.read(public / url.split("/")[-1]))
         stage.publish(self.home, stage.UNCHECKED)
 
     def stage_after(self, polls, response=None, errors=None, **engines_have):
@@ -142,6 +145,18 @@ class Comparison(OnNewCoordinator):
     def test_the_new_set_must_answer_a_query(self):
         for errors in [{"new SELECT": "no"}, {"new SELECT": NodeError("no")}, {"new SELECT": "no", "old SELECT": "x"}]:
             self.assertEqual(self.result(errors), "failed: the new nodes do not answer a query as starburst-node: no")
+
+    def test_only_a_changed_script_or_folder_may_drop_a_catalog(self):
+        comparison.publish_custom_catalogs(self.home, self.settings, [])
+        (self.home / "catalog/crm.properties").unlink()
+        self.assertEqual(self.result({"new SHOW": "not found"}), "failed: catalogs.crm: not found")
+        self.settings = replace(self.settings, script="s3://bucket/other.sh")
+        self.assertEqual(self.result({"new SHOW": "not found"}), stage.PASSED)
+
+    def test_a_listed_catalog_may_be_removed(self):
+        comparison.publish_custom_catalogs(self.home, self.settings, ["crm"])
+        (self.home / "catalog/crm.properties").unlink()
+        self.assertEqual(self.result({"new SHOW": "not found"}), stage.PASSED)
 
     def test_rules_that_deny_the_node_on_both_sets_pass(self):
         denied = {f"{host} {word}": "Access Denied" for host in ("new", "old") for word in ("SELECT", "SHOW")}

@@ -145,6 +145,17 @@ class Retries(OnNode):
         self.assertEqual(self.after_a_minute(self.NEW), "")
         self.assertIn('CREATE CATALOG "a" USING tpcds', self.statements)
 
+    def test_a_connector_that_fails_to_start_is_retried(self):
+        self.after_a_minute(
+            self.NEW, CREATE="1) [Guice/ErrorInjectingConstructor]: SocketTimeoutException: Read timed out"
+        )
+        self.assertEqual(self.after_a_minute(self.NEW), "")
+
+    def test_a_problem_is_not_kept_without_workers(self):
+        for self.trino.has_active_worker.return_value in (True, False, True):
+            expected = "catalogs.a: timeout" if self.trino.has_active_worker() else ""
+            self.assertEqual(self.after_a_minute(self.NEW, SHOW="timeout"), expected)
+
     def test_a_rejected_property_is_not_retried(self):
         self.after_a_minute(self.NEW, CREATE="1) Error: unknown x")
         self.assertEqual((self.after_a_minute(self.NEW), self.statements), ("catalogs.a is left out: unknown x", []))

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from starburst_node import paths, releases
 from starburst_node.boot import s3_routes
+from starburst_node.errors import NodeError
 from starburst_node.node import Cluster
 from starburst_node.preload import routes
 from starburst_node.render import catalogs
@@ -40,6 +41,12 @@ class OwnSettings(OnNode):
         regional = "s3.endpoint=https://s3.us-east-1.amazonaws.com\n"
         for text in [USUAL, USUAL.replace(":", "\\:"), USUAL + "s3.sse.type=none\n", USUAL + regional]:
             self.assertEqual(self.after_boot(text), text)
+
+    def test_alluxio_is_bypassed_without_the_interceptors(self):
+        self.patch("starburst_node.boot.s3_routes._install", side_effect=NodeError("javac failed"))
+        self.patch("pwd.getpwnam")
+        self.after_boot(USUAL)
+        self.assertNotIn("127.0.0.1", files.read(paths.S3_MAPPING))
 
     def test_a_custom_mapping_stays(self):
         own_file = USUAL + KMS + "s3.security-mapping.config-file=etc/own.json\n"

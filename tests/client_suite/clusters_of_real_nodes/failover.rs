@@ -64,7 +64,8 @@ fn takeovers(cluster: &Cluster, url: &str, address: &str) -> Result<()> {
             ensure!(!since.contains("is a standby"), "it gave the address up while its metadata lagged:{since}");
         }
         if how == "STOP" {
-            cluster.world.on(&active, "systemctl", &["kill", "-s", "CONT", "presto"])?;
+            // The node may just be restarting its engine.
+            cluster.world.on(&active, "bash", &["-c", "systemctl kill -s CONT presto || true"])?;
             std::thread::sleep(Duration::from_secs(20));
             ask(url)?;
             ensure!(cluster.world.holder(address) != active, "the one that woke up took the address back");

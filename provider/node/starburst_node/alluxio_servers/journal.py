@@ -9,6 +9,7 @@ from pathlib import Path
 
 from starburst_node import paths
 from starburst_node.constants import ALLUXIO_JOURNAL_PORT
+from starburst_node.errors import NodeError
 from starburst_node.node import tolerated
 from starburst_node.render.alluxio import JOURNAL
 from starburst_node.system import alluxio, files
@@ -24,6 +25,8 @@ UNREADABLE = re.compile(
 OTHER_CAUSES = re.compile("OutOfMemoryError|No space left|Too many open files|Permission denied")
 FULL_MIB = 64
 ROOM_MIB = 1024
+# About 200,000 files.
+CHECKPOINT_BYTES = 64 * 2**20
 
 
 def is_empty() -> bool:
@@ -55,12 +58,14 @@ def lacks_beginning() -> bool:
 def fills_volume() -> bool:
     if is_empty() or files.free_mib(JOURNAL) >= FULL_MIB:
         return False
-    return sum(file.stat().st_size for file in JOURNAL.rglob("*")) > files.used_bytes(JOURNAL) // 2
+    return _bytes() > files.used_bytes(JOURNAL) // 2
 
 
 def set_aside(cause: str) -> None:
     """Keeps the journal on the volume if there is room, and otherwise on this node's disk."""
     parent = JOURNAL.parent if files.free_mib(JOURNAL) >= ROOM_MIB else paths.HOME
+    if parent == paths.HOME and files.free_mib(parent) < (_bytes() >> 20) + ROOM_MIB:
+        raise NodeError(f"Alluxio's journal {cause}, and does not fit on the root volume; raise ec2.rootVolume.sizeGiB")
     target = parent / time.strftime("journal-%Y%m%dT%H%M%SZ", time.gmtime())
     shutil.move(JOURNAL, target)
     log.info("Alluxio's journal %s, so it was moved to %s", cause, target)
@@ -81,6 +86,10 @@ def create(*, has_workers: bool) -> None:
         with tolerated("the new journal may reuse the IDs of cached blocks"):
             alluxio.tool(str(PROGRAM), str(FIRST_BACKUP), str(first))
     alluxio.tool("alluxio.cli.Format", "MASTER")
+
+
+def _bytes() -> int:
+    return sum(file.stat().st_size for file in JOURNAL.rglob("*"))
 
 
 def _numbers(pattern: str, name: str) -> list[int]:

@@ -27,6 +27,8 @@ PROVEN = paths.DATA / "alluxio-settings"
 RESTORE = "alluxio.master.journal.init.from.backup"
 # A failing volume would otherwise fill up with journals.
 REPAIR_SECONDS = 600
+# CloudFormation waits an hour at most.
+REPLAY_SECONDS = 3600
 
 
 def publish(home: Path, settings: TrinoSettings, place: Place) -> None:
@@ -59,7 +61,7 @@ class Master(Server):
     def _advance(self) -> Problem | None:
         if not server.is_started(SERVICE):
             if other := self._master_of_other_journal():
-                return Problem(SERVICE, f"Alluxio waits for the old master at {other} to leave", 10, is_elsewhere=True)
+                return Problem(SERVICE, f"Alluxio waits for the old master at {other} to leave", 10, is_tolerated=True)
             self._drop_outdated_journal()
             self._start()
         if problem := self._check_process():
@@ -68,7 +70,7 @@ class Master(Server):
         leader = alluxio.leader(self._place.coordinators)
         self._end_if_stuck(is_leading=bool(leader))
         if not leader or not alluxio.master_answers(self._place.address):
-            return Problem(SERVICE, "the Alluxio masters have no leader, or this one is not among them", 300)
+            return self._missing_leader()
         self._start_proxy()
         try:
             self._prepare_root(leader)
@@ -79,6 +81,13 @@ class Master(Server):
         with tolerated("Alluxio's settings were not recorded"):
             files.update(PROVEN, self._digest, reader="root")
         return None
+
+    def _missing_leader(self) -> Problem:
+        """Older templates take no checkpoints, and a rollback would have to replay the same journal."""
+        if journal.bytes_since_checkpoint() < journal.CHECKPOINT_BYTES:
+            return Problem(SERVICE, "the Alluxio masters have no leader, or this one is not among them", 300)
+        text = "the Alluxio masters have no leader, or this one still reads its long journal"
+        return Problem(SERVICE, text, REPLAY_SECONDS, is_tolerated=self._settings.is_tiered)
 
     def _master_of_other_journal(self) -> str:
         """Returns the address of a master from before a change of the members or the root mount.
@@ -120,9 +129,9 @@ class Master(Server):
         exited, now = server.exit_of(SERVICE), time.monotonic()
         is_damaged = bool(exited) and journal.is_unreadable(server.log_since_start(SERVICE))
         if (is_damaged or journal.fills_volume()) and now >= self._repair_at:
-            machine.stop(SERVICE)
-            journal.set_aside("is damaged" if is_damaged else "fills its volume")
             self._repair_at = now + REPAIR_SECONDS
+            server.stop(SERVICE)
+            journal.set_aside("is damaged" if is_damaged else "fills its volume")
             self._start()
             return Problem(SERVICE, "Alluxio starts with a new journal", 300)
         if not alluxio.master_hangs(self._place.address):

@@ -25,8 +25,8 @@ class Problem:
     text: str
     # How long a boot waits for it to go away.
     seconds: float
-    # Whether the cause is on another node. Such a problem fails no boot.
-    is_elsewhere: bool = False
+    # Whether it fails no boot, because this node's settings are not the cause.
+    is_tolerated: bool = False
     # Empty if the service's log has it.
     cause: str = ""
 
@@ -40,6 +40,12 @@ def start(service: str, command: list[str]) -> None:
     length = _size(paths.LOGS / f"{service}.log")
     machine.start(service, "presto", command)
     files.write(paths.RUN / f"{service}.started", str(length))
+
+
+def stop(service: str) -> None:
+    """The next step starts it again."""
+    machine.stop(service)
+    (paths.RUN / f"{service}.started").unlink()
 
 
 def log_since_start(service: str) -> str:

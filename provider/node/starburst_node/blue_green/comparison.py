@@ -5,18 +5,35 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 
 from starburst_node import paths
 from starburst_node.catalog_statements import Execute, error_of, list_schemas
-from starburst_node.constants import NODE_USER
-from starburst_node.render import properties
-from starburst_node.system import files, waiting
+from starburst_node.constants import LIST_PORT, NODE_USER
+from starburst_node.render import catalogs, properties
+from starburst_node.settings import TrinoSettings
+from starburst_node.system import files, waiting, web
 from starburst_node.system.log import log
 from starburst_node.system.trino import TIMED_OUT, Trino
 from starburst_node.watch.successor import WARM_UP
 
 
-def first_failure(trino: Trino, old_coordinators: Sequence[str]) -> str:
+def publish_custom_catalogs(home: Path, settings: TrinoSettings, listed: Iterable[str]) -> None:
+    """Tells the next generation which catalogs are not from the input `catalogs`."""
+    files.update(home / "public" / _page(settings), properties.lines(_own_catalogs() - {*listed}), reader="")
+
+
+def _page(settings: TrinoSettings) -> str:
+    """Another script or folder may remove a catalog on purpose, so its nodes must not find the page."""
+    sources = (settings.script, settings.script_sha256, settings.configuration, settings.configuration_sha256)
+    return f"custom-catalogs-{catalogs.digest(' '.join(sources))}"
+
+
+def _own_catalogs() -> set[str]:
+    return {file.stem for file in paths.TRINO_ETC.glob("catalog/*.properties")}
+
+
+def first_failure(trino: Trino, settings: TrinoSettings, old_coordinators: Sequence[str]) -> str:
     """Returns "" if the new nodes are no worse. Each statement gets two attempts, because a cold engine is slow."""
     config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
     error = _query_error(trino.execute) and _query_error(trino.execute)
@@ -26,7 +43,8 @@ def first_failure(trino: Trino, old_coordinators: Sequence[str]) -> str:
     # Custom access rules and resource groups can refuse the node's user on both sets.
     if error and not _old_engine(trino, old_coordinators, error):
         return f"the new nodes do not answer a query as {NODE_USER}: {error}"
-    failing = _catalog_errors(trino.execute, (file.stem for file in paths.TRINO_ETC.glob("catalog/*.properties")))
+    pages = (web.answer(f"http://{host}:{LIST_PORT}/{_page(settings)}") for host in old_coordinators)
+    failing = _catalog_errors(trino.execute, _own_catalogs().union(*map(str.splitlines, pages)))
     if failing and (old := _old_engine(trino, old_coordinators, error)):
         for name, trial in list_schemas(old, NODE_USER, failing).items():
             of_old = "" if trial.exception() else trial.result()

@@ -83,7 +83,7 @@ class Takeover:
         metadata = self._aws.resource_metadata("LogGroup")
         if metadata is None:
             raise NodeError("CloudFormation is changing the checks")
-        failure = comparison.first_failure(self._trino, self._place.old_coordinators)
+        failure = comparison.first_failure(self._trino, self._settings, self._place.old_coordinators)
         return failure or checks.first_failure(self._trino, json.loads(metadata.get("Checks") or "[]"))
 
     def _is_final(self, own: dict[str, Group]) -> bool:

@@ -52,7 +52,7 @@ def start(node: Node, settings: TrinoSettings, server: Server) -> None:
     began: dict[tuple[str, float], float] = {}
     while problem := server.advance():
         waited = time.monotonic() - began.setdefault((problem.service, problem.seconds), time.monotonic())
-        if waited >= min(problem.seconds, PATIENCE) and (problem.is_elsewhere or not is_required()):
+        if waited >= min(problem.seconds, PATIENCE) and (problem.is_tolerated or not is_required()):
             log.info("continuing without Alluxio: %s", redact(_with_cause(problem)))
             return
         if waited >= problem.seconds:

@@ -5,12 +5,14 @@ from __future__ import annotations
 import tempfile
 import zipfile
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from pathlib import Path
 
 from starburst_node import paths
-from starburst_node.node import Cluster, tolerated
+from starburst_node.errors import NodeError
+from starburst_node.node import Cluster
 from starburst_node.preload import routes
-from starburst_node.render import properties
+from starburst_node.render import catalogs, properties
 from starburst_node.render.s3_settings import own_setting
 from starburst_node.settings import TrinoSettings
 from starburst_node.system import files, machine, process
@@ -53,8 +55,15 @@ def _add_interceptors(settings: TrinoSettings, cluster: Cluster) -> None:
         INTERCEPTORS: properties.lines(names),
         "starburst-root-mount.properties": properties.write({k: properties.escape(v) for k, v in root_mount.items()}),
     }
-    with tolerated("preloaded folders are read from S3" if settings.is_tiered else "S3 does not confirm listings"):
+    try:
         _install(cluster, folders, names, resources)
+    except (NodeError, OSError) as error:
+        log.info("the classes for the engine's AWS SDK were not installed: %s", error)
+        # Without them, Alluxio's errors can become wrong results.
+        if routes.is_generated(settings, cluster.place):
+            direct = catalogs.s3_mapping(replace(settings, mode="tiered"), cluster.place)
+            files.write(paths.S3_MAPPING, direct, reader="presto")
+            log.info("nothing is read through Alluxio")
 
 
 def _add_handler(settings: TrinoSettings, cluster: Cluster, texts: Mapping[Path, str], access_key: str) -> None:

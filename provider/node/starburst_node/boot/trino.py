@@ -12,7 +12,7 @@ from pathlib import Path
 from starburst_node import catalog_files, catalog_list, paths
 from starburst_node.alluxio_servers import journal, master
 from starburst_node.alluxio_servers.worker import Worker
-from starburst_node.blue_green import stage, worker
+from starburst_node.blue_green import comparison, stage, worker
 from starburst_node.boot import alluxio, configuration, root_mount, s3_routes, services, storage, trino_cache
 from starburst_node.boot.preparation import Preparation
 from starburst_node.boot.topology import Topology
@@ -69,6 +69,7 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     if isinstance(settings, CoordinatorSettings) and settings.has_relay:
         relay.start(cluster.trino(settings))
     if isinstance(settings, CoordinatorSettings):
+        comparison.publish_custom_catalogs(node.home, settings, loaded.texts)
         node.begin("starting the proxy")
         engine_config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
         proxy.start(settings, place, engine_config, files.read(paths.KEYSTORE))
@@ -104,7 +105,8 @@ def _find_place(node: Node, settings: TrinoSettings, found: Topology) -> Place:
         with tolerated("a handover can interrupt new connections for a moment"):
             network.keep_lease(device)
         if journal.fills_volume():
-            journal.set_aside("fills its volume")
+            with tolerated("the volume stays full"):
+                journal.set_aside("fills its volume")
         if found.group.generation:
             storage.forget_earlier_generation(found.group.created)
     coordinators = tuple(slot.address for slot in found.slots) or (address,)

@@ -7,6 +7,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
 
+# How Java's network classes, JDBC drivers and the AWS SDK report a server that is down or busy.
+SERVER_ERROR = re.compile(
+    r"(?i)connection (refused|reset|attempt failed)|(connect|connection|read) timed out|unknownhost|no route"
+    r"|network is unreachable|(socket|timeout|sqltransient\w*)exception|communications link failure"
+    r"|too many (connections|clients)|unable to execute http request|status code: (429|5\d\d)"
+)
+
 
 class Action(Enum):
     NOTHING = auto()
@@ -82,6 +89,6 @@ def disabled(log: str) -> dict[str, str]:
 
 def failure_of_create(error: str) -> Failure:
     """Classifies Trino's error for CREATE CATALOG. Airlift and Guice number the errors in a configuration."""
-    if re.search(r"(?i)connection refused|connect timed out|unknownhost|no route", error):
+    if SERVER_ERROR.search(error):
         return Failure.UNREACHABLE
     return Failure.REJECTED if re.search(r"(?m)^1\) |^No factory for connector", error) else Failure.PENDING

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 
 from starburst_node.alluxio_servers import journal
+from starburst_node.alluxio_servers.journal import CHECKPOINT_BYTES
 from starburst_node.alluxio_servers.server import Server
 from starburst_node.decide.health import REPORT_AFTER
 from starburst_node.facts import Place
@@ -12,8 +13,6 @@ from starburst_node.node import Node
 from starburst_node.system import alluxio
 from starburst_node.watch.duty import PollResult
 
-# About 200,000 files.
-CHECKPOINT_BYTES = 64 * 2**20
 CHECKPOINT_SECONDS = 600
 
 
@@ -26,7 +25,7 @@ class Servers:
     def poll(self) -> PollResult:
         problem = self._server.advance()
         # The coordinators report a missing leader.
-        if not problem or (problem.is_elsewhere and self._node.aws.member.role == "worker"):
+        if not problem or (problem.is_tolerated and self._node.aws.member.role == "worker"):
             self._worked_at = time.monotonic()
             self._node.report_problem("alluxio", "")
         elif time.monotonic() - self._worked_at >= REPORT_AFTER:

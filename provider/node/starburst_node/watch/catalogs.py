@@ -71,7 +71,7 @@ class Catalogs:
             self._take(listed, decision.action)
         elif needs_trial and is_active and not lacks_workers:
             self._start_trials(())
-        elif self._collect_trials():
+        elif self._collect_trials() or (needs_trial and lacks_workers and self._forget_trials()):
             self._report()
         if self._loaded.unsent_report:
             self._node.aws.tag(CATALOGS_TAG, self._loaded.unsent_report)
@@ -180,6 +180,13 @@ class Catalogs:
                 silent[name] = error
             self._retry_at = time.monotonic() + RETRY_SECONDS
         return silent != before
+
+    def _forget_trials(self) -> bool:
+        """Without a worker, no trial could show that a server is back. Returns whether a problem was removed."""
+        loaded = self._loaded
+        before, loaded.is_untried = loaded.silent, True
+        loaded.silent = {name: error for name, error in before.items() if name in loaded.unfinished}
+        return loaded.silent != before
 
     def _restart_with(self, wanted: dict[str, str], edited: dict[str, str]) -> None:
         if not edited:
