@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 210f689232546784c1e875af0e5e7ee9c846b77de7c3175dc44f1b640d053ec6 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 85cb19b4014710787c0d60a9328d51aace9d4b125fa4c7b49e5a2b146a840981 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -3756,6 +3756,7 @@ Resources:
 
         from starburst_node import paths
         from starburst_node.constants import ALLUXIO_JOURNAL_PORT
+        from starburst_node.errors import NodeError
         from starburst_node.node import tolerated
         from starburst_node.render.alluxio import JOURNAL
         from starburst_node.system import alluxio, files
@@ -3771,6 +3772,8 @@ Resources:
         OTHER_CAUSES = re.compile("OutOfMemoryError|No space left|Too many open files|Permission denied")
         FULL_MIB = 64
         ROOM_MIB = 1024
+
+        CHECKPOINT_BYTES = 64 * 2**20
 
 
         def is_empty():
@@ -3802,12 +3805,14 @@ Resources:
         def fills_volume():
             if is_empty() or files.free_mib(JOURNAL) >= FULL_MIB:
                 return False
-            return sum(file.stat().st_size for file in JOURNAL.rglob("*")) > files.used_bytes(JOURNAL) // 2
+            return _bytes() > files.used_bytes(JOURNAL) // 2
 
 
         def set_aside(cause):
 
             parent = JOURNAL.parent if files.free_mib(JOURNAL) >= ROOM_MIB else paths.HOME
+            if parent == paths.HOME and files.free_mib(parent) < (_bytes() >> 20) + ROOM_MIB:
+                raise NodeError(f"Alluxio's journal {cause}, and does not fit on the root volume; raise ec2.rootVolume.sizeGiB")
             target = parent / time.strftime("journal-%Y%m%dT%H%M%SZ", time.gmtime())
             shutil.move(JOURNAL, target)
             log.info("Alluxio's journal %s, so it was moved to %s", cause, target)
@@ -3828,6 +3833,10 @@ Resources:
                 with tolerated("the new journal may reuse the IDs of cached blocks"):
                     alluxio.tool(str(PROGRAM), str(FIRST_BACKUP), str(first))
             alluxio.tool("alluxio.cli.Format", "MASTER")
+
+
+        def _bytes():
+            return sum(file.stat().st_size for file in JOURNAL.rglob("*"))
 
 
         def _numbers(pattern, name):
@@ -3868,6 +3877,8 @@ Resources:
 
         REPAIR_SECONDS = 600
 
+        REPLAY_SECONDS = 3600
+
 
         def publish(home, settings, place):
 
@@ -3899,7 +3910,7 @@ Resources:
             def _advance(self):
                 if not server.is_started(SERVICE):
                     if other := self._master_of_other_journal():
-                        return Problem(SERVICE, f"Alluxio waits for the old master at {other} to leave", 10, is_elsewhere=True)
+                        return Problem(SERVICE, f"Alluxio waits for the old master at {other} to leave", 10, is_tolerated=True)
                     self._drop_outdated_journal()
                     self._start()
                 if problem := self._check_process():
@@ -3908,7 +3919,7 @@ Resources:
                 leader = alluxio.leader(self._place.coordinators)
                 self._end_if_stuck(is_leading=bool(leader))
                 if not leader or not alluxio.master_answers(self._place.address):
-                    return Problem(SERVICE, "the Alluxio masters have no leader, or this one is not among them", 300)
+                    return self._missing_leader()
                 self._start_proxy()
                 try:
                     self._prepare_root(leader)
@@ -3919,6 +3930,13 @@ Resources:
                 with tolerated("Alluxio's settings were not recorded"):
                     files.update(PROVEN, self._digest, reader="root")
                 return None
+
+            def _missing_leader(self):
+
+                if journal.bytes_since_checkpoint() < journal.CHECKPOINT_BYTES:
+                    return Problem(SERVICE, "the Alluxio masters have no leader, or this one is not among them", 300)
+                text = "the Alluxio masters have no leader, or this one still reads its long journal"
+                return Problem(SERVICE, text, REPLAY_SECONDS, is_tolerated=self._settings.is_tiered)
 
             def _master_of_other_journal(self):
 
@@ -3960,9 +3978,9 @@ Resources:
                 exited, now = server.exit_of(SERVICE), time.monotonic()
                 is_damaged = bool(exited) and journal.is_unreadable(server.log_since_start(SERVICE))
                 if (is_damaged or journal.fills_volume()) and now >= self._repair_at:
-                    machine.stop(SERVICE)
-                    journal.set_aside("is damaged" if is_damaged else "fills its volume")
                     self._repair_at = now + REPAIR_SECONDS
+                    server.stop(SERVICE)
+                    journal.set_aside("is damaged" if is_damaged else "fills its volume")
                     self._start()
                     return Problem(SERVICE, "Alluxio starts with a new journal", 300)
                 if not alluxio.master_hangs(self._place.address):
@@ -4029,7 +4047,7 @@ Resources:
 
             seconds: float
 
-            is_elsewhere: bool = False
+            is_tolerated: bool = False
 
             cause: str = ""
 
@@ -4043,6 +4061,12 @@ Resources:
             length = _size(paths.LOGS / f"{service}.log")
             machine.start(service, "presto", command)
             files.write(paths.RUN / f"{service}.started", str(length))
+
+
+        def stop(service):
+
+            machine.stop(service)
+            (paths.RUN / f"{service}.started").unlink()
 
 
         def log_since_start(service):
@@ -4198,18 +4222,35 @@ Resources:
         from collections.abc import Iterable, Sequence
         from dataclasses import replace
         from functools import partial
+        from pathlib import Path
 
         from starburst_node import paths
         from starburst_node.catalog_statements import Execute, error_of, list_schemas
-        from starburst_node.constants import NODE_USER
-        from starburst_node.render import properties
-        from starburst_node.system import files, waiting
+        from starburst_node.constants import LIST_PORT, NODE_USER
+        from starburst_node.render import catalogs, properties
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import files, waiting, web
         from starburst_node.system.log import log
         from starburst_node.system.trino import TIMED_OUT, Trino
         from starburst_node.watch.successor import WARM_UP
 
 
-        def first_failure(trino, old_coordinators):
+        def publish_custom_catalogs(home, settings, listed):
+
+            files.update(home / "public" / _page(settings), properties.lines(_own_catalogs() - {*listed}), reader="")
+
+
+        def _page(settings):
+
+            sources = (settings.script, settings.script_sha256, settings.configuration, settings.configuration_sha256)
+            return f"custom-catalogs-{catalogs.digest(' '.join(sources))}"
+
+
+        def _own_catalogs():
+            return {file.stem for file in paths.TRINO_ETC.glob("catalog/*.properties")}
+
+
+        def first_failure(trino, settings, old_coordinators):
 
             config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
             error = _query_error(trino.execute) and _query_error(trino.execute)
@@ -4219,7 +4260,8 @@ Resources:
 
             if error and not _old_engine(trino, old_coordinators, error):
                 return f"the new nodes do not answer a query as {NODE_USER}: {error}"
-            failing = _catalog_errors(trino.execute, (file.stem for file in paths.TRINO_ETC.glob("catalog/*.properties")))
+            pages = (web.answer(f"http://{host}:{LIST_PORT}/{_page(settings)}") for host in old_coordinators)
+            failing = _catalog_errors(trino.execute, _own_catalogs().union(*map(str.splitlines, pages)))
             if failing and (old := _old_engine(trino, old_coordinators, error)):
                 for name, trial in list_schemas(old, NODE_USER, failing).items():
                     of_old = "" if trial.exception() else trial.result()
@@ -4496,7 +4538,7 @@ Resources:
                 metadata = self._aws.resource_metadata("LogGroup")
                 if metadata is None:
                     raise NodeError("CloudFormation is changing the checks")
-                failure = comparison.first_failure(self._trino, self._place.old_coordinators)
+                failure = comparison.first_failure(self._trino, self._settings, self._place.old_coordinators)
                 return failure or checks.first_failure(self._trino, json.loads(metadata.get("Checks") or "[]"))
 
             def _is_final(self, own):
@@ -4529,6 +4571,10 @@ Resources:
                 for group in remaining:
                     self._aws.delete_group(group.name)
         EOF
+  NodeScript6C:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/blue_green/worker.py <<'EOF'
 
 
@@ -4576,10 +4622,6 @@ Resources:
         cat >starburst_node/boot/__init__.py <<'EOF'
 
         EOF
-  NodeScript6C:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/access.py <<'EOF'
 
 
@@ -4713,7 +4755,7 @@ Resources:
             began: dict[tuple[str, float], float] = {}
             while problem := server.advance():
                 waited = time.monotonic() - began.setdefault((problem.service, problem.seconds), time.monotonic())
-                if waited >= min(problem.seconds, PATIENCE) and (problem.is_elsewhere or not is_required()):
+                if waited >= min(problem.seconds, PATIENCE) and (problem.is_tolerated or not is_required()):
                     log.info("continuing without Alluxio: %s", redact(_with_cause(problem)))
                     return
                 if waited >= problem.seconds:
@@ -5137,6 +5179,10 @@ Resources:
                 cause = str(error).rpartition(": ")[2]
                 raise NodeError(f"alluxio.s3RootMount {settings.root_mount} cannot be written: {cause}") from None
         EOF
+  NodeScript6D:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/run.py <<'EOF'
 
 
@@ -5148,7 +5194,7 @@ Resources:
         from starburst_node.boot.preparation import Preparation
         from starburst_node.constants import CACHE_PORT, PROXY_FIRST_PORT
         from starburst_node.errors import NodeError, ServiceError
-        from starburst_node.node import Node, tolerated
+        from starburst_node.node import CLUSTER_FILE, Node, tolerated
         from starburst_node.render import agent, log_excerpt
         from starburst_node.system import files, machine, network, process, waiting
         from starburst_node.system.log import log
@@ -5164,6 +5210,9 @@ Resources:
             try:
                 _boot(node, text)
             except Exception as error:
+                if node.is_boot_canceled:
+                    log.info("the boot ends, because this node leaves its group")
+                    return 0
                 if not isinstance(error, NodeError):
                     log.exception("the boot met an unexpected error")
                 of_node = files.tail(node.home / "node.log", log_excerpt.LOG_BYTES)
@@ -5200,6 +5249,9 @@ Resources:
             for folder in (paths.RUN, paths.LOGS):
                 folder.mkdir(parents=True, exist_ok=True)
 
+            for name in ("booted", CLUSTER_FILE):
+                (node.home / name).unlink(missing_ok=True)
+
             _start_watch()
             node.begin("reading the configuration")
             own = settings.parse(text)
@@ -5232,10 +5284,6 @@ Resources:
                 files.write(node.home / name, text)
             process.run(AGENT, "-a", "fetch-config", "-m", "ec2", "-s", "-c", f"file:{node.home}/agent.json")
         EOF
-  NodeScript6D:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/s3_routes.py <<'EOF'
 
 
@@ -5244,12 +5292,14 @@ Resources:
         import tempfile
         import zipfile
         from collections.abc import Iterable, Mapping
+        from dataclasses import replace
         from pathlib import Path
 
         from starburst_node import paths
-        from starburst_node.node import Cluster, tolerated
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Cluster
         from starburst_node.preload import routes
-        from starburst_node.render import properties
+        from starburst_node.render import catalogs, properties
         from starburst_node.render.s3_settings import own_setting
         from starburst_node.settings import TrinoSettings
         from starburst_node.system import files, machine, process
@@ -5292,8 +5342,15 @@ Resources:
                 INTERCEPTORS: properties.lines(names),
                 "starburst-root-mount.properties": properties.write({k: properties.escape(v) for k, v in root_mount.items()}),
             }
-            with tolerated("preloaded folders are read from S3" if settings.is_tiered else "S3 does not confirm listings"):
+            try:
                 _install(cluster, folders, names, resources)
+            except (NodeError, OSError) as error:
+                log.info("the classes for the engine's AWS SDK were not installed: %s", error)
+
+                if routes.is_generated(settings, cluster.place):
+                    direct = catalogs.s3_mapping(replace(settings, mode="tiered"), cluster.place)
+                    files.write(paths.S3_MAPPING, direct, reader="presto")
+                    log.info("nothing is read through Alluxio")
 
 
         def _add_handler(settings, cluster, texts, access_key):
@@ -5762,7 +5819,7 @@ Resources:
         from starburst_node import catalog_files, catalog_list, paths
         from starburst_node.alluxio_servers import journal, master
         from starburst_node.alluxio_servers.worker import Worker
-        from starburst_node.blue_green import stage, worker
+        from starburst_node.blue_green import comparison, stage, worker
         from starburst_node.boot import alluxio, configuration, root_mount, s3_routes, services, storage, trino_cache
         from starburst_node.boot.preparation import Preparation
         from starburst_node.boot.topology import Topology
@@ -5819,10 +5876,12 @@ Resources:
             if isinstance(settings, CoordinatorSettings) and settings.has_relay:
                 relay.start(cluster.trino(settings))
             if isinstance(settings, CoordinatorSettings):
+                comparison.publish_custom_catalogs(node.home, settings, loaded.texts)
                 node.begin("starting the proxy")
                 engine_config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
                 proxy.start(settings, place, engine_config, files.read(paths.KEYSTORE))
                 ClientPath(settings, place).wait()
+            cluster.save(node.home)
             storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares, found))
             _start(engine)
             started = services.Services(lambda service: service == "presto" and _leave_out_refused(node, loaded))
@@ -5830,7 +5889,6 @@ Resources:
             node.begin(f"starting {engine.title}")
             started.wait_for("presto", cluster.trino(settings).is_ready, START_SECONDS, f"{engine.title} does not answer")
             _report_catalogs(node, settings, loaded)
-            cluster.save(node.home)
             if isinstance(settings, CoordinatorSettings):
                 node.begin("trying the clients' path")
                 ClientPath(settings, place).wait()
@@ -5854,7 +5912,8 @@ Resources:
                 with tolerated("a handover can interrupt new connections for a moment"):
                     network.keep_lease(device)
                 if journal.fills_volume():
-                    journal.set_aside("fills its volume")
+                    with tolerated("the volume stays full"):
+                        journal.set_aside("fills its volume")
                 if found.group.generation:
                     storage.forget_earlier_generation(found.group.created)
             coordinators = tuple(slot.address for slot in found.slots) or (address,)
@@ -6417,6 +6476,13 @@ Resources:
         from enum import Enum, auto
 
 
+        SERVER_ERROR = re.compile(
+            r"(?i)connection (refused|reset|attempt failed)|(connect|connection|read) timed out|unknownhost|no route"
+            r"|network is unreachable|(socket|timeout|sqltransient\w*)exception|communications link failure"
+            r"|too many (connections|clients)|unable to execute http request|status code: (429|5\d\d)"
+        )
+
+
         class Action(Enum):
             NOTHING = auto()
 
@@ -6491,7 +6557,7 @@ Resources:
 
         def failure_of_create(error):
 
-            if re.search(r"(?i)connection refused|connect timed out|unknownhost|no route", error):
+            if SERVER_ERROR.search(error):
                 return Failure.UNREACHABLE
             return Failure.REJECTED if re.search(r"(?m)^1\) |^No factory for connector", error) else Failure.PENDING
         EOF
@@ -7271,6 +7337,8 @@ Resources:
         READY = "ready"
 
         UNREPORTED = "unreported"
+        CANCELED = "boot-canceled"
+        CLUSTER_FILE = "cluster.json"
         _TAGGING = threading.Lock()
 
 
@@ -7297,6 +7365,14 @@ Resources:
             @property
             def is_booted(self):
                 return (self.home / "booted").exists()
+
+            @property
+            def is_boot_canceled(self):
+                return (paths.RUN / CANCELED).exists()
+
+            def cancel_boot(self):
+
+                (paths.RUN / CANCELED).touch()
 
             def begin(self, step):
                 self.step = step
@@ -7383,11 +7459,11 @@ Resources:
                 return next((slot for slot in self.slots if slot.address == self.place.address), None)
 
             def save(self, home):
-                files.write(home / "cluster.json", json.dumps(asdict(self), indent=2))
+                files.write(home / CLUSTER_FILE, json.dumps(asdict(self), indent=2))
 
             @staticmethod
             def load(home):
-                saved = json.loads(files.read(home / "cluster.json"))
+                saved = json.loads(files.read(home / CLUSTER_FILE))
                 slots = [Slot(**slot) for slot in saved["slots"]]
                 place, engine = Place(**saved["place"]), engines.create(**saved["engine"])
                 return Cluster(place, engine, slots, saved["has_keys"])
@@ -9554,6 +9630,8 @@ Resources:
                 "alluxio.user.worker.list.refresh.interval": "20s",
 
                 "alluxio.master.worker.timeout": "30s",
+
+                "alluxio.user.network.streaming.keepalive.time": "30s",
 
                 "alluxio.master.update.check.enabled": "false",
 
@@ -12067,9 +12145,10 @@ Resources:
         JAVA = 17
         SHELL = "alluxio.cli.fs.FileSystemShell"
         ADMIN_SHELL = "alluxio.cli.fsadmin.FileSystemAdminShell"
+        FETCHED = "Worker.BytesReadPerUfs"
 
-        NO_CONNECTION = "Timeout waiting for connection from pool\n"
-        WORKER_STARTED = "Alluxio worker started"
+        NO_CONNECTION = b"Timeout waiting for connection from pool\n"
+        WORKER_STARTED = b"Alluxio worker started"
 
 
         def command(heap, *arguments):
@@ -12142,10 +12221,26 @@ Resources:
             return bool(web.answer(f"http://{address}:30000/api/v1/worker/info"))
 
 
-        def worker_reaches_s3(log_file= paths.LOGS / "alluxio.log"):
+        class S3Connections:
 
-            end = files.tail(log_file, 2**20)
-            return end.rfind(NO_CONNECTION) <= end.rfind(WORKER_STARTED)
+
+            def __init__(self, log_file= paths.LOGS / "alluxio.log"):
+                self._log_file = log_file
+
+                self._timeout = self._fetched = -1
+
+            def are_available(self):
+                offset, end = files.last_bytes(self._log_file, 2**20)
+                found = end.rfind(NO_CONNECTION)
+                if found <= end.rfind(WORKER_STARTED):
+                    return True
+                try:
+                    fetched = sum(_named(_counters(30000), FETCHED).values())
+                except NodeError:
+                    return False
+                if offset + found != self._timeout:
+                    self._timeout, self._fetched = offset + found, fetched
+                return fetched > self._fetched
 
 
         def cache_counts():
@@ -12155,7 +12250,7 @@ Resources:
             info = json.loads(web.request("http://127.0.0.1:30000/api/v1/worker/info", timeout=30))
             return CacheCounts(
                 _named(worker, "Worker.BytesReadCache") | _named(proxy, "Proxy.Client.BytesReadLocal"),
-                _named(worker, "Worker.BytesReadPerUfs"),
+                _named(worker, FETCHED),
                 info["capacity"]["used"],
             )
 
@@ -12761,12 +12856,16 @@ Resources:
 
         def tail(path, length):
 
+            return last_bytes(path, length)[1].decode(errors="replace")
+
+
+        def last_bytes(path, length):
+
             try:
                 with path.open("rb") as file:
-                    file.seek(max(0, file.seek(0, os.SEEK_END) - length))
-                    return file.read(length).decode(errors="replace")
+                    return file.seek(max(0, file.seek(0, os.SEEK_END) - length)), file.read(length)
             except FileNotFoundError:
-                return ""
+                return 0, b""
 
 
         def write(path, text, *, reader= "", executable= False):
@@ -14261,16 +14360,14 @@ Resources:
         import time
 
         from starburst_node.alluxio_servers import journal
+        from starburst_node.alluxio_servers.journal import CHECKPOINT_BYTES
         from starburst_node.alluxio_servers.server import Server
+        from starburst_node.decide.health import REPORT_AFTER
         from starburst_node.facts import Place
         from starburst_node.node import Node
         from starburst_node.system import alluxio
         from starburst_node.watch.duty import PollResult
 
-
-        REPORT_AFTER = 30
-
-        CHECKPOINT_BYTES = 64 * 2**20
         CHECKPOINT_SECONDS = 600
 
 
@@ -14283,7 +14380,7 @@ Resources:
             def poll(self):
                 problem = self._server.advance()
 
-                if not problem or (problem.is_elsewhere and self._node.aws.member.role == "worker"):
+                if not problem or (problem.is_tolerated and self._node.aws.member.role == "worker"):
                     self._worked_at = time.monotonic()
                     self._node.report_problem("alluxio", "")
                 elif time.monotonic() - self._worked_at >= REPORT_AFTER:
@@ -14430,7 +14527,7 @@ Resources:
                     self._take(listed, decision.action)
                 elif needs_trial and is_active and not lacks_workers:
                     self._start_trials(())
-                elif self._collect_trials():
+                elif self._collect_trials() or (needs_trial and lacks_workers and self._forget_trials()):
                     self._report()
                 if self._loaded.unsent_report:
                     self._node.aws.tag(CATALOGS_TAG, self._loaded.unsent_report)
@@ -14539,6 +14636,13 @@ Resources:
                         silent[name] = error
                     self._retry_at = time.monotonic() + RETRY_SECONDS
                 return silent != before
+
+            def _forget_trials(self):
+
+                loaded = self._loaded
+                before, loaded.is_untried = loaded.silent, True
+                loaded.silent = {name: error for name, error in before.items() if name in loaded.unfinished}
+                return loaded.silent != before
 
             def _restart_with(self, wanted, edited):
                 if not edited:
@@ -14890,11 +14994,12 @@ Resources:
 
         def of_alluxio(role, address):
 
+            connections = alluxio.S3Connections()
 
             def answers():
                 if role == "coordinator":
                     return alluxio.master_answers(address)
-                return alluxio.worker_answers(address) and alluxio.worker_reaches_s3()
+                return alluxio.worker_answers(address) and connections.are_available()
 
             return {
                 server.SERVICE: lambda: not server.is_started(server.SERVICE) or answers(),
@@ -14947,7 +15052,7 @@ Resources:
 
         from starburst_node import node_rules
         from starburst_node.decide.drain import NOTICE, Seen
-        from starburst_node.facts import Slot
+        from starburst_node.facts import Place, Slot
         from starburst_node.node import Cluster, Node, tolerated
         from starburst_node.proxy import service as proxy
         from starburst_node.render import query_log
@@ -14969,6 +15074,14 @@ Resources:
         LONGEST_EXTENSION = 240
 
 
+        def leave_alluxio(place):
+
+            leader = alluxio.leader(place.coordinators)
+            if leader and place.address in leader.workers:
+                with tolerated("Alluxio was not left in order"):
+                    alluxio.decommission(place.address)
+
+
         class Worker:
             pause = 2.0
             extension = 0.0
@@ -14977,7 +15090,7 @@ Resources:
                 self._home = node.home
                 self._place = cluster.place
                 self._trino = trino
-                self._masters = cluster.place.coordinators if settings.has_alluxio else ()
+                self._has_alluxio = settings.has_alluxio
                 self._shuts_down = False
                 self._known_queries: set[str] = set()
                 self._used_at = time.monotonic()
@@ -15004,10 +15117,8 @@ Resources:
                     return Seen(runs, queries)
 
             def leave(self):
-
-                if alluxio.leader(self._masters):
-                    with tolerated("Alluxio was not left in order"):
-                        alluxio.decommission(self._trino.address)
+                if self._has_alluxio:
+                    leave_alluxio(self._place)
 
             def _oldest_query(self):
 
@@ -15096,6 +15207,76 @@ Resources:
                 log.info("handed the clients' address over to slot %s", successor.interface)
                 if device := network.devices().get(self._address):
                     network.remove_address(self._address, device)
+        EOF
+        cat >starburst_node/watch/membership.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        from starburst_node import paths
+        from starburst_node.alluxio_servers import server
+        from starburst_node.errors import NodeError
+        from starburst_node.facts import Place
+        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import machine
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.drain import Drain, leave_group
+        from starburst_node.watch.duty import PollResult
+        from starburst_node.watch.leaving import leave_alluxio
+
+
+        POLL_SECONDS = 60
+
+
+        class Registration:
+
+
+            def __init__(self, node, place, trino):
+                self._node = node
+                self._place = place
+                self._trino = trino
+                self._was_missing = False
+
+            def poll(self):
+                is_missing = self._trino.answers() and _is_listed(self._place, self._trino) is False
+
+                problem = "the coordinator does not know this worker" if is_missing and self._was_missing else ""
+                self._was_missing = is_missing
+                self._node.report_problem("registration", problem)
+                return PollResult("the coordinator's workers", problem or "nothing to report", POLL_SECONDS)
+
+
+        def leave_during_boot(node, settings, cluster):
+
+            place, trino = cluster.place, cluster.trino(settings)
+
+            if not place.awaits_handover:
+                node.cancel_boot()
+                if _is_listed(place, trino):
+                    Drain(node, settings, cluster, trino, paths.RUN).run()
+                    return
+                _stop("presto")
+                if settings.has_alluxio:
+                    leave_alluxio(place)
+                    _stop(server.SERVICE)
+            leave_group(node)
+
+
+        def _is_listed(place, trino):
+
+            try:
+                return place.address in trino.workers(place.client_address)
+            except NodeError:
+                return None
+
+
+        def _stop(service):
+
+            with tolerated(f"{service} was not killed"):
+                machine.kill(service)
+            with tolerated(f"{service} was not stopped"):
+                machine.stop(service)
         EOF
         cat >starburst_node/watch/preload.py <<'EOF'
 
@@ -15330,13 +15511,13 @@ Resources:
         from starburst_node.blue_green.handover import Handover
         from starburst_node.blue_green.takeover import Takeover
         from starburst_node.facts import Place
-        from starburst_node.node import Cluster, Node, tolerated
+        from starburst_node.node import CLUSTER_FILE, Cluster, Node, tolerated
         from starburst_node.own_queries import OwnQueries
         from starburst_node.preload import routes
         from starburst_node.proxy import service as proxy
         from starburst_node.render import memory
         from starburst_node.system import alluxio, files, machine, network
-        from starburst_node.watch import cache, health
+        from starburst_node.watch import cache, health, membership
         from starburst_node.watch.access import Access
         from starburst_node.watch.alluxio import Servers, take_checkpoint
         from starburst_node.watch.catalogs import Catalogs
@@ -15350,6 +15531,7 @@ Resources:
 
         LARGEST_LOG = 256 * 2**20
         ABANDONED_AFTER = 24 * 3600
+        REBOOTED = "rebooted"
 
         Duties = dict[str, Callable[[], PollResult]]
 
@@ -15364,9 +15546,13 @@ Resources:
             lifecycle.turn()
             lifecycle.start(leaving)
             Duty("logs", _shorten_logs, paths.RUN).start(leaving)
+            if (paths.RUN / REBOOTED).exists():
+
+                _start({"replacement": lambda: _ask_for_replacement(node)}, leaving)
+                leaving.wait()
             while not node.is_booted:
                 if leaving.wait(0.5):
-                    leave_group(node)
+                    _leave_during_boot(node, text)
                     return 0
             _start({"lost reports": lambda: _repeat_lost_report(node)}, leaving)
             own = settings.parse(text)
@@ -15379,6 +15565,15 @@ Resources:
             return 0
 
 
+        def _leave_during_boot(node, text):
+
+            own = settings.parse(text) if (node.home / CLUSTER_FILE).exists() else None
+            if isinstance(own, settings.WorkerSettings):
+                membership.leave_during_boot(node, own, Cluster.load(node.home))
+            else:
+                leave_group(node)
+
+
         def _report_reboot(node):
 
             if node.is_booted and files.read(node.home / "booted") != node.aws.instance:
@@ -15386,7 +15581,12 @@ Resources:
                 return
             node.report(f"{'unhealthy' if node.is_booted else 'boot failed'}: the machine restarted")
             if node.is_booted or not node.signal("FAILURE"):
-                node.ask_for_replacement()
+                (paths.RUN / REBOOTED).touch()
+
+
+        def _ask_for_replacement(node):
+            node.aws.set_unhealthy()
+            return PollResult("a restart of the machine", "wait for the replacement", 60)
 
 
         def _run_with_engine(node, own, leaving):
@@ -15456,6 +15656,8 @@ Resources:
             if own.has_alluxio and not own.is_tiered:
                 services |= health.of_alluxio(own.role, trino.address)
             duties: Duties = {"health": health.Health(node, services).poll}
+            if own.role == "worker":
+                duties["registration"] = membership.Registration(node, cluster.place, trino).poll
             if own.has_alluxio:
                 duties |= _duties_of_alluxio(node, own, cluster.place)
             if own.metrics and not cluster.engine.supports("openmetrics"):
