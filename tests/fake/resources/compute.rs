@@ -269,6 +269,9 @@ pub fn set_tag(w: &mut State, place: &AccountRegion, id: &str, key: &str, value:
 
 /// Terminates an instance; it stays describable for a while.
 pub fn terminate(w: &mut State, place: &AccountRegion, id: &str) {
+    if w.region(place).ec2("instance", id).is_some_and(|one| one["instanceState"]["name"] == "terminated") {
+        return;
+    }
     set_state(w, place, id, "shutting-down");
     if let Some(machines) = &w.machines.0 {
         machines.terminate(id);

@@ -111,6 +111,17 @@ fn what_one_instance_holds_is_free_when_that_is_terminated() {
 }
 
 #[test]
+fn a_terminated_instance_stays_terminated() {
+    let (w, _, id) = launched();
+    let request = json!({ "InstanceId": [id] });
+    w.call("ec2", "TerminateInstances", request.clone()).unwrap();
+    w.advance_to(w.now().plus_ms(61_000));
+    w.call("ec2", "TerminateInstances", request.clone()).unwrap();
+    let shown = w.call("ec2", "DescribeInstances", request).unwrap();
+    assert_eq!(shown.pointer("/reservationSet/0/instancesSet/0/instanceState/name"), Some(&json!("terminated")));
+}
+
+#[test]
 fn volumes_and_interfaces_attach_to_a_stopped_instance() {
     let (w, _, id) = launched();
     w.with(|s| lost(s, &place(), &id));
