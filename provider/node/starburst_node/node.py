@@ -16,7 +16,7 @@ from starburst_node.errors import NodeError
 from starburst_node.facts import Place, Slot
 from starburst_node.render import log_excerpt, properties
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
-from starburst_node.system import files
+from starburst_node.system import files, waiting
 from starburst_node.system.aws import Aws
 from starburst_node.system.log import log, redact
 from starburst_node.system.metadata import Metadata
@@ -128,9 +128,9 @@ class Node:
             return True
         return False
 
-    def ask_for_replacement(self) -> None:
+    def ask_for_replacement(self, retry_seconds: float = 0) -> None:
         with tolerated("the group did not take that this node is unhealthy"):
-            self.aws.set_unhealthy()
+            waiting.retry(self.aws.set_unhealthy, retry_seconds)
 
 
 @dataclass(frozen=True)

@@ -66,6 +66,15 @@ class BesideAlluxio(OnNode):
         self.assertEqual(self.kill.mock_calls, [mock.call("presto", "STOP")])
 
 
+class WithoutAws(OnNode):
+    def test_a_failed_node_keeps_asking_for_its_replacement(self):
+        self.patch("starburst_node.boot.run._boot", side_effect=NodeError("503"))
+        self.aws.answers["signal-resource"] = NodeError("503")
+        ask = self.patch("starburst_node.system.aws.Aws.set_unhealthy", side_effect=[NodeError("503")] * 99 + [None])
+        run.run(self.node, "")
+        self.assertEqual(ask.call_count, 100)
+
+
 class FromImage(OnNode):
     def test_the_state_of_another_node_is_removed(self):
         for name in ("booted", "cluster.json"):

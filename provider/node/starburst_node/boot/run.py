@@ -16,6 +16,8 @@ from starburst_node.system.log import log
 AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
 # Without it, a group would launch one failing node after another.
 PAUSE_BEFORE_REPLACEMENT = 120
+# An outage of AWS may have failed the boot, and EC2 still finds such a node healthy.
+RETRY_SECONDS = 24 * 3600
 # Service ports in Linux's ephemeral port range.
 HIGH_PORTS = range(PROXY_FIRST_PORT, CACHE_PORT + 1)
 
@@ -34,7 +36,7 @@ def run(node: Node, text: str) -> int:
         node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)
         if not _signal(node, "FAILURE"):
             time.sleep(PAUSE_BEFORE_REPLACEMENT)
-            node.ask_for_replacement()
+            node.ask_for_replacement(RETRY_SECONDS)
         return 1
     node.report("ready")
     _signal(node, "SUCCESS")
