@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 85cb19b4014710787c0d60a9328d51aace9d4b125fa4c7b49e5a2b146a840981 && exec bash node.sh boot
+        sha256sum node.sh | grep -q d834dba6b434e5d13df13813bdadbd69caa55488e59e0bf1bc85e6a2f043392e && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -5203,6 +5203,8 @@ Resources:
 
         PAUSE_BEFORE_REPLACEMENT = 120
 
+        RETRY_SECONDS = 24 * 3600
+
         HIGH_PORTS = range(PROXY_FIRST_PORT, CACHE_PORT + 1)
 
 
@@ -5218,25 +5220,14 @@ Resources:
                 of_node = files.tail(node.home / "node.log", log_excerpt.LOG_BYTES)
                 node.report(f"boot failed: {node.step}: {error}")
                 node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)
-                if not _signal(node, "FAILURE"):
+                if not node.signal_boot("FAILURE"):
                     time.sleep(PAUSE_BEFORE_REPLACEMENT)
-                    node.ask_for_replacement()
+                    node.ask_for_replacement(RETRY_SECONDS)
                 return 1
-            node.report("ready")
-            _signal(node, "SUCCESS")
+            if not node.is_boot_canceled:
+                node.report("ready")
+                node.signal_boot("SUCCESS")
             return 0
-
-
-        def _signal(node, status):
-
-            with tolerated("the groups were not read"):
-                groups = node.aws.groups(30)
-                own = node.aws.own_group(groups)
-                if any(
-                    one.resource == own.resource and one.generation > own.generation and not one.is_deleting for one in groups
-                ):
-                    return False
-            return node.signal(status)
 
 
         def _boot(node, text):
@@ -5289,6 +5280,7 @@ Resources:
 
         from __future__ import annotations
 
+        import re
         import tempfile
         import zipfile
         from collections.abc import Iterable, Mapping
@@ -5342,15 +5334,24 @@ Resources:
                 INTERCEPTORS: properties.lines(names),
                 "starburst-root-mount.properties": properties.write({k: properties.escape(v) for k, v in root_mount.items()}),
             }
+            if not folders:
+                return _bypass_alluxio(settings, cluster, "no connector has version 2 of the AWS SDK")
             try:
-                _install(cluster, folders, names, resources)
+                return _install(cluster, folders, names, resources)
             except (NodeError, OSError) as error:
-                log.info("the classes for the engine's AWS SDK were not installed: %s", error)
+                is_on_all_nodes = isinstance(error, process.ProcessError) and re.search(r"\.java:\d+: error", error.output)
 
-                if routes.is_generated(settings, cluster.place):
-                    direct = catalogs.s3_mapping(replace(settings, mode="tiered"), cluster.place)
-                    files.write(paths.S3_MAPPING, direct, reader="presto")
-                    log.info("nothing is read through Alluxio")
+                if not settings.is_tiered and not is_on_all_nodes:
+                    raise
+                return _bypass_alluxio(settings, cluster, f"the interceptors for the AWS SDK do not compile: {error}")
+
+
+        def _bypass_alluxio(settings, cluster, cause):
+
+            if routes.is_generated(settings, cluster.place):
+                log.info("nothing is read through Alluxio: %s", cause)
+                direct = catalogs.s3_mapping(replace(settings, mode="tiered"), cluster.place)
+                files.update(paths.S3_MAPPING, direct, reader="presto")
 
 
         def _add_handler(settings, cluster, texts, access_key):
@@ -5381,8 +5382,6 @@ Resources:
 
         def _install(cluster, folders, names, resources):
 
-            if not folders:
-                return
             javac = (machine.java_home(cluster.engine.java) / "bin/java", "-XX:TieredStopAtLevel=1", "com.sun.tools.javac.Main")
             libraries = ":".join(map(str, [*folders[0].glob("*.jar"), *paths.TRINO.glob("lib/*jackson*.jar")]))
             sources = [SOURCES / f"{name}.java" for name in (*names, "AlluxioBody", "PreloadedFolders")]
@@ -6661,6 +6660,8 @@ Resources:
 
         SILENCE_PER_SLOT = 5
 
+        SILENCE_OF_OLD = 30
+
         HANDOVER = 10
 
         SETTLING = 120
@@ -6696,6 +6697,8 @@ Resources:
 
             holder: str | None = None
 
+            is_superseded: bool = False
+
 
         @dataclass(frozen=True)
         class Decision:
@@ -6714,7 +6717,7 @@ Resources:
                 return _doubt(calm, seen.holder, slot, now)
             if seen.active_answers or not seen.own_answers:
                 return Decision(calm, Action.NOTHING, "this coordinator is a standby")
-            return _silence(state, seen.holder, slot, now)
+            return _silence(state, seen, slot, now)
 
 
         def _doubt(state, holder, slot, now):
@@ -6727,11 +6730,11 @@ Resources:
             return Decision(state, Action.LEAVE, "this coordinator is a standby")
 
 
-        def _silence(state, holder, slot, now):
+        def _silence(state, seen, slot, now):
 
-            reason = "the active coordinator is silent"
+            holder, reason = seen.holder, "the active coordinator is silent"
             silence = 0 if state.silent_since is None else now - state.silent_since
-            is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number
+            is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number + SILENCE_OF_OLD * seen.is_superseded
             if silence >= HANDOVER and not is_due:
                 return Decision(state, Action.NOTHING, reason)
             if holder is None:
@@ -7327,7 +7330,7 @@ Resources:
         from starburst_node.facts import Place, Slot
         from starburst_node.render import log_excerpt, properties
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
-        from starburst_node.system import files
+        from starburst_node.system import files, waiting
         from starburst_node.system.aws import Aws
         from starburst_node.system.log import log, redact
         from starburst_node.system.metadata import Metadata
@@ -7364,7 +7367,7 @@ Resources:
 
             @property
             def is_booted(self):
-                return (self.home / "booted").exists()
+                return files.read(self.home / "booted") == self.aws.instance
 
             @property
             def is_boot_canceled(self):
@@ -7439,9 +7442,16 @@ Resources:
                     return True
                 return False
 
-            def ask_for_replacement(self):
+            def signal_boot(self, status):
+
+                with tolerated("the groups were not read"):
+                    if self.aws.has_newer_group():
+                        return False
+                return self.signal(status)
+
+            def ask_for_replacement(self, retry_seconds= 0):
                 with tolerated("the group did not take that this node is unhealthy"):
-                    self.aws.set_unhealthy()
+                    waiting.retry(self.aws.set_unhealthy, retry_seconds)
 
 
         @dataclass(frozen=True)
@@ -12358,6 +12368,14 @@ Resources:
                         return group
                 raise NodeError("no group of the stack lists this node")
 
+            def has_newer_group(self):
+
+                groups = self.groups(30)
+                own = self.own_group(groups)
+                return any(
+                    one.resource == own.resource and one.generation > own.generation and not one.is_deleting for one in groups
+                )
+
             def slots(self, groups, resource, generation= 0):
 
                 key = "starburst:green-slots" if generation % 2 else "starburst:slots"
@@ -14366,6 +14384,7 @@ Resources:
         from starburst_node.facts import Place
         from starburst_node.node import Node
         from starburst_node.system import alluxio
+        from starburst_node.system.log import log, redact
         from starburst_node.watch.duty import PollResult
 
         CHECKPOINT_SECONDS = 600
@@ -14376,9 +14395,13 @@ Resources:
                 self._node = node
                 self._server = server
                 self._worked_at = time.monotonic()
+                self._logged = ""
 
             def poll(self):
                 problem = self._server.advance()
+                if problem and problem.cause not in ("", self._logged):
+                    self._logged = problem.cause
+                    log.info("%s: %s", problem.text, redact(problem.cause))
 
                 if not problem or (problem.is_tolerated and self._node.aws.member.role == "worker"):
                     self._worked_at = time.monotonic()
@@ -14937,6 +14960,9 @@ Resources:
                 if decision.action is Action.ASK_EC2:
                     seen = replace(seen, holder=self._node.aws.holder(self._address, self._slots))
                     decision = failover.decide(self._state, seen, self._slot, time.monotonic())
+                if decision.action is Action.TAKE and not seen.holder and self._node.aws.has_newer_group():
+                    seen = replace(seen, is_superseded=True)
+                    decision = failover.decide(self._state, seen, self._slot, time.monotonic())
 
                 self._state = decision.state
                 if decision.action is Action.TAKE:
@@ -15215,11 +15241,12 @@ Resources:
 
         from starburst_node import paths
         from starburst_node.alluxio_servers import server
+        from starburst_node.blue_green import stage
         from starburst_node.errors import NodeError
         from starburst_node.facts import Place
         from starburst_node.node import Cluster, Node, tolerated
         from starburst_node.settings import TrinoSettings
-        from starburst_node.system import machine
+        from starburst_node.system import machine, waiting
         from starburst_node.system.trino import Trino
         from starburst_node.watch.drain import Drain, leave_group
         from starburst_node.watch.duty import PollResult
@@ -15227,6 +15254,8 @@ Resources:
 
 
         POLL_SECONDS = 60
+
+        MOVE_SECONDS = 5
 
 
         class Registration:
@@ -15250,10 +15279,10 @@ Resources:
         def leave_during_boot(node, settings, cluster):
 
             place, trino = cluster.place, cluster.trino(settings)
-
-            if not place.awaits_handover:
-                node.cancel_boot()
-                if _is_listed(place, trino):
+            node.cancel_boot()
+            has_clients = not place.awaits_handover or stage.of(place.coordinators[0]) in (stage.SERVING, stage.COMPLETE)
+            if has_clients:
+                if _is_listed(place, trino, MOVE_SECONDS if trino.answers() else 0):
                     Drain(node, settings, cluster, trino, paths.RUN).run()
                     return
                 _stop("presto")
@@ -15263,10 +15292,10 @@ Resources:
             leave_group(node)
 
 
-        def _is_listed(place, trino):
+        def _is_listed(place, trino, retry_seconds= 0):
 
             try:
-                return place.address in trino.workers(place.client_address)
+                return place.address in waiting.retry(lambda: trino.workers(place.client_address), retry_seconds)
             except NodeError:
                 return None
 
@@ -15516,7 +15545,7 @@ Resources:
         from starburst_node.preload import routes
         from starburst_node.proxy import service as proxy
         from starburst_node.render import memory
-        from starburst_node.system import alluxio, files, machine, network
+        from starburst_node.system import alluxio, machine, network
         from starburst_node.watch import cache, health, membership
         from starburst_node.watch.access import Access
         from starburst_node.watch.alluxio import Servers, take_checkpoint
@@ -15576,16 +15605,17 @@ Resources:
 
         def _report_reboot(node):
 
-            if node.is_booted and files.read(node.home / "booted") != node.aws.instance:
+            if (node.home / "booted").exists() and not node.is_booted:
 
                 return
             node.report(f"{'unhealthy' if node.is_booted else 'boot failed'}: the machine restarted")
-            if node.is_booted or not node.signal("FAILURE"):
+            if node.is_booted or not node.signal_boot("FAILURE"):
                 (paths.RUN / REBOOTED).touch()
 
 
         def _ask_for_replacement(node):
             node.aws.set_unhealthy()
+            node.repeat_lost_report()
             return PollResult("a restart of the machine", "wait for the replacement", 60)
 
 

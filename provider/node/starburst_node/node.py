@@ -53,14 +53,14 @@ class Node:
 
     @property
     def is_booted(self) -> bool:
-        return (self.home / "booted").exists()
+        return files.read(self.home / "booted") == self.aws.instance
 
     @property
     def is_boot_canceled(self) -> bool:
         return (paths.RUN / CANCELED).exists()
 
     def cancel_boot(self) -> None:
-        """Tells the boot that its services are being stopped on purpose."""
+        """Keeps the boot from reporting a result, because this node leaves its group."""
         (paths.RUN / CANCELED).touch()
 
     def begin(self, step: str) -> None:
@@ -127,6 +127,13 @@ class Node:
             self.aws.signal(status)
             return True
         return False
+
+    def signal_boot(self, status: str) -> bool:
+        """Old and new groups have the same logical ID, so an old node's signal could count for a new generation."""
+        with tolerated("the groups were not read"):
+            if self.aws.has_newer_group():
+                return False
+        return self.signal(status)
 
     def ask_for_replacement(self, retry_seconds: float = 0) -> None:
         with tolerated("the group did not take that this node is unhealthy"):

@@ -235,6 +235,13 @@ class Watch(WithServers):
         tags = [request["Tags"][0]["Value"] for request in self.aws.requests("create-tags")]
         self.assertEqual(tags, [f"ready, but {EXITED.text}", "ready"])
 
+    def test_a_cause_is_logged_once(self):
+        duty = Servers(self.node, mock.Mock(advance=lambda: replace(EXITED, cause="no room")))
+        with self.assertLogs(master.log) as logs:
+            duty.poll()
+            duty.poll()
+        self.assertEqual([line.endswith("no room") for line in logs.output], [True])
+
     def test_a_silent_engine_is_in_the_status_too(self):
         answers = mock.Mock(return_value=False)
         health, servers = Health(self.node, {"presto": answers}), Servers(self.node, mock.Mock(advance=lambda: EXITED))

@@ -10,12 +10,15 @@ from starburst_node.blue_green import checks, comparison, stage
 from starburst_node.blue_green.handover import Handover
 from starburst_node.blue_green.takeover import Takeover
 from starburst_node.boot import access, run, storage, topology
+from starburst_node.decide import failover
 from starburst_node.errors import NodeError
 from starburst_node.facts import Slot
 from starburst_node.node import Cluster
 from starburst_node.proxy.service import Status
 from starburst_node.system import files
 from starburst_node.system.trino import TIMED_OUT, Counts
+from starburst_node.watch import run as watch
+from starburst_node.watch.failover import Failover
 from tests.world import COORDINATOR, PLACE, PROJECT, OnNode
 
 OLD, NEW = ["a-Coordinators-X", "a-Workers-X"], ["a-Coordinators-generation-1", "a-Workers-generation-1"]
@@ -109,6 +112,29 @@ class Engines:
         if isinstance(error, Exception):
             raise error
         return error.pop(0) if isinstance(error, list) else error
+
+
+class OldStandby(TwoGenerations):
+    def test_new_standbys_take_over_first(self):
+        self.patch("starburst_node.system.network.devices", return_value={BLUE.address: mock.Mock()})
+        self.patch("starburst_node.watch.failover.Failover._see", return_value=failover.Seen(False, False, False, True))
+        self.patch("starburst_node.system.network.add_address")
+        clock = self.patch("time.monotonic")
+        for names, self.holder.return_value, expected in [
+            (OLD + NEW, "", 60),
+            (OLD + NEW, "eni-old", 30),
+            (OLD, "", 30),
+        ]:
+            self.aws.answers["describe-auto-scaling-groups"] = {"AutoScalingGroups": list(map(group, names))}
+            duty = Failover(self.node, Cluster(PLACE, None, [BLUE], False), BLUE, None)
+            for clock.return_value in range(100):
+                if "taking its address" in duty.poll().decided:
+                    break
+            self.assertEqual(clock.return_value, expected)
+
+    def test_a_reboot_does_not_signal_for_the_new_group(self):
+        watch._report_reboot(self.node)
+        self.assertEqual((self.aws.requests("signal-resource"), (self.home / watch.REBOOTED).exists()), ([], True))
 
 
 class OnNewCoordinator(TwoGenerations):

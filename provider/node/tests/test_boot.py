@@ -84,7 +84,7 @@ class FromImage(OnNode):
         self.patch("starburst_node.paths.LOGS", new=self.home)
         self.patch("starburst_node.boot.run._start_watch", side_effect=NodeError("the test ends here"))
         run.run(self.node, "")
-        self.assertEqual((self.node.is_booted, (self.home / "cluster.json").exists()), (False, False))
+        self.assertEqual([(self.home / name).exists() for name in ("booted", "cluster.json")], [False, False])
 
 
 class Ports(OnNode):

@@ -6,6 +6,7 @@ from dataclasses import replace
 from unittest import mock
 
 from starburst_node import releases
+from starburst_node.blue_green import stage
 from starburst_node.boot import run as boot
 from starburst_node.errors import NodeError
 from starburst_node.facts import Leader, S3Secrets
@@ -15,6 +16,7 @@ from starburst_node.watch import run
 from tests.world import PLACE, WORKER, OnNode, workers_group
 
 CLUSTER = Cluster(PLACE, releases.trino(483), [], has_keys=False)
+NEW_GENERATION = replace(CLUSTER, place=replace(PLACE, awaits_handover=True))
 
 
 class DuringBoot(OnNode):
@@ -25,6 +27,8 @@ class DuringBoot(OnNode):
         self.patch("starburst_node.watch.duty.Duty.start")
         self.listed = self.patch("starburst_node.system.trino.Trino.workers", return_value=[])
         self.leader = self.patch("starburst_node.system.alluxio.leader", return_value=Leader(0, {PLACE.address: 1}, []))
+        self.answers = self.patch("starburst_node.system.trino.Trino.answers", return_value=False)
+        self.stage = self.patch("starburst_node.blue_green.stage.of", return_value=stage.UNCHECKED)
         self.steps = []
         self.patch("starburst_node.system.machine.kill")
         self.patch("starburst_node.system.machine.stop", side_effect=self.steps.append)
@@ -46,18 +50,21 @@ class DuringBoot(OnNode):
         self.assertEqual(self.leave(), (["presto", "alluxio"], 1))
 
     def test_an_engine_that_has_joined_drains(self):
-        self.listed.return_value = [PLACE.address]
-        drain = self.patch("starburst_node.watch.drain.Drain.run")
-        self.assertEqual((self.leave(), drain.call_count), (([], 0), 1))
+        self.answers.return_value, self.stage.return_value = True, stage.SERVING
+        for cluster in (CLUSTER, NEW_GENERATION):
+            self.listed.side_effect = [NodeError("the address moves"), [PLACE.address]]
+            drain = self.patch("starburst_node.watch.drain.Drain.run")
+            self.assertEqual((self.leave(cluster), drain.call_count), (([], 0), 1))
 
     def test_a_worker_without_clients_leaves_at_once(self):
         self.assertEqual(self.leave(None), ([], 1))
-        self.assertEqual(self.leave(replace(CLUSTER, place=replace(PLACE, awaits_handover=True))), ([], 2))
+        self.assertEqual(self.leave(NEW_GENERATION), ([], 2))
 
-    def test_stopped_services_fail_no_update(self):
+    def test_its_boot_sends_no_signal(self):
         self.leave()
-        self.patch("starburst_node.boot.run._boot", side_effect=NodeError("presto was ended by signal 9"))
-        boot.run(self.node, "")
+        self.patch("starburst_node.boot.run._boot", side_effect=[NodeError("presto was ended by signal 9"), None])
+        for _ in range(2):
+            boot.run(self.node, "")
         self.assertEqual(self.aws.requests("signal-resource"), [])
 
 

@@ -9,6 +9,7 @@ from starburst_node.node import Cluster
 from starburst_node.preload import routes
 from starburst_node.render import catalogs
 from starburst_node.system import files
+from starburst_node.system.process import ProcessError
 from tests.test_presto import PRESTODB
 from tests.world import COORDINATOR, PLACE, OnNode
 
@@ -25,6 +26,9 @@ class OwnSettings(OnNode):
             self.patch(f"starburst_node.paths.{name}", new=path)
         self.patch("starburst_node.system.files.write_as", side_effect=lambda _, path, text: files.write(path, text))
         files.write(paths.S3_MAPPING, catalogs.s3_mapping(SETTINGS, PLACE))
+        files.write(self.home / "plugin/hive/sdk-core-2.jar", "")
+        self.install = self.patch("starburst_node.boot.s3_routes._install")
+        self.patch("pwd.getpwnam")
 
     def after_boot(self, text, engine=CONTEXT.engine):
         files.write(self.home / "catalog/lake.properties", text)
@@ -43,10 +47,18 @@ class OwnSettings(OnNode):
             self.assertEqual(self.after_boot(text), text)
 
     def test_alluxio_is_bypassed_without_the_interceptors(self):
-        self.patch("starburst_node.boot.s3_routes._install", side_effect=NodeError("javac failed"))
-        self.patch("pwd.getpwnam")
+        self.install.side_effect = ProcessError("java", 1, "AlluxioReads.java:8: error: package does not exist")
         self.after_boot(USUAL)
         self.assertNotIn("127.0.0.1", files.read(paths.S3_MAPPING))
+
+    def test_alluxio_is_bypassed_without_the_sdk(self):
+        files.remove(self.home / "plugin")
+        self.after_boot(USUAL)
+        self.assertNotIn("127.0.0.1", files.read(paths.S3_MAPPING))
+
+    def test_no_node_bypasses_alluxio_alone(self):
+        self.install.side_effect = NodeError("java did not end")
+        self.assertRaisesRegex(NodeError, "did not end", self.after_boot, USUAL)
 
     def test_a_custom_mapping_stays(self):
         own_file = USUAL + KMS + "s3.security-mapping.config-file=etc/own.json\n"
@@ -76,4 +88,4 @@ class OwnSettings(OnNode):
             with self.assertLogs(s3_routes.log) as logs:
                 self.after_boot(f"{name}=own\n", PRESTODB)
             self.assertIn(f"the catalog lake sets {name}", logs.output[0])
-            self.assertEqual(list(self.home.rglob(s3_routes.JAR)), [])
+            self.install.assert_not_called()

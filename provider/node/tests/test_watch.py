@@ -149,10 +149,13 @@ class Draining(OnNode):
 
 class Replacement(OnNode):
     def test_a_rebooted_node_asks_for_it_at_once(self) -> None:
-        # An image of another node boots, and then this node reboots.
-        for booted, folder, requests in [("i-other", "a", 0), ("i-1", "b", 1)]:
-            self.start_watch(booted, folder)
-            self.assertEqual(len(self.aws.requests("set-instance-health")), requests)
+        self.start_watch("i-1", "run")
+        self.assertEqual(len(self.aws.requests("set-instance-health")), 1)
+
+    def test_an_image_of_another_node_waits_for_its_boot(self) -> None:
+        self.patch("threading.Event.wait", side_effect=TimeoutError)
+        self.assertRaises(TimeoutError, self.start_watch, "i-other", "run")
+        self.assertEqual(self.aws.calls, [])
 
     def test_a_restarted_watch_does_not_ask(self) -> None:
         self.assertFalse(self.start_watch("i-1", "."))

@@ -34,25 +34,14 @@ def run(node: Node, text: str) -> int:
         of_node = files.tail(node.home / "node.log", log_excerpt.LOG_BYTES)
         node.report(f"boot failed: {node.step}: {error}")
         node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)
-        if not _signal(node, "FAILURE"):
+        if not node.signal_boot("FAILURE"):
             time.sleep(PAUSE_BEFORE_REPLACEMENT)
             node.ask_for_replacement(RETRY_SECONDS)
         return 1
-    node.report("ready")
-    _signal(node, "SUCCESS")
+    if not node.is_boot_canceled:
+        node.report("ready")
+        node.signal_boot("SUCCESS")
     return 0
-
-
-def _signal(node: Node, status: str) -> bool:
-    """Old and new groups have the same logical ID, so an old node's signal could count for a new generation."""
-    with tolerated("the groups were not read"):
-        groups = node.aws.groups(30)
-        own = node.aws.own_group(groups)
-        if any(
-            one.resource == own.resource and one.generation > own.generation and not one.is_deleting for one in groups
-        ):
-            return False
-    return node.signal(status)
 
 
 def _boot(node: Node, text: str) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import tempfile
 import zipfile
 from collections.abc import Iterable, Mapping
@@ -55,15 +56,24 @@ def _add_interceptors(settings: TrinoSettings, cluster: Cluster) -> None:
         INTERCEPTORS: properties.lines(names),
         "starburst-root-mount.properties": properties.write({k: properties.escape(v) for k, v in root_mount.items()}),
     }
+    if not folders:
+        return _bypass_alluxio(settings, cluster, "no connector has version 2 of the AWS SDK")
     try:
-        _install(cluster, folders, names, resources)
+        return _install(cluster, folders, names, resources)
     except (NodeError, OSError) as error:
-        log.info("the classes for the engine's AWS SDK were not installed: %s", error)
-        # Without them, Alluxio's errors can become wrong results.
-        if routes.is_generated(settings, cluster.place):
-            direct = catalogs.s3_mapping(replace(settings, mode="tiered"), cluster.place)
-            files.write(paths.S3_MAPPING, direct, reader="presto")
-            log.info("nothing is read through Alluxio")
+        is_on_all_nodes = isinstance(error, process.ProcessError) and re.search(r"\.java:\d+: error", error.output)
+        # In the mode `cluster`, the other nodes would see this one's writes a minute late.
+        if not settings.is_tiered and not is_on_all_nodes:
+            raise
+        return _bypass_alluxio(settings, cluster, f"the interceptors for the AWS SDK do not compile: {error}")
+
+
+def _bypass_alluxio(settings: TrinoSettings, cluster: Cluster, cause: str) -> None:
+    """Without the interceptors, Alluxio's errors can become wrong results."""
+    if routes.is_generated(settings, cluster.place):
+        log.info("nothing is read through Alluxio: %s", cause)
+        direct = catalogs.s3_mapping(replace(settings, mode="tiered"), cluster.place)
+        files.update(paths.S3_MAPPING, direct, reader="presto")
 
 
 def _add_handler(settings: TrinoSettings, cluster: Cluster, texts: Mapping[Path, str], access_key: str) -> None:
@@ -94,8 +104,6 @@ def _folders_with(pattern: str) -> list[Path]:
 
 def _install(cluster: Cluster, folders: list[Path], names: Iterable[str], resources: Mapping[str, str]) -> None:
     """Compiles classes against the engine's own SDK, and adds them to its plugins."""
-    if not folders:
-        return
     javac = (machine.java_home(cluster.engine.java) / "bin/java", "-XX:TieredStopAtLevel=1", "com.sun.tools.javac.Main")
     libraries = ":".join(map(str, [*folders[0].glob("*.jar"), *paths.TRINO.glob("lib/*jackson*.jar")]))
     sources = [SOURCES / f"{name}.java" for name in (*names, "AlluxioBody", "PreloadedFolders")]

@@ -15,6 +15,8 @@ from starburst_node.facts import Slot
 SILENCE = 30
 # Higher slots wait longer, so that one standby comes first.
 SILENCE_PER_SLOT = 5
+# After a blue/green switch, an old standby waits longer than all new ones.
+SILENCE_OF_OLD = 30
 # An outage may be a handover, so a standby polls EC2 this long. The first response may be stale.
 HANDOVER = 10
 # EC2 may report the old holder this long after a move.
@@ -50,6 +52,8 @@ class Seen:
     own_answers: bool
     # The interface with the address; None until EC2 is queried.
     holder: str | None = None
+    # Whether a newer generation has the address.
+    is_superseded: bool = False
 
 
 @dataclass(frozen=True)
@@ -69,7 +73,7 @@ def decide(state: State, seen: Seen, slot: Slot, now: float) -> Decision:
         return _doubt(calm, seen.holder, slot, now)
     if seen.active_answers or not seen.own_answers:
         return Decision(calm, Action.NOTHING, "this coordinator is a standby")
-    return _silence(state, seen.holder, slot, now)
+    return _silence(state, seen, slot, now)
 
 
 def _doubt(state: State, holder: str | None, slot: Slot, now: float) -> Decision:
@@ -82,11 +86,11 @@ def _doubt(state: State, holder: str | None, slot: Slot, now: float) -> Decision
     return Decision(state, Action.LEAVE, "this coordinator is a standby")
 
 
-def _silence(state: State, holder: str | None, slot: Slot, now: float) -> Decision:
+def _silence(state: State, seen: Seen, slot: Slot, now: float) -> Decision:
     """Decides for a healthy standby when the client address does not respond."""
-    reason = "the active coordinator is silent"
+    holder, reason = seen.holder, "the active coordinator is silent"
     silence = 0 if state.silent_since is None else now - state.silent_since
-    is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number
+    is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number + SILENCE_OF_OLD * seen.is_superseded
     if silence >= HANDOVER and not is_due:
         return Decision(state, Action.NOTHING, reason)
     if holder is None:

@@ -70,6 +70,14 @@ class Aws:
                 return group
         raise NodeError("no group of the stack lists this node")
 
+    def has_newer_group(self) -> bool:
+        """Whether a blue/green update has created a successor of this node's group."""
+        groups = self.groups(30)
+        own = self.own_group(groups)
+        return any(
+            one.resource == own.resource and one.generation > own.generation and not one.is_deleting for one in groups
+        )
+
     def slots(self, groups: list[Group], resource: str, generation: int = 0) -> list[Slot]:
         """Returns the slots of a generation. A tag lists interface and volume of each, also on later groups."""
         key = "starburst:green-slots" if generation % 2 else "starburst:slots"

@@ -11,6 +11,7 @@ from starburst_node.decide.health import REPORT_AFTER
 from starburst_node.facts import Place
 from starburst_node.node import Node
 from starburst_node.system import alluxio
+from starburst_node.system.log import log, redact
 from starburst_node.watch.duty import PollResult
 
 CHECKPOINT_SECONDS = 600
@@ -21,9 +22,13 @@ class Servers:
         self._node = node
         self._server = server
         self._worked_at = time.monotonic()
+        self._logged = ""
 
     def poll(self) -> PollResult:
         problem = self._server.advance()
+        if problem and problem.cause not in ("", self._logged):
+            self._logged = problem.cause
+            log.info("%s: %s", problem.text, redact(problem.cause))
         # The coordinators report a missing leader.
         if not problem or (problem.is_tolerated and self._node.aws.member.role == "worker"):
             self._worked_at = time.monotonic()

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from starburst_node import paths
 from starburst_node.alluxio_servers import server
+from starburst_node.blue_green import stage
 from starburst_node.errors import NodeError
 from starburst_node.facts import Place
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.settings import TrinoSettings
-from starburst_node.system import machine
+from starburst_node.system import machine, waiting
 from starburst_node.system.trino import Trino
 from starburst_node.watch.drain import Drain, leave_group
 from starburst_node.watch.duty import PollResult
@@ -16,6 +17,8 @@ from starburst_node.watch.leaving import leave_alluxio
 
 # The response lists all workers, so they ask rarely.
 POLL_SECONDS = 60
+# No coordinator answers while the client address moves.
+MOVE_SECONDS = 5
 
 
 class Registration:
@@ -39,10 +42,10 @@ class Registration:
 def leave_during_boot(node: Node, settings: TrinoSettings, cluster: Cluster) -> None:
     """Drains the services that queries may already use, and keeps the others from joining."""
     place, trino = cluster.place, cluster.trino(settings)
-    # A new generation has no clients yet.
-    if not place.awaits_handover:
-        node.cancel_boot()
-        if _is_listed(place, trino):
+    node.cancel_boot()
+    has_clients = not place.awaits_handover or stage.of(place.coordinators[0]) in (stage.SERVING, stage.COMPLETE)
+    if has_clients:
+        if _is_listed(place, trino, MOVE_SECONDS if trino.answers() else 0):
             Drain(node, settings, cluster, trino, paths.RUN).run()
             return
         _stop("presto")
@@ -52,10 +55,10 @@ def leave_during_boot(node: Node, settings: TrinoSettings, cluster: Cluster) -> 
     leave_group(node)
 
 
-def _is_listed(place: Place, trino: Trino) -> bool | None:
+def _is_listed(place: Place, trino: Trino, retry_seconds: float = 0) -> bool | None:
     """Returns None if the coordinator does not answer."""
     try:
-        return place.address in trino.workers(place.client_address)
+        return place.address in waiting.retry(lambda: trino.workers(place.client_address), retry_seconds)
     except NodeError:
         return None
 

@@ -19,7 +19,7 @@ from starburst_node.own_queries import OwnQueries
 from starburst_node.preload import routes
 from starburst_node.proxy import service as proxy
 from starburst_node.render import memory
-from starburst_node.system import alluxio, files, machine, network
+from starburst_node.system import alluxio, machine, network
 from starburst_node.watch import cache, health, membership
 from starburst_node.watch.access import Access
 from starburst_node.watch.alluxio import Servers, take_checkpoint
@@ -79,16 +79,17 @@ def _leave_during_boot(node: Node, text: str) -> None:
 
 def _report_reboot(node: Node) -> None:
     """User data runs once, so no service but the watch starts after a reboot."""
-    if node.is_booted and files.read(node.home / "booted") != node.aws.instance:
+    if (node.home / "booted").exists() and not node.is_booted:
         # This is the first start of an image that was made from another node.
         return
     node.report(f"{'unhealthy' if node.is_booted else 'boot failed'}: the machine restarted")
-    if node.is_booted or not node.signal("FAILURE"):
+    if node.is_booted or not node.signal_boot("FAILURE"):
         (paths.RUN / REBOOTED).touch()
 
 
 def _ask_for_replacement(node: Node) -> PollResult:
     node.aws.set_unhealthy()
+    node.repeat_lost_report()
     return PollResult("a restart of the machine", "wait for the replacement", 60)
 
 
