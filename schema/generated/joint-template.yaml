@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q d834dba6b434e5d13df13813bdadbd69caa55488e59e0bf1bc85e6a2f043392e && exec bash node.sh boot
+        sha256sum node.sh | grep -q 4c22cb716654cf76d3c89a55b4c5e8a88c333e46fe248628433f779713fc4036 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -7940,6 +7940,7 @@ Resources:
 
         SLOWEST_BYTES_PER_SECOND = 5 * 2**20
         LONGEST_WARM_PAUSE = 3600
+        NOT_WARM = "is not fully in Trino's cache"
 
 
         class OutdatedError(Exception):
@@ -7973,7 +7974,7 @@ Resources:
                     if name in listed and refusal:
                         folder.problem, folder.is_loaded, folder.loaded_bytes, folder.load_at = refusal, False, 0, 0
                     elif name in listed and self._attempt(folder, "is not loaded", partial(self._load, name)):
-                        self._attempt(folder, "is not fully in Trino's cache", partial(self._warm, folder))
+                        self._attempt(folder, NOT_WARM, partial(self._warm, folder))
                     if name in due:
                         folder.is_done = True
                         folder.list_at = time.monotonic() + max(LIST_SECONDS, len(folder.files) / LISTED_FILES_PER_SECOND)
@@ -8023,7 +8024,9 @@ Resources:
                 was_loaded, folder.is_loaded = folder.is_loaded, True
                 folder.loaded_bytes, folder.load_at = folder.size, time.monotonic() + RELOAD_SECONDS
                 if folder.problem:
-                    folder.problem, folder.warm_at = "", 0
+                    folder.warm_at = 0
+                if not (self.catalogs and folder.problem.startswith(NOT_WARM)):
+                    folder.problem = ""
                 if self.catalogs and not was_loaded:
 
                     time.sleep(routes.DELAY)
@@ -8216,6 +8219,7 @@ Resources:
 
         import re
         from collections.abc import Callable, Iterable, Iterator
+        from contextlib import suppress
         from dataclasses import dataclass
         from typing import Any
 
@@ -8257,11 +8261,7 @@ Resources:
             names = list(dict.fromkeys(table_name(part) for _, part in sorted(folders) if "=" not in part))[:MAX_LIST]
             if not names:
                 return
-            candidates = query(
-                f"SELECT table_schema, table_name FROM {quoted(catalog)}.information_schema.tables "
-                f"WHERE table_type = 'BASE TABLE' AND table_name IN ({_literals(names)})"
-            )
-            for schema, table in candidates:
+            for schema, table in _tables_named(query, catalog, names):
                 name = ".".join(map(quoted, (catalog, schema, table)))
                 try:
                     sample = query(f'SELECT "$path" FROM {name} LIMIT 1')
@@ -8272,6 +8272,24 @@ Resources:
                 depths = [depth for depth in range(3, len(parts)) if table_name(parts[depth]) == table]
                 if depths and parts[2] == bucket:
                     yield Table(catalog, name, "/".join(parts[:3]) + "/", "/".join(parts[3 : depths[-1] + 1]) + "/")
+
+
+        def _tables_named(query, catalog, names):
+
+            search = (
+                f"SELECT table_schema, table_name FROM {quoted(catalog)}.information_schema.tables "
+                f"WHERE table_type = 'BASE TABLE' AND table_name IN ({_literals(names)})"
+            )
+            try:
+                return query(search)
+            except QueryError:
+                found = []
+                for row in query(f"SHOW SCHEMAS FROM {quoted(catalog)}"):
+                    with suppress(QueryError):
+                        found += query(f"{search} AND table_schema = {_literals(row)}")
+                if not found:
+                    raise
+                return found
 
 
         def read(query, table, files, workers):

@@ -8,7 +8,7 @@ from unittest import mock
 from starburst_node import catalog_files, paths, releases
 from starburst_node.decide.scaling import Work
 from starburst_node.errors import NodeError
-from starburst_node.own_queries import OwnQueries
+from starburst_node.own_queries import OwnQueries, QueryError
 from starburst_node.preload import progress, routes, warming
 from starburst_node.preload.loader import Loader, OutdatedError
 from starburst_node.render import catalogs, folder, memory, properties
@@ -119,6 +119,18 @@ class Loading(OnNode):
             progress.summary(self.target.folders), "3/3 60;b does not fit: it has 40 MiB, and 30 MiB are left"
         )
 
+    def test_a_problem_stays_while_it_is_retried(self):
+        folder, problems = self.target.folders["a"], []
+
+        def fail(*_, **__):
+            problems.append(folder.problem)
+            raise NodeError("denied")
+
+        for self.clock.return_value in (1000, 5000):
+            queries, files = mock.Mock(rows=fail), mock.Mock(return_value=self.files["a"])
+            Loader(TIERED, {"a": folder}, self.target.workers, {"lake": 1}, files, queries, lambda: None).run()
+        self.assertEqual(problems, ["", "is not fully in Trino's cache: denied"])
+
     def test_new_files_folders_and_workers_cause_a_load(self):
         self.loaded()
         self.assertEqual(self.loaded(), [])
@@ -157,6 +169,14 @@ class Warming(OnNode):
         query.side_effect = [[["id"]], [[path, 1]]]
         self.assertEqual(list(warming.read(query, table, [file, S3File("uncommitted", 1, "")], 1)), [file])
         self.assertIn("it''s.parquet'", query.call_args.args[0])
+
+    def test_a_denied_schema_hides_no_other(self):
+        file, denied = S3File("w/orders/0", 1, ""), QueryError("not authorized")
+        answers = [denied, [["closed"], ["sales"]], denied, [["sales", "orders"]], [["s3://bucket/w/orders/0"]]]
+        [table] = warming.find_tables(mock.Mock(side_effect=answers), "lake", "bucket", [file])
+        self.assertEqual(table.name, '"lake"."sales"."orders"')
+        query = mock.Mock(side_effect=[*answers[:3], []])
+        self.assertRaisesRegex(QueryError, "not authorized", list, warming.find_tables(query, "lake", "bucket", [file]))
 
     def test_an_outdated_query_is_canceled(self):
         request = self.patch("starburst_node.system.web.request", return_value='{"id": "q", "nextUri": "next"}')

@@ -28,6 +28,7 @@ RELOAD_SECONDS = 900
 # Alluxio repeats a load forever if a block keeps failing. A slower job is stopped.
 SLOWEST_BYTES_PER_SECOND = 5 * 2**20
 LONGEST_WARM_PAUSE = 3600
+NOT_WARM = "is not fully in Trino's cache"
 
 
 class OutdatedError(Exception):
@@ -61,7 +62,7 @@ class Loader:
             if name in listed and refusal:
                 folder.problem, folder.is_loaded, folder.loaded_bytes, folder.load_at = refusal, False, 0, 0
             elif name in listed and self._attempt(folder, "is not loaded", partial(self._load, name)):
-                self._attempt(folder, "is not fully in Trino's cache", partial(self._warm, folder))
+                self._attempt(folder, NOT_WARM, partial(self._warm, folder))
             if name in due:
                 folder.is_done = True
                 folder.list_at = time.monotonic() + max(LIST_SECONDS, len(folder.files) / LISTED_FILES_PER_SECOND)
@@ -111,7 +112,9 @@ class Loader:
         was_loaded, folder.is_loaded = folder.is_loaded, True
         folder.loaded_bytes, folder.load_at = folder.size, time.monotonic() + RELOAD_SECONDS
         if folder.problem:
-            folder.problem, folder.warm_at = "", 0
+            folder.warm_at = 0
+        if not (self.catalogs and folder.problem.startswith(NOT_WARM)):
+            folder.problem = ""
         if self.catalogs and not was_loaded:
             # Otherwise Trino would fetch the files from S3 a second time.
             time.sleep(routes.DELAY)

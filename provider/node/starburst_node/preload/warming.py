@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
@@ -45,11 +46,7 @@ def find_tables(query: Query, catalog: str, bucket: str, files: Iterable[S3File]
     names = list(dict.fromkeys(table_name(part) for _, part in sorted(folders) if "=" not in part))[:MAX_LIST]
     if not names:
         return
-    candidates = query(
-        f"SELECT table_schema, table_name FROM {quoted(catalog)}.information_schema.tables "
-        f"WHERE table_type = 'BASE TABLE' AND table_name IN ({_literals(names)})"
-    )
-    for schema, table in candidates:
+    for schema, table in _tables_named(query, catalog, names):
         name = ".".join(map(quoted, (catalog, schema, table)))
         try:
             sample = query(f'SELECT "$path" FROM {name} LIMIT 1')
@@ -60,6 +57,24 @@ def find_tables(query: Query, catalog: str, bucket: str, files: Iterable[S3File]
         depths = [depth for depth in range(3, len(parts)) if table_name(parts[depth]) == table]
         if depths and parts[2] == bucket:
             yield Table(catalog, name, "/".join(parts[:3]) + "/", "/".join(parts[3 : depths[-1] + 1]) + "/")
+
+
+def _tables_named(query: Query, catalog: str, names: list[str]) -> list[Any]:
+    """One schema that the node may not list fails the whole search, as with `hiveMetastore.glueDatabases`."""
+    search = (
+        f"SELECT table_schema, table_name FROM {quoted(catalog)}.information_schema.tables "
+        f"WHERE table_type = 'BASE TABLE' AND table_name IN ({_literals(names)})"
+    )
+    try:
+        return query(search)
+    except QueryError:
+        found = []
+        for row in query(f"SHOW SCHEMAS FROM {quoted(catalog)}"):
+            with suppress(QueryError):
+                found += query(f"{search} AND table_schema = {_literals(row)}")
+        if not found:
+            raise
+        return found
 
 
 def read(query: Query, table: Table, files: Iterable[S3File], workers: int) -> Iterator[S3File]:
