@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 4c22cb716654cf76d3c89a55b4c5e8a88c333e46fe248628433f779713fc4036 && exec bash node.sh boot
+        sha256sum node.sh | grep -q ee585edfcc51ac2766aa4368dbee9681787e64d5ba9740491a8b2361baa6d521 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -8231,6 +8231,8 @@ Resources:
         MAX_LIST = 800
 
         BYTES_PER_WORKER = 2**30
+
+        BUILT_IN_SCHEMAS = ("information_schema", "system")
         NOT_DATA = re.compile(r"/[._][^/]*$|/_delta_log/|/metadata/[^/]*$")
 
         Query = Callable[[str], list[Any]]
@@ -8276,17 +8278,23 @@ Resources:
 
         def _tables_named(query, catalog, names):
 
-            search = (
-                f"SELECT table_schema, table_name FROM {quoted(catalog)}.information_schema.tables "
-                f"WHERE table_type = 'BASE TABLE' AND table_name IN ({_literals(names)})"
-            )
+
+            def search(schemas):
+                return query(
+                    f"SELECT table_schema, table_name FROM {quoted(catalog)}.information_schema.tables "
+                    f"WHERE table_type = 'BASE TABLE' AND table_schema IN ({_literals(schemas)}) "
+                    f"AND table_name IN ({_literals(names)})"
+                )
+
+            schemas = [row[0] for row in query(f"SHOW SCHEMAS FROM {quoted(catalog)}") if row[0] not in BUILT_IN_SCHEMAS]
             try:
-                return query(search)
+                return search(schemas) if schemas else []
             except QueryError:
+
                 found = []
-                for row in query(f"SHOW SCHEMAS FROM {quoted(catalog)}"):
+                for schema in schemas:
                     with suppress(QueryError):
-                        found += query(f"{search} AND table_schema = {_literals(row)}")
+                        found += search([schema])
                 if not found:
                     raise
                 return found

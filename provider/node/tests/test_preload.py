@@ -163,16 +163,22 @@ class Warming(OnNode):
     def test_a_table_is_found_by_its_name_and_confirmed_by_its_files(self):
         key = f"w/orders-{'0' * 32}/data/day=1/it's.parquet"
         file, path = S3File(key, 1, ""), f"s3a://bucket/{key}"
-        query = mock.Mock(side_effect=[[["old", "orders"], ['a"b', "orders"]], [["s3://other/orders/0"]], [[path]]])
+        schemas, tables = [["old"], ['a"b']], [["old", "orders"], ['a"b', "orders"]]
+        query = mock.Mock(side_effect=[schemas, tables, [["s3://other/orders/0"]], [[path]]])
         [table] = warming.find_tables(query, "lake", "bucket", [file])
         self.assertEqual((table.name, table.prefix), ('"lake"."a""b"."orders"', f"w/orders-{'0' * 32}/"))
         query.side_effect = [[["id"]], [[path, 1]]]
         self.assertEqual(list(warming.read(query, table, [file, S3File("uncommitted", 1, "")], 1)), [file])
         self.assertIn("it''s.parquet'", query.call_args.args[0])
 
+    def test_built_in_schemas_are_not_searched(self):
+        query = mock.Mock(side_effect=[[["information_schema"], ["sales"], ["system"]], []])
+        list(warming.find_tables(query, "lake", "bucket", [S3File("w/orders/0", 1, "")]))
+        self.assertIn("table_schema IN ('sales')", query.call_args.args[0])
+
     def test_a_denied_schema_hides_no_other(self):
         file, denied = S3File("w/orders/0", 1, ""), QueryError("not authorized")
-        answers = [denied, [["closed"], ["sales"]], denied, [["sales", "orders"]], [["s3://bucket/w/orders/0"]]]
+        answers = [[["closed"], ["sales"]], denied, denied, [["sales", "orders"]], [["s3://bucket/w/orders/0"]]]
         [table] = warming.find_tables(mock.Mock(side_effect=answers), "lake", "bucket", [file])
         self.assertEqual(table.name, '"lake"."sales"."orders"')
         query = mock.Mock(side_effect=[*answers[:3], []])

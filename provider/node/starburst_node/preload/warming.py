@@ -16,6 +16,8 @@ from starburst_node.system.s3 import S3File
 MAX_LIST = 800
 # A draining worker waits for the query, so it must be short.
 BYTES_PER_WORKER = 2**30
+# Iceberg's connector would ask Glue for its schema `system`, which `hiveMetastore.glueDatabases` denies.
+BUILT_IN_SCHEMAS = ("information_schema", "system")
 NOT_DATA = re.compile(r"/[._][^/]*$|/_delta_log/|/metadata/[^/]*$")
 
 Query = Callable[[str], list[Any]]
@@ -60,18 +62,24 @@ def find_tables(query: Query, catalog: str, bucket: str, files: Iterable[S3File]
 
 
 def _tables_named(query: Query, catalog: str, names: list[str]) -> list[Any]:
-    """One schema that the node may not list fails the whole search, as with `hiveMetastore.glueDatabases`."""
-    search = (
-        f"SELECT table_schema, table_name FROM {quoted(catalog)}.information_schema.tables "
-        f"WHERE table_type = 'BASE TABLE' AND table_name IN ({_literals(names)})"
-    )
+    """Returns their schemas and names."""
+
+    def search(schemas: list[str]) -> list[Any]:
+        return query(
+            f"SELECT table_schema, table_name FROM {quoted(catalog)}.information_schema.tables "
+            f"WHERE table_type = 'BASE TABLE' AND table_schema IN ({_literals(schemas)}) "
+            f"AND table_name IN ({_literals(names)})"
+        )
+
+    schemas = [row[0] for row in query(f"SHOW SCHEMAS FROM {quoted(catalog)}") if row[0] not in BUILT_IN_SCHEMAS]
     try:
-        return query(search)
+        return search(schemas) if schemas else []
     except QueryError:
+        # One schema that the node may not list fails the whole search.
         found = []
-        for row in query(f"SHOW SCHEMAS FROM {quoted(catalog)}"):
+        for schema in schemas:
             with suppress(QueryError):
-                found += query(f"{search} AND table_schema = {_literals(row)}")
+                found += search([schema])
         if not found:
             raise
         return found
