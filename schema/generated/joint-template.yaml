@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q ee585edfcc51ac2766aa4368dbee9681787e64d5ba9740491a8b2361baa6d521 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 266ad4fffb6ab3840319856953ecf19cf224d0324d66ecce77924c366d14bf18 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -15889,6 +15889,8 @@ Resources:
         DISCOVERY_SECONDS = 35
 
         START_SECONDS = 180
+
+        PROBE_SECONDS = 20
         WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
 
 
@@ -15937,7 +15939,7 @@ Resources:
                     if slot == keeps:
                         self._ready_at = None
                         return LEAVING, reason
-                    patience = START_SECONDS if status else patience
+                    patience = max(patience, START_SECONDS if status else PROBE_SECONDS)
                 self.slot = None
                 return (LEAVING if time.monotonic() - self._answered_at < patience else REFUSE), reason
 

@@ -79,8 +79,12 @@ class Forwarding(OnNode):
     def test_a_missed_status_does_not_bypass_the_proxy(self):
         self.assertEqual(self.targets((0, "b", {"b": READY}), (20, "b", {})), ["leaving", "to-b-proxy"])
 
+    def test_one_failed_probe_refuses_no_query(self):
+        self.assertEqual(self.targets((7, "", {}), (10, "b", {"b": READY})), ["leaving", "leaving"])
+
     def test_they_are_refused_only_if_no_standby_will_be_ready(self):
-        self.assertEqual(self.targets((0, "b", {"b": LEAVING})), ["refuse"])
+        self.assertEqual(self.targets((0, "bc", {"b": LEAVING, "c": LEAVING})), ["refuse"])
+        self.assertEqual(self.targets((20, "b", {"b": LEAVING})), ["refuse"])
         self.assertEqual(self.targets((0, "", {"b": READY}), (180, "", {"b": READY})), ["leaving", "refuse"])
 
 

@@ -21,6 +21,8 @@ INTRODUCTION_SECONDS = 20
 DISCOVERY_SECONDS = 35
 # New queries stay on this coordinator for this long while a standby's engine starts.
 START_SECONDS = 180
+# The same for a standby that does not answer at all. One failed probe must refuse no query.
+PROBE_SECONDS = 20
 WARM_UP = "SELECT count(*) FROM system.runtime.tasks"
 
 
@@ -69,7 +71,7 @@ class Successor:
             if slot == keeps:
                 self._ready_at = None
                 return LEAVING, reason
-            patience = START_SECONDS if status else patience
+            patience = max(patience, START_SECONDS if status else PROBE_SECONDS)
         self.slot = None
         return (LEAVING if time.monotonic() - self._answered_at < patience else REFUSE), reason
 
