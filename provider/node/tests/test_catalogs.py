@@ -7,17 +7,14 @@ import threading
 from dataclasses import replace
 from unittest import mock
 
-from starburst_node import catalog_files, releases
+from starburst_node import catalog_files
 from starburst_node.errors import NodeError
-from starburst_node.node import Cluster
 from starburst_node.own_queries import OwnQueries
 from starburst_node.render.access import NOBODY
 from starburst_node.system.trino import Trino
 from starburst_node.watch.catalogs import Catalogs
 from starburst_node.watch.duty import Duty
-from tests.world import COORDINATOR, PLACE, OnNode
-
-CLUSTER = Cluster(PLACE, releases.trino(483), [], has_keys=False)
+from tests.world import CLUSTER, COORDINATOR, OnNode
 
 
 class LiveCatalogs(OnNode):
@@ -146,9 +143,8 @@ class Retries(OnNode):
         self.assertIn('CREATE CATALOG "a" USING tpcds', self.statements)
 
     def test_a_connector_that_fails_to_start_is_retried(self):
-        self.after_a_minute(
-            self.NEW, CREATE="1) [Guice/ErrorInjectingConstructor]: SocketTimeoutException: Read timed out"
-        )
+        error = "1) [Guice/ErrorInjectingConstructor]: SocketTimeoutException: Read timed out"
+        self.assertRegex(self.after_a_minute(self.NEW, CREATE=error), "^catalogs.a is pending: ")
         self.assertEqual(self.after_a_minute(self.NEW), "")
 
     def test_a_problem_is_not_kept_without_workers(self):

@@ -13,8 +13,9 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
+from starburst_node import releases
 from starburst_node.facts import Place
-from starburst_node.node import Node
+from starburst_node.node import Cluster, Node
 from starburst_node.settings import CoordinatorSettings, Membership, WorkerSettings
 from starburst_node.system.aws import Aws
 
@@ -22,6 +23,7 @@ PROJECT = Path(__file__).parents[3]
 WORKER = WorkerSettings("worker", "Workers", "analytics", port=8080, root_mount="s3://bucket/alluxio")
 COORDINATOR = CoordinatorSettings("coordinator", "Coordinators", "analytics", port=8080, root_mount=WORKER.root_mount)
 PLACE = Place("i-1", "us-east-1", "10.0.0.5", ("10.0.0.4",), "10.0.0.4", "10.0.0.6")
+CLUSTER = Cluster(PLACE, releases.trino(483), [], has_keys=False)
 
 
 @dataclass(frozen=True)

@@ -7,10 +7,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
 
-# How Java's network classes, JDBC drivers and the AWS SDK report a server that is down or busy.
-SERVER_ERROR = re.compile(
-    r"(?i)connection (refused|reset|attempt failed)|(connect|connection|read) timed out|unknownhost|no route"
-    r"|network is unreachable|(socket|timeout|sqltransient\w*)exception|communications link failure"
+# How Java's network classes, JDBC drivers and the AWS SDK report a server that is down, and one that is busy.
+UNREACHABLE = re.compile(r"(?i)connection refused|connect timed out|unknownhost|no route")
+TRANSIENT = re.compile(
+    r"(?i)connection (reset|attempt failed)|(connection|read) timed out|network is unreachable"
+    r"|(socket|timeout|sqltransient\w*)exception|communications link failure"
     r"|too many (connections|clients)|unable to execute http request|status code: (429|5\d\d)"
 )
 
@@ -89,6 +90,8 @@ def disabled(log: str) -> dict[str, str]:
 
 def failure_of_create(error: str) -> Failure:
     """Classifies Trino's error for CREATE CATALOG. Airlift and Guice number the errors in a configuration."""
-    if SERVER_ERROR.search(error):
+    if UNREACHABLE.search(error):
         return Failure.UNREACHABLE
+    if TRANSIENT.search(error):
+        return Failure.PENDING
     return Failure.REJECTED if re.search(r"(?m)^1\) |^No factory for connector", error) else Failure.PENDING
