@@ -27,6 +27,7 @@ READY = "ready"
 # This file exists while the status tag is outdated.
 UNREPORTED = "unreported"
 CANCELED = "boot-canceled"
+BOOTED_FILE = "booted"
 CLUSTER_FILE = "cluster.json"
 _TAGGING = threading.Lock()
 
@@ -53,7 +54,7 @@ class Node:
 
     @property
     def is_booted(self) -> bool:
-        return files.read(self.home / "booted") == self.aws.instance
+        return files.read(self.home / BOOTED_FILE) == self.aws.instance
 
     @property
     def is_boot_canceled(self) -> bool:

@@ -131,6 +131,8 @@ class OldStandby(TwoGenerations):
                 if "taking its address" in duty.poll().decided:
                     break
             self.assertEqual(clock.return_value, expected)
+            self.assertLessEqual(len(self.aws.requests("describe-auto-scaling-groups")), 2)
+            self.aws.calls.clear()
 
     def test_a_reboot_does_not_signal_for_the_new_group(self):
         watch._report_reboot(self.node)

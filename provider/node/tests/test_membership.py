@@ -5,17 +5,15 @@ from __future__ import annotations
 from dataclasses import replace
 from unittest import mock
 
-from starburst_node import releases
 from starburst_node.blue_green import stage
 from starburst_node.boot import run as boot
 from starburst_node.errors import NodeError
 from starburst_node.facts import Leader, S3Secrets
-from starburst_node.node import Cluster
+from starburst_node.node import CANCELED
 from starburst_node.render import alluxio, properties
 from starburst_node.watch import run
-from tests.world import PLACE, WORKER, OnNode, workers_group
+from tests.world import CLUSTER, PLACE, WORKER, OnNode, workers_group
 
-CLUSTER = Cluster(PLACE, releases.trino(483), [], has_keys=False)
 NEW_GENERATION = replace(CLUSTER, place=replace(PLACE, awaits_handover=True))
 
 
@@ -61,10 +59,12 @@ class DuringBoot(OnNode):
         self.assertEqual(self.leave(NEW_GENERATION), ([], 2))
 
     def test_its_boot_sends_no_signal(self):
-        self.leave()
-        self.patch("starburst_node.boot.run._boot", side_effect=[NodeError("presto was ended by signal 9"), None])
-        for _ in range(2):
-            boot.run(self.node, "")
+        for cluster in (None, CLUSTER):
+            (self.home / CANCELED).unlink(missing_ok=True)
+            self.leave(cluster)
+            self.patch("starburst_node.boot.run._boot", side_effect=[NodeError("presto was ended by signal 9"), None])
+            for _ in range(2):
+                boot.run(self.node, "")
         self.assertEqual(self.aws.requests("signal-resource"), [])
 
 

@@ -176,6 +176,11 @@ class Warming(OnNode):
         list(warming.find_tables(query, "lake", "bucket", [S3File("w/orders/0", 1, "")]))
         self.assertIn("table_schema IN ('sales')", query.call_args.args[0])
 
+    def test_many_schemas_are_searched_in_batches(self):
+        query = mock.Mock(side_effect=[[[f"s{number}"] for number in range(warming.MAX_LIST + 1)], [], []])
+        list(warming.find_tables(query, "lake", "bucket", [S3File("w/orders/0", 1, "")]))
+        self.assertIn(f"table_schema IN ('s{warming.MAX_LIST}')", query.call_args.args[0])
+
     def test_a_denied_schema_hides_no_other(self):
         file, denied = S3File("w/orders/0", 1, ""), QueryError("not authorized")
         answers = [[["closed"], ["sales"]], denied, denied, [["sales", "orders"]], [["s3://bucket/w/orders/0"]]]

@@ -8,10 +8,8 @@ import time
 from dataclasses import replace
 from unittest import mock
 
-from starburst_node import releases
 from starburst_node.errors import NodeError
 from starburst_node.facts import Slot
-from starburst_node.node import Cluster
 from starburst_node.own_queries import OwnQueries
 from starburst_node.system import files
 from starburst_node.system.trino import COUNTER, Trino
@@ -21,9 +19,7 @@ from starburst_node.watch.duty import Duty, PollResult
 from starburst_node.watch.health import Health
 from starburst_node.watch.leaving import Coordinator, Worker
 from starburst_node.watch.scaling import Scaling
-from tests.world import COORDINATOR, PLACE, WORKER, OnNode, workers_group
-
-CLUSTER = Cluster(PLACE, releases.trino(483), [], has_keys=False)
+from tests.world import CLUSTER, COORDINATOR, PLACE, WORKER, OnNode, workers_group
 
 
 class Duties(OnNode):
@@ -116,6 +112,17 @@ class Draining(OnNode):
             coordinator.leave()
             requests = self.aws.requests("assign-private-ip-addresses")
             self.assertEqual([request["NetworkInterfaceId"] for request in requests], moves)
+
+    def test_a_coordinator_learns_of_added_slots(self) -> None:
+        slots = [Slot(0, "mine", "", PLACE.address), Slot(1, "added", "", "b")]
+        replace(CLUSTER, slots=slots[:1]).save(self.home)
+        self.aws.answers["describe-auto-scaling-groups"] = workers_group()
+        self.patch("starburst_node.system.aws.Aws.slots", return_value=slots)
+        self.patch("starburst_node.proxy.service.hold_new_queries")
+        drain, leaving = self.patch("starburst_node.watch.run.Drain"), threading.Event()
+        leaving.set()
+        run._run_with_engine(self.node, replace(COORDINATOR, mode="embedded"), leaving)
+        self.assertEqual(drain.call_args.args[2].slots, slots)
 
     def test_a_restarted_drain_keeps_its_deadline(self) -> None:
         files.write(self.home / "drain-began", str(time.monotonic() - 601))

@@ -8,7 +8,7 @@ from starburst_node.boot import metastore, services, superset, trino
 from starburst_node.boot.preparation import Preparation
 from starburst_node.constants import CACHE_PORT, PROXY_FIRST_PORT
 from starburst_node.errors import NodeError, ServiceError
-from starburst_node.node import CLUSTER_FILE, Node, tolerated
+from starburst_node.node import BOOTED_FILE, CLUSTER_FILE, Node, tolerated
 from starburst_node.render import agent, log_excerpt
 from starburst_node.system import files, machine, network, process, waiting
 from starburst_node.system.log import log
@@ -16,7 +16,7 @@ from starburst_node.system.log import log
 AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
 # Without it, a group would launch one failing node after another.
 PAUSE_BEFORE_REPLACEMENT = 120
-# An outage of AWS may have failed the boot, and EC2 still finds such a node healthy.
+# An outage of AWS may have failed the boot, and EC2 still finds such a node healthy. The watch may not be running.
 RETRY_SECONDS = 24 * 3600
 # Service ports in Linux's ephemeral port range.
 HIGH_PORTS = range(PROXY_FIRST_PORT, CACHE_PORT + 1)
@@ -54,7 +54,7 @@ def _boot(node: Node, text: str) -> None:
     for folder in (paths.RUN, paths.LOGS):
         folder.mkdir(parents=True, exist_ok=True)
     # An image that was made from another node has these.
-    for name in ("booted", CLUSTER_FILE):
+    for name in (BOOTED_FILE, CLUSTER_FILE):
         (node.home / name).unlink(missing_ok=True)
     # Start the watch first: it completes the lifecycle hook even if the boot fails.
     _start_watch()
@@ -70,7 +70,7 @@ def _boot(node: Node, text: str) -> None:
     elif isinstance(own, settings.SupersetSettings):
         _start_agent(node, own)
         superset.boot(node, own)
-    files.write(node.home / "booted", node.aws.instance)
+    files.write(node.home / BOOTED_FILE, node.aws.instance)
 
 
 def _start_watch() -> None:

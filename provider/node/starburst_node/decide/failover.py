@@ -41,6 +41,8 @@ class State:
     # The holder when the outage started. Empty if unknown.
     former_holder: str = ""
     settled_at: float = 0
+    # Whether a newer generation has the address during this outage.
+    is_superseded: bool = False
 
 
 @dataclass(frozen=True)
@@ -52,8 +54,6 @@ class Seen:
     own_answers: bool
     # The interface with the address; None until EC2 is queried.
     holder: str | None = None
-    # Whether a newer generation has the address.
-    is_superseded: bool = False
 
 
 @dataclass(frozen=True)
@@ -64,7 +64,7 @@ class Decision:
 
 
 def decide(state: State, seen: Seen, slot: Slot, now: float) -> Decision:
-    calm = replace(state, silent_since=None)
+    calm = replace(state, silent_since=None, is_superseded=False)
     if seen.in_metadata:
         return Decision(calm, Action.NOTHING if seen.on_interface else Action.ANSWER, "this coordinator is active")
     if seen.in_metadata is None:
@@ -90,7 +90,7 @@ def _silence(state: State, seen: Seen, slot: Slot, now: float) -> Decision:
     """Decides for a healthy standby when the client address does not respond."""
     holder, reason = seen.holder, "the active coordinator is silent"
     silence = 0 if state.silent_since is None else now - state.silent_since
-    is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number + SILENCE_OF_OLD * seen.is_superseded
+    is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number + SILENCE_OF_OLD * state.is_superseded
     if silence >= HANDOVER and not is_due:
         return Decision(state, Action.NOTHING, reason)
     if holder is None:

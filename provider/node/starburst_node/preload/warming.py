@@ -73,7 +73,7 @@ def _tables_named(query: Query, catalog: str, names: list[str]) -> list[Any]:
 
     schemas = [row[0] for row in query(f"SHOW SCHEMAS FROM {quoted(catalog)}") if row[0] not in BUILT_IN_SCHEMAS]
     try:
-        return search(schemas) if schemas else []
+        return [row for start in range(0, len(schemas), MAX_LIST) for row in search(schemas[start : start + MAX_LIST])]
     except QueryError:
         # One schema that the node may not list fails the whole search.
         found = []

@@ -37,8 +37,7 @@ class Failover:
             seen = replace(seen, holder=self._node.aws.holder(self._address, self._slots))
             decision = failover.decide(self._state, seen, self._slot, time.monotonic())
         if decision.action is Action.TAKE and not seen.holder and self._node.aws.has_newer_group():
-            seen = replace(seen, is_superseded=True)
-            decision = failover.decide(self._state, seen, self._slot, time.monotonic())
+            decision = failover.decide(replace(self._state, is_superseded=True), seen, self._slot, time.monotonic())
         # Save first: if the response is lost, the wait restarts and EC2 reports the holder.
         self._state = decision.state
         if decision.action is Action.TAKE:

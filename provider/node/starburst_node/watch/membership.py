@@ -42,7 +42,6 @@ class Registration:
 def leave_during_boot(node: Node, settings: TrinoSettings, cluster: Cluster) -> None:
     """Drains the services that queries may already use, and keeps the others from joining."""
     place, trino = cluster.place, cluster.trino(settings)
-    node.cancel_boot()
     has_clients = not place.awaits_handover or stage.of(place.coordinators[0]) in (stage.SERVING, stage.COMPLETE)
     if has_clients:
         if _is_listed(place, trino, MOVE_SECONDS if trino.answers() else 0):

@@ -14,7 +14,7 @@ from starburst_node.blue_green import stage, worker
 from starburst_node.blue_green.handover import Handover
 from starburst_node.blue_green.takeover import Takeover
 from starburst_node.facts import Place
-from starburst_node.node import CLUSTER_FILE, Cluster, Node, tolerated
+from starburst_node.node import BOOTED_FILE, CLUSTER_FILE, Cluster, Node, tolerated
 from starburst_node.own_queries import OwnQueries
 from starburst_node.preload import routes
 from starburst_node.proxy import service as proxy
@@ -69,6 +69,7 @@ def run(node: Node, text: str) -> int:
 
 
 def _leave_during_boot(node: Node, text: str) -> None:
+    node.cancel_boot()
     # The boot saves this file before it starts the engine and Alluxio.
     own = settings.parse(text) if (node.home / CLUSTER_FILE).exists() else None
     if isinstance(own, settings.WorkerSettings):
@@ -79,7 +80,7 @@ def _leave_during_boot(node: Node, text: str) -> None:
 
 def _report_reboot(node: Node) -> None:
     """User data runs once, so no service but the watch starts after a reboot."""
-    if (node.home / "booted").exists() and not node.is_booted:
+    if (node.home / BOOTED_FILE).exists() and not node.is_booted:
         # This is the first start of an image that was made from another node.
         return
     node.report(f"{'unhealthy' if node.is_booted else 'boot failed'}: the machine restarted")
