@@ -65,7 +65,10 @@ fn takeovers(cluster: &Cluster, url: &str, address: &str) -> Result<()> {
         }
         if how == "STOP" {
             // The node may just be restarting its engine.
-            cluster.world.on(&active, "bash", &["-c", "systemctl kill -s CONT presto || true"])?;
+            let mut wait = Wait::new(&cluster.world);
+            while let Err(error) = cluster.world.on(&active, "systemctl", &["kill", "-s", "CONT", "presto"]) {
+                wait.pause(&format!("the engine was not resumed: {error}"))?;
+            }
             std::thread::sleep(Duration::from_secs(20));
             ask(url)?;
             ensure!(cluster.world.holder(address) != active, "the one that woke up took the address back");

@@ -94,6 +94,8 @@ fn serves_clients(base: &Path, haproxy: HaProxy) -> Result<()> {
         step("connections", || limits_each_client(|| coordinator("problem")));
     }
     step("memory", || {
+        let info = coordinator("info")?;
+        ensure!(info.contains("\nMaxconn: 8000\n"), "{info}");
         shell("grep -E '^MemoryMax=(9|10)[0-9]{2}M$' /etc/systemd/system/client-proxy.service").map(drop)
     });
 

@@ -58,6 +58,7 @@ STEPS = {
     "start": lambda: start(False),
     "start-with-internal-tls": lambda: start(True),
     "problem": ClientPath(SETTINGS, PLACE).problem,
+    "info": lambda: service._command("show info"),
     "health": ClientPath(SETTINGS, PLACE).is_healthy,
 }
 print(STEPS[sys.argv[1]]())
