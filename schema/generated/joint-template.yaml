@@ -1315,12 +1315,12 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 266ad4fffb6ab3840319856953ecf19cf224d0324d66ecce77924c366d14bf18 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 116c6a22ef584d6efff20e0042bc218e32b74c5687bccda0df663aae4f3d1d1c && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
         [ "$plain" ] || start PackedNodeScript6{A..E} || plain=1
-        [ "$plain" ] && ! start NodeScript6{A..R} && plain=
+        [ "$plain" ] && ! start NodeScript6{A..S} && plain=
         sleep $((RANDOM%20))
         done
         cat errors
@@ -5194,7 +5194,7 @@ Resources:
         from starburst_node.boot.preparation import Preparation
         from starburst_node.constants import CACHE_PORT, PROXY_FIRST_PORT
         from starburst_node.errors import NodeError, ServiceError
-        from starburst_node.node import CLUSTER_FILE, Node, tolerated
+        from starburst_node.node import BOOTED_FILE, CLUSTER_FILE, Node, tolerated
         from starburst_node.render import agent, log_excerpt
         from starburst_node.system import files, machine, network, process, waiting
         from starburst_node.system.log import log
@@ -5240,7 +5240,7 @@ Resources:
             for folder in (paths.RUN, paths.LOGS):
                 folder.mkdir(parents=True, exist_ok=True)
 
-            for name in ("booted", CLUSTER_FILE):
+            for name in (BOOTED_FILE, CLUSTER_FILE):
                 (node.home / name).unlink(missing_ok=True)
 
             _start_watch()
@@ -5256,7 +5256,7 @@ Resources:
             elif isinstance(own, settings.SupersetSettings):
                 _start_agent(node, own)
                 superset.boot(node, own)
-            files.write(node.home / "booted", node.aws.instance)
+            files.write(node.home / BOOTED_FILE, node.aws.instance)
 
 
         def _start_watch():
@@ -5289,6 +5289,7 @@ Resources:
 
         from starburst_node import paths
         from starburst_node.errors import NodeError
+        from starburst_node.facts import Place
         from starburst_node.node import Cluster
         from starburst_node.preload import routes
         from starburst_node.render import catalogs, properties
@@ -5299,6 +5300,7 @@ Resources:
 
         SOURCES = Path(process.__file__).parent
         JAR = "starburst-alluxio-routes.jar"
+        ROOT_MOUNT = "starburst-root-mount.properties"
         PLUGINS = ("hive", "hive-hadoop2", "iceberg")
 
         HANDLERS = "com/amazonaws/global/handlers/request.handler2s"
@@ -5328,12 +5330,7 @@ Resources:
 
             folders = _folders_with("*sdk-core-2*.jar")
             names = ["AlluxioReads"] if settings.is_tiered else ["AlluxioReads", "AlluxioListings"]
-            region = cluster.place.root_region or cluster.place.region
-            root_mount = {"root": f"{settings.root}/", "region": region, "endpoint": settings.s3_endpoint}
-            resources = {
-                INTERCEPTORS: properties.lines(names),
-                "starburst-root-mount.properties": properties.write({k: properties.escape(v) for k, v in root_mount.items()}),
-            }
+            resources = {INTERCEPTORS: properties.lines(names), ROOT_MOUNT: _root_mount(settings, cluster.place)}
             if not folders:
                 return _bypass_alluxio(settings, cluster, "no connector has version 2 of the AWS SDK")
             try:
@@ -5373,7 +5370,18 @@ Resources:
             if obstacles:
                 log.info("nothing is read through Alluxio: %s", obstacles[0])
             else:
-                _install(cluster, folders, ["AlluxioRoutes"], {HANDLERS: "AlluxioRoutes\n"})
+                names = ["AlluxioRoutes"] if settings.is_tiered else ["AlluxioRoutes", "AlluxioListingsV1"]
+                resources = {HANDLERS: properties.lines(names), ROOT_MOUNT: _root_mount(settings, cluster.place)}
+                _install(cluster, folders, names, resources)
+
+
+        def _root_mount(settings, place):
+
+            region = place.root_region or place.region
+            values = {"root": f"{settings.root}/", "region": region, "endpoint": settings.s3_endpoint}
+
+            values["v1-endpoint"] = settings.s3_endpoint or catalogs.s3_endpoint(region)
+            return properties.write({name: properties.escape(value) for name, value in values.items()})
 
 
         def _folders_with(pattern):
@@ -5384,7 +5392,7 @@ Resources:
 
             javac = (machine.java_home(cluster.engine.java) / "bin/java", "-XX:TieredStopAtLevel=1", "com.sun.tools.javac.Main")
             libraries = ":".join(map(str, [*folders[0].glob("*.jar"), *paths.TRINO.glob("lib/*jackson*.jar")]))
-            sources = [SOURCES / f"{name}.java" for name in (*names, "AlluxioBody", "PreloadedFolders")]
+            sources = [SOURCES / f"{name}.java" for name in (*names, "AlluxioBody", "PreloadedFolders", "RootMount")]
             with tempfile.TemporaryDirectory() as classes:
                 process.run(*javac, "-proc:none", "-cp", libraries, "-d", classes, *sources, timeout=300)
                 for folder in folders:
@@ -6475,9 +6483,10 @@ Resources:
         from enum import Enum, auto
 
 
-        SERVER_ERROR = re.compile(
-            r"(?i)connection (refused|reset|attempt failed)|(connect|connection|read) timed out|unknownhost|no route"
-            r"|network is unreachable|(socket|timeout|sqltransient\w*)exception|communications link failure"
+        UNREACHABLE = re.compile(r"(?i)connection refused|connect timed out|unknownhost|no route")
+        TRANSIENT = re.compile(
+            r"(?i)connection (reset|attempt failed)|(connection|read) timed out|network is unreachable"
+            r"|(socket|timeout|sqltransient\w*)exception|communications link failure"
             r"|too many (connections|clients)|unable to execute http request|status code: (429|5\d\d)"
         )
 
@@ -6556,10 +6565,16 @@ Resources:
 
         def failure_of_create(error):
 
-            if SERVER_ERROR.search(error):
+            if UNREACHABLE.search(error):
                 return Failure.UNREACHABLE
+            if TRANSIENT.search(error):
+                return Failure.PENDING
             return Failure.REJECTED if re.search(r"(?m)^1\) |^No factory for connector", error) else Failure.PENDING
         EOF
+  NodeScript6F:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/decide/drain.py <<'EOF'
 
 
@@ -6637,10 +6652,6 @@ Resources:
 
             return seen.oldest_query is not None and seen.unused_for - seen.oldest_query >= NOTICE
         EOF
-  NodeScript6F:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/decide/failover.py <<'EOF'
 
 
@@ -6686,6 +6697,8 @@ Resources:
             former_holder: str = ""
             settled_at: float = 0
 
+            is_superseded: bool = False
+
 
         @dataclass(frozen=True)
         class Seen:
@@ -6697,8 +6710,6 @@ Resources:
 
             holder: str | None = None
 
-            is_superseded: bool = False
-
 
         @dataclass(frozen=True)
         class Decision:
@@ -6708,7 +6719,7 @@ Resources:
 
 
         def decide(state, seen, slot, now):
-            calm = replace(state, silent_since=None)
+            calm = replace(state, silent_since=None, is_superseded=False)
             if seen.in_metadata:
                 return Decision(calm, Action.NOTHING if seen.on_interface else Action.ANSWER, "this coordinator is active")
             if seen.in_metadata is None:
@@ -6734,7 +6745,7 @@ Resources:
 
             holder, reason = seen.holder, "the active coordinator is silent"
             silence = 0 if state.silent_since is None else now - state.silent_since
-            is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number + SILENCE_OF_OLD * seen.is_superseded
+            is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number + SILENCE_OF_OLD * state.is_superseded
             if silence >= HANDOVER and not is_due:
                 return Decision(state, Action.NOTHING, reason)
             if holder is None:
@@ -7341,6 +7352,7 @@ Resources:
 
         UNREPORTED = "unreported"
         CANCELED = "boot-canceled"
+        BOOTED_FILE = "booted"
         CLUSTER_FILE = "cluster.json"
         _TAGGING = threading.Lock()
 
@@ -7367,7 +7379,7 @@ Resources:
 
             @property
             def is_booted(self):
-                return files.read(self.home / "booted") == self.aws.instance
+                return files.read(self.home / BOOTED_FILE) == self.aws.instance
 
             @property
             def is_boot_canceled(self):
@@ -7519,6 +7531,10 @@ Resources:
             else:
                 let_manage_catalogs(access.NOBODY)
         EOF
+  NodeScript6G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/own_queries.py <<'EOF'
 
 
@@ -7597,10 +7613,6 @@ Resources:
         # Default Alluxio package: URI and SHA-256. Upstream publishes no checksum; this one is from Homebrew's formula.
         https://downloads.alluxio.io/downloads/files/2.9.4/alluxio-2.9.4-bin.tar.gz 21ec1fbe838a998d3bfd1072b07fbcac0919052c810df49d006f89b52d471b4b
         EOF
-  NodeScript6G:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/packages/engines.txt <<'EOF'
         # The query engines, and what each of their releases needs and supports. The plugin and the nodes both read this table.
         # Sources: the engines' release notes and source code.
@@ -8212,6 +8224,10 @@ Resources:
 
             return files.read(paths.S3_MAPPING) == catalogs.s3_mapping(settings, place)
         EOF
+  NodeScript6H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/preload/warming.py <<'EOF'
 
 
@@ -8288,7 +8304,7 @@ Resources:
 
             schemas = [row[0] for row in query(f"SHOW SCHEMAS FROM {quoted(catalog)}") if row[0] not in BUILT_IN_SCHEMAS]
             try:
-                return search(schemas) if schemas else []
+                return [row for start in range(0, len(schemas), MAX_LIST) for row in search(schemas[start : start + MAX_LIST])]
             except QueryError:
 
                 found = []
@@ -8397,10 +8413,6 @@ Resources:
                 return str(error)
             return ""
         EOF
-  NodeScript6H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/proxy/config.py <<'EOF'
 
 
@@ -9029,6 +9041,10 @@ Resources:
                     if newer.exists():
                         newer.replace(older)
         EOF
+  NodeScript6I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/relay/server.py <<'EOF'
 
 
@@ -9197,10 +9213,6 @@ Resources:
         def answers():
             return bool(web.answer(f"{RELAY}/alive"))
         EOF
-  NodeScript6I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/relay/tokens.py <<'EOF'
 
 
@@ -11673,83 +11685,77 @@ Resources:
         cat >starburst_node/system/AlluxioListings.java <<'EOF'
         import java.net.URI;
         import java.util.ArrayList;
-        import java.util.ResourceBundle;
-        import java.util.Set;
-        import java.util.concurrent.ConcurrentHashMap;
+        import java.util.LinkedHashMap;
+        import java.util.List;
+        import java.util.Map;
         import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
         import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
         import software.amazon.awssdk.core.SdkResponse;
         import software.amazon.awssdk.core.interceptor.*;
+        import software.amazon.awssdk.http.SdkHttpRequest;
         import software.amazon.awssdk.http.apache.ApacheHttpClient;
         import software.amazon.awssdk.regions.Region;
         import software.amazon.awssdk.services.s3.S3Client;
         import software.amazon.awssdk.services.s3.model.*;
 
-        /**
-         * An interceptor for version 2 of the AWS SDK. If S3 refuses a listing, Alluxio answers with the files that it happens
-         * to know, often none. So S3 must confirm each empty listing, and every other one once a minute.
-         */
+        /** An interceptor for version 2 of the AWS SDK. It completes Alluxio's listings: see {@link RootMount}. */
         public class AlluxioListings implements ExecutionInterceptor {
-            // The node program puts the root mount, its region and its endpoint into the jar.
-            private static final ResourceBundle SETTINGS = ResourceBundle.getBundle("starburst-root-mount");
-            private static final long MINUTE = 60_000_000_000L;
-            private static Set<String> confirmed = ConcurrentHashMap.newKeySet();
-            private static long confirmedSince = System.nanoTime();
             private static S3Client client;
 
             @Override
+            public SdkHttpRequest modifyHttpRequest(Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
+                if (!listsRootMount(context)) {
+                    return context.httpRequest();
+                }
+                return context.httpRequest().toBuilder().putRawQueryParameter("max-keys", RootMount.ALL_KEYS).build();
+            }
+
+            @Override
             public SdkResponse modifyResponse(Context.ModifyResponse context, ExecutionAttributes attributes) {
-                if (!(context.request() instanceof ListObjectsV2Request list
-                        && context.response() instanceof ListObjectsV2Response listing
-                        && list.continuationToken() == null
-                        && AlluxioReads.isAlluxio(context.httpRequest()))) {
+                if (!listsRootMount(context)) {
                     return context.response();
                 }
-                String location = "s3://" + list.bucket() + "/" + list.prefix();
-                if (!location.startsWith(SETTINGS.getString("root"))) {
-                    return listing;
-                }
-                // The original has the keys for Alluxio.
+                var list = (ListObjectsV2Request) context.request();
+                var listing = (ListObjectsV2Response) context.response();
+                // The original has the credentials for Alluxio.
                 var request = ListObjectsV2Request.builder().bucket(list.bucket()).prefix(list.prefix())
-                        .delimiter(list.delimiter()).startAfter(list.startAfter()).maxKeys(list.maxKeys());
-                if (listing.contents().isEmpty() && listing.commonPrefixes().isEmpty()) {
-                    return fromS3(request.build(), listing);
-                }
-                if (!confirmedThisMinute().contains(location)) {
-                    s3().listObjectsV2(request.maxKeys(1).build());
-                    confirmedThisMinute().add(location);
-                }
-                return listing;
-            }
-
-            // All pages become one, because Alluxio would not understand S3's token.
-            private static ListObjectsV2Response fromS3(ListObjectsV2Request request, ListObjectsV2Response empty) {
+                        .delimiter(list.delimiter()).startAfter(list.startAfter()).build();
+                var entries = RootMount.complete(
+                        request, entries(List.of(listing)), () -> entries(s3().listObjectsV2Paginator(request)));
                 var files = new ArrayList<S3Object>();
                 var folders = new ArrayList<CommonPrefix>();
-                for (var page : s3().listObjectsV2Paginator(request)) {
-                    // Alluxio writes a marker for each folder, and does not list it.
-                    page.contents().stream().filter(object -> !object.key().endsWith("/")).forEach(files::add);
-                    folders.addAll(page.commonPrefixes());
-                    if (request.maxKeys() != null && files.size() + folders.size() >= request.maxKeys()) {
-                        break;
+                entries.forEach((key, file) -> {
+                    if (file == null) {
+                        folders.add(CommonPrefix.builder().prefix(key).build());
+                    } else {
+                        files.add(file);
                     }
-                }
-                return empty.toBuilder().contents(files).commonPrefixes(folders).keyCount(files.size() + folders.size()).build();
+                });
+                return listing.toBuilder().contents(files).commonPrefixes(folders).keyCount(entries.size())
+                        .isTruncated(false).nextContinuationToken(null).build();
             }
 
-            private static synchronized Set<String> confirmedThisMinute() {
-                if (System.nanoTime() - confirmedSince > MINUTE) {
-                    confirmed = ConcurrentHashMap.newKeySet();
-                    confirmedSince = System.nanoTime();
+            private static boolean listsRootMount(Context.ModifyHttpRequest context) {
+                return context.request() instanceof ListObjectsV2Request list
+                        && AlluxioReads.isAlluxio(context.httpRequest())
+                        && ("s3://" + list.bucket() + "/" + list.prefix()).startsWith(RootMount.SETTINGS.getString("root"));
+            }
+
+            private static Map<String, S3Object> entries(Iterable<ListObjectsV2Response> pages) {
+                var entries = new LinkedHashMap<String, S3Object>();
+                for (var page : pages) {
+                    page.contents().forEach(file -> entries.put(file.key(), file));
+                    page.commonPrefixes().forEach(folder -> entries.put(folder.prefix(), null));
                 }
-                return confirmed;
+                return entries;
             }
 
             private static synchronized S3Client s3() {
                 if (client == null) {
-                    var builder = S3Client.builder().forcePathStyle(true).region(Region.of(SETTINGS.getString("region")));
-                    if (!SETTINGS.getString("endpoint").isEmpty()) {
-                        builder.endpointOverride(URI.create(SETTINGS.getString("endpoint")));
+                    var settings = RootMount.SETTINGS;
+                    var builder = S3Client.builder().forcePathStyle(true).region(Region.of(settings.getString("region")));
+                    if (!settings.getString("endpoint").isEmpty()) {
+                        builder.endpointOverride(URI.create(settings.getString("endpoint")));
                     }
                     String accessKey = System.getenv().getOrDefault("S3_ACCESS", "");
                     if (!accessKey.isEmpty()) {
@@ -11763,6 +11769,110 @@ Resources:
             }
         }
         EOF
+        cat >starburst_node/system/AlluxioListingsV1.java <<'EOF'
+        import com.amazonaws.Request;
+        import com.amazonaws.Response;
+        import com.amazonaws.auth.AWSStaticCredentialsProvider;
+        import com.amazonaws.auth.BasicAWSCredentials;
+        import com.amazonaws.client.builder.AwsClientBuilder.EndpointConfiguration;
+        import com.amazonaws.handlers.RequestHandler2;
+        import com.amazonaws.services.s3.AmazonS3;
+        import com.amazonaws.services.s3.AmazonS3ClientBuilder;
+        import com.amazonaws.services.s3.model.*;
+        import java.util.Arrays;
+        import java.util.LinkedHashMap;
+        import java.util.List;
+        import java.util.Map;
+
+        /** A request handler for version 1 of the AWS SDK. It completes Alluxio's listings: see {@link RootMount}. */
+        public class AlluxioListingsV1 extends RequestHandler2 {
+            private static AmazonS3 client;
+
+            @Override
+            public void beforeRequest(Request<?> request) {
+                if (AlluxioRoutes.isRouted(request) && AlluxioRoutes.isListing(request.getOriginalRequest())) {
+                    request.getParameters().remove("max-keys");
+                    request.addParameter("max-keys", RootMount.ALL_KEYS);
+                }
+            }
+
+            @Override
+            public void afterResponse(Request<?> request, Response<?> response) {
+                if (AlluxioRoutes.isRouted(request) && response.getAwsResponse() instanceof ObjectListing) {
+                    var list = (ListObjectsRequest) request.getOriginalRequest();
+                    var listing = (ObjectListing) response.getAwsResponse();
+                    var direct = direct(list.getBucketName(), list.getPrefix(), list.getDelimiter(), list.getMarker());
+                    complete(direct, listing.getObjectSummaries(), listing.getCommonPrefixes());
+                } else if (AlluxioRoutes.isRouted(request) && response.getAwsResponse() instanceof ListObjectsV2Result) {
+                    var list = (ListObjectsV2Request) request.getOriginalRequest();
+                    var listing = (ListObjectsV2Result) response.getAwsResponse();
+                    var direct = direct(list.getBucketName(), list.getPrefix(), list.getDelimiter(), list.getStartAfter());
+                    complete(direct, listing.getObjectSummaries(), listing.getCommonPrefixes());
+                    listing.setKeyCount(listing.getObjectSummaries().size() + listing.getCommonPrefixes().size());
+                }
+            }
+
+            private static ListObjectsV2Request direct(String bucket, String prefix, String delimiter, String startAfter) {
+                var request = new ListObjectsV2Request().withBucketName(bucket).withPrefix(prefix);
+                request.addHandlerContext(AlluxioRoutes.IS_DIRECT, true);
+                return request.withDelimiter(delimiter).withStartAfter(startAfter);
+            }
+
+            // A handler can change a response only in place.
+            private static void complete(ListObjectsV2Request request, List<S3ObjectSummary> files, List<String> folders) {
+                var parameters = Arrays.asList(request.getPrefix(), request.getDelimiter(), request.getStartAfter());
+                var entries = RootMount.complete(parameters, entries(files, folders), () -> listS3(request));
+                files.clear();
+                folders.clear();
+                entries.forEach((key, file) -> {
+                    if (file == null) {
+                        folders.add(key);
+                    } else {
+                        files.add(file);
+                    }
+                });
+            }
+
+            private static Map<String, S3ObjectSummary> listS3(ListObjectsV2Request request) {
+                var entries = new LinkedHashMap<String, S3ObjectSummary>();
+                ListObjectsV2Result page;
+                do {
+                    page = s3().listObjectsV2(request);
+                    entries.putAll(entries(page.getObjectSummaries(), page.getCommonPrefixes()));
+                    request.setContinuationToken(page.getNextContinuationToken());
+                } while (page.isTruncated());
+                return entries;
+            }
+
+            private static Map<String, S3ObjectSummary> entries(List<S3ObjectSummary> files, List<String> folders) {
+                var entries = new LinkedHashMap<String, S3ObjectSummary>();
+                files.forEach(file -> entries.put(file.getKey(), file));
+                folders.forEach(folder -> entries.put(folder, null));
+                return entries;
+            }
+
+            private static synchronized AmazonS3 s3() {
+                if (client == null) {
+                    var settings = RootMount.SETTINGS;
+                    // As for the engine's own client, the SDK derives the region of a custom endpoint.
+                    String region = settings.getString("endpoint").isEmpty() ? settings.getString("region") : null;
+                    var endpoint = new EndpointConfiguration(settings.getString("v1-endpoint"), region);
+                    var builder = AmazonS3ClientBuilder.standard().enablePathStyleAccess().withEndpointConfiguration(endpoint);
+                    String accessKey = System.getenv().getOrDefault("S3_ACCESS", "");
+                    if (!accessKey.isEmpty()) {
+                        var keys = new BasicAWSCredentials(accessKey, System.getenv("S3_SECRET"));
+                        builder.withCredentials(new AWSStaticCredentialsProvider(keys));
+                    }
+                    client = builder.build();
+                }
+                return client;
+            }
+        }
+        EOF
+  NodeScript6M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/AlluxioReads.java <<'EOF'
         import java.io.InputStream;
         import java.util.HashMap;
@@ -11904,10 +12014,6 @@ Resources:
             }
         }
         EOF
-  NodeScript6M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/AlluxioRoutes.java <<'EOF'
         import com.amazonaws.AmazonWebServiceRequest;
         import com.amazonaws.Request;
@@ -11921,24 +12027,21 @@ Resources:
         import com.amazonaws.services.s3.model.CopyObjectRequest;
         import com.amazonaws.services.s3.model.DeleteObjectsRequest;
         import com.amazonaws.services.s3.model.GetObjectRequest;
-        import com.amazonaws.services.s3.model.ObjectListing;
         import com.amazonaws.services.s3.model.S3Object;
         import com.amazonaws.services.s3.model.S3ObjectInputStream;
-        import com.amazonaws.util.SdkHttpUtils;
         import com.amazonaws.util.json.Jackson;
         import com.fasterxml.jackson.databind.JsonNode;
         import java.io.File;
         import java.io.IOException;
         import java.io.UncheckedIOException;
-        import java.net.Proxy;
         import java.net.URI;
-        import java.util.stream.Stream;
 
         /**
          * A request handler for version 1 of the AWS SDK. It sends reads of preloaded files, and all requests for the locations
          * in s3.json, to Alluxio's S3 proxy.
          */
         public class AlluxioRoutes extends RequestHandler2 {
+            static final HandlerContextKey<Boolean> IS_DIRECT = new HandlerContextKey<>("AlluxioBypassed");
             private static final File MAPPING = new File(System.getProperty("starburst.mapping", "/opt/starburst/presto/etc/s3.json"));
             private static final HandlerContextKey<URI> ENDPOINT = new HandlerContextKey<>("AlluxioEndpoint");
             private static final HandlerContextKey<Boolean> IS_PRELOADED = new HandlerContextKey<>("AlluxioPreloaded");
@@ -11948,7 +12051,8 @@ Resources:
             // The SDK chooses the credentials after this call, and the endpoint before the next one.
             @Override
             public AmazonWebServiceRequest beforeExecution(AmazonWebServiceRequest request) {
-                if (!request.getClass().getName().startsWith("com.amazonaws.services.s3.")) {
+                boolean isForS3 = request.getClass().getName().startsWith("com.amazonaws.services.s3.");
+                if (!isForS3 || request.getHandlerContext(IS_DIRECT) != null) {
                     return request;
                 }
                 if (request instanceof GetObjectRequest && PreloadedFolders.contain(bucket(request), key(request))) {
@@ -11961,9 +12065,6 @@ Resources:
                 String location = "s3://" + bucket(request) + "/" + key(request);
                 for (JsonNode mapping : mappings()) {
                     if (mapping.has("prefix") && location.startsWith(mapping.get("prefix").asText())) {
-                        if (isListing(request) && isEmptyInAlluxio(mapping, request)) {
-                            break;
-                        }
                         String endpoint = mapping.get("endpoint").asText();
                         route(request, endpoint, mapping.get("accessKey").asText(), mapping.get("secretKey").asText());
                     }
@@ -12001,39 +12102,18 @@ Resources:
 
             @Override
             public void afterResponse(Request<?> request, Response<?> response) {
-                boolean isRouted = request.getOriginalRequest().getHandlerContext(ENDPOINT) != null;
-                if (isRouted && response.getAwsResponse() instanceof S3Object) {
+                if (isRouted(request) && response.getAwsResponse() instanceof S3Object) {
                     var object = (S3Object) response.getAwsResponse();
                     var body = object.getObjectContent();
                     object.setObjectContent(new S3ObjectInputStream(new AlluxioBody(body), body.getHttpRequest()));
                 }
-                // Alluxio URL-encodes the keys but not the marker, and the SDK decodes both. The next page would skip files.
-                if (isRouted && response.getAwsResponse() instanceof ObjectListing) {
-                    var listing = (ObjectListing) response.getAwsResponse();
-                    var keys = listing.getObjectSummaries().stream().map(summary -> summary.getKey());
-                    Stream.concat(keys, listing.getCommonPrefixes().stream()).max(String::compareTo).ifPresent(listing::setNextMarker);
-                }
             }
 
-            // Alluxio lists a folder as empty if S3 fails. So only S3 may report an empty folder.
-            private static boolean isEmptyInAlluxio(JsonNode mapping, Object request) {
-                String query = "?delimiter=%2F&max-keys=1&prefix=" + SdkHttpUtils.urlEncode(key(request), false);
-                try {
-                    var url = URI.create(mapping.get("endpoint").asText() + "/" + bucket(request) + query).toURL();
-                    var connection = url.openConnection(Proxy.NO_PROXY);
-                    connection.setReadTimeout(60_000);
-                    connection.setRequestProperty("Accept", "application/xml");
-                    connection.setRequestProperty("Authorization", "AWS4-HMAC-SHA256 Credential=presto/");
-                    try (var body = connection.getInputStream()) {
-                        String listing = new String(body.readAllBytes(), "UTF-8");
-                        return !listing.contains("<Contents>") && !listing.contains("<CommonPrefixes>");
-                    }
-                } catch (IOException error) {
-                    return true;
-                }
+            static boolean isRouted(Request<?> request) {
+                return request.getOriginalRequest().getHandlerContext(ENDPOINT) != null;
             }
 
-            private static boolean isListing(Object request) {
+            static boolean isListing(Object request) {
                 return request.getClass().getSimpleName().startsWith("ListObjects");
             }
 
@@ -12151,6 +12231,65 @@ Resources:
             /** After a failure, all reads go to S3 for a while. */
             static synchronized void pause() {
                 pausedUntil = System.nanoTime() + PAUSE;
+            }
+        }
+        EOF
+        cat >starburst_node/system/RootMount.java <<'EOF'
+        import java.util.List;
+        import java.util.Map;
+        import java.util.ResourceBundle;
+        import java.util.concurrent.ConcurrentHashMap;
+        import java.util.function.Supplier;
+
+        /**
+         * Compares Alluxio's listings with S3. If S3 refuses a listing, Alluxio answers with the files that it happens to know,
+         * often none. If S3 fails for a single file, Alluxio treats that file as deleted.
+         */
+        final class RootMount {
+            // The node program puts the root mount, its region and its endpoint into the jar.
+            static final ResourceBundle SETTINGS = ResourceBundle.getBundle("starburst-root-mount");
+            // Alluxio reads the whole folder for each page anyway. It adds 1 to this number.
+            static final String ALL_KEYS = String.valueOf(Integer.MAX_VALUE - 1);
+            private static final long MINUTE = 60_000_000_000L;
+            private static Map<Object, List<Integer>> confirmed = new ConcurrentHashMap<>();
+            private static long confirmedSince = System.nanoTime();
+
+            /**
+             * Returns Alluxio's listing with the files that it has left out. A listing maps keys to files, and common prefixes to
+             * null. S3 confirms each empty or changed listing, and every other one once a minute.
+             */
+            static <T> Map<String, T> complete(Object request, Map<String, T> inAlluxio, Supplier<Map<String, T>> listS3) {
+                var fingerprint = List.of(inAlluxio.size(), inAlluxio.keySet().hashCode());
+                if (fingerprint.equals(confirmedThisMinute().get(request))) {
+                    return inAlluxio;
+                }
+                confirmedThisMinute().remove(request);
+                var inS3 = listS3.get();
+                inS3.entrySet().removeIf(RootMount::isFolderMarker);
+                if (!inAlluxio.isEmpty() && inAlluxio.keySet().containsAll(inS3.keySet())) {
+                    confirmedThisMinute().put(request, fingerprint);
+                    return inAlluxio;
+                }
+                // Another program may have replaced files. With the old and the new ones, rows would count twice.
+                if (inAlluxio.entrySet().stream().anyMatch(entry -> !isFolderMarker(entry) && !inS3.containsKey(entry.getKey()))) {
+                    return inAlluxio;
+                }
+                // The size of an overwritten file must match the version that Alluxio serves.
+                inS3.putAll(inAlluxio);
+                return inS3;
+            }
+
+            // Alluxio lists one for each subfolder, and none for the folder itself, whatever S3 has.
+            private static boolean isFolderMarker(Map.Entry<String, ?> entry) {
+                return entry.getValue() != null && entry.getKey().endsWith("/");
+            }
+
+            private static synchronized Map<Object, List<Integer>> confirmedThisMinute() {
+                if (System.nanoTime() - confirmedSince > MINUTE) {
+                    confirmed = new ConcurrentHashMap<>();
+                    confirmedSince = System.nanoTime();
+                }
+                return confirmed;
             }
         }
         EOF
@@ -12321,6 +12460,10 @@ Resources:
                 except NodeError as error:
                     log.info("the abandoned upload of %s stays: %s", key, error)
         EOF
+  NodeScript6N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/aws.py <<'EOF'
 
 
@@ -12546,10 +12689,6 @@ Resources:
             volume = volume if volume.startswith("vol-") else ""
             return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
         EOF
-  NodeScript6N:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/certificates.py <<'EOF'
 
 
@@ -13092,6 +13231,10 @@ Resources:
                 context.load_verify_locations(paths.TRUSTED)
             return context
         EOF
+  NodeScript6O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/machine.py <<'EOF'
 
 
@@ -13376,10 +13519,6 @@ Resources:
         def superset_answers():
             return "OK" in web.answer(f"http://127.0.0.1:{SUPERSET_PORT}/health")
         EOF
-  NodeScript6O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/process.py <<'EOF'
 
 
@@ -13728,6 +13867,10 @@ Resources:
                 properties.strip(),
             )
         EOF
+  NodeScript6P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/trino.py <<'EOF'
 
 
@@ -14148,10 +14291,6 @@ Resources:
             threading.Thread(target=run, daemon=True).start()
             return future
         EOF
-  NodeScript6P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/web.py <<'EOF'
 
 
@@ -14446,6 +14585,10 @@ Resources:
             alluxio.take_checkpoint()
             return PollResult(seen, "took a checkpoint", CHECKPOINT_SECONDS)
         EOF
+  NodeScript6Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/cache.py <<'EOF'
 
 
@@ -14852,10 +14995,6 @@ Resources:
                         self._node.report(self._reported)
                 return PollResult(self._reported, "show the progress in the status tag", REPORT_SECONDS)
         EOF
-  NodeScript6Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/duty.py <<'EOF'
 
 
@@ -14987,8 +15126,7 @@ Resources:
                     seen = replace(seen, holder=self._node.aws.holder(self._address, self._slots))
                     decision = failover.decide(self._state, seen, self._slot, time.monotonic())
                 if decision.action is Action.TAKE and not seen.holder and self._node.aws.has_newer_group():
-                    seen = replace(seen, is_superseded=True)
-                    decision = failover.decide(self._state, seen, self._slot, time.monotonic())
+                    decision = failover.decide(replace(self._state, is_superseded=True), seen, self._slot, time.monotonic())
 
                 self._state = decision.state
                 if decision.action is Action.TAKE:
@@ -15091,6 +15229,10 @@ Resources:
                     self._has_reported = False
                 return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
         EOF
+  NodeScript6R:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/leaving.py <<'EOF'
 
 
@@ -15305,7 +15447,6 @@ Resources:
         def leave_during_boot(node, settings, cluster):
 
             place, trino = cluster.place, cluster.trino(settings)
-            node.cancel_boot()
             has_clients = not place.awaits_handover or stage.of(place.coordinators[0]) in (stage.SERVING, stage.COMPLETE)
             if has_clients:
                 if _is_listed(place, trino, MOVE_SECONDS if trino.answers() else 0):
@@ -15545,10 +15686,6 @@ Resources:
                     self._aws.publish_lost_records(self._aws.own_group().name, self._unpublished)
                     self._unpublished = 0
         EOF
-  NodeScript6R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/run.py <<'EOF'
 
 
@@ -15566,7 +15703,7 @@ Resources:
         from starburst_node.blue_green.handover import Handover
         from starburst_node.blue_green.takeover import Takeover
         from starburst_node.facts import Place
-        from starburst_node.node import CLUSTER_FILE, Cluster, Node, tolerated
+        from starburst_node.node import BOOTED_FILE, CLUSTER_FILE, Cluster, Node, tolerated
         from starburst_node.own_queries import OwnQueries
         from starburst_node.preload import routes
         from starburst_node.proxy import service as proxy
@@ -15621,6 +15758,7 @@ Resources:
 
 
         def _leave_during_boot(node, text):
+            node.cancel_boot()
 
             own = settings.parse(text) if (node.home / CLUSTER_FILE).exists() else None
             if isinstance(own, settings.WorkerSettings):
@@ -15631,7 +15769,7 @@ Resources:
 
         def _report_reboot(node):
 
-            if (node.home / "booted").exists() and not node.is_booted:
+            if (node.home / BOOTED_FILE).exists() and not node.is_booted:
 
                 return
             node.report(f"{'unhealthy' if node.is_booted else 'boot failed'}: the machine restarted")
@@ -15774,6 +15912,10 @@ Resources:
             alluxio.abort_uploads(bucket, ABANDONED_AFTER)
             return PollResult("the open uploads", "abort those that are older than a day", 3600)
         EOF
+  NodeScript6S:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/scaling.py <<'EOF'
 
 

@@ -93,6 +93,26 @@ pub fn read(cluster: &Cluster, files: u64, lines: u64) -> Result<Read> {
     Ok(Read { bytes: sent() - before, took })
 }
 
+/// Checks that a query reads a file that Alluxio's listing lacks, as it does after S3 has failed for that file.
+pub fn unlisted_file_is_read(cluster: &Cluster) -> Result<()> {
+    let store = cluster.world.s3.store();
+    let worker = cluster.nodes("worker").pop().context("a worker")?;
+    let url = format!("http://127.0.0.1:39999/api/v1/s3/{}?prefix=alluxio/partial/", seed::BUCKET);
+    let request = ["-fsS", "-H", "Authorization: AWS4-HMAC-SHA256 Credential=presto/", &url];
+    cluster.query("CREATE SCHEMA hive.partial")?;
+    // Alluxio keeps its first listing for a minute.
+    for name in ["first", "second"] {
+        store.put(seed::BUCKET, &format!("alluxio/partial/{name}"), b"1\n")?;
+        let listing = cluster.world.on(&worker, "curl", &request)?;
+        ensure!(listing.contains("first") && !listing.contains("second"), "{listing}");
+    }
+    let with = format!("format = 'TEXTFILE', external_location = 's3://{}/alluxio/partial'", seed::BUCKET);
+    cluster.query(&format!("CREATE TABLE hive.partial.two (a BIGINT) WITH ({with})"))?;
+    let rows = cluster.query("SELECT sum(a) FROM hive.partial.two")?;
+    ensure!(rows == [json!([2])], "{rows:?}");
+    Ok(())
+}
+
 /// Checks that a query fails with these words if S3 refuses to list its table. Alluxio itself lists that folder as empty.
 pub fn denied_listing_fails(cluster: &Cluster, words: &str) -> Result<()> {
     let store = cluster.world.s3.store();

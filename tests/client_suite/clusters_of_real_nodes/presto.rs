@@ -85,6 +85,9 @@ fn life(cluster: &Cluster, engine: Presto, own_steps: impl FnOnce()) -> Result<(
     required_step("cache", || caches(cluster));
     step("other-tables", || reads::finds_other_tables(cluster));
     step("long-listing", || reads::finds_all_files(cluster));
+    if engine != Presto::Assembled {
+        step("partial-listing", || table::unlisted_file_is_read(cluster));
+    }
     step("failed-listing", || table::denied_listing_fails(cluster, "AccessDenied"));
     step("connect", || connects(cluster));
     own_steps();

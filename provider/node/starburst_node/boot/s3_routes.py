@@ -11,6 +11,7 @@ from pathlib import Path
 
 from starburst_node import paths
 from starburst_node.errors import NodeError
+from starburst_node.facts import Place
 from starburst_node.node import Cluster
 from starburst_node.preload import routes
 from starburst_node.render import catalogs, properties
@@ -21,6 +22,7 @@ from starburst_node.system.log import log
 
 SOURCES = Path(process.__file__).parent
 JAR = "starburst-alluxio-routes.jar"
+ROOT_MOUNT = "starburst-root-mount.properties"
 PLUGINS = ("hive", "hive-hadoop2", "iceberg")
 # The files in which versions 1 and 2 of the AWS SDK look for classes that see every request.
 HANDLERS = "com/amazonaws/global/handlers/request.handler2s"
@@ -50,12 +52,7 @@ def _add_interceptors(settings: TrinoSettings, cluster: Cluster) -> None:
     """They use internals of the SDK, which a later release may lack."""
     folders = _folders_with("*sdk-core-2*.jar")
     names = ["AlluxioReads"] if settings.is_tiered else ["AlluxioReads", "AlluxioListings"]
-    region = cluster.place.root_region or cluster.place.region
-    root_mount = {"root": f"{settings.root}/", "region": region, "endpoint": settings.s3_endpoint}
-    resources = {
-        INTERCEPTORS: properties.lines(names),
-        "starburst-root-mount.properties": properties.write({k: properties.escape(v) for k, v in root_mount.items()}),
-    }
+    resources = {INTERCEPTORS: properties.lines(names), ROOT_MOUNT: _root_mount(settings, cluster.place)}
     if not folders:
         return _bypass_alluxio(settings, cluster, "no connector has version 2 of the AWS SDK")
     try:
@@ -95,7 +92,18 @@ def _add_handler(settings: TrinoSettings, cluster: Cluster, texts: Mapping[Path,
     if obstacles:
         log.info("nothing is read through Alluxio: %s", obstacles[0])
     else:
-        _install(cluster, folders, ["AlluxioRoutes"], {HANDLERS: "AlluxioRoutes\n"})
+        names = ["AlluxioRoutes"] if settings.is_tiered else ["AlluxioRoutes", "AlluxioListingsV1"]
+        resources = {HANDLERS: properties.lines(names), ROOT_MOUNT: _root_mount(settings, cluster.place)}
+        _install(cluster, folders, names, resources)
+
+
+def _root_mount(settings: TrinoSettings, place: Place) -> str:
+    """Returns the settings of `RootMount.java`."""
+    region = place.root_region or place.region
+    values = {"root": f"{settings.root}/", "region": region, "endpoint": settings.s3_endpoint}
+    # Version 1 of the SDK does not know newer regions.
+    values["v1-endpoint"] = settings.s3_endpoint or catalogs.s3_endpoint(region)
+    return properties.write({name: properties.escape(value) for name, value in values.items()})
 
 
 def _folders_with(pattern: str) -> list[Path]:
@@ -106,7 +114,7 @@ def _install(cluster: Cluster, folders: list[Path], names: Iterable[str], resour
     """Compiles classes against the engine's own SDK, and adds them to its plugins."""
     javac = (machine.java_home(cluster.engine.java) / "bin/java", "-XX:TieredStopAtLevel=1", "com.sun.tools.javac.Main")
     libraries = ":".join(map(str, [*folders[0].glob("*.jar"), *paths.TRINO.glob("lib/*jackson*.jar")]))
-    sources = [SOURCES / f"{name}.java" for name in (*names, "AlluxioBody", "PreloadedFolders")]
+    sources = [SOURCES / f"{name}.java" for name in (*names, "AlluxioBody", "PreloadedFolders", "RootMount")]
     with tempfile.TemporaryDirectory() as classes:
         process.run(*javac, "-proc:none", "-cp", libraries, "-d", classes, *sources, timeout=300)
         for folder in folders:

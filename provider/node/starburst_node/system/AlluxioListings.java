@@ -1,82 +1,76 @@
 import java.net.URI;
 import java.util.ArrayList;
-import java.util.ResourceBundle;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.SdkResponse;
 import software.amazon.awssdk.core.interceptor.*;
+import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.apache.ApacheHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.*;
 
-/**
- * An interceptor for version 2 of the AWS SDK. If S3 refuses a listing, Alluxio answers with the files that it happens
- * to know, often none. So S3 must confirm each empty listing, and every other one once a minute.
- */
+/** An interceptor for version 2 of the AWS SDK. It completes Alluxio's listings: see {@link RootMount}. */
 public class AlluxioListings implements ExecutionInterceptor {
-    // The node program puts the root mount, its region and its endpoint into the jar.
-    private static final ResourceBundle SETTINGS = ResourceBundle.getBundle("starburst-root-mount");
-    private static final long MINUTE = 60_000_000_000L;
-    private static Set<String> confirmed = ConcurrentHashMap.newKeySet();
-    private static long confirmedSince = System.nanoTime();
     private static S3Client client;
 
     @Override
+    public SdkHttpRequest modifyHttpRequest(Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
+        if (!listsRootMount(context)) {
+            return context.httpRequest();
+        }
+        return context.httpRequest().toBuilder().putRawQueryParameter("max-keys", RootMount.ALL_KEYS).build();
+    }
+
+    @Override
     public SdkResponse modifyResponse(Context.ModifyResponse context, ExecutionAttributes attributes) {
-        if (!(context.request() instanceof ListObjectsV2Request list
-                && context.response() instanceof ListObjectsV2Response listing
-                && list.continuationToken() == null
-                && AlluxioReads.isAlluxio(context.httpRequest()))) {
+        if (!listsRootMount(context)) {
             return context.response();
         }
-        String location = "s3://" + list.bucket() + "/" + list.prefix();
-        if (!location.startsWith(SETTINGS.getString("root"))) {
-            return listing;
-        }
-        // The original has the keys for Alluxio.
+        var list = (ListObjectsV2Request) context.request();
+        var listing = (ListObjectsV2Response) context.response();
+        // The original has the credentials for Alluxio.
         var request = ListObjectsV2Request.builder().bucket(list.bucket()).prefix(list.prefix())
-                .delimiter(list.delimiter()).startAfter(list.startAfter()).maxKeys(list.maxKeys());
-        if (listing.contents().isEmpty() && listing.commonPrefixes().isEmpty()) {
-            return fromS3(request.build(), listing);
-        }
-        if (!confirmedThisMinute().contains(location)) {
-            s3().listObjectsV2(request.maxKeys(1).build());
-            confirmedThisMinute().add(location);
-        }
-        return listing;
-    }
-
-    // All pages become one, because Alluxio would not understand S3's token.
-    private static ListObjectsV2Response fromS3(ListObjectsV2Request request, ListObjectsV2Response empty) {
+                .delimiter(list.delimiter()).startAfter(list.startAfter()).build();
+        var entries = RootMount.complete(
+                request, entries(List.of(listing)), () -> entries(s3().listObjectsV2Paginator(request)));
         var files = new ArrayList<S3Object>();
         var folders = new ArrayList<CommonPrefix>();
-        for (var page : s3().listObjectsV2Paginator(request)) {
-            // Alluxio writes a marker for each folder, and does not list it.
-            page.contents().stream().filter(object -> !object.key().endsWith("/")).forEach(files::add);
-            folders.addAll(page.commonPrefixes());
-            if (request.maxKeys() != null && files.size() + folders.size() >= request.maxKeys()) {
-                break;
+        entries.forEach((key, file) -> {
+            if (file == null) {
+                folders.add(CommonPrefix.builder().prefix(key).build());
+            } else {
+                files.add(file);
             }
-        }
-        return empty.toBuilder().contents(files).commonPrefixes(folders).keyCount(files.size() + folders.size()).build();
+        });
+        return listing.toBuilder().contents(files).commonPrefixes(folders).keyCount(entries.size())
+                .isTruncated(false).nextContinuationToken(null).build();
     }
 
-    private static synchronized Set<String> confirmedThisMinute() {
-        if (System.nanoTime() - confirmedSince > MINUTE) {
-            confirmed = ConcurrentHashMap.newKeySet();
-            confirmedSince = System.nanoTime();
+    private static boolean listsRootMount(Context.ModifyHttpRequest context) {
+        return context.request() instanceof ListObjectsV2Request list
+                && AlluxioReads.isAlluxio(context.httpRequest())
+                && ("s3://" + list.bucket() + "/" + list.prefix()).startsWith(RootMount.SETTINGS.getString("root"));
+    }
+
+    private static Map<String, S3Object> entries(Iterable<ListObjectsV2Response> pages) {
+        var entries = new LinkedHashMap<String, S3Object>();
+        for (var page : pages) {
+            page.contents().forEach(file -> entries.put(file.key(), file));
+            page.commonPrefixes().forEach(folder -> entries.put(folder.prefix(), null));
         }
-        return confirmed;
+        return entries;
     }
 
     private static synchronized S3Client s3() {
         if (client == null) {
-            var builder = S3Client.builder().forcePathStyle(true).region(Region.of(SETTINGS.getString("region")));
-            if (!SETTINGS.getString("endpoint").isEmpty()) {
-                builder.endpointOverride(URI.create(SETTINGS.getString("endpoint")));
+            var settings = RootMount.SETTINGS;
+            var builder = S3Client.builder().forcePathStyle(true).region(Region.of(settings.getString("region")));
+            if (!settings.getString("endpoint").isEmpty()) {
+                builder.endpointOverride(URI.create(settings.getString("endpoint")));
             }
             String accessKey = System.getenv().getOrDefault("S3_ACCESS", "");
             if (!accessKey.isEmpty()) {

@@ -10,24 +10,21 @@ import com.amazonaws.handlers.RequestHandler2;
 import com.amazonaws.services.s3.model.CopyObjectRequest;
 import com.amazonaws.services.s3.model.DeleteObjectsRequest;
 import com.amazonaws.services.s3.model.GetObjectRequest;
-import com.amazonaws.services.s3.model.ObjectListing;
 import com.amazonaws.services.s3.model.S3Object;
 import com.amazonaws.services.s3.model.S3ObjectInputStream;
-import com.amazonaws.util.SdkHttpUtils;
 import com.amazonaws.util.json.Jackson;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.Proxy;
 import java.net.URI;
-import java.util.stream.Stream;
 
 /**
  * A request handler for version 1 of the AWS SDK. It sends reads of preloaded files, and all requests for the locations
  * in s3.json, to Alluxio's S3 proxy.
  */
 public class AlluxioRoutes extends RequestHandler2 {
+    static final HandlerContextKey<Boolean> IS_DIRECT = new HandlerContextKey<>("AlluxioBypassed");
     private static final File MAPPING = new File(System.getProperty("starburst.mapping", "/opt/starburst/presto/etc/s3.json"));
     private static final HandlerContextKey<URI> ENDPOINT = new HandlerContextKey<>("AlluxioEndpoint");
     private static final HandlerContextKey<Boolean> IS_PRELOADED = new HandlerContextKey<>("AlluxioPreloaded");
@@ -37,7 +34,8 @@ public class AlluxioRoutes extends RequestHandler2 {
     // The SDK chooses the credentials after this call, and the endpoint before the next one.
     @Override
     public AmazonWebServiceRequest beforeExecution(AmazonWebServiceRequest request) {
-        if (!request.getClass().getName().startsWith("com.amazonaws.services.s3.")) {
+        boolean isForS3 = request.getClass().getName().startsWith("com.amazonaws.services.s3.");
+        if (!isForS3 || request.getHandlerContext(IS_DIRECT) != null) {
             return request;
         }
         if (request instanceof GetObjectRequest && PreloadedFolders.contain(bucket(request), key(request))) {
@@ -50,9 +48,6 @@ public class AlluxioRoutes extends RequestHandler2 {
         String location = "s3://" + bucket(request) + "/" + key(request);
         for (JsonNode mapping : mappings()) {
             if (mapping.has("prefix") && location.startsWith(mapping.get("prefix").asText())) {
-                if (isListing(request) && isEmptyInAlluxio(mapping, request)) {
-                    break;
-                }
                 String endpoint = mapping.get("endpoint").asText();
                 route(request, endpoint, mapping.get("accessKey").asText(), mapping.get("secretKey").asText());
             }
@@ -90,39 +85,18 @@ public class AlluxioRoutes extends RequestHandler2 {
 
     @Override
     public void afterResponse(Request<?> request, Response<?> response) {
-        boolean isRouted = request.getOriginalRequest().getHandlerContext(ENDPOINT) != null;
-        if (isRouted && response.getAwsResponse() instanceof S3Object) {
+        if (isRouted(request) && response.getAwsResponse() instanceof S3Object) {
             var object = (S3Object) response.getAwsResponse();
             var body = object.getObjectContent();
             object.setObjectContent(new S3ObjectInputStream(new AlluxioBody(body), body.getHttpRequest()));
         }
-        // Alluxio URL-encodes the keys but not the marker, and the SDK decodes both. The next page would skip files.
-        if (isRouted && response.getAwsResponse() instanceof ObjectListing) {
-            var listing = (ObjectListing) response.getAwsResponse();
-            var keys = listing.getObjectSummaries().stream().map(summary -> summary.getKey());
-            Stream.concat(keys, listing.getCommonPrefixes().stream()).max(String::compareTo).ifPresent(listing::setNextMarker);
-        }
     }
 
-    // Alluxio lists a folder as empty if S3 fails. So only S3 may report an empty folder.
-    private static boolean isEmptyInAlluxio(JsonNode mapping, Object request) {
-        String query = "?delimiter=%2F&max-keys=1&prefix=" + SdkHttpUtils.urlEncode(key(request), false);
-        try {
-            var url = URI.create(mapping.get("endpoint").asText() + "/" + bucket(request) + query).toURL();
-            var connection = url.openConnection(Proxy.NO_PROXY);
-            connection.setReadTimeout(60_000);
-            connection.setRequestProperty("Accept", "application/xml");
-            connection.setRequestProperty("Authorization", "AWS4-HMAC-SHA256 Credential=presto/");
-            try (var body = connection.getInputStream()) {
-                String listing = new String(body.readAllBytes(), "UTF-8");
-                return !listing.contains("<Contents>") && !listing.contains("<CommonPrefixes>");
-            }
-        } catch (IOException error) {
-            return true;
-        }
+    static boolean isRouted(Request<?> request) {
+        return request.getOriginalRequest().getHandlerContext(ENDPOINT) != null;
     }
 
-    private static boolean isListing(Object request) {
+    static boolean isListing(Object request) {
         return request.getClass().getSimpleName().startsWith("ListObjects");
     }
 

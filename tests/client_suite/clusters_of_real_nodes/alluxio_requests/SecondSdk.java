@@ -1,8 +1,8 @@
 import java.net.URI;
 import java.util.Arrays;
+import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.apache.ApacheHttpClient;
 import software.amazon.awssdk.regions.Region;
@@ -13,7 +13,6 @@ public class SecondSdk {
         Stubs.run(() -> {
             String interceptors = AlluxioReads.class.getName() + "\n" + AlluxioListings.class.getName();
             Stubs.write("software/amazon/awssdk/global/handlers/execution.interceptors", interceptors);
-            Stubs.write("starburst-root-mount.properties", "root=s3://bucket/\nregion=us-east-1\nendpoint=" + Stubs.s3);
             inTieredCache(client(Stubs.s3, "node", "starburst-preload"));
             withSecurityMapping(client(Stubs.alluxio, "presto", "Trino"));
             return null;
@@ -44,27 +43,15 @@ public class SecondSdk {
     private static void withSecurityMapping(S3Client alluxio) {
         Stubs.failsWithoutWrongBytes(alluxio.getObject(get -> get.bucket("bucket").key("broken")));
         Stubs.expect("alluxio");
-        list(alluxio, "table/", "alluxio", "s3");
-        list(alluxio, "table/", "alluxio");
-        list(alluxio, "empty/", "alluxio", "s3");
-        for (String prefix : new String[] {"denied/", "denied/empty/"}) {
-            try {
-                list(alluxio, prefix);
-                assert false : "no error";
-            } catch (SdkException expected) {
-                assert expected.getMessage().contains("403") : expected;
-                Stubs.expect("alluxio", "s3");
-            }
-        }
+        Listings.check("table/", (prefix, delimiter) -> {
+            var listing = alluxio.listObjectsV2(list -> list.bucket("bucket").prefix(prefix).delimiter(delimiter));
+            var files = listing.contents().stream().map(file -> file.key() + file.size());
+            return Stream.concat(files, listing.commonPrefixes().stream().map(folder -> folder.prefix()));
+        });
     }
 
     private static void read(S3Client s3, String key, String... servers) {
         assert Arrays.equals(s3.getObjectAsBytes(get -> get.bucket("bucket").key(key)).asByteArray(), Stubs.DATA);
-        Stubs.expect(servers);
-    }
-
-    private static void list(S3Client s3, String prefix, String... servers) {
-        assert s3.listObjectsV2(list -> list.bucket("bucket").prefix(prefix)).contents().size() == 1;
         Stubs.expect(servers);
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** S3 and Alluxio on loopback. The end of a key or prefix selects Alluxio's fault. */
+/** S3 and Alluxio on loopback. The end of a key selects Alluxio's fault. */
 final class Stubs {
     static final byte[] DATA = "0123456789".repeat(30_000).getBytes();
     private static final List<String> REQUESTS = new CopyOnWriteArrayList<>();
@@ -26,6 +26,8 @@ final class Stubs {
         alluxio = "http://127.0.0.1:" + port + "/api/v1/s3";
         System.setProperty("starburst.alluxio-port", "" + port);
         System.setProperty("starburst.preloaded-folders", write("folders", "s3://bucket/hot/\n").toString());
+        String endpoints = "endpoint=" + s3 + "\nv1-endpoint=" + s3;
+        write("starburst-root-mount.properties", "root=s3://bucket/\nregion=us-east-1\n" + endpoints);
         try {
             test.call();
             System.exit(0);
@@ -79,9 +81,8 @@ final class Stubs {
         boolean hasNodesKey = exchange.getRequestHeaders().getFirst("Authorization").contains("Credential=node/");
         if (!isAlluxio && (!hasNodesKey || uri.contains("denied"))) {
             send(exchange, 403, "<Error><Code>AccessDenied</Code></Error>".getBytes());
-        } else if (uri.contains("list-type")) {
-            String file = isAlluxio && uri.contains("empty") ? "" : "<Contents><Key>file</Key></Contents>";
-            send(exchange, 200, ("<ListBucketResult>" + file + "</ListBucketResult>").getBytes());
+        } else if (uri.contains("prefix=")) {
+            send(exchange, 200, Listings.page(exchange.getRequestURI().getQuery(), isAlluxio).getBytes());
         } else if (isAlluxio && uri.endsWith("missing")) {
             send(exchange, 404, "<Error><Code>NoSuchKey</Code></Error>".getBytes());
         } else if (isAlluxio && uri.endsWith("broken")) {
