@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 116c6a22ef584d6efff20e0042bc218e32b74c5687bccda0df663aae4f3d1d1c && exec bash node.sh boot
+        sha256sum node.sh | grep -q 01ebccfcf443c2636206569095c9690dda5d1d26c8a54903467a86116330d4fe && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -4490,14 +4490,17 @@ Resources:
                 self._place = cluster.place
                 self._trino = trino
                 self._blocked = folder / "old-workers"
-                self._old_workers: list[Group] | None = None
+                self._groups: list[Group] | None = None
                 self._is_removing = False
 
             def poll(self):
                 groups = [group for group in self._aws.groups(30) if group.resource in ("Coordinators", "Workers")]
                 old = [group for group in groups if group.generation < self._place.generation]
                 own = {group.resource: group for group in groups if group.generation == self._place.generation}
-                self._block([group for group in old if group.resource == "Workers"])
+
+                if groups != self._groups:
+                    self._block([group for group in old if group.resource == "Workers"])
+                    self._groups = groups
                 current = self._next_stage(stage.own(self._node.home), own)
                 stage.publish(self._node.home, current)
                 if current in (stage.SERVING, stage.COMPLETE) and proxy.default_route() == config.WAITING:
@@ -4547,15 +4550,12 @@ Resources:
 
             def _block(self, old_workers):
 
-                if old_workers == self._old_workers:
-                    return
                 blocked = set(files.read(self._blocked).split())
                 wanted = {address for group in old_workers for address in self._aws.addresses(group.name)}
                 files.write(self._blocked, " ".join(blocked | wanted))
                 network.block(wanted)
                 network.unblock(blocked - wanted)
                 files.write(self._blocked, " ".join(wanted))
-                self._old_workers = old_workers
 
             def _remove(self, old):
                 if not self._is_removing:
@@ -12595,7 +12595,8 @@ Resources:
                 filters = [{"Name": "tag:aws:autoscaling:groupName", "Values": [group]}]
                 reservations = self.call("ec2", "describe-instances", 60, Filters=filters)["Reservations"]
                 instances = (instance for reservation in reservations for instance in reservation["Instances"])
-                return [instance["PrivateIpAddress"] for instance in instances if "PrivateIpAddress" in instance]
+                live = (instance for instance in instances if instance["State"]["Name"] != "terminated")
+                return [instance["PrivateIpAddress"] for instance in live if "PrivateIpAddress" in instance]
 
             def delete_group(self, group):
                 self.call("autoscaling", "delete-auto-scaling-group", 60, AutoScalingGroupName=group, ForceDelete=True)

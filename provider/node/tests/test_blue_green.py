@@ -37,6 +37,11 @@ def group(name, desired=1):
     }
 
 
+def old_worker(state):
+    instance = {"State": {"Name": state}}
+    return {"Reservations": [{"Instances": [instance | {"PrivateIpAddress": "10.0.0.9"}, instance]}]}
+
+
 def answering(*responses):
     return mock.Mock(responses=lambda *_: (response for response in responses))
 
@@ -66,7 +71,7 @@ class TwoGenerations(OnNode):
         self.aws.answers.update(
             {
                 "describe-auto-scaling-groups": {"AutoScalingGroups": list(map(group, OLD + NEW))},
-                "describe-instances": {"Reservations": [{"Instances": [{"PrivateIpAddress": "10.0.0.9"}, {}]}]},
+                "describe-instances": old_worker("running"),
                 "describe-lifecycle-hooks": {"LifecycleHooks": [{"NotificationMetadata": "600 terminate"}]},
                 "describe-network-interfaces": {
                     "NetworkInterfaces": [{"NetworkInterfaceId": GREEN.interface, "PrivateIpAddress": GREEN.address}]
@@ -163,6 +168,23 @@ class OnNewCoordinator(TwoGenerations):
         for _ in range(polls):
             takeover.poll()
         return stage.own(self.home)
+
+
+class OldWorkers(TwoGenerations):
+    def test_an_address_that_a_new_node_gets_is_unblocked(self):
+        blocked = set()
+        self.patch("starburst_node.system.network.block", new=blocked.update)
+        self.patch("starburst_node.system.network.unblock", new=blocked.difference_update)
+        cluster = Cluster(replace(PLACE, generation=1), None, [GREEN], False)
+        takeover = Takeover(self.node, COORDINATOR, cluster, None, self.home)
+        takeover.poll()
+        self.assertEqual(blocked, {"10.0.0.9"})
+        # The old group lists a lost worker until its lifecycle hook expires.
+        self.aws.answers["describe-instances"] = old_worker("terminated")
+        new_workers = self.aws.answers["describe-auto-scaling-groups"]["AutoScalingGroups"][-1]
+        new_workers["Instances"] = [{"InstanceId": "i-2", "LifecycleState": "Pending"}]
+        takeover.poll()
+        self.assertEqual(blocked, set())
 
 
 class Comparison(OnNewCoordinator):

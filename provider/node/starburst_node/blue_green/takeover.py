@@ -35,14 +35,17 @@ class Takeover:
         self._place = cluster.place
         self._trino = trino
         self._blocked = folder / "old-workers"
-        self._old_workers: list[Group] | None = None
+        self._groups: list[Group] | None = None
         self._is_removing = False
 
     def poll(self) -> PollResult:
         groups = [group for group in self._aws.groups(30) if group.resource in ("Coordinators", "Workers")]
         old = [group for group in groups if group.generation < self._place.generation]
         own = {group.resource: group for group in groups if group.generation == self._place.generation}
-        self._block([group for group in old if group.resource == "Workers"])
+        # A new node can get the address of an old worker that its group still lists.
+        if groups != self._groups:
+            self._block([group for group in old if group.resource == "Workers"])
+            self._groups = groups
         current = self._next_stage(stage.own(self._node.home), own)
         stage.publish(self._node.home, current)
         if current in (stage.SERVING, stage.COMPLETE) and proxy.default_route() == config.WAITING:
@@ -92,15 +95,12 @@ class Takeover:
 
     def _block(self, old_workers: list[Group]) -> None:
         """Old workers announce themselves at the client address. With the same release, they would get new tasks."""
-        if old_workers == self._old_workers:
-            return
         blocked = set(files.read(self._blocked).split())
         wanted = {address for group in old_workers for address in self._aws.addresses(group.name)}
         files.write(self._blocked, " ".join(blocked | wanted))
         network.block(wanted)
         network.unblock(blocked - wanted)
         files.write(self._blocked, " ".join(wanted))
-        self._old_workers = old_workers
 
     def _remove(self, old: list[Group]) -> None:
         if not self._is_removing:

@@ -124,11 +124,12 @@ class Aws:
         raise NodeError(f"the instance has no volume at {device}")
 
     def addresses(self, group: str) -> list[str]:
-        """Returns the private addresses of a group's instances. A terminated one has none."""
+        """Returns the private addresses of a group's instances. Another node may have that of a terminated one."""
         filters = [{"Name": "tag:aws:autoscaling:groupName", "Values": [group]}]
         reservations = self.call("ec2", "describe-instances", 60, Filters=filters)["Reservations"]
         instances = (instance for reservation in reservations for instance in reservation["Instances"])
-        return [instance["PrivateIpAddress"] for instance in instances if "PrivateIpAddress" in instance]
+        live = (instance for instance in instances if instance["State"]["Name"] != "terminated")
+        return [instance["PrivateIpAddress"] for instance in live if "PrivateIpAddress" in instance]
 
     def delete_group(self, group: str) -> None:
         self.call("autoscaling", "delete-auto-scaling-group", 60, AutoScalingGroupName=group, ForceDelete=True)
