@@ -91,10 +91,10 @@ impl Version {
     }
 
     fn without_script(&self, tree: &Value) -> Value {
-        let (mut rest, pieces) = (tree.clone(), self.script_pieces());
+        let (mut rest, prefix) = (tree.clone(), self.node_script());
         rest["Metadata"]["Starburst"].take();
         rest["Mappings"]["Node"]["User"]["Data"].take();
-        rest["Resources"].as_object_mut().into_iter().for_each(|all| all.retain(|id, _| !pieces.contains(id)));
+        rest["Resources"].as_object_mut().into_iter().for_each(|all| all.retain(|id, _| !id.starts_with(&prefix)));
         rest
     }
 
