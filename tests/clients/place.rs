@@ -97,7 +97,7 @@ fn is_complete(folder: &Path, digest: &str) -> bool {
 }
 
 /// Takes an exclusive lock on a file next to the folder. The OS releases it even if the process is killed.
-fn lock(folder: &Path) -> Result<File> {
+pub(crate) fn lock(folder: &Path) -> Result<File> {
     let mut name = folder.file_name().unwrap_or(OsStr::new("tools")).to_os_string();
     name.push(".lock");
     let path = folder.with_file_name(name);

@@ -59,7 +59,11 @@ pub fn release(number: u32) -> Result<String> {
 
 /// Links a file into the mirror, and lists its checksum.
 pub(super) fn offer(source: &Path, file: &str, sum: &str) -> Result<()> {
-    let mirror = mirror()?;
+    add_to(&mirror()?, source, file, sum)
+}
+
+fn add_to(mirror: &Path, source: &Path, file: &str, sum: &str) -> Result<()> {
+    let _guard = place::lock(mirror)?;
     let offered = mirror.join(file);
     let inode = |file: &Path| fs::metadata(file).map(|about| about.ino()).ok();
     if inode(&offered) != inode(source) {
@@ -70,7 +74,10 @@ pub(super) fn offer(source: &Path, file: &str, sum: &str) -> Result<()> {
     let sums = mirror.join("SHA256SUMS");
     let listed = fs::read_to_string(&sums).context("reading SHA256SUMS")?;
     let others: String = listed.split_inclusive('\n').filter(|line| !line.ends_with(&format!("  {file}\n"))).collect();
-    fs::write(&sums, format!("{others}{sum}  {file}\n")).context("writing SHA256SUMS")
+    // Other tests read the list meanwhile, and a copy of the mirror may share it through a hard link.
+    let staged = mirror.with_extension("sums");
+    fs::write(&staged, format!("{others}{sum}  {file}\n")).context("writing SHA256SUMS")?;
+    fs::rename(staged, sums).context("replacing SHA256SUMS")
 }
 
 /// Links each downloaded jar into its folders below `top`.
@@ -172,6 +179,20 @@ mod tests {
             assert!(has("main", "lib"), "{number}");
             assert!(plugins.iter().all(|plugin| has(plugin, &format!("plugin/{plugin}"))), "{number}");
         }
+        Ok(())
+    }
+
+    #[test]
+    fn a_linked_copy_keeps_its_checksums() -> Result<()> {
+        let folder = tempfile::tempdir()?;
+        let [mirror, copy, source] = ["mirror", "copy", "source"].map(|name| folder.path().join(name));
+        fs::create_dir(&mirror)?;
+        fs::write(&source, "")?;
+        fs::write(&copy, "1  old\n")?;
+        link(&copy, &mirror.join("SHA256SUMS"))?;
+        add_to(&mirror, &source, "new", "2")?;
+        assert_eq!(fs::read_to_string(mirror.join("SHA256SUMS"))?, "1  old\n2  new\n");
+        assert_eq!(fs::read_to_string(copy)?, "1  old\n");
         Ok(())
     }
 }
