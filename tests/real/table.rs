@@ -54,6 +54,12 @@ pub fn register(cluster: &Cluster) -> Result<()> {
     Ok(())
 }
 
+/// Creates a text table with one column, `a`, in an existing folder.
+pub fn create(cluster: &Cluster, name: &str, bucket: &str, folder: &str) -> Result<()> {
+    let with = format!("format = 'TEXTFILE', external_location = 's3://{bucket}/{folder}'");
+    cluster.query(&format!("CREATE TABLE {name} (a BIGINT) WITH ({with})")).map(drop)
+}
+
 /// Writes 60 MB through the cache and reads it back. The AWS SDK uses multipart uploads for files over 16 MB.
 pub fn write_large(cluster: &Cluster) -> Result<()> {
     let folder = "alluxio/written";
@@ -106,8 +112,7 @@ pub fn unlisted_file_is_read(cluster: &Cluster) -> Result<()> {
         let listing = cluster.world.on(&worker, "curl", &request)?;
         ensure!(listing.contains("first") && !listing.contains("second"), "{listing}");
     }
-    let with = format!("format = 'TEXTFILE', external_location = 's3://{}/alluxio/partial'", seed::BUCKET);
-    cluster.query(&format!("CREATE TABLE hive.partial.two (a BIGINT) WITH ({with})"))?;
+    create(cluster, "hive.partial.two", seed::BUCKET, "alluxio/partial")?;
     let rows = cluster.query("SELECT sum(a) FROM hive.partial.two")?;
     ensure!(rows == [json!([2])], "{rows:?}");
     Ok(())
@@ -118,8 +123,7 @@ pub fn denied_listing_fails(cluster: &Cluster, words: &str) -> Result<()> {
     let store = cluster.world.s3.store();
     store.put(seed::BUCKET, "alluxio/denied/", b"")?;
     cluster.query("CREATE SCHEMA hive.denied")?;
-    let with = format!("format = 'TEXTFILE', external_location = 's3://{}/alluxio/denied'", seed::BUCKET);
-    cluster.query(&format!("CREATE TABLE hive.denied.one (a BIGINT) WITH ({with})"))?;
+    create(cluster, "hive.denied.one", seed::BUCKET, "alluxio/denied")?;
     store.deny_listing("alluxio/denied/");
     store.put(seed::BUCKET, "alluxio/denied/file", b"1\n")?;
     let error = cluster.query("SELECT a FROM hive.denied.one").err().context("the table appears empty")?.to_string();

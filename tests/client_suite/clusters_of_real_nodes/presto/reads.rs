@@ -40,17 +40,11 @@ pub fn own_cache_is_never_stale(cluster: &Cluster) -> Result<()> {
     table::unaltered(cluster)
 }
 
-/// Creates a text table with one column, `a`, in an existing folder.
-fn create(cluster: &Cluster, name: &str, bucket: &str, folder: &str) -> Result<()> {
-    let with = format!("format = 'TEXTFILE', external_location = 's3://{bucket}/{folder}'");
-    cluster.query(&format!("CREATE TABLE hive.sales.{name} (a BIGINT) WITH ({with})")).map(drop)
-}
-
 /// Creates a table with one row, and returns the query for it.
 pub fn one_row(cluster: &Cluster, name: &str, bucket: &str, folder: &str) -> Result<String> {
     cluster.world.s3.store().make(bucket);
     cluster.world.s3.store().put(bucket, &format!("{folder}/file"), b"1\n")?;
-    create(cluster, name, bucket, folder)?;
+    table::create(cluster, &format!("hive.sales.{name}"), bucket, folder)?;
     Ok(format!("SELECT a FROM hive.sales.{name}"))
 }
 
@@ -69,7 +63,7 @@ pub fn finds_all_files(cluster: &Cluster) -> Result<()> {
         let content: &[u8] = if number < 990 { b"" } else { b"1\n" };
         cluster.world.s3.store().put(BUCKET, &format!("alluxio/many/a%3A{number:04}"), content)?;
     }
-    create(cluster, "many", BUCKET, "alluxio/many")?;
+    table::create(cluster, "hive.sales.many", BUCKET, "alluxio/many")?;
     let rows = cluster.query("SELECT count(*) FROM hive.sales.many")?;
     ensure!(rows == [json!([20])], "{rows:?}");
     Ok(())
