@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 01ebccfcf443c2636206569095c9690dda5d1d26c8a54903467a86116330d4fe && exec bash node.sh boot
+        sha256sum node.sh | grep -q 0637909eaba391ed1c823857a429f6cde8962198036fc7255ab331bbf54a5295 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -11717,6 +11717,7 @@ Resources:
                 }
                 var list = (ListObjectsV2Request) context.request();
                 var listing = (ListObjectsV2Response) context.response();
+                RootMount.rejectTruncated(Boolean.TRUE.equals(listing.isTruncated()), list.prefix());
                 // The original has the credentials for Alluxio.
                 var request = ListObjectsV2Request.builder().bucket(list.bucket()).prefix(list.prefix())
                         .delimiter(list.delimiter()).startAfter(list.startAfter()).build();
@@ -11731,8 +11732,7 @@ Resources:
                         files.add(file);
                     }
                 });
-                return listing.toBuilder().contents(files).commonPrefixes(folders).keyCount(entries.size())
-                        .isTruncated(false).nextContinuationToken(null).build();
+                return listing.toBuilder().contents(files).commonPrefixes(folders).keyCount(entries.size()).build();
             }
 
             private static boolean listsRootMount(Context.ModifyHttpRequest context) {
@@ -11801,11 +11801,13 @@ Resources:
                 if (AlluxioRoutes.isRouted(request) && response.getAwsResponse() instanceof ObjectListing) {
                     var list = (ListObjectsRequest) request.getOriginalRequest();
                     var listing = (ObjectListing) response.getAwsResponse();
+                    RootMount.rejectTruncated(listing.isTruncated(), list.getPrefix());
                     var direct = direct(list.getBucketName(), list.getPrefix(), list.getDelimiter(), list.getMarker());
                     complete(direct, listing.getObjectSummaries(), listing.getCommonPrefixes());
                 } else if (AlluxioRoutes.isRouted(request) && response.getAwsResponse() instanceof ListObjectsV2Result) {
                     var list = (ListObjectsV2Request) request.getOriginalRequest();
                     var listing = (ListObjectsV2Result) response.getAwsResponse();
+                    RootMount.rejectTruncated(listing.isTruncated(), list.getPrefix());
                     var direct = direct(list.getBucketName(), list.getPrefix(), list.getDelimiter(), list.getStartAfter());
                     complete(direct, listing.getObjectSummaries(), listing.getCommonPrefixes());
                     listing.setKeyCount(listing.getObjectSummaries().size() + listing.getCommonPrefixes().size());
@@ -12277,6 +12279,13 @@ Resources:
                 // The size of an overwritten file must match the version that Alluxio serves.
                 inS3.putAll(inAlluxio);
                 return inS3;
+            }
+
+            /** A single page cannot be compared with S3. A custom build of Alluxio may limit its size. */
+            static void rejectTruncated(boolean isTruncated, String prefix) {
+                if (isTruncated) {
+                    throw new IllegalStateException("Alluxio truncated the listing of " + prefix);
+                }
             }
 
             // Alluxio lists one for each subfolder, and none for the folder itself, whatever S3 has.

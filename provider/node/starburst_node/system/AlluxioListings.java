@@ -32,6 +32,7 @@ public class AlluxioListings implements ExecutionInterceptor {
         }
         var list = (ListObjectsV2Request) context.request();
         var listing = (ListObjectsV2Response) context.response();
+        RootMount.rejectTruncated(Boolean.TRUE.equals(listing.isTruncated()), list.prefix());
         // The original has the credentials for Alluxio.
         var request = ListObjectsV2Request.builder().bucket(list.bucket()).prefix(list.prefix())
                 .delimiter(list.delimiter()).startAfter(list.startAfter()).build();
@@ -46,8 +47,7 @@ public class AlluxioListings implements ExecutionInterceptor {
                 files.add(file);
             }
         });
-        return listing.toBuilder().contents(files).commonPrefixes(folders).keyCount(entries.size())
-                .isTruncated(false).nextContinuationToken(null).build();
+        return listing.toBuilder().contents(files).commonPrefixes(folders).keyCount(entries.size()).build();
     }
 
     private static boolean listsRootMount(Context.ModifyHttpRequest context) {

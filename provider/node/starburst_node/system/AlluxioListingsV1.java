@@ -29,11 +29,13 @@ public class AlluxioListingsV1 extends RequestHandler2 {
         if (AlluxioRoutes.isRouted(request) && response.getAwsResponse() instanceof ObjectListing) {
             var list = (ListObjectsRequest) request.getOriginalRequest();
             var listing = (ObjectListing) response.getAwsResponse();
+            RootMount.rejectTruncated(listing.isTruncated(), list.getPrefix());
             var direct = direct(list.getBucketName(), list.getPrefix(), list.getDelimiter(), list.getMarker());
             complete(direct, listing.getObjectSummaries(), listing.getCommonPrefixes());
         } else if (AlluxioRoutes.isRouted(request) && response.getAwsResponse() instanceof ListObjectsV2Result) {
             var list = (ListObjectsV2Request) request.getOriginalRequest();
             var listing = (ListObjectsV2Result) response.getAwsResponse();
+            RootMount.rejectTruncated(listing.isTruncated(), list.getPrefix());
             var direct = direct(list.getBucketName(), list.getPrefix(), list.getDelimiter(), list.getStartAfter());
             complete(direct, listing.getObjectSummaries(), listing.getCommonPrefixes());
             listing.setKeyCount(listing.getObjectSummaries().size() + listing.getCommonPrefixes().size());

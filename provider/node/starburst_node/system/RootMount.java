@@ -42,6 +42,13 @@ final class RootMount {
         return inS3;
     }
 
+    /** A single page cannot be compared with S3. A custom build of Alluxio may limit its size. */
+    static void rejectTruncated(boolean isTruncated, String prefix) {
+        if (isTruncated) {
+            throw new IllegalStateException("Alluxio truncated the listing of " + prefix);
+        }
+    }
+
     // Alluxio lists one for each subfolder, and none for the folder itself, whatever S3 has.
     private static boolean isFolderMarker(Map.Entry<String, ?> entry) {
         return entry.getValue() != null && entry.getKey().endsWith("/");

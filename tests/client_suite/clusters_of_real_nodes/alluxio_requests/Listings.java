@@ -38,13 +38,20 @@ final class Listings {
         Stubs.expect("alluxio", "s3");
         for (String keys : List.of("", "a")) {
             inAlluxio = keys;
-            try {
-                list.apply("denied/", "/");
-                assert false : "no error";
-            } catch (RuntimeException expected) {
-                assert expected.getMessage().contains("403") : expected;
-                Stubs.expect("alluxio", "s3");
-            }
+            fails(() -> list.apply("denied/", "/"), "403");
+            Stubs.expect("alluxio", "s3");
+        }
+        inAlluxio = "a b c d";
+        fails(() -> list.apply("truncated/", "/"), "Alluxio truncated");
+        Stubs.expect("alluxio");
+    }
+
+    private static void fails(Runnable request, String words) {
+        try {
+            request.run();
+            assert false : "no error";
+        } catch (RuntimeException expected) {
+            assert expected.getMessage().contains(words) : expected;
         }
     }
 
@@ -52,7 +59,8 @@ final class Listings {
     static String page(String query, boolean isAlluxio) {
         var keys = Stream.of((isAlluxio ? inAlluxio : inS3).split(" ")).filter(key -> !key.isEmpty()).toList();
         int start = number(query, "continuation-token", 0);
-        int end = Math.min(keys.size(), start + (isAlluxio ? number(query, "max-keys", PAGE) : PAGE));
+        int limit = isAlluxio && !query.contains("truncated") ? number(query, "max-keys", PAGE) : PAGE;
+        int end = Math.min(keys.size(), start + limit);
         var xml = new StringBuilder("<ListBucketResult><IsTruncated>" + (end < keys.size()) + "</IsTruncated>");
         if (end < keys.size()) {
             xml.append("<NextContinuationToken>" + end + "</NextContinuationToken>");
