@@ -9,6 +9,7 @@ from starburst_node.alluxio_servers import journal, master, server
 from starburst_node.alluxio_servers.server import Problem
 from starburst_node.alluxio_servers.worker import Worker
 from starburst_node.boot import alluxio as boot
+from starburst_node.boot import trino
 from starburst_node.errors import NodeError
 from starburst_node.facts import Leader
 from starburst_node.render import alluxio as render
@@ -17,7 +18,7 @@ from starburst_node.system import files
 from starburst_node.watch import run
 from starburst_node.watch.alluxio import Servers
 from starburst_node.watch.health import Health
-from tests.world import COORDINATOR, PLACE, WORKER, OnNode
+from tests.world import CLUSTER, COORDINATOR, PLACE, WORKER, OnNode
 
 TIERED = replace(COORDINATOR, mode="tiered")
 ALONE = replace(PLACE, address="10.0.0.4")
@@ -117,6 +118,17 @@ class Journal(WithServers):
             self.patch("starburst_node.system.files.used_bytes", return_value=used)
             self.master().advance()
             self.assertEqual(self.set_aside(), expected)
+
+    def test_a_boot_frees_a_full_volume_before_it_writes_there(self):
+        self.write_journal(ALONE)
+        paths.HOME.mkdir()
+        self.patch("starburst_node.system.files.free_mib", side_effect=lambda path: 9000 * (path == paths.HOME))
+        self.patch("starburst_node.system.files.used_bytes", return_value=100)
+        self.patch("starburst_node.boot.trino.network")
+        storage = self.patch("starburst_node.boot.trino.storage")
+        storage.forget_earlier_generation.side_effect = lambda _: self.assertFalse(self.journal.exists())
+        trino._find_place(self.node, TIERED, mock.MagicMock())
+        self.assertEqual(self.set_aside(), [paths.HOME])
 
     def test_it_stays_if_the_disk_has_no_room_either(self):
         self.write_journal(ALONE)
@@ -276,7 +288,9 @@ class Watch(WithServers):
     def test_alluxio_alone_replaces_no_node(self):
         kill = self.patch("starburst_node.system.machine.kill")
         self.patch("starburst_node.watch.health.of_alluxio", return_value={server.PROXY: lambda: False})
-        duties = run._duties_of_alluxio(self.node, TIERED, ALONE)
+        self.patch("starburst_node.watch.health.of_trino", return_value={"presto": lambda: True})
+        duties = run._duties(self.node, TIERED, replace(CLUSTER, place=ALONE), mock.Mock())
         self.clock.return_value = 3600
+        duties["health"]()
         duties["health of Alluxio"]()
         self.assertEqual((kill.call_count, self.aws.calls), (1, []))

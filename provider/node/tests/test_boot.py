@@ -8,16 +8,16 @@ from concurrent.futures import Future
 from pathlib import Path
 from unittest import mock
 
-from starburst_node.boot import root_mount, run, storage
+from starburst_node.boot import root_mount, run, storage, trino
 from starburst_node.boot.services import Services
 from starburst_node.boot.trino import hold_until
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download, S3Secrets, Slot
 from starburst_node.proxy import service as proxy
 from starburst_node.render import log_excerpt
-from starburst_node.system import log, network, process
+from starburst_node.system import files, log, network, process
 from starburst_node.system.downloads import Downloads
-from tests.world import WORKER, OnNode
+from tests.world import COORDINATOR, PLACE, WORKER, OnNode
 
 OF_ALLUXIO = """2026-12-01 10:00:00,001 INFO  AlluxioMasterProcess - Starting
 2026-12-01 10:00:01,002 ERROR ProcessUtils - Fatal error: Failed to create master process
@@ -64,6 +64,31 @@ class BesideAlluxio(OnNode):
         self.alluxio.set_exception(NodeError("no master"))
         self.assertRaisesRegex(NodeError, "no master", hold_until, Services(), self.alluxio, self.serve({}))
         self.assertEqual(self.kill.mock_calls, [mock.call("presto", "STOP")])
+
+    def test_a_crash_of_alluxio_is_left_to_its_own_checks(self):
+        started = self.patch("starburst_node.system.machine.started", new=["alluxio", "alluxio-proxy"])
+        self.patch("starburst_node.system.machine.ending", return_value="exited")
+        self.patch("starburst_node.paths.LOGS", new=self.home)
+        Services().check()
+        started.append("presto")
+        self.assertRaisesRegex(NodeError, "presto exited", Services().check)
+
+
+class CustomCatalogs(OnNode):
+    def test_a_coordinator_publishes_those_of_its_script(self):
+        for module in ("root_mount", "secrets", "versions", "memory", "alluxio", "master", "s3_routes", "machine"):
+            self.patch(f"starburst_node.boot.trino.{module}")
+        trino.secrets.read.return_value = ""
+        self.patch("starburst_node.paths.TRINO_ETC", new=self.home)
+        self.patch("starburst_node.boot.trino._find_place", return_value=PLACE)
+        self.patch("starburst_node.boot.trino._serve_workers")
+        self.patch("starburst_node.proxy.service.start", side_effect=NodeError("the test ends here"))
+        configuration = self.patch("starburst_node.boot.trino.configuration")
+        configuration.write.return_value.texts = {"listed": ""}
+        files.write(self.home / "catalog/listed.properties", "")
+        configuration.run_script.side_effect = lambda *_: files.write(self.home / "catalog/crm.properties", "")
+        self.assertRaisesRegex(NodeError, "ends here", trino.boot, self.node, COORDINATOR, mock.Mock())
+        self.assertEqual([page.read_text() for page in self.home.glob("public/custom-catalogs-*")], ["crm\n"])
 
 
 class WithoutAws(OnNode):

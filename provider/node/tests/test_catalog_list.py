@@ -4,9 +4,10 @@ import hashlib
 from dataclasses import replace
 
 from starburst_node import catalog_list
+from starburst_node.boot import configuration
 from starburst_node.errors import NodeError
 from starburst_node.system import files, sealed
-from tests.world import COORDINATOR, PLACE, WORKER, OnNode
+from tests.world import CLUSTER, COORDINATOR, PLACE, WORKER, OnNode
 
 TEXT = "[crm]|connector.name=mysql|"
 CHECKSUM = hashlib.sha256(len(TEXT).to_bytes(8, "big") + TEXT.encode()).hexdigest()[:32]
@@ -54,3 +55,11 @@ class ExpiredList(OnNode):
         catalog_list.SAVED.unlink()
         self.secret.side_effect = NodeError("deleted")
         self.assertRaisesRegex(NodeError, "^catalogs: .*deleted", self.boot, COORDINATOR)
+
+    def test_catalogs_are_written_from_the_copy(self):
+        self.secret.side_effect = NodeError("deleted")
+        self.patch("starburst_node.boot.configuration.TRINO_ETC", new=self.home)
+        prepare = self.patch("starburst_node.catalog_files.prepare", side_effect=NodeError("the test ends here"))
+        with self.assertRaisesRegex(NodeError, "ends here"):
+            configuration.write(self.node, replace(COORDINATOR, catalogs="arn:list"), CLUSTER, None, None, "")
+        self.assertEqual(list(catalog_list.parsed(self.aws, prepare.call_args.args[2])), ["crm"])

@@ -82,6 +82,13 @@ class OwnSettings(OnNode):
         files.write(paths.S3_MAPPING, "{}")
         self.assertEqual(routed(preloading), usual)
 
+    def test_both_sdks_get_the_check_of_listings(self):
+        files.write(self.home / "plugin/iceberg/aws-java-sdk-s3-1.jar", "")
+        self.after_boot("")
+        self.assertIn("AlluxioListings\n", self.install.call_args.args[3][s3_routes.INTERCEPTORS])
+        self.after_boot("", PRESTODB)
+        self.assertIn("AlluxioListingsV1\n", self.install.call_args.args[3][s3_routes.HANDLERS])
+
     def test_an_older_engine_gets_no_handler(self):
         files.write(self.home / "plugin/iceberg/aws-java-sdk-s3-1.jar", "")
         for name in ("hive.s3.iam-role", "hive.s3.aws-access-key", "hive.s3.endpoint", "hive.s3.upload-acl-type"):

@@ -172,6 +172,14 @@ class Replacement(OnNode):
         # The second time, only the watch has restarted.
         self.assertEqual([self.start_watch("i-1", "run") for _ in range(2)], [True, True])
 
+    def test_the_watch_repeats_a_lost_report(self):
+        repeat = self.patch("starburst_node.node.Node.repeat_lost_report")
+        self.patch(
+            "starburst_node.watch.run._start", side_effect=lambda duties, _: [poll() for poll in duties.values()]
+        )
+        self.start_watch("i-1", ".")
+        repeat.assert_called_once()
+
     def start_watch(self, booted, folder):
         """Returns whether the node is leaving before its duties start. The group follows a request at once."""
 
