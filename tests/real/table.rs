@@ -17,7 +17,7 @@ const PREFIX: &str = "alluxio/sales/orders";
 
 /// Timeout for writing a table.
 const WRITE: Duration = Duration::from_secs(300);
-/// Rows of [`write_large`], of 400 bytes and more.
+/// Rows of [`write_large`].
 const LARGE: u32 = 150_000;
 
 /// Measurements of one full table scan.
@@ -62,19 +62,24 @@ pub fn create(cluster: &Cluster, name: &str, bucket: &str, folder: &str) -> Resu
 
 /// Writes 60 MB through the cache and reads it back. The AWS SDK uses multipart uploads for files over 16 MB.
 pub fn write_large(cluster: &Cluster) -> Result<()> {
+    write_file_over(cluster, 16 << 20, LARGE)
+}
+
+/// Writes `count` rows of 400 bytes and reads them back. Fails unless one file has more than `bytes`.
+pub fn write_file_over(cluster: &Cluster, bytes: u64, count: u32) -> Result<()> {
     let folder = "alluxio/written";
     cluster.query(&format!("CREATE SCHEMA hive.written WITH (location = 's3://{}/{folder}')", seed::BUCKET))?;
     // Disable compression, which would shrink the data to almost nothing.
     let who = ["-H", "X-Trino-User: test", "-H", "X-Trino-Session: hive.compression_codec=NONE"];
     let sql = format!(
         "CREATE TABLE hive.written.notes WITH (format = 'TEXTFILE') AS \
-         SELECT orderkey, rpad('', 400, 'x') AS note FROM tpch.sf1.orders LIMIT {LARGE}"
+         SELECT orderkey, rpad('', 400, 'x') AS note FROM tpch.sf1.orders LIMIT {count}"
     );
     query_as(&who, &cluster.coordinator()?, &sql, WRITE).map_err(|error| cluster.with_logs(&error))?;
     let rows = cluster.query("SELECT count(*), min(length(note)) FROM hive.written.notes")?;
-    ensure!(rows == [json!([LARGE, 400])], "unexpected table contents: {rows:?}");
+    ensure!(rows == [json!([count, 400])], "unexpected table contents: {rows:?}");
     let largest = cluster.world.s3.store().sizes(seed::BUCKET, folder).into_iter().max().unwrap_or_default();
-    ensure!(largest > 16 << 20, "the largest file has {largest} bytes");
+    ensure!(largest > bytes, "the largest file has {largest} bytes");
     Ok(())
 }
 

@@ -1,6 +1,8 @@
 //! The number of coordinators changes in a running cluster.
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
+use fake_aws::seed::BUCKET;
+use serde_json::json;
 use starburst_tests::real::load::Load;
 use starburst_tests::real::program::COORDINATORS;
 use starburst_tests::real::{Cluster, Mode, Options, Program, Wait};
@@ -11,6 +13,7 @@ use super::steps::{required_step, step};
 /// Three coordinators and two workers.
 const MEMORY: u64 = 14;
 const TIMERS: &[&str] = &["watch.leaving.LAST_SLOW_REQUEST=10"];
+const TABLE: &str = "files.web.visits";
 
 #[test(slow)]
 fn it_changes_in_a_tiered_cache() -> Result<()> {
@@ -30,9 +33,15 @@ fn it_changes_without_alluxio() -> Result<()> {
 fn changes(mode: Mode) -> Result<()> {
     super::on_real_nodes(MEMORY, |base| {
         let options = Options { timers: TIMERS, ..Options::default() };
-        let cluster = &Cluster::with(base, options, Program::readme()?.without("catalogs.lake").mode(mode))?;
+        let program = Program::readme()?
+            .without("catalogs.lake")
+            .with("catalogs.files.hive.metastore", "glue")
+            .with("hiveMetastore.glueDatabases", ["web"]);
+        let cluster = &Cluster::with(base, options, program.mode(mode))?;
         cluster.up_and_query(1)?;
-        if mode == Mode::Tiered {
+        cluster.query(&format!("CREATE SCHEMA files.web WITH (location = 's3://{BUCKET}/alluxio/web')"))?;
+        cluster.query(&format!("CREATE TABLE {TABLE} AS SELECT 1 AS n"))?;
+        if mode != Mode::Cluster {
             step("blue-green", || move_to_green_slots(cluster));
         }
         required_step("two", || set_count(cluster, mode, 2));
@@ -60,7 +69,8 @@ fn set_count(cluster: &Cluster, mode: Mode, count: usize) -> Result<()> {
     } else {
         cluster.up_and_query(1)?;
     }
-    until_all_work(cluster, mode, count)
+    until_all_work(cluster, mode, count)?;
+    the_table_grows(cluster)
 }
 
 /// Waits until all coordinators run. With Alluxio, each journal must have exactly `count` members, and the worker must have
@@ -89,5 +99,16 @@ fn a_standby_takes_over(cluster: &Cluster, mode: Mode, count: usize) -> Result<(
     cluster.say(&format!("a standby answered after {seconds} s"));
     cluster.complete_hooks();
     set_launches(cluster, "ResumeProcesses")?;
-    until_all_work(cluster, mode, count)
+    until_all_work(cluster, mode, count)?;
+    the_table_grows(cluster)
+}
+
+/// Adds a row, and reads all rows. Each one has its own file.
+fn the_table_grows(cluster: &Cluster) -> Result<()> {
+    let sizes = cluster.world.s3.store().sizes(BUCKET, "alluxio/web/visits/");
+    let next = sizes.iter().filter(|size| **size > 0).count() + 1;
+    cluster.query(&format!("INSERT INTO {TABLE} VALUES {next}"))?;
+    let rows = cluster.query(&format!("SELECT n FROM {TABLE} ORDER BY n"))?;
+    ensure!(next > 1 && rows == Vec::from_iter((1..=next).map(|n| json!([n]))), "{next} files have the rows {rows:?}");
+    Ok(())
 }

@@ -88,6 +88,20 @@ async fn list_and_status_show_a_thousand_workers() -> Result<()> {
 }
 
 #[test(flavor = "multi_thread")]
+async fn status_shows_a_problem_until_the_node_recovers() -> Result<()> {
+    let aws = Aws::with_cluster(1).await?;
+    let status = aws.json("status large").await?;
+    let id = status["nodes"][0]["id"].as_str().context("a node")?;
+    let problem = format!("coordinator {id}: Alluxio has no leader");
+    for (text, expected) in [("ready, but Alluxio has no leader", json!([problem])), ("ready", json!([]))] {
+        let tag = json!({ "Key": "starburst:status", "Value": text });
+        aws.call("ec2", "CreateTags", json!({ "ResourceId": [id], "Tag": [tag] }))?;
+        assert_eq!(aws.json("status large").await?["problems"], expected);
+    }
+    Ok(())
+}
+
+#[test(flavor = "multi_thread")]
 async fn logs_are_filtered_merged_and_followed() -> Result<()> {
     let aws = Aws::with_cluster(1).await?;
     for (stream, age, message) in [

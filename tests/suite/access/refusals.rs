@@ -202,6 +202,18 @@ async fn the_list_says_explicitly_that_a_program_without_grants_is_open() -> Res
     Ok(())
 }
 
+/// Properties can replace grants, so old coordinators must see that the list is meant for new ones.
+#[tokio::test]
+async fn the_list_changes_with_inline_properties() -> Result<()> {
+    let mut both = made(&secured()).await?;
+    for (input, value) in [("/presto/properties", "12301"), ("/presto/coordinatorProperties", "12302")] {
+        assert_eq!(both.apply(&with(secured(), input, json!({ "query.max-history": value }))).await?, UPDATED);
+        let text = list(&both.pulumi.model, "AccessList")?.1;
+        ensure!(text.lines().any(|line| line.starts_with("configuration=") && line.contains(value)), "{text}");
+    }
+    Ok(())
+}
+
 #[tokio::test]
 async fn a_query_log_with_a_topic_has_an_alarm_for_lost_records() -> Result<()> {
     let topic = json!("arn:aws:sns:us-east-1:123456789012:alarms");

@@ -65,7 +65,8 @@ fn a_file_is_uploaded_once(cluster: &Cluster) -> Result<()> {
     let store = cluster.world.s3.store();
     let totals = || (store.counted(BUCKET).received, store.sizes(BUCKET, "alluxio/written/").iter().sum::<u64>());
     let before = totals();
-    table::write_large(cluster)?;
+    // Alluxio gets files of up to 64 MB in one part.
+    table::write_file_over(cluster, 64 << 20, 200_000)?;
     let after = totals();
     let (received, size) = (after.0 - before.0, after.1 - before.1);
     ensure!((size..size + size / 10).contains(&received), "S3 received {received} bytes for {size}");

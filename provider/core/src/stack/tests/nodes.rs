@@ -227,6 +227,18 @@ fn every_change_of_a_node_is_told_once_and_in_order() {
     );
 }
 
+#[test]
+fn a_node_without_alluxio_counts_as_ready() {
+    static NODES: &[Node] = &[
+        ("i-a", "1", &[(0, "InService", "ready, but Alluxio has no leader")]),
+        ("i-c", "2", &[(60, "InService", "booting"), (100, "InService", "ready, but Alluxio has no leader")]),
+    ];
+    let fleet = Fleet::new(roll(), 3, NODES);
+    assert!(matches!(fleet.update(), Outcome::Succeeded { .. }));
+    let lines = fleet.lines().join("\n");
+    assert!(lines.contains("1 of 2 new workers ready; i-c: ready\n") && !lines.contains("Alluxio"), "{lines}");
+}
+
 /// One node terminates before the first poll, the other after it.
 static QUICK: &[Node] = &[
     ("i-a", "1", &[(0, "InService", "ready"), (4, "Terminated", "")]),
