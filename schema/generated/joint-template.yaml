@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 0637909eaba391ed1c823857a429f6cde8962198036fc7255ab331bbf54a5295 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 961467bba3a3b522ab46dde2aa241659c187c3c9cc19c048339d75a305f39a14 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -4059,7 +4059,8 @@ Resources:
         def start(service, command):
 
             length = _size(paths.LOGS / f"{service}.log")
-            machine.start(service, "presto", command)
+
+            machine.start(service, "presto", command, settings={"Restart": "always"})
             files.write(paths.RUN / f"{service}.started", str(length))
 
 
@@ -4083,7 +4084,8 @@ Resources:
         def exit_of(service):
 
             ending = "" if machine.runs(service) else machine.ending(service)
-            return Problem(service, f"{service} {ending}", 0) if ending else None
+            seconds = 300 if ending == "exited with status 0" else 0
+            return Problem(service, f"{service} {ending}", seconds) if ending else None
 
 
         class Server(ABC):
@@ -9679,6 +9681,9 @@ Resources:
 
                 "alluxio.master.worker.timeout": "30s",
 
+
+                "alluxio.master.journal.exit.on.demotion": "true",
+
                 "alluxio.user.network.streaming.keepalive.time": "30s",
 
                 "alluxio.master.update.check.enabled": "false",
@@ -11344,12 +11349,11 @@ Resources:
                     "After=network-online.target",
                     "[Service]",
                     f"User={user}",
-                    *(f"{setting}={value}" for setting, value in settings.items()),
+                    *(f"{setting}={value}" for setting, value in {"Restart": "on-failure", **settings}.items()),
                     f"ExecStart={shlex.join(command)}",
 
                     f"StandardOutput=append:{LOGS}/{name}.log",
                     *(f"Environment={variable}={value}" for variable, value in environment.items()),
-                    "Restart=on-failure",
                     "RestartSec=10",
                     "LimitNOFILE=131072",
                     "[Install]",

@@ -11,8 +11,9 @@ from starburst_node.alluxio_servers.worker import Worker
 from starburst_node.boot import alluxio as boot
 from starburst_node.boot import trino
 from starburst_node.errors import NodeError
-from starburst_node.facts import Leader
+from starburst_node.facts import Leader, S3Secrets
 from starburst_node.render import alluxio as render
+from starburst_node.render import properties, unit
 from starburst_node.render.memory import Shares
 from starburst_node.system import files
 from starburst_node.watch import run
@@ -232,6 +233,21 @@ class Boot(WithServers):
         for self.leader.return_value, expected in [(None, False), (LEADER, True)]:
             problem = Worker(replace(WORKER, mode="tiered"), PLACE, SHARES).advance()
             self.assertEqual(bool(self.fails(problem, "UPDATE_IN_PROGRESS")), expected)
+
+
+class LostLeadership(WithServers):
+    def test_the_master_exits_and_is_restarted(self):
+        self.assertIn("alluxio.master.journal.exit.on.demotion=true\n", render.site(TIERED, OF_THREE, S3Secrets()))
+        self.master(OF_THREE).advance()
+        call = self.started.call_args_list[0]
+        text = unit.service(*call.args, {}, call.kwargs["settings"])
+        self.assertEqual(properties.read(text)["Restart"], "always")
+
+    def test_a_boot_waits_for_the_restart(self):
+        self.patch("starburst_node.system.machine.ending", return_value="exited with status 0")
+        self.runs.side_effect = [False, False, True]
+        boot.start(self.node, replace(TIERED, mode="cluster"), self.master(OF_THREE))
+        self.assertEqual(self.runs.call_count, 3)
 
 
 class Watch(WithServers):

@@ -1,6 +1,6 @@
 //! The number of coordinators changes in a running cluster.
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use fake_aws::seed::BUCKET;
 use serde_json::json;
 use starburst_tests::real::load::Load;
@@ -45,6 +45,9 @@ fn changes(mode: Mode) -> Result<()> {
             step("blue-green", || move_to_green_slots(cluster));
         }
         required_step("two", || set_count(cluster, mode, 2));
+        if mode != Mode::Embedded {
+            step("lost-majority", || a_demoted_master_restarts(cluster, mode));
+        }
         if mode != Mode::Cluster {
             step("failover-of-two", || a_standby_takes_over(cluster, mode, 2));
         }
@@ -89,6 +92,27 @@ fn until_all_work(cluster: &Cluster, mode: Mode, count: usize) -> Result<()> {
         }
         wait.pause(&format!("the cluster does not work with {count} coordinators"))?;
     }
+}
+
+/// Workers report their blocks only to a master that does not know them yet.
+fn a_demoted_master_restarts(cluster: &Cluster, mode: Mode) -> Result<()> {
+    let info = ["-fsS", "http://127.0.0.1:19999/api/v1/master/info"];
+    let (leaders, followers): (Vec<_>, Vec<_>) =
+        cluster.nodes("coordinator").into_iter().partition(|node| cluster.world.on(node, "curl", &info).is_ok());
+    let (leader, follower) = leaders.first().zip(followers.first()).context("a leader and a follower")?;
+    let signal = |name| cluster.world.on(follower, "systemctl", &["kill", "-s", name, "alluxio"]);
+    let restarts = || {
+        let shown = cluster.world.on(leader, "systemctl", &["show", "--property=NRestarts", "alluxio"])?;
+        shown.lines().find(|line| line.starts_with("NRestarts=")).map(String::from).context("the number of restarts")
+    };
+    let (before, mut wait) = (restarts()?, Wait::new(&cluster.world));
+    signal("STOP")?;
+    while restarts()? == before {
+        wait.pause("the master keeps running without a majority")?;
+    }
+    signal("CONT")?;
+    until_all_work(cluster, mode, 2)?;
+    the_table_grows(cluster)
 }
 
 /// Of two masters, the remaining one has no majority until the replacement boots.

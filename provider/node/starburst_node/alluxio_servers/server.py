@@ -38,7 +38,8 @@ def is_started(service: str) -> bool:
 def start(service: str, command: list[str]) -> None:
     """Starts or restarts a service, and notes where its log continues."""
     length = _size(paths.LOGS / f"{service}.log")
-    machine.start(service, "presto", command)
+    # A master that loses its leadership exits with status 0.
+    machine.start(service, "presto", command, settings={"Restart": "always"})
     files.write(paths.RUN / f"{service}.started", str(length))
 
 
@@ -60,9 +61,10 @@ def _size(file: Path) -> int:
 
 
 def exit_of(service: str) -> Problem | None:
-    """Returns a problem while systemd waits to restart a service."""
+    """Returns a problem while systemd waits to restart a service. Only a crash fails a boot at once."""
     ending = "" if machine.runs(service) else machine.ending(service)
-    return Problem(service, f"{service} {ending}", 0) if ending else None
+    seconds = 300 if ending == "exited with status 0" else 0
+    return Problem(service, f"{service} {ending}", seconds) if ending else None
 
 
 class Server(ABC):

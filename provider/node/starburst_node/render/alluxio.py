@@ -91,6 +91,9 @@ def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
         "alluxio.user.worker.list.refresh.interval": "20s",
         # Every table has blocks on a lost worker, so reads wait for this timeout. The default is five minutes.
         "alluxio.master.worker.timeout": "30s",
+        # A demoted master forgets where the blocks are, but not its workers. If it led again, they would not report
+        # their blocks, and every load job would fail.
+        "alluxio.master.journal.exit.on.demotion": "true",
         # Without pings, a write to a lost worker waits for 30 minutes. Workers refuse more frequent ones.
         "alluxio.user.network.streaming.keepalive.time": "30s",
         # The check sends cluster details to Alluxio's vendor.

@@ -18,12 +18,11 @@ def service(
             "After=network-online.target",
             "[Service]",
             f"User={user}",
-            *(f"{setting}={value}" for setting, value in settings.items()),
+            *(f"{setting}={value}" for setting, value in {"Restart": "on-failure", **settings}.items()),
             f"ExecStart={shlex.join(command)}",
             # The agent cannot read journald.
             f"StandardOutput=append:{LOGS}/{name}.log",
             *(f"Environment={variable}={value}" for variable, value in environment.items()),
-            "Restart=on-failure",
             "RestartSec=10",
             "LimitNOFILE=131072",
             "[Install]",
