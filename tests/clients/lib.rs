@@ -31,6 +31,7 @@ pub mod node;
 pub mod node_packages;
 pub mod place;
 pub mod plugin;
+pub mod port;
 pub mod program;
 pub mod progress;
 pub mod pulumi;

@@ -2,13 +2,14 @@
 
 use std::fs::{self, File};
 use std::io::{Read, Write};
-use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpStream};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 use tempfile::TempDir;
 
+use super::port::ReservedPort;
 use super::progress::Progress;
 use super::python::Environment;
 
@@ -35,7 +36,8 @@ impl MiniStack {
     pub fn start() -> Result<Self> {
         let python = Environment::Clients.bin()?.join("python");
         let folder = TempDir::with_prefix("ministack-").context("creating a temporary folder")?;
-        let address = free_address()?;
+        let reserved = ReservedPort::new()?;
+        let address = reserved.address;
         let mut command = Command::new(python);
         command
             .args(["-m", "ministack"])
@@ -143,12 +145,6 @@ impl Drop for MiniStack {
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
-}
-
-/// Returns an address whose port was free a moment ago. MiniStack cannot choose a port itself.
-fn free_address() -> Result<SocketAddr> {
-    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).context("finding a free port")?;
-    Ok(listener.local_addr()?)
 }
 
 #[cfg(test)]

@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use fake_aws::{ApiError, Effect, RepeatedTokens, seed};
+use real_clients::port::ReservedPort;
 use serde_json::{Value as Json, json};
 use starburst_provider::pulumi::wire;
 use starburst_provider::pulumi::wire::resource_provider_server::ResourceProvider as _;
@@ -230,9 +231,8 @@ async fn a_call_without_an_answer_is_made_good_and_never_twice() -> Result<()> {
 
 #[tokio::test]
 async fn an_endpoint_that_nobody_answers_is_told_and_nothing_is_made() -> Result<()> {
-    // A port that was free a moment ago and is closed again.
-    let port = std::net::TcpListener::bind(("127.0.0.1", 0))?.local_addr()?.port();
-    let bench = Bench::with_config(json!({ "endpointUrl": format!("http://127.0.0.1:{port}") })).await?;
+    let closed = ReservedPort::new()?;
+    let bench = Bench::with_config(json!({ "endpointUrl": format!("http://{}", closed.address) })).await?;
     let inputs = bench.checked(None, &three_workers()).await?;
     let create = tokio::time::timeout(FAR_TOO_LONG, bench.create_with(&inputs, false));
     let apply_failure = failed(create.await.context("the attempts have no end")??)?;

@@ -229,8 +229,8 @@ async fn the_caller_is_asked_for_once() {
 
 #[tokio::test]
 async fn an_endpoint_that_refuses_connections_is_known_soon() {
-    let free = TcpListener::bind("127.0.0.1:0").await.expect("a port").local_addr().expect("an address");
-    let aws = aws(&format!("http://{free}")).await;
+    // The system never assigns this port to another test's server.
+    let aws = aws("http://127.0.0.1:1").await;
     let start = Instant::now();
     let error = aws.identity.caller().await.expect_err("nobody answers");
     assert_eq!(error.kind, CallErrorKind::Transport);

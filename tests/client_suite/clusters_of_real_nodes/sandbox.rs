@@ -1,12 +1,13 @@
 //! `cargo sandbox`, as a user runs it.
 
 use std::fs;
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
+use real_clients::port::ReservedPort;
 use real_clients::{Missing, Running, command, or_skip, place};
 use starburst_tests::{real, sandbox};
 
@@ -51,16 +52,13 @@ fn until_gone(folder: &Path) -> Result<()> {
     anyhow::bail!("{} or a process of it is left", folder.display())
 }
 
-fn free_port() -> Result<String> {
-    Ok(TcpListener::bind("127.0.0.1:0")?.local_addr()?.port().to_string())
-}
-
 fn readme_cluster() -> Result<()> {
     if real::memory::available() < (MEMORY - 2) * 1024 {
         return Err(Missing::new(format!("{MEMORY} GiB of memory"), "the README's cluster needs that much").into());
     }
     sandbox::prepare()?;
-    let (folder, port) = (tempfile::tempdir()?, free_port()?);
+    let (folder, reserved) = (tempfile::tempdir()?, ReservedPort::new()?);
+    let port = reserved.address.port().to_string();
     write_program(folder.path())?;
     let options = ["--port", &port, "--memory", &(MEMORY - 2).to_string()];
     fs::write(folder.path().join("readme.sh"), include_str!("sandbox/readme.sh"))?;
