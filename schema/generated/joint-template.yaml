@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 961467bba3a3b522ab46dde2aa241659c187c3c9cc19c048339d75a305f39a14 && exec bash node.sh boot
+        sha256sum node.sh | grep -q bc46fff25959db134e0ede117d79550ffe98b51593af9bdae9af2501af26c73f && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -3975,7 +3975,7 @@ Resources:
 
             def _check_process(self):
 
-                exited, now = server.exit_of(SERVICE), time.monotonic()
+                exited, now = server.exit_of(SERVICE, seconds_if_clean=300), time.monotonic()
                 is_damaged = bool(exited) and journal.is_unreadable(server.log_since_start(SERVICE))
                 if (is_damaged or journal.fills_volume()) and now >= self._repair_at:
                     self._repair_at = now + REPAIR_SECONDS
@@ -4081,11 +4081,12 @@ Resources:
             return file.stat().st_size if file.exists() else 0
 
 
-        def exit_of(service):
+        def exit_of(service, *, seconds_if_clean= 0):
 
-            ending = "" if machine.runs(service) else machine.ending(service)
-            seconds = 300 if ending == "exited with status 0" else 0
-            return Problem(service, f"{service} {ending}", seconds) if ending else None
+            state = machine.state(service)
+            if state.is_active:
+                return None
+            return Problem(service, f"{service} {state.ending}", 0 if state.status else seconds_if_clean)
 
 
         class Server(ABC):
@@ -5458,7 +5459,7 @@ Resources:
                 self._check_at = time.monotonic() + CHECK_SECONDS
 
                 for service in [one for one in machine.started if one not in (WATCH, server.SERVICE, server.PROXY)]:
-                    if not (ending := machine.ending(service)):
+                    if not (ending := machine.state(service).ending):
                         continue
                     if not self._repair(service):
                         raise ServiceError(service, f"{service} {ending}: {log_excerpt.cause(log_of(service))}")
@@ -13255,6 +13256,7 @@ Resources:
         from __future__ import annotations
 
         from collections.abc import Mapping, Sequence
+        from dataclasses import dataclass
         from pathlib import Path
 
         from starburst_node.errors import NodeError
@@ -13326,16 +13328,27 @@ Resources:
             return process.succeeds("systemctl", "is-active", "-q", service)
 
 
-        def ending(service):
+        @dataclass(frozen=True)
+        class ServiceState:
+            is_active: bool
+            restarts: int = 0
 
+            status: int = 0
+
+            @property
+            def ending(self):
+
+                if self.is_active:
+                    return "exited" if self.restarts else ""
+                return f"exited with status {self.status}" if self.status >= 0 else f"was ended by signal {-self.status}"
+
+
+        def state(service):
             names = "--property=ActiveState,NRestarts,ExecMainCode,ExecMainStatus"
             shown = properties.read(process.run("systemctl", "show", names, service))
-            if shown["ActiveState"] == "active":
-                return "exited" if shown["NRestarts"] != "0" else ""
 
-            return (
-                f"{'exited with status' if shown['ExecMainCode'] == '1' else 'was ended by signal'} {shown['ExecMainStatus']}"
-            )
+            sign = 1 if shown["ExecMainCode"] == "1" else -1
+            return ServiceState(shown["ActiveState"] == "active", int(shown["NRestarts"]), sign * int(shown["ExecMainStatus"]))
         EOF
         cat >starburst_node/system/metadata.py <<'EOF'
 

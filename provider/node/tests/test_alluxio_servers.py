@@ -16,6 +16,7 @@ from starburst_node.render import alluxio as render
 from starburst_node.render import properties, unit
 from starburst_node.render.memory import Shares
 from starburst_node.system import files
+from starburst_node.system.machine import ServiceState
 from starburst_node.watch import run
 from starburst_node.watch.alluxio import Servers
 from starburst_node.watch.health import Health
@@ -31,6 +32,7 @@ Caused by: java.lang.IllegalStateException: 10.0.0.4_19200@group-ABB3109A44C1: F
 \tat org.apache.ratis.server.impl.ServerState.initRaftLog(ServerState.java:222)
 """
 EXITED = Problem("alluxio", "alluxio exited with status 255", 0)
+RUNNING, STOPPED = ServiceState(is_active=True), ServiceState(is_active=False)
 
 
 class WithServers(OnNode):
@@ -50,12 +52,11 @@ class WithServers(OnNode):
             self.patch(f"starburst_node.{name}", new=path)
         for name in ("files.give", "machine.stop", "machine.java_home", "alluxio.proxy_answers"):
             self.patch(f"starburst_node.system.{name}")
-        self.patch("starburst_node.system.machine.ending", return_value="exited with status 255")
         self.patch("starburst_node.system.alluxio.master_hangs", return_value=False)
         self.patch("starburst_node.render.memory.share", return_value=SHARES)
         self.clock = self.patch("time.monotonic", return_value=0)
         self.started = self.patch("starburst_node.system.machine.start")
-        self.runs = self.patch("starburst_node.system.machine.runs")
+        self.state = self.patch("starburst_node.system.machine.state", return_value=RUNNING)
         self.tool = self.patch("starburst_node.system.alluxio.tool")
         self.leader = self.patch("starburst_node.system.alluxio.leader", return_value=LEADER)
         self.listening = {ALONE.address}
@@ -80,7 +81,7 @@ class Journal(WithServers):
     def exit_with(self, running, text):
         with (self.home / "alluxio.log").open("a") as log:
             log.write(text)
-        self.runs.return_value = False
+        self.state.return_value = ServiceState(is_active=False, status=255)
         return running.advance().text
 
     def test_a_damaged_one_is_set_aside_once(self):
@@ -244,10 +245,14 @@ class LostLeadership(WithServers):
         self.assertEqual(properties.read(text)["Restart"], "always")
 
     def test_a_boot_waits_for_the_restart(self):
-        self.patch("starburst_node.system.machine.ending", return_value="exited with status 0")
-        self.runs.side_effect = [False, False, True]
+        self.state.side_effect = [STOPPED, STOPPED, replace(RUNNING, restarts=1)]
         boot.start(self.node, replace(TIERED, mode="cluster"), self.master(OF_THREE))
-        self.assertEqual(self.runs.call_count, 3)
+        self.assertEqual(self.state.call_count, 3)
+
+    def test_no_boot_waits_for_a_worker_that_exits(self):
+        self.patch("starburst_node.system.alluxio.worker_answers", return_value=False)
+        self.state.return_value = STOPPED
+        self.assertEqual(Worker(WORKER, PLACE, SHARES).advance(), Problem("alluxio", "alluxio exited with status 0", 0))
 
 
 class Watch(WithServers):

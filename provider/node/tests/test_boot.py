@@ -17,6 +17,7 @@ from starburst_node.proxy import service as proxy
 from starburst_node.render import log_excerpt
 from starburst_node.system import files, log, network, process
 from starburst_node.system.downloads import Downloads
+from starburst_node.system.machine import ServiceState
 from tests.world import COORDINATOR, PLACE, WORKER, OnNode
 
 OF_ALLUXIO = """2026-12-01 10:00:00,001 INFO  AlluxioMasterProcess - Starting
@@ -67,7 +68,7 @@ class BesideAlluxio(OnNode):
 
     def test_a_crash_of_alluxio_is_left_to_its_own_checks(self):
         started = self.patch("starburst_node.system.machine.started", new=["alluxio", "alluxio-proxy"])
-        self.patch("starburst_node.system.machine.ending", return_value="exited")
+        self.patch("starburst_node.system.machine.state", return_value=ServiceState(is_active=True, restarts=1))
         self.patch("starburst_node.paths.LOGS", new=self.home)
         Services().check()
         started.append("presto")
@@ -144,7 +145,8 @@ class Causes(OnNode):
 
     def test_a_wait_for_one_service_ends_when_another_exits(self) -> None:
         self.patch("starburst_node.system.machine.started", new=["presto", "relay"])
-        self.patch("starburst_node.system.machine.ending", side_effect=["", "exited with status 255"])
+        states = [ServiceState(is_active=True), ServiceState(is_active=False, status=255)]
+        self.patch("starburst_node.system.machine.state", side_effect=states)
         self.patch("starburst_node.boot.services.log_of", side_effect={"relay": OF_ALLUXIO}.get)
         with self.assertRaisesRegex(NodeError, "^relay exited with status 255: .*Moved Permanently$"):
             Services().wait_for("presto", lambda: False, 600, "no answer")

@@ -126,7 +126,7 @@ class Master(Server):
 
     def _check_process(self) -> Problem | None:
         """A master that is merely slow or without a majority is left alone."""
-        exited, now = server.exit_of(SERVICE), time.monotonic()
+        exited, now = server.exit_of(SERVICE, seconds_if_clean=300), time.monotonic()
         is_damaged = bool(exited) and journal.is_unreadable(server.log_since_start(SERVICE))
         if (is_damaged or journal.fills_volume()) and now >= self._repair_at:
             self._repair_at = now + REPAIR_SECONDS

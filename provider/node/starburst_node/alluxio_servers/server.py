@@ -60,11 +60,12 @@ def _size(file: Path) -> int:
     return file.stat().st_size if file.exists() else 0
 
 
-def exit_of(service: str) -> Problem | None:
-    """Returns a problem while systemd waits to restart a service. Only a crash fails a boot at once."""
-    ending = "" if machine.runs(service) else machine.ending(service)
-    seconds = 300 if ending == "exited with status 0" else 0
-    return Problem(service, f"{service} {ending}", seconds) if ending else None
+def exit_of(service: str, *, seconds_if_clean: float = 0) -> Problem | None:
+    """Returns a problem while systemd waits to restart a service. A crash fails a boot at once."""
+    state = machine.state(service)
+    if state.is_active:
+        return None
+    return Problem(service, f"{service} {state.ending}", 0 if state.status else seconds_if_clean)
 
 
 class Server(ABC):

@@ -51,7 +51,7 @@ class Services:
         self._check_at = time.monotonic() + CHECK_SECONDS
         # The watch exits normally when the node is terminating. Alluxio's servers have their own checks.
         for service in [one for one in machine.started if one not in (WATCH, server.SERVICE, server.PROXY)]:
-            if not (ending := machine.ending(service)):
+            if not (ending := machine.state(service).ending):
                 continue
             if not self._repair(service):
                 raise ServiceError(service, f"{service} {ending}: {log_excerpt.cause(log_of(service))}")

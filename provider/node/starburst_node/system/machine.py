@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 
 from starburst_node.errors import NodeError
@@ -74,13 +75,24 @@ def runs(service: str) -> bool:
     return process.succeeds("systemctl", "is-active", "-q", service)
 
 
-def ending(service: str) -> str:
-    """Describes how a service exited, or returns "" if it has not. systemd may have restarted it."""
+@dataclass(frozen=True)
+class ServiceState:
+    is_active: bool
+    restarts: int = 0
+    # The exit status of an inactive service, or the negative number of the signal that ended it.
+    status: int = 0
+
+    @property
+    def ending(self) -> str:
+        """Describes how the service exited, or is "" if it has not. systemd may have restarted it."""
+        if self.is_active:
+            return "exited" if self.restarts else ""
+        return f"exited with status {self.status}" if self.status >= 0 else f"was ended by signal {-self.status}"
+
+
+def state(service: str) -> ServiceState:
     names = "--property=ActiveState,NRestarts,ExecMainCode,ExecMainStatus"
     shown = properties.read(process.run("systemctl", "show", names, service))
-    if shown["ActiveState"] == "active":
-        return "exited" if shown["NRestarts"] != "0" else ""
     # The code is that of waitid(2).
-    return (
-        f"{'exited with status' if shown['ExecMainCode'] == '1' else 'was ended by signal'} {shown['ExecMainStatus']}"
-    )
+    sign = 1 if shown["ExecMainCode"] == "1" else -1
+    return ServiceState(shown["ActiveState"] == "active", int(shown["NRestarts"]), sign * int(shown["ExecMainStatus"]))
