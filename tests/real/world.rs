@@ -185,6 +185,11 @@ impl RealWorld {
         Ok(printed.into_owned())
     }
 
+    /// Sends a signal, such as `STOP`, to a service on a node.
+    pub fn signal(&self, id: &str, service: &str, signal: &str) -> Result<()> {
+        self.on(id, "systemctl", &["kill", "-s", signal, service]).map(drop)
+    }
+
     /// Returns the last lines of a node's log and of its services' logs.
     #[must_use]
     pub fn log(&self, id: &str) -> String {

@@ -100,17 +100,22 @@ fn a_demoted_master_restarts(cluster: &Cluster, mode: Mode) -> Result<()> {
     let (leaders, followers): (Vec<_>, Vec<_>) =
         cluster.nodes("coordinator").into_iter().partition(|node| cluster.world.on(node, "curl", &info).is_ok());
     let (leader, follower) = leaders.first().zip(followers.first()).context("a leader and a follower")?;
-    let signal = |name| cluster.world.on(follower, "systemctl", &["kill", "-s", name, "alluxio"]);
+    let signal = |name| cluster.world.signal(follower, "alluxio", name);
     let restarts = || {
         let shown = cluster.world.on(leader, "systemctl", &["show", "--property=NRestarts", "alluxio"])?;
         shown.lines().find(|line| line.starts_with("NRestarts=")).map(String::from).context("the number of restarts")
     };
     let (before, mut wait) = (restarts()?, Wait::new(&cluster.world));
+    let mut until_restarted = || {
+        while restarts()? == before {
+            wait.pause("the master keeps running without a majority")?;
+        }
+        anyhow::Ok(())
+    };
     signal("STOP")?;
-    while restarts()? == before {
-        wait.pause("the master keeps running without a majority")?;
-    }
+    let restarted = until_restarted();
     signal("CONT")?;
+    restarted?;
     until_all_work(cluster, mode, 2)?;
     the_table_grows(cluster)
 }

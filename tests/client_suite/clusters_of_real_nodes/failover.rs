@@ -49,7 +49,7 @@ fn takeovers(cluster: &Cluster, url: &str, address: &str) -> Result<()> {
         if how.is_empty() {
             cluster.world.terminate(&active)?;
         } else {
-            cluster.world.on(&active, "systemctl", &["kill", "-s", how, "presto"])?;
+            cluster.world.signal(&active, "presto", how)?;
         }
         let took = silence(cluster, url)?;
         let holder = cluster.world.holder(address);
@@ -66,7 +66,7 @@ fn takeovers(cluster: &Cluster, url: &str, address: &str) -> Result<()> {
         if how == "STOP" {
             // The node may just be restarting its engine.
             let mut wait = Wait::new(&cluster.world);
-            while let Err(error) = cluster.world.on(&active, "systemctl", &["kill", "-s", "CONT", "presto"]) {
+            while let Err(error) = cluster.world.signal(&active, "presto", "CONT") {
                 wait.pause(&format!("the engine was not resumed: {error}"))?;
             }
             std::thread::sleep(Duration::from_secs(20));

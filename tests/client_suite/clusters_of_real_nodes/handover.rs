@@ -126,10 +126,10 @@ fn one_coordinator_restarts_and_gets_client_certificates() -> Result<()> {
         let loads = up(&secured)?;
         let (world, node) = (&secured.cluster.world, secured.cluster.world.holder(&secured.address()?));
         step("short-queries", || benchmark::short_queries(&secured, &node));
-        world.on(&node, "systemctl", &["kill", "-s", "KILL", "client-proxy"])?;
+        world.signal(&node, "client-proxy", "KILL")?;
         secured.cluster.until_logged(&node, &["no answer from client-proxy"])?;
         secured.until("the proxy is back", || secured.serves_certificate())?;
-        world.on(&node, "systemctl", &["kill", "-s", "KILL", "presto"])?;
+        world.signal(&node, "presto", "KILL")?;
         for clients in loads.map(|load| Load { repeats: 1, ..load }.start()) {
             println!("measured: while Trino restarts: {}", clients?.wait()?.all_answered()?);
         }

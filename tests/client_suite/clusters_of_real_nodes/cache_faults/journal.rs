@@ -75,7 +75,7 @@ fn a_file_is_uploaded_once(cluster: &Cluster) -> Result<()> {
 
 fn a_frozen_proxy_fails_no_query(cluster: &Cluster, table: &Table<'_>) -> Result<()> {
     let worker = node(cluster, "worker")?;
-    let signal = |name| cluster.world.on(&worker, "systemctl", &["kill", "-s", name, "alluxio-proxy"]);
+    let signal = |name| cluster.world.signal(&worker, "alluxio-proxy", name);
     signal("STOP")?;
     let fetched = fetched_by(cluster, || table.check());
     signal("CONT")?;
@@ -85,7 +85,7 @@ fn a_frozen_proxy_fails_no_query(cluster: &Cluster, table: &Table<'_>) -> Result
 
 fn a_frozen_master_is_restarted(cluster: &Cluster, table: &Table<'_>) -> Result<()> {
     let coordinator = node(cluster, "coordinator")?;
-    cluster.world.on(&coordinator, "systemctl", &["kill", "-s", "STOP", "alluxio"])?;
+    cluster.world.signal(&coordinator, "alluxio", "STOP")?;
     table.check()?;
     cluster.until_logged(&coordinator, &["status: ready, but the Alluxio master does not answer"])?;
     cluster.until_logged(&coordinator, &["alluxio hangs"])?;

@@ -28,7 +28,7 @@ pub fn ranges_leave_no_connection_open(cluster: &Cluster) -> Result<()> {
 pub fn a_hanging_interface_is_restarted(cluster: &Cluster) -> Result<()> {
     let (table, nodes) = (Table::new(cluster, "behind_a_hang", 8, 20_000)?, cluster.nodes(""));
     let worker = cluster.nodes("worker").pop().context("a worker")?;
-    cluster.world.on(&worker, "systemctl", &["kill", "-s", "STOP", "alluxio-proxy"])?;
+    cluster.world.signal(&worker, "alluxio-proxy", "STOP")?;
     let mut wait = Wait::new(&cluster.world);
     let has_recovered = || {
         let log = cluster.world.on(&worker, "cat", &["/opt/starburst/node.log"]).unwrap_or_default();

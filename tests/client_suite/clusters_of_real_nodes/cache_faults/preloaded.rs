@@ -176,7 +176,7 @@ fn the_master_fails(cluster: &Cluster) -> Result<()> {
     let mut table = Table::new(cluster, "growing", 2, LINES)?;
     preload(cluster, &[ORDERS, "growing"])?;
     let coordinator = cluster.nodes("coordinator").pop().context("a coordinator")?;
-    let signal = |name| cluster.world.on(&coordinator, "systemctl", &["kill", "-s", name, "alluxio"]);
+    let signal = |name| cluster.world.signal(&coordinator, "alluxio", name);
     signal("STOP")?;
     until_routed(cluster, "growing", false)?;
     let while_stopped = table.write(0, 5).and_then(|()| table.check());

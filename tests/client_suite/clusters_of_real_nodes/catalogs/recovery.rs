@@ -76,7 +76,7 @@ fn new_nodes_use_a_copy(cluster: &Cluster, coordinator: &str) -> Result<()> {
     }
     let worker = cluster.nodes("worker").pop().context("a worker")?;
     for (role, old) in [("coordinator", coordinator), ("worker", &worker)] {
-        cluster.world.on(old, "systemctl", &["kill", "-s", "STOP", "presto"])?;
+        cluster.world.signal(old, "presto", "STOP")?;
         cluster.replace(old)?;
         cluster.until_drained()?;
         let log = cluster.world.log(old);

@@ -53,10 +53,10 @@ fn nothing_gets_around_them() -> Result<()> {
         let works = || Ok(secured.ask("dbt", QUERY).is_ok_and(|rows| rows == [json!([15_000])]));
         let fails_over = || {
             let active = cluster.world.holder(&secured.address()?);
-            cluster.world.on(&active, "systemctl", &["kill", "-s", "STOP", "presto"])?;
+            cluster.world.signal(&active, "presto", "STOP")?;
             secured.until("a standby has the address", || Ok(cluster.world.holder(&secured.address()?) != active))?;
             // Otherwise its drain would wait for the whole timeout.
-            cluster.world.on(&active, "systemctl", &["kill", "-s", "CONT", "presto"])?;
+            cluster.world.signal(&active, "presto", "CONT")?;
             secured.until("it answers", works)
         };
         required_step("renewal", || {

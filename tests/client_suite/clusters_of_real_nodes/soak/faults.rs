@@ -140,12 +140,11 @@ pub fn inject(fault: Fault, deployment: &Deployment) -> Result<Allowed> {
         Some(Node::Standby) => standby.unwrap_or(active),
         Some(Node::Active) | None => active,
     };
-    let systemctl = |arguments: &[&str]| world.on(&id, "systemctl", arguments).map(drop);
     match fault {
-        Fault::Kill(service, _) => systemctl(&["kill", "-s", "KILL", &name(&service)]).map(|()| sleep(RESTART))?,
-        Fault::Freeze(service, _) => systemctl(&["kill", "-s", "STOP", &name(&service)])?,
+        Fault::Kill(service, _) => world.signal(&id, &name(&service), "KILL").map(|()| sleep(RESTART))?,
+        Fault::Freeze(service, _) => world.signal(&id, &name(&service), "STOP")?,
         Fault::Lose(_) => lose(cluster, &id)?,
-        Fault::Reboot(_) => systemctl(&["reboot"])?,
+        Fault::Reboot(_) => world.on(&id, "systemctl", &["reboot"]).map(drop)?,
         Fault::FillDisk(_) => disk::while_full(&deployment.base, &id, || sleep(MINUTE))?,
         Fault::NoS3 => {
             world.s3.store().set_down(true);
