@@ -1315,7 +1315,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q bc46fff25959db134e0ede117d79550ffe98b51593af9bdae9af2501af26c73f && exec bash node.sh boot
+        sha256sum node.sh | grep -q 27b426c2fb1c8ad2caa7f96a6e69558d73eeb4687bb1c181ff64b8a3a1bddf6e && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -5836,7 +5836,6 @@ Resources:
         from starburst_node.constants import CATALOGS_TAG
         from starburst_node.decide.catalogs import disabled, refused
         from starburst_node.engines.base import Engine
-        from starburst_node.errors import NodeError
         from starburst_node.facts import Place, S3Secrets
         from starburst_node.node import Cluster, Node, tolerated
         from starburst_node.proxy import service as proxy
@@ -5845,6 +5844,7 @@ Resources:
         from starburst_node.render import catalogs, log_excerpt, memory, properties
         from starburst_node.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
         from starburst_node.system import files, machine, network, secrets, versions, waiting, web
+        from starburst_node.system.trino import NO_ANSWER
 
 
         SLOT_SECONDS = 3600
@@ -5906,7 +5906,7 @@ Resources:
                     _answer_clients(node, cluster)
             else:
                 node.begin("registering")
-                _wait_for_registration(started, settings, cluster)
+                wait_for_registration(started, settings, cluster)
                 if place.awaits_handover:
                     node.begin("checking")
                     node.report("waiting for the checks")
@@ -6043,18 +6043,19 @@ Resources:
                     waiting.retry(lambda: node.aws.tag(CATALOGS_TAG, report), 30)
 
 
-        def _wait_for_registration(started, settings, cluster):
+        def wait_for_registration(started, settings, cluster):
+
             place, server = cluster.place, cluster.trino(settings)
 
-            def lists_this_worker():
+            def accepts_this_worker():
 
-                with contextlib.suppress(NodeError):
-                    return place.address in server.workers(place.client_address)
+                with contextlib.suppress(*NO_ANSWER):
+                    return server.is_accepted_by(place.client_address)
                 return False
 
             answers = partial(server.answers, place.client_address)
             started.wait_for("presto", answers, START_SECONDS, f"the coordinator at {place.client_address} does not answer")
-            started.wait_for("presto", lists_this_worker, START_SECONDS, "the coordinator does not know this worker")
+            started.wait_for("presto", accepts_this_worker, START_SECONDS, "the coordinator does not know this worker")
 
 
         def _answer_clients(node, cluster):
@@ -13971,6 +13972,20 @@ Resources:
 
                 listed = self._internal(coordinator, self.engine.workers_path())
                 return sorted(set(_addresses(listed)) - {coordinator})
+
+            def is_accepted_by(self, coordinator):
+
+
+
+
+
+                if self.engine.supports("announce"):
+                    return self.address in self.workers(coordinator)
+                listed, failed = (
+                    sum(_addresses(node["uri"]) == [self.address] for node in self._list(coordinator, resource))
+                    for resource in ("node", "node/failed")
+                )
+                return listed > failed
 
             def has_active_worker(self, coordinator):
 

@@ -1,4 +1,4 @@
-"""A worker that leaves before its boot has ended, and one that the coordinator has lost."""
+"""A worker that joins, one that leaves before its boot has ended, and one that the coordinator has lost."""
 
 from __future__ import annotations
 
@@ -7,6 +7,8 @@ from unittest import mock
 
 from starburst_node.blue_green import stage
 from starburst_node.boot import run as boot
+from starburst_node.boot.trino import wait_for_registration
+from starburst_node.engines.prestodb import PrestoDbEngine
 from starburst_node.errors import NodeError
 from starburst_node.facts import Leader, S3Secrets
 from starburst_node.node import CANCELED
@@ -15,6 +17,25 @@ from starburst_node.watch import run
 from tests.world import CLUSTER, PLACE, WORKER, OnNode, workers_group
 
 NEW_GENERATION = replace(CLUSTER, place=replace(PLACE, awaits_handover=True))
+
+
+class Joining(OnNode):
+    def is_registered(self, engine, answers):
+        place, started = replace(PLACE, client_address="127.0.0.1"), mock.Mock()
+        port = self.serve({"/v1/info": '{"starting":false}', **answers})
+        wait_for_registration(started, replace(WORKER, port=port), replace(CLUSTER, engine=engine, place=place))
+        return all(call.args[1]() for call in started.wait_for.call_args_list)
+
+    def test_it_waits_for_its_announcement(self):
+        for address, expected in [("10.9.9.9", False), (PLACE.address, True)]:
+            self.assertEqual(self.is_registered(CLUSTER.engine, {"/v1/announce": [f"http://{address}:8080"]}), expected)
+
+    def test_it_waits_for_the_failure_detector(self):
+        own = [{"uri": f"http://{PLACE.address}:8080"}]
+        for listed, failed, expected in [(0, 0, False), (1, 1, False), (1, 0, True), (2, 2, False), (2, 1, True)]:
+            with self.subTest(listed=listed, failed=failed):
+                answers = {"/v1/node": own * listed, "/v1/node/failed": own * failed}
+                self.assertEqual(self.is_registered(PrestoDbEngine("prestodb", 287), answers), expected)
 
 
 class DuringBoot(OnNode):

@@ -19,7 +19,6 @@ from starburst_node.boot.topology import Topology
 from starburst_node.constants import CATALOGS_TAG
 from starburst_node.decide.catalogs import disabled, refused
 from starburst_node.engines.base import Engine
-from starburst_node.errors import NodeError
 from starburst_node.facts import Place, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.proxy import service as proxy
@@ -28,6 +27,7 @@ from starburst_node.relay import service as relay
 from starburst_node.render import catalogs, log_excerpt, memory, properties
 from starburst_node.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
 from starburst_node.system import files, machine, network, secrets, versions, waiting, web
+from starburst_node.system.trino import NO_ANSWER
 
 # The old coordinator may drain for a long time. CloudFormation waits an hour at most.
 SLOT_SECONDS = 3600
@@ -89,7 +89,7 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
             _answer_clients(node, cluster)
     else:
         node.begin("registering")
-        _wait_for_registration(started, settings, cluster)
+        wait_for_registration(started, settings, cluster)
         if place.awaits_handover:
             node.begin("checking")
             node.report("waiting for the checks")
@@ -226,18 +226,19 @@ def _report_catalogs(node: Node, settings: TrinoSettings, loaded: catalog_files.
             waiting.retry(lambda: node.aws.tag(CATALOGS_TAG, report), 30)
 
 
-def _wait_for_registration(started: services.Services, settings: TrinoSettings, cluster: Cluster) -> None:
+def wait_for_registration(started: services.Services, settings: TrinoSettings, cluster: Cluster) -> None:
+    """An old worker may stop taking tasks as soon as this one reports success."""
     place, server = cluster.place, cluster.trino(settings)
 
-    def lists_this_worker() -> bool:
+    def accepts_this_worker() -> bool:
         # A coordinator is briefly unreachable while it is replaced.
-        with contextlib.suppress(NodeError):
-            return place.address in server.workers(place.client_address)
+        with contextlib.suppress(*NO_ANSWER):
+            return server.is_accepted_by(place.client_address)
         return False
 
     answers = partial(server.answers, place.client_address)
     started.wait_for("presto", answers, START_SECONDS, f"the coordinator at {place.client_address} does not answer")
-    started.wait_for("presto", lists_this_worker, START_SECONDS, "the coordinator does not know this worker")
+    started.wait_for("presto", accepts_this_worker, START_SECONDS, "the coordinator does not know this worker")
 
 
 def _answer_clients(node: Node, cluster: Cluster) -> None:

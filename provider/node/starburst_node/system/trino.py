@@ -71,6 +71,20 @@ class Trino:
         listed = self._internal(coordinator, self.engine.workers_path())
         return sorted(set(_addresses(listed)) - {coordinator})
 
+    def is_accepted_by(self, coordinator: str) -> bool:
+        """Returns whether a coordinator knows this worker, and does not count it as failed.
+
+        The failure detector of older engines counts a new worker as failed for five seconds. It also keeps the entries
+        of earlier servers at the same address.
+        """
+        if self.engine.supports("announce"):
+            return self.address in self.workers(coordinator)
+        listed, failed = (
+            sum(_addresses(node["uri"]) == [self.address] for node in self._list(coordinator, resource))
+            for resource in ("node", "node/failed")
+        )
+        return listed > failed
+
     def has_active_worker(self, coordinator: str) -> bool:
         """A draining worker still announces itself, but Trino starts no statement for it."""
         for worker in self.workers(coordinator):
