@@ -206,6 +206,12 @@ impl Cluster {
     /// Runs `pulumi up`, then checks that a query succeeds and that `workers` workers are running.
     pub fn up_and_query(&self, workers: usize) -> Result<()> {
         self.act(UP)?;
+        // A scan of `tpch` can fail as a worker starts to drain: see `Load::short`. This query needs a worker too.
+        if self.nodes("worker").len() > workers {
+            let rows = self.query("SELECT count(DISTINCT n) FROM UNNEST(sequence(1, 25)) AS t(n)")?;
+            ensure!(rows == [json!([25])], "expected 25, got {rows:?}");
+            self.until_drained()?;
+        }
         let rows = self.query(COUNT)?;
         self.say("query succeeded");
         ensure!(rows == [json!([15_000])], "expected 15,000 rows in tpch.tiny.orders, got {rows:?}");

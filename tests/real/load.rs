@@ -12,11 +12,12 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
+use fake_aws::seed::BUCKET;
 use real_clients::node_packages::{self, Presto};
 use real_clients::place;
 use real_clients::python::Environment;
 
-use super::image;
+use super::{Cluster, image};
 
 /// The pause after each query.
 const PAUSE: Duration = Duration::from_secs(1);
@@ -97,9 +98,20 @@ impl Load {
     }
 
     /// Returns a short query that needs a worker and the catalog `tpch`.
+    ///
+    /// That connector assigns each split to a worker in advance, so Trino fails the query if the worker starts to drain
+    /// before the split is scheduled. Tests that remove workers read a table.
     #[must_use]
     pub fn short(url: &str) -> Self {
         Self::of(url, "SELECT count(*) FROM tpch.tiny.nation", 25)
+    }
+
+    /// Creates a small table in the README's Iceberg catalog, and returns a query that reads it.
+    pub fn of_new_table(cluster: &Cluster) -> Result<Self> {
+        cluster
+            .query(&format!("CREATE SCHEMA IF NOT EXISTS lake.geo WITH (location = 's3://{BUCKET}/alluxio/geo')"))?;
+        cluster.query("CREATE TABLE IF NOT EXISTS lake.geo.nation AS SELECT * FROM tpch.tiny.nation")?;
+        Ok(Self::of(&cluster.coordinator()?, "SELECT sum(nationkey) FROM lake.geo.nation", 300))
     }
 
     /// Sends queries until `change` has ended.

@@ -67,7 +67,8 @@ fn move_to_green_slots(cluster: &Cluster) -> Result<()> {
 fn set_count(cluster: &Cluster, mode: Mode, count: usize) -> Result<()> {
     cluster.set(COORDINATORS, count)?;
     if count > 1 && mode != Mode::Cluster {
-        let seen = Load::short(&cluster.coordinator()?).during(|| cluster.up_and_query(1))?;
+        let load = Load::of(&cluster.coordinator()?, &format!("SELECT min(n) FROM {TABLE}"), 1);
+        let seen = load.during(|| cluster.up_and_query(1))?;
         cluster.say(&format!("{count} coordinators: {}", seen.all_answered()?));
     } else {
         cluster.up_and_query(1)?;

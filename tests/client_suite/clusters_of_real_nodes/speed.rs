@@ -68,8 +68,9 @@ fn of_workers() -> Result<()> {
         let grown = timed(|| cluster.up_and_query(3))?;
         let first = cluster.nodes("");
         cluster.set(CACHE_PERCENT, 11)?;
+        let load = Load::of_new_table(cluster)?;
         let replaced = timed(|| {
-            let seen = Load::short(&cluster.coordinator()?).during(|| cluster.up_and_query(3))?;
+            let seen = load.during(|| cluster.up_and_query(3))?;
             seen.all_answered().map(drop).map_err(|error| cluster.with_logs(&error))
         })?;
         ensure!(cluster.nodes("worker").iter().all(|id| !first.contains(id)), "an old worker is left");

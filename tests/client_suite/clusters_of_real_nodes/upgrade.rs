@@ -62,7 +62,7 @@ fn no_accepted_query_fails(version: &str, haproxy: HaProxy) -> Result<()> {
         let program = speed::program(base, &format!("{SHORT_GRACE}{fails}"))?.with("stack.templateVersion", version);
         let cluster = Cluster::with(base, Options { haproxy, ..Options::default() }, program)?;
         cluster.up_and_query(1)?;
-        let seen = Load::short(&cluster.coordinator()?).during(|| roll_back_then_upgrade(&cluster))?;
+        let seen = Load::of_new_table(&cluster)?.during(|| roll_back_then_upgrade(&cluster))?;
         cluster.say(&seen.to_string());
         the_watch_comes_back(&cluster)?;
         ensure!(seen.failed.is_empty(), "{:#?}", seen.failed);
