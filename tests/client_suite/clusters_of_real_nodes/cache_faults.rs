@@ -66,6 +66,9 @@ fn never_wrong(mode: Mode, other: Mode) -> Result<()> {
         cluster.act(UP)?;
         servers_run(cluster, mode)?;
         cluster.query("CREATE SCHEMA hive.web")?;
+        if mode != Mode::Cluster {
+            until_workers_are_in_hash_ring(cluster)?;
+        }
         required_step("changed-files", || changes_of_others_are_seen(cluster, mode));
         step("metrics", || the_dashboard_has_its_numbers(cluster, mode));
         required_step("new-catalogs", || catalogs_come(cluster, mode));
@@ -100,6 +103,19 @@ fn servers_run(cluster: &Cluster, mode: Mode) -> Result<()> {
     for node in [cluster.nodes("coordinator"), cluster.nodes("worker")].concat() {
         let commands = cluster.world.on(&node, "bash", &["-c", "cat /proc/[0-9]*/cmdline 2>/dev/null; true"])?;
         ensure!(commands.contains("AlluxioProxy") == (mode != Mode::Embedded), "{mode:?}, and {node} runs {commands}");
+    }
+    Ok(())
+}
+
+/// Trino assigns files to a new worker up to ten seconds after it is ready. Those that move are fetched again.
+fn until_workers_are_in_hash_ring(cluster: &Cluster) -> Result<()> {
+    let coordinator = cluster.nodes("coordinator").pop().context("a coordinator")?;
+    let mut wait = Wait::new(&cluster.world);
+    for worker in cluster.nodes("worker") {
+        let added = format!("hash_ring.*{worker}.* added");
+        while cluster.world.on(&coordinator, "grep", &["-q", &added, "/var/log/starburst/presto.log"]).is_err() {
+            wait.pause(&format!("Trino does not add {worker} to its hash ring"))?;
+        }
     }
     Ok(())
 }
