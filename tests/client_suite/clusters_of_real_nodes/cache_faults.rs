@@ -201,7 +201,8 @@ fn room_runs_out(cluster: &Cluster) -> Result<()> {
     let on_workers = |steps: &str| -> Result<String> {
         cluster.nodes("worker").iter().map(|id| cluster.world.on(id, "bash", &["-c", steps])).collect()
     };
-    let full = on_workers("grep -l 'No space left' /var/log/starburst/*.log; true")?;
+    // Trino's cache ignores a short write, and reports the page only when it is read.
+    let full = on_workers("grep -lE 'No space left|Data corrupted page' /var/log/starburst/*.log; true")?;
     ensure!(full.is_empty(), "the cache outgrew its memory: {full}");
     on_workers("cat /dev/zero >/mnt/ramdisk/other; df --output=avail /mnt/ramdisk | grep -qx ' *0'")?;
     let table = Table::new(cluster, "without_room", 8, lines)?;
