@@ -29,7 +29,7 @@ class Duties(OnNode):
         # No status can be written there either.
         files.write(self.home / "full", "")
         for poll in (
-            threading.Event().wait,
+            lambda: PollResult(stop.wait(), "", 0),
             mock.Mock(side_effect=KeyError),
             lambda: PollResult(turns.release(), "", 0.001),
         ):

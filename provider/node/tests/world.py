@@ -68,6 +68,13 @@ class OnNode(unittest.TestCase):
         self.patch("starburst_node.paths.RUN", new=self.home)
         # Only root can give a file to another group.
         self.patch("os.fchown")
+        self.addCleanup(self.join_new_threads, set(threading.enumerate()))
+
+    def join_new_threads(self, before: set[threading.Thread]) -> None:
+        """Waits for the test's threads. A stopped duty finishes its poll, and then writes its status to the folder."""
+        for thread in set(threading.enumerate()) - before:
+            thread.join(60)
+            self.assertFalse(thread.is_alive(), f"the thread {thread.name} outlives its test")
 
     def patch(self, name: str, **behaviour: Any) -> mock.Mock:
         patcher = mock.patch(name, **behaviour)
