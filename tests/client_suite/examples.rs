@@ -3,7 +3,6 @@
 
 mod environments;
 mod mistakes;
-mod module;
 mod types;
 
 use std::path::PathBuf;
