@@ -7,7 +7,7 @@ const MEMORY: u64 = 7;
 /// Starts a service that fails, and prints what the boot would find out about it.
 const ENDING: &str = "from starburst_node.system import machine; import time
 machine.start('fails', 'root', ['/bin/sh', '-c', 'exit 7']); time.sleep(2)
-print(machine.ending('fails'), '|', machine.ending('presto'))";
+print(machine.state('fails').ending, '|', machine.state('presto').ending)";
 
 #[test(slow)]
 fn a_coordinator_and_a_worker_boot_and_answer_a_query() -> Result<()> {
