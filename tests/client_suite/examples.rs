@@ -3,6 +3,7 @@
 
 mod environments;
 mod mistakes;
+mod module;
 mod types;
 
 use std::path::PathBuf;

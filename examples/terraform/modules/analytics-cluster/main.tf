@@ -15,10 +15,12 @@ resource "starburst_presto_alluxio_cluster" "this" {
     coordinator_instance_type = var.coordinator_instance_type
     ha_coordinator_count      = var.coordinator_count
     session_manager           = var.session_manager
+    image_refresh             = var.image_refresh
 
     rolling_update = {
       max_batch_size = var.max_batch_size
       drain_timeout  = var.drain_timeout
+      strategy       = var.blue_green ? "blueGreen" : null
     }
   }
 
@@ -27,12 +29,29 @@ resource "starburst_presto_alluxio_cluster" "this" {
     external_access_cidrs         = length(var.external_access_cidrs) > 0 ? var.external_access_cidrs : null
     coordinator_configuration     = var.configuration_folder
     worker_configuration          = var.configuration_folder
+    version                       = var.trino_version
+    checks                        = var.blue_green_checks
+
+    dns            = { name = var.dns_name, hosted_zone_id = var.hosted_zone_id }
+    https          = { certificate_arn = var.certificate_arn, certificate_secret_arn = var.certificate_secret_arn }
+    access_control = { groups = var.groups, grants = var.grants }
+
+    authentication = {
+      oidc = var.oidc
+      passwords = var.password_secret_arns == null ? null : {
+        for user, arn in var.password_secret_arns : user => { password_secret_arn = arn }
+      }
+    }
   }
+
+  catalogs = var.catalogs
+  s3       = { data_buckets = var.data_buckets }
 
   alluxio = {
     # The ID is unknown until the bucket exists. So the plan of a new cluster does not look for the bucket.
     s3_root_mount = "s3://${aws_s3_bucket.this["data"].id}/alluxio"
     properties    = var.alluxio_properties
+    mode          = var.cache_mode
   }
 
   hive_metastore = {
@@ -46,13 +65,15 @@ resource "starburst_presto_alluxio_cluster" "this" {
 
   superset = {
     enabled       = var.superset
-    instance_type = "m7i.large"
+    instance_type = var.superset ? "m7i.large" : null
   }
 
   stack = {
     name                   = var.name
     owner                  = "${var.environment}/${var.name}"
     tags                   = local.tags
+    template_version       = var.template_version
+    secrets_refresh        = var.secrets_refresh
     asset_bucket           = aws_s3_bucket.this["assets"].id
     prevent_replacement    = var.protect
     termination_protection = var.protect
@@ -65,6 +86,24 @@ resource "starburst_presto_alluxio_cluster" "this" {
     aws_s3_bucket_server_side_encryption_configuration.this,
     aws_s3_bucket_versioning.this,
   ]
+
+  # One condition per variable, so that a value that is known only during the apply postpones no other check.
+  lifecycle {
+    precondition {
+      condition     = local.unknown.catalogs == ""
+      error_message = "Unknown in catalogs: ${local.unknown.catalogs}. The module's unknown_arguments.tf lists the valid names."
+    }
+
+    precondition {
+      condition     = local.unknown.grants == ""
+      error_message = "Unknown in grants: ${local.unknown.grants}. Use ${join(", ", local.known.grants)}."
+    }
+
+    precondition {
+      condition     = local.unknown.oidc == ""
+      error_message = "Unknown in oidc: ${local.unknown.oidc}. Use ${join(", ", local.known.oidc)}."
+    }
+  }
 }
 
 # prevent_destroy takes no variable, so it is on a resource that is replaced and destroyed with the cluster.

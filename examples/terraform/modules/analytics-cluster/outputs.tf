@@ -8,6 +8,11 @@ output "coordinator_url" {
   value       = starburst_presto_alluxio_cluster.this.coordinator_url
 }
 
+output "coordinator_address" {
+  description = "Private IP address of Trino, for a DNS record of your own."
+  value       = starburst_presto_alluxio_cluster.this.coordinator_address
+}
+
 output "alluxio_ui_url" {
   description = "Web interface of the leading Alluxio master."
   value       = starburst_presto_alluxio_cluster.this.alluxio_ui_url
@@ -39,7 +44,7 @@ output "log_group_name" {
 }
 
 output "security_group_id" {
-  description = "Security group of the cluster: allow it in the security groups of your databases."
+  description = "Security group that the stack creates for all nodes. It cannot be deleted while another group's rule names it."
   value       = starburst_presto_alluxio_cluster.this.security_group_id
 }
 

@@ -121,7 +121,7 @@ variable "external_access_cidrs" {
 
   validation {
     condition     = !contains(var.external_access_cidrs, "0.0.0.0/0")
-    error_message = "Trino has no authentication: list the networks of your users instead of 0.0.0.0/0."
+    error_message = "List the networks of your users instead of 0.0.0.0/0."
   }
 }
 
@@ -169,6 +169,120 @@ variable "superset" {
 variable "configuration_folder" {
   type        = string
   description = "Local folder with etc/ at its top: more configuration for all nodes. Null: only the defaults."
+  default     = null
+}
+
+# Data. unknown_arguments.tf checks the variables of the type `any`.
+
+variable "catalogs" {
+  type        = any
+  description = "Trino catalogs by name, as in the provider's catalogs, such as { lake = { iceberg = {} } }. Null: none."
+  default     = null
+}
+
+variable "data_buckets" {
+  type        = set(string)
+  description = "Names of your buckets with tables. Queries can read and write all their objects. Null: none."
+  default     = null
+}
+
+variable "secrets_refresh" {
+  type        = string
+  description = "Any text, such as a date. Change it after rotating a secret, so that the nodes read it again."
+  default     = null
+}
+
+# Upgrades.
+
+variable "trino_version" {
+  type        = number
+  description = "Trino release, such as 483. Null: a new cluster gets the provider's default, and keeps it."
+  default     = null
+}
+
+variable "image_refresh" {
+  type        = string
+  description = "Any text, such as a date. Change it to move all nodes to the latest Amazon Linux image."
+  default     = null
+}
+
+variable "template_version" {
+  type        = string
+  description = "Version of the provider's CloudFormation template. Null: a new cluster gets the newest, and keeps it."
+  default     = null
+}
+
+variable "blue_green" {
+  type        = bool
+  description = "Whether a second set of nodes takes over, instead of an outage, when the release changes or the only coordinator is replaced."
+  default     = false
+  nullable    = false
+}
+
+variable "cache_mode" {
+  type        = string
+  description = "Where the cache runs: tiered, embedded or cluster, which rules out blue_green. Null: a new cluster gets tiered, and an existing one keeps its mode."
+  default     = null
+}
+
+variable "blue_green_checks" {
+  type        = list(string)
+  description = "Read-only queries that must pass on the second set before clients reach it. Grants must let starburst-node read their tables."
+  default     = null
+}
+
+# Login. Each setting is a variable of its own, so that Terraform rejects a misspelled name.
+
+variable "dns_name" {
+  type        = string
+  description = "DNS name of the cluster, for which the certificate is valid. Null: clients use the IP address."
+  default     = null
+}
+
+variable "hosted_zone_id" {
+  type        = string
+  description = "Route 53 hosted zone that gets the record for dns_name. Null: you create the record."
+  default     = null
+}
+
+variable "certificate_arn" {
+  type        = string
+  description = "ARN of an exportable ACM certificate. With a certificate, clients can use only HTTPS."
+  default     = null
+}
+
+variable "certificate_secret_arn" {
+  type        = string
+  description = "ARN of a secret with a certificate chain and its key in PEM format, instead of certificate_arn."
+  default     = null
+}
+
+variable "oidc" {
+  type        = any
+  description = "Login through an identity provider, as in the provider's presto.authentication.oidc. Needs a certificate and dns_name."
+  default     = null
+
+  validation {
+    condition     = try(var.oidc.issuer != null, var.oidc == null)
+    error_message = "Set issuer, client_id and client_secret_arn. To turn this login off, remove oidc."
+  }
+}
+
+variable "password_secret_arns" {
+  type        = map(string)
+  description = "Users who log in with a password, each with the ARN of the secret that holds it. Needs a certificate."
+  default     = null
+}
+
+variable "groups" {
+  type        = map(set(string))
+  description = "Members of the groups that grants name, such as { analysts = [\"ada\", \"ben\"] }."
+  default     = null
+}
+
+variable "grants" {
+  type        = any
+  description = "List of grants, as in the provider's presto.access_control.grants; all else is denied. Null: everyone who logs in may read and write all."
   default     = null
 }
 
