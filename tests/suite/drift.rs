@@ -17,8 +17,9 @@ use starburst_core::value::Value;
 use starburst_provider::environment::Connection;
 use starburst_tests::support::terraform;
 
-use self::edits::{EDITS, Edit, Nodes, Outside, Shown};
+use self::edits::{EDITS, Edit, Nodes, Shown};
 use starburst_tests::support::model_world::{self, Never, Started};
+use starburst_tests::support::outside::Outside;
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, three_workers};
 use starburst_tests::support::terraform::bench::TerraformBench;
 

@@ -111,6 +111,10 @@ pub trait AutoScaling: Send + Sync {
     async fn causes(&self, _name: &str) -> CallResult<Vec<String>> {
         unsupported("autoscaling:DescribeScalingActivities")
     }
+    /// Returns AWS's message if the group's newest attempt to launch an instance has failed.
+    async fn last_launch_error(&self, _name: &str) -> CallResult<Option<String>> {
+        unsupported("autoscaling:DescribeScalingActivities")
+    }
     /// Returns AWS's messages for up to ten recent failed scaling activities, newest first.
     async fn failed_activities(&self, name: &str) -> CallResult<Vec<String>>;
 }
