@@ -12,6 +12,7 @@ mod commands;
 mod connect;
 mod dependencies;
 mod docs;
+mod drift;
 mod drivers;
 mod examples;
 mod existing_stacks;

@@ -2,6 +2,8 @@
 //! note, and one apply must revert it. Also checks the call budget of a refresh in both front ends.
 
 mod edits;
+mod repairs;
+mod resources;
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -65,7 +67,6 @@ impl Drifting {
 
     async fn with(durations: fake::durations::Durations) -> Result<Self> {
         let started = model_world::start(durations).await?;
-        started.model.with(|state| state.settings.drift_types.push("AWS::CloudWatch::Dashboard".to_owned()));
         let config = Value::from(&json!({ "region": REGION }));
         let connection = started.world.connect(&config).await.map_err(|failure| anyhow!("{failure:?}"))?;
         let requester = Requester::new(Client::Pulumi, starburst_tests::support::pulumi::URN);
@@ -152,7 +153,7 @@ struct Score {
     story: String,
 }
 
-async fn one(bench: &mut Drifting, edit: &Edit, number: usize) -> Result<Score> {
+async fn one(bench: &mut Drifting, edit: &Edit) -> Result<Score> {
     let mut program = program();
     program["stack"]["driftDetection"] = json!(if edit.full { "full" } else { "quick" });
     let inputs = bench.checked(&program)?;
@@ -163,18 +164,15 @@ async fn one(bench: &mut Drifting, edit: &Edit, number: usize) -> Result<Score> 
         Shown::On(wanted) => paths == wanted,
         Shown::Note(words) => paths.is_empty() && notes.iter().any(|note| words.iter().all(|word| note.contains(word))),
     };
-    // Drift in a note does not trigger an update, so change an unrelated input.
-    if matches!(edit.shown, Shown::Note(_)) {
-        program["monitoring"]["logRetentionDays"] = json!(if number.is_multiple_of(2) { 7 } else { 14 });
-    }
-    let next = bench.checked(&program)?;
-    let plan = cluster::plan(Some(&bench.prior), &next);
-    let moves = !plan.rolls.is_empty() || !plan.restart.is_empty() || !plan.replace.is_empty();
+    let plan = cluster::plan(Some(&bench.prior), &inputs);
+    let right = right && plan.is_empty() != edit.reverted;
+    let moves =
+        !plan.rolls.is_empty() || !plan.repair_rolls.is_empty() || !plan.restart.is_empty() || !plan.replace.is_empty();
     let before = model_world::nodes(&bench.started.model);
-    bench.apply(&next).await?;
+    bench.apply(&inputs).await?;
     let after = model_world::nodes(&bench.started.model);
     let foreseen = if moves { edit.nodes == Nodes::May } else { after.is_subset(&before) || before.is_subset(&after) };
-    let (left, left_notes) = bench.refresh(&next).await?;
+    let (left, left_notes) = bench.refresh(&inputs).await?;
     let reverted = left.is_empty() && left_notes.is_empty();
     let (rolls, restart) = (plan.rolls.len(), plan.restart.len());
     let story = format!(
@@ -191,8 +189,8 @@ async fn edits_outside_are_shown_on_their_inputs_and_brought_back() -> Result<()
     let mut bench = Drifting::start().await?;
     let (mut fields, mut right, mut notes, mut named, mut reverted, mut foreseen) = (0, 0, 0, 0, 0, 0);
     let mut wrong = Vec::new();
-    for (number, edit) in EDITS.iter().enumerate() {
-        let score = one(&mut bench, edit, number).await.with_context(|| edit.name)?;
+    for edit in EDITS {
+        let score = one(&mut bench, edit).await.with_context(|| edit.name)?;
         match edit.shown {
             Shown::On(_) => (fields, right) = (fields + 1, right + usize::from(score.right)),
             Shown::Note(_) => (notes, named) = (notes + 1, named + usize::from(score.right)),
@@ -213,9 +211,9 @@ async fn edits_outside_are_shown_on_their_inputs_and_brought_back() -> Result<()
         "drift: {right} of {fields} on the right field, {named} of {notes} named in a note, {reverted} reverted, \
          {foreseen} with no node replaced that the preview did not name, refresh without change {calls} calls"
     );
-    ensure!(fields >= 25 && right * 25 >= fields * 24, "{}", wrong.join("\n"));
-    ensure!(wrong.len() <= fields / 25, "{}", wrong.join("\n"));
-    ensure!(calls <= 5, "{calls} calls");
+    ensure!(fields >= 25 && right == fields, "{}", wrong.join("\n"));
+    ensure!(wrong.is_empty(), "{}", wrong.join("\n"));
+    ensure!(calls <= 6, "{calls} calls");
     Ok(())
 }
 
@@ -281,7 +279,7 @@ async fn reverting_drift_takes_no_longer_than_the_update_may_and_the_next_run_go
     let by_name = EDITS.iter().find(|edit| edit.name == "type of workers in a launch template version");
     (by_name.context("no such edit")?.make)(&Outside { model: &bench.started.model })?;
     // The new workers launch with the edited type, so reverting has to replace them.
-    Outside { model: &bench.started.model }.lose_workers()?;
+    Outside { model: &bench.started.model }.lose_nodes("Workers")?;
     let mut program = program();
     program["monitoring"]["logRetentionDays"] = json!(90);
     let inputs = bench.checked(&program)?;
@@ -315,7 +313,7 @@ async fn a_launch_template_version_that_was_deleted_is_told_and_the_next_apply_m
 }
 
 #[tokio::test]
-async fn both_clients_show_and_revert_the_same_edit_within_five_calls() -> Result<()> {
+async fn both_clients_show_and_revert_the_same_edit_within_six_calls() -> Result<()> {
     let edit = |model: &fake::World| {
         let outside = Outside { model };
         let by_name = EDITS.iter().find(|edit| edit.name == "type of workers in a launch template version");
@@ -326,7 +324,7 @@ async fn both_clients_show_and_revert_the_same_edit_within_five_calls() -> Resul
     bench.model.clear_calls();
     bench.refresh(&stored).await?.context("it is gone")?;
     let calls = bench.model.calls().len();
-    ensure!(calls <= 5, "a refresh without change makes {calls} calls");
+    ensure!(calls <= 6, "a refresh without change makes {calls} calls");
     edit(&bench.model)?;
     let fresh = bench.refresh(&stored).await?.context("it is gone")?;
     let checked = bench.checked(Some(&fresh.inputs), &three_workers()).await?;
@@ -345,7 +343,7 @@ async fn both_clients_show_and_revert_the_same_edit_within_five_calls() -> Resul
     terraform.clear_calls();
     terraform.refresh().await?;
     let calls = terraform.calls().len();
-    ensure!(calls <= 5, "a refresh without change makes {calls} calls");
+    ensure!(calls <= 6, "a refresh without change makes {calls} calls");
     edit(&terraform.model)?;
     let planned = terraform.plan(&config).await?;
     ensure!(

@@ -33,6 +33,8 @@ impl Outside<'_> {
         }
         self.model.with(|state| {
             for region in state.places.values_mut() {
+                // Scaling policies and scheduled actions are deleted with their group.
+                region.objects.retain(|_, object| object.properties["AutoScalingGroupName"] != id);
                 region.groups.remove(&id);
                 region.secrets.remove(&id);
                 region.objects.retain(|(_, physical), _| *physical != id);
@@ -84,12 +86,12 @@ impl Outside<'_> {
         self.call("ec2", "DeleteLaunchTemplateVersions", params).map(drop)
     }
 
-    /// Terminates the workers, and waits until others have taken their place.
-    pub fn lose_workers(&self) -> Result<()> {
-        let names = json!({ "AutoScalingGroupNames": [self.physical("Workers")?] });
+    /// Terminates the nodes of a group, and waits until others have taken their place.
+    pub fn lose_nodes(&self, group: &str) -> Result<()> {
+        let names = json!({ "AutoScalingGroupNames": [self.physical(group)?] });
         let all = self.call("autoscaling", "DescribeAutoScalingGroups", names)?;
-        let workers = all.pointer("/AutoScalingGroups/0/Instances").and_then(Json::as_array).context("no workers")?;
-        let ids: Vec<&Json> = workers.iter().map(|worker| &worker["InstanceId"]).collect();
+        let nodes = all.pointer("/AutoScalingGroups/0/Instances").and_then(Json::as_array).context("no nodes")?;
+        let ids: Vec<&Json> = nodes.iter().map(|node| &node["InstanceId"]).collect();
         self.call("ec2", "TerminateInstances", json!({ "InstanceId": ids }))?;
         self.model.advance_to(self.model.now().plus_ms(30 * 60_000));
         Ok(())
@@ -102,6 +104,17 @@ impl Outside<'_> {
         }
         let params = json!({ "GroupId": self.physical("CoordinatorPorts")?, "IpPermissions": [rule] });
         self.call("ec2", action, params).map(drop)
+    }
+
+    pub fn open_all_ports(&self, group: &str) -> Result<()> {
+        let rule = json!({ "IpProtocol": "-1", "IpRanges": [{ "CidrIp": "0.0.0.0/0" }] });
+        let params = json!({ "GroupId": self.physical(group)?, "IpPermissions": [rule] });
+        self.call("ec2", "AuthorizeSecurityGroupIngress", params).map(drop)
+    }
+
+    pub fn has_open_ports(&self, group: &str) -> Result<bool> {
+        let found = self.call("ec2", "DescribeSecurityGroups", json!({ "GroupId": [self.physical(group)?] }))?;
+        Ok(found["securityGroupInfo"][0]["ipPermissions"].to_string().contains("0.0.0.0/0"))
     }
 
     pub fn list_as_source(&self) -> Result<Json> {

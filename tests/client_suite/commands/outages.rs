@@ -45,7 +45,7 @@ async fn a_suspended_process() -> Result<()> {
     let request = json!({ "AutoScalingGroupName": aws.outside().physical("Workers")?, "ScalingProcesses": ["Launch"] });
     aws.outside().call("autoscaling", "SuspendProcesses", request.clone())?;
     aws.shows(false, &["1/1", "2/2"]).await?;
-    aws.outside().lose_workers()?;
+    aws.outside().lose_nodes("Workers")?;
     aws.shows(true, &["0/2", "suspended Launch", "aws autoscaling resume-processes"]).await?;
     aws.outside().call("autoscaling", "ResumeProcesses", request)?;
     aws.pass(1800);
@@ -67,10 +67,10 @@ async fn no_capacity() -> Result<()> {
 async fn a_failed_boot_is_shown_while_the_next_node_boots() -> Result<()> {
     let aws = cluster(&Program::default()).await?;
     aws.world.node_fate("Workers", NodeFate::Fails, 2);
-    aws.outside().lose_workers()?;
+    aws.outside().lose_nodes("Workers")?;
     aws.shows(true, &["0/2", "and 1 more: boot failed: starting Presto"]).await?;
     aws.world.node_fate("Workers", NodeFate::Silent, 2);
-    aws.outside().lose_workers()?;
+    aws.outside().lose_nodes("Workers")?;
     set_age_of_booting_nodes(&aws, 60)?;
     aws.shows(true, &["0/2", "boot failed: starting Presto"]).await
 }

@@ -30,8 +30,11 @@ fn single(permission: &Value) -> Vec<Value> {
             "ToPort": permission["ToPort"], source: value })
     };
     let ranges = part("IpRanges").into_iter().map(|range| base("CidrIp", range["CidrIp"].clone()));
-    let groups =
-        part("UserIdGroupPairs").into_iter().map(|pair| base("SourceSecurityGroupId", pair["GroupId"].clone()));
+    // The query protocol calls the list `Groups`.
+    let groups = [part("UserIdGroupPairs"), part("Groups")]
+        .concat()
+        .into_iter()
+        .map(|pair| base("SourceSecurityGroupId", pair["GroupId"].clone()));
     let lists = part("PrefixListIds").into_iter().map(|id| base("SourcePrefixListId", id["PrefixListId"].clone()));
     ranges.chain(groups).chain(lists).map(|rule| network::permission(&rule)).collect()
 }

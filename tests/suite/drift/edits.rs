@@ -168,11 +168,11 @@ pub static EDITS: &[Edit] = &[
         o.group("Metastore", json!({ "MinSize": 0, "DesiredCapacity": 0 }))
     }),
     note("name of the workers' group", &["Workers/Tags/Name", "is renamed"], |o| o.tag("Name", "renamed")),
-    note("a rule on a port of nobody", &["CoordinatorPorts/SecurityGroupIngress", "tcp 22 from 192.0.2.0/24"], |o| {
+    note("a rule on a port of nobody", &["an added rule opens tcp port 22 to 192.0.2.0/24 in CoordinatorPorts"], |o| {
         let source = json!({ "IpRanges": [{ "CidrIp": FOREIGN }] });
         o.rule("AuthorizeSecurityGroupIngress", 22, source)
     }),
-    note("Presto's rule removed", &["CoordinatorPorts/SecurityGroupIngress/0", "is absent, not tcp 8080"], |o| {
+    note("Presto's rule removed", &["the rule that opens tcp port 8080 was removed from CoordinatorPorts"], |o| {
         o.rule("RevokeSecurityGroupIngress", 8080, o.list_as_source()?)
     }),
     note("another script for workers", &["WorkerNode/LaunchTemplateData/UserData", "is another script"], |o| {

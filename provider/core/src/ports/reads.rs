@@ -257,7 +257,7 @@ pub trait Compute: Send + Sync {
     async fn image(&self, id: &str) -> CallResult<Option<Image>>;
     /// Returns the newest Amazon Linux 2023 image of an architecture.
     async fn newest_image(&self, architecture: &str) -> CallResult<Option<Image>>;
-    /// Reads these tags of these instances in one call. The limit is 200 ids and keys in total; extra ids are dropped.
+    /// Reads these tags of these resources in one call. The limit is 200 ids and keys in total; extra ids are dropped.
     async fn tags_of(&self, instances: &[String], keys: &[String]) -> CallResult<InstanceTags>;
     /// Returns the security groups of a stack, found by the tag that CloudFormation gives them.
     async fn access_groups(&self, _stack_id: &str) -> CallResult<Vec<AccessGroup>> {

@@ -59,6 +59,8 @@ pub enum Feature {
     CoordinatorCountChanges,
     /// Coordinators can hand over to a generation that runs the node program of another version.
     BlueGreenUpgrades,
+    /// A rule that was added to a security group of the stack is a pending change.
+    ExclusiveRules,
 }
 
 impl Feature {
@@ -91,7 +93,8 @@ impl Feature {
             | Self::OwnS3Settings
             | Self::DirectWrites
             | Self::CoordinatorCountChanges
-            | Self::BlueGreenUpgrades => 6,
+            | Self::BlueGreenUpgrades
+            | Self::ExclusiveRules => 6,
         }
     }
 

@@ -30,8 +30,8 @@ const AMAZON_LINUX: &str = "al2023-ami-2023.*-kernel-*";
 pub(super) const STACK_FILTER: &str = "tag:aws:cloudformation:stack-id";
 /// Maximum number of values across all filters of a call.
 const FILTER_VALUES: usize = 200;
-/// Maximum page size of DescribeInstances.
-const INSTANCES_PER_PAGE: i32 = 1000;
+/// Maximum page size of DescribeInstances and DescribeTags.
+const ITEMS_PER_PAGE: i32 = 1000;
 /// Maximum number of resources in one CreateTags call.
 const RESOURCES_PER_CALL: usize = 500;
 /// Maximum number of versions in one DeleteLaunchTemplateVersions call.
@@ -182,6 +182,7 @@ impl Compute for Ec2Client {
             return Ok(found);
         }
         let call = self.client.describe_tags().filters(any_of("resource-id", ids)).filters(any_of("key", keys));
+        let call = call.max_results(ITEMS_PER_PAGE);
         let redactor = self.failures.redactor();
         for tag in self.call_result("DescribeTags", call.into_paginator().items().send().try_collect().await)? {
             if let (Some(id), Some(key), Some(value)) = (tag.resource_id, tag.key, tag.value) {
@@ -196,8 +197,7 @@ impl Compute for Ec2Client {
     }
 
     async fn stack_instances(&self, stack_id: &str) -> CallResult<Vec<Instance>> {
-        let call =
-            self.client.describe_instances().filters(only(STACK_FILTER, stack_id)).max_results(INSTANCES_PER_PAGE);
+        let call = self.client.describe_instances().filters(only(STACK_FILTER, stack_id)).max_results(ITEMS_PER_PAGE);
         let reservations =
             self.call_result("DescribeInstances", call.into_paginator().items().send().try_collect().await)?;
         Ok(reservations.into_iter().filter_map(|one| one.instances).flatten().map(convert::instance).collect())

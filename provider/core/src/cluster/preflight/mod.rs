@@ -9,6 +9,7 @@ mod contents;
 mod custom_template;
 #[cfg(test)]
 mod custom_template_tests;
+mod deleted_groups;
 mod duration;
 #[cfg(test)]
 mod duration_tests;
@@ -206,6 +207,7 @@ pub async fn preflight(
         known_bugs::rules(&case, &mut found);
         duration::of_boot(&case, &mut found);
         proxy::ports(&case, &mut found);
+        deleted_groups::rules(ports, &case, &mut found).await;
         handover::rules(ports, &case, &mut found).await;
         objects::rules(ports, &case, &mut found).await;
         preload::rules(ports, &case, &mut found).await;
