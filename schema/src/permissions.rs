@@ -73,6 +73,7 @@ pub static PLUGIN: &[Permission] = &[
             "ec2:DescribeLaunchTemplateVersions",
             "ec2:DescribeRouteTables",
             "ec2:DescribeSecurityGroups",
+            "ec2:DescribeSnapshots",
             "ec2:DescribeSubnets",
             "ec2:DescribeTags",
             "ec2:DescribeVpcAttribute",

@@ -4,6 +4,8 @@ use std::fs;
 
 use anyhow::{Result, ensure};
 use fake_aws::seed;
+use regex::Regex;
+use serde_json::json;
 use starburst_tests::support::deployment::outcome::apply_as_previewed;
 use starburst_tests::support::deployment::{Output, Program, Tool};
 use starburst_tests::support::outside::Outside;
@@ -70,6 +72,26 @@ fn a_deleted_upload_comes_back() -> Result<()> {
         let deleted = take_uploads();
         repair(cluster, &program)?.shows(".zip was deleted")?;
         assert_eq!(take_uploads(), deleted);
+        Ok(())
+    })
+}
+
+#[test]
+fn the_commands_in_warnings_work() -> Result<()> {
+    with_cluster(&[Tool::TerraformBench], &Program::default(), |cluster| {
+        let world = cluster.client.simulator();
+        let outside = Outside { model: &world };
+        world.settings(|settings| settings.drift_types.clear());
+        outside.open_all_ports("SecurityGroup")?;
+        let workers = json!({ "ToPort": 19999, "Groups": [{ "GroupId": outside.physical("WorkerPorts")? }] });
+        outside.rule("RevokeSecurityGroupIngress", 19998, workers)?;
+        outside.version("WorkerNode", "Workers", json!({ "UserData": "Y3VybAo=" }))?;
+        let warned = cluster.client.apply(&cluster.program)?.success()?.text;
+        for found in Regex::new("to repair it now, run `([^`]*)")?.captures_iter(&warned) {
+            crate::backup::aws(&world, &found[1])?;
+        }
+        let preview = cluster.client.preview(&cluster.program)?.success()?;
+        ensure!(warned.contains("does not revert") && !preview.text.contains("drift"), "{warned}\n{}", preview.text);
         Ok(())
     })
 }

@@ -2,7 +2,7 @@
 //! note, and one apply must revert it. Also checks the call budget of a refresh in both front ends.
 
 mod edits;
-mod repairs;
+pub mod repairs;
 mod resources;
 
 use std::sync::{Arc, Mutex, PoisonError};

@@ -106,6 +106,12 @@ impl Outside<'_> {
         self.call("ec2", action, params).map(drop)
     }
 
+    /// Returns the ID of the snapshot that a volume was created from, or null.
+    pub fn source_of(&self, volume: &str) -> Result<Json> {
+        let found = self.call("ec2", "DescribeVolumes", json!({ "VolumeId": [self.physical(volume)?] }))?;
+        Ok(found["volumeSet"][0]["snapshotId"].clone())
+    }
+
     pub fn open_all_ports(&self, group: &str) -> Result<()> {
         let rule = json!({ "IpProtocol": "-1", "IpRanges": [{ "CidrIp": "0.0.0.0/0" }] });
         let params = json!({ "GroupId": self.physical(group)?, "IpPermissions": [rule] });

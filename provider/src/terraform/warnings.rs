@@ -29,6 +29,7 @@ fn summary(topic: NoteTopic, plan: &Plan, is_update: bool) -> Option<&'static st
         NoteTopic::Unknown => "This plan depends on unknown values",
         NoteTopic::StackStatus => "The stack is not ready",
         NoteTopic::Drift => "This plan repairs drift",
+        NoteTopic::Restore => "This plan restores data",
         NoteTopic::Effects if plan.is_blue_green() && plan.rolls.is_empty() => {
             "This plan moves the cluster to new nodes"
         }

@@ -231,6 +231,34 @@ pub struct Instance {
     pub tags: BTreeMap<String, String>,
 }
 
+/// An EBS snapshot.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Snapshot {
+    /// Snapshot id.
+    pub id: String,
+    /// `pending`, `completed`, `error`, …
+    pub state: String,
+    /// Size of its volume.
+    pub size_gib: u64,
+    /// Whether it is in the archive tier.
+    pub is_archived: bool,
+    /// Start time in ISO 8601, so it sorts as a string.
+    pub started: String,
+    /// Tags by key.
+    pub tags: BTreeMap<String, String>,
+}
+
+/// A rule that names a security group.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct GroupReference {
+    /// The group that has the rule.
+    pub group_id: String,
+    /// Whether the rule is outbound. Its `source` is then the destination.
+    pub is_egress: bool,
+    /// The rule.
+    pub rule: super::IngressRule,
+}
+
 /// Tag values by instance id, then by key.
 pub type InstanceTags = BTreeMap<String, BTreeMap<String, String>>;
 
@@ -262,6 +290,18 @@ pub trait Compute: Send + Sync {
     /// Returns the security groups of a stack, found by the tag that CloudFormation gives them.
     async fn access_groups(&self, _stack_id: &str) -> CallResult<Vec<AccessGroup>> {
         unsupported("ec2:DescribeSecurityGroups")
+    }
+    /// Returns the rules that name one of these security groups, from within its VPC.
+    async fn rules_naming(&self, _group_ids: &[String]) -> CallResult<Vec<GroupReference>> {
+        unsupported("ec2:DescribeSecurityGroups")
+    }
+    /// Returns a snapshot, if it exists and may be used.
+    async fn snapshot(&self, _id: &str) -> CallResult<Option<Snapshot>> {
+        unsupported("ec2:DescribeSnapshots")
+    }
+    /// Returns the account's snapshots of a volume, which may have been deleted.
+    async fn snapshots_of(&self, _volume_id: &str) -> CallResult<Vec<Snapshot>> {
+        unsupported("ec2:DescribeSnapshots")
     }
     /// Returns the instances of a stack, found by the tag that CloudFormation gives them.
     async fn stack_instances(&self, _stack_id: &str) -> CallResult<Vec<Instance>> {

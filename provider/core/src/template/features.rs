@@ -61,6 +61,8 @@ pub enum Feature {
     BlueGreenUpgrades,
     /// A rule that was added to a security group of the stack is a pending change.
     ExclusiveRules,
+    /// Snapshots can fill the volumes of the metastore and of Superset.
+    Snapshots,
 }
 
 impl Feature {
@@ -94,7 +96,8 @@ impl Feature {
             | Self::DirectWrites
             | Self::CoordinatorCountChanges
             | Self::BlueGreenUpgrades
-            | Self::ExclusiveRules => 6,
+            | Self::ExclusiveRules
+            | Self::Snapshots => 6,
         }
     }
 

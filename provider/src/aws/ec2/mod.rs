@@ -10,8 +10,8 @@ use aws_sdk_ec2::Client;
 use aws_sdk_ec2::error::{ProvideErrorMetadata, SdkError};
 use aws_sdk_ec2::types::{self, Filter, LocationType, VpcAttributeName};
 use starburst_core::ports::{
-    AccessGroup, CallErrorKind, CallResult, Compute, Image, Instance, InstanceTags, InstanceType, LaunchData,
-    RouteTable, SecurityGroup, Subnet, Vpc, VpcEndpoint,
+    AccessGroup, CallErrorKind, CallResult, Compute, GroupReference, Image, Instance, InstanceTags, InstanceType,
+    LaunchData, RouteTable, SecurityGroup, Snapshot, Subnet, Vpc, VpcEndpoint,
 };
 
 use super::call_error::Failures;
@@ -194,6 +194,31 @@ impl Compute for Ec2Client {
 
     async fn access_groups(&self, stack_id: &str) -> CallResult<Vec<AccessGroup>> {
         Ok(self.groups(only(STACK_FILTER, stack_id)).await?.into_iter().map(convert::access_group).collect())
+    }
+
+    async fn rules_naming(&self, group_ids: &[String]) -> CallResult<Vec<GroupReference>> {
+        let mut found = Vec::new();
+        for ids in group_ids.chunks(FILTER_VALUES) {
+            for (filter, is_egress) in [("ip-permission.group-id", false), ("egress.ip-permission.group-id", true)] {
+                let groups = self.groups(any_of(filter, ids)).await?;
+                let references = groups.iter().flat_map(|group| convert::references(group, is_egress));
+                found.extend(references.filter(|reference| ids.contains(&reference.rule.source)));
+            }
+        }
+        Ok(found)
+    }
+
+    async fn snapshot(&self, id: &str) -> CallResult<Option<Snapshot>> {
+        let response =
+            self.call_result("DescribeSnapshots", self.client.describe_snapshots().snapshot_ids(id).send().await);
+        Ok(single_result(response.map(|response| response.snapshots))?.map(convert::snapshot))
+    }
+
+    async fn snapshots_of(&self, volume_id: &str) -> CallResult<Vec<Snapshot>> {
+        let pages =
+            self.client.describe_snapshots().owner_ids("self").filters(only("volume-id", volume_id)).into_paginator();
+        let snapshots = self.call_result("DescribeSnapshots", pages.items().send().try_collect().await)?;
+        Ok(snapshots.into_iter().map(convert::snapshot).collect())
     }
 
     async fn stack_instances(&self, stack_id: &str) -> CallResult<Vec<Instance>> {

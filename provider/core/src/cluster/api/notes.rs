@@ -32,6 +32,8 @@ pub enum NoteTopic {
     StackStatus,
     /// The drift that the update repairs, where no input shows it.
     Drift,
+    /// The snapshots that fill new volumes.
+    Restore,
     /// The other effects of the change, such as rolling updates.
     Effects,
     /// The stack policy may refuse the update.

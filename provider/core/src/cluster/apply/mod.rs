@@ -3,6 +3,7 @@
 pub(crate) mod change_set;
 mod drift_change_set;
 mod empty_stack;
+mod final_snapshots;
 pub(crate) mod first_steps;
 mod green_slots;
 mod groups;
@@ -20,6 +21,7 @@ mod undo_log;
 use starburst_schema::DerivedParameter;
 use starburst_schema::fields::{ec2, stack as stack_fields};
 
+use self::final_snapshots::DeletedVolumes;
 use self::undo_log::{End, UndoLog};
 use super::api::{Applied, Context, FailedApply, Pending, Plan, Prior, Requester};
 use super::plan::{isolation, plan, plan_with_settings, repair, rolls};
@@ -216,6 +218,7 @@ async fn update_stack(
     if change_set::is_wanted(inputs) {
         operation.change_set = ChangeSetUse::Execute(change_set::shown(&plan));
     }
+    let deleted_volumes = DeletedVolumes::read(ports, prior, Some(inputs)).await;
     let undo_log = UndoLog::prepare(ports, prior, inputs, scaled.as_ref(), versions).await?;
     if let Some(stack) = &without_slots
         && let Err(failure) = green_slots::add(ports, prior, inputs, stack, &operation).await
@@ -235,7 +238,8 @@ async fn update_stack(
             undo_log.undo(End::RolledBack).await;
         }
         Outcome::Failed { may_have_changed_stack: false, .. } => undo_log.undo(End::NotStarted).await,
-        _ => {}
+        Outcome::Failed { .. } => deleted_volumes.report_unfinished(ports),
+        _ => deleted_volumes.report(ports).await,
     }
     let remember_sizes = |mut failed: FailedApply| {
         if let (Some(applied), Some(scaled)) = (&mut failed.partial, &scaled) {
@@ -321,9 +325,15 @@ pub async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> 
     let keys = keys.into_iter().flatten().flatten().filter(|key| assets::is_asset(key, &prefix));
     let (templates, others): (Vec<_>, Vec<_>) = keys.partition(|key| key[prefix.len()..].starts_with(assets::TEMPLATE));
     until_cancelled(ports, remove_assets(ports, &bucket, templates)).await;
+    let deleted_volumes = DeletedVolumes::read(ports, prior, None).await;
     match stack::run(ports, operation).await {
-        Outcome::Failed { failure, .. } => Err(failure),
+        Outcome::Failed { failure, may_have_changed_stack: false, .. } => Err(failure),
+        Outcome::Failed { failure, .. } => {
+            deleted_volumes.report_unfinished(ports);
+            Err(failure)
+        }
         _ => {
+            deleted_volumes.report(ports).await;
             until_cancelled(ports, remove_assets(ports, &bucket, others)).await;
             if prior
                 .private_state

@@ -30,6 +30,7 @@ pub(crate) mod rolls;
 #[cfg(test)]
 mod rolls_tests;
 mod secrets;
+mod snapshots;
 mod stack_policy;
 pub(crate) mod tags;
 pub(crate) mod template_version;
@@ -121,6 +122,7 @@ fn creation(inputs: &Inputs) -> Plan {
     plan.violations = template_version::unsupported_inputs(&plan.template, inputs);
     plan.violations.extend(cache::share_without_tiers(inputs, &plan));
     plan.violations.extend(secrets::violations(None, inputs, plan.template.next_version()));
+    plan.violations.extend(Vec::from_iter(snapshots::violations(None, inputs, &plan)));
     plan.violations.extend(template_version::known_bugs(&plan.template));
     plan.violations.extend(isolation::warning(inputs, &plan));
     plan.violations.extend(engine::hidden_tables(inputs, &plan));
@@ -253,6 +255,7 @@ fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
         violations.push(Violation::error(&EXPRESS_WITH_ROLLS, path, message, instead));
     }
     violations.extend(blue_green::violations(prior, inputs, plan));
+    violations.extend(snapshots::violations(Some(prior), inputs, plan));
     violations.extend(repair::violations(prior, inputs, plan));
     violations.extend(coordinator_count::lost_quorum(prior, inputs, plan));
     if plan.touches_stack() {

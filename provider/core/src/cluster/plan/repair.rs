@@ -7,6 +7,7 @@ use starburst_schema::{Field, NODE_GROUPS};
 use super::{notes, rolls};
 use crate::cluster::api::repair::Repair;
 use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior, Roll};
+use crate::cluster::inputs::data_volumes::DATA_VOLUMES;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Advice, Message, Violation};
 use crate::path::Path;
@@ -86,8 +87,12 @@ fn recovery_steps(prior: &Prior, logical_id: &str, physical_id: &str) -> Message
         let restore = Advice::Aws(format!("aws secretsmanager restore-secret --secret-id {physical_id}"));
         steps = steps.text("run ").command(restore).text(" and refresh; if the secret is gone for good, ");
     }
-    match switch(prior, logical_id) {
-        Some((field, off)) => steps.text("set ").field(field).text(format!(" to `{off}`, apply, and set it back")),
-        None => steps.text("destroy the cluster and create it again"),
+    let Some((field, off)) = switch(prior, logical_id) else {
+        return steps.text("destroy the cluster, and create it again with any snapshot IDs that the destroy prints");
+    };
+    steps = steps.text("set ").field(field).text(format!(" to `{off}`, apply, and set it back"));
+    match DATA_VOLUMES.iter().find(|volume| volume.switch.path == field.path && volume.exists(&prior.inputs)) {
+        Some(volume) => steps.text(", with the ").field(volume.snapshot).text(" that the first apply prints"),
+        None => steps,
     }
 }
