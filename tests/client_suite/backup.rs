@@ -23,6 +23,9 @@ use starburst_tests::support::pulumi::{REGION, STACK};
 use crate::guards::with_cluster;
 
 const MANUAL: &str = include_str!("../../docs/backup.md");
+const VERSIONS: &str = r#"terraform {
+  required_providers { starburst = { source = "presto-alluxio/starburst" } }
+}"#;
 
 /// Runs a command of the AWS CLI on the simulator.
 pub fn aws(world: &Arc<World>, line: &str) -> Result<String> {
@@ -78,11 +81,12 @@ fn scheduled_snapshots_move_a_cluster_to_another_zone() -> Result<()> {
 
 fn leave_a_zone(backend: &Backend) -> Result<()> {
     let world = backend.world().context("the simulator")?;
-    let project =
-        TerraformProject::new(ProjectOptions { env: backend.env(), ..ProjectOptions::new(Client::Tofu, &[]) })?;
+    let project = TerraformProject::new(ProjectOptions {
+        env: backend.env(),
+        ..ProjectOptions::new(Client::Tofu, &[("versions.tf", VERSIONS)])
+    })?;
     let apply = |clusters: serde_json::Value| {
-        let providers = json!({ "required_providers": { "starburst": { "source": "presto-alluxio/starburst" } } });
-        let program = json!({ "terraform": providers, "resource": { "starburst_presto_alluxio_cluster": clusters } });
+        let program = json!({ "resource": { "starburst_presto_alluxio_cluster": clusters } });
         project.write("main.tf.json", &program.to_string())?;
         project.apply(&[])?.success().map(drop)
     };

@@ -477,3 +477,64 @@ async fn a_refresh_names_a_secret_that_was_rotated_until_nodes_read_it_again() -
     ensure!(!rotated(&bench), "{:?}", bench.notes);
     Ok(())
 }
+
+#[tokio::test]
+async fn a_rule_that_comes_back_during_its_repair_stays_a_change() -> Result<()> {
+    /// Opens the ports again as soon as they are closed.
+    struct Reopens<'a>(Outside<'a>);
+    impl ProgressSink for Reopens<'_> {
+        fn report(&self, _: Progress) {
+            self.0.open_all_ports("SecurityGroup").ok();
+        }
+    }
+    let mut bench = Drifting::start().await?;
+    let (inputs, model) = (bench.checked(&program())?, &bench.started.model.clone());
+    Outside { model }.open_all_ports("SecurityGroup")?;
+    bench.refresh(&inputs).await?;
+    let reopens = Reopens(Outside { model });
+    let context =
+        cluster::Context::new(bench.connection.ports(&Never, &reopens), &bench.requester, bench.connection.settings());
+    let done =
+        cluster::update(context, &bench.prior, &inputs).await.map_err(|failed| anyhow!("{:?}", failed.failure))?;
+    bench.prior = Prior::new(done.id, inputs.clone(), done.outputs).expect("a known form");
+    bench.refresh(&inputs).await?;
+    ensure!(!cluster::plan(Some(&bench.prior), &inputs).is_empty(), "{:?}", bench.notes);
+    Ok(())
+}
+
+#[tokio::test]
+async fn drift_does_not_show_a_value_marked_as_secret() -> Result<()> {
+    let mut bench = Drifting::start().await?;
+    let mut inputs = bench.checked(&program())?;
+    inputs.set(&starburst_schema::fields::stack::ASSET_BUCKET, Value::text(seed::OTHER_BUCKET).secret());
+    bench.prior.inputs = inputs.clone();
+    bench
+        .prior
+        .private_state
+        .uploaded
+        .insert("presto.bootstrapScript".into(), format!("s3://{}/a/b.sh", seed::OTHER_BUCKET));
+    bench.refresh(&inputs).await?;
+    for shown in [format!("{:?}", bench.notes), format!("{:?}", cluster::plan(Some(&bench.prior), &inputs).notes)] {
+        ensure!(shown.contains("b.sh was deleted") && !shown.contains(seed::OTHER_BUCKET), "{shown}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn an_apply_after_a_killed_repair_returns_the_new_group() -> Result<()> {
+    let (mut bench, config) = (TerraformBench::new().await?, terraform::three_workers());
+    bench.apply(&config).await?;
+    let outside = Outside { model: &bench.model.clone() };
+    outside.delete("Workers")?;
+    let stored = bench.stored();
+    outside.model.fault("cloudformation", "ExecuteChangeSet", 0, 1, fake::Effect::HoldAfter);
+    tokio::select! {
+        () = outside.model.until_held(1) => {}
+        _ = bench.try_apply(&config) => anyhow::bail!("the apply ended"),
+    }
+    bench.store(stored);
+    bench.restart().await?;
+    bench.apply(&config).await?;
+    assert_eq!(bench.attributes()?["worker_auto_scaling_group_name"], outside.physical("Workers")?);
+    Ok(())
+}

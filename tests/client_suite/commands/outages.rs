@@ -105,6 +105,8 @@ async fn deleted_and_resized_groups() -> Result<()> {
     aws.shows(false, &[]).await?;
     aws.world.set_group_size(REGION, "Metastore", 0, 0, 1);
     aws.shows(true, &["0 of 1 metastore nodes are ready", "was set to 0"]).await?;
+    aws.world.set_group_size(REGION, "Workers", 0, 0, 1);
+    aws.shows(true, &["0 of 2 worker nodes are ready: the desired capacity"]).await?;
     for group in ["Workers", "Coordinators", "Metastore"] {
         aws.outside().delete(group)?;
         aws.shows(true, &["0 of 2 worker nodes are ready: their Auto Scaling group was deleted"]).await?;

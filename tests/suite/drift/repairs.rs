@@ -207,3 +207,55 @@ fn off_skips_the_repair() -> Result<()> {
         Ok(())
     })
 }
+
+#[test]
+fn values_that_the_program_adopts_stay() -> Result<()> {
+    let program = Program::default().with("superset.enabled", true).with("stack.driftDetection", "full");
+    for is_deleted in [true, false] {
+        with_cluster(&program, |client, outside| {
+            outside.group("Workers", json!({ "MinSize": 7, "DesiredCapacity": 7, "MaxSize": 8 }))?;
+            outside.model.settle(10_000);
+            let logs = json!({ "logGroupName": outside.physical("LogGroup")?, "retentionInDays": 365 });
+            outside.call("logs", "PutRetentionPolicy", logs)?;
+            if is_deleted { outside.delete("Superset") } else { outside.open_all_ports("SecurityGroup") }?;
+            let before = Inventory::of(outside.model).nodes.remove("Workers");
+            repair(client, &program.with("ec2.workerCount", 7).with("monitoring.logRetentionDays", 365))?;
+            assert_eq!(Inventory::of(outside.model).nodes.remove("Workers"), before);
+            let events = outside.model.events(REGION, STACK).into_iter();
+            let updates = events.filter(|(id, status, _)| id == "LogGroup" && status == "UPDATE_COMPLETE").count();
+            ensure!(updates <= 1, "the retention was reverted in between");
+            Ok(())
+        })?;
+    }
+    Ok(())
+}
+
+#[test]
+fn a_deleted_group_gets_the_new_type_and_stack_policy() -> Result<()> {
+    let policy =
+        json!({ "Statement": [{ "Effect": "Deny", "Action": "Update:*", "Principal": "*", "Resource": "*" }] });
+    let program =
+        Program::default().with("ec2.workerInstanceType", "r5.4xlarge").with("monitoring.cloudWatchMetrics", true);
+    with_cluster(&program.with("stack.policyBody", policy.to_string()), |client, outside| {
+        outside.delete("Workers")?;
+        outside.model.no_capacity("r5.4xlarge");
+        repair(client, &program.with("ec2.workerInstanceType", "m5.xlarge"))?;
+        ensure!(workers(outside) == 2);
+        Ok(())
+    })
+}
+
+#[test]
+fn a_recovery_does_not_touch_a_deleted_group() -> Result<()> {
+    let program = Program::default().with("superset.enabled", true);
+    with_cluster(&program, |client, outside| {
+        outside.delete("SupersetPassword")?;
+        outside.delete("Workers")?;
+        warnings(client, &program)?.shows("aws secretsmanager restore-secret")?;
+        client.apply(&Program::default().with("ec2.workerCount", 3))?.refused("SB4010")?;
+        client.apply(&Program::default())?.success()?;
+        repair(client, &program)?;
+        ensure!(workers(outside) == 2);
+        Ok(())
+    })
+}

@@ -91,6 +91,14 @@ impl DriftChangeSet<'_> {
                 if !self.inputs.uses_custom_template() {
                     refuse_unplanned(&set.changes, state)?;
                 }
+                // If such a rule is there afterwards, something has added it again, and it must stay a change.
+                let is_reverted = |id: &str| {
+                    set.changes.iter().any(|change| change.logical_id == id && change.not_reverted.is_empty())
+                };
+                state
+                    .repair
+                    .properties
+                    .retain(|key| !key.split_once("/SecurityGroupIngress/").is_some_and(|(id, _)| is_reverted(id)));
                 let left = Vec::from_iter(set.changes.into_iter().flat_map(|change| change.not_reverted));
                 if !left.is_empty() {
                     let left = Vec::from_iter(left.iter().map(ToString::to_string));

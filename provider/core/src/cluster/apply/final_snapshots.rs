@@ -56,7 +56,7 @@ impl<'a> DeletedVolumes<'a> {
 
     fn how_to_find(&self, volume: &DataVolume) -> Message {
         let filter = format!("Name=tag:{STACK_TAG},Values={}", self.stack_id);
-        Message::new(format!("no snapshot of {} was seen; to restore one, set ", volume.name))
+        Message::new(format!("once the volume of {} is deleted, you can restore it: set ", volume.name))
             .field(volume.snapshot)
             .text(" to an ID from ")
             .command(Advice::Aws(format!("aws ec2 describe-snapshots --owner-ids self --filters {filter}")))

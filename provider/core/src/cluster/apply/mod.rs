@@ -178,10 +178,14 @@ async fn recreate_deleted(
         return Ok(None);
     }
     let Context { ports, requester, timeout, .. } = context;
-    let request = unless_cancelled(ports, checked(context, prior, inputs, plan.clone())).await?.request;
+    let Checked { request, versions, .. } =
+        unless_cancelled(ports, checked(context, prior, inputs, plan.clone())).await?;
     let main =
         operation(requester, inputs, Goal::Update, Some(prior), Some(request), timeout.unwrap_or(DEFAULT_TIMEOUT));
+    // The old stack policy may forbid the repair.
+    let undo_log = UndoLog::prepare(ports, prior, inputs, None, versions).await?;
     let repaired = until_cancelled(ports, recreate::run(ports, prior, inputs, &main, deadline)).await;
+    undo_log.undo(End::NotStarted).await;
     repaired
         .ok_or_else(|| interrupted("the run was cancelled while drift was repaired; the next run continues"))?
         .map(Some)

@@ -25,6 +25,8 @@ pub struct DataVolume {
     pub snapshot: &'static Field,
     /// The input that decides whether the volume exists.
     pub switch: &'static Field,
+    /// A value of that input that deletes the volume.
+    pub off: &'static str,
     is_on: fn(&Inputs) -> bool,
 }
 
@@ -36,6 +38,7 @@ pub static DATA_VOLUMES: [DataVolume; 2] = [
         name: "the standalone metastore",
         snapshot: &hive::SNAPSHOT_ID,
         switch: &hive::TYPE,
+        off: "none",
         is_on: |inputs| inputs.is(&hive::TYPE, "standalone"),
     },
     DataVolume {
@@ -44,6 +47,7 @@ pub static DATA_VOLUMES: [DataVolume; 2] = [
         name: "Superset",
         snapshot: &superset::SNAPSHOT_ID,
         switch: &superset::ENABLED,
+        off: "false",
         is_on: |inputs| inputs.is_on(&superset::ENABLED),
     },
 ];

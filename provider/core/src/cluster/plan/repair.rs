@@ -1,8 +1,8 @@
 //! What the preview says about the repair of drift, and about deleted resources that stop it.
 
 use starburst_schema::codes::stack::RESOURCE_LOST;
-use starburst_schema::fields::{ec2, hive_metastore as hive, network, stack, superset};
-use starburst_schema::{Field, NODE_GROUPS};
+use starburst_schema::fields::{ec2, network, stack};
+use starburst_schema::{Effect, Field, NODE_GROUPS};
 
 use super::{notes, rolls};
 use crate::cluster::api::repair::Repair;
@@ -11,7 +11,6 @@ use crate::cluster::inputs::data_volumes::DATA_VOLUMES;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Advice, Message, Violation};
 use crate::path::Path;
-use crate::template::{METASTORE, SUPERSET};
 
 /// Returns whether an update repairs the drift that the last refresh found.
 #[must_use]
@@ -71,13 +70,19 @@ pub fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation>
     each.collect()
 }
 
+/// Returns whether an update changes the stack only to remove lost resources.
+#[must_use]
+pub fn only_removes_lost(prior: &Prior, plan: &Plan) -> bool {
+    let switches =
+        Vec::from_iter(prior.private_state.repair.lost.keys().filter_map(|id| Some(Path::from(switch(prior, id)?.0))));
+    plan.changes.iter().all(|change| change.effect == Effect::Operational || switches.contains(&change.path))
+}
+
 /// Returns the input and the value that remove a resource from the stack.
 fn switch(prior: &Prior, logical_id: &str) -> Option<(&'static Field, &'static str)> {
     match logical_id {
-        id if id.starts_with(METASTORE) => Some((&hive::TYPE, "none")),
-        id if id.starts_with(SUPERSET) => Some((&superset::ENABLED, "false")),
         id if id.starts_with("Green") && prior.generation() == 0 => Some((&ec2::ROLLING_UPDATE_STRATEGY, "rolling")),
-        _ => None,
+        id => DATA_VOLUMES.iter().find(|one| id.to_lowercase().starts_with(one.slot)).map(|one| (one.switch, one.off)),
     }
 }
 

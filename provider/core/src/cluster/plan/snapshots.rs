@@ -32,9 +32,9 @@ fn violation(volume: &DataVolume, prior: Option<&Prior>, inputs: &Inputs, plan: 
     let source = existing.and_then(|prior| volume.source(&prior.private_state.derived));
     if existing.is_some() && wanted.is_some() && wanted.as_deref() != source {
         let message = format!("the volume of {name} exists already, and a snapshot only fills a new one");
-        let instead = Message::new("remove it; to go back to that snapshot, first apply a value of ")
+        let instead = Message::new("remove it; to go back to that snapshot, first apply ")
             .field(volume.switch)
-            .text(" that deletes the volume");
+            .text(format!(" = `{}`, which deletes the volume", volume.off));
         return Some(Violation::error(&SNAPSHOT_NOT_USED, path, Message::new(message), instead));
     }
     let (since, version) = (Feature::Snapshots.since(), plan.template.next_version());

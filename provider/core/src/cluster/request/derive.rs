@@ -20,6 +20,7 @@ use crate::cluster::observe::facts::Facts;
 use crate::cluster::plan::endpoints::{self, is_called};
 use crate::cluster::plan::{self, engine, isolation, rolls};
 use crate::cluster::request::next_generation;
+use crate::cluster::workers::owner::{self, Owner};
 use crate::cluster::workers::schedule;
 use crate::path::Path;
 use crate::ports::VpcEndpoint;
@@ -203,6 +204,7 @@ impl<'a> DeriveContext<'a> {
                     || self.follows_version(derived.id)
                     || self.is_pending(derived.id)
                     || derived.id == Parameter::CatalogFiles && self.moves_catalogs()
+                    || derived.id == Parameter::WorkersMaximum && self.has_adopted_count()
                     || self.changes(derived.from)
             }
         }
@@ -215,6 +217,15 @@ impl<'a> DeriveContext<'a> {
             Parameter::CatalogFiles => self.plan.pending.contains(&Pending::CatalogList),
             _ => false,
         }
+    }
+
+    /// A program that takes over a drifted worker count has no change, but the stack still has the old one.
+    fn has_adopted_count(&self) -> bool {
+        let maximum = self.stored.get(Parameter::WorkersMaximum.name()).and_then(|text| text.parse::<u32>().ok());
+        let count = rolls::nodes(Role::Worker, self.inputs);
+        let deployed = self.facts.stack.as_ref().and_then(|stack| owner::written(&inputs_of(stack)));
+        Owner::of(self.inputs) == Owner::Program
+            && deployed.map_or(maximum.is_some_and(|maximum| maximum <= count), |deployed| deployed != count)
     }
 
     fn moves_catalogs(&self) -> bool {

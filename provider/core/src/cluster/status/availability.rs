@@ -8,7 +8,7 @@ use starburst_schema::{DerivedParameter, NODE_GROUPS, Role};
 use super::nodes::{Nodes, role_name};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::plan::rolls;
-use crate::cluster::workers::owner::scales_to_zero;
+use crate::cluster::workers::owner::{Owner, scales_to_zero};
 use crate::ports::{Group, GroupInstance, Instance, Ports, Stack};
 use crate::stack::status::StackStatus;
 use crate::template::{DEGRADED_STATUS, REMOVING_STATUS, STATUS_TAG};
@@ -72,8 +72,8 @@ impl Cluster<'_> {
             all.push(match self.serving_group(kind.logical_id) {
                 _ if configured == 0 && !is_worker => continue,
                 None => self.without_group(kind.name, configured),
-                // The stack's parameters do not say whether operators may resize the workers.
-                Some(group) if is_worker => {
+                // The stack's parameters do not say whether operators may resize the workers, so only zero counts.
+                Some(group) if is_worker && (group.desired > 0 || Owner::of(inputs) != Owner::Program) => {
                     let mut workers = self.of_group(kind.name, group, group.desired).await;
                     if scales_to_zero(inputs) {
                         workers.is_problem = !workers.causes.is_empty();
@@ -100,7 +100,7 @@ impl Cluster<'_> {
 
     fn without_group(&self, role: &str, wanted: u32) -> Availability {
         let cause = if StackStatus::from(self.stack.status.as_str()).is_ready() {
-            "their Auto Scaling group was deleted; refresh and apply the program to recreate it".to_owned()
+            "their Auto Scaling group was deleted; refresh the program, and follow its preview".to_owned()
         } else {
             format!("they have no Auto Scaling group, and the stack is in {}", self.stack.status)
         };

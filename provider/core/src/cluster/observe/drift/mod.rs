@@ -26,6 +26,7 @@ use starburst_schema::outputs::WORKER_AUTO_SCALING_GROUP_NAME;
 pub use fields::LAUNCH_PROPERTIES;
 pub use full::pause;
 pub use groups::{is_workers, sizes, written_tags};
+pub use report::is_complete;
 
 use self::report::DriftReport;
 use crate::cluster::api::state::ClusterState;

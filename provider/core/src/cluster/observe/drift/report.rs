@@ -10,8 +10,10 @@ use super::fields::{self, Difference, Subject, field_and_value, put_tag};
 use crate::cluster::api::repair::Repair;
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::marks;
 use crate::failure::{Advice, Client, Message};
 use crate::ports::Stack;
+use crate::stack::status::StackStatus;
 use crate::template::Feature;
 use crate::template::expected::Expected;
 use crate::value::Value;
@@ -57,6 +59,8 @@ impl DriftReport {
         state: &mut ClusterState,
         inputs: &mut Inputs,
     ) -> Vec<Message> {
+        let is_repairable = !self.is_custom && is_complete(stack);
+        let secrets = marks::secret_texts(inputs);
         let differences = std::mem::take(&mut self.differences);
         let mut repair = Repair { lost: deleted::lost(stack, expected, &differences), ..Repair::default() };
         state.not_reverted.retain(|key| differences.iter().any(|one| one.key() == *key));
@@ -87,8 +91,12 @@ impl DriftReport {
             if put_on_input(difference, expected, state, inputs) {
                 continue;
             }
-            let is_pending = !self.is_custom && !is_tolerated(difference, state);
-            repair.pending.extend(is_pending.then(|| difference.line(expected)));
+            let is_pending = is_repairable && !is_tolerated(difference, state);
+            repair.pending.extend(is_pending.then(|| {
+                let mut line = Message::new(difference.line(expected));
+                line.hide(&secrets);
+                line.render(Client::Pulumi)
+            }));
             let when = if is_pending { "the next apply" } else { "the next update that touches the stack" };
             let note = difference.note(expected).text(format!("; {when} repairs it"));
             self.notes.push(if is_pending { note } else { with_command(note, difference) });
@@ -98,12 +106,20 @@ impl DriftReport {
             state.drifted_inputs.remove(field.path);
         }
         repair.replaced_groups.retain(|id| !repair.deleted.contains(id));
-        state.repair = if self.is_custom { Repair::default() } else { repair };
+        state.repair = if is_repairable { repair } else { Repair::default() };
         state.versions.extend(self.versions);
+        self.notes.iter_mut().for_each(|note| note.hide(&secrets));
         let mut reported = BTreeSet::new();
         self.notes.retain(|note| reported.insert(note.render(Client::Pulumi)));
         self.notes
     }
+}
+
+/// Returns whether a stack should have all its resources. After a failed create or delete, missing ones are no drift.
+#[must_use]
+pub fn is_complete(stack: &Stack) -> bool {
+    let status = StackStatus::from(stack.status.as_str());
+    status.is_ready() || status == StackStatus::UpdateRollbackFailed
 }
 
 fn is_declined(difference: &Difference, state: &ClusterState) -> bool {
