@@ -93,6 +93,7 @@ fn leave_a_zone(backend: &Backend) -> Result<()> {
     let old = json!({
         "network": { "subnet_id": seed::PUBLIC_SUBNET },
         "alluxio": { "s3_root_mount": "s3://analytics-data/alluxio" },
+        "ec2": { "worker_count": 2 },
         "hive_metastore": { "type": "standalone" },
         "superset": { "enabled": true },
         "presto": { "dns": { "name": "trino.corp.example", "hosted_zone_id": seed::HOSTED_ZONE } },
@@ -111,6 +112,9 @@ fn leave_a_zone(backend: &Backend) -> Result<()> {
         |slot: &str| json!(listed.lines().find(|line| line.ends_with(slot)).and_then(|line| line.split('\t').next()));
     ensure!(listed.lines().count() == 2 && id("metastore").is_string() && id("superset").is_string(), "{listed}");
 
+    // The seeded subnets with internet access share a zone.
+    let moved = |subnet: &mut serde_json::Value| subnet["availabilityZone"] = json!("us-east-1b");
+    world.with(|state| state.region(&place).kind("subnet").get_mut(seed::PRIVATE_SUBNET).map(moved));
     let (mut new, events) = (old.clone(), world.events(REGION, "old"));
     new["stack"]["name"] = json!(STACK);
     new["network"]["subnet_id"] = json!(seed::PRIVATE_SUBNET);

@@ -69,6 +69,9 @@ fn a_deleted_upload_comes_back() -> Result<()> {
                 Vec::from_iter(buckets.flat_map(|bucket| std::mem::take(&mut bucket.objects).into_keys()))
             })
         };
+        simulator.clear_calls();
+        cluster.client.refresh(&program)?.success()?;
+        ensure!(simulator.calls().len() <= 7, "{} calls without drift", simulator.calls().len());
         let deleted = take_uploads();
         repair(cluster, &program)?.shows(".zip was deleted")?;
         assert_eq!(take_uploads(), deleted);

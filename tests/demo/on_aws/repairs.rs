@@ -18,8 +18,9 @@ pub async fn deleted_group(site: &Site<'_>, name: &str) -> Observation {
     let stacks = account.stacks.describe_stacks().stack_name(&probe.stack).send().await?;
     let output =
         stacks.stacks().iter().flat_map(|stack| stack.outputs()).find_map(|output| output.output_value.clone());
-    let holds = group.is_some() && group == output && recreated.iter().any(|id| id == GROUP);
-    Ok((holds, format!("the revert: {status}; announced {recreated:?}; the group is {group:?}, the output {output:?}")))
+    let (is_announced, is_output) = (recreated.iter().any(|id| id == GROUP), group.is_some() && group == output);
+    let seen = format!("the revert: {status}; announced: {is_announced}; the output names a new group: {is_output}");
+    Ok((is_announced && is_output, seen))
 }
 
 pub async fn added_rule(site: &Site<'_>, name: &str) -> Observation {
