@@ -117,6 +117,14 @@ pub async fn detect(
     if has_network_resources {
         access::compare(ports, stack, &expected, state.template_version, &mut report).await;
     }
+    let has_drift = !report.differences.is_empty() || !report.direct.is_empty();
+    if has_drift
+        && !report.is_custom
+        && let Some(note) = other_version(ports, stack, state.template_version).await
+    {
+        state.forget_drift();
+        return Ok(vec![note]);
+    }
     deleted::find_uploads(ports, state, &mut report).await;
     if depth == Depth::Full || report.needs_detection(state) {
         full::detect(ports, stack, &status, &mut report).await?;
@@ -128,6 +136,15 @@ pub async fn detect(
     let tag = |inputs: &Inputs, key: &str| inputs.at(&tags).as_map().and_then(|all| all.get(key).cloned());
     report.tags.retain(|(key, _)| tag(before, key) == tag(inputs, key));
     Ok(report.apply(stack, &expected, state, inputs))
+}
+
+/// After a killed upgrade, the stack has another version than the state, and their differences would look like drift.
+async fn other_version(ports: Ports<'_>, stack: &Stack, stored: u32) -> Option<Message> {
+    let live = template::recognize(&ports.cloud_formation.template(&stack.id).await.ok()?)?.version;
+    let note = format!(
+        "drift: resources were not compared: the stack has template version {live}, and the state {stored}; apply "
+    );
+    (live != stored).then(|| Message::new(note).field(&stack_fields::TEMPLATE_VERSION).text(format!(" = `{live}`")))
 }
 
 /// Returns the expected state of a stack, from its version of the bundled template or from its deployed custom
