@@ -2,7 +2,6 @@
 //! `completion`.
 
 mod daily;
-mod outages;
 
 use std::convert::Infallible;
 use std::fs;

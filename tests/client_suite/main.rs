@@ -3,7 +3,6 @@
 #[macro_use]
 extern crate test_attribute;
 
-mod backup;
 mod blue_green;
 mod caller_policy;
 mod change_sets;
@@ -13,7 +12,6 @@ mod commands;
 mod connect;
 mod dependencies;
 mod docs;
-mod drift;
 mod drivers;
 mod examples;
 mod existing_stacks;

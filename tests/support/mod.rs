@@ -2,7 +2,6 @@
 
 pub mod deployment;
 pub mod model_world;
-pub mod outside;
 pub mod pulumi;
 pub mod terraform;
 

@@ -184,6 +184,4 @@ pub static CODES: &[&Code] = &[
     &USED_BY_OTHER_CLUSTER,
     &ARN_ELSEWHERE,
     &QUORUM_LOST,
-    &SNAPSHOT_UNUSABLE,
-    &SNAPSHOT_NOT_USED,
 ];

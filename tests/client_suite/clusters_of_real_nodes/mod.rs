@@ -30,7 +30,6 @@ mod private;
 mod proxy;
 mod regions;
 mod releases;
-mod restore;
 mod rolling;
 mod sandbox;
 mod short;

@@ -55,8 +55,7 @@ resource "starburst_presto_alluxio_cluster" "this" {
   }
 
   hive_metastore = {
-    type        = var.hive_metastore_type
-    snapshot_id = var.hive_metastore_snapshot_id
+    type = var.hive_metastore_type
   }
 
   monitoring = {
@@ -66,7 +65,6 @@ resource "starburst_presto_alluxio_cluster" "this" {
 
   superset = {
     enabled       = var.superset
-    snapshot_id   = var.superset_snapshot_id
     instance_type = var.superset ? "m7i.large" : null
   }
 

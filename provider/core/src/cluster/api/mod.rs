@@ -2,7 +2,6 @@
 
 mod notes;
 mod plan;
-pub(crate) mod repair;
 pub mod state;
 
 use std::collections::{BTreeMap, BTreeSet};
