@@ -96,8 +96,8 @@ Metadata:
           LastingKey, CatalogFiles, CatalogsUseGlue, WorkerMountVolume]
       - Label: {"default":"Computed by the plugin. For a manual launch, you can keep the defaults."}
         Parameters:
-          [VpcCidr, MoreVpcCidrs, NodeIsolation, VpcEndpoints, ClientAddress, RouteTables, RootDeviceName,
-          MetastoreInstanceType, SupersetImageId, CatalogSecrets, CatalogPasswords, AlluxioPasswords,
+          [VpcCidr, MoreVpcCidrs, NodeIsolation, VpcEndpoints, ClientAddress, RouteTables, VolumeSnapshots,
+          RootDeviceName, MetastoreInstanceType, SupersetImageId, CatalogSecrets, CatalogPasswords, AlluxioPasswords,
           PasswordsRevision, AlluxioWebPorts, CatalogManagement, GlueRegions, ManagedPolicies, TableBuckets,
           CoordinatorLaunchTags, WorkerLaunchTags, MetastoreLaunchTags, SupersetLaunchTags, WorkerThreads,
           ScheduledWorkers1, ScheduledWorkers2, ScheduledWorkers3, ScheduledWorkers4, ScheduledWorkers5,
@@ -983,6 +983,12 @@ Parameters:
       change a volume's key.
     Default: "alias/aws/ebs"
     Type: "String"
+  VolumeSnapshots:
+    Description: >-
+      The snapshots that fill the volumes of the metastore and of Superset, or none for each. An entry must not change
+      while its volume exists.
+    Default: "none,none"
+    Type: "CommaDelimitedList"
   RootDeviceName:
     Description: >-
       Device name of the image's root volume.
@@ -1441,6 +1447,7 @@ Conditions:
       - {Fn::Equals: [{Ref: MetastoreType}, postgresql]}
   OwnMetastoreProfile: {Fn::And: [{Condition: OwnProfile}, {Condition: RunsMetastore}]}
   HasMetastoreSlot: {Fn::And: [{Condition: Full}, {Condition: RunsMetastore}]}
+  RestoresMetastore: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: VolumeSnapshots}]}, none]}]}
   HasMetastoreVolume: {Fn::And: [{Condition: HasZone}, {Condition: IsStandalone}]}
   HasMetastoreURI: {Fn::Or: [{Condition: IsExternal}, {Condition: HasMetastoreSlot}]}
   # Port 0 means the default for the metastore type.
@@ -1448,6 +1455,7 @@ Conditions:
   HasSuperset: {Fn::Equals: [{Ref: LaunchSuperset}, "yes"]}
   OwnSupersetProfile: {Fn::And: [{Condition: OwnProfile}, {Condition: HasSuperset}]}
   HasSupersetSlot: {Fn::And: [{Condition: Full}, {Condition: HasSuperset}]}
+  RestoresSuperset: {Fn::Not: [{Fn::Equals: [{Fn::Select: [1, {Ref: VolumeSnapshots}]}, none]}]}
   HasSupersetVolume: {Fn::And: [{Condition: HasZone}, {Condition: HasSuperset}]}
 
   # Secrets stored by the stack
@@ -3033,7 +3041,7 @@ Resources:
     Condition: HasMetastoreVolume
     DeletionPolicy: Snapshot
     UpdateReplacePolicy: Snapshot
-    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: metastore}]}
+    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, SnapshotId: {Fn::If: [RestoresMetastore, {Fn::Select: [0, {Ref: VolumeSnapshots}]}, {Ref: AWS::NoValue}]}, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: metastore}]}
   Metastore:
     Type: AWS::AutoScaling::AutoScalingGroup
     Condition: RunsMetastore
@@ -3068,7 +3076,7 @@ Resources:
     Condition: HasSupersetVolume
     DeletionPolicy: Snapshot
     UpdateReplacePolicy: Snapshot
-    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: superset}]}
+    Properties: {AvailabilityZone: {Ref: AvailabilityZone}, Size: 20, SnapshotId: {Fn::If: [RestoresSuperset, {Fn::Select: [1, {Ref: VolumeSnapshots}]}, {Ref: AWS::NoValue}]}, VolumeType: gp3, Encrypted: true, KmsKeyId: {Ref: LastingKey}, Tags: [{Key: starburst, Value: {Ref: AWS::StackId}}, {Key: "starburst:slot", Value: superset}]}
   Superset:
     Type: AWS::AutoScaling::AutoScalingGroup
     Condition: HasSuperset

@@ -257,6 +257,9 @@ derived_parameters! {
     LastingKey(String, "alias/aws/ebs", &[],
         "KMS key of the volumes that outlive their nodes. It is fixed when the cluster is created, because EBS cannot \
          change a volume's key."),
+    VolumeSnapshots(CommaDelimitedList, "none,none", &[],
+        "The snapshots that fill the volumes of the metastore and of Superset, or none for each. An entry must not \
+         change while its volume exists.").fixed(),
     RootDeviceName(String, "/dev/xvda", &[&ec2::IMAGE_ID, &ec2::IMAGE_REFRESH],
         "Device name of the image's root volume."),
     MetastoreInstanceType(String, "m5.large", &[&ec2::COORDINATOR_INSTANCE_TYPE, &ec2::IMAGE_ID, &hive_metastore::TYPE],

@@ -73,6 +73,7 @@ pub static PLUGIN: &[Permission] = &[
             "ec2:DescribeLaunchTemplateVersions",
             "ec2:DescribeRouteTables",
             "ec2:DescribeSecurityGroups",
+            "ec2:DescribeSnapshots",
             "ec2:DescribeSubnets",
             "ec2:DescribeTags",
             "ec2:DescribeVpcAttribute",
@@ -132,7 +133,7 @@ pub static PLUGIN: &[Permission] = &[
         "checking that the configured certificate, hosted zone and KMS key exist",
         &["acm:DescribeCertificate", "kms:DescribeKey", "route53:GetHostedZone"],
     ),
-    need("Status", "the command `status`", &["ec2:DescribeInstances"]),
+    need("Status", "the commands `list` and `status`", &["ec2:DescribeInstances"]),
     Permission {
         resource: "arn:*:logs:*:*:log-group:*-LogGroup-*",
         ..need("Logs", "the command `logs`", &["logs:FilterLogEvents"])

@@ -57,6 +57,8 @@ fn lost(from: &Value, to: &Value) -> Vec<String> {
         let of = |resource: &Value, name: &str| match &resource["Properties"][name] {
             // An upgrade sets this to the volumes' existing key.
             key if *key == json!({ "Ref": "LastingKey" }) => json!({ "Ref": "VolumeKmsKey" }),
+            // An upgrade restores no snapshot, and the plugin refuses to downgrade a restored volume (SB1216).
+            id if id.pointer("/Fn::If/1/Fn::Select/1/Ref") == Some(&json!("VolumeSnapshots")) => Value::Null,
             other => other.clone(),
         };
         let changed = properties.iter().filter(|name| of(after, name) != of(before, name));

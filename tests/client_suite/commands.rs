@@ -2,6 +2,7 @@
 //! `completion`.
 
 mod daily;
+mod outages;
 
 use std::convert::Infallible;
 use std::fs;

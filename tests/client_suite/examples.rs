@@ -1,6 +1,7 @@
 //! Runs the programs in `examples/` with real clients on the simulator: preview, create, verify no changes, destroy.
 //! The quick starts run in `clients.rs` and `terraform_clients.rs`.
 
+mod drift;
 mod environments;
 mod mistakes;
 mod module;

@@ -3,6 +3,7 @@
 #[macro_use]
 extern crate test_attribute;
 
+mod backup;
 mod blue_green;
 mod caller_policy;
 mod change_sets;
@@ -12,6 +13,7 @@ mod commands;
 mod connect;
 mod dependencies;
 mod docs;
+mod drift;
 mod drivers;
 mod examples;
 mod existing_stacks;

@@ -101,7 +101,7 @@ fn the_story_is_told_the_assumptions_hold_and_nothing_is_left() -> Result<()> {
         let question = run.stdout.split("Type yes").next().unwrap_or_default();
         ensure!(question.contains(ACCOUNT) && question.contains(" USD"), "{run}");
         let report = caller.report()?;
-        ensure!(report.matches("| holds: ").count() == 13 && report.contains("lifecycle succeeded"), "{report}");
+        ensure!(report.matches("| holds: ").count() == 15 && report.contains("lifecycle succeeded"), "{report}");
         let calls = caller.world()?.calls();
         ensure!(calls.iter().any(|call| call.action == "DeleteSnapshot"), "the cluster left no snapshot");
         caller.is_as_before()
@@ -172,6 +172,7 @@ fn turn_round(name: &str, settings: &mut Settings) {
     let opposite = match name {
         "hook" => return settings.roll_waits_for_hook = true,
         "failure" => return settings.failure_of_leaving_nodes = false,
+        "recreated" | "added-rule" => return settings.drift_types.clear(),
         "script" => Opposite::MetadataAsWritten,
         "stack-id" => Opposite::InstancesLackStackTags,
         "metadata" => Opposite::MetadataIsNoChange,

@@ -47,6 +47,8 @@ pub trait Machines: Send + Sync {
     fn attach_volume(&self, id: &str, volume: &str, device: &str);
     /// Detaches a volume.
     fn detach_volume(&self, id: &str, volume: &str);
+    /// Copies the files of a volume to a snapshot, or those of a snapshot to a new volume.
+    fn copy_volume(&self, _from: &str, _to: &str) {}
     /// Returns why no further machine can start. `groups` has the logical ID of each instance's group, the new one's too.
     fn launch_problem(&self, _place: &AccountRegion, _groups: &[&str]) -> Option<String> {
         None

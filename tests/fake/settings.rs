@@ -114,11 +114,20 @@ pub struct Settings {
 
 impl Default for Settings {
     fn default() -> Self {
+        // Source: CloudFormation User Guide, "Resource type support".
         let drift = [
             "AWS::AutoScaling::AutoScalingGroup",
             "AWS::AutoScaling::LifecycleHook",
+            "AWS::AutoScaling::ScalingPolicy",
+            "AWS::AutoScaling::ScheduledAction",
+            "AWS::CloudWatch::Dashboard",
+            "AWS::IAM::ManagedPolicy",
+            "AWS::IAM::Role",
+            "AWS::SecretsManager::Secret",
+            "AWS::EC2::EIP",
+            "AWS::EC2::NetworkInterface",
+            "AWS::EC2::Volume",
             "AWS::EC2::SecurityGroup",
-            "AWS::EC2::SecurityGroupIngress",
             "AWS::EC2::PrefixList",
             "AWS::EC2::LaunchTemplate",
             "AWS::IAM::InstanceProfile",

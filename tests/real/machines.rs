@@ -2,7 +2,8 @@
 //! A node that exits unexpectedly is reported to the simulator, like a failed EC2 status check.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::sync::mpsc::{self, RecvTimeoutError, Sender};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::thread::JoinHandle;
@@ -27,6 +28,7 @@ enum Order {
     Move { address: String, from: String, to: String },
     AttachVolume { id: String, volume: String, device: String },
     DetachVolume { id: String, volume: String },
+    CopyVolume { from: String, to: String },
     End,
 }
 
@@ -115,6 +117,7 @@ impl Supervisor {
             Order::DetachVolume { id, volume } => {
                 self.running.get_mut(&id).map_or(Ok(()), |machine| machine.detach_volume(&volume))
             }
+            Order::CopyVolume { from, to } => copy_volume(&self.base.join("volumes"), &from, &to),
             Order::End => Ok(()),
         };
         if let Err(error) = done {
@@ -144,6 +147,15 @@ impl Supervisor {
             model.with(|w| machines::lost(w, &self.place, &id));
         }
     }
+}
+
+/// Keeps owners and modes. A volume that was never attached has no files.
+fn copy_volume(folder: &Path, from: &str, to: &str) -> anyhow::Result<()> {
+    if folder.join(from).exists() {
+        let status = Command::new("cp").args(["-a", from, to]).current_dir(folder).status()?;
+        anyhow::ensure!(status.success(), "{from} was not copied to {to}");
+    }
+    Ok(())
 }
 
 impl Machines for Nodes {
@@ -183,6 +195,10 @@ impl Machines for Nodes {
     fn attach_volume(&self, id: &str, volume: &str, device: &str) {
         let (id, volume, device) = (id.to_owned(), volume.to_owned(), device.to_owned());
         self.enqueue(Order::AttachVolume { id, volume, device });
+    }
+
+    fn copy_volume(&self, from: &str, to: &str) {
+        self.enqueue(Order::CopyVolume { from: from.to_owned(), to: to.to_owned() });
     }
 
     fn detach_volume(&self, id: &str, volume: &str) {

@@ -22,7 +22,7 @@ fn secret(name: &str) -> Json {
     json!(format!("arn:aws:secretsmanager:{REGION}:{}:secret:{name}-AbCdEf", fake::ACCOUNT))
 }
 
-fn secured() -> Json {
+pub fn secured() -> Json {
     let mut program = named_cluster();
     program["catalogs"] = json!({ "lake": { "iceberg": { "metastore": "glue" } } });
     program["monitoring"] = json!({ "queryLog": { "retentionDays": 365 } });

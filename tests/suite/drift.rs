@@ -2,6 +2,8 @@
 //! note, and one apply must revert it. Also checks the call budget of a refresh in both front ends.
 
 mod edits;
+pub mod repairs;
+mod resources;
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -17,8 +19,9 @@ use starburst_core::value::Value;
 use starburst_provider::environment::Connection;
 use starburst_tests::support::terraform;
 
-use self::edits::{EDITS, Edit, Nodes, Outside, Shown};
+use self::edits::{EDITS, Edit, Nodes, Shown};
 use starburst_tests::support::model_world::{self, Never, Started};
+use starburst_tests::support::outside::Outside;
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, three_workers};
 use starburst_tests::support::terraform::bench::TerraformBench;
 
@@ -64,7 +67,6 @@ impl Drifting {
 
     async fn with(durations: fake::durations::Durations) -> Result<Self> {
         let started = model_world::start(durations).await?;
-        started.model.with(|state| state.settings.drift_types.push("AWS::CloudWatch::Dashboard".to_owned()));
         let config = Value::from(&json!({ "region": REGION }));
         let connection = started.world.connect(&config).await.map_err(|failure| anyhow!("{failure:?}"))?;
         let requester = Requester::new(Client::Pulumi, starburst_tests::support::pulumi::URN);
@@ -151,7 +153,7 @@ struct Score {
     story: String,
 }
 
-async fn one(bench: &mut Drifting, edit: &Edit, number: usize) -> Result<Score> {
+async fn one(bench: &mut Drifting, edit: &Edit) -> Result<Score> {
     let mut program = program();
     program["stack"]["driftDetection"] = json!(if edit.full { "full" } else { "quick" });
     let inputs = bench.checked(&program)?;
@@ -162,18 +164,15 @@ async fn one(bench: &mut Drifting, edit: &Edit, number: usize) -> Result<Score> 
         Shown::On(wanted) => paths == wanted,
         Shown::Note(words) => paths.is_empty() && notes.iter().any(|note| words.iter().all(|word| note.contains(word))),
     };
-    // Drift in a note does not trigger an update, so change an unrelated input.
-    if matches!(edit.shown, Shown::Note(_)) {
-        program["monitoring"]["logRetentionDays"] = json!(if number.is_multiple_of(2) { 7 } else { 14 });
-    }
-    let next = bench.checked(&program)?;
-    let plan = cluster::plan(Some(&bench.prior), &next);
-    let moves = !plan.rolls.is_empty() || !plan.restart.is_empty() || !plan.replace.is_empty();
+    let plan = cluster::plan(Some(&bench.prior), &inputs);
+    let right = right && plan.is_empty() != edit.reverted;
+    let moves =
+        !plan.rolls.is_empty() || !plan.repair_rolls.is_empty() || !plan.restart.is_empty() || !plan.replace.is_empty();
     let before = model_world::nodes(&bench.started.model);
-    bench.apply(&next).await?;
+    bench.apply(&inputs).await?;
     let after = model_world::nodes(&bench.started.model);
     let foreseen = if moves { edit.nodes == Nodes::May } else { after.is_subset(&before) || before.is_subset(&after) };
-    let (left, left_notes) = bench.refresh(&next).await?;
+    let (left, left_notes) = bench.refresh(&inputs).await?;
     let reverted = left.is_empty() && left_notes.is_empty();
     let (rolls, restart) = (plan.rolls.len(), plan.restart.len());
     let story = format!(
@@ -190,8 +189,8 @@ async fn edits_outside_are_shown_on_their_inputs_and_brought_back() -> Result<()
     let mut bench = Drifting::start().await?;
     let (mut fields, mut right, mut notes, mut named, mut reverted, mut foreseen) = (0, 0, 0, 0, 0, 0);
     let mut wrong = Vec::new();
-    for (number, edit) in EDITS.iter().enumerate() {
-        let score = one(&mut bench, edit, number).await.with_context(|| edit.name)?;
+    for edit in EDITS {
+        let score = one(&mut bench, edit).await.with_context(|| edit.name)?;
         match edit.shown {
             Shown::On(_) => (fields, right) = (fields + 1, right + usize::from(score.right)),
             Shown::Note(_) => (notes, named) = (notes + 1, named + usize::from(score.right)),
@@ -212,9 +211,9 @@ async fn edits_outside_are_shown_on_their_inputs_and_brought_back() -> Result<()
         "drift: {right} of {fields} on the right field, {named} of {notes} named in a note, {reverted} reverted, \
          {foreseen} with no node replaced that the preview did not name, refresh without change {calls} calls"
     );
-    ensure!(fields >= 25 && right * 25 >= fields * 24, "{}", wrong.join("\n"));
-    ensure!(wrong.len() <= fields / 25, "{}", wrong.join("\n"));
-    ensure!(calls <= 5, "{calls} calls");
+    ensure!(fields >= 25 && right == fields, "{}", wrong.join("\n"));
+    ensure!(wrong.is_empty(), "{}", wrong.join("\n"));
+    ensure!(calls <= 6, "{calls} calls");
     Ok(())
 }
 
@@ -280,7 +279,7 @@ async fn reverting_drift_takes_no_longer_than_the_update_may_and_the_next_run_go
     let by_name = EDITS.iter().find(|edit| edit.name == "type of workers in a launch template version");
     (by_name.context("no such edit")?.make)(&Outside { model: &bench.started.model })?;
     // The new workers launch with the edited type, so reverting has to replace them.
-    Outside { model: &bench.started.model }.lose_workers()?;
+    Outside { model: &bench.started.model }.lose_nodes("Workers")?;
     let mut program = program();
     program["monitoring"]["logRetentionDays"] = json!(90);
     let inputs = bench.checked(&program)?;
@@ -314,7 +313,7 @@ async fn a_launch_template_version_that_was_deleted_is_told_and_the_next_apply_m
 }
 
 #[tokio::test]
-async fn both_clients_show_and_revert_the_same_edit_within_five_calls() -> Result<()> {
+async fn both_clients_show_and_revert_the_same_edit_within_six_calls() -> Result<()> {
     let edit = |model: &fake::World| {
         let outside = Outside { model };
         let by_name = EDITS.iter().find(|edit| edit.name == "type of workers in a launch template version");
@@ -325,7 +324,7 @@ async fn both_clients_show_and_revert_the_same_edit_within_five_calls() -> Resul
     bench.model.clear_calls();
     bench.refresh(&stored).await?.context("it is gone")?;
     let calls = bench.model.calls().len();
-    ensure!(calls <= 5, "a refresh without change makes {calls} calls");
+    ensure!(calls <= 6, "a refresh without change makes {calls} calls");
     edit(&bench.model)?;
     let fresh = bench.refresh(&stored).await?.context("it is gone")?;
     let checked = bench.checked(Some(&fresh.inputs), &three_workers()).await?;
@@ -344,7 +343,7 @@ async fn both_clients_show_and_revert_the_same_edit_within_five_calls() -> Resul
     terraform.clear_calls();
     terraform.refresh().await?;
     let calls = terraform.calls().len();
-    ensure!(calls <= 5, "a refresh without change makes {calls} calls");
+    ensure!(calls <= 6, "a refresh without change makes {calls} calls");
     edit(&terraform.model)?;
     let planned = terraform.plan(&config).await?;
     ensure!(
@@ -476,5 +475,66 @@ async fn a_refresh_names_a_secret_that_was_rotated_until_nodes_read_it_again() -
     bench.apply(&inputs).await?;
     bench.refresh(&inputs).await?;
     ensure!(!rotated(&bench), "{:?}", bench.notes);
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_rule_that_comes_back_during_its_repair_stays_a_change() -> Result<()> {
+    /// Opens the ports again as soon as they are closed.
+    struct Reopens<'a>(Outside<'a>);
+    impl ProgressSink for Reopens<'_> {
+        fn report(&self, _: Progress) {
+            self.0.open_all_ports("SecurityGroup").ok();
+        }
+    }
+    let mut bench = Drifting::start().await?;
+    let (inputs, model) = (bench.checked(&program())?, &bench.started.model.clone());
+    Outside { model }.open_all_ports("SecurityGroup")?;
+    bench.refresh(&inputs).await?;
+    let reopens = Reopens(Outside { model });
+    let context =
+        cluster::Context::new(bench.connection.ports(&Never, &reopens), &bench.requester, bench.connection.settings());
+    let done =
+        cluster::update(context, &bench.prior, &inputs).await.map_err(|failed| anyhow!("{:?}", failed.failure))?;
+    bench.prior = Prior::new(done.id, inputs.clone(), done.outputs).expect("a known form");
+    bench.refresh(&inputs).await?;
+    ensure!(!cluster::plan(Some(&bench.prior), &inputs).is_empty(), "{:?}", bench.notes);
+    Ok(())
+}
+
+#[tokio::test]
+async fn drift_does_not_show_a_value_marked_as_secret() -> Result<()> {
+    let mut bench = Drifting::start().await?;
+    let mut inputs = bench.checked(&program())?;
+    inputs.set(&starburst_schema::fields::stack::ASSET_BUCKET, Value::text(seed::OTHER_BUCKET).secret());
+    bench.prior.inputs = inputs.clone();
+    bench
+        .prior
+        .private_state
+        .uploaded
+        .insert("presto.bootstrapScript".into(), format!("s3://{}/a/b.sh", seed::OTHER_BUCKET));
+    bench.refresh(&inputs).await?;
+    for shown in [format!("{:?}", bench.notes), format!("{:?}", cluster::plan(Some(&bench.prior), &inputs).notes)] {
+        ensure!(shown.contains("b.sh was deleted") && !shown.contains(seed::OTHER_BUCKET), "{shown}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn an_apply_after_a_killed_repair_returns_the_new_group() -> Result<()> {
+    let (mut bench, config) = (TerraformBench::new().await?, terraform::three_workers());
+    bench.apply(&config).await?;
+    let outside = Outside { model: &bench.model.clone() };
+    outside.delete("Workers")?;
+    let stored = bench.stored();
+    outside.model.fault("cloudformation", "ExecuteChangeSet", 0, 1, fake::Effect::HoldAfter);
+    tokio::select! {
+        () = outside.model.until_held(1) => {}
+        _ = bench.try_apply(&config) => anyhow::bail!("the apply ended"),
+    }
+    bench.store(stored);
+    bench.restart().await?;
+    bench.apply(&config).await?;
+    assert_eq!(bench.attributes()?["worker_auto_scaling_group_name"], outside.physical("Workers")?);
     Ok(())
 }

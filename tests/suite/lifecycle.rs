@@ -63,7 +63,7 @@ async fn nothing_changes_after_a_create_and_a_refresh() -> Result<()> {
     let stored = created(&bench, &three_workers()).await?;
     bench.model.clear_calls();
     let fresh = bench.refresh(&stored).await?.context("it is gone")?;
-    ensure!(bench.model.calls().len() <= 5, "a refresh without change makes {} calls", bench.model.calls().len());
+    ensure!(bench.model.calls().len() <= 6, "a refresh without change makes {} calls", bench.model.calls().len());
     assert_eq!(fresh.inputs, stored.inputs);
     let checked = bench.checked(Some(&fresh.inputs), &three_workers()).await?;
     let diff = bench.diff(&fresh, &checked).await?;

@@ -45,6 +45,7 @@ mod rolls;
 mod scaling;
 mod sequences;
 mod settings;
+mod snapshots;
 mod spelling;
 mod status_table;
 mod structure;

@@ -32,7 +32,6 @@ const ELSEWHERE: &[(&str, &str)] = &[
     ("cloudformation:GetStackPolicy", "takeover"),
     ("cloudformation:GetTemplateSummary", "existing_stacks: a template of the user's"),
     ("cloudformation:ListStacks", "DescribeStacks without a name needs it too: lists of clusters"),
-    ("cloudformation:ListStackResources", "drift: full detection, and what a failed deletion left"),
     ("cloudformation:RollbackStack", "status_table::recoveries"),
     ("cloudformation:TagResource", "CloudFormation asks for it behind CreateStack and UpdateStack with tags"),
     ("cloudformation:UntagResource", "CloudFormation asks for it behind UpdateStack with fewer tags"),

@@ -108,7 +108,7 @@ async fn waits_stay_in_the_budget_and_their_ends_are_noticed_in_time() -> Result
 }
 
 #[tokio::test]
-async fn a_refresh_without_change_costs_five_calls_at_most() -> Result<()> {
+async fn a_refresh_without_change_costs_six_calls_at_most() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
     bench.model.clear_calls();
@@ -118,7 +118,7 @@ async fn a_refresh_without_change_costs_five_calls_at_most() -> Result<()> {
     terraform.clear_calls();
     terraform.refresh().await?;
     let calls = (bench.model.calls().len(), terraform.model.calls().len());
-    ensure!(calls.0 <= 5 && calls.1 <= 5, "Pulumi {} calls, Terraform {} calls", calls.0, calls.1);
+    ensure!(calls.0 <= 6 && calls.1 <= 6, "Pulumi {} calls, Terraform {} calls", calls.0, calls.1);
     Ok(())
 }
 

@@ -312,11 +312,11 @@ async fn a_newer_image_is_a_word_at_a_refresh_and_replaces_no_node_until_it_is_a
     const NEWER: &str = "ami-0fffffffffffffff1";
     let mut roll = Roll::of(json!({})).await?;
     let (notes, calls) = roll.refresh().await?;
-    ensure!(notes.is_empty() && calls <= 5, "{calls} calls, {notes:?}");
+    ensure!(notes.is_empty() && calls <= 6, "{calls} calls, {notes:?}");
     model_world::publish_image(&roll.started.model, NEWER);
     let (notes, calls) = roll.refresh().await?;
     ensure!(notes.len() == 1 && notes[0].contains(NEWER) && notes[0].contains("ec2.imageRefresh"), "{notes:?}");
-    ensure!(calls <= 5, "{calls} calls");
+    ensure!(calls <= 6, "{calls} calls");
 
     let before = roll.ids()?;
     let mut more = inputs(json!({}));

@@ -2,6 +2,7 @@
 
 pub mod deployment;
 pub mod model_world;
+pub mod outside;
 pub mod pulumi;
 pub mod terraform;
 

@@ -146,16 +146,23 @@ impl AutoScaling for AutoScalingClient {
         Ok(causes.map(|text| self.failures.redactor().redact(&text)).collect())
     }
 
+    async fn last_launch_error(&self, name: &str) -> CallResult<Option<String>> {
+        let is_launch =
+            |activity: &types::Activity| activity.description().is_some_and(|text| text.starts_with("Launching"));
+        let newest = self.activities(name).await?.into_iter().find(is_launch);
+        Ok(newest.and_then(error_of).map(|text| self.failures.redactor().redact(&text)))
+    }
+
     async fn failed_activities(&self, name: &str) -> CallResult<Vec<String>> {
-        let failed = self.activities(name).await?.into_iter().filter(|activity| {
-            matches!(
-                activity.status_code,
-                Some(ScalingActivityStatusCode::Failed | ScalingActivityStatusCode::Cancelled)
-            )
-        });
-        let texts = failed.filter_map(|activity| activity.status_message.or(activity.description));
+        let texts = self.activities(name).await?.into_iter().filter_map(error_of);
         Ok(texts.take(MAX_FAILED).map(|text| self.failures.redactor().redact(&text)).collect())
     }
+}
+
+fn error_of(activity: types::Activity) -> Option<String> {
+    let has_failed =
+        matches!(activity.status_code, Some(ScalingActivityStatusCode::Failed | ScalingActivityStatusCode::Cancelled));
+    activity.status_message.or(activity.description).filter(|_| has_failed)
 }
 
 fn group(group: types::AutoScalingGroup) -> Group {

@@ -49,11 +49,26 @@ impl CloudFormationClient {
             .set_deployment_config(wire::deployment(request))
     }
 
+    /// Builds a CreateChangeSet request that keeps the stack's template and settings.
+    fn unchanged_call(&self, stack: &Stack, name: &str) -> CreateChangeSetFluentBuilder {
+        let previous = |key: &String| Parameter::builder().parameter_key(key).use_previous_value(true).build();
+        let tags = stack.tags.iter().map(|(key, value)| Tag::builder().key(key).value(value).build()).collect();
+        let capabilities = stack.capabilities.iter().map(|name| types::Capability::from(name.as_str())).collect();
+        let call = self.client.create_change_set().stack_name(&stack.id).change_set_name(name);
+        call.use_previous_template(true)
+            .set_parameters(Some(stack.parameters.keys().map(previous).collect()))
+            .set_tags(Some(tags))
+            .set_capabilities(Some(capabilities))
+            .set_role_arn(stack.role_arn.clone())
+            .set_notification_arns(Some(stack.notification_arns.clone()))
+    }
+
     fn change(&self, change: types::ResourceChange) -> ResourceChange {
         let logical_id = change.logical_resource_id.unwrap_or_default();
         let ignored = change.resource_drift_ignored_attributes.unwrap_or_default();
         ResourceChange {
             not_reverted: ignored.into_iter().map(|ignored| not_reverted(&logical_id, ignored)).collect(),
+            was_deleted: change.resource_drift_status == Some(types::StackResourceDriftStatus::Deleted),
             logical_id,
             resource_type: change.resource_type.unwrap_or_default(),
             action: change.action.map(|action| action.as_str().to_owned()).unwrap_or_default(),
@@ -120,22 +135,13 @@ impl ChangeSets for CloudFormationClient {
         response.map(drop).map_err(|error| self.failures.call("CreateChangeSet", &error))
     }
 
-    async fn create_revert(&self, stack: &Stack, name: &str) -> CallResult<()> {
-        let previous = |key: &String| Parameter::builder().parameter_key(key).use_previous_value(true).build();
-        let tags = stack.tags.iter().map(|(key, value)| Tag::builder().key(key).value(value).build()).collect();
-        let capabilities = stack.capabilities.iter().map(|name| types::Capability::from(name.as_str())).collect();
-        let call = self.client.create_change_set().stack_name(&stack.id).change_set_name(name).client_token(name);
-        let response = call
-            .change_set_type(ChangeSetType::Update)
-            .deployment_mode(DeploymentMode::RevertDrift)
-            .use_previous_template(true)
-            .set_parameters(Some(stack.parameters.keys().map(previous).collect()))
-            .set_tags(Some(tags))
-            .set_capabilities(Some(capabilities))
-            .set_role_arn(stack.role_arn.clone())
-            .set_notification_arns(Some(stack.notification_arns.clone()))
-            .send()
-            .await;
+    async fn create_revert(&self, stack: &Stack, name: &str, request: Option<&StackRequest>) -> CallResult<()> {
+        let call = match request {
+            Some(request) => self.change_set_call(&stack.id, name, request),
+            None => self.unchanged_call(stack, name),
+        };
+        let call = call.client_token(name).change_set_type(ChangeSetType::Update);
+        let response = call.deployment_mode(DeploymentMode::RevertDrift).send().await;
         response.map(drop).map_err(|error| self.failures.call("CreateChangeSet", &error))
     }
 

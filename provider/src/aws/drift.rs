@@ -34,6 +34,7 @@ fn resource(drift: stacks::StackResourceDrift, failures: &Failures) -> ResourceD
     let differences = drift.property_differences.unwrap_or_default().into_iter();
     ResourceDrift {
         logical_id: drift.logical_resource_id.unwrap_or_default(),
+        physical_id: drift.physical_resource_id.unwrap_or_default(),
         resource_type: drift.resource_type.unwrap_or_default(),
         status: drift.stack_resource_drift_status.map(|status| status.as_str().to_owned()).unwrap_or_default(),
         differences: differences

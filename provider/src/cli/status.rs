@@ -4,9 +4,10 @@ use std::process::ExitCode;
 
 use clap::Args;
 use serde_json::json;
-use starburst_core::cluster::status::{self, Node, Summary};
+use starburst_core::cluster::status::{self, Availability, Node, Summary};
 use starburst_core::failure::Client;
 use starburst_core::ports::currency_prefix;
+use starburst_schema::node_groups::{COORDINATORS, WORKERS};
 
 use super::aws_options::AwsOptions;
 use super::text::{self, printable};
@@ -20,6 +21,9 @@ pub struct List {
     /// Print a JSON array.
     #[arg(long)]
     json: bool,
+    /// Exit with 1 if a cluster has a problem.
+    #[arg(long)]
+    check: bool,
 }
 
 /// Arguments of `status`.
@@ -32,33 +36,23 @@ pub struct Status {
     /// Print a JSON object.
     #[arg(long)]
     json: bool,
+    /// Exit with 1 if the cluster has a problem.
+    #[arg(long)]
+    check: bool,
 }
 
 /// Runs `list`.
 pub fn list(list: &List, client: Client) -> ExitCode {
     list.aws.read("", client, async |_, ports| {
         let clusters = status::list(ports).await?;
-        let row = |one: &Summary| {
-            vec![
-                json!(one.name),
-                json!(one.engine),
-                json!(one.coordinators),
-                json!(one.workers),
-                json!(one.worker_type),
-                json!(one.status),
-            ]
-        };
-        Ok(print(&if list.json {
+        print(&if list.json {
             text::json(&clusters)
         } else if clusters.is_empty() {
             format!("There are no clusters in {}.", ports.identity.region())
         } else {
-            table::of(
-                &["name", "engine", "coordinators", "workers", "worker type", "status"],
-                &Vec::from_iter(clusters.iter().map(row)),
-                "-",
-            )
-        }))
+            describe_all(&clusters)
+        });
+        Ok(exit_code(list.check, &clusters))
     })
 }
 
@@ -66,8 +60,39 @@ pub fn list(list: &List, client: Client) -> ExitCode {
 pub fn run(arguments: &Status, client: Client) -> ExitCode {
     arguments.aws.read(&arguments.stack, client, async |_, ports| {
         let cluster = status::of(ports, &status::stack(ports, &arguments.stack).await?).await?;
-        Ok(print(&if arguments.json { text::json(&cluster) } else { describe(&cluster) }))
+        print(&if arguments.json { text::json(&cluster) } else { describe(&cluster) });
+        Ok(exit_code(arguments.check, &[cluster.summary]))
     })
+}
+
+fn exit_code(checks: bool, clusters: &[Summary]) -> ExitCode {
+    if checks && clusters.iter().any(|one| !one.problems.is_empty()) { ExitCode::FAILURE } else { ExitCode::SUCCESS }
+}
+
+fn describe_all(clusters: &[Summary]) -> String {
+    let row = |one: &Summary| {
+        let nodes = |word: &str, wanted: Option<u32>| {
+            let role = one.roles.iter().find(|nodes| nodes.role.to_lowercase().contains(word));
+            role.map_or(json!(wanted), |nodes| json!(ready_of_wanted(nodes)))
+        };
+        vec![
+            json!(one.name),
+            json!(one.engine),
+            nodes(COORDINATORS.name, one.coordinators),
+            nodes(WORKERS.name, one.workers),
+            json!(one.worker_type),
+            json!(one.status),
+        ]
+    };
+    let header = ["name", "engine", "coordinators", "workers", "worker type", "status"];
+    let problems = clusters
+        .iter()
+        .flat_map(|one| one.problems.iter().map(|problem| format!("\n{}: {}", one.name, printable(problem))));
+    format!("{}\n{}", table::of(&header, &Vec::from_iter(clusters.iter().map(row)), "-"), problems.collect::<String>())
+}
+
+fn ready_of_wanted(nodes: &Availability) -> String {
+    format!("{}/{}", nodes.ready, nodes.wanted)
 }
 
 /// The summary comes last, where it stays visible below a thousand nodes.
@@ -88,7 +113,8 @@ fn describe(cluster: &status::Status) -> String {
         &Vec::from_iter(cluster.nodes.iter().map(row)),
         "-",
     );
-    let Summary { name, status, engine, url, .. } = &cluster.summary;
+    let Summary { name, status, engine, url, roles, problems, .. } = &cluster.summary;
+    let ready = Vec::from_iter(roles.iter().map(|nodes| format!("{} {}", nodes.role, ready_of_wanted(nodes))));
     let draining = cluster.nodes.iter().filter(|node| node.state == "Terminating:Wait").count();
     let cost = cluster
         .cost_per_hour
@@ -99,11 +125,12 @@ fn describe(cluster: &status::Status) -> String {
         ("engine", engine.clone()),
         ("URL", url.clone()),
         ("nodes", Some(format!("{}, {draining} draining", cluster.nodes.len()))),
+        ("ready", (!ready.is_empty()).then(|| ready.join(", "))),
         ("preloaded", cluster.preloaded_percent.map(|percent| format!("{percent}%"))),
         ("certificate", cluster.certificate_expires.as_ref().map(|date| format!("expires on {date}"))),
         ("cost", cost),
     ];
-    let problems = cluster.problems.iter().map(|problem| ("problem", Some(problem.clone())));
+    let problems = problems.iter().map(|problem| ("problem", Some(problem.clone())));
     let images =
         cluster.image_age_seconds.iter().map(|(id, seconds)| ("image", Some(format!("{id}, {} old", age(*seconds)))));
     let lines = facts

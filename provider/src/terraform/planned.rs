@@ -6,6 +6,7 @@ use starburst_core::path::Path;
 use starburst_core::value::Value;
 use starburst_schema::fields::stack::TEMPLATE_PREFIX;
 use starburst_schema::fields::{alluxio, presto};
+use starburst_schema::outputs::{COORDINATOR_AUTO_SCALING_GROUP_NAME, WORKER_AUTO_SCALING_GROUP_NAME};
 use starburst_schema::terraform::{Attribute, Part};
 use starburst_schema::{AffectedBy, Field, Output};
 
@@ -174,6 +175,8 @@ impl StatePlanner<'_> {
     fn can_change(&self, output: &Output, prior: &Value) -> bool {
         let rest = match output.reach {
             AffectedBy::Never => false,
+            // The operation may be the repair of a deleted group.
+            _ if [COORDINATOR_AUTO_SCALING_GROUP_NAME, WORKER_AUTO_SCALING_GROUP_NAME].contains(&output.name) => true,
             AffectedBy::AnyUpdate => true,
             AffectedBy::Replacement | AffectedBy::Fields(_) => prior.is_null(),
         };

@@ -28,10 +28,12 @@ fn summary(topic: NoteTopic, plan: &Plan, is_update: bool) -> Option<&'static st
         NoteTopic::Harm(Harm::LostAccess) => "This plan removes access",
         NoteTopic::Unknown => "This plan depends on unknown values",
         NoteTopic::StackStatus => "The stack is not ready",
+        NoteTopic::Drift => "This plan repairs drift",
+        NoteTopic::Restore => "This plan restores data",
         NoteTopic::Effects if plan.is_blue_green() && plan.rolls.is_empty() => {
             "This plan moves the cluster to new nodes"
         }
-        NoteTopic::Effects if plan.rolls.iter().any(|roll| roll.floor > 0) => {
+        NoteTopic::Effects if plan.rolls.iter().chain(&plan.repair_rolls).any(|roll| roll.floor > 0) => {
             "This plan takes nodes of the cluster out of service"
         }
         NoteTopic::Effects if depends_on_template(plan, is_update) => "How the template affects this plan",

@@ -184,4 +184,6 @@ pub static CODES: &[&Code] = &[
     &USED_BY_OTHER_CLUSTER,
     &ARN_ELSEWHERE,
     &QUORUM_LOST,
+    &SNAPSHOT_UNUSABLE,
+    &SNAPSHOT_NOT_USED,
 ];

@@ -178,6 +178,15 @@ pub static UNKNOWN_GENERATION: Code = Code::new(
     "Refresh the state, and read the preview again.",
 );
 
+/// A rule of another security group would block the deletion.
+pub static GROUP_REFERENCED: Code = Code::new(
+    3018,
+    "another security group refers to the cluster's",
+    "EC2 does not delete a security group while a rule of another group names it. The deletion would remove all nodes \
+     and then fail, so it was not started.",
+    "Remove the rule and run the command again. Let databases admit a group of your own in `network.securityGroupIds`.",
+);
+
 /// All codes of this file, ascending.
 pub static CODES: &[&Code] = &[
     &DENIED,
@@ -201,4 +210,5 @@ pub static CODES: &[&Code] = &[
     &PROVISIONED_PRODUCT,
     &OBJECT_CHANGED,
     &UNKNOWN_GENERATION,
+    &GROUP_REFERENCED,
 ];

@@ -85,6 +85,25 @@ pub static GROUPS_LEFT: Code = Code::new(
      apply them with `ec2.rollingUpdate.strategy` = `rolling`, which repairs these nodes while the old ones serve.",
 );
 
+/// Drift is still there.
+pub static NOT_REPAIRED: Code = Code::new(
+    4010,
+    "drift has not been repaired",
+    "A resource was changed or deleted after the last refresh, or the repair did not finish. An apply never recreates \
+     a resource or replaces nodes unless its preview said so.",
+    "Refresh, read the new preview, and apply again. With `stack.driftDetection` = `off`, an update skips the repair.",
+);
+
+/// A deleted resource stops the repair of drift.
+pub static RESOURCE_LOST: Code = Code::new(
+    4011,
+    "a deleted resource cannot be recreated",
+    "A volume, a network interface or a generated secret of the stack was deleted. A new one would be empty, or have \
+     another address or value. Until that is solved, CloudFormation repairs no drift, and the only allowed update of \
+     the stack is one that removes the resource.",
+    "Follow the steps in the message. Drift in the manual lists them for each resource.",
+);
+
 /// All codes of this file, ascending.
 pub static CODES: &[&Code] = &[
     &ROLLED_BACK,
@@ -96,4 +115,6 @@ pub static CODES: &[&Code] = &[
     &ACCESS_NOT_APPLIED,
     &CATALOG_REFUSED,
     &GROUPS_LEFT,
+    &NOT_REPAIRED,
+    &RESOURCE_LOST,
 ];

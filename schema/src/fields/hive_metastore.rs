@@ -125,6 +125,16 @@ pub static GLUE_DATABASES: Field = Field::new("hiveMetastore.glueDatabases", Kin
     )
     .example("[\"sales\", \"staging_*\"]");
 
+/// `hiveMetastore.snapshotId`.
+pub static SNAPSHOT_ID: Field = Field::new("hiveMetastore.snapshotId", Kind::Text)
+    .constraints(&[Constraint::Form(Format::Id("snap"))])
+    .effect(Effect::Operational)
+    .doc(
+        "EBS snapshot that fills the volume of a `standalone` metastore when that volume is created. Another ID \
+         for an existing volume is an error, and removing this changes nothing. Default: an empty volume.",
+    )
+    .example("\"snap-0123456789abcdef0\"");
+
 /// All fields of this section, in order.
 pub static FIELDS: &[&Field] = &[
     &TYPE,
@@ -138,4 +148,5 @@ pub static FIELDS: &[&Field] = &[
     &MYSQL_DRIVER_URI,
     &MYSQL_DRIVER_SHA256,
     &GLUE_DATABASES,
+    &SNAPSHOT_ID,
 ];

@@ -46,5 +46,15 @@ pub static PACKAGE_SHA256: Field = Field::new("superset.packageSha256", Kind::Te
     )
     .example("\"0000000000000000000000000000000000000000000000000000000000000000\"");
 
+/// `superset.snapshotId`.
+pub static SNAPSHOT_ID: Field = Field::new("superset.snapshotId", Kind::Text)
+    .constraints(&[Constraint::Form(Format::Id("snap"))])
+    .effect(Effect::Operational)
+    .doc(
+        "EBS snapshot that fills the volume of Superset when that volume is created. Another ID \
+         for an existing volume is an error, and removing this changes nothing. Default: an empty volume.",
+    )
+    .example("\"snap-0123456789abcdef0\"");
+
 /// All fields of this section, in order.
-pub static FIELDS: &[&Field] = &[&ENABLED, &INSTANCE_TYPE, &EXTERNAL_ACCESS_CIDRS, &PACKAGE_SHA256];
+pub static FIELDS: &[&Field] = &[&ENABLED, &INSTANCE_TYPE, &EXTERNAL_ACCESS_CIDRS, &PACKAGE_SHA256, &SNAPSHOT_ID];

@@ -79,6 +79,10 @@ pub fn statements<'a>(actions: impl Iterator<Item = &'a str>, template: &Value) 
     let mut scopes: BTreeMap<Scope, BTreeSet<&str>> = BTreeMap::new();
     for action in actions {
         scopes.entry(scope(action)).or_default().insert(action);
+        // EC2 also authorizes the snapshot that fills a volume. Only those of clusters may be read this way.
+        if action == "ec2:CreateVolume" {
+            scopes.entry(Scope::Tagged).or_default().insert(action);
+        }
     }
     let statements = scopes.into_iter().map(|(scope, actions)| {
         let mut statement =
@@ -107,7 +111,7 @@ fn names(actions: &BTreeSet<&str>, template: &Value) -> BTreeSet<String> {
     let created = template["Resources"].as_object().into_iter().flatten().filter_map(|(id, resource)| {
         NAMES.iter().find(|(kind, _)| resource["Type"] == *kind).map(|(_, prefix)| format!("{prefix}{id}-*"))
     });
-    // Also allow new volumes (but not from snapshots), and the public SSM parameters that contain AWS's AMI IDs.
+    // Also allow new volumes, and the public SSM parameters that contain AWS's AMI IDs.
     let others = [
         &format!("arn:*:iam::*:policy/*{MANAGED_POLICY_PREFIX}*"),
         STACKS,

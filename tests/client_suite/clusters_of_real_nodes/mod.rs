@@ -30,6 +30,7 @@ mod private;
 mod proxy;
 mod regions;
 mod releases;
+mod restore;
 mod rolling;
 mod sandbox;
 mod short;

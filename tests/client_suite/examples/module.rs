@@ -137,6 +137,24 @@ fn upgrades_and_patches_are_blue_green() -> Result<()> {
 }
 
 #[test]
+fn snapshots_are_restored() -> Result<()> {
+    let backend = Backend::start(Aws::Model, 5.0 * SPEED)?;
+    or_skip(project(Client::Tofu, &backend).and_then(|project| {
+        let both = "hive_metastore_type = \"standalone\"\nsuperset = true";
+        apply(&project, both)?;
+        let printed = Vec::from_iter(apply(&project, "")?.0.split_whitespace()).join(" ");
+        let line = Regex::new(r#"\w+\.snapshot_id = "snap-\w+""#)?;
+        let lines = Vec::from_iter(line.find_iter(&printed).map(|found| found.as_str().replace('.', "_")));
+        let output = apply(&project, &format!("{both}\n{}", lines.join("\n")))?.0;
+        ensure!(
+            output.contains("metastore is restored from") && output.contains("Superset is restored from"),
+            "{output}"
+        );
+        Ok(())
+    }))
+}
+
+#[test]
 fn misspelled_arguments_change_nothing() -> Result<()> {
     with_each_client(|backend, project| {
         let refused = |command: &[&str], arguments: &str, errors: &[&str]| {

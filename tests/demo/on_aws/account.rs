@@ -8,7 +8,9 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use aws_config::SdkConfig;
 use aws_credential_types::provider::ProvideCredentials as _;
-use aws_sdk_cloudformation::types::{ChangeSetStatus, DeploymentMode, Parameter};
+use aws_sdk_cloudformation::types::{
+    ChangeAction, ChangeSetStatus, DeploymentMode, Parameter, StackResourceDriftStatus,
+};
 use aws_sdk_ec2::types::Filter;
 use serde_json::Value;
 use starburst_provider::aws::{Aws, AwsConfig, StaticKeys};
@@ -159,8 +161,9 @@ impl Account {
         self.until_updated(stack).await
     }
 
-    /// Runs a drift-aware change set. Returns the stack's status, or why there was nothing to run.
-    pub async fn revert_drift(&self, stack: &str) -> Result<String> {
+    /// Runs a drift-aware change set. Returns the stack's status, or why there was nothing to run, and the resources
+    /// that it announced as new or deleted.
+    pub async fn revert_drift(&self, stack: &str) -> Result<(String, Vec<String>)> {
         let call = self.stacks.create_change_set().stack_name(stack).change_set_name("revert");
         let id = call.use_previous_template(true).deployment_mode(DeploymentMode::RevertDrift).send().await?.id;
         let created = async || {
@@ -169,10 +172,17 @@ impl Account {
         };
         let set = self.until("a change set", created).await?;
         if set.status == Some(ChangeSetStatus::Failed) {
-            return Ok(set.status_reason.unwrap_or_default());
+            return Ok((set.status_reason.unwrap_or_default(), Vec::new()));
         }
         self.stacks.execute_change_set().set_change_set_name(id).send().await?;
-        self.until_updated(stack).await
+        let recreated = set.changes().iter().filter_map(|change| change.resource_change()).filter(|change| {
+            change.action == Some(ChangeAction::Add)
+                || change.resource_drift_status == Some(StackResourceDriftStatus::Deleted)
+        });
+        Ok((
+            self.until_updated(stack).await?,
+            recreated.filter_map(|change| change.logical_resource_id.clone()).collect(),
+        ))
     }
 
     async fn until_updated(&self, stack: &str) -> Result<String> {

@@ -14,10 +14,10 @@ use starburst_schema::MAX_PARAMETER_BYTES;
 use super::account::TIMEOUT;
 pub use super::probe::Site;
 use super::probe::{self, DRAINING, IN_SERVICE, Probe, Shape};
-use super::removal;
+use super::{removal, repairs};
 
 /// Whether the assumption holds, and the observed behavior.
-type Observation = Result<(bool, String)>;
+pub(super) type Observation = Result<(bool, String)>;
 
 /// An AWS behavior that the provider relies on.
 pub struct Assumption {
@@ -59,7 +59,7 @@ impl Assumption {
     }
 }
 
-pub static ASSUMPTIONS: [Assumption; 13] = [
+pub static ASSUMPTIONS: [Assumption; 15] = [
     Assumption {
         name: "script",
         claim: "DescribeStackResource returns 28 KB of metadata that is joined from parameters, unchanged, and the same \
@@ -139,6 +139,18 @@ pub static ASSUMPTIONS: [Assumption; 13] = [
         otherwise: "after a handover, an update can take the cluster's address from the active coordinator",
         trial: |site, name| Box::pin(address(site, name)),
     },
+    Assumption {
+        name: "recreated",
+        claim: "a drift-aware change set announces and recreates a deleted group, and updates the stack's outputs",
+        otherwise: "a deleted group is not repaired, or a repair recreates a volume that its preview did not name",
+        trial: |site, name| Box::pin(repairs::deleted_group(site, name)),
+    },
+    Assumption {
+        name: "added-rule",
+        claim: "a drift-aware change set removes a rule that was added to a security group",
+        otherwise: "ports that were opened by hand stay open after an apply, with a warning",
+        trial: |site, name| Box::pin(repairs::added_rule(site, name)),
+    },
 ];
 
 async fn script(site: &Site<'_>, name: &str) -> Observation {
@@ -188,7 +200,7 @@ async fn address(site: &Site<'_>, name: &str) -> Observation {
     account.until("the moved address", async || Ok(secondary(&second).await?.pop())).await?;
     let status = account.update(&stack, &template("second")).await?;
     anyhow::ensure!(status == "UPDATE_COMPLETE", "the update failed: {}", account.first_failure(&stack).await?);
-    let reverted = account.revert_drift(&stack).await?;
+    let (reverted, _) = account.revert_drift(&stack).await?;
     let (has_stayed, new) = (secondary(&second).await?.contains(&moved), secondary(&first).await?.len());
     let place = if has_stayed { "stayed" } else { "did not stay" };
     Ok((

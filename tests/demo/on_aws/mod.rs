@@ -7,6 +7,7 @@ pub mod account;
 pub mod assumptions;
 mod probe;
 pub mod removal;
+mod repairs;
 mod report;
 
 use std::path::PathBuf;

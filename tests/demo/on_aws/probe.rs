@@ -79,6 +79,7 @@ impl<'a> Site<'a> {
                 "StepAdjustments": [{ "MetricIntervalLowerBound": 0, "ScalingAdjustment": 1 }],
             } },
         } });
+        probe["Outputs"] = json!({ "Group": { "Value": { "Ref": GROUP } } });
         let group = &mut probe["Resources"][GROUP];
         group["UpdateReplacePolicy"] = json!("Retain");
         if shape.is_renamed {

@@ -54,6 +54,9 @@ pub fn begins(w: &mut State, place: &AccountRegion, name: &str, id: &str) {
 /// Joins the node to the cluster once Trino and Alluxio are running on it.
 pub fn started(w: &mut State, place: &AccountRegion, name: &str, id: &str, fate: NodeFate) {
     if home(w, place, name).is_none() {
+        if group(w, place, name).is_some_and(|g| ["Metastore", "Superset"].contains(&g.logical.as_str())) {
+            status(w, place, id, if fate == NodeFate::Healthy { "ready" } else { "boot failed: it does not answer" });
+        }
         signal(w, place, name, id, fate == NodeFate::Healthy);
         return;
     }

@@ -4,6 +4,7 @@
 use super::table::{Identity, known};
 use super::{Applied, Outcome, Request, attributes, handler_error, quotas};
 use crate::intrinsics::text;
+use crate::services::snapshots;
 use crate::stacks::Resource;
 use crate::state::{AccountRegion, State, object};
 use serde_json::{Map, Value, json};
@@ -97,7 +98,14 @@ fn shape(w: &mut State, r: &Request, physical: &str) -> Result<Value, String> {
                 "ipPermissionsEgress": permissions(&r.properties, "SecurityGroupEgress"),
             }))
         }
-        "AWS::EC2::Volume" => Ok(volume(w, physical, &r.text("AvailabilityZone"), &r.properties, "Size", r.tag_set())),
+        "AWS::EC2::Volume" => {
+            let mut volume = volume(w, physical, &r.text("AvailabilityZone"), &r.properties, "Size", r.tag_set());
+            if let Some(id) = r.properties.get("SnapshotId") {
+                let restored = snapshots::restore(w, &r.place, &text(id), &mut volume);
+                restored.map_err(|message| handler_error(w, &message, "InvalidRequest"))?;
+            }
+            Ok(volume)
+        }
         "AWS::EC2::NetworkInterface" => {
             let subnet_id = r.text("SubnetId");
             exists(w, r, "subnet", &subnet_id, "InvalidSubnetID.NotFound", "subnet ID")?;
@@ -289,6 +297,12 @@ pub fn same_rule(a: &Value, b: &Value) -> bool {
             .all(|(list, field)| source(a, list, field) == source(b, list, field))
 }
 
+/// Returns the IDs of the security groups in a list of stored rules.
+pub fn named_groups(rules: &Value) -> impl Iterator<Item = String> {
+    let pairs = rules.as_array().into_iter().flatten().filter_map(|rule| rule["groups"].as_array()).flatten();
+    pairs.map(|pair| text(&pair["groupId"]))
+}
+
 /// Converts a stored rule to template format.
 #[must_use]
 pub fn rule_of(permission: &Value) -> Value {
@@ -439,7 +453,10 @@ pub fn delete(w: &mut State, r: &Request, old: &Resource) -> Result<Outcome, Str
         let used = ["network-interface", "instance", "vpc-endpoint"]
             .iter()
             .any(|k| region.ec2.get(k).is_some_and(|all| all.values().any(|o| live(o) && uses(o))));
-        if used {
+        let names_it = |group: &Value| {
+            ["ipPermissions", "ipPermissionsEgress"].iter().any(|list| named_groups(&group[list]).any(|one| one == id))
+        };
+        if used || region.kind(store).iter().any(|(other, group)| other != id && names_it(group)) {
             let request = w.ids.uuid();
             return Err(format!(
                 "resource {id} has a dependent object (Service: AmazonEC2; Status Code: 400; Error Code: DependencyViolation; Request ID: {request}; Proxy: null)"
@@ -447,10 +464,8 @@ pub fn delete(w: &mut State, r: &Request, old: &Resource) -> Result<Outcome, Str
         }
     }
     if store == "volume" && old.definition["DeletionPolicy"] == "Snapshot" {
-        let id = old.physical.replace("vol-", "snap-");
-        let snapshot =
-            json!({ "snapshotId": id, "volumeId": old.physical, "status": "completed", "ownerId": r.place.account });
-        w.region(&r.place).kind("snapshot").insert(id, snapshot);
+        // A volume that is gone already leaves no snapshot.
+        snapshots::take(w, &r.place, &old.physical, true).ok();
     }
     rule(w, r, &old.properties, false);
     w.region(&r.place).kind(store).remove(&old.physical);

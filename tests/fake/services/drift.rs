@@ -208,7 +208,15 @@ fn actual(w: &mut State, place: &AccountRegion, all: &[Resource], r: &Resource) 
             shown["Entries"] = json!(cidrs);
         }
         k if k.starts_with("AWS::EC2::") => {
-            region.ec2(network::kind(k), &r.physical)?;
+            let live = region.ec2(network::kind(k), &r.physical)?;
+            match k {
+                "AWS::EC2::Volume" => set("VolumeType", live["volumeType"].clone()),
+                "AWS::EC2::NetworkInterface" => {
+                    let groups = live["groupSet"].as_array().into_iter().flatten();
+                    set("GroupSet", groups.map(|group| group["groupId"].clone()).collect());
+                }
+                _ => {}
+            }
         }
         "AWS::AutoScaling::LifecycleHook" => {
             let group = r.properties.get("AutoScalingGroupName").map(text).unwrap_or_default();
@@ -217,7 +225,7 @@ fn actual(w: &mut State, place: &AccountRegion, all: &[Resource], r: &Resource) 
             set("DefaultResult", json!(hook.default_result));
         }
         "AWS::SecretsManager::Secret" => {
-            region.secrets.get(&r.physical)?;
+            region.secrets.get(&r.physical).filter(|secret| secret.deleted.is_none())?;
         }
         _ => {
             let object = region.objects.get(&(r.kind.clone(), r.physical.clone()))?;

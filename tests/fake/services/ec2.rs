@@ -1,6 +1,6 @@
 //! EC2's reads, with filters, and its few writes.
 
-use super::{attach, tags, vpc};
+use super::{attach, snapshots, tags, vpc};
 use crate::catalogue::{self, SPECS};
 use crate::error::{Answer, ApiError};
 use crate::groups::health;
@@ -153,6 +153,7 @@ pub fn call(w: &mut State, place: &AccountRegion, action: &str, p: &Value) -> An
         }
         "CreateTags" | "DeleteTags" => tags::write(w, place, p, action == "CreateTags"),
         "DescribeTags" => tags::describe(w, place, p),
+        "CreateSnapshot" => snapshots::take(w, place, &get(p, "VolumeId"), false),
         "DeleteSnapshot" => {
             let id = get(p, "SnapshotId");
             let missing =
@@ -219,7 +220,7 @@ fn describe(w: &mut State, place: &AccountRegion, read: &Read, p: &Value) -> Ans
         return Err(ApiError::new(400, code, message.replace("{}", gone)));
     }
     let filters = filters(p);
-    let owners = list(p, "Owner");
+    let owners = Vec::from_iter(list(p, "Owner").iter().map(|owner| owner.replace("self", &place.account)));
     let mut all: Vec<Value> = stored
         .iter()
         .filter(|(id, _)| wanted.is_empty() || wanted.contains(id))
@@ -270,6 +271,10 @@ fn matches(object: &Value, name: &str, values: &[String]) -> bool {
             return any(&text(object.get("state").or_else(|| object.get("imageState")).unwrap_or(&Value::Null)));
         }
         "addresses.private-ip-address" => return network::addresses(object).iter().any(|address| any(address)),
+        "ip-permission.group-id" => return network::named_groups(&object["ipPermissions"]).any(|id| any(&id)),
+        "egress.ip-permission.group-id" => {
+            return network::named_groups(&object["ipPermissionsEgress"]).any(|id| any(&id));
+        }
         "owner-alias" => return any(&text(&object["imageOwnerAlias"])),
         "group-id" | "instance.group-id" => {
             return any(&text(&object["groupId"]))

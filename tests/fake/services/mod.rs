@@ -13,6 +13,7 @@ pub mod outside;
 pub mod pricing;
 pub mod route53;
 pub mod s3;
+pub mod snapshots;
 pub mod sts;
 pub mod tags;
 pub mod vpc;

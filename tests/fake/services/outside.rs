@@ -12,8 +12,10 @@ use serde_json::{Value, json};
 /// Handles these EC2 writes; `None` for any other action.
 pub fn ec2(w: &mut State, place: &AccountRegion, action: &str, p: &Value) -> Option<Answer> {
     Some(match action {
-        "AuthorizeSecurityGroupIngress" => rules(w, place, p, true),
-        "RevokeSecurityGroupIngress" => rules(w, place, p, false),
+        "AuthorizeSecurityGroupIngress" => rules(w, place, p, "ipPermissions", true),
+        "RevokeSecurityGroupIngress" => rules(w, place, p, "ipPermissions", false),
+        "AuthorizeSecurityGroupEgress" => rules(w, place, p, "ipPermissionsEgress", true),
+        "RevokeSecurityGroupEgress" => rules(w, place, p, "ipPermissionsEgress", false),
         "GetManagedPrefixListEntries" => entries(w, place, p),
         "ModifyManagedPrefixList" => modify_list(w, place, p),
         "CreateLaunchTemplateVersion" => new_version(w, place, p),
@@ -30,19 +32,22 @@ fn single(permission: &Value) -> Vec<Value> {
             "ToPort": permission["ToPort"], source: value })
     };
     let ranges = part("IpRanges").into_iter().map(|range| base("CidrIp", range["CidrIp"].clone()));
-    let groups =
-        part("UserIdGroupPairs").into_iter().map(|pair| base("SourceSecurityGroupId", pair["GroupId"].clone()));
+    // The query protocol calls the list `Groups`.
+    let groups = [part("UserIdGroupPairs"), part("Groups")]
+        .concat()
+        .into_iter()
+        .map(|pair| base("SourceSecurityGroupId", pair["GroupId"].clone()));
     let lists = part("PrefixListIds").into_iter().map(|id| base("SourcePrefixListId", id["PrefixListId"].clone()));
     ranges.chain(groups).chain(lists).map(|rule| network::permission(&rule)).collect()
 }
 
-fn rules(w: &mut State, place: &AccountRegion, p: &Value, add: bool) -> Answer {
+fn rules(w: &mut State, place: &AccountRegion, p: &Value, direction: &str, add: bool) -> Answer {
     let id = get(p, "GroupId");
     let wanted: Vec<Value> =
         p.get("IpPermissions").and_then(Value::as_array).into_iter().flatten().flat_map(single).collect();
     let missing = || ApiError::new(400, "InvalidGroup.NotFound", format!("The security group '{id}' does not exist"));
     let group = w.region(place).kind("security-group").get_mut(&id).ok_or_else(missing)?;
-    let rules = group.get_mut("ipPermissions").and_then(Value::as_array_mut).ok_or_else(missing)?;
+    let rules = group.get_mut(direction).and_then(Value::as_array_mut).ok_or_else(missing)?;
     for rule in wanted {
         let at = rules.iter().position(|have| network::same_rule(have, &rule));
         match (add, at) {

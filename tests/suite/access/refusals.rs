@@ -143,7 +143,7 @@ async fn tags_that_cannot_be_read_are_a_warning_and_clear_no_refusal() -> Result
     let mut both = made(&secured()).await?;
     let deny = |both: &Both, times| both.terraform.model.fault("ec2", "DescribeTags", 0, times, fake::Effect::denied());
     let next = |days: u32| with(secured(), "/monitoring/logRetentionDays", json!(days));
-    deny(&both, 3);
+    deny(&both, 4);
     let applied = both.terraform.try_apply(&both.config(&next(7))).await?;
     let told: String = applied.diagnostics.iter().map(|told| told.text()).collect();
     says(&told, &["could not check whether the coordinators applied the access settings"])?;

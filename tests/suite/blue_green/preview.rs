@@ -113,6 +113,12 @@ async fn an_upgrade_from_version_5_has_an_outage() -> Result<()> {
 }
 
 #[tokio::test]
+async fn the_mode_cluster_gets_advice() -> Result<()> {
+    let before = with(old(), "/alluxio/mode", json!("cluster"));
+    says(&preview(&before, &upgraded(&before, 483)).await?, &["SB1208", "set it to `tiered`"])
+}
+
+#[tokio::test]
 async fn older_templates_have_no_generations() -> Result<()> {
     let fourth = with(old(), "/stack/templateVersion", json!("4"));
     says(&preview(&fourth, &upgraded(&fourth, 483)).await?, &["needs version 5"])?;

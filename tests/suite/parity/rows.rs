@@ -267,6 +267,7 @@ pub static ROWS: &[Row] = &[
     ),
     Row::new("hiveMetastore.glueDatabases", r#"["sales"]"#, r#"["sales", "staging_*"]"#)
         .with(r#"{"hiveMetastore": {"type": "glue"}}"#),
+    Row::new("hiveMetastore.snapshotId", r#""snap-0123456789abcdef0""#, r#""snap-0123456789abcdef1""#),
     Row::new("s3.dataBuckets", r#"["other-data"]"#, r#"["analytics-data", "other-data"]"#),
     Row::new("s3.endpoint", r#""https://s3.example.com""#, r#""https://s4.example.com""#),
     Row::new("s3.accessKey", r#""AKIAONE""#, r#""AKIATWO""#).with(r#"{"s3": {"secretKey": "a-secret"}}"#),
@@ -303,6 +304,7 @@ pub static ROWS: &[Row] = &[
     Row::new("superset.instanceType", r#""m5.xlarge""#, r#""m5.2xlarge""#).with(r#"{"superset": {"enabled": true}}"#),
     Row::new("superset.packageSha256", SUM, OTHER_SUM)
         .with(r#"{"superset": {"enabled": true}, "packages": {"mirrorUri": "s3://analytics-data/mirror"}}"#),
+    Row::new("superset.snapshotId", r#""snap-0123456789abcdef0""#, r#""snap-0123456789abcdef1""#),
     Row::new("packages.mirrorUri", r#""s3://analytics-data/mirror""#, r#""s3://analytics-data/other""#),
     Row::new("stack.name", r#""suite-dev-joint""#, r#""suite-dev-other""#),
     Row::new("stack.templateVersion", r#""latest""#, r#""1""#),

@@ -175,6 +175,12 @@ async fn a_failed_delete_retains_exactly_what_failed() -> Result<()> {
     assert_eq!(tried(&bench), Vec::<String>::new(), "the state alone changes");
     let again = failed(bench.update(&written, &retaining).await?)?.text;
     ensure!(again.contains("SB4005"), "a broken stack passes for unchanged: {again}");
+    // The rules of the retained group name the stack's other groups, so the manual says to remove them.
+    let id = written.outputs["securityGroupId"].as_str().context("the group")?;
+    bench.model.with(|state| {
+        let groups = state.places.values_mut().filter_map(|region| region.kind("security-group").get_mut(id));
+        groups.for_each(|group| group["ipPermissions"] = json!([]));
+    });
     bench.delete(&written).await.map_err(|status| anyhow::anyhow!("{status}"))?;
     assert_eq!(tried(&bench), ["DeleteStack"]);
     Ok(())

@@ -164,6 +164,15 @@ impl Output {
     }
 }
 
+/// Returns the inputs, in Pulumi's spelling, and the values that a client's output advises for a restore.
+pub fn advised_snapshots(output: &str) -> Result<Vec<(String, String)>> {
+    let line = regex::Regex::new(r#"set (hive|superset)\w*\.snapshot(?:Id|_id) = "(snap-\w+)""#)?;
+    let found = line
+        .captures_iter(output)
+        .map(|one| (one[1].replace("hive", "hiveMetastore") + ".snapshotId", one[2].to_owned()));
+    Ok(std::collections::BTreeMap::from_iter(found).into_iter().collect())
+}
+
 /// A simulator on the real clock, for a real client.
 struct Simulator {
     world: Arc<fake::World>,

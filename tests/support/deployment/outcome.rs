@@ -45,7 +45,8 @@ impl Inventory {
                     let lasting = stack
                         .resources
                         .values()
-                        .filter(|one| ["AWS::EC2::Volume", "AWS::EC2::VPCEndpoint"].contains(&one.kind.as_str()));
+                        .filter(|one| ["AWS::EC2::Volume", "AWS::EC2::VPCEndpoint"].contains(&one.kind.as_str()))
+                        .filter(|one| region.ec2.values().any(|store| store.contains_key(&one.physical)));
                     all.resources.extend(lasting.map(|one| (one.logical.clone(), one.physical.clone())));
                 }
                 for group in region.groups.values() {

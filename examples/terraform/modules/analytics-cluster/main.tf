@@ -55,7 +55,8 @@ resource "starburst_presto_alluxio_cluster" "this" {
   }
 
   hive_metastore = {
-    type = var.hive_metastore_type
+    type        = var.hive_metastore_type
+    snapshot_id = var.hive_metastore_snapshot_id
   }
 
   monitoring = {
@@ -65,6 +66,7 @@ resource "starburst_presto_alluxio_cluster" "this" {
 
   superset = {
     enabled       = var.superset
+    snapshot_id   = var.superset_snapshot_id
     instance_type = var.superset ? "m7i.large" : null
   }
 

@@ -142,6 +142,12 @@ variable "hive_metastore_type" {
   }
 }
 
+variable "hive_metastore_snapshot_id" {
+  type        = string
+  description = "EBS snapshot that fills the volume of a standalone metastore when it is created. Null: an empty volume."
+  default     = null
+}
+
 variable "session_manager" {
   type        = bool
   description = "Whether Session Manager reaches the nodes, without keys and open ports."
@@ -164,6 +170,12 @@ variable "superset" {
   type        = bool
   description = "Whether there is a node with Apache Superset."
   default     = false
+}
+
+variable "superset_snapshot_id" {
+  type        = string
+  description = "EBS snapshot that fills the volume of Superset when it is created. Null: an empty volume."
+  default     = null
 }
 
 variable "configuration_folder" {

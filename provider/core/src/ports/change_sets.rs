@@ -51,6 +51,8 @@ pub struct ResourceChange {
     pub policy: String,
     /// Reasons for the change.
     pub details: Vec<ChangeDetail>,
+    /// Whether a drift-aware change set found the resource deleted.
+    pub was_deleted: bool,
     /// Drift that AWS does not revert.
     pub not_reverted: Vec<NotReverted>,
 }
@@ -125,9 +127,9 @@ pub trait ChangeSets: Send + Sync {
     async fn create_first_change_set(&self, _stack: &str, _name: &str, _request: &StackRequest) -> CallResult<()> {
         unsupported("cloudformation:CreateChangeSet")
     }
-    /// CreateChangeSet that compares with the live resources (`DeploymentMode=REVERT_DRIFT`) and keeps the stack's
-    /// template, parameters and tags. The name is also the client token.
-    async fn create_revert(&self, _stack: &Stack, _name: &str) -> CallResult<()> {
+    /// CreateChangeSet that compares with the live resources (`DeploymentMode=REVERT_DRIFT`). Without a request, it
+    /// keeps the stack's template, parameters and tags. The name is also the client token.
+    async fn create_revert(&self, _stack: &Stack, _name: &str, _request: Option<&StackRequest>) -> CallResult<()> {
         unsupported("cloudformation:CreateChangeSet")
     }
     /// Returns the template of a change set as CloudFormation read it.

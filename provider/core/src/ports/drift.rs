@@ -14,6 +14,8 @@ pub struct DriftDetection {
 pub struct ResourceDrift {
     /// Logical id.
     pub logical_id: String,
+    /// Physical id.
+    pub physical_id: String,
     /// CloudFormation resource type.
     pub resource_type: String,
     /// `IN_SYNC`, `MODIFIED`, `DELETED`, `NOT_CHECKED`, `UNKNOWN` or `UNSUPPORTED`.
@@ -55,6 +57,35 @@ pub struct IngressRule {
     pub to_port: Option<i64>,
     /// A CIDR block, or the id of a security group or a prefix list.
     pub source: String,
+}
+
+impl IngressRule {
+    /// Describes the traffic, as in `tcp port 22`.
+    #[must_use]
+    pub fn ports(&self) -> String {
+        match (self.protocol.as_str(), self.from_port, self.to_port) {
+            ("-1", ..) => "all ports".to_owned(),
+            (name @ ("tcp" | "udp"), Some(0), Some(65_535)) => format!("all {name} ports"),
+            (name @ ("tcp" | "udp"), Some(from), Some(to)) if from == to => format!("{name} port {from}"),
+            (name @ ("tcp" | "udp"), Some(from), Some(to)) => format!("{name} ports {from}-{to}"),
+            (name, ..) => format!("protocol {name}"),
+        }
+    }
+
+    /// Returns the AWS CLI command that adds the rule to a group or removes it, depending on the subcommand.
+    #[must_use]
+    pub fn command(&self, subcommand: &str, group_id: &str) -> String {
+        let Self { protocol, source, .. } = self;
+        let (list, key) = match source {
+            _ if source.starts_with("sg-") => ("UserIdGroupPairs", "GroupId"),
+            _ if source.starts_with("pl-") => ("PrefixListIds", "PrefixListId"),
+            _ if source.contains(':') => ("Ipv6Ranges", "CidrIpv6"),
+            _ => ("IpRanges", "CidrIp"),
+        };
+        let ports = self.from_port.zip(self.to_port).map(|(from, to)| format!("FromPort={from},ToPort={to},"));
+        let rule = format!("IpProtocol={protocol},{}{list}=[{{{key}={source}}}]", ports.unwrap_or_default());
+        format!("aws ec2 {subcommand} --group-id {group_id} --ip-permissions '{rule}'")
+    }
 }
 
 /// The settings of a launch template version that depend on inputs.

@@ -111,6 +111,10 @@ pub trait AutoScaling: Send + Sync {
     async fn causes(&self, _name: &str) -> CallResult<Vec<String>> {
         unsupported("autoscaling:DescribeScalingActivities")
     }
+    /// Returns AWS's message if the group's newest attempt to launch an instance has failed.
+    async fn last_launch_error(&self, _name: &str) -> CallResult<Option<String>> {
+        unsupported("autoscaling:DescribeScalingActivities")
+    }
     /// Returns AWS's messages for up to ten recent failed scaling activities, newest first.
     async fn failed_activities(&self, name: &str) -> CallResult<Vec<String>>;
 }
@@ -227,6 +231,34 @@ pub struct Instance {
     pub tags: BTreeMap<String, String>,
 }
 
+/// An EBS snapshot.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Snapshot {
+    /// Snapshot id.
+    pub id: String,
+    /// `pending`, `completed`, `error`, …
+    pub state: String,
+    /// Size of its volume.
+    pub size_gib: u64,
+    /// Whether it is in the archive tier.
+    pub is_archived: bool,
+    /// Start time in ISO 8601, so it sorts as a string.
+    pub started: String,
+    /// Tags by key.
+    pub tags: BTreeMap<String, String>,
+}
+
+/// A rule that names a security group.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct GroupReference {
+    /// The group that has the rule.
+    pub group_id: String,
+    /// Whether the rule is outbound. Its `source` is then the destination.
+    pub is_egress: bool,
+    /// The rule.
+    pub rule: super::IngressRule,
+}
+
 /// Tag values by instance id, then by key.
 pub type InstanceTags = BTreeMap<String, BTreeMap<String, String>>;
 
@@ -253,11 +285,23 @@ pub trait Compute: Send + Sync {
     async fn image(&self, id: &str) -> CallResult<Option<Image>>;
     /// Returns the newest Amazon Linux 2023 image of an architecture.
     async fn newest_image(&self, architecture: &str) -> CallResult<Option<Image>>;
-    /// Reads these tags of these instances in one call. The limit is 200 ids and keys in total; extra ids are dropped.
+    /// Reads these tags of these resources in one call. The limit is 200 ids and keys in total; extra ids are dropped.
     async fn tags_of(&self, instances: &[String], keys: &[String]) -> CallResult<InstanceTags>;
     /// Returns the security groups of a stack, found by the tag that CloudFormation gives them.
     async fn access_groups(&self, _stack_id: &str) -> CallResult<Vec<AccessGroup>> {
         unsupported("ec2:DescribeSecurityGroups")
+    }
+    /// Returns the rules that name one of these security groups, from within its VPC.
+    async fn rules_naming(&self, _group_ids: &[String]) -> CallResult<Vec<GroupReference>> {
+        unsupported("ec2:DescribeSecurityGroups")
+    }
+    /// Returns a snapshot, if it exists and may be used.
+    async fn snapshot(&self, _id: &str) -> CallResult<Option<Snapshot>> {
+        unsupported("ec2:DescribeSnapshots")
+    }
+    /// Returns the account's snapshots of a volume, which may have been deleted.
+    async fn snapshots_of(&self, _volume_id: &str) -> CallResult<Vec<Snapshot>> {
+        unsupported("ec2:DescribeSnapshots")
     }
     /// Returns the instances of a stack, found by the tag that CloudFormation gives them.
     async fn stack_instances(&self, _stack_id: &str) -> CallResult<Vec<Instance>> {

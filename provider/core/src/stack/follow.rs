@@ -76,6 +76,17 @@ impl Follower {
         self.watch(ports, stack, events).await
     }
 
+    /// Follows the operation that the caller has started since the last [`Self::follow`], even if it has ended already.
+    ///
+    /// # Errors
+    /// As for [`Self::follow`].
+    pub async fn follow_started(&mut self, ports: Ports<'_>) -> Result<Followed, Failure> {
+        if let Some(id) = self.id.clone() {
+            self.started = self.poll_events(ports, &id).await.ok().flatten();
+        }
+        self.follow(ports).await
+    }
+
     /// Waits for the next operation to start. Returns `false` on timeout, or if a stack given by ARN was deleted.
     ///
     /// # Errors

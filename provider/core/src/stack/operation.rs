@@ -125,6 +125,8 @@ pub struct Operation {
     pub unconfirmed: Option<String>,
     /// Whether the plan has no changes. The update then only waits for a running operation, or completes a failed one.
     pub changes_nothing: bool,
+    /// Whether an update ends as soon as the stack is ready for it, without sending its request.
+    pub stops_when_ready: bool,
     /// Behavior when another operation is in progress.
     pub on_conflict: OnConflict,
     /// Handling of a running update when the client cancels.
@@ -162,6 +164,7 @@ impl Operation {
             instance: String::new(),
             unconfirmed: None,
             changes_nothing: false,
+            stops_when_ready: false,
             on_conflict: OnConflict::default(),
             on_interrupt: OnInterrupt::default(),
             timeout: Millis::from_seconds(3600),

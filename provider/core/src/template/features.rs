@@ -59,6 +59,10 @@ pub enum Feature {
     CoordinatorCountChanges,
     /// Coordinators can hand over to a generation that runs the node program of another version.
     BlueGreenUpgrades,
+    /// A rule that was added to a security group of the stack is a pending change.
+    ExclusiveRules,
+    /// Snapshots can fill the volumes of the metastore and of Superset.
+    Snapshots,
 }
 
 impl Feature {
@@ -91,7 +95,9 @@ impl Feature {
             | Self::OwnS3Settings
             | Self::DirectWrites
             | Self::CoordinatorCountChanges
-            | Self::BlueGreenUpgrades => 6,
+            | Self::BlueGreenUpgrades
+            | Self::ExclusiveRules
+            | Self::Snapshots => 6,
         }
     }
 

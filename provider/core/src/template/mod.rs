@@ -70,6 +70,8 @@ pub const NODE_TO_NODE: &str = "NodeToNode";
 pub const ACCESS_LIST: &str = "AccessList";
 /// Logical id of the secret with the catalogs.
 pub const CATALOG_LIST: &str = "CatalogList";
+/// The tag with the stack's ARN on its volumes and network interfaces.
+pub const STACK_TAG: &str = "starburst";
 /// Heartbeat timeout of [`DRAIN_HOOK`] in seconds. A draining node renews it; a dead one is terminated when it expires.
 pub const DRAIN_HEARTBEAT: u64 = 600;
 

@@ -1,11 +1,12 @@
 //! Converts the SDK's EC2 types to the core's. Missing fields become empty values.
 
+use aws_sdk_ec2::primitives::DateTime;
 use aws_sdk_ec2::types;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use starburst_core::ports::{
-    AccessGroup, Image, IngressRule, Instance, InstanceType, LaunchData, LaunchVolume, RouteTable, SecurityGroup,
-    Subnet, Vpc, VpcEndpoint,
+    AccessGroup, GroupReference, Image, IngressRule, Instance, InstanceType, LaunchData, LaunchVolume, RouteTable,
+    SecurityGroup, Snapshot, Subnet, Vpc, VpcEndpoint,
 };
 use starburst_core::time::Timestamp;
 
@@ -182,5 +183,29 @@ pub fn instance(instance: types::Instance) -> Instance {
         id: instance.instance_id.unwrap_or_default(),
         launched: instance.launch_time.map(|time| Timestamp(time.secs().unsigned_abs() * 1000)),
         tags: instance.tags.into_iter().flatten().filter_map(|tag| tag.key.zip(tag.value)).collect(),
+    }
+}
+
+/// Returns a group's rules of one direction that name a group in the same VPC. EC2 gives the VPC only of other groups.
+pub fn references(group: &types::SecurityGroup, is_egress: bool) -> impl Iterator<Item = GroupReference> {
+    let permissions = if is_egress { group.ip_permissions_egress() } else { group.ip_permissions() };
+    let local = permissions.iter().flat_map(move |permission| {
+        let pairs = permission
+            .user_id_group_pairs()
+            .iter()
+            .filter(move |pair| pair.vpc_id.is_none() || pair.vpc_id == group.vpc_id);
+        rules(permission).filter(move |rule| pairs.clone().any(|pair| pair.group_id() == Some(&rule.source)))
+    });
+    local.map(move |rule| GroupReference { group_id: group.group_id.clone().unwrap_or_default(), is_egress, rule })
+}
+
+pub fn snapshot(snapshot: types::Snapshot) -> Snapshot {
+    Snapshot {
+        id: snapshot.snapshot_id.unwrap_or_default(),
+        state: snapshot.state.map(|state| state.as_str().to_owned()).unwrap_or_default(),
+        size_gib: snapshot.volume_size.unwrap_or_default().unsigned_abs().into(),
+        is_archived: snapshot.storage_tier == Some(types::StorageTier::Archive),
+        started: snapshot.start_time.map(|time| DateTime::from_secs(time.secs()).to_string()).unwrap_or_default(),
+        tags: snapshot.tags.into_iter().flatten().filter_map(|tag| tag.key.zip(tag.value)).collect(),
     }
 }

@@ -10,8 +10,8 @@ use aws_sdk_ec2::Client;
 use aws_sdk_ec2::error::{ProvideErrorMetadata, SdkError};
 use aws_sdk_ec2::types::{self, Filter, LocationType, VpcAttributeName};
 use starburst_core::ports::{
-    AccessGroup, CallErrorKind, CallResult, Compute, Image, Instance, InstanceTags, InstanceType, LaunchData,
-    RouteTable, SecurityGroup, Subnet, Vpc, VpcEndpoint,
+    AccessGroup, CallErrorKind, CallResult, Compute, GroupReference, Image, Instance, InstanceTags, InstanceType,
+    LaunchData, RouteTable, SecurityGroup, Snapshot, Subnet, Vpc, VpcEndpoint,
 };
 
 use super::call_error::Failures;
@@ -30,8 +30,8 @@ const AMAZON_LINUX: &str = "al2023-ami-2023.*-kernel-*";
 pub(super) const STACK_FILTER: &str = "tag:aws:cloudformation:stack-id";
 /// Maximum number of values across all filters of a call.
 const FILTER_VALUES: usize = 200;
-/// Maximum page size of DescribeInstances.
-const INSTANCES_PER_PAGE: i32 = 1000;
+/// Maximum page size of DescribeInstances and DescribeTags.
+const ITEMS_PER_PAGE: i32 = 1000;
 /// Maximum number of resources in one CreateTags call.
 const RESOURCES_PER_CALL: usize = 500;
 /// Maximum number of versions in one DeleteLaunchTemplateVersions call.
@@ -182,6 +182,7 @@ impl Compute for Ec2Client {
             return Ok(found);
         }
         let call = self.client.describe_tags().filters(any_of("resource-id", ids)).filters(any_of("key", keys));
+        let call = call.max_results(ITEMS_PER_PAGE);
         let redactor = self.failures.redactor();
         for tag in self.call_result("DescribeTags", call.into_paginator().items().send().try_collect().await)? {
             if let (Some(id), Some(key), Some(value)) = (tag.resource_id, tag.key, tag.value) {
@@ -195,9 +196,33 @@ impl Compute for Ec2Client {
         Ok(self.groups(only(STACK_FILTER, stack_id)).await?.into_iter().map(convert::access_group).collect())
     }
 
+    async fn rules_naming(&self, group_ids: &[String]) -> CallResult<Vec<GroupReference>> {
+        let mut found = Vec::new();
+        for ids in group_ids.chunks(FILTER_VALUES) {
+            for (filter, is_egress) in [("ip-permission.group-id", false), ("egress.ip-permission.group-id", true)] {
+                let groups = self.groups(any_of(filter, ids)).await?;
+                let references = groups.iter().flat_map(|group| convert::references(group, is_egress));
+                found.extend(references.filter(|reference| ids.contains(&reference.rule.source)));
+            }
+        }
+        Ok(found)
+    }
+
+    async fn snapshot(&self, id: &str) -> CallResult<Option<Snapshot>> {
+        let response =
+            self.call_result("DescribeSnapshots", self.client.describe_snapshots().snapshot_ids(id).send().await);
+        Ok(single_result(response.map(|response| response.snapshots))?.map(convert::snapshot))
+    }
+
+    async fn snapshots_of(&self, volume_id: &str) -> CallResult<Vec<Snapshot>> {
+        let pages =
+            self.client.describe_snapshots().owner_ids("self").filters(only("volume-id", volume_id)).into_paginator();
+        let snapshots = self.call_result("DescribeSnapshots", pages.items().send().try_collect().await)?;
+        Ok(snapshots.into_iter().map(convert::snapshot).collect())
+    }
+
     async fn stack_instances(&self, stack_id: &str) -> CallResult<Vec<Instance>> {
-        let call =
-            self.client.describe_instances().filters(only(STACK_FILTER, stack_id)).max_results(INSTANCES_PER_PAGE);
+        let call = self.client.describe_instances().filters(only(STACK_FILTER, stack_id)).max_results(ITEMS_PER_PAGE);
         let reservations =
             self.call_result("DescribeInstances", call.into_paginator().items().send().try_collect().await)?;
         Ok(reservations.into_iter().filter_map(|one| one.instances).flatten().map(convert::instance).collect())

@@ -239,3 +239,22 @@ pub static ARN_ELSEWHERE: Code = Code::new(
     "Rollback triggers, the topic for alarms and the key for volumes must be in the cluster's region.",
     "Create the resource in that region, and use its ARN.",
 );
+
+/// A snapshot cannot fill its volume.
+pub static SNAPSHOT_UNUSABLE: Code = Code::new(
+    1215,
+    "the snapshot cannot be restored",
+    "A snapshot must be in the cluster's region, complete, not archived, and at most 20 GiB. If it has the tags of a \
+     cluster, it must be from the same kind of volume.",
+    "Follow the message. Backup in the manual shows how to find a snapshot.",
+);
+
+/// A snapshot is named for a volume that is not created.
+pub static SNAPSHOT_NOT_USED: Code = Code::new(
+    1216,
+    "a snapshot only fills a new volume",
+    "`hiveMetastore.snapshotId` and `superset.snapshotId` apply when the bundled template creates their volume. \
+     CloudFormation cannot change the snapshot of an existing one, so a restored volume also prevents a template \
+     version before 6.",
+    "Remove the input, or apply a change that deletes the volume and then one that creates it.",
+);

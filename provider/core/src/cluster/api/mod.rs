@@ -2,6 +2,7 @@
 
 mod notes;
 mod plan;
+pub(crate) mod repair;
 pub mod state;
 
 use std::collections::{BTreeMap, BTreeSet};

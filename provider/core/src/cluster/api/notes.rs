@@ -30,6 +30,10 @@ pub enum NoteTopic {
     Unknown,
     /// The stack is not ready, and the apply has to deal with that first.
     StackStatus,
+    /// The drift that the update repairs, where no input shows it.
+    Drift,
+    /// The snapshots that fill new volumes.
+    Restore,
     /// The other effects of the change, such as rolling updates.
     Effects,
     /// The stack policy may refuse the update.

@@ -44,7 +44,7 @@ pub struct Roll {
     pub likely: Millis,
     /// Worst-case duration, assuming that every boot and drain takes as long as the settings allow.
     pub at_most: Millis,
-    /// The changed inputs that cause the rolling update.
+    /// The changed inputs that cause the rolling update; empty if the repair of drift does.
     pub because: Vec<Path>,
 }
 
@@ -61,6 +61,8 @@ pub struct Plan {
     pub replacement_conflict: Option<&'static str>,
     /// Rolling updates, in start order.
     pub rolls: Vec<Roll>,
+    /// Rolling updates of the separate stack update that repairs drift.
+    pub repair_rolls: Vec<Roll>,
     /// Paths that force a restart of the whole cluster.
     pub restart: Vec<Path>,
     /// Paths that cause a blue/green update. It takes the place of a restart and of the rolling updates of coordinators
@@ -100,6 +102,8 @@ pub enum Pending {
     Isolation,
     /// The groups of another generation still exist. The update waits until they are deleted.
     OtherGeneration,
+    /// Resources or uploads were changed or deleted. The update repairs them.
+    Drift,
 }
 
 impl Pending {
@@ -111,6 +115,7 @@ impl Pending {
             Self::CatalogList | Self::RefusedCatalog => "catalogs",
             Self::Isolation => "network",
             Self::OtherGeneration => "ec2",
+            Self::Drift => "stack",
         }
     }
 }
@@ -212,8 +217,19 @@ impl Plan {
     /// Returns whether the stack itself has to be updated or replaced.
     #[must_use]
     pub fn touches_stack(&self) -> bool {
+        self.changes_parameters() || self.pending.contains(&Pending::Drift)
+    }
+    /// Like [`Self::touches_stack`], without the repair of drift.
+    #[must_use]
+    pub fn changes_parameters(&self) -> bool {
+        let sends =
+            |pending: &Pending| matches!(pending, Pending::AccessList | Pending::CatalogList | Pending::Isolation);
+        self.changes_stack_inputs() || self.pending.iter().any(sends)
+    }
+    /// Returns whether a change of any input reaches the stack.
+    #[must_use]
+    pub fn changes_stack_inputs(&self) -> bool {
         self.changes.iter().any(|change| change.effect != Effect::Operational)
-            || self.pending.iter().any(|pending| !matches!(pending, Pending::RefusedCatalog | Pending::OtherGeneration))
     }
     /// Returns whether a change of this field reaches the stack.
     #[must_use]

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use starburst_schema::codes;
 
+use super::repair::Repair;
 use crate::failure::{Failure, FailureKind, Message};
 use crate::path::Path;
 use crate::ports::Sizes;
@@ -44,6 +45,9 @@ pub struct ClusterState {
     /// Properties, as `LogicalId/Property`, whose drift CloudFormation reported that it does not revert.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub not_reverted: BTreeSet<String>,
+    /// How the next update repairs drift.
+    #[serde(skip_serializing_if = "Repair::is_empty")]
+    pub repair: Repair,
     /// Logical ids of the stack's secrets that the last refresh found edited.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub edited: BTreeSet<String>,
@@ -109,6 +113,12 @@ impl ClusterState {
             Some(version) if version > u64::from(STATE_VERSION) => Err(newer_state(version)),
             _ => Ok(serde_json::from_value(json).unwrap_or_default()),
         }
+    }
+
+    /// Drops the findings of drift detection.
+    pub(crate) fn forget_drift(&mut self) {
+        self.drifted.clear();
+        self.repair = Repair::default();
     }
 
     /// Serializes the state for the outputs, as a single string so that no client reformats it.

@@ -126,16 +126,10 @@ pub async fn record_template_versions(ports: Ports<'_>, mut applied: Applied, st
     if !isolation::is_pending(&applied.private_state) {
         report_draining(ports, &groups);
     }
-    // A group that still has drift keeps its previously recorded version.
+    // A group that still has drift keeps its previously recorded version, even if it was deleted.
     let ClusterState { versions: kept, drifted, .. } = &applied.private_state;
-    let versions = by_logical_id(stack, groups)
-        .into_iter()
-        .map(|(id, group)| {
-            let foreign = drifted.contains(&id);
-            let old = kept.get(&id).filter(|_| foreign).cloned();
-            (id, old.unwrap_or(group.launch_template_version))
-        })
-        .collect();
+    let live = by_logical_id(stack, groups).into_iter().map(|(id, group)| (id, group.launch_template_version));
+    let versions = live.chain(kept.clone().into_iter().filter(|(id, _)| drifted.contains(id))).collect();
     applied.change_private_state(|record| record.versions = versions);
     applied
 }

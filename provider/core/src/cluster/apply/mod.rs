@@ -1,7 +1,9 @@
 //! Create, update and delete: runs a plan through the stack engine and builds the outputs.
 
 pub(crate) mod change_set;
+mod drift_change_set;
 mod empty_stack;
+mod final_snapshots;
 pub(crate) mod first_steps;
 mod green_slots;
 mod groups;
@@ -11,6 +13,7 @@ mod live_settings;
 mod old_nodes;
 pub(crate) mod preload;
 pub(crate) mod preview;
+mod recreate;
 mod retained_groups;
 pub(crate) mod revert;
 mod undo_log;
@@ -18,9 +21,10 @@ mod undo_log;
 use starburst_schema::DerivedParameter;
 use starburst_schema::fields::{ec2, stack as stack_fields};
 
+use self::final_snapshots::DeletedVolumes;
 use self::undo_log::{End, UndoLog};
 use super::api::{Applied, Context, FailedApply, Pending, Plan, Prior, Requester};
-use super::plan::{isolation, plan, plan_with_settings, rolls};
+use super::plan::{isolation, plan, plan_with_settings, repair, rolls};
 use super::workers::after_update::SizesToRestore;
 use super::workers::live::Scaled;
 use super::workers::owner::Owner;
@@ -30,7 +34,7 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::generation;
 use crate::cluster::inputs::ownership::{OWNER_TAG, owner_tag};
 use crate::cluster::inputs::{diagnosis, uploads};
-use crate::cluster::interruption::unless_cancelled;
+use crate::cluster::interruption::{interrupted, unless_cancelled};
 use crate::cluster::observe::shared_endpoints;
 use crate::cluster::outputs;
 use crate::cluster::plan::blue_green;
@@ -106,6 +110,7 @@ async fn first_request(
 /// The order of the steps:
 /// 1. The live number of workers and the newest images are read first: the plan and the request depend on them.
 /// 2. All checks and uploads run before the cluster is changed, so that a failed check leaves nothing to undo.
+///    Deleted resources are then recreated, and both steps are repeated.
 /// 3. The worker group's bounds and the stack policy are set next, because the old ones can block the stack update.
 /// 4. The stack is updated. If the update did not start or was rolled back, step 3 is undone. After any other failure
 ///    it may still be running, so the private state keeps the worker group's sizes for the next run.
@@ -135,6 +140,11 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Res
     }
     let deadline = timeout.map(|limit| ports.clock.now() + limit);
     unless_cancelled(ports, guard::may_update(context, prior)).await?;
+    let repaired = Box::pin(recreate_deleted(context, prior, inputs, &plan, deadline)).await?;
+    let (context, prior) = match &repaired {
+        Some(repaired) => (context.within(deadline.map(|deadline| deadline - ports.clock.now())), repaired),
+        None => (context, prior),
+    };
     let (mut applied, mut stack, plan) = update_stack(context, prior, inputs, plan, deadline).await?;
     if plan.template.supports(Feature::BlueGreen)
         && (generation::has_green_slots(&stack.parameters) || applied.private_state.has_other_generation)
@@ -156,6 +166,39 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Res
     Ok(applied)
 }
 
+/// Returns the repaired cluster, if the last refresh found deleted resources.
+async fn recreate_deleted(
+    context: Context<'_>,
+    prior: &Prior,
+    inputs: &Inputs,
+    plan: &Plan,
+    deadline: Option<Timestamp>,
+) -> Result<Option<Prior>, Failure> {
+    if repair::of(prior, inputs, plan).is_none_or(|repair| repair.deleted.is_empty()) {
+        return Ok(None);
+    }
+    let Context { ports, requester, timeout, .. } = context;
+    let Checked { request, versions, .. } =
+        unless_cancelled(ports, checked(context, prior, inputs, plan.clone())).await?;
+    let main =
+        operation(requester, inputs, Goal::Update, Some(prior), Some(request), timeout.unwrap_or(DEFAULT_TIMEOUT));
+    // The old stack policy may forbid the repair.
+    let undo_log = UndoLog::prepare(ports, prior, inputs, None, versions).await?;
+    let repaired = until_cancelled(ports, recreate::run(ports, prior, inputs, &main, deadline)).await;
+    undo_log.undo(End::NotStarted).await;
+    repaired
+        .ok_or_else(|| interrupted("the run was cancelled while drift was repaired; the next run continues"))?
+        .map(Some)
+}
+
+async fn current_stack(ports: Ports<'_>, id: &str) -> Result<Stack, Failure> {
+    observe::read::existing_stack(ports, id).await?.ok_or_else(stack_is_gone)
+}
+
+fn stack_is_gone() -> Failure {
+    Failure::new(FailureKind::Gone, &starburst_schema::codes::observe::GONE, Message::new("the stack no longer exists"))
+}
+
 /// Runs steps 1 to 5 of [`update`]. Also returns the plan, recomputed for the live worker count.
 async fn update_stack(
     context: Context<'_>,
@@ -174,11 +217,12 @@ async fn update_stack(
         unless_cancelled(ports, checked(context, prior, inputs, plan)).await?;
     let limit = timeout.unwrap_or_else(|| default_update_timeout(prior, inputs, &plan));
     let mut operation = operation(requester, inputs, Goal::Update, Some(prior), Some(request), limit);
-    operation.changes_nothing = !plan.touches_stack();
+    operation.changes_nothing = !plan.changes_parameters();
     operation.early_scale_in = workers::rollback::early_scale_in(prior, inputs, &plan, scaled.as_ref());
     if change_set::is_wanted(inputs) {
         operation.change_set = ChangeSetUse::Execute(change_set::shown(&plan));
     }
+    let deleted_volumes = DeletedVolumes::read(ports, prior, Some(inputs)).await;
     let undo_log = UndoLog::prepare(ports, prior, inputs, scaled.as_ref(), versions).await?;
     if let Some(stack) = &without_slots
         && let Err(failure) = green_slots::add(ports, prior, inputs, stack, &operation).await
@@ -198,7 +242,8 @@ async fn update_stack(
             undo_log.undo(End::RolledBack).await;
         }
         Outcome::Failed { may_have_changed_stack: false, .. } => undo_log.undo(End::NotStarted).await,
-        _ => {}
+        Outcome::Failed { .. } => deleted_volumes.report_unfinished(ports),
+        _ => deleted_volumes.report(ports).await,
     }
     let remember_sizes = |mut failed: FailedApply| {
         if let (Some(applied), Some(scaled)) = (&mut failed.partial, &scaled) {
@@ -284,9 +329,15 @@ pub async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> 
     let keys = keys.into_iter().flatten().flatten().filter(|key| assets::is_asset(key, &prefix));
     let (templates, others): (Vec<_>, Vec<_>) = keys.partition(|key| key[prefix.len()..].starts_with(assets::TEMPLATE));
     until_cancelled(ports, remove_assets(ports, &bucket, templates)).await;
+    let deleted_volumes = DeletedVolumes::read(ports, prior, None).await;
     match stack::run(ports, operation).await {
-        Outcome::Failed { failure, .. } => Err(failure),
+        Outcome::Failed { failure, may_have_changed_stack: false, .. } => Err(failure),
+        Outcome::Failed { failure, .. } => {
+            deleted_volumes.report_unfinished(ports);
+            Err(failure)
+        }
         _ => {
+            deleted_volumes.report(ports).await;
             until_cancelled(ports, remove_assets(ports, &bucket, others)).await;
             if prior
                 .private_state
@@ -367,12 +418,7 @@ async fn conclude(
             custom_template::load_shown_outputs(ports, &stack, &mut state).await;
             Ok((applied(ports, inputs, &state, &stack).await, stack))
         }
-        Outcome::Deleted | Outcome::Previewed { .. } => Err(Failure::new(
-            FailureKind::Gone,
-            &starburst_schema::codes::observe::GONE,
-            Message::new("the stack no longer exists"),
-        )
-        .into()),
+        Outcome::Deleted | Outcome::Previewed { .. } => Err(stack_is_gone().into()),
         Outcome::Failed { failure, stack, pending_operation, .. } => {
             state.operation = pending_operation;
             let partial = match (keeps_partial(failure.kind), remaining) {

@@ -39,6 +39,7 @@ pub async fn preview(
     };
     plan.notes.add(NoteTopic::Effects, notes::of_older_types(inputs, &facts.newer_types));
     plan.notes.append(custom_template::preview_notes(facts.custom_template.as_ref(), prior, inputs, &plan));
+    plan.notes.add(NoteTopic::Restore, facts.restores);
     plan.violations.extend(facts.warnings);
     let name = inputs.stack_name().unwrap_or_default();
     let known = observe::known(&name, &ports.identity.region());
@@ -56,7 +57,7 @@ pub async fn preview_forced_replacement(
     inputs: &Inputs,
 ) -> Result<Notes, Failure> {
     let why = Message::new("a flag or a resource option replaces the cluster with a new stack");
-    let mut plan = Plan { notes: replacement::harms(&prior.inputs, why), ..Plan::default() };
+    let mut plan = Plan { notes: replacement::harms(&prior.inputs, inputs, why), ..Plan::default() };
     unless_cancelled(context.ports, of_replacement(context, prior, inputs, &mut plan)).await?;
     Ok(plan.notes)
 }
@@ -74,6 +75,9 @@ async fn of_replacement(
     let in_use = shared_endpoints::of_change(context.prior_ports, prior, &[]).await?;
     let note = in_use.map(|found| found.message.text(format!(" ({}); ", found.code)).then(found.instead));
     plan.notes.add(Harm::LostAccess, note);
+    let rules = guard::blocking_rules(context.prior_ports, prior).await.unwrap_or_default().into_iter();
+    plan.notes
+        .add(Harm::LostAccess, rules.map(|rule| Message::new("the old stack cannot be deleted while ").then(rule)));
     Ok(facts)
 }
 
@@ -93,7 +97,7 @@ async fn of_create(context: Context<'_>, inputs: &Inputs, plan: &mut Plan) -> Re
             "if this replaces the existing stack {}, the cluster is down until the new one is ready",
             stack.name
         );
-        plan.notes.append(replacement::harms(&inputs_of(stack), Message::new(outage)));
+        plan.notes.append(replacement::harms(&inputs_of(stack), inputs, Message::new(outage)));
     }
     let cost = cost::of(context.ports, cost::Change { prior: None, inputs, plan, facts: &facts, scaled: None }).await;
     plan.notes.add(NoteTopic::Cost, cost);

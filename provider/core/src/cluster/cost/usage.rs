@@ -7,7 +7,7 @@ use starburst_schema::node_groups::InstanceType;
 use starburst_schema::{Field, NODE_GROUPS, Role};
 
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::generation;
+use crate::cluster::inputs::{data_volumes, generation};
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::plan::endpoints;
 use crate::cluster::plan::rolls;
@@ -20,7 +20,7 @@ use crate::template::WORKERS;
 /// Size of a coordinator's persistent volume.
 pub const JOURNAL_GIB: u64 = 10;
 /// Size of the persistent volumes of a standalone metastore and of Superset.
-pub const DATABASE_GIB: u64 = 20;
+pub const DATABASE_GIB: u64 = data_volumes::SIZE_GIB;
 /// The type of these volumes.
 pub const PERSISTENT_VOLUME_TYPE: &str = "gp3";
 /// IOPS thresholds of each volume type's price tiers. Source: Amazon EBS pricing; the price list omits them.

@@ -7,11 +7,13 @@
 //! | ownership: a taken name, Service Catalog | yes | yes | yes | yes | |
 //! | `stack.preventReplacement` | | another template | yes | | |
 //! | termination protection | | | yes | yes | |
+//! | rules of other security groups | | | a warning | yes | |
 //! | the plan's errors, and preflight | yes | yes | of the new cluster | | |
 //! | [files changed since a saved plan](PlannedFiles) | yes | yes | yes | | |
 
 mod files;
 mod protection;
+mod referenced_groups;
 mod successor;
 
 use starburst_schema::codes::input::{OBJECT_MISSING, REFERENCE_UNUSABLE};
@@ -20,6 +22,7 @@ use starburst_schema::fields::REGION;
 
 pub use self::files::PlannedFiles;
 pub use self::protection::unchecked_replacement;
+pub(super) use self::referenced_groups::blocking_rules;
 pub use self::successor::Successor;
 use super::account;
 use super::api::{CheckRequest, Context, Plan, Prior, Replaces, Requester, Settings, StackNaming};
@@ -128,7 +131,9 @@ fn missing_resources(facts: &Facts) -> Vec<Violation> {
 /// Admits a delete. CloudFormation enforces termination protection too, but uploads and retained groups go first.
 pub(super) async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> {
     may_change(context, prior, Action::Delete).await?;
-    existing_stack(context.prior_ports, &prior.id).await?.map_or(Ok(()), |stack| protection::of_delete(&stack))
+    let Some(stack) = existing_stack(context.prior_ports, &prior.id).await? else { return Ok(()) };
+    protection::of_delete(&stack)?;
+    referenced_groups::refuse(context.prior_ports, prior).await
 }
 
 /// Admits an import. The read then compares the stack's account and region, as it does in a refresh.

@@ -5,6 +5,7 @@ pub(crate) mod cache;
 pub(crate) mod catalog_permissions;
 pub(crate) mod catalogs;
 pub(crate) mod connectors;
+pub(crate) mod data_volumes;
 pub(crate) mod diagnosis;
 pub mod effective;
 pub(crate) mod engine;

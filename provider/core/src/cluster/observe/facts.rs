@@ -8,7 +8,7 @@ use crate::cluster::custom_template::{Before, CustomTemplate};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::instance_types::architecture_of;
 use crate::cluster::mirror::Mirror;
-use crate::failure::Violation;
+use crate::failure::{Message, Violation};
 use crate::ports::{Image, InstanceType, RouteTable, Stack, Subnet, Vpc, VpcEndpoint};
 
 /// Results of the preflight reads. `None` or a missing entry means not read, not found or access denied.
@@ -48,6 +48,8 @@ pub struct Facts {
     pub before: Option<Before>,
     /// The stack that an update changes, if its template has generations.
     pub stack: Option<Stack>,
+    /// A note for each snapshot that is restored.
+    pub restores: Vec<Message>,
     /// Nonfatal violations, including rules that could not be checked.
     pub warnings: Vec<Violation>,
 }

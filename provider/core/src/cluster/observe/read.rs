@@ -29,8 +29,8 @@ use crate::stack::{Goal, PendingOperation};
 use crate::template;
 use crate::value::Value;
 
-/// Budget of AWS calls for a refresh that finds no changes.
-const MAX_CALLS: usize = 5;
+/// Budget of AWS calls for a refresh that finds no changes, without the one for uploads.
+const MAX_CALLS: usize = 6;
 
 /// Reads a cluster by ARN or name; without `prior` this is an import. Returns `None` if the stack does not exist, is
 /// deleted or is left over from a failed create, but only after checking the region and account.
@@ -131,8 +131,8 @@ async fn read_cluster(
     notes.extend(damaged.into_iter().map(|problem| Message::new("drift: ").then(problem)));
     notes.extend(rotated);
     if prior.is_some() {
-        // Calls so far: the stack, groups, rules and prefix list, each referenced secret, and Superset's password.
-        let calls_made = 4 + named_secrets::named(&inputs).count() + usize::from(inputs.is_on(&superset::ENABLED));
+        // Calls so far: the stack, groups, tags, rules and prefix list, each referenced secret, and Superset's password.
+        let calls_made = 5 + named_secrets::named(&inputs).count() + usize::from(inputs.is_on(&superset::ENABLED));
         notes.extend(newer_image::notes(ports, &inputs, &stack, MAX_CALLS.saturating_sub(calls_made)).await);
     }
     Ok(Some(ReadCluster { id: stack.id.clone(), inputs, outputs, private_state: state, notes, unfinished }))

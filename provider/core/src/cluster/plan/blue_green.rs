@@ -137,7 +137,11 @@ pub fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation>
                 "this update has an outage, and cannot"
             };
             let message = Message::new(format!("{outcome} be blue/green: {why}"));
-            let instead = Message::new("apply this change separately, or the whole update at a quiet time");
+            let instead = if field.path == alluxio::MODE.path && !plan.touches(field) {
+                Message::new("set it to `tiered` in this update, so that later ones can be blue/green")
+            } else {
+                Message::new("apply this change separately, or the whole update at a quiet time")
+            };
             found.push(Violation::warning(&NOT_BLUE_GREEN, Path::from(field), message, instead));
         }
     }

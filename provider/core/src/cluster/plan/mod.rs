@@ -23,12 +23,14 @@ mod pending;
 #[cfg(test)]
 mod plan_tests;
 mod preload;
+pub(crate) mod repair;
 pub(crate) mod replacement;
 pub(crate) mod rolling_update;
 pub(crate) mod rolls;
 #[cfg(test)]
 mod rolls_tests;
 mod secrets;
+mod snapshots;
 mod stack_policy;
 pub(crate) mod tags;
 pub(crate) mod template_version;
@@ -120,6 +122,7 @@ fn creation(inputs: &Inputs) -> Plan {
     plan.violations = template_version::unsupported_inputs(&plan.template, inputs);
     plan.violations.extend(cache::share_without_tiers(inputs, &plan));
     plan.violations.extend(secrets::violations(None, inputs, plan.template.next_version()));
+    plan.violations.extend(Vec::from_iter(snapshots::violations(None, inputs, &plan)));
     plan.violations.extend(template_version::known_bugs(&plan.template));
     plan.violations.extend(isolation::warning(inputs, &plan));
     plan.violations.extend(engine::hidden_tables(inputs, &plan));
@@ -169,7 +172,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, live: &Live)
         |change: &Change| change.path.is_within(stack::TEMPLATE_PREFIX) && change.effect != Effect::Operational;
     let resets_outputs = !replace.is_empty() || changes.iter().any(of_template);
     let keeps_stack = replace.is_empty() && !template.is_custom();
-    let pending = if keeps_stack { pending::of(&prior.private_state, &changes) } else { BTreeSet::new() };
+    let pending = if keeps_stack { pending::of(&prior.private_state, inputs, &changes) } else { BTreeSet::new() };
     let (mut stable_outputs, mut unknown_outputs) = outputs(|reach| {
         reaches(reach, &changes, resets_outputs, template.involves_custom())
             || matches!(reach, AffectedBy::AnyUpdate) && !pending.is_empty()
@@ -199,6 +202,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, live: &Live)
     let of_images = live.images.as_ref().map(|images| images.notes(prior, inputs, &plan));
     plan.notes.add(NoteTopic::Effects, of_images.unwrap_or_default());
     plan.notes.add(NoteTopic::Effects, uploads::note(prior, inputs, &plan));
+    repair::add_effects(from, to, &mut plan);
     plan.notes.append(notes::of_change(from, to, &plan));
     plan.notes.add(NoteTopic::Cache, preload::notes(Some(prior), inputs, &plan));
     plan.notes.add(NoteTopic::Limits, limits::lines(inputs, &plan));
@@ -251,6 +255,8 @@ fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
         violations.push(Violation::error(&EXPRESS_WITH_ROLLS, path, message, instead));
     }
     violations.extend(blue_green::violations(prior, inputs, plan));
+    violations.extend(snapshots::violations(Some(prior), inputs, plan));
+    violations.extend(repair::violations(prior, inputs, plan));
     violations.extend(coordinator_count::lost_quorum(prior, inputs, plan));
     if plan.touches_stack() {
         violations.extend(secrets::violations(Some(prior), inputs, plan.template.next_version()));

@@ -67,10 +67,7 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     notes.append(engine::notes(prior, inputs, plan));
     let loses_all_workers = Owner::of(inputs) == Owner::Program && rolls::nodes(Role::Worker, inputs) == 0;
     notes.add(outage_if(loses_all_workers), workers::notes::of_change(prior, inputs, plan));
-    for roll in &plan.rolls {
-        let fails_queries = roll.floor == 0 || roll.role == Role::Coordinator && !forwards_queries(prior, plan);
-        notes.add(outage_if(fails_queries), [of_roll(prior, inputs, plan, roll)]);
-    }
+    notes.append(of_rolls(prior, inputs, plan, &plan.rolls));
     notes.add(NoteTopic::Effects, order(plan));
     notes.append(coordinator_count::notes(prior, inputs, plan));
     notes.add(Harm::Outage, advice);
@@ -83,6 +80,17 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     notes.add(Harm::LostAccess, losses::of_access(prior, inputs, plan));
     notes.add(Harm::LostAccess, upgrade_notes::of(&plan.template, prior, inputs));
     notes.add(NoteTopic::Effects, template_version::notes(&plan.template, prior, inputs));
+    notes
+}
+
+/// Returns a note for each of these rolling updates.
+#[must_use]
+pub fn of_rolls(prior: &Prior, inputs: &Inputs, plan: &Plan, rolls: &[Roll]) -> Notes {
+    let mut notes = Notes::default();
+    for roll in rolls {
+        let fails_queries = roll.floor == 0 || roll.role == Role::Coordinator && !forwards_queries(prior, plan);
+        notes.add(outage_if(fails_queries), [of_roll(prior, inputs, plan, roll)]);
+    }
     notes
 }
 
@@ -163,6 +171,9 @@ fn of_roll(prior: &Prior, inputs: &Inputs, plan: &Plan, roll: &Roll) -> Message 
         Role::Superset => Message::new("Superset is replaced: it is down until the new node starts, at most ")
             .span(rolls::boot_timeout(inputs)),
     };
+    if roll.because.is_empty() {
+        return message.text(" (to repair drift)");
+    }
     message.text(" (because of ").paths(&roll.because).text(")")
 }
 

@@ -6,17 +6,18 @@ use starburst_schema::codes::input::LIST_EDITED;
 use starburst_schema::codes::stack::{ACCESS_NOT_APPLIED, CATALOG_REFUSED, GROUPS_LEFT};
 use starburst_schema::{Code, Effect};
 
-use super::isolation;
+use super::{isolation, repair};
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::api::{Change, Pending};
 use crate::cluster::inputs::diagnosis::with_path;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::long_lists;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::template::{ACCESS_LIST, CATALOG_LIST};
 
 /// Returns the pending work of an update with these changes.
-pub fn of(state: &ClusterState, changes: &[Change]) -> BTreeSet<Pending> {
+pub fn of(state: &ClusterState, inputs: &Inputs, changes: &[Change]) -> BTreeSet<Pending> {
     // The ports are closed in a separate update, after any other changes.
     let is_alone = changes.iter().all(|change| change.effect == Effect::Operational);
     let all = [
@@ -29,6 +30,7 @@ pub fn of(state: &ClusterState, changes: &[Change]) -> BTreeSet<Pending> {
         (Pending::RefusedCatalog, !state.refused_catalogs.is_empty()),
         (Pending::OtherGeneration, state.has_other_generation),
         (Pending::Isolation, isolation::is_pending(state) && is_alone),
+        (Pending::Drift, !state.repair.pending.is_empty() && repair::is_enabled(inputs)),
     ];
     all.into_iter().filter_map(|(pending, is_due)| is_due.then_some(pending)).collect()
 }

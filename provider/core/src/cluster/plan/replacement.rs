@@ -6,7 +6,7 @@ use super::computed_values::vpc_of;
 use crate::cluster::api::{Harm, Notes, Plan, Prior};
 use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::plan::endpoints;
+use crate::cluster::plan::{endpoints, snapshots};
 use crate::failure::{Advice, Message};
 use crate::path::Path;
 
@@ -42,7 +42,7 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
         }
     };
     let why = Message::new("a new stack replaces the old one because of ").paths(&plan.replace).text(order);
-    let mut notes = harms(&prior.inputs, why);
+    let mut notes = harms(&prior.inputs, inputs, why);
     if plan.replace.iter().all(|path| inputs.at(path).has_unknown()) {
         let unknown = Message::new("the only cause is an unknown value in ")
             .paths(&plan.replace)
@@ -54,7 +54,7 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
 
 /// Returns this outage, and what is lost with a cluster that has the inputs `old`.
 #[must_use]
-pub fn harms(old: &Inputs, outage: Message) -> Notes {
+pub fn harms(old: &Inputs, new: &Inputs, outage: Message) -> Notes {
     let of_alluxio = "Alluxio's cache and journal (mounts, pins, TTLs)";
     let mut lost =
         vec![if is_embedded(old) { "the cache" } else { of_alluxio }, "all running queries", "the nodes' logs"];
@@ -67,6 +67,7 @@ pub fn harms(old: &Inputs, outage: Message) -> Notes {
     let mut notes = Notes::default();
     notes.add(Harm::Outage, [outage]);
     notes.add(Harm::LostData, [Message::new(format!("lost with the old stack: {}", lost.join("; ")))]);
+    notes.add(Harm::LostData, snapshots::of_replacement(old, new));
     notes.add(Harm::LostAccess, [Message::new("addresses and URLs of the cluster change; data in S3 stays")]);
     notes
 }

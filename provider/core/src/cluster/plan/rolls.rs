@@ -56,8 +56,14 @@ fn roll(role: Role, prior: &Prior, inputs: &Inputs, changes: &[Change], template
         _ => change.path == version && template.contains(&role),
     };
     let because: Vec<_> = changes.iter().filter(rolls).map(|change| change.path.clone()).collect();
-    let (current, size) = (nodes(role, &prior.inputs), nodes(role, inputs));
-    if because.is_empty() || size == 0 || current == 0 {
+    if because.is_empty() { None } else { of_role(role, &prior.inputs, inputs, because) }
+}
+
+/// Returns the rolling update of a role, if it has nodes before and after.
+#[must_use]
+pub fn of_role(role: Role, before: &Inputs, inputs: &Inputs, because: Vec<Path>) -> Option<Roll> {
+    let (current, size) = (nodes(role, before), nodes(role, inputs));
+    if size == 0 || current == 0 {
         return None;
     }
     let (schedule, grows) = schedule(role, inputs, current, size, false);

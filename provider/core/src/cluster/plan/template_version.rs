@@ -128,7 +128,7 @@ pub fn unsupported_inputs(template: &TemplateChange, inputs: &Inputs) -> Vec<Vio
     violations
 }
 
-fn needs_version(path: Path, first: u32, number: u32, otherwise: &str) -> Violation {
+pub(super) fn needs_version(path: Path, first: u32, number: u32, otherwise: &str) -> Violation {
     let message = Message::new(format!(
         "this needs version {first} of the bundled template, and the cluster has version {number}"
     ));

@@ -9,6 +9,7 @@ mod contents;
 mod custom_template;
 #[cfg(test)]
 mod custom_template_tests;
+mod deleted_groups;
 mod duration;
 #[cfg(test)]
 mod duration_tests;
@@ -38,6 +39,7 @@ mod replaced;
 mod s3_settings;
 mod scope;
 mod single_machine;
+mod snapshots;
 mod storage;
 mod tags;
 mod user_data;
@@ -206,11 +208,13 @@ pub async fn preflight(
         known_bugs::rules(&case, &mut found);
         duration::of_boot(&case, &mut found);
         proxy::ports(&case, &mut found);
+        deleted_groups::rules(ports, &case, &mut found).await;
         handover::rules(ports, &case, &mut found).await;
         objects::rules(ports, &case, &mut found).await;
         preload::rules(ports, &case, &mut found).await;
         tags::of_services(settings, inputs, &mut found);
     }
+    let restores = snapshots::rules(ports, &case, &mut found).await?;
     regions::rules(&case, &mut found);
     storage::rules(&case, &mut found);
     duration::rules(&case, ports, timeout, &mut found);
@@ -250,6 +254,7 @@ pub async fn preflight(
     facts.leftover_stack_id = read.existing_stack.map(|existing_stack| existing_stack.id);
     facts.deleted_endpoints = deleted_endpoints;
     facts.custom_template = template;
+    facts.restores = restores;
     facts.before = before;
     facts.warnings.extend(warnings);
     Ok(facts)

@@ -564,9 +564,9 @@ fn every_rule_with_reads_has_a_row() {
     let codes = codes.filter(|number| *number >= 1130 && *number != 1161);
     // Scenarios of `tests/suite`: `canaries/properties.rs`, `preview_warnings.rs`, `cache_modes.rs`, `endpoints.rs`,
     // `access.rs`, `isolation.rs`, `roles.rs`, `preload.rs`, `proxy.rs`, `first_cluster.rs`, `settings.rs`,
-    // `access/large.rs`, `mirror.rs`, `terraform/faults.rs`, `other_clusters.rs` and `coordinator_count.rs`; and
-    // `client_suite/guards.rs`.
-    let on_the_simulator = (1168..=1214).collect::<Vec<_>>();
+    // `access/large.rs`, `mirror.rs`, `terraform/faults.rs`, `other_clusters.rs`, `coordinator_count.rs` and
+    // `snapshots.rs`; and `client_suite/guards.rs`.
+    let on_the_simulator = (1168..=1216).collect::<Vec<_>>();
     assert_eq!(
         codes.collect::<Vec<_>>(),
         [&here[..], of_custom_templates, &[1164, 1165, 1166, 1167], &on_the_simulator].concat()

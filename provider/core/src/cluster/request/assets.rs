@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use starburst_schema::codes::input::BUCKET_FOR_ASSETS;
+use starburst_schema::format::s3_parts;
 use starburst_schema::{FIELDS, Field, Kind, fields};
 
 use crate::cluster::custom_template::{CustomTemplate, Source, url_of};
@@ -14,11 +15,11 @@ use crate::cluster::observe::facts::Facts;
 use crate::cluster::request;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
-use crate::ports::{Ports, Progress, StackRequest, TemplateSource};
+use crate::ports::{LocalEntry, Ports, Progress, StackRequest, TemplateSource};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::template::additions::Additions;
 use crate::template::{self, Feature, MAX_BODY_BYTES, UPLOAD_DIGEST_LENGTH};
-use crate::value::Value;
+use crate::value::{FileSource, FileValue, Value};
 
 /// A file or folder, ready to be uploaded.
 struct Packed {
@@ -59,9 +60,23 @@ impl<'a> Before<'a> {
     }
 }
 
-async fn object_exists(ports: Ports<'_>, bucket: &str, uri: &str) -> Result<bool, Failure> {
-    let key = uri.strip_prefix(&format!("s3://{bucket}/")).unwrap_or_default();
-    ports.objects.exists(bucket, key).await.map_err(|error| from_call(&error))
+/// Uploads an unchanged file again if it has left the bucket. It must keep its name, or the nodes would be replaced.
+async fn restore(ports: Ports<'_>, field: &Field, value: &Value, uri: &str) -> Result<(), Failure> {
+    let (path, (bucket, key)) = (Path::from(field), s3_parts(uri).unwrap_or_default());
+    if ports.objects.exists(bucket, key).await.map_err(|error| from_call(&error))? {
+        return Ok(());
+    }
+    let mut forms = Vec::from_iter(local_entries(ports, &path, value).await?);
+    // Earlier plugins uploaded the files exactly as they were on disk.
+    if let Value::File(FileValue { source: Some(FileSource::Path(local)), .. }) = value.peeled() {
+        forms.extend(ports.files.raw_entries(local).await);
+    }
+    let mut contents = forms.into_iter().filter_map(|entries| content_of(ports, field, entries).ok());
+    let content = contents.find(|content| key.contains(&content_digest(content))).ok_or_else(|| {
+        unreadable(&path, &format!("{uri} was deleted, and the local files no longer have the same bytes"))
+            .hint(Message::new("restore that object, or edit a file so that new nodes get a new upload"))
+    })?;
+    ports.objects.put(bucket, key, content).await.map_err(|error| from_call(&error))
 }
 
 /// Returns the S3 URI of each local file and folder in the inputs. With [`Upload::Yes`], uploads the missing ones.
@@ -79,8 +94,10 @@ pub async fn places(
     for field in FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder)) {
         if let (Some(before), Some(bucket)) = (before, bucket)
             && let Some(uri) = before.kept(field, inputs, bucket)
-            && (upload != Upload::Yes || object_exists(ports, bucket, uri).await?)
         {
+            if upload == Upload::Yes {
+                restore(ports, field, inputs.written(field), uri).await?;
+            }
             uploaded.insert(Path::from(*field), uri.clone());
             continue;
         }
@@ -212,14 +229,16 @@ async fn hosted(
 
 async fn pack(ports: Ports<'_>, field: &Field, value: &Value, prefix: &str) -> Result<Option<Packed>, Failure> {
     let path = Path::from(field);
-    let folder = matches!(field.kind, Kind::Folder);
     let Some(entries) = local_entries(ports, &path, value).await? else { return Ok(None) };
-    let content = if folder {
-        ports.files.pack(&entries).map_err(|why| unreadable(&path, &why))?
-    } else {
-        entries.into_iter().next().map(|entry| entry.content).unwrap_or_default()
-    };
+    let content = content_of(ports, field, entries).map_err(|why| unreadable(&path, &why))?;
     Ok(Some(Packed { path, key: key_of(prefix, field, &content), content }))
+}
+
+fn content_of(ports: Ports<'_>, field: &Field, entries: Vec<LocalEntry>) -> Result<Vec<u8>, String> {
+    match field.kind {
+        Kind::Folder => ports.files.pack(&entries),
+        _ => Ok(entries.into_iter().next().map(|entry| entry.content).unwrap_or_default()),
+    }
 }
 
 /// Returns the key of a local file or folder with this content.

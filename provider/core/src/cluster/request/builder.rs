@@ -170,7 +170,7 @@ async fn ignored_tags(
 }
 
 /// Returns the address in the URL of the coordinators.
-fn client_address(prior: &Prior) -> Option<String> {
+pub fn client_address(prior: &Prior) -> Option<String> {
     if let Some(address) = prior.outputs.at(&Path::field(COORDINATOR_ADDRESS)).as_text() {
         return Some(address.to_owned());
     }

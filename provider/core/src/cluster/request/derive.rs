@@ -10,15 +10,17 @@ use starburst_schema::{DERIVED, Derived, DerivedParameter as Parameter, FIELDS, 
 
 use super::{list_objects, managed_policies};
 use crate::cluster::api::{Pending, Plan, Prior};
+use crate::cluster::inputs::data_volumes::{DATA_VOLUMES, NO_SNAPSHOT};
 use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::engine::installs_trino;
 use crate::cluster::inputs::long_lists;
-use crate::cluster::inputs::parameters::{Uploaded, canonical_network, encode, plain_json};
+use crate::cluster::inputs::parameters::{Uploaded, canonical_network, encode, inputs_of, plain_json};
 use crate::cluster::inputs::{access, catalog_permissions, catalogs, generation, passwords, web_ports};
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::plan::endpoints::{self, is_called};
 use crate::cluster::plan::{self, engine, isolation, rolls};
 use crate::cluster::request::next_generation;
+use crate::cluster::workers::owner::{self, Owner};
 use crate::cluster::workers::schedule;
 use crate::path::Path;
 use crate::ports::VpcEndpoint;
@@ -68,6 +70,7 @@ const ALWAYS_RECOMPUTED: &[Parameter] = &[
     Parameter::ManagedPolicies,
     Parameter::NodeGeneration,
     Parameter::ActiveSlots,
+    Parameter::VolumeSnapshots,
 ];
 /// Trino's worker threads per virtual CPU. Source: Trino, default of `task.max-worker-threads`.
 const THREADS_PER_CPU: u32 = 2;
@@ -201,6 +204,7 @@ impl<'a> DeriveContext<'a> {
                     || self.follows_version(derived.id)
                     || self.is_pending(derived.id)
                     || derived.id == Parameter::CatalogFiles && self.moves_catalogs()
+                    || derived.id == Parameter::WorkersMaximum && self.has_adopted_count()
                     || self.changes(derived.from)
             }
         }
@@ -213,6 +217,15 @@ impl<'a> DeriveContext<'a> {
             Parameter::CatalogFiles => self.plan.pending.contains(&Pending::CatalogList),
             _ => false,
         }
+    }
+
+    /// A program that takes over a drifted worker count has no change, but the stack still has the old one.
+    fn has_adopted_count(&self) -> bool {
+        let maximum = self.stored.get(Parameter::WorkersMaximum.name()).and_then(|text| text.parse::<u32>().ok());
+        let count = rolls::nodes(Role::Worker, self.inputs);
+        let deployed = self.facts.stack.as_ref().and_then(|stack| owner::written(&inputs_of(stack)));
+        Owner::of(self.inputs) == Owner::Program
+            && deployed.map_or(maximum.is_some_and(|maximum| maximum <= count), |deployed| deployed != count)
     }
 
     fn moves_catalogs(&self) -> bool {
@@ -292,6 +305,7 @@ impl<'a> DeriveContext<'a> {
             Parameter::TableBuckets => list_or_none(catalog_permissions::table_buckets(inputs)),
             Parameter::WorkerMountVolume => yes_no(inputs.is_written(&ec2::WORKER_VOLUME_SIZE_GIB)),
             Parameter::LastingKey => self.lasting_key(),
+            Parameter::VolumeSnapshots => self.volume_snapshots(),
             Parameter::RootDeviceName => self.root_device()?,
             Parameter::SupersetImageId => self.superset_image()?,
             Parameter::MetastoreInstanceType => metastore_type(inputs, self.facts).to_owned(),
@@ -476,6 +490,19 @@ impl<'a> DeriveContext<'a> {
         let before = changes.find(|change| change.path == Path::from(field)).map(|change| &change.before);
         let key = before.unwrap_or_else(|| self.inputs.written(field)).as_text().map(str::to_owned);
         key.or_else(|| default_of(field).as_text().map(str::to_owned)).unwrap_or_default()
+    }
+
+    /// Returns the snapshot of each volume. One that the stack already has keeps its own, whatever the state says.
+    fn volume_snapshots(&self) -> String {
+        let live = self.facts.stack.as_ref().map(|stack| (inputs_of(stack), &stack.parameters));
+        let (before, parameters) = live.as_ref().map_or((self.prior, self.stored), |(inputs, all)| (Some(inputs), all));
+        let ids = DATA_VOLUMES.each_ref().map(|volume| {
+            if volume.is_created(before, self.inputs) {
+                return self.inputs.text(volume.snapshot);
+            }
+            volume.source(parameters).filter(|_| volume.exists(self.inputs)).map(str::to_owned)
+        });
+        ids.map(|id| id.unwrap_or_else(|| NO_SNAPSHOT.to_owned())).join(",")
     }
 
     /// Returns the Trino release for a new cluster, or for one that stops using a custom package or PrestoDB.

@@ -142,6 +142,7 @@ fn a_change_computes_what_comes_from_it_and_nothing_else() {
         "ManagedPolicies",
         "NodeGeneration",
         "ActiveSlots",
+        "VolumeSnapshots",
     ];
     // Launch tags change only when nodes are replaced anyway: see `tests/suite/launch_tags.rs`.
     let follows =

@@ -2,6 +2,7 @@
 
 pub(super) mod assets;
 pub(super) mod builder;
+pub(super) mod deployed;
 pub(super) mod derive;
 #[cfg(test)]
 mod derive_tests;

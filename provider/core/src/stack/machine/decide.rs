@@ -309,6 +309,7 @@ impl Machine {
                 self.phase = Phase::Mutate(Step::Protect(id, false));
             }
             Decision::DeleteThenCreate => self.delete(&id, Call::Create),
+            Decision::Update if self.operation.stops_when_ready => self.act(now, Decision::Report, status),
             Decision::Update => self.update(now, &id),
             Decision::UpdateIfKeeping | Decision::RollBackThenUpdate if self.keeps_failures() => self.update(now, &id),
             Decision::RollBackThenUpdate if self.stack.as_ref().is_some_and(|stack| stack.express) => {

@@ -108,6 +108,7 @@ RunsMetastore:
     - {Fn::Equals: [{Ref: MetastoreType}, postgresql]}
 OwnMetastoreProfile: {Fn::And: [{Condition: OwnProfile}, {Condition: RunsMetastore}]}
 HasMetastoreSlot: {Fn::And: [{Condition: Full}, {Condition: RunsMetastore}]}
+RestoresMetastore: {Fn::Not: [{Fn::Equals: [{Fn::Select: [0, {Ref: VolumeSnapshots}]}, none]}]}
 HasMetastoreVolume: {Fn::And: [{Condition: HasZone}, {Condition: IsStandalone}]}
 HasMetastoreURI: {Fn::Or: [{Condition: IsExternal}, {Condition: HasMetastoreSlot}]}
 # Port 0 means the default for the metastore type.
@@ -115,6 +116,7 @@ HasUsualPort: {Fn::Equals: [{Ref: ExternalMetastorePort}, 0]}
 HasSuperset: {Fn::Equals: [{Ref: LaunchSuperset}, "yes"]}
 OwnSupersetProfile: {Fn::And: [{Condition: OwnProfile}, {Condition: HasSuperset}]}
 HasSupersetSlot: {Fn::And: [{Condition: Full}, {Condition: HasSuperset}]}
+RestoresSuperset: {Fn::Not: [{Fn::Equals: [{Fn::Select: [1, {Ref: VolumeSnapshots}]}, none]}]}
 HasSupersetVolume: {Fn::And: [{Condition: HasZone}, {Condition: HasSuperset}]}
 
 # Secrets stored by the stack

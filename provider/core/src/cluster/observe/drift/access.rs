@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value as Json;
-use starburst_schema::DerivedParameter;
 use starburst_schema::fields::presto;
 
 use super::DriftReport;
-use super::fields::Difference;
+use super::fields::{Difference, Subject};
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::Message;
-use crate::ports::{AccessGroup, IngressRule, Ports, Stack};
+use crate::ports::{AccessGroup, CallErrorKind, IngressRule, Ports, Stack};
+use crate::template::Feature;
 use crate::template::expected::{Expected, text};
 use crate::value::Value;
 
@@ -22,20 +22,8 @@ pub const LIST: &str = "Access";
 /// Ids of the stack's prefix lists by their logical ids.
 type Lists = BTreeMap<String, String>;
 
-/// Drift in the networks that can reach the cluster.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct NetworkDrift {
-    /// Networks that have access but are not in the template.
-    added: BTreeSet<String>,
-    /// Networks that are in the template but have lost access.
-    removed: BTreeSet<String>,
-}
-
 /// Compares ingress rules and the prefix list. A failed read becomes a note.
-pub async fn compare(ports: Ports<'_>, stack: &Stack, expected: &Expected<'_>, report: &mut DriftReport) {
-    if stack.parameters.get(DerivedParameter::ResourceTypes.name()).is_some_and(|types| types == "basic") {
-        return;
-    }
+pub async fn compare(ports: Ports<'_>, stack: &Stack, expected: &Expected<'_>, version: u32, report: &mut DriftReport) {
     let groups = match ports.compute.access_groups(&stack.id).await {
         Ok(groups) => groups,
         Err(error) => {
@@ -49,7 +37,11 @@ pub async fn compare(ports: Ports<'_>, stack: &Stack, expected: &Expected<'_>, r
             continue;
         }
         match groups.iter().find(|group| group.logical_id == logical_id) {
-            Some(group) => compare_rules(stack, expected, &groups, group, &lists, report),
+            Some(group) => {
+                for added in compare_rules(expected, &groups, group, &lists, report) {
+                    report.found(added_rule(stack, expected, version, group, &added));
+                }
+            }
             None => report.found(Difference::gone(&logical_id)),
         }
     }
@@ -57,6 +49,7 @@ pub async fn compare(ports: Ports<'_>, stack: &Stack, expected: &Expected<'_>, r
     let Some(list) = lists.get(LIST) else { return };
     match ports.compute.prefix_list(list).await {
         Ok(entries) => compare_list(expected, &entries, report),
+        Err(error) if error.kind == CallErrorKind::NotFound => report.found(Difference::gone(LIST)),
         Err(error) => {
             report.notes.push(Message::new(format!("drift: prefix list {list} was not compared: {}", error.message)));
         }
@@ -103,14 +96,14 @@ fn rule(written: &Json, groups: &[AccessGroup], lists: &Lists) -> IngressRule {
     IngressRule { protocol: text(&written["IpProtocol"]), from_port: port("FromPort"), to_port: port("ToPort"), source }
 }
 
+/// Reports missing and changed rules, and returns the added ones.
 fn compare_rules(
-    stack: &Stack,
     expected: &Expected<'_>,
     groups: &[AccessGroup],
     group: &AccessGroup,
     lists: &Lists,
     report: &mut DriftReport,
-) {
+) -> Vec<IngressRule> {
     let id = group.logical_id.as_str();
     let written = expected.properties(id)["SecurityGroupIngress"].as_array().cloned().unwrap_or_default();
     let mut wanted: Vec<(String, String, IngressRule)> = written
@@ -130,9 +123,8 @@ fn compare_rules(
     for (resource, property, own) in missing {
         // The same source on another port is the same rule, changed.
         let moved = extra.iter().position(|live| live.source == own.source && live.protocol == own.protocol);
-        let Some(moved) = moved.map(|at| extra.remove(at)).filter(|_| !property.is_empty()) else {
-            report.drifted.insert(resource.clone());
-            report.notes.push(Difference::new(&resource, &property, describe_rule(&own), "").note(expected));
+        let Some(moved) = moved.filter(|_| !property.is_empty()).map(|at| extra.remove(at)) else {
+            report.found(removed_rule(&resource, &property, group, &own));
             continue;
         };
         for (name, was, is) in [("FromPort", own.from_port, moved.from_port), ("ToPort", own.to_port, moved.to_port)] {
@@ -142,65 +134,76 @@ fn compare_rules(
             }
         }
     }
-    for live in extra {
-        report.drifted.insert(id.to_owned());
-        let http = stack.parameters.get("PrestoHttpPort").and_then(|port| port.parse().ok());
-        let is_network = live.source.contains('/');
-        if is_network && live.from_port <= http && http <= live.to_port && http.is_some() {
-            report.networks.added.insert(live.source);
-        } else {
-            report.notes.push(Difference::new(id, "/SecurityGroupIngress", "", describe_rule(&live)).note(expected));
-        }
+    extra
+}
+
+/// The ID of the rule's source is unknown if that was deleted too, or is a prefix list that no other rule uses.
+fn removed_rule(resource: &str, property: &str, group: &AccessGroup, rule: &IngressRule) -> Difference {
+    let source = if rule.source.is_empty() { String::new() } else { format!(" to {}", rule.source) };
+    let text =
+        format!("the rule that opens {}{source} was removed from {} ({})", rule.ports(), group.logical_id, group.id);
+    Difference {
+        subject: if property.is_empty() { Subject::Deleted } else { Subject::Other },
+        command: (!source.is_empty()).then(|| rule.command("authorize-security-group-ingress", &group.id)),
+        ..Difference::described(resource, property, text)
     }
 }
 
-fn describe_rule(rule: &IngressRule) -> String {
-    let ports = match (rule.from_port, rule.to_port) {
-        (Some(from), Some(to)) if from == to => format!(" {from}"),
-        (Some(from), Some(to)) => format!(" {from}-{to}"),
-        _ => String::new(),
-    };
-    format!("{}{ports} from {}", rule.protocol, rule.source)
+/// A rule that lets a new network reach Trino is shown on the input. If added rules are changes by themselves, that is
+/// done only for a rule that opens nothing else.
+fn added_rule(
+    stack: &Stack,
+    expected: &Expected<'_>,
+    version: u32,
+    group: &AccessGroup,
+    rule: &IngressRule,
+) -> Difference {
+    let http = stack.parameters.get("PrestoHttpPort").and_then(|port| port.parse().ok());
+    let reaches_trino = http.is_some() && rule.from_port <= http && http <= rule.to_port;
+    let is_new_network = rule.source.contains('/') && !listed_networks(expected).contains(&rule.source);
+    let opens_more = rule.from_port != rule.to_port && Feature::ExclusiveRules.is_in(version);
+    let opened = format!("{} to {}", rule.ports(), rule.source);
+    let text = format!("an added rule opens {opened} in {} ({})", group.logical_id, group.id);
+    Difference {
+        subject: if reaches_trino && is_new_network && !opens_more { Subject::Network } else { Subject::AddedRule },
+        actual: rule.source.clone(),
+        command: Some(rule.command("revoke-security-group-ingress", &group.id)),
+        ..Difference::described(&group.logical_id, &format!("/SecurityGroupIngress/{opened}"), text)
+    }
+}
+
+fn listed_networks(expected: &Expected<'_>) -> BTreeSet<String> {
+    expected.properties(LIST)["Entries"].as_array().into_iter().flatten().map(|entry| text(&entry["Cidr"])).collect()
 }
 
 fn compare_list(expected: &Expected<'_>, entries: &[String], report: &mut DriftReport) {
-    let written = expected.properties(LIST)["Entries"].as_array().cloned().unwrap_or_default();
-    let wanted: BTreeSet<String> = written.iter().map(|entry| text(&entry["Cidr"])).collect();
-    let live: BTreeSet<String> = entries.iter().cloned().collect();
-    if wanted == live {
-        return;
+    let (wanted, live) = (listed_networks(expected), BTreeSet::from_iter(entries.iter().cloned()));
+    let entry = |network: &str, verb: &str| {
+        let text = format!("{network} was {verb} the prefix list of Trino's clients");
+        Difference { subject: Subject::Network, ..Difference::described(LIST, &format!("/Entries/{network}"), text) }
+    };
+    for network in live.difference(&wanted) {
+        report.found(Difference { actual: network.clone(), ..entry(network, "added to") });
     }
-    report.drifted.insert(LIST.to_owned());
-    report.networks.added.extend(live.difference(&wanted).cloned());
-    report.networks.removed.extend(wanted.difference(&live).cloned());
+    // Loopback networks are only placeholders.
+    for network in wanted.difference(&live).filter(|network| !network.starts_with("127.")) {
+        report.found(Difference { expected: network.clone(), ..entry(network, "removed from") });
+    }
 }
 
-impl NetworkDrift {
-    /// Writes the live networks into the inputs. Returns notes for differences that no input can represent.
-    pub fn put(&self, inputs: &mut Inputs, expected: &Expected<'_>) -> Vec<Message> {
-        let was_open = inputs.is_on(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP);
-        let mut networks = if was_open { inputs.texts(&presto::EXTERNAL_ACCESS_CIDRS) } else { Vec::new() };
-        let mut notes = Vec::new();
-        for gone in &self.removed {
-            match networks.iter().position(|own| own == gone) {
-                Some(at) => drop(networks.remove(at)),
-                // Loopback networks are only placeholders.
-                None if gone.starts_with("127.") => {}
-                None => notes.push(Difference::new(LIST, "/Entries", gone.clone(), "").note(expected)),
-            }
-        }
-        networks.extend(self.added.iter().filter(|network| !networks.contains(network)).cloned().collect::<Vec<_>>());
-        if self == &Self::default() {
-            return notes;
-        }
-        let open = !networks.is_empty();
-        if open != was_open {
-            inputs.set_live(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP, Value::Bool(open));
-        }
-        let list = networks.into_iter().map(Value::Text).collect();
-        if open {
-            inputs.set_live(&presto::EXTERNAL_ACCESS_CIDRS, Value::List(list));
-        }
-        notes
+/// Adds a network to the inputs, or removes it. Returns false for a removed one that they do not list.
+pub fn put_network(difference: &Difference, inputs: &mut Inputs) -> bool {
+    let was_open = inputs.is_on(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP);
+    let mut networks = if was_open { inputs.texts(&presto::EXTERNAL_ACCESS_CIDRS) } else { Vec::new() };
+    if difference.actual.is_empty() {
+        let Some(at) = networks.iter().position(|own| *own == difference.expected) else { return false };
+        networks.remove(at);
+    } else if !networks.contains(&difference.actual) {
+        networks.push(difference.actual.clone());
     }
+    inputs.set_live(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP, Value::Bool(!networks.is_empty()));
+    if !networks.is_empty() {
+        inputs.set_live(&presto::EXTERNAL_ACCESS_CIDRS, Value::List(networks.into_iter().map(Value::Text).collect()));
+    }
+    true
 }

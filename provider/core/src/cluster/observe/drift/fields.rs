@@ -10,9 +10,29 @@ use crate::path::Path;
 use crate::template::expected::{Expected, PropertySource};
 use crate::value::Value;
 
+/// A change of these properties of a group starts a rolling update. Source: CloudFormation User Guide, UpdatePolicy.
+pub const LAUNCH_PROPERTIES: [&str; 3] = ["LaunchTemplate", "MixedInstancesPolicy", "VPCZoneIdentifier"];
+
+/// What a difference is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum Subject {
+    /// A property that an input may control.
+    #[default]
+    Property,
+    /// A whole resource. The expected value is its physical ID, if that is known.
+    Deleted,
+    /// An ingress rule that the template lacks.
+    AddedRule,
+    /// A network that has gained access to Trino (the actual value) or lost it (the expected one).
+    Network,
+    /// Anything else that no input can show.
+    Other,
+}
+
 /// A property whose live value differs from the deployed one.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Difference {
+    pub subject: Subject,
     /// Logical id of the resource.
     pub logical_id: String,
     /// JSON pointer into its properties; empty if the whole resource was deleted.
@@ -21,46 +41,57 @@ pub struct Difference {
     pub expected: String,
     /// The live value; empty if absent.
     pub actual: String,
+    /// What happened, where the two values would not explain it.
+    pub text: Option<String>,
+    /// The AWS CLI command that reverts it.
+    pub command: Option<String>,
 }
 
 impl Difference {
     pub fn new(logical_id: &str, property: &str, expected: impl Into<String>, actual: impl Into<String>) -> Self {
         let (logical_id, property) = (logical_id.to_owned(), property.to_owned());
-        Self { logical_id, property, expected: expected.into(), actual: actual.into() }
+        Self { logical_id, property, expected: expected.into(), actual: actual.into(), ..Self::default() }
+    }
+
+    pub fn described(logical_id: &str, property: &str, text: String) -> Self {
+        Self { subject: Subject::Other, text: Some(text), ..Self::new(logical_id, property, "", "") }
     }
 
     /// Returns the difference for a deleted resource.
     pub fn gone(logical_id: &str) -> Self {
-        Self::new(logical_id, "", "there", "")
+        let text = format!("{logical_id} was removed outside of this program");
+        Self { subject: Subject::Deleted, ..Self::described(logical_id, "", text) }
     }
 
-    /// Describes the difference in one line. Used when no input can represent it.
+    /// Identifies the difference from one refresh to the next.
+    pub fn key(&self) -> String {
+        format!("{}{}", self.logical_id, self.property)
+    }
+
+    /// Says what happened, without a secret value.
+    pub fn line(&self, expected: &Expected<'_>) -> String {
+        match &self.text {
+            Some(text) => text.clone(),
+            None if self.is_secret(expected) => format!("{} differs from the deployed value", self.key()),
+            None => format!("{} is {}, not {}", self.key(), truncated(&self.actual), truncated(&self.expected)),
+        }
+    }
+
+    /// Returns the beginning of a refresh's note.
     #[must_use]
     pub fn note(&self, expected: &Expected<'_>) -> Message {
-        if self.property.is_empty() {
-            return Message::new(format!(
-                "drift: {} was removed outside of this program; the next update that touches the stack recreates it",
-                self.logical_id
-            ));
-        }
-        self.describe(expected).text("; the next update that touches the stack reverts it")
-    }
-
-    /// Like [`Self::note`], for drift that CloudFormation does not revert.
-    #[must_use]
-    pub fn unrevertable_note(&self, expected: &Expected<'_>) -> Message {
-        self.describe(expected).text("; CloudFormation does not revert it: change it by hand")
-    }
-
-    fn describe(&self, expected: &Expected<'_>) -> Message {
-        let values = if self.is_secret(expected) {
-            "differs from the deployed value".to_owned()
-        } else {
-            format!("is {}, not {}", truncated(&self.actual), truncated(&self.expected))
-        };
-        let note = Message::new(format!("drift: {}{} {values}", self.logical_id, self.property));
+        let note = Message::new(format!("drift: {}", self.line(expected)));
         let inputs: Vec<Path> = self.inputs(expected).into_iter().take(3).map(Path::field).collect();
-        if inputs.is_empty() { note } else { note.text(" (controlled by ").paths(&inputs).text(")") }
+        if inputs.is_empty() || self.text.is_some() {
+            note
+        } else {
+            note.text(" (controlled by ").paths(&inputs).text(")")
+        }
+    }
+
+    /// Returns whether reverting it is a rolling update of this resource.
+    pub fn replaces_nodes(&self) -> bool {
+        self.property.split('/').nth(1).is_some_and(|name| LAUNCH_PROPERTIES.contains(&name))
     }
 
     /// Returns whether this can be reverted without replacing nodes, which depend on groups and launch templates.
@@ -132,13 +163,18 @@ pub fn put_custom_capacity(expected: &Expected<'_>, difference: &Difference, inp
 /// Returns the field that a difference maps to and its live value; `None` if no input can represent it.
 #[must_use]
 pub fn field_and_value(expected: &Expected<'_>, difference: &Difference) -> Option<(&'static Field, Value)> {
-    if difference.property.is_empty() {
+    // A deleted group must not show as a feature that is off: its volume and its data are still there.
+    let is_switched = expected.is_custom() || difference.spares_nodes(expected);
+    if difference.subject == Subject::Deleted && is_switched {
         let field = of_parameter(&expected.switch(&difference.logical_id)?)?;
         let off = match field.parameter?.encoding {
             ParameterEncoding::YesNo => Value::Bool(false),
             _ => Value::Null,
         };
         return Some((field, off));
+    }
+    if difference.subject != Subject::Property {
+        return None;
     }
     let PropertySource::Parameter(name) = expected.source_of(&difference.logical_id, &difference.property) else {
         return None;

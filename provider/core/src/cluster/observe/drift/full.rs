@@ -154,10 +154,9 @@ fn add_drift(drift: &ResourceDrift, report: &mut DriftReport) {
         skipped = &[];
     }
     if drift.status == "DELETED" {
-        let known = report.drifted.contains(&drift.logical_id);
-        if !known {
-            report.found(Difference::gone(&drift.logical_id));
-        }
+        report.unseen.remove(&drift.physical_id);
+        report.differences.retain(|known| known.logical_id != drift.logical_id);
+        report.found(Difference { expected: drift.physical_id.clone(), ..Difference::gone(&drift.logical_id) });
     }
     if drift.status != "MODIFIED" {
         return;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value as Json;
 
 use super::DriftReport;
-use super::fields::Difference;
+use super::fields::{Difference, Subject};
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::custom_template::SCALING;
 use crate::cluster::inputs::effective::Inputs;
@@ -62,6 +62,12 @@ pub async fn compare(
             }
             continue;
         };
+        if group.is_deleting {
+            let note =
+                format!("drift: group {} ({logical_id}) is being deleted; refresh again when it is gone", group.name);
+            report.notes.push(Message::new(note));
+            continue;
+        }
         compare_sizes(expected, &logical_id, group, is_workers(expected, groups, group).then_some(inputs), report);
         compare_tags(stack, expected, &logical_id, group, report);
         for process in &group.suspended {
@@ -99,14 +105,12 @@ fn compare_sizes(
         (wanted != live).then(|| Difference::new(logical_id, name, wanted.to_string(), live.to_string()))
     };
     if let Some(difference) = size("/DesiredCapacity", desired, group.desired) {
-        report.resized(difference);
+        report.direct.push(difference);
         return;
     }
     for difference in [size("/MinSize", min, group.min), size("/MaxSize", max, group.max)].into_iter().flatten() {
-        match workers.map(Owner::of) {
-            Some(Owner::Queries(_)) => report.resized(difference),
-            _ => report.notes.push(difference.note(expected)),
-        }
+        let has_input = matches!(workers.map(Owner::of), Some(Owner::Queries(_)));
+        report.direct.push(if has_input { difference } else { Difference { subject: Subject::Other, ..difference } });
     }
 }
 
@@ -122,7 +126,7 @@ fn compare_tags(stack: &Stack, expected: &Expected<'_>, logical_id: &str, group:
         let live = group.tags.get(&key).cloned().unwrap_or_default();
         if live != wanted {
             let difference = Difference::new(logical_id, &format!("/Tags/{key}"), wanted, live);
-            report.notes.push(difference.note(expected));
+            report.direct.push(Difference { subject: Subject::Other, ..difference });
         }
     }
 }
@@ -151,19 +155,23 @@ async fn compare_version(
         report.versions.insert(logical_id.to_owned(), version);
         return Ok(());
     }
+    let known = state.versions.get(logical_id);
+    let other_version = |text: String| Difference {
+        command: Some(format!(
+            "aws autoscaling update-auto-scaling-group --auto-scaling-group-name {} \
+             --launch-template 'LaunchTemplateId={},Version={}'",
+            group.name,
+            group.launch_template_id,
+            known.map_or("$Default", String::as_str)
+        )),
+        ..Difference::described(logical_id, "/LaunchTemplate/Version", text)
+    };
     let data = match ports.compute.launch_data(&group.launch_template_id, &version).await {
         Ok(Some(data)) => data,
         Ok(None) => {
-            let own = state.versions.get(logical_id).map_or("$Default", String::as_str);
-            report.notes.push(Message::new(format!(
-                "drift: version {version} of the launch template of {logical_id} was deleted, and no node can start; \
-                 the next update that touches the stack fixes it; to fix it now, run: \
-                 aws autoscaling update-auto-scaling-group --auto-scaling-group-name {} \
-                 --launch-template 'LaunchTemplateId={},Version={own}'",
-                group.name, group.launch_template_id
+            report.found(other_version(format!(
+                "version {version} of the launch template of {logical_id} was deleted, and no node can start"
             )));
-            report.drifted.insert(logical_id.to_owned());
-            report.versions.extend(state.versions.get(logical_id).map(|known| (logical_id.to_owned(), known.clone())));
             return Ok(());
         }
         Err(error) if error.kind.is_transient() => return Err(from_call(&error)),
@@ -178,21 +186,13 @@ async fn compare_version(
     let node = text(&launch_template(&expected.properties(logical_id))["LaunchTemplateId"]);
     let node = node.trim_start_matches("${").trim_end_matches('}').to_owned();
     let differences = compare_data(expected, &node, &data);
-    match (differences.is_empty(), state.versions.get(logical_id)) {
+    if differences.is_empty() {
         // Same content: a stack update outside of this program created the version, or it is not recorded yet.
-        (true, _) => drop(report.versions.insert(logical_id.to_owned(), version)),
-        (false, known) => {
-            let known = known.cloned();
-            if let Some(known) = &known {
-                report.versions.insert(logical_id.to_owned(), known.clone());
-            }
-            let property = "/LaunchTemplate/Version";
-            let was = known.unwrap_or_else(|| "the stack's".to_owned());
-            let difference = Difference::new(logical_id, property, was, version);
-            report.notes.push(difference.note(expected));
-            report.drifted.insert(logical_id.to_owned());
-            report.differences.extend(differences);
-        }
+        report.versions.insert(logical_id.to_owned(), version);
+    } else {
+        let own = known.map_or("the stack's", String::as_str);
+        report.found(other_version(format!("{logical_id} uses version {version} of its launch template, not {own}")));
+        report.differences.extend(differences);
     }
     Ok(())
 }

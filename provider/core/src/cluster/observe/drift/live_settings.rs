@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use starburst_schema::DerivedParameter;
 use starburst_schema::fields::access::{GRANTS, GROUPS, PASSWORDS};
 
+use super::DriftReport;
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::inputs::diagnosis::with_path;
 use crate::cluster::inputs::effective::Inputs;
@@ -19,7 +20,7 @@ use crate::template::{ACCESS_LIST, CATALOG_LIST};
 /// The problem of a coordinator that reports an older revision of the access list.
 const OUTDATED: &str = "all access settings: a coordinator has an older version of them; its log says why";
 
-/// Records rejected settings and edited lists, and returns a note for each. A failed read leaves that part of the
+/// Records rejected settings and edited lists, and adds a note for each. A failed read leaves that part of the
 /// private state unchanged.
 pub async fn compare(
     ports: Ports<'_>,
@@ -28,7 +29,8 @@ pub async fn compare(
     expected: &Expected<'_>,
     state: &mut ClusterState,
     inputs: &mut Inputs,
-) -> Vec<Message> {
+    report: &mut DriftReport,
+) {
     let access = Topic::access(state, inputs);
     let has_catalogs = state.derived.get(DerivedParameter::CatalogFiles.name()).is_some_and(|files| !files.is_empty());
     let catalogs = Topic::catalogs(state, inputs).filter(|_| has_catalogs);
@@ -59,7 +61,7 @@ pub async fn compare(
             notes.push(Message::new(format!("drift: the coordinators' tags were not read: {}", error.message)))
         }
     }
-    match compare_lists(ports, stack, &lists, expected, state, inputs).await {
+    match compare_lists(ports, stack, &lists, expected, state, inputs, report).await {
         Ok(edited) => notes.extend(edited),
         Err(error) => {
             notes.push(Message::new(format!("drift: {} was not compared: {}", lists.join(", "), error.message)))
@@ -67,7 +69,7 @@ pub async fn compare(
     }
     let refused = state.refused_access.iter().chain(&state.refused_catalogs);
     notes.extend(refused.map(|problem| Message::new("drift: the coordinators refused ").then(with_path(problem))));
-    notes
+    report.notes.extend(notes);
 }
 
 /// Compares secrets of the stack with the template.
@@ -78,6 +80,7 @@ async fn compare_lists(
     expected: &Expected<'_>,
     state: &mut ClusterState,
     inputs: &mut Inputs,
+    report: &mut DriftReport,
 ) -> CallResult<Vec<Message>> {
     if logical_ids.is_empty() {
         return Ok(Vec::new());
@@ -90,7 +93,10 @@ async fn compare_lists(
         let wanted = resources
             .iter()
             .fold(written, |wanted, other| wanted.replace(&format!("${{{}}}", other.logical_id), &other.physical_id));
-        let live = ports.secrets.value(&secret.physical_id).await?.unwrap_or_default();
+        let Some(live) = ports.secrets.value(&secret.physical_id).await? else {
+            report.unseen.insert(secret.physical_id.clone());
+            continue;
+        };
         if live.trim_end() == wanted.trim_end() {
             state.edited.remove(id);
             continue;

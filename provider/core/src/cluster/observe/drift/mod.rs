@@ -1,32 +1,38 @@
 //! Finds changes made outside of the program. A difference is shown on the input that controls it, or else as a note.
 //!
 //! - `quick` compares groups, launch template versions, security groups and the prefix list with the template,
-//!   evaluated with the stack's parameters (three calls). For a custom template it compares only the groups' tags, and
-//!   the sizes of groups that the template does not scale itself.
-//! - `full` also runs CloudFormation's drift detection.
+//!   evaluated with the stack's parameters, and looks for deleted volumes, interfaces and uploads. For a custom template
+//!   it compares only uploads, the groups' tags, and the sizes of groups that the template does not scale itself.
+//! - `full` also runs CloudFormation's drift detection. So does `quick` before a repair that needs a change set.
 //!
-//! The logical ids of resources that AWS must revert are stored for the next update (`apply::revert`).
+//! The private state keeps the result for the next plan (`plan::repair`) and update (`apply::revert`).
 
 mod access;
+mod deleted;
 mod fields;
 mod full;
 mod groups;
 mod live_settings;
+mod report;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use starburst_schema::fields::{network, stack as stack_fields};
+use starburst_schema::DerivedParameter;
+use starburst_schema::fields::stack as stack_fields;
+use starburst_schema::outputs::WORKER_AUTO_SCALING_GROUP_NAME;
 
+pub use fields::LAUNCH_PROPERTIES;
 pub use full::pause;
 pub use groups::{is_workers, sizes, written_tags};
+pub use report::is_complete;
 
-use self::access::NetworkDrift;
-use self::fields::{Difference, field_and_value, put_tag};
+use self::report::DriftReport;
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::custom_template;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::outputs::stack_output;
 use crate::cluster::stack_groups;
 use crate::failure::{Failure, Message};
 use crate::path::Path;
@@ -36,38 +42,6 @@ use crate::stack::status::StackStatus;
 use crate::template;
 use crate::template::document;
 use crate::template::expected::Expected;
-use crate::value::Value;
-
-/// The drift found so far.
-#[derive(Debug, Default)]
-pub struct DriftReport {
-    /// Whether the stack uses a custom template.
-    is_custom: bool,
-    /// Whether the list of groups is complete, so that a missing group must have been deleted.
-    all_groups: bool,
-    differences: Vec<Difference>,
-    /// Changed sizes. These are reverted directly on the group, never through CloudFormation.
-    resized: Vec<Difference>,
-    /// Stack tags that differ on a group, with the live value.
-    tags: Vec<(String, Option<String>)>,
-    networks: NetworkDrift,
-    notes: Vec<Message>,
-    /// Logical ids that CloudFormation must revert.
-    drifted: BTreeSet<String>,
-    /// Launch template versions by the logical id of the group.
-    versions: BTreeMap<String, String>,
-}
-
-impl DriftReport {
-    fn found(&mut self, difference: Difference) {
-        self.drifted.insert(difference.logical_id.clone());
-        self.differences.push(difference);
-    }
-
-    fn resized(&mut self, difference: Difference) {
-        self.resized.push(difference);
-    }
-}
 
 /// Level of drift detection in a refresh.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -112,6 +86,9 @@ pub async fn detect(
 ) -> Result<Vec<Message>, Failure> {
     let depth = Depth::of(inputs);
     let status = StackStatus::from(stack.status.as_str());
+    if depth == Depth::Off {
+        state.forget_drift();
+    }
     // While an operation runs everything may differ.
     if depth == Depth::Off || status.is_busy() {
         return Ok(Vec::new());
@@ -122,26 +99,52 @@ pub async fn detect(
         return Ok(Vec::from_iter(inputs.uses_custom_template().then_some(unread)));
     };
     let mut report = DriftReport { is_custom: expected.is_custom(), ..DriftReport::default() };
+    let is_emulated =
+        stack.parameters.get(DerivedParameter::ResourceTypes.name()).is_some_and(|types| types == "basic");
+    let has_network_resources = !report.is_custom && !is_emulated;
     match groups_of(ports, stack).await? {
         Ok(StackGroups { groups, all, has_retained }) => {
             state.has_other_generation = has_retained && !report.is_custom;
             report.all_groups = all;
             groups::compare(ports, stack, inputs, state, &expected, &groups, &mut report).await?;
-            report.notes.extend(live_settings::compare(ports, stack, &groups, &expected, state, inputs).await);
+            live_settings::compare(ports, stack, &groups, &expected, state, inputs, &mut report).await;
+            if has_network_resources {
+                deleted::find_resources(ports, &expected, &groups, &mut report).await;
+            }
         }
         Err(why) => report.notes.push(Message::new(format!("drift: groups were not compared: {why}"))),
     }
-    if !report.is_custom {
-        access::compare(ports, stack, &expected, &mut report).await;
+    if has_network_resources {
+        access::compare(ports, stack, &expected, state.template_version, &mut report).await;
     }
-    if depth == Depth::Full {
+    let has_drift = !report.differences.is_empty() || !report.direct.is_empty();
+    if has_drift
+        && !report.is_custom
+        && let Some(note) = other_version(ports, stack, state.template_version).await
+    {
+        state.forget_drift();
+        return Ok(vec![note]);
+    }
+    deleted::find_uploads(ports, state, &mut report).await;
+    if depth == Depth::Full || report.needs_detection(state) {
         full::detect(ports, stack, &status, &mut report).await?;
     }
+    let unseen = report.unseen.iter().map(|id| format!("drift: {id} was deleted, or has lost the cluster's tags"));
+    report.notes.extend(unseen.map(Message::new));
     // A tag that changed on the stack itself is already reported, and the groups inherit it.
     let tags = Path::from(&stack_fields::TAGS);
     let tag = |inputs: &Inputs, key: &str| inputs.at(&tags).as_map().and_then(|all| all.get(key).cloned());
     report.tags.retain(|(key, _)| tag(before, key) == tag(inputs, key));
-    Ok(apply_report(report, &expected, state, inputs))
+    Ok(report.apply(stack, &expected, state, inputs))
+}
+
+/// After a killed upgrade, the stack has another version than the state, and their differences would look like drift.
+async fn other_version(ports: Ports<'_>, stack: &Stack, stored: u32) -> Option<Message> {
+    let live = template::recognize(&ports.cloud_formation.template(&stack.id).await.ok()?)?.version;
+    let note = format!(
+        "drift: resources were not compared: the stack has template version {live}, and the state {stored}; apply "
+    );
+    (live != stored).then(|| Message::new(note).field(&stack_fields::TEMPLATE_VERSION).text(format!(" = `{live}`")))
 }
 
 /// Returns the expected state of a stack, from its version of the bundled template or from its deployed custom
@@ -191,73 +194,11 @@ pub(crate) async fn groups_of(ports: Ports<'_>, stack: &Stack) -> Result<Result<
             }
             // If the endpoint does not tag groups, the worker group can still be found by name.
             let workers = stack_groups::workers(ports, stack).await?;
+            let all = workers.is_none() && stack_output(stack, WORKER_AUTO_SCALING_GROUP_NAME).is_some();
             let groups = workers.map(|group| (template::WORKERS.to_owned(), group)).into_iter().collect();
-            Ok(Ok(StackGroups { groups, all: false, has_retained }))
+            Ok(Ok(StackGroups { groups, all, has_retained }))
         }
         Err(error) if error.kind == CallErrorKind::Denied => Ok(Err(error.message)),
         Err(error) => Err(from_call(&error)),
     }
-}
-
-/// Removes the differences that CloudFormation declined to revert, since a retry would not help. Returns them as notes.
-fn take_unrevertable(report: &mut DriftReport, expected: &Expected<'_>, state: &mut ClusterState) -> Vec<Message> {
-    let stays = |difference: &Difference| {
-        state.not_reverted.contains(&format!("{}{}", difference.logical_id, difference.property))
-    };
-    let (left, others): (Vec<_>, Vec<_>) = std::mem::take(&mut report.differences).into_iter().partition(stays);
-    for difference in &left {
-        if !others.iter().any(|other| other.logical_id == difference.logical_id) {
-            report.drifted.remove(&difference.logical_id);
-        }
-    }
-    report.differences = others;
-    state.not_reverted = left.iter().map(|one| format!("{}{}", one.logical_id, one.property)).collect();
-    left.iter().map(|difference| difference.unrevertable_note(expected)).collect()
-}
-
-/// Writes each difference to its input and returns notes for the rest. Stores the resources to revert in `state`.
-fn apply_report(
-    mut report: DriftReport,
-    expected: &Expected<'_>,
-    state: &mut ClusterState,
-    inputs: &mut Inputs,
-) -> Vec<Message> {
-    let mut notes = std::mem::take(&mut report.notes);
-    notes.extend(take_unrevertable(&mut report, expected, state));
-    state.drifted_inputs.clear();
-    for difference in report.resized.iter().chain(&report.differences) {
-        if difference.property == "/LaunchTemplateData/SecurityGroupIds" {
-            let live = difference.actual.split(',').filter(|id| !id.is_empty()).map(Value::text).collect();
-            inputs.set_live(&network::SECURITY_GROUP_IDS, Value::List(live));
-            continue;
-        }
-        match field_and_value(expected, difference) {
-            Some((field, live)) => {
-                inputs.set_live(field, live);
-                if let Some((name, deployed)) = expected.deployed(field).filter(|_| difference.spares_nodes(expected)) {
-                    state.drifted_inputs.insert(name.to_owned(), deployed.to_owned());
-                }
-            }
-            None if fields::put_custom_capacity(expected, difference, inputs) => {}
-            None => notes.push(difference.note(expected)),
-        }
-    }
-    notes.extend(report.networks.put(inputs, expected));
-    for (key, live) in &report.tags {
-        if !put_tag(inputs, key, live.as_deref()) {
-            let live = live.as_deref().unwrap_or("absent");
-            notes.push(Message::new(format!(
-                "drift: tag {key} of a group is {live}; the next update that touches the stack reverts it"
-            )));
-        }
-    }
-    let on_nodes = report.differences.iter().filter(|difference| !difference.spares_nodes(expected));
-    for (field, _) in on_nodes.filter_map(|difference| field_and_value(expected, difference)) {
-        state.drifted_inputs.remove(field.path);
-    }
-    state.drifted = report.drifted;
-    state.versions.extend(report.versions);
-    let mut reported = BTreeSet::new();
-    notes.retain(|note| reported.insert(note.render(crate::failure::Client::Pulumi)));
-    notes
 }

@@ -10,9 +10,16 @@ use crate::template;
 use crate::template::expected::{Expected, PropertySource, text};
 use crate::value::Value;
 
-/// Parameters that no input controls: the plugin's internal ones, and a key that never changes.
-const INTERNAL: &[&str] =
-    &["ManagedPolicies", "ResourceTypes", "ClientAddress", "LastingKey", "NodeGeneration", "ActiveSlots"];
+/// Parameters that no input controls: the plugin's internal ones, and those that a volume keeps for life.
+const INTERNAL: &[&str] = &[
+    "ManagedPolicies",
+    "ResourceTypes",
+    "ClientAddress",
+    "LastingKey",
+    "NodeGeneration",
+    "ActiveSlots",
+    "VolumeSnapshots",
+];
 
 fn stack(parameters: &[(&str, &str)]) -> Stack {
     let parameters: BTreeMap<String, String> =

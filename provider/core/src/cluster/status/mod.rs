@@ -1,8 +1,11 @@
 //! The state of running clusters, for the commands `list`, `status`, `logs` and `queries`. Needs no client state.
 
+mod availability;
+mod nodes;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use futures_util::future::{join, join_all};
+use futures_util::future::{join_all, try_join_all};
 use serde::Serialize;
 use starburst_schema::codes::observe::GONE;
 use starburst_schema::fields::{alluxio, ec2, presto};
@@ -10,9 +13,14 @@ use starburst_schema::node_groups::{NODE_GROUPS, WORKERS};
 use starburst_schema::outputs::WORKER_AUTO_SCALING_GROUP_NAME;
 use starburst_schema::permissions::CLUSTER_TAG;
 
+pub use self::availability::Availability;
+use self::availability::Cluster;
+pub use self::nodes::Node;
+use self::nodes::Nodes;
 use crate::cluster::account;
 use crate::cluster::apply::preload::Report;
 use crate::cluster::cost;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::engine::{installs_trino, selected};
 use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::observe::coordinators::{catalog_names, split_problems};
@@ -21,16 +29,17 @@ use crate::cluster::observe::read::all_stacks;
 pub use crate::cluster::outputs::stack_output;
 use crate::cluster::stack_groups;
 use crate::failure::{Failure, FailureKind, Message};
-use crate::ports::{Group, GroupInstance, Instance, Ports, Price, Product, Stack};
+use crate::ports::{Ports, Price, Product, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
+use crate::stack::status::StackStatus;
 use crate::template::{
-    ACCESS_TAG, CATALOGS_TAG, DEGRADED_STATUS, EXPIRY_TAG, Engine, PRELOAD_TAG, STATUS_TAG, VERSION, WORKER_MAXIMUM,
+    ACCESS_TAG, CATALOGS_TAG, DEGRADED_STATUS, EXPIRY_TAG, Engine, NEWEST, PRELOAD_TAG, VERSION, WORKER_MAXIMUM,
     releases,
 };
 use crate::time::Timestamp;
 
-/// Source: EC2 Auto Scaling, DescribeAutoScalingGroups.
-const GROUPS_PER_CALL: usize = 50;
+/// The number of clusters that `list` reads at a time.
+const CONCURRENT_CLUSTERS: usize = 4;
 
 /// One line of `list`. What a custom template does not show is `None`.
 #[derive(Debug, Serialize)]
@@ -50,26 +59,11 @@ pub struct Summary {
     pub worker_type: Option<String>,
     /// The coordinators' URL.
     pub url: Option<String>,
-}
-
-/// One instance of a cluster.
-#[derive(Debug, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Node {
-    /// Instance ID.
-    pub id: String,
-    /// Its role, or with a custom template the logical ID of its group.
-    pub role: String,
-    /// Instance type.
-    pub instance_type: String,
-    /// Lifecycle state in its Auto Scaling group.
-    pub state: String,
-    /// Health in that group.
-    pub health: String,
-    /// Time since its launch.
-    pub age_seconds: Option<u64>,
-    /// The node's own report, such as `ready` or the progress of its drain.
-    pub status: Option<String>,
+    /// The ready and the wanted nodes of each role.
+    pub roles: Vec<Availability>,
+    /// Missing nodes, a failed stack, and what nodes report: catalogs, access settings, preloaded folders and services
+    /// that do not work.
+    pub problems: BTreeSet<String>,
 }
 
 /// The result of `status`.
@@ -81,9 +75,6 @@ pub struct Status {
     pub summary: Summary,
     /// Sorted by role, oldest first.
     pub nodes: Vec<Node>,
-    /// Catalogs, access settings and preloaded folders that the coordinators refused or cannot reach, and the
-    /// problems of nodes that still run queries.
-    pub problems: BTreeSet<String>,
     /// The loaded share of `alluxio.preload`.
     pub preloaded_percent: Option<u64>,
     /// The earliest date on which a coordinator's certificate expires.
@@ -114,13 +105,12 @@ pub async fn stack(ports: Ports<'_>, name: &str) -> Result<Stack, Failure> {
 pub async fn list(ports: Ports<'_>) -> Result<Vec<Summary>, Failure> {
     let mut stacks = all_stacks(ports).await.map_err(|error| from_call(&error))?;
     stacks.retain(|stack| stack.parent_id.is_none() && (stack.tags.contains_key(CLUSTER_TAG) || is_bundled(stack)));
-    let group_of = |stack: &Stack| stack_output(stack, WORKER_AUTO_SCALING_GROUP_NAME);
-    let mut groups = BTreeMap::new();
-    for names in stacks.iter().filter_map(group_of).collect::<Vec<_>>().chunks(GROUPS_PER_CALL) {
-        let read = ports.auto_scaling.groups(names).await.map_err(|error| from_call(&error))?;
-        groups.extend(read.into_iter().map(|group| (group.name.clone(), group)));
+    let mut clusters = Vec::new();
+    for stacks in stacks.chunks(CONCURRENT_CLUSTERS) {
+        let read = stacks.iter().map(async |stack| summary(ports, stack, &read_nodes(ports, stack).await?).await);
+        clusters.extend(try_join_all(read).await?);
     }
-    Ok(stacks.iter().map(|stack| summary(stack, group_of(stack).and_then(|name| groups.get(&name)))).collect())
+    Ok(clusters)
 }
 
 /// Reads the nodes of a cluster and their reports.
@@ -128,54 +118,48 @@ pub async fn list(ports: Ports<'_>) -> Result<Vec<Summary>, Failure> {
 /// # Errors
 /// An AWS call failed.
 pub async fn of(ports: Ports<'_>, stack: &Stack) -> Result<Status, Failure> {
-    let (groups, instances) = join(stack_groups::all(ports, stack), ports.compute.stack_instances(&stack.id)).await;
-    let (groups, instances) =
-        (groups.map_err(|error| from_call(&error))?, instances.map_err(|error| from_call(&error))?);
-    let instances: BTreeMap<&str, &Instance> =
-        instances.iter().map(|instance| (instance.id.as_str(), instance)).collect();
-    let mut others = stack_groups::of_other_generation(ports, stack).await.map_err(|error| from_call(&error))?;
-    others.retain(|(id, other)| groups.get(id).is_none_or(|group| group.name != other.name));
-    let (now, members) = (
-        ports.clock.now(),
-        groups
-            .iter()
-            .chain(others.iter().map(|(id, group)| (id, group)))
-            .flat_map(|(id, group)| group.instances.iter().map(move |member| (id, member))),
-    );
-    let mut nodes: Vec<Node> =
-        members.map(|(id, member)| node(id, member, instances.get(member.id.as_str()).copied(), now)).collect();
-    nodes.sort_by(|one, other| one.role.cmp(&other.role).then(other.age_seconds.cmp(&one.age_seconds)));
+    let nodes = read_nodes(ports, stack).await?;
+    nodes.instances.as_ref().map_err(from_call)?;
+    Ok(Status {
+        summary: summary(ports, stack, &nodes).await?,
+        nodes: nodes.list(ports.clock.now()),
+        preloaded_percent: preload(&inputs_of(stack), &nodes).map(|report| report.percent.into()),
+        certificate_expires: nodes.tags(EXPIRY_TAG).min().cloned(),
+        image_age_seconds: image_ages(ports, stack).await,
+        cost_per_hour: cost_per_hour(ports, stack, &nodes).await,
+    })
+}
 
-    let in_service =
-        nodes.iter().filter(|node| node.state == "InService").filter_map(|node| instances.get(node.id.as_str()));
-    let tags = |key: &'static str| in_service.clone().filter_map(move |instance| instance.tags.get(key));
-    let reports = |key| tags(key).filter_map(|tag| Some(tag.split_once(": ")?.1));
-    let has_marks = reports(CATALOGS_TAG).any(|text| text.contains('#'));
+async fn read_nodes(ports: Ports<'_>, stack: &Stack) -> Result<Nodes, Failure> {
+    Nodes::read(ports, stack).await.map_err(|error| from_call(&error))
+}
+
+fn preload(inputs: &Inputs, nodes: &Nodes) -> Option<Report> {
+    nodes.reports(PRELOAD_TAG).find_map(Report::parse).filter(|_| inputs.is_written(&alluxio::PRELOAD))
+}
+
+/// Returns the problems that running nodes report.
+async fn reported_problems(ports: Ports<'_>, stack: &Stack, nodes: &Nodes) -> Result<BTreeSet<String>, Failure> {
+    let has_marks = nodes.reports(CATALOGS_TAG).any(|text| text.contains('#'));
     let inputs =
         if has_marks { inputs_of(&list_objects::resolve(ports, stack, VERSION).await?.0) } else { inputs_of(stack) };
-    let preload = reports(PRELOAD_TAG).find_map(Report::parse).filter(|_| inputs.is_written(&alluxio::PRELOAD));
-    let mut problems: BTreeSet<String> = reports(ACCESS_TAG)
-        .chain(reports(CATALOGS_TAG))
-        .flat_map(|text| split_problems(text, &catalog_names(&inputs)))
-        .collect();
-    problems.extend(
-        preload.iter().flat_map(|report| &report.problems).map(|problem| format!("alluxio.preload: {problem}")),
-    );
-    problems.extend(nodes.iter().filter(|node| node.state == "InService").filter_map(|node| {
+    let refused = nodes.reports(ACCESS_TAG).chain(nodes.reports(CATALOGS_TAG));
+    let mut problems = BTreeSet::from_iter(refused.flat_map(|text| split_problems(text, &catalog_names(&inputs))));
+    let of_preload = preload(&inputs, nodes).into_iter().flat_map(|report| report.problems);
+    problems.extend(of_preload.map(|problem| format!("alluxio.preload: {problem}")));
+    problems.extend(nodes.list(ports.clock.now()).iter().filter(|node| node.state == "InService").filter_map(|node| {
         Some(format!("{} {}: {}", node.role, node.id, node.status.as_ref()?.strip_prefix(DEGRADED_STATUS)?))
     }));
+    Ok(problems)
+}
 
-    let workers = stack_groups::named(&groups, WORKERS.name);
-    let running = workers.and_then(|group| u32::try_from(group.instances.len()).ok()).filter(|_| is_bundled(stack));
-    Ok(Status {
-        summary: summary(stack, workers),
-        problems,
-        preloaded_percent: preload.map(|report| report.percent.into()),
-        certificate_expires: tags(EXPIRY_TAG).min().cloned(),
-        image_age_seconds: image_ages(ports, stack).await,
-        cost_per_hour: async { cost::per_hour(ports, &inputs, stack, running?, &others).await }.await,
-        nodes,
-    })
+async fn cost_per_hour(ports: Ports<'_>, stack: &Stack, nodes: &Nodes) -> Option<Price> {
+    let workers = nodes.groups.get(WORKERS.logical_id).filter(|_| is_bundled(stack))?;
+    // Without the parameters that have their default, public addresses would not be counted.
+    let mut stack = stack.clone();
+    NEWEST.add_left_out(&mut stack.parameters);
+    let running = u32::try_from(workers.instances.len()).ok()?;
+    cost::per_hour(ports, &inputs_of(&stack), &stack, running, &nodes.other_generation).await
 }
 
 async fn image_ages(ports: Ports<'_>, stack: &Stack) -> BTreeMap<String, u64> {
@@ -200,11 +184,24 @@ fn is_bundled(stack: &Stack) -> bool {
     stack.parameters.contains_key(WORKER_MAXIMUM)
 }
 
-fn summary(stack: &Stack, workers: Option<&Group>) -> Summary {
+async fn summary(ports: Ports<'_>, stack: &Stack, nodes: &Nodes) -> Result<Summary, Failure> {
     let inputs = inputs_of(stack);
+    let roles = Cluster { ports, stack, inputs: is_bundled(stack).then_some(&inputs), nodes }.availability().await;
+    let mut problems = reported_problems(ports, stack, nodes).await?;
+    problems.extend(roles.iter().filter_map(Availability::problem));
+    if let Err(error) = &nodes.instances {
+        problems.insert(format!("the nodes' reports were not read, because {} is denied", error.action));
+    }
+    let status = StackStatus::from(stack.status.as_str());
+    if !status.is_ready() && !status.is_busy() {
+        problems.insert(format!("the stack is in {status}; see Recovery in the manual"));
+    }
+    let name = stack_output(stack, WORKER_AUTO_SCALING_GROUP_NAME);
+    let workers = stack_groups::named(&nodes.groups, WORKERS.name)
+        .or_else(|| nodes.groups.values().find(|group| name.as_ref() == Some(&group.name)));
     let trino = || Engine::trino(inputs.count(&presto::VERSION).unwrap_or(releases::DEFAULT));
     let engine = if installs_trino(&inputs) { is_bundled(stack).then(trino) } else { selected(&inputs) };
-    Summary {
+    Ok(Summary {
         name: stack.name.clone(),
         status: stack.status.clone(),
         engine: engine.map(|engine| engine.to_string()),
@@ -214,21 +211,7 @@ fn summary(stack: &Stack, workers: Option<&Group>) -> Summary {
         workers: workers.map(|group| group.desired).or_else(|| inputs.count(&ec2::WORKER_COUNT)),
         worker_type: inputs.written(&ec2::WORKER_INSTANCE_TYPE).as_text().map(str::to_owned),
         url: stack_output(stack, "coordinatorUrl"),
-    }
-}
-
-fn node(logical_id: &str, member: &GroupInstance, instance: Option<&Instance>, now: Timestamp) -> Node {
-    Node {
-        id: member.id.clone(),
-        role: NODE_GROUPS
-            .iter()
-            .find(|group| group.logical_id == logical_id)
-            .map_or(logical_id, |group| group.name)
-            .to_owned(),
-        instance_type: member.instance_type.clone(),
-        state: member.lifecycle_state.clone(),
-        health: member.health.clone(),
-        age_seconds: instance.and_then(|instance| instance.launched).map(|launched| (now - launched).seconds()),
-        status: instance.and_then(|instance| instance.tags.get(STATUS_TAG)).cloned(),
-    }
+        roles,
+        problems,
+    })
 }

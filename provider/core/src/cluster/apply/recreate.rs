@@ -1,0 +1,130 @@
+//! Recreates deleted resources. That comes before the update, which would fail on them.
+
+use std::collections::BTreeMap;
+
+use starburst_schema::fields::ec2;
+use starburst_schema::node_groups::{InstanceType, NodeGroup};
+use starburst_schema::{DerivedParameter as Parameter, Effect, FIELDS, NODE_GROUPS, Role};
+
+use super::drift_change_set::DriftChangeSet;
+use crate::cluster::api::Prior;
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::parameters::inputs_of;
+use crate::cluster::plan::rolls;
+use crate::cluster::request::{builder, deployed};
+use crate::cluster::stack_groups;
+use crate::cluster::workers::owner::Owner;
+use crate::failure::Failure;
+use crate::ports::{OnFailure, ParameterValue, Ports, Stack, StackRequest};
+use crate::stack::status::StackStatus;
+use crate::stack::{self, ChangeSetUse, OnConflict, Operation};
+use crate::time::Timestamp;
+
+/// Reverts all drift with the stack's own values. `main` is the update that follows. Returns the cluster with its new
+/// outputs.
+///
+/// # Errors
+/// The repair failed or was interrupted. The client's state needs no record of that: the next run repeats these steps.
+pub async fn run(
+    ports: Ports<'_>,
+    prior: &Prior,
+    inputs: &Inputs,
+    main: &Operation,
+    deadline: Option<Timestamp>,
+) -> Result<Prior, Failure> {
+    let Some(sent) = main.request.clone() else { return Ok(prior.clone()) };
+    // Express mode would not wait for new nodes.
+    let options = StackRequest { express: false, on_failure: OnFailure::Rollback, ..sent };
+    let stack = ready_stack(ports, &prior.id, main, &options).await?;
+    let mut changed = current_parameters(ports, prior, &stack).await?;
+    changed.extend(early_parameters(prior, inputs).filter_map(|name| match options.parameters.get(name)? {
+        ParameterValue::Text(text) => Some((name.to_owned(), text.clone())),
+        _ => None,
+    }));
+    let request = deployed::with_parameters(ports, prior, inputs, &stack, options, changed).await?;
+    let mut state = prior.private_state.clone();
+    DriftChangeSet { ports, inputs: &prior.inputs, stack: &stack, request: Some(&request), deadline }
+        .run(&mut state)
+        .await?;
+    let stack = super::current_stack(ports, &prior.id).await?;
+    let maximum = stack.parameters.get_key_value(Parameter::WorkersMaximum.name());
+    state.derived.extend(maximum.map(|(name, value)| (name.clone(), value.clone())));
+    let outputs = super::applied(ports, &prior.inputs, &state, &stack).await.outputs;
+    Ok(Prior { outputs, private_state: state, ..prior.clone() })
+}
+
+/// Waits for a running operation, such as the repair of a killed run, and completes a failed rollback.
+async fn ready_stack(ports: Ports<'_>, id: &str, main: &Operation, options: &StackRequest) -> Result<Stack, Failure> {
+    let stack = super::current_stack(ports, id).await?;
+    if StackStatus::from(stack.status.as_str()).is_ready() {
+        return Ok(stack);
+    }
+    let operation = Operation {
+        request: Some(deployed::unchanged(&stack, options.clone())),
+        stops_when_ready: true,
+        on_conflict: OnConflict::Wait,
+        change_set: ChangeSetUse::No,
+        counters: [].into(),
+        ..main.clone()
+    };
+    stack::run(ports, operation).await.failure().cloned().map_or(Ok(()), Err)?;
+    super::current_stack(ports, id).await
+}
+
+/// Returns the parameters that are valid for one update only. After a restart, the stack's would replace all nodes at
+/// once, and after a resize they would remove workers.
+async fn current_parameters(
+    ports: Ports<'_>,
+    prior: &Prior,
+    stack: &Stack,
+) -> Result<BTreeMap<String, String>, Failure> {
+    let (owner, deployed) = (Owner::of(&prior.inputs), inputs_of(stack));
+    let count = match stack_groups::workers(ports, stack).await? {
+        Some(group) if group.desired > 0 || owner != Owner::Program => owner.within(group.desired.max(1)),
+        _ => rolls::nodes(Role::Worker, &deployed),
+    };
+    let workers = rolls::batches_of(Role::Worker, &prior.inputs, count, false);
+    let coordinators =
+        rolls::batches_of(Role::Coordinator, &prior.inputs, rolls::nodes(Role::Coordinator, &deployed), false);
+    let maximum = stack.parameters.get(Parameter::WorkersMaximum.name()).and_then(|text| text.parse().ok());
+    let numbers = [
+        (Parameter::WorkersMaximum, workers.max.max(maximum.unwrap_or(0))),
+        (Parameter::WorkersBatchSize, workers.batch),
+        (Parameter::WorkersMinInService, workers.in_service),
+        (Parameter::CoordinatorsBatchSize, coordinators.batch),
+        (Parameter::CoordinatorsMinInService, coordinators.in_service),
+    ];
+    let mut changed =
+        BTreeMap::from(numbers.map(|(parameter, number)| (parameter.name().to_owned(), number.to_string())));
+    changed.extend(ec2::WORKER_COUNT.parameter.map(|parameter| (parameter.name.to_owned(), count.to_string())));
+    changed.extend(builder::client_address(prior).map(|address| (Parameter::ClientAddress.name().to_owned(), address)));
+    Ok(changed)
+}
+
+/// Returns the parameters that get the update's value already. A drifted value that the program has adopted must not be
+/// reverted in between. And the old instance type or image of a deleted group may no longer launch.
+fn early_parameters(prior: &Prior, inputs: &Inputs) -> impl Iterator<Item = &'static str> {
+    let state = &prior.private_state;
+    let adopted = FIELDS.iter().filter(|field| {
+        field.effect == Effect::InPlace
+            && state.drifted_inputs.contains_key(field.path)
+            && prior.inputs.value(field) == inputs.value(field)
+    });
+    let is_gone = |group: &NodeGroup| {
+        state.repair.deleted.contains(group.logical_id) || !state.versions.contains_key(group.logical_id)
+    };
+    let has_own_image = move |group: &NodeGroup| {
+        NODE_GROUPS.iter().filter(|other| other.image_parameter == group.image_parameter).all(is_gone)
+    };
+    let deleted = NODE_GROUPS.iter().filter(move |group| {
+        state.repair.deleted.contains(group.logical_id) && has_own_image(group) && rolls::nodes(group.role, inputs) > 0
+    });
+    let of_groups = deleted.flat_map(|group| {
+        let instance_type = match group.instance_type {
+            InstanceType::Input(field) => field.parameter.map(|parameter| parameter.name),
+            InstanceType::Derived(parameter) => Some(parameter.name()),
+        };
+        instance_type.into_iter().chain([group.image_parameter])
+    });
+    adopted.filter_map(|field| Some(field.parameter?.name)).chain(of_groups)
+}

@@ -1,0 +1,103 @@
+//! What the preview says about the repair of drift, and about deleted resources that stop it.
+
+use starburst_schema::codes::stack::RESOURCE_LOST;
+use starburst_schema::fields::{ec2, network, stack};
+use starburst_schema::{Effect, Field, NODE_GROUPS};
+
+use super::{notes, rolls};
+use crate::cluster::api::repair::Repair;
+use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior, Roll};
+use crate::cluster::inputs::data_volumes::DATA_VOLUMES;
+use crate::cluster::inputs::effective::Inputs;
+use crate::failure::{Advice, Message, Violation};
+use crate::path::Path;
+
+/// Returns whether an update repairs the drift that the last refresh found.
+#[must_use]
+pub fn is_enabled(inputs: &Inputs) -> bool {
+    !inputs.is(&stack::DRIFT_DETECTION, "off")
+}
+
+/// Returns the repair that is part of this update.
+#[must_use]
+pub fn of<'a>(prior: &'a Prior, inputs: &Inputs, plan: &Plan) -> Option<&'a Repair> {
+    let is_update = plan.touches_stack() && plan.replace.is_empty() && !plan.template.involves_custom();
+    (is_update && is_enabled(inputs)).then_some(&prior.private_state.repair)
+}
+
+/// Adds the repair's rolling updates, notes and unknown outputs to a plan.
+pub fn add_effects(prior: &Prior, inputs: &Inputs, plan: &mut Plan) {
+    let Some(repair) = of(prior, inputs, plan) else { return };
+    plan.stable_outputs.retain(|name| !repair.outputs.contains(name));
+    plan.unknown_outputs.extend(repair.outputs.iter().cloned());
+    plan.repair_rolls = rolls_of(repair, prior, inputs, plan);
+    let mut added = Notes::default();
+    added.add(NoteTopic::Drift, repair.pending.iter().map(|line| Message::new(format!("repairs drift: {line}"))));
+    added.append(notes::of_rolls(prior, inputs, plan, &plan.repair_rolls));
+    if repair.removes_rules {
+        let note = Message::new(
+            "rules that were added to the stack's security groups are removed, even if another resource manages them: \
+             put such rules in a group of your own, and add it to ",
+        );
+        added.add(Harm::LostAccess, [note.field(&network::SECURITY_GROUP_IDS)]);
+    }
+    plan.notes.append(added);
+}
+
+/// Deleted resources are recreated before the update, so nodes can be replaced twice. Other drift is reverted after it.
+fn rolls_of(repair: &Repair, prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Roll> {
+    let comes_first = !repair.deleted.is_empty();
+    let groups = NODE_GROUPS.iter().filter(|group| repair.replaced_groups.contains(group.logical_id));
+    let roles = groups.map(|group| group.role).filter(|role| comes_first || !plan.replaces(*role));
+    let inputs = if comes_first { &prior.inputs } else { inputs };
+    roles.filter_map(|role| rolls::of_role(role, inputs, inputs, Vec::new())).collect()
+}
+
+/// Reports each resource that stops the repair. An update would fail on it, or replace nodes with ones that cannot
+/// boot, so only an update that removes such a resource from the stack is allowed.
+#[must_use]
+pub fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
+    let lost = prior.private_state.repair.lost.iter().filter(|_| is_enabled(inputs));
+    let recovers = lost.clone().any(|(id, _)| switch(prior, id).is_some_and(|(field, _)| plan.touches(field)));
+    let violation = if plan.changes_stack_inputs() && !recovers { Violation::error } else { Violation::warning };
+    let each = lost.map(|(id, physical)| {
+        let message = format!(
+            "{id} ({physical}) was deleted, and a new one would be empty or different, so the stack cannot be repaired \
+             or updated"
+        );
+        violation(&RESOURCE_LOST, Path::root(), Message::new(message), recovery_steps(prior, id, physical))
+    });
+    each.collect()
+}
+
+/// Returns whether an update changes the stack only to remove lost resources.
+#[must_use]
+pub fn only_removes_lost(prior: &Prior, plan: &Plan) -> bool {
+    let switches =
+        Vec::from_iter(prior.private_state.repair.lost.keys().filter_map(|id| Some(Path::from(switch(prior, id)?.0))));
+    plan.changes.iter().all(|change| change.effect == Effect::Operational || switches.contains(&change.path))
+}
+
+/// Returns the input and the value that remove a resource from the stack.
+fn switch(prior: &Prior, logical_id: &str) -> Option<(&'static Field, &'static str)> {
+    match logical_id {
+        id if id.starts_with("Green") && prior.generation() == 0 => Some((&ec2::ROLLING_UPDATE_STRATEGY, "rolling")),
+        id => DATA_VOLUMES.iter().find(|one| id.to_lowercase().starts_with(one.slot)).map(|one| (one.switch, one.off)),
+    }
+}
+
+fn recovery_steps(prior: &Prior, logical_id: &str, physical_id: &str) -> Message {
+    let mut steps = Message::default();
+    if physical_id.contains(":secretsmanager:") {
+        let restore = Advice::Aws(format!("aws secretsmanager restore-secret --secret-id {physical_id}"));
+        steps = steps.text("run ").command(restore).text(" and refresh; if the secret is gone for good, ");
+    }
+    let Some((field, off)) = switch(prior, logical_id) else {
+        return steps.text("destroy the cluster, and create it again with any snapshot IDs that the destroy prints");
+    };
+    steps = steps.text("set ").field(field).text(format!(" to `{off}`, apply, and set it back"));
+    match DATA_VOLUMES.iter().find(|volume| volume.switch.path == field.path && volume.exists(&prior.inputs)) {
+        Some(volume) => steps.text(", with the ").field(volume.snapshot).text(" that the first apply prints"),
+        None => steps,
+    }
+}

@@ -1,0 +1,261 @@
+//! Repairs that are stopped, fail or meet other changes, in both front ends.
+
+use anyhow::{Context, Result, ensure};
+use fake_aws::NodeFate;
+use serde_json::json;
+use starburst_tests::support::deployment::outcome::{Inventory, apply_as_previewed};
+use starburst_tests::support::deployment::{Deployment, Output, Program, Tool};
+use starburst_tests::support::outside::Outside;
+use starburst_tests::support::pulumi::{REGION, STACK};
+
+pub fn with_cluster(program: &Program, test: impl Fn(&mut dyn Deployment, &Outside<'_>) -> Result<()>) -> Result<()> {
+    [Tool::PulumiBench, Tool::TerraformBench].into_iter().try_for_each(|tool| {
+        let mut client = tool.start()?;
+        client.apply(program)?.success()?;
+        let model = &client.simulator();
+        test(client.as_mut(), &Outside { model }).with_context(|| format!("{tool:?}"))
+    })
+}
+
+pub fn repair(client: &mut dyn Deployment, program: &Program) -> Result<Output> {
+    client.refresh(program)?.success()?;
+    let preview = apply_as_previewed(client, program)?.success()?;
+    ensure!(preview.has_changes, "no change: {}", preview.text);
+    Ok(preview)
+}
+
+/// Expects an empty plan. Returns the messages of the refresh and the preview.
+pub fn warnings(client: &mut dyn Deployment, program: &Program) -> Result<Output> {
+    let refresh = client.refresh(program)?.success()?;
+    let preview = client.preview(program)?.success()?;
+    ensure!(!preview.has_changes, "a change: {}", preview.text);
+    Ok(Output { text: refresh.text + &preview.text, ..preview })
+}
+
+fn workers(outside: &Outside<'_>) -> usize {
+    Inventory::of(outside.model).nodes.get("Workers").map_or(0, |nodes| nodes.len())
+}
+
+#[test]
+fn all_groups_come_back_with_every_template() -> Result<()> {
+    for version in 1..=starburst_core::template::VERSION {
+        let program = Program::default()
+            .with("stack.templateVersion", version.to_string())
+            .with("network.securityGroupIds", json!([fake_aws::seed::SECURITY_GROUP]));
+        with_cluster(&program, |client, outside| {
+            ensure!(!warnings(client, &program)?.text.contains("drift:"));
+            outside.delete("Workers")?;
+            outside.delete("Coordinators")?;
+            repair(client, &program)?.shows("repairs drift: Coordinators was removed")?;
+            ensure!(workers(outside) == 2);
+            Ok(())
+        })
+        .with_context(|| format!("version {version}"))?;
+    }
+    Ok(())
+}
+
+#[test]
+fn an_older_template_only_warns_of_an_added_rule() -> Result<()> {
+    let program = Program::default().with("stack.templateVersion", "5");
+    with_cluster(&program, |client, outside| {
+        outside.open_all_ports("SecurityGroup")?;
+        warnings(client, &program)?.shows("opens all ports")?.shows("aws ec2 revoke-security-group-ingress")?;
+        ensure!(outside.model.calls().iter().all(|call| call.action != "DetectStackDrift"));
+        repair(client, &program.with("ec2.workerCount", 3))?.shows("even if another resource manages them")?;
+        ensure!(!outside.has_open_ports("SecurityGroup")?);
+        Ok(())
+    })
+}
+
+#[test]
+fn the_preview_includes_drift_that_quick_does_not_find() -> Result<()> {
+    let program = Program::default();
+    with_cluster(&program, |client, outside| {
+        outside.delete("LogGroup")?;
+        warnings(client, &program)?;
+        outside.open_all_ports("SecurityGroup")?;
+        repair(client, &program)?.shows("LogGroup was removed")?.shows("(to repair drift)").map(drop)
+    })
+}
+
+#[test]
+fn a_repair_does_no_more_than_its_preview() -> Result<()> {
+    let program = Program::default();
+    for (first, second) in [("Workers", "Journal1"), ("", "SharedSecret"), ("", "LogGroup")] {
+        with_cluster(&program, |client, outside| {
+            if first.is_empty() { outside.open_all_ports("SecurityGroup") } else { outside.delete(first) }?;
+            client.refresh(&program)?.success()?;
+            client.preview(&program)?.success()?;
+            outside.delete(second)?;
+            let before = (Inventory::of(outside.model).nodes, outside.physical(second)?);
+            client.apply(&program)?.refused("SB4010")?.shows(&format!("recreate {second}"))?;
+            ensure!((Inventory::of(outside.model).nodes, outside.physical(second)?) == before);
+            Ok(())
+        })?;
+    }
+    Ok(())
+}
+
+#[test]
+fn a_lost_volume_stops_the_repair_until_it_is_removed() -> Result<()> {
+    let program = Program::default().with("superset.enabled", true);
+    with_cluster(&program, |client, outside| {
+        outside.delete("SupersetVolume")?;
+        outside.open_all_ports("SecurityGroup")?;
+        warnings(client, &program)?.shows("set superset.enabled to `false`")?.shows("revoke-security-group-ingress")?;
+        client.apply(&program.with("ec2.workerCount", 3))?.refused("SB4011")?;
+        client.apply(&program.with("superset.enabled", false))?.success()?;
+        ensure!(!repair(client, &program)?.text.contains("SB4011") && !outside.has_open_ports("SecurityGroup")?);
+        Ok(())
+    })
+}
+
+#[test]
+fn drift_that_remains_becomes_a_warning() -> Result<()> {
+    let program = Program::default();
+    with_cluster(&program, |client, outside| {
+        outside.model.settings(|settings| settings.drift_types.clear());
+        outside.open_all_ports("SecurityGroup")?;
+        repair(client, &program)?;
+        warnings(client, &program)?.shows("does not revert it; to repair it now, run `aws ec2 revoke")?;
+        // Another rule is a change again.
+        outside.open_all_ports("WorkerPorts")?;
+        repair(client, &program)?;
+        outside.delete("Workers")?;
+        repair(client, &program)?;
+        client.apply(&program.with("ec2.workerCount", 3))?.refused("SB4010")?;
+        ensure!(outside.model.stack_status(REGION, STACK).as_deref() == Some("CREATE_COMPLETE"));
+        Ok(())
+    })
+}
+
+#[test]
+fn a_failed_repair_stays_pending() -> Result<()> {
+    let program = Program::default();
+    with_cluster(&program, |client, outside| {
+        outside.delete("Workers")?;
+        outside.model.node_fate("Workers", NodeFate::Fails, 1);
+        client.refresh(&program)?.success()?;
+        client.apply(&program)?.refused("the drift was not repaired")?.shows("Presto does not answer")?;
+        repair(client, &program)?;
+        outside.open_all_ports("SecurityGroup")?;
+        outside.model.settings(|settings| settings.denied.push("cloudformation:CreateChangeSet".to_owned()));
+        client.refresh(&program)?.success()?;
+        client.apply(&program)?.refused("CreateChangeSet")?;
+        outside.model.settings(|settings| settings.denied.clear());
+        repair(client, &program)?;
+        ensure!(workers(outside) == 2 && !outside.has_open_ports("SecurityGroup")?);
+        Ok(())
+    })
+}
+
+#[test]
+fn a_stack_that_failed_on_a_deleted_group_recovers() -> Result<()> {
+    let program = Program::default();
+    with_cluster(&program, |client, outside| {
+        outside.delete("Workers")?;
+        outside.stack(&[("WorkersCount", "1")], json!({}))?;
+        ensure!(outside.model.stack_status(REGION, STACK).as_deref() == Some("UPDATE_ROLLBACK_FAILED"));
+        client.refresh(&program)?;
+        client.apply(&program.with("stack.recovery.skipResources", json!(["Workers"])))?.success()?;
+        ensure!(workers(outside) == 2);
+        Ok(())
+    })
+}
+
+#[test]
+fn a_repair_after_a_restart_keeps_the_scaled_workers_serving() -> Result<()> {
+    let program = Program::default().with("ec2.workerScaling", "external");
+    with_cluster(&program, |client, outside| {
+        let program = program.with("presto.httpPort", 8090);
+        client.apply(&program)?.success()?;
+        outside.group("Workers", json!({ "DesiredCapacity": 8, "MaxSize": 9 }))?;
+        outside.model.settle(10_000);
+        outside.delete("WorkerNode")?;
+        repair(client, &program)?.shows("workers are replaced: 8 nodes")?;
+        ensure!(workers(outside) == 8 && outside.model.observed(REGION, STACK).workers >= 6);
+        Ok(())
+    })
+}
+
+#[test]
+fn groups_come_back_after_a_blue_green_update() -> Result<()> {
+    let program = Program::default().with("ec2.rollingUpdate.strategy", "blueGreen");
+    with_cluster(&program, |client, outside| {
+        for (number, group) in ["Workers", "Coordinators"].into_iter().enumerate() {
+            let program = program.with("ec2.coordinatorInstanceType", ["r5.4xlarge", "m5.xlarge"][number]);
+            repair(client, &program)?.shows("blue/green")?;
+            outside.delete(group)?;
+            repair(client, &program)?;
+            ensure!(Inventory::of(outside.model).nodes.values().flatten().count() == 3);
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn off_skips_the_repair() -> Result<()> {
+    let program = Program::default();
+    with_cluster(&program, |client, outside| {
+        outside.open_all_ports("SecurityGroup")?;
+        repair(client, &program.with("stack.driftDetection", "off").with("ec2.workerCount", 3))?;
+        ensure!(outside.has_open_ports("SecurityGroup")?);
+        client.apply(&program)?.success()?;
+        repair(client, &program)?;
+        ensure!(!outside.has_open_ports("SecurityGroup")?);
+        Ok(())
+    })
+}
+
+#[test]
+fn values_that_the_program_adopts_stay() -> Result<()> {
+    let program = Program::default().with("superset.enabled", true).with("stack.driftDetection", "full");
+    for is_deleted in [true, false] {
+        with_cluster(&program, |client, outside| {
+            outside.group("Workers", json!({ "MinSize": 7, "DesiredCapacity": 7, "MaxSize": 8 }))?;
+            outside.model.settle(10_000);
+            let logs = json!({ "logGroupName": outside.physical("LogGroup")?, "retentionInDays": 365 });
+            outside.call("logs", "PutRetentionPolicy", logs)?;
+            if is_deleted { outside.delete("Superset") } else { outside.open_all_ports("SecurityGroup") }?;
+            let before = Inventory::of(outside.model).nodes.remove("Workers");
+            repair(client, &program.with("ec2.workerCount", 7).with("monitoring.logRetentionDays", 365))?;
+            assert_eq!(Inventory::of(outside.model).nodes.remove("Workers"), before);
+            let events = outside.model.events(REGION, STACK).into_iter();
+            let updates = events.filter(|(id, status, _)| id == "LogGroup" && status == "UPDATE_COMPLETE").count();
+            ensure!(updates <= 1, "the retention was reverted in between");
+            Ok(())
+        })?;
+    }
+    Ok(())
+}
+
+#[test]
+fn a_deleted_group_gets_the_new_type_and_stack_policy() -> Result<()> {
+    let policy =
+        json!({ "Statement": [{ "Effect": "Deny", "Action": "Update:*", "Principal": "*", "Resource": "*" }] });
+    let program =
+        Program::default().with("ec2.workerInstanceType", "r5.4xlarge").with("monitoring.cloudWatchMetrics", true);
+    with_cluster(&program.with("stack.policyBody", policy.to_string()), |client, outside| {
+        outside.delete("Workers")?;
+        outside.model.no_capacity("r5.4xlarge");
+        repair(client, &program.with("ec2.workerInstanceType", "m5.xlarge"))?;
+        ensure!(workers(outside) == 2);
+        Ok(())
+    })
+}
+
+#[test]
+fn a_recovery_does_not_touch_a_deleted_group() -> Result<()> {
+    let program = Program::default().with("superset.enabled", true);
+    with_cluster(&program, |client, outside| {
+        outside.delete("SupersetPassword")?;
+        outside.delete("Workers")?;
+        warnings(client, &program)?.shows("aws secretsmanager restore-secret")?;
+        client.apply(&Program::default().with("ec2.workerCount", 3))?.refused("SB4010")?;
+        client.apply(&Program::default())?.success()?;
+        repair(client, &program)?;
+        ensure!(workers(outside) == 2);
+        Ok(())
+    })
+}
