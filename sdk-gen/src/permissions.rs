@@ -192,6 +192,7 @@ mod tests {
             "CreateTags",
             "CreateOrUpdateTags",
             "CreateSnapshot",
+            "CreateVolume",
             "CreateLaunchTemplateVersion",
         ];
         for policy in [caller(), resources(&template), boundary(&template)] {

@@ -9,7 +9,7 @@ use fake_aws::services::snapshots::run_policy;
 use fake_aws::state::AccountRegion;
 use fake_aws::{World, seed};
 use real_clients::python::Environment;
-use real_clients::terraform::{Planned, ProjectOptions};
+use real_clients::terraform::{PROVIDERS, Planned, ProjectOptions};
 use real_clients::{Client, TerraformProject, command, or_skip};
 use regex::Regex;
 use serde_json::json;
@@ -23,9 +23,6 @@ use starburst_tests::support::pulumi::{REGION, STACK};
 use crate::guards::with_cluster;
 
 const MANUAL: &str = include_str!("../../docs/backup.md");
-const VERSIONS: &str = r#"terraform {
-  required_providers { starburst = { source = "presto-alluxio/starburst" } }
-}"#;
 
 /// Runs a command of the AWS CLI on the simulator.
 pub fn aws(world: &Arc<World>, line: &str) -> Result<String> {
@@ -83,7 +80,7 @@ fn leave_a_zone(backend: &Backend) -> Result<()> {
     let world = backend.world().context("the simulator")?;
     let project = TerraformProject::new(ProjectOptions {
         env: backend.env(),
-        ..ProjectOptions::new(Client::Tofu, &[("versions.tf", VERSIONS)])
+        ..ProjectOptions::new(Client::Tofu, &[("versions.tf", PROVIDERS)])
     })?;
     let apply = |clusters: serde_json::Value| {
         let program = json!({ "resource": { "starburst_presto_alluxio_cluster": clusters } });

@@ -6,17 +6,14 @@ use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 use real_clients::missing::or_skip;
-use real_clients::terraform::ProjectOptions;
+use real_clients::terraform::{PROVIDERS, ProjectOptions};
 use real_clients::{Client, TerraformProject, linters, place, plugin};
 use serde_json::Value as Json;
 use tempfile::TempDir;
 
-/// A program that makes the client ask the plugin for its schema.
-const PROGRAM: &str = "terraform {\n  required_providers {\n    starburst = {\n      source = \"presto-alluxio/starburst\"\n    }\n  }\n}\n";
-
 /// Returns the schema as the client prints it. Only a recent Terraform includes list resources.
 fn schema() -> Result<Json> {
-    let options = ProjectOptions::new(Client::Terraform115, &[("main.tf", PROGRAM)]);
+    let options = ProjectOptions::new(Client::Terraform115, &[("main.tf", PROVIDERS)]);
     let printed = TerraformProject::new(options)?.providers_schema()?;
     let providers = printed["provider_schemas"].as_object().context("there are no schemas")?;
     let (_, ours) = providers.iter().next().context("there is no provider")?;
@@ -74,7 +71,7 @@ fn everything_in_hcl_is_formatted_as_the_client_does_it() -> Result<()> {
 }
 
 fn formatted() -> Result<()> {
-    let project = TerraformProject::new(ProjectOptions::new(Client::Tofu, &[("main.tf", PROGRAM)]))?;
+    let project = TerraformProject::new(ProjectOptions::new(Client::Tofu, &[("main.tf", PROVIDERS)]))?;
     for folder in ["examples/terraform", "schema/generated/registry/examples"] {
         let path = place::workspace().join(folder);
         let text = path.display().to_string();

@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use clap::Parser;
 use real_clients::missing::or_skip;
-use real_clients::terraform::{APPLY, Feature, Planned, ProjectOptions};
+use real_clients::terraform::{APPLY, Feature, PROVIDERS, Planned, ProjectOptions};
 use real_clients::{Client, TerraformProject};
 use serde_json::{Value as Json, json};
 use starburst_tests::demo::backend::Backend;
@@ -179,9 +179,6 @@ fn an_import_with_generated_configuration_changes_nothing() -> Result<()> {
     }
     Ok(())
 }
-
-const PROVIDERS: &str =
-    "terraform {\n  required_providers {\n    starburst = { source = \"presto-alluxio/starburst\" }\n  }\n}\n";
 
 #[test]
 fn ctrl_c_in_the_middle_of_a_create_is_a_warning_and_the_next_apply_goes_on() -> Result<()> {
@@ -397,7 +394,7 @@ fn misspelt_arguments_are_told(client: Client) -> Result<()> {
     project.write("team.tf", "module \"team\" {\n  source = \"./team\"\n}\n")?;
     project.run(&["get"])?.success()?;
     for run in [project.validate()?, project.plan(&[])?] {
-        let said = run.success()?.text().split_whitespace().collect::<Vec<_>>().join(" ");
+        let said = run.success()?.unwrapped();
         for words in [
             "Warning: SB1003: ec2.sesion_manager is not an argument",
             "use ec2.session_manager.",

@@ -55,6 +55,11 @@ impl Run {
     pub fn text(&self) -> String {
         format!("{}{}", self.stdout, self.stderr)
     }
+
+    /// Like [`Self::text`], without the line breaks and indentation that a client adds.
+    pub fn unwrapped(&self) -> String {
+        Vec::from_iter(self.text().split_whitespace()).join(" ")
+    }
 }
 
 impl fmt::Display for Run {

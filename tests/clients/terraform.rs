@@ -299,3 +299,7 @@ impl TerraformProject {
 
 /// Arguments for a non-interactive apply.
 pub const APPLY: &[&str] = &["apply", "-auto-approve", "-input=false", "-no-color"];
+
+/// The block that a module needs to use this provider.
+pub const PROVIDERS: &str =
+    "terraform {\n  required_providers {\n    starburst = { source = \"presto-alluxio/starburst\" }\n  }\n}\n";

@@ -538,3 +538,13 @@ async fn an_apply_after_a_killed_repair_returns_the_new_group() -> Result<()> {
     assert_eq!(bench.attributes()?["worker_auto_scaling_group_name"], outside.physical("Workers")?);
     Ok(())
 }
+
+#[tokio::test]
+async fn another_template_version_is_not_drift() -> Result<()> {
+    let mut bench = Drifting::start().await?;
+    bench.prior.private_state.template_version = 3;
+    bench.refresh(&bench.checked(&program())?).await?;
+    ensure!(bench.notes.iter().any(|note| note.contains("and the state 3")), "{:?}", bench.notes);
+    ensure!(bench.prior.private_state.repair.is_empty());
+    Ok(())
+}

@@ -303,9 +303,10 @@ pub static DRIFT_DETECTION: Field = Field::new("stack.driftDetection", Kind::Cho
     .default_text("quick")
     .effect(Effect::Operational)
     .doc(
-        "How a refresh looks for drift. `off`: only in parameters, tags and options of the stack. `quick`: also in \
-         group sizes, launch template versions and security group rules. `full`: also with CloudFormation's drift \
-         detection. With `full`, Pulumi refreshes before each preview and update, as Terraform always does.",
+        "How a refresh looks for drift. `off`: only in parameters, tags and options of the stack, and updates skip \
+         the repair. `quick`: also in groups, launch templates, security group rules and uploads. `full`: also with \
+         CloudFormation's drift detection. With `full`, Pulumi refreshes before each preview and update, as Terraform \
+         always does.",
     )
     .example("\"quick\"");
 

@@ -8,7 +8,7 @@ use anyhow::{Context, Result, ensure};
 use fake_aws::cluster::blue_green::generation;
 use fake_aws::seed;
 use real_clients::missing::or_skip;
-use real_clients::terraform::{APPLY, Planned, ProjectOptions};
+use real_clients::terraform::{APPLY, PROVIDERS, Planned, ProjectOptions};
 use real_clients::{Client, TerraformProject};
 use regex::Regex;
 use serde_json::{Value as Json, json};
@@ -21,10 +21,6 @@ use super::{SPEED, folder};
 const CLIENTS: [Client; 2] = [Client::Tofu, Client::Terraform115];
 const MODULE: &str = "terraform/modules/analytics-cluster";
 const NEWER_IMAGE: &str = "ami-0c0c0c0c0c0c0c0c0";
-const VERSIONS: &str = r#"terraform {
-  required_providers { starburst = { source = "presto-alluxio/starburst" } }
-}
-"#;
 
 /// Returns a file of the module without its references to the AWS provider.
 fn without_aws_provider(name: &str) -> Result<String> {
@@ -54,7 +50,8 @@ fn module_call(arguments: &str) -> Result<String> {
 }
 
 fn project(client: Client, backend: &Backend) -> Result<TerraformProject> {
-    let mut options = ProjectOptions::new(client, &[("main.tf", &module_call("")?), ("cluster/versions.tf", VERSIONS)]);
+    let mut options =
+        ProjectOptions::new(client, &[("main.tf", &module_call("")?), ("cluster/versions.tf", PROVIDERS)]);
     for name in ["main.tf", "outputs.tf", "unknown_arguments.tf", "variables.tf"] {
         options.files.push((format!("cluster/{name}"), without_aws_provider(name)?));
     }
@@ -64,7 +61,7 @@ fn project(client: Client, backend: &Backend) -> Result<TerraformProject> {
 /// Applies the module and checks that the next plan is empty. Returns the client's output and the cluster's state.
 fn apply(project: &TerraformProject, arguments: &str) -> Result<(String, Json)> {
     project.write("main.tf", &module_call(arguments)?)?;
-    let output = project.apply(&[])?.success()?.text();
+    let output = project.apply(&[])?.success()?.unwrapped();
     assert_eq!(project.planned()?, Planned::Empty);
     Ok((output, project.state()?["values"]["root_module"]["child_modules"][0]["resources"][0]["values"].take()))
 }
@@ -137,12 +134,23 @@ fn upgrades_and_patches_are_blue_green() -> Result<()> {
 }
 
 #[test]
+fn a_certificate_can_be_in_a_secret() -> Result<()> {
+    let backend = Backend::start(Aws::Model, 5.0 * SPEED)?;
+    or_skip(project(Client::Tofu, &backend).and_then(|project| {
+        let secret = "arn:aws:secretsmanager:us-east-1:123456789012:secret:tls-AbCdEf";
+        let (_, cluster) = apply(&project, &format!("certificate_secret_arn = \"{secret}\""))?;
+        assert_eq!(cluster["presto"]["https"]["certificate_secret_arn"], secret);
+        Ok(())
+    }))
+}
+
+#[test]
 fn snapshots_are_restored() -> Result<()> {
     let backend = Backend::start(Aws::Model, 5.0 * SPEED)?;
     or_skip(project(Client::Tofu, &backend).and_then(|project| {
         let both = "hive_metastore_type = \"standalone\"\nsuperset = true";
         apply(&project, both)?;
-        let printed = Vec::from_iter(apply(&project, "")?.0.split_whitespace()).join(" ");
+        let printed = apply(&project, "")?.0;
         let line = Regex::new(r#"\w+\.snapshot_id = "snap-\w+""#)?;
         let lines = Vec::from_iter(line.find_iter(&printed).map(|found| found.as_str().replace('.', "_")));
         let output = apply(&project, &format!("{both}\n{}", lines.join("\n")))?.0;
@@ -159,7 +167,7 @@ fn misspelled_arguments_change_nothing() -> Result<()> {
     with_each_client(|backend, project| {
         let refused = |command: &[&str], arguments: &str, errors: &[&str]| {
             project.write("main.tf", &module_call(arguments)?)?;
-            let output = Vec::from_iter(project.run(command)?.failure()?.text().split_whitespace()).join(" ");
+            let output = project.run(command)?.failure()?.unwrapped();
             ensure!(errors.iter().all(|error| output.contains(error)), "{arguments}: {output}");
             ensure!(backend.stack("analytics")?.is_none(), "the cluster was created");
             Ok(())
@@ -199,7 +207,7 @@ fn it_knows_the_providers_arguments() -> Result<()> {
         let variables =
             ["catalogs", "grants", "oidc"].map(|name| format!("variable \"{name}\" {{ default = null }}\n"));
         let locals = fs::read_to_string(folder(MODULE).join("unknown_arguments.tf"))?;
-        let program = [VERSIONS, &variables.concat(), &locals, "output \"known\" { value = local.known }"].concat();
+        let program = [PROVIDERS, &variables.concat(), &locals, "output \"known\" { value = local.known }"].concat();
         let project = TerraformProject::new(ProjectOptions::new(Client::Tofu, &[("main.tf", &program)]))?;
         project.apply(&[])?.success()?;
         let (outputs, schema) = (project.outputs()?, project.providers_schema()?);

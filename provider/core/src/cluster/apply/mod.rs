@@ -24,7 +24,7 @@ use starburst_schema::fields::{ec2, stack as stack_fields};
 use self::final_snapshots::DeletedVolumes;
 use self::undo_log::{End, UndoLog};
 use super::api::{Applied, Context, FailedApply, Pending, Plan, Prior, Requester};
-use super::plan::{isolation, plan, plan_with_settings, repair, rolls};
+use super::plan::{isolation, plan, plan_with_settings, rolls};
 use super::workers::after_update::SizesToRestore;
 use super::workers::live::Scaled;
 use super::workers::owner::Owner;
@@ -34,7 +34,7 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::generation;
 use crate::cluster::inputs::ownership::{OWNER_TAG, owner_tag};
 use crate::cluster::inputs::{diagnosis, uploads};
-use crate::cluster::interruption::{interrupted, unless_cancelled};
+use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::observe::shared_endpoints;
 use crate::cluster::outputs;
 use crate::cluster::plan::blue_green;
@@ -140,7 +140,7 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Res
     }
     let deadline = timeout.map(|limit| ports.clock.now() + limit);
     unless_cancelled(ports, guard::may_update(context, prior)).await?;
-    let repaired = Box::pin(recreate_deleted(context, prior, inputs, &plan, deadline)).await?;
+    let repaired = Box::pin(recreate::run(context, prior, inputs, &plan, deadline)).await?;
     let (context, prior) = match &repaired {
         Some(repaired) => (context.within(deadline.map(|deadline| deadline - ports.clock.now())), repaired),
         None => (context, prior),
@@ -164,35 +164,6 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Res
     let applied = live_settings::wait(ports, inputs, &plan, applied, &stack).await?;
     preload::follow(ports, inputs, &plan, &stack, deadline).await;
     Ok(applied)
-}
-
-/// Returns the repaired cluster, if the last refresh found deleted resources.
-async fn recreate_deleted(
-    context: Context<'_>,
-    prior: &Prior,
-    inputs: &Inputs,
-    plan: &Plan,
-    deadline: Option<Timestamp>,
-) -> Result<Option<Prior>, Failure> {
-    if repair::of(prior, inputs, plan).is_none_or(|repair| repair.deleted.is_empty()) {
-        return Ok(None);
-    }
-    let Context { ports, requester, timeout, .. } = context;
-    let Checked { request, versions, .. } =
-        unless_cancelled(ports, checked(context, prior, inputs, plan.clone())).await?;
-    let main =
-        operation(requester, inputs, Goal::Update, Some(prior), Some(request), timeout.unwrap_or(DEFAULT_TIMEOUT));
-    // The old stack policy may forbid the repair.
-    let undo_log = UndoLog::prepare(ports, prior, inputs, None, versions).await?;
-    let repaired = until_cancelled(ports, recreate::run(ports, prior, inputs, &main, deadline)).await;
-    undo_log.undo(End::NotStarted).await;
-    repaired
-        .ok_or_else(|| interrupted("the run was cancelled while drift was repaired; the next run continues"))?
-        .map(Some)
-}
-
-async fn current_stack(ports: Ports<'_>, id: &str) -> Result<Stack, Failure> {
-    observe::read::existing_stack(ports, id).await?.ok_or_else(stack_is_gone)
 }
 
 fn stack_is_gone() -> Failure {

@@ -7,25 +7,53 @@ use starburst_schema::node_groups::{InstanceType, NodeGroup};
 use starburst_schema::{DerivedParameter as Parameter, Effect, FIELDS, NODE_GROUPS, Role};
 
 use super::drift_change_set::DriftChangeSet;
-use crate::cluster::api::Prior;
+use super::undo_log::{End, UndoLog};
+use super::{Checked, DEFAULT_TIMEOUT, checked, operation, stack_is_gone};
+use crate::cluster::api::{Context, Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::inputs_of;
-use crate::cluster::plan::rolls;
+use crate::cluster::interruption::{interrupted, unless_cancelled};
+use crate::cluster::observe::read::existing_stack;
+use crate::cluster::plan::{repair, rolls};
 use crate::cluster::request::{builder, deployed};
 use crate::cluster::stack_groups;
 use crate::cluster::workers::owner::Owner;
 use crate::failure::Failure;
-use crate::ports::{OnFailure, ParameterValue, Ports, Stack, StackRequest};
+use crate::ports::{OnFailure, ParameterValue, Ports, Stack, StackRequest, until_cancelled};
 use crate::stack::status::StackStatus;
-use crate::stack::{self, ChangeSetUse, OnConflict, Operation};
+use crate::stack::{self, ChangeSetUse, Goal, OnConflict, Operation};
 use crate::time::Timestamp;
 
-/// Reverts all drift with the stack's own values. `main` is the update that follows. Returns the cluster with its new
-/// outputs.
+/// Returns the repaired cluster with its new outputs, if the last refresh found deleted resources.
 ///
 /// # Errors
 /// The repair failed or was interrupted. The client's state needs no record of that: the next run repeats these steps.
 pub async fn run(
+    context: Context<'_>,
+    prior: &Prior,
+    inputs: &Inputs,
+    plan: &Plan,
+    deadline: Option<Timestamp>,
+) -> Result<Option<Prior>, Failure> {
+    if repair::of(prior, inputs, plan).is_none_or(|repair| repair.deleted.is_empty()) {
+        return Ok(None);
+    }
+    let Context { ports, requester, timeout, .. } = context;
+    let Checked { request, versions, .. } =
+        unless_cancelled(ports, checked(context, prior, inputs, plan.clone())).await?;
+    let main =
+        operation(requester, inputs, Goal::Update, Some(prior), Some(request), timeout.unwrap_or(DEFAULT_TIMEOUT));
+    // The old stack policy may forbid the repair.
+    let undo_log = UndoLog::prepare(ports, prior, inputs, None, versions).await?;
+    let repaired = until_cancelled(ports, revert_all(ports, prior, inputs, &main, deadline)).await;
+    undo_log.undo(End::NotStarted).await;
+    repaired
+        .ok_or_else(|| interrupted("the run was cancelled while drift was repaired; the next run continues"))?
+        .map(Some)
+}
+
+/// Reverts all drift with the stack's own values. `main` is the update that follows.
+async fn revert_all(
     ports: Ports<'_>,
     prior: &Prior,
     inputs: &Inputs,
@@ -46,16 +74,20 @@ pub async fn run(
     DriftChangeSet { ports, inputs: &prior.inputs, stack: &stack, request: Some(&request), deadline }
         .run(&mut state)
         .await?;
-    let stack = super::current_stack(ports, &prior.id).await?;
+    let stack = current_stack(ports, &prior.id).await?;
     let maximum = stack.parameters.get_key_value(Parameter::WorkersMaximum.name());
     state.derived.extend(maximum.map(|(name, value)| (name.clone(), value.clone())));
     let outputs = super::applied(ports, &prior.inputs, &state, &stack).await.outputs;
     Ok(Prior { outputs, private_state: state, ..prior.clone() })
 }
 
+async fn current_stack(ports: Ports<'_>, id: &str) -> Result<Stack, Failure> {
+    existing_stack(ports, id).await?.ok_or_else(stack_is_gone)
+}
+
 /// Waits for a running operation, such as the repair of a killed run, and completes a failed rollback.
 async fn ready_stack(ports: Ports<'_>, id: &str, main: &Operation, options: &StackRequest) -> Result<Stack, Failure> {
-    let stack = super::current_stack(ports, id).await?;
+    let stack = current_stack(ports, id).await?;
     if StackStatus::from(stack.status.as_str()).is_ready() {
         return Ok(stack);
     }
@@ -68,7 +100,7 @@ async fn ready_stack(ports: Ports<'_>, id: &str, main: &Operation, options: &Sta
         ..main.clone()
     };
     stack::run(ports, operation).await.failure().cloned().map_or(Ok(()), Err)?;
-    super::current_stack(ports, id).await
+    current_stack(ports, id).await
 }
 
 /// Returns the parameters that are valid for one update only. After a restart, the stack's would replace all nodes at
