@@ -1321,7 +1321,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 27b426c2fb1c8ad2caa7f96a6e69558d73eeb4687bb1c181ff64b8a3a1bddf6e && exec bash node.sh boot
+        sha256sum node.sh | grep -q 06cf49a89e86eb36fd76f961cc0660d3170f898cb17b6b5823226717c003f967 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -5050,6 +5050,9 @@ Resources:
                 f"@{OPTIONS}",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Dlog4j2.level=WARN",
+
+                "-Dmetastore.root.logger=console",
+                "-Dmetastore.log.level=WARN",
                 "-Dderby.stream.error.field=java.lang.System.err",
                 "-cp",
                 f"{METASTORE}/conf:{METASTORE}/lib/*:{ALLUXIO_CLIENT}",
@@ -5071,6 +5074,8 @@ Resources:
             if "'tables','0'" in answer:
                 log.info("making the schema")
                 errors = [line for line in _sql(metastore.schema_creation(dialect)).splitlines() if line.startswith("Error")]
+                for error in errors:
+                    log.info("%s", error)
                 answer = properties.lines(errors) + _sql(metastore.schema_queries(dialect))
             if problem := metastore.schema_problem(settings, answer):
                 raise NodeError(problem)
@@ -5646,7 +5651,8 @@ Resources:
             except process.ProcessError as error:
                 raise _failed("the database of Superset cannot be prepared", error) from None
             node.begin("starting Superset")
-            options = ("-k", "gthread", "-w", "2", "--threads", "16", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
+
+            options = ("-k", "gthread", "-w", "2", "--threads", "64", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
             command = [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"]
             machine.start("superset", USER, command, ENVIRONMENT | _trust(node, settings))
             Services().wait_for("superset", probes.superset_answers, 180, "Superset does not answer")
@@ -5714,7 +5720,7 @@ Resources:
             files.give(USER, DATA)
             if not _read(DATA / "key"):
                 files.write_as(USER, DATA / "key", token_urlsafe(42))
-            files.write(SUPERSET / "config.py", superset.config())
+            files.write(SUPERSET / "config.py", files.read(Path(__file__).with_name("superset_config.py")) + superset.config())
             run = partial(process.run, "env", f"HOME={DATA}", user=USER, environment=ENVIRONMENT, timeout=1800)
             run(SUPERSET / "bin/superset", "db", "upgrade")
             run(SUPERSET / "bin/superset", "init")
@@ -5763,14 +5769,45 @@ Resources:
                 database.set_sqlalchemy_uri(connection)
                 database.password = trino_password or None
                 extra = json.loads(database.extra or "{}")
+                is_trino = connection.startswith("trino:")
+
+                if is_trino:
+                    extra.setdefault("allow_multi_catalog", True)
                 arguments = extra.setdefault("engine_params", {}).setdefault("connect_args", {})
 
-                used, other = ("http_scheme", "protocol") if connection.startswith("trino:") else ("protocol", "http_scheme")
+                used, other = ("http_scheme", "protocol") if is_trino else ("protocol", "http_scheme")
                 arguments[used] = "https" if trino_password else "http"
                 arguments.pop(other, None)
                 database.extra = json.dumps(extra)
                 db.session.add(database)
             db.session.commit()
+        EOF
+        cat >starburst_node/boot/superset_config.py <<'EOF'
+
+
+        from typing import Any
+
+        from sqlalchemy import text
+        from trino.sqlalchemy.dialect import TrinoDialect
+
+        _PARTITION_KEYS = text(
+            "SELECT column_name FROM information_schema.columns"
+            " WHERE table_schema = :schema AND table_name = :table AND extra_info = 'partition key'"
+        )
+        _drivers_indexes = TrinoDialect.get_indexes
+
+
+        def _indexes(dialect, connection, table_name, schema= None, **options):
+
+
+
+
+            names = {"schema": schema or dialect.default_schema_name, "table": table_name}
+            has_keys = connection.execute(_PARTITION_KEYS, names).fetchall()
+            return _drivers_indexes(dialect, connection, table_name, schema, **options) if has_keys else []
+
+
+        TrinoDialect.get_indexes = _indexes
         EOF
         cat >starburst_node/boot/topology.py <<'EOF'
 
@@ -7015,6 +7052,7 @@ Resources:
 
         MYSQL_TLS = {
             "DISABLED": "&useSSL=false",
+            "DISABLED&allowPublicKeyRetrieval=true": "&useSSL=false",
             "REQUIRED": "&useSSL=true&requireSSL=true&enabledTLSProtocols=TLSv1.2&verifyServerCertificate=false",
             "VERIFY_IDENTITY": "&useSSL=true&requireSSL=true&enabledTLSProtocols=TLSv1.2&verifyServerCertificate=true",
         }
@@ -7676,6 +7714,7 @@ Resources:
         capability alluxio-client trino:0-481 prestosql
         capability s3-application-id trino:468-
         capability s3-cross-region-access trino:476-
+        capability metastore-read-timeout trino:460-
         capability s3-socket-timeout trino:477-
         capability sigv4-security trino:477-
         capability s3-auth-type trino:483-
@@ -9783,6 +9822,11 @@ Resources:
         CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
         SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
         SOCKET_TIMEOUT = "10m"
+        METASTORE_TIMEOUT_NAME = "hive.metastore.thrift.client.read-timeout"
+        OLD_METASTORE_TIMEOUT_NAME = "hive.metastore-timeout"
+
+
+        METASTORE_TIMEOUT = "2m"
 
         PART_SIZE = "64MB"
         PENDING, LEFT_OUT = " is pending", " is left out"
@@ -9886,7 +9930,11 @@ Resources:
                 path = str(TRINO_ETC / found.file)
                 filled["!login"] = {"credential-provider.type": "FILE", "connection-credential-file": path}
             text = "".join(properties.write(filled[line.split()[0]]) if line[0] == "!" else f"{line}\n" for line in lines)
-            return properties.write(context.engine.catalog(dict(line.split("=", 1) for line in text.splitlines())))
+            config = dict(line.split("=", 1) for line in text.splitlines())
+            uses_thrift = "!s3" in lines and "hive.metastore.uri" in config
+            if uses_thrift and context.engine.supports("metastore-read-timeout") and OLD_METASTORE_TIMEOUT_NAME not in config:
+                config.setdefault(METASTORE_TIMEOUT_NAME, METASTORE_TIMEOUT)
+            return properties.write(context.engine.catalog(config))
 
 
         def _s3_tables(engine):
@@ -9989,7 +10037,11 @@ Resources:
             error = re.sub(r"(?i)(?<=://)[^/\s]*@|(?<=password=)\S*", "", error).replace(";", ",")
             numbered = re.search(r"1\) (?:Error: )?(.*)", error)
             cause = numbered[1] if numbered else re.sub("^Error listing schemas for [^:]*: ", "", error).partition("\n")[0]
-            return cause[:90]
+            return _shortened(cause.partition(" Available factories:")[0], 90)
+
+
+        def _shortened(text, width):
+            return text if len(text) <= width else text[: width - 3] + "..."
 
 
         def report(
@@ -10010,7 +10062,7 @@ Resources:
             ]
 
             for shown, width in product(range(min(len(problems), 20), -1, -1), (LONGEST_TAG, 70, 60, 50)):
-                named = [f"catalogs.{name}{state}: {cause[:width]}" for name, state, cause in problems[:shown]]
+                named = [f"catalogs.{name}{state}: {_shortened(cause, width)}" for name, state, cause in problems[:shown]]
                 marked = {name for name, state, _ in problems[shown:] if state == LEFT_OUT}
                 unnamed = len(problems) - shown - len(marked)
                 bits = sum(1 << at for at, name in enumerate(names) if name in marked)
@@ -10036,6 +10088,7 @@ Resources:
         from starburst_node.paths import S3_MAPPING
         from starburst_node.render import prestodb_cache, properties
         from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
+        from starburst_node.render.catalogs import METASTORE_TIMEOUT_NAME, OLD_METASTORE_TIMEOUT_NAME
         from starburst_node.render.limits import ANY_MEMORY
         from starburst_node.render.trino_cache import SECURITY_MAPPING
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
@@ -10111,6 +10164,9 @@ Resources:
             if properties.read(text).get("hive.security", "legacy").strip().lower() != "legacy":
 
                 own = properties.without(own, [key for key in properties.read(own) if key.startswith("hive.allow-")])
+            if OLD_METASTORE_TIMEOUT_NAME in properties.read(text):
+
+                own = properties.without(own, [METASTORE_TIMEOUT_NAME])
             return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
 
 
@@ -10666,6 +10722,40 @@ Resources:
 
         TASKS = ("events.EventCleanerTask", "txn.AcidHouseKeeperService")
 
+        SERDES = (
+            "ql.io.orc.OrcSerde",
+            "ql.io.parquet.serde.ParquetHiveSerDe",
+            "serde2.MetadataTypedColumnsetSerDe",
+            "serde2.avro.AvroSerDe",
+            "serde2.columnar.ColumnarSerDe",
+            "serde2.columnar.LazyBinaryColumnarSerDe",
+            "serde2.dynamic_type.DynamicSerDe",
+            "serde2.lazy.LazySimpleSerDe",
+            "serde2.lazybinary.LazyBinarySerDe",
+        )
+
+
+        UTF8 = "CHARACTER SET utf8mb4 COLLATE utf8mb4_bin"
+        MYSQL_TO_UTF8 = (
+            f"ALTER TABLE COLUMNS_V2 MODIFY COLUMN_NAME varchar(766) {UTF8} NOT NULL,",
+
+            f"  MODIFY COMMENT text {UTF8};",
+            "ALTER TABLE PARTITIONS DROP KEY UNIQUEPARTITION, ADD UNIQUE UNIQUEPARTITION (PART_NAME(766), TBL_ID);",
+            "ALTER TABLE TAB_COL_STATS DROP KEY TAB_COL_STATS_IDX,",
+            "  ADD KEY TAB_COL_STATS_IDX (CAT_NAME(32), DB_NAME, TABLE_NAME, COLUMN_NAME(96));",
+            "ALTER TABLE PART_COL_STATS DROP KEY PCS_STATS_IDX,",
+            "  ADD KEY PCS_STATS_IDX (CAT_NAME(32), DB_NAME, TABLE_NAME, COLUMN_NAME(96), PARTITION_NAME(256));",
+            f"ALTER TABLE DBS MODIFY DB_LOCATION_URI varchar(4000) {UTF8} NOT NULL,",
+            f"  MODIFY OWNER_NAME varchar(128) {UTF8};",
+            *(
+                f"ALTER TABLE {table} CONVERT TO {UTF8};"
+                for table in (
+                    *("BUCKETING_COLS", "COLUMNS_V2", "PARTITIONS", "PARTITION_KEYS", "PARTITION_KEY_VALS", "PARTITION_PARAMS"),
+                    *("PART_COL_STATS", "SDS", "SERDE_PARAMS", "SORT_COLS", "TABLE_PARAMS", "TAB_COL_STATS", "TBLS"),
+                )
+            ),
+        )
+
 
         @dataclass(frozen=True)
         class Dialect:
@@ -10698,7 +10788,12 @@ Resources:
                 "require": "sslmode=require",
                 "off": "sslmode=disable",
             },
-            "mysql": {"verify": "sslMode=VERIFY_IDENTITY", "require": "sslMode=REQUIRED", "off": "sslMode=DISABLED"},
+            "mysql": {
+                "verify": "sslMode=VERIFY_IDENTITY",
+                "require": "sslMode=REQUIRED",
+
+                "off": "sslMode=DISABLED&allowPublicKeyRetrieval=true",
+            },
         }
 
 
@@ -10729,6 +10824,14 @@ Resources:
                 "metastore.task.threads.always": ",".join(f"org.apache.hadoop.hive.metastore.{task}" for task in TASKS),
                 "metastore.txn.timeout": f"{LOCK_SECONDS}s",
                 "metastore.timedout.txn.reaper.interval": "15s",
+
+                "metastore.disallow.incompatible.col.type.changes": "false",
+                "metastore.serdes.using.metastore.for.schema": ",".join(f"org.apache.hadoop.hive.{name}" for name in SERDES),
+
+                "metastore.hmshandler.retry.attempts": "3",
+                "metastore.hmshandler.retry.interval": "1s",
+
+                "datanucleus.autoStartMechanismMode": "ignored",
                 "fs.s3.impl": "org.apache.hadoop.fs.s3a.S3AFileSystem",
                 "fs.s3a.endpoint.region": region,
                 "fs.alluxio.impl": "alluxio.hadoop.FileSystem",
@@ -10761,7 +10864,7 @@ Resources:
         def schema_creation(dialect):
 
             script = paths.METASTORE / f"scripts/metastore/upgrade/{dialect.name}/hive-schema-{SCHEMA}.{dialect.name}.sql"
-            return ["!autocommit off", f"!run {script}", "!commit"]
+            return ["!autocommit off", f"!run {script}", *(MYSQL_TO_UTF8 if dialect.name == "mysql" else ()), "!commit"]
 
 
         def schema_problem(settings, answer):
@@ -11100,6 +11203,7 @@ Resources:
 
         from starburst_node.constants import SUPERSET_USER
         from starburst_node.paths import DATA
+        from starburst_node.render.trino import WORKER_WAIT_MINUTES
         from starburst_node.settings import SupersetSettings
 
         PASSWORD_MASK = "X" * 10
@@ -11109,7 +11213,10 @@ Resources:
 
             return (
                 f"SECRET_KEY = open('{DATA}/key').read().strip()\n"
-                f"SQLALCHEMY_DATABASE_URI = 'sqlite:///{DATA}/superset.db?check_same_thread=false'\n"
+
+                f"SQLALCHEMY_DATABASE_URI = 'sqlite:///{DATA}/superset.db?check_same_thread=false&timeout=60'\n"
+
+                f"SUPERSET_WEBSERVER_TIMEOUT = {(WORKER_WAIT_MINUTES + 1) * 60}\n"
             )
 
 
@@ -11157,6 +11264,8 @@ Resources:
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
         EXCHANGE_MANAGER = "exchange-manager.properties"
+
+        WORKER_WAIT_MINUTES = 15
 
 
         def node_properties(settings, place):
@@ -11220,7 +11329,7 @@ Resources:
                 "node-scheduler.include-coordinator": "false",
                 **limits.config(settings),
 
-                "query-manager.required-workers-max-wait": "15m",
+                "query-manager.required-workers-max-wait": f"{WORKER_WAIT_MINUTES}m",
             }
             config |= engine.coordinator_properties()
             if settings.has_https:
@@ -13535,12 +13644,22 @@ Resources:
         def refuse(port):
 
             process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *RESET)
+
+
+        def has_accepted_all(port):
+
+            listening = "0A"
+            sockets = (line.split() for line in files.read(Path("/proc/net/tcp")).splitlines())
+            return any(
+                local.endswith(f":{port:04X}") and state == listening and queues.endswith(":00000000")
+                for _, local, _, state, queues, *_ in sockets
+            )
         EOF
         cat >starburst_node/system/probes.py <<'EOF'
 
 
         from starburst_node.constants import METASTORE_PORT
-        from starburst_node.system import web
+        from starburst_node.system import network, web
 
 
         GET_ALL_DATABASES = b"\x80\x01\0\x01\0\0\0\x11get_all_databases\0\0\0\x01\0"
@@ -13554,6 +13673,12 @@ Resources:
 
         def superset_answers():
             return "OK" in web.answer(f"http://127.0.0.1:{SUPERSET_PORT}/health")
+
+
+        def superset_is_alive():
+
+            status = web.exchange("127.0.0.1", SUPERSET_PORT, b"GET /health HTTP/1.0\r\n\r\n", len("HTTP/1.0 200"))
+            return network.has_accepted_all(SUPERSET_PORT) if status is None else status.endswith(b"200")
         EOF
         cat >starburst_node/system/process.py <<'EOF'
 
@@ -15248,7 +15373,7 @@ Resources:
 
 
         def of_service(role):
-            return {role: probes.metastore_answers if role == "metastore" else probes.superset_answers}
+            return {role: probes.metastore_answers if role == "metastore" else probes.superset_is_alive}
 
 
         class Health:

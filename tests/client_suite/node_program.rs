@@ -10,12 +10,13 @@ use real_clients::{Run, command, conda, or_skip, place};
 
 const LIMIT: Duration = Duration::from_secs(600);
 /// The program with its tests, and the Python files of other tests.
-const LINTED: [&str; 7] = [
+const LINTED: [&str; 8] = [
     ".",
     "../../sdk-gen/trino",
     "../../tests/fake/cluster",
     "../../tests/real/image/preloaded",
     "../../tests/slow",
+    "../../tests/clients/python/superset_user.py",
     "../../tests/client_suite/clusters_of_real_nodes",
     "../../tests/client_suite/connect",
 ];

@@ -48,11 +48,20 @@ impl Browser {
     /// # Errors
     /// The browser's error for the step that failed.
     pub fn superset_query(&self, url: &str, password: &str, query: &str, expected: &str, picture: &Path) -> Result<()> {
+        self.superset(url, password, &["query", query, expected], picture)
+    }
+
+    /// Like [`Self::superset_query`], for any task of `superset_user.py` with its arguments.
+    ///
+    /// # Errors
+    /// The browser's error for the step that failed.
+    pub fn superset(&self, url: &str, password: &str, task: &[&str], picture: &Path) -> Result<()> {
         let mut script = Command::new(&self.python)
-            .arg(place::pins().join("python/superset_query.py"))
+            .arg(place::pins().join("python/superset_user.py"))
             .arg(self.root.join(PROGRAM))
-            .args([url, query, expected])
+            .arg(url)
             .arg(picture)
+            .args(task)
             .env("LD_LIBRARY_PATH", self.libraries())
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())

@@ -21,6 +21,21 @@ def catalog(release: int, connector: str) -> str:
 
 
 class Trino(unittest.TestCase):
+    def test_a_users_metastore_timeout_wins_under_either_name(self) -> None:
+        context = catalogs.Context(WORKER, releases.trino(483), PLACE, has_keys=False)
+        lines, name = ["connector.name=hive", "!s3", "!metastore"], "catalog/hive.properties"
+        own = {name: catalogs.file(context, "hive", lines), "config.properties": f"http-server.http.port={WORKER.port}"}
+        self.assertIn("client.read-timeout=2m", own[name])
+        for line in ("hive.metastore-timeout=9s", "hive.metastore.thrift.client.read-timeout=9s"):
+            for text in (catalogs.file(context, "hive", [*lines, line]), folder.merge(WORKER, own, {name: line})[name]):
+                self.assertIn(line, text)
+                self.assertNotIn("timeout=2m", text)
+
+    def test_a_short_cause_shows_where_it_is_cut(self) -> None:
+        missing = "No factory for connector 'delta_lake'."
+        self.assertEqual(catalogs.short_cause(f"{missing} Available factories: [hive, iceberg]"), missing)
+        self.assertEqual(catalogs.short_cause("a" * 200), "a" * 87 + "...")
+
     def test_nodes_write_the_properties_that_their_release_knows(self) -> None:
         for release, present, absent in [
             (460, ["fs.hadoop.enabled=true", "hive.s3.endpoint"], ["fs.native-s3"]),

@@ -11,7 +11,7 @@ use super::steps::step;
 
 const MEMORY: u64 = 7;
 /// The newest release whose Delta Lake connector is on Maven Central.
-const RELEASE: u32 = 476;
+pub const DELTA_RELEASE: u32 = 476;
 
 fn writes(cluster: &Cluster, catalog: &str) -> Result<()> {
     let table = format!("{catalog}.sales.{catalog}_orders");
@@ -30,7 +30,7 @@ fn writes(cluster: &Cluster, catalog: &str) -> Result<()> {
 fn hive_delta_and_iceberg_tables_are_written() -> Result<()> {
     super::on_real_nodes(MEMORY, |base| {
         let program = Program::readme()?
-            .release(RELEASE)
+            .release(DELTA_RELEASE)
             .default_grace_period()
             .without("catalogs.tpch")
             .with("catalogs.bench.tpch", json!({}))

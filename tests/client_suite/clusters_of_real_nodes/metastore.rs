@@ -39,6 +39,58 @@ fn template() -> Result<String> {
     Ok(template.to_string())
 }
 
+fn call(world: &RealWorld, service: &str, action: &str, parameters: Value) -> Result<Value> {
+    world.model.call(service, action, parameters).map_err(|error| anyhow::anyhow!("{action}: {error}"))
+}
+
+/// Starts to create a stack that has only a metastore.
+fn create(world: &RealWorld, stack: &str, own: &[(&str, &str)]) -> Result<()> {
+    let (mirror, s3) = (RealWorld::mirror(), real::s3::endpoint());
+    let mount = format!("s3://{}/alluxio", seed::BUCKET);
+    let mut parameters = vec![
+        ("VPC", seed::VPC),
+        ("Subnet", seed::PUBLIC_SUBNET),
+        ("SecurityGroups", seed::SECURITY_GROUP),
+        ("WorkersCount", "1"),
+        ("AvailabilityZone", "us-east-1a"),
+        ("ImageId", seed::IMAGE_X86),
+        ("AlluxioS3RootMount", &mount),
+        ("PackageMirror", &mirror),
+        ("CoordinatorReads", "arn:aws:s3:::packages/*"),
+        ("WorkerReads", "arn:aws:s3:::packages/*"),
+        ("MetastoreReads", "arn:aws:s3:::packages/*"),
+        ("S3Endpoint", &s3),
+        ("BootTimeout", "PT5M"),
+    ];
+    parameters.extend_from_slice(own);
+    let named = |(name, value): &(&str, &str)| json!({ "ParameterKey": name, "ParameterValue": value });
+    let parameters: Vec<Value> = parameters.iter().map(named).collect();
+    let template = world.model.host_template(real::world::REGION, &template()?);
+    // The plugin sets this tag on every stack, and the printed boundary requires it.
+    let tags = json!([{ "Key": "starburst:cluster", "Value": stack }]);
+    let request = json!({ "StackName": stack, "TemplateURL": template, "OnFailure": "DO_NOTHING", "Tags": tags,
+        "Parameters": parameters, "Capabilities": ["CAPABILITY_IAM"] });
+    call(world, "cloudformation", "CreateStack", request).map(drop)
+}
+
+/// Waits for the result of [`create`].
+fn is_created(world: &RealWorld, stack: &str) -> Result<bool> {
+    let status = || world.model.stack_status(real::world::REGION, stack).unwrap_or_default();
+    let mut wait = Wait::new(world);
+    while status().ends_with("IN_PROGRESS") {
+        wait.pause("the stack is not complete")?;
+    }
+    Ok(status() == "CREATE_COMPLETE")
+}
+
+/// Such a stack admits only its own coordinators and workers. Other clients come in by the user's group.
+pub fn admit(world: &RealWorld, network: &str) -> Result<()> {
+    let rule =
+        json!({ "IpProtocol": "tcp", "FromPort": "9083", "ToPort": "9083", "IpRanges": [{ "CidrIp": network }] });
+    let opening = json!({ "GroupId": seed::SECURITY_GROUP, "IpPermissions": [rule] });
+    call(world, "ec2", "AuthorizeSecurityGroupIngress", opening).map(drop)
+}
+
 /// A stack of one node.
 struct Node {
     world: RealWorld,
@@ -47,47 +99,10 @@ struct Node {
 impl Node {
     /// Creates the stack and waits for the node's signal. The flag is true if the boot succeeded.
     fn boot(world: RealWorld, own: &[(&str, &str)]) -> Result<(Self, bool)> {
-        let (mirror, s3) = (RealWorld::mirror(), real::s3::endpoint());
-        let mount = format!("s3://{}/alluxio", seed::BUCKET);
-        let mut parameters = vec![
-            ("VPC", seed::VPC),
-            ("Subnet", seed::PUBLIC_SUBNET),
-            ("SecurityGroups", seed::SECURITY_GROUP),
-            ("WorkersCount", "1"),
-            ("AvailabilityZone", "us-east-1a"),
-            ("ImageId", seed::IMAGE_X86),
-            ("AlluxioS3RootMount", &mount),
-            ("PackageMirror", &mirror),
-            ("CoordinatorReads", "arn:aws:s3:::packages/*"),
-            ("WorkerReads", "arn:aws:s3:::packages/*"),
-            ("MetastoreReads", "arn:aws:s3:::packages/*"),
-            ("S3Endpoint", &s3),
-            ("BootTimeout", "PT5M"),
-        ];
-        parameters.extend_from_slice(own);
-        let named = |(name, value): &(&str, &str)| json!({ "ParameterKey": name, "ParameterValue": value });
-        let parameters: Vec<Value> = parameters.iter().map(named).collect();
-        let template = world.model.host_template(real::world::REGION, &template()?);
-        // The plugin sets this tag on every stack, and the printed boundary requires it.
-        let tags = json!([{ "Key": "starburst:cluster", "Value": STACK }]);
-        let request = json!({ "StackName": STACK, "TemplateURL": template, "OnFailure": "DO_NOTHING", "Tags": tags,
-            "Parameters": parameters, "Capabilities": ["CAPABILITY_IAM"] });
-        let node = Self { world };
-        // The stack lets only coordinators and workers reach the metastore. The test comes in by the user's group.
-        let sources = json!([{ "CidrIp": format!("{}/32", real::network::HOST_ADDRESS) }]);
-        let rule = json!({ "IpProtocol": "tcp", "FromPort": "9083", "ToPort": "9083", "IpRanges": sources });
-        let opening = json!({ "GroupId": seed::SECURITY_GROUP, "IpPermissions": [rule] });
-        node.call("ec2", "AuthorizeSecurityGroupIngress", opening)?;
-        node.call("cloudformation", "CreateStack", request)?;
-        let status = node.wait("the stack", || {
-            let status = node.world.model.stack_status(real::world::REGION, STACK).unwrap_or_default();
-            Ok((!status.ends_with("IN_PROGRESS")).then_some(status))
-        })?;
-        Ok((node, status == "CREATE_COMPLETE"))
-    }
-
-    fn call(&self, service: &str, action: &str, parameters: Value) -> Result<Value> {
-        self.world.model.call(service, action, parameters).map_err(|error| anyhow::anyhow!("{action}: {error}"))
+        create(&world, STACK, own)?;
+        admit(&world, &format!("{}/32", real::network::HOST_ADDRESS))?;
+        let is_up = is_created(&world, STACK)?;
+        Ok((Self { world }, is_up))
     }
 
     /// Polls until `look` returns a value. On a timeout, the error includes the node's logs.
@@ -154,7 +169,7 @@ impl Node {
     /// Terminates the node and waits for its replacement, which gets the same slot address.
     fn replaced(&self) -> Result<()> {
         let (before, _) = self.status()?;
-        self.call("ec2", "TerminateInstances", json!({ "InstanceId": [before] }))?;
+        self.world.terminate(&before)?;
         self.wait("the next node", || {
             Ok(self.status().ok().filter(|(id, status)| *id != before && status == "ready").map(drop))
         })?;
@@ -238,7 +253,7 @@ impl Node {
 }
 
 /// The differences between database servers.
-struct Dialect {
+pub struct Dialect {
     /// Value of the `MetastoreType` parameter.
     name: &'static str,
     kind: Kind,
@@ -246,10 +261,30 @@ struct Dialect {
     quote: &'static str,
 }
 
-const POSTGRESQL: Dialect = Dialect { name: "postgresql", kind: Kind::PostgreSql, quote: "\"" };
-const MARIADB: Dialect = Dialect { name: "mysql", kind: Kind::MariaDb, quote: "`" };
+pub const POSTGRESQL: Dialect = Dialect { name: "postgresql", kind: Kind::PostgreSql, quote: "\"" };
+pub const MARIADB: Dialect = Dialect { name: "mysql", kind: Kind::MariaDb, quote: "`" };
 
 impl Dialect {
+    fn parameters<'a>(&self, host: &'a str, database: &'a str) -> [(&'a str, &'a str); 5] {
+        [
+            ("MetastoreType", self.name),
+            ("ExternalMetastoreHost", host),
+            ("ExternalRdbmsMetastoreUserName", "hive"),
+            ("ExternalRdbmsMetastorePassword", PASSWORD),
+            ("ExternalRdbmsMetastoreDatabaseName", database),
+        ]
+    }
+
+    /// Boots a metastore for the database `hive`, in a stack of its own. Returns its URI.
+    pub fn serve(&self, world: &RealWorld, server: &Database) -> Result<String> {
+        self.prepare(server)?;
+        let others = world.interfaces();
+        create(world, self.name, &self.parameters(&real::network::HOST_ADDRESS.to_string(), "hive"))?;
+        ensure!(is_created(world, self.name)?, "the metastore does not boot:\n{}", world.logs());
+        let address = world.interfaces().into_iter().find(|address| !others.contains(address));
+        Ok(format!("thrift://{}:9083", address.context("the stack has a slot")?))
+    }
+
     /// Creates three databases: one empty, one with an older schema, and one with an unrelated table.
     fn prepare(&self, server: &Database) -> Result<()> {
         for database in ["hive", "older", "strange"] {
@@ -298,14 +333,7 @@ impl Dialect {
             let server = servers.first().context("the server runs")?;
             self.prepare(server)?;
             let host = real::network::HOST_ADDRESS.to_string();
-            let own = [
-                ("MetastoreType", self.name),
-                ("ExternalMetastoreHost", &host),
-                ("ExternalRdbmsMetastoreUserName", "hive"),
-                ("ExternalRdbmsMetastorePassword", PASSWORD),
-                ("ExternalRdbmsMetastoreDatabaseName", "older"),
-            ];
-            let (node, up) = Node::boot(world, &own)?;
+            let (node, up) = Node::boot(world, &self.parameters(&host, "older"))?;
             ensure!(!up, "a node comes up over a schema of another version");
             let version = "hiveMetastore.databaseName older has a schema of version 2.3.0, not 3.1.0";
             node.refused(&node.status()?.1, version)?;

@@ -39,6 +39,7 @@ mod speed;
 mod steps;
 mod superset;
 mod systemd;
+mod tables;
 mod under_queries;
 mod upgrade;
 mod user_data;

@@ -1,50 +1,22 @@
 //! A table and a Superset dashboard outlive their cluster, and a cluster outlives its Auto Scaling groups.
 
-use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
 
-use anyhow::{Context, Result, anyhow};
+use anyhow::{Result, anyhow};
 use fake_aws::seed;
 use real_clients::pulumi::{DESTROY, UP};
 use real_clients::{command, node_packages, plugin};
-use serde_json::{Value, json};
+use serde_json::json;
 use starburst_tests::real::{Cluster, Program, Wait};
 use starburst_tests::support::deployment::advised_snapshots;
+
+use super::superset::api::Superset;
 
 /// A coordinator, a worker, the metastore and Superset.
 const MEMORY: u64 = 10;
 const LIMIT: Duration = Duration::from_secs(300);
 const COUNT: &str = "SELECT count(*) AS n FROM hive.sales.orders";
-
-/// A session of Superset's REST API.
-struct Superset {
-    url: String,
-    cookies: PathBuf,
-    headers: Vec<String>,
-}
-
-impl Superset {
-    fn log_in(cluster: &Cluster) -> Result<Self> {
-        let cookies = cluster.project.folder().join("cookies");
-        let mut session = Self { url: cluster.output("supersetUrl")?, cookies, headers: Vec::new() };
-        let login =
-            json!({ "username": "admin", "password": cluster.output("supersetAdminPassword")?, "provider": "db" });
-        let token = session.call("security/login", Some(login))?;
-        session.headers.push(format!("Authorization: Bearer {}", token["access_token"].as_str().context("a token")?));
-        let token = session.call("security/csrf_token/", None)?;
-        session.headers.push(format!("X-CSRFToken: {}", token["result"].as_str().context("a token")?));
-        Ok(session)
-    }
-
-    fn call(&self, path: &str, body: Option<Value>) -> Result<Value> {
-        let mut curl = Command::new("curl");
-        curl.args(["-sS", "--fail-with-body", "--noproxy", "*", "-H", "Content-Type: application/json"]);
-        curl.arg("-b").arg(&self.cookies).arg("-c").arg(&self.cookies).arg(format!("{}/api/v1/{path}", self.url));
-        curl.args(self.headers.iter().flat_map(|header| ["-H", header])).args(body.map(|body| format!("-d{body}")));
-        Ok(serde_json::from_str(&command::run(&mut curl, LIMIT)?.success()?.stdout)?)
-    }
-}
 
 /// Runs `status --check` until it has this result and shows this text.
 fn until_status(cluster: &Cluster, passes: bool, text: &str) -> Result<()> {

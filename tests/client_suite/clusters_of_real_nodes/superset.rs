@@ -1,4 +1,7 @@
-//! Logs in to Superset in a real browser with the generated password, runs a query in SQL Lab, and saves a screenshot.
+//! Superset beside the README's cluster, in a real browser. The screenshots are in `target/tmp`.
+
+mod analyst;
+pub mod api;
 
 use std::process::Command;
 
@@ -9,13 +12,14 @@ use serde_json::json;
 use starburst_tests::real::{Cluster, Program};
 
 use super::ports::{self, Setup};
+use super::steps::{required_step, step};
 
 /// A coordinator, a worker, Superset and the browser.
 const MEMORY: u64 = 8;
 const QUERY: &str = "SELECT count(*) AS orders FROM tpch.tiny.orders";
 
 #[test(slow)]
-fn a_user_logs_in_with_the_clusters_password_and_asks_the_cluster() -> Result<()> {
+fn an_analyst_builds_a_dashboard() -> Result<()> {
     let needs = || {
         browser::find()?;
         node_packages::superset()?;
@@ -23,7 +27,8 @@ fn a_user_logs_in_with_the_clusters_password_and_asks_the_cluster() -> Result<()
     };
     super::on_real_nodes_with(MEMORY, needs, |base| {
         let superset = json!({ "enabled": true, "instanceType": "t3.large" });
-        let cluster = Cluster::new(base, Program::readme()?.with("superset", superset))?;
+        let program = Program::readme()?.with("superset", superset).with("catalogs.files.hive.metastore", "glue");
+        let cluster = Cluster::new(base, program)?;
         cluster.world.add_superset()?;
         cluster.act(UP)?;
         let (url, password) = (cluster.output("supersetUrl")?, cluster.output("supersetAdminPassword")?);
@@ -41,6 +46,10 @@ fn a_user_logs_in_with_the_clusters_password_and_asks_the_cluster() -> Result<()
         let key = cluster.world.on(&node, "stat", &["-c", "%a %U", "/var/lib/starburst/key"])?;
         ensure!(key.trim() == "600 superset", "others may read the key of Superset: {key}");
         ports::match_the_manual(&cluster, Setup::default())?;
+        required_step("dashboard", || analyst::builds_a_dashboard(&cluster));
+        step("no-workers", || analyst::charts_wait_for_workers(&cluster, &node));
+        step("busy", || analyst::busy_is_not_hung(&cluster, &node));
+        step("new-node", || analyst::work_outlives_the_node(&cluster, &node));
         cluster.down_without_drains()
     })
 }

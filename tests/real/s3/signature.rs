@@ -47,7 +47,9 @@ pub fn matches(request: Signed<'_>, authorization: &str, secret: &str) -> bool {
         values.map(|value| value.split_whitespace().collect::<Vec<_>>().join(" ")).collect::<Vec<_>>().join(",")
     };
     let headers: String = names.split(';').map(|name| format!("{name}:{}\n", header(name))).collect();
-    let mut query: Vec<String> = request.query.split('&').filter(|pair| !pair.is_empty()).map(str::to_owned).collect();
+    // Version 1 of the SDK for Java sends a space as `+`, and signs it as `%20`.
+    let pairs = request.query.split('&').filter(|pair| !pair.is_empty());
+    let mut query: Vec<String> = pairs.map(|pair| pair.replace('+', "%20")).collect();
     query.iter_mut().filter(|pair| !pair.contains('=')).for_each(|pair| pair.push('='));
     query.sort_by(|a, b| a.split('=').cmp(b.split('=')));
     let (query, payload) = (query.join("&"), header("x-amz-content-sha256"));

@@ -77,6 +77,17 @@ async fn every_update_fails_until_a_refusal_is_resolved() -> Result<()> {
 }
 
 #[tokio::test]
+async fn removing_a_refused_catalog_has_no_warning() -> Result<()> {
+    let mut both = made(&secured()).await?;
+    report(&both, "", CATALOG);
+    both.refresh().await?;
+    says(&both.previewed(&secured()).await?, &["the coordinators refused a setting: catalogs.lake is left out"])?;
+    let preview = both.previewed(&with(secured(), "/catalogs", json!({ "bench": { "tpch": {} } }))).await?;
+    ensure!(!preview.contains("SB4008"), "{preview}");
+    Ok(())
+}
+
+#[tokio::test]
 async fn without_a_refresh_an_update_finds_a_refusal_and_its_end() -> Result<()> {
     for (access, catalogs, code) in [(RULES, "", "SB4007"), ("", CATALOG, "SB4008")] {
         let both = made(&secured()).await?;

@@ -63,6 +63,8 @@ pub enum Feature {
     ExclusiveRules,
     /// Snapshots can fill the volumes of the metastore and of Superset.
     Snapshots,
+    /// A MySQL catalog without TLS asks the server for its public key.
+    MySqlPublicKey,
 }
 
 impl Feature {
@@ -97,7 +99,8 @@ impl Feature {
             | Self::CoordinatorCountChanges
             | Self::BlueGreenUpgrades
             | Self::ExclusiveRules
-            | Self::Snapshots => 6,
+            | Self::Snapshots
+            | Self::MySqlPublicKey => 6,
         }
     }
 

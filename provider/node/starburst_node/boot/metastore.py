@@ -76,6 +76,9 @@ def _java(*arguments: str) -> list[str]:
         f"@{OPTIONS}",
         "-XX:+ExitOnOutOfMemoryError",
         "-Dlog4j2.level=WARN",
+        # For Hive's own logging configuration. Its default is a file in /tmp, which is in memory.
+        "-Dmetastore.root.logger=console",
+        "-Dmetastore.log.level=WARN",
         "-Dderby.stream.error.field=java.lang.System.err",
         "-cp",
         f"{METASTORE}/conf:{METASTORE}/lib/*:{ALLUXIO_CLIENT}",
@@ -97,6 +100,8 @@ def _prepare_database(settings: MetastoreSettings) -> None:
     if "'tables','0'" in answer:
         log.info("making the schema")
         errors = [line for line in _sql(metastore.schema_creation(dialect)).splitlines() if line.startswith("Error")]
+        for error in errors:
+            log.info("%s", error)
         answer = properties.lines(errors) + _sql(metastore.schema_queries(dialect))
     if problem := metastore.schema_problem(settings, answer):
         raise NodeError(problem)

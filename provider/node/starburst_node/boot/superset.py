@@ -59,7 +59,8 @@ def boot(node: Node, settings: SupersetSettings) -> None:
     except process.ProcessError as error:
         raise _failed("the database of Superset cannot be prepared", error) from None
     node.begin("starting Superset")
-    options = ("-k", "gthread", "-w", "2", "--threads", "16", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
+    # Each waiting query keeps a thread, even after its browser has given up.
+    options = ("-k", "gthread", "-w", "2", "--threads", "64", "-t", "120", "-b", f"0.0.0.0:{probes.SUPERSET_PORT}")
     command = [f"{SUPERSET}/bin/gunicorn", *options, "superset.app:create_app()"]
     machine.start("superset", USER, command, ENVIRONMENT | _trust(node, settings))
     Services().wait_for("superset", probes.superset_answers, 180, "Superset does not answer")
@@ -127,7 +128,7 @@ def _prepare(node: Node, settings: SupersetSettings) -> None:
     files.give(USER, DATA)
     if not _read(DATA / "key"):
         files.write_as(USER, DATA / "key", token_urlsafe(42))
-    files.write(SUPERSET / "config.py", superset.config())
+    files.write(SUPERSET / "config.py", files.read(Path(__file__).with_name("superset_config.py")) + superset.config())
     run = partial(process.run, "env", f"HOME={DATA}", user=USER, environment=ENVIRONMENT, timeout=1800)
     run(SUPERSET / "bin/superset", "db", "upgrade")
     run(SUPERSET / "bin/superset", "init")

@@ -29,9 +29,13 @@ with create_app().app_context():
         database.set_sqlalchemy_uri(connection)
         database.password = trino_password or None
         extra = json.loads(database.extra or "{}")
+        is_trino = connection.startswith("trino:")
+        # With Presto's driver, Superset would list the views of the default catalog in all others.
+        if is_trino:
+            extra.setdefault("allow_multi_catalog", True)
         arguments = extra.setdefault("engine_params", {}).setdefault("connect_args", {})
         # Each driver rejects the other one's argument.
-        used, other = ("http_scheme", "protocol") if connection.startswith("trino:") else ("protocol", "http_scheme")
+        used, other = ("http_scheme", "protocol") if is_trino else ("protocol", "http_scheme")
         arguments[used] = "https" if trino_password else "http"
         arguments.pop(other, None)
         database.extra = json.dumps(extra)

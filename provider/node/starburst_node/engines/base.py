@@ -15,6 +15,7 @@ HIVE_CHANGES = ("drop-table", "rename-table", "add-column", "drop-column", "rena
 # MySQL Connector/J 5.1 ignores `sslMode`, and would connect without TLS.
 MYSQL_TLS = {
     "DISABLED": "&useSSL=false",
+    "DISABLED&allowPublicKeyRetrieval=true": "&useSSL=false",
     "REQUIRED": "&useSSL=true&requireSSL=true&enabledTLSProtocols=TLSv1.2&verifyServerCertificate=false",
     "VERIFY_IDENTITY": "&useSSL=true&requireSSL=true&enabledTLSProtocols=TLSv1.2&verifyServerCertificate=true",
 }

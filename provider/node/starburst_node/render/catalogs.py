@@ -24,6 +24,11 @@ from starburst_node.settings import TrinoSettings
 CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
 SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
 SOCKET_TIMEOUT = "10m"
+METASTORE_TIMEOUT_NAME = "hive.metastore.thrift.client.read-timeout"
+OLD_METASTORE_TIMEOUT_NAME = "hive.metastore-timeout"
+# After its default of ten seconds, Trino sends a commit again, and releases the lock while the first call still runs
+# (github.com/trinodb/trino/issues/26656). This is longer than Trino retries, and shorter than the lock lasts.
+METASTORE_TIMEOUT = "2m"
 # Twice Trino's default. Each core has a writer that buffers two parts. More would not fit in 2 GiB per core.
 PART_SIZE = "64MB"
 PENDING, LEFT_OUT = " is pending", " is left out"
@@ -127,7 +132,11 @@ def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
         path = str(TRINO_ETC / found.file)
         filled["!login"] = {"credential-provider.type": "FILE", "connection-credential-file": path}
     text = "".join(properties.write(filled[line.split()[0]]) if line[0] == "!" else f"{line}\n" for line in lines)
-    return properties.write(context.engine.catalog(dict(line.split("=", 1) for line in text.splitlines())))
+    config = dict(line.split("=", 1) for line in text.splitlines())
+    uses_thrift = "!s3" in lines and "hive.metastore.uri" in config
+    if uses_thrift and context.engine.supports("metastore-read-timeout") and OLD_METASTORE_TIMEOUT_NAME not in config:
+        config.setdefault(METASTORE_TIMEOUT_NAME, METASTORE_TIMEOUT)
+    return properties.write(context.engine.catalog(config))
 
 
 def _s3_tables(engine: Engine) -> dict[str, str]:
@@ -230,7 +239,11 @@ def short_cause(error: str) -> str:
     error = re.sub(r"(?i)(?<=://)[^/\s]*@|(?<=password=)\S*", "", error).replace(";", ",")
     numbered = re.search(r"1\) (?:Error: )?(.*)", error)
     cause = numbered[1] if numbered else re.sub("^Error listing schemas for [^:]*: ", "", error).partition("\n")[0]
-    return cause[:90]
+    return _shortened(cause.partition(" Available factories:")[0], 90)
+
+
+def _shortened(text: str, width: int) -> str:
+    return text if len(text) <= width else text[: width - 3] + "..."
 
 
 def report(
@@ -251,7 +264,7 @@ def report(
     ]
     # Causes are shortened before a problem is left unnamed.
     for shown, width in product(range(min(len(problems), 20), -1, -1), (LONGEST_TAG, 70, 60, 50)):
-        named = [f"catalogs.{name}{state}: {cause[:width]}" for name, state, cause in problems[:shown]]
+        named = [f"catalogs.{name}{state}: {_shortened(cause, width)}" for name, state, cause in problems[:shown]]
         marked = {name for name, state, _ in problems[shown:] if state == LEFT_OUT}
         unnamed = len(problems) - shown - len(marked)
         bits = sum(1 << at for at, name in enumerate(names) if name in marked)

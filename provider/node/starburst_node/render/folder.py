@@ -12,6 +12,7 @@ from starburst_node.errors import NodeError
 from starburst_node.paths import S3_MAPPING
 from starburst_node.render import prestodb_cache, properties
 from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
+from starburst_node.render.catalogs import METASTORE_TIMEOUT_NAME, OLD_METASTORE_TIMEOUT_NAME
 from starburst_node.render.limits import ANY_MEMORY
 from starburst_node.render.trino_cache import SECURITY_MAPPING
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
@@ -87,6 +88,9 @@ def _merge_file(name: str, own: str, text: str) -> str:
     if properties.read(text).get("hive.security", "legacy").strip().lower() != "legacy":
         # Presto refuses these with any other access control.
         own = properties.without(own, [key for key in properties.read(own) if key.startswith("hive.allow-")])
+    if OLD_METASTORE_TIMEOUT_NAME in properties.read(text):
+        # Trino rejects a property set under both names.
+        own = properties.without(own, [METASTORE_TIMEOUT_NAME])
     return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
 
 

@@ -16,6 +16,40 @@ SCHEMA = "3.1.0"
 LOCK_SECONDS = 300
 # The second one expires locks. A client that dies in an Iceberg commit would otherwise lock its table forever.
 TASKS = ("events.EventCleanerTask", "txn.AcidHouseKeeperService")
+# The formats whose columns are in the database: Hive's default list, and Avro. Only Hive itself reads schema files.
+SERDES = (
+    "ql.io.orc.OrcSerde",
+    "ql.io.parquet.serde.ParquetHiveSerDe",
+    "serde2.MetadataTypedColumnsetSerDe",
+    "serde2.avro.AvroSerDe",
+    "serde2.columnar.ColumnarSerDe",
+    "serde2.columnar.LazyBinaryColumnarSerDe",
+    "serde2.dynamic_type.DynamicSerDe",
+    "serde2.lazy.LazySimpleSerDe",
+    "serde2.lazybinary.LazyBinarySerDe",
+)
+# Hive's schema for MySQL is in Latin-1, and stores other characters as question marks. These statements convert the
+# tables with users' text. An index holds at most 3,072 bytes, so the first four shorten their keys.
+UTF8 = "CHARACTER SET utf8mb4 COLLATE utf8mb4_bin"
+MYSQL_TO_UTF8 = (
+    f"ALTER TABLE COLUMNS_V2 MODIFY COLUMN_NAME varchar(766) {UTF8} NOT NULL,",
+    # MySQL would silently cut a comment after 256 characters.
+    f"  MODIFY COMMENT text {UTF8};",
+    "ALTER TABLE PARTITIONS DROP KEY UNIQUEPARTITION, ADD UNIQUE UNIQUEPARTITION (PART_NAME(766), TBL_ID);",
+    "ALTER TABLE TAB_COL_STATS DROP KEY TAB_COL_STATS_IDX,",
+    "  ADD KEY TAB_COL_STATS_IDX (CAT_NAME(32), DB_NAME, TABLE_NAME, COLUMN_NAME(96));",
+    "ALTER TABLE PART_COL_STATS DROP KEY PCS_STATS_IDX,",
+    "  ADD KEY PCS_STATS_IDX (CAT_NAME(32), DB_NAME, TABLE_NAME, COLUMN_NAME(96), PARTITION_NAME(256));",
+    f"ALTER TABLE DBS MODIFY DB_LOCATION_URI varchar(4000) {UTF8} NOT NULL,",
+    f"  MODIFY OWNER_NAME varchar(128) {UTF8};",
+    *(
+        f"ALTER TABLE {table} CONVERT TO {UTF8};"
+        for table in (
+            *("BUCKETING_COLS", "COLUMNS_V2", "PARTITIONS", "PARTITION_KEYS", "PARTITION_KEY_VALS", "PARTITION_PARAMS"),
+            *("PART_COL_STATS", "SDS", "SERDE_PARAMS", "SORT_COLS", "TABLE_PARAMS", "TAB_COL_STATS", "TBLS"),
+        )
+    ),
+)
 
 
 @dataclass(frozen=True)
@@ -49,7 +83,12 @@ TLS = {
         "require": "sslmode=require",
         "off": "sslmode=disable",
     },
-    "mysql": {"verify": "sslMode=VERIFY_IDENTITY", "require": "sslMode=REQUIRED", "off": "sslMode=DISABLED"},
+    "mysql": {
+        "verify": "sslMode=VERIFY_IDENTITY",
+        "require": "sslMode=REQUIRED",
+        # Without TLS, MySQL 8 takes a password only if it is encrypted with the server's public key.
+        "off": "sslMode=DISABLED&allowPublicKeyRetrieval=true",
+    },
 }
 
 
@@ -80,6 +119,14 @@ def site(settings: MetastoreSettings, region: str, password: str, secrets: S3Sec
         "metastore.task.threads.always": ",".join(f"org.apache.hadoop.hive.metastore.{task}" for task in TASKS),
         "metastore.txn.timeout": f"{LOCK_SECONDS}s",
         "metastore.timedout.txn.reaper.interval": "15s",
+        # This check compares columns by position, so Iceberg could not drop or move one.
+        "metastore.disallow.incompatible.col.type.changes": "false",
+        "metastore.serdes.using.metastore.for.schema": ",".join(f"org.apache.hadoop.hive.{name}" for name in SERDES),
+        # By default, a client waits ten seconds for an answer, and the metastore retries an error for twenty.
+        "metastore.hmshandler.retry.attempts": "3",
+        "metastore.hmshandler.retry.interval": "1s",
+        # Hive forces this value, and otherwise logs a warning for each connection.
+        "datanucleus.autoStartMechanismMode": "ignored",
         "fs.s3.impl": "org.apache.hadoop.fs.s3a.S3AFileSystem",
         "fs.s3a.endpoint.region": region,
         "fs.alluxio.impl": "alluxio.hadoop.FileSystem",
@@ -112,7 +159,7 @@ def schema_queries(dialect: Dialect) -> list[str]:
 def schema_creation(dialect: Dialect) -> list[str]:
     """Uses one transaction, so a database with transactional DDL never keeps a partial schema."""
     script = paths.METASTORE / f"scripts/metastore/upgrade/{dialect.name}/hive-schema-{SCHEMA}.{dialect.name}.sql"
-    return ["!autocommit off", f"!run {script}", "!commit"]
+    return ["!autocommit off", f"!run {script}", *(MYSQL_TO_UTF8 if dialect.name == "mysql" else ()), "!commit"]
 
 
 def schema_problem(settings: MetastoreSettings, answer: str) -> str | None:

@@ -2,6 +2,7 @@
 
 from starburst_node.constants import SUPERSET_USER
 from starburst_node.paths import DATA
+from starburst_node.render.trino import WORKER_WAIT_MINUTES
 from starburst_node.settings import SupersetSettings
 
 PASSWORD_MASK = "X" * 10
@@ -11,7 +12,10 @@ def config() -> str:
     """Returns a configuration whose key and database are on the slot's volume."""
     return (
         f"SECRET_KEY = open('{DATA}/key').read().strip()\n"
-        f"SQLALCHEMY_DATABASE_URI = 'sqlite:///{DATA}/superset.db?check_same_thread=false'\n"
+        # Charts that finish together all write to it. By default, each waits only five seconds for the lock.
+        f"SQLALCHEMY_DATABASE_URI = 'sqlite:///{DATA}/superset.db?check_same_thread=false&timeout=60'\n"
+        # How long a browser waits for a chart. With the extra minute, Trino's error arrives first.
+        f"SUPERSET_WEBSERVER_TIMEOUT = {(WORKER_WAIT_MINUTES + 1) * 60}\n"
     )
 
 

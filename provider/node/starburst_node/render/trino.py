@@ -10,6 +10,8 @@ from starburst_node.render.catalogs import key_variables, s3_endpoint
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
 EXCHANGE_MANAGER = "exchange-manager.properties"
+# How long a query waits for the first worker.
+WORKER_WAIT_MINUTES = 15
 
 
 def node_properties(settings: TrinoSettings, place: Place) -> str:
@@ -73,7 +75,7 @@ def _of_coordinator(settings: CoordinatorSettings, engine: Engine) -> dict[str, 
         "node-scheduler.include-coordinator": "false",
         **limits.config(settings),
         # The default is five minutes, which the boot of a first worker can take.
-        "query-manager.required-workers-max-wait": "15m",
+        "query-manager.required-workers-max-wait": f"{WORKER_WAIT_MINUTES}m",
     }
     config |= engine.coordinator_properties()
     if settings.has_https:

@@ -142,3 +142,13 @@ def has_unsent_data(first_port: int, last_port: int) -> bool:
 def refuse(port: int) -> None:
     """Resets all connections to a port."""
     process.run("iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), *RESET)
+
+
+def has_accepted_all(port: int) -> bool:
+    """Whether a server listens on this port and has no backlog. The kernel completes connections for a hung one too."""
+    listening = "0A"
+    sockets = (line.split() for line in files.read(Path("/proc/net/tcp")).splitlines())
+    return any(
+        local.endswith(f":{port:04X}") and state == listening and queues.endswith(":00000000")
+        for _, local, _, state, queues, *_ in sockets
+    )

@@ -1,7 +1,7 @@
 """Health probes for the metastore and Superset."""
 
 from starburst_node.constants import METASTORE_PORT
-from starburst_node.system import web
+from starburst_node.system import network, web
 
 # A Thrift binary call. The first 32 bytes of a successful response end with a list header.
 GET_ALL_DATABASES = b"\x80\x01\0\x01\0\0\0\x11get_all_databases\0\0\0\x01\0"
@@ -15,3 +15,9 @@ def metastore_answers() -> bool:
 
 def superset_answers() -> bool:
     return "OK" in web.answer(f"http://127.0.0.1:{SUPERSET_PORT}/health")
+
+
+def superset_is_alive() -> bool:
+    """Queries that wait for Trino can take all threads. The server is then silent, but still accepts connections."""
+    status = web.exchange("127.0.0.1", SUPERSET_PORT, b"GET /health HTTP/1.0\r\n\r\n", len("HTTP/1.0 200"))
+    return network.has_accepted_all(SUPERSET_PORT) if status is None else status.endswith(b"200")

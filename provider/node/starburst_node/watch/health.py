@@ -45,7 +45,7 @@ def of_alluxio(role: str, address: str) -> dict[str, Callable[[], bool]]:
 
 
 def of_service(role: str) -> dict[str, Callable[[], bool]]:
-    return {role: probes.metastore_answers if role == "metastore" else probes.superset_answers}
+    return {role: probes.metastore_answers if role == "metastore" else probes.superset_is_alive}
 
 
 class Health:

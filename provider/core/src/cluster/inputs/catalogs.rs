@@ -24,6 +24,8 @@ pub const DYNAMIC: &str = "dynamic";
 const LOGIN: [&str; 2] = ["connection-user", "connection-password"];
 /// ARN suffix that makes nodes read the `username` key of a JSON secret instead of `password`.
 const USERNAME: &str = "#username";
+/// Replaces `tls: off` in [`for_nodes`]. Without TLS, MySQL 8 takes a password only if its public key encrypts it.
+const OFF_WITH_PUBLIC_KEY: &str = "off, with the public key";
 /// The property with which a program chooses its own credential provider.
 const PROVIDER: &str = "credential-provider.type";
 /// Maximum size of the ARNs of the secrets that become variables, in bytes. They are part of the nodes' user data.
@@ -161,6 +163,7 @@ impl Connector<'_> {
             ("mysql", Some("verify")) => "?sslMode=VERIFY_IDENTITY",
             ("mysql", Some("require")) => "?sslMode=REQUIRED",
             ("mysql", Some("off")) => "?sslMode=DISABLED",
+            ("mysql", Some(OFF_WITH_PUBLIC_KEY)) => "?sslMode=DISABLED&allowPublicKeyRetrieval=true",
             _ => "",
         }
     }
@@ -232,6 +235,18 @@ fn with_login(mut lines: Vec<Line>) -> Vec<Line> {
 /// Returns the inputs to pass to [`text`] and [`variables`] for the nodes of this template version.
 #[must_use]
 pub fn for_nodes(inputs: &Inputs, version: u32) -> Inputs {
+    let mut sent = with_secret_references(inputs, version);
+    for one in connectors(inputs.written(&CATALOGS)).iter().filter(|_| Feature::MySqlPublicKey.is_in(version)) {
+        if one.form == "mysql" && one.value("tls").as_text() == Some("off") {
+            sent.put(&one.path().key("tls"), Value::text(OFF_WITH_PUBLIC_KEY));
+        }
+    }
+    sent
+}
+
+/// Returns the inputs with passwords and secret users as the nodes of this template version look them up.
+#[must_use]
+pub fn with_secret_references(inputs: &Inputs, version: u32) -> Inputs {
     let mut open = passwords::with_placeholders(inputs, version).into_owned();
     let path = Path::from(&CATALOGS);
     for one in connectors(inputs.at(&path)).iter().filter(|_| Feature::HiddenPasswords.is_in(version)) {
@@ -339,7 +354,7 @@ fn percent_encoded(name: &str) -> String {
 mod tests {
     use serde_json::{Value as Json, json};
 
-    use super::{escaped, secrets, text, use_glue, variables};
+    use super::{escaped, for_nodes, secrets, text, use_glue, variables};
     use crate::cluster::Inputs;
     use crate::cluster::inputs::properties::parse_alluxio_properties;
     use crate::stack::token::sha256;
@@ -348,6 +363,13 @@ mod tests {
 
     fn inputs(metastore: &str, catalog: &Json) -> Inputs {
         Inputs::from(&json!({ "hiveMetastore": { "type": metastore }, "catalogs": { "a": catalog } }))
+    }
+
+    #[test]
+    fn mysql_without_tls_gets_the_public_key_from_version_6() {
+        let inputs = inputs("none", &json!({ "mysql": { "host": "db", "userName": "trino", "tls": "off" } }));
+        assert!(text(&for_nodes(&inputs, 5)).contains("//db:3306?sslMode=DISABLED|"));
+        assert!(text(&for_nodes(&inputs, 6)).contains("//db:3306?sslMode=DISABLED&allowPublicKeyRetrieval=true|"));
     }
 
     #[test]

@@ -265,6 +265,6 @@ fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     violations.extend(cache::new_shares(prior, inputs, plan));
     violations.extend(isolation::warning(inputs, plan));
     violations.extend(engine::hidden_tables(inputs, plan));
-    violations.extend(pending::warnings(&prior.private_state).into_iter().filter(|_| !plan.template.is_custom()));
+    violations.extend(pending::warnings(prior, inputs).into_iter().filter(|_| !plan.template.is_custom()));
     violations
 }

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use starburst_schema::codes::input::LIST_EDITED;
 use starburst_schema::codes::stack::{ACCESS_NOT_APPLIED, CATALOG_REFUSED, GROUPS_LEFT};
+use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::{Code, Effect};
 
 use super::{isolation, repair};
 use crate::cluster::api::state::ClusterState;
-use crate::cluster::api::{Change, Pending};
+use crate::cluster::api::{Change, Pending, Prior};
 use crate::cluster::inputs::diagnosis::with_path;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::long_lists;
@@ -35,10 +36,15 @@ pub fn of(state: &ClusterState, inputs: &Inputs, changes: &[Change]) -> BTreeSet
     all.into_iter().filter_map(|(pending, is_due)| is_due.then_some(pending)).collect()
 }
 
-/// Returns a warning for each rejected setting and each edited list.
-pub fn warnings(state: &ClusterState) -> Vec<Violation> {
+/// Returns a warning for each rejected setting and each edited list, except for catalogs that the update changes.
+pub fn warnings(prior: &Prior, inputs: &Inputs) -> Vec<Violation> {
+    let state = &prior.private_state;
+    let is_unchanged = |line: &&String| {
+        let name = line.strip_prefix("catalogs.").and_then(|rest| rest.split(' ').next());
+        name.map(|name| Path::from(&CATALOGS).key(name)).is_none_or(|path| prior.inputs.at(&path) == inputs.at(&path))
+    };
     let refusal = |code: &'static Code, pending: Pending, line: &str| {
-        let message = Message::new("the coordinators refused ").then(with_path(line));
+        let message = Message::new("the coordinators refused a setting: ").then(with_path(line));
         Violation::warning(
             code,
             Path::field(pending.section()),
@@ -57,7 +63,11 @@ pub fn warnings(state: &ClusterState) -> Vec<Violation> {
         Violation::warning(&LIST_EDITED, Path::field(section), message, Message::new("this update restores it"))
     });
     let access = state.refused_access.iter().map(|line| refusal(&ACCESS_NOT_APPLIED, Pending::AccessList, line));
-    let catalogs = state.refused_catalogs.iter().map(|line| refusal(&CATALOG_REFUSED, Pending::RefusedCatalog, line));
+    let catalogs = state
+        .refused_catalogs
+        .iter()
+        .filter(is_unchanged)
+        .map(|line| refusal(&CATALOG_REFUSED, Pending::RefusedCatalog, line));
     let groups = state.has_other_generation.then(|| {
         let message = Message::new("two sets of nodes are running since the last blue/green update");
         let path = Path::field(Pending::OtherGeneration.section());

@@ -199,7 +199,7 @@ pub fn catalog_outage(template: &TemplateChange, inputs: &Inputs) -> Option<Mess
     let (from, to) = template.other_version()?;
     let path = Path::from(&CATALOGS);
     let outage = ": catalogs with a password in a property, or with a secret user, fail until all nodes are replaced";
-    (catalogs::for_nodes(inputs, from).at(&path) != catalogs::for_nodes(inputs, to).at(&path))
+    (catalogs::with_secret_references(inputs, from).at(&path) != catalogs::with_secret_references(inputs, to).at(&path))
         .then(|| Message::of(&CATALOGS).text(outage))
 }
 

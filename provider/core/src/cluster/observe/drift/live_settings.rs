@@ -68,7 +68,9 @@ pub async fn compare(
         }
     }
     let refused = state.refused_access.iter().chain(&state.refused_catalogs);
-    notes.extend(refused.map(|problem| Message::new("drift: the coordinators refused ").then(with_path(problem))));
+    notes.extend(
+        refused.map(|problem| Message::new("drift: the coordinators refused a setting: ").then(with_path(problem))),
+    );
     report.notes.extend(notes);
 }
 
