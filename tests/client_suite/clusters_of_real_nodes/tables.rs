@@ -43,6 +43,12 @@ fn with_catalogs(program: Program, connector: &str, [postgresql, mysql]: &[Strin
     })
 }
 
+/// The folder is not that of a table, so Trino's own cache is never reported as loaded.
+fn until_in_alluxio(cluster: &Cluster) -> Result<()> {
+    cluster.until_drained()?;
+    cluster.until_logged(&cluster.active()?, &["offer 1 folders to 1 workers"]).map(drop)
+}
+
 /// An error reaches the command `logs`. Health checks log nothing, and no log is in memory.
 fn errors_are_logged(cluster: &Cluster, node: &str) -> Result<()> {
     let log = || cluster.world.on(node, "cat", &["/var/log/starburst/metastore.log"]);
@@ -76,7 +82,7 @@ fn features_work_with_each_metastore() -> Result<()> {
         let program = with_catalogs(program, "iceberg", &uris);
         cluster.set_program(with_catalogs(program.clone(), "hive", &uris))?;
         cluster.act(UP)?;
-        cluster.until_preloaded()?;
+        until_in_alluxio(cluster)?;
 
         let node =
             cluster.nodes(&format!("{}-metastore", cluster.output("stackName")?)).pop().context("a metastore")?;
@@ -89,7 +95,7 @@ fn features_work_with_each_metastore() -> Result<()> {
             cluster.delete_hooks();
             cluster.set_program(with_catalogs(program.release(DELTA_RELEASE), "delta", &uris))?;
             cluster.act(UP)?;
-            cluster.until_preloaded()
+            until_in_alluxio(cluster)
         });
         step("delta", || features::check(cluster, &["delta"], &STORES));
         step("expired-lock", || locks::write_after_kill(cluster, &postgresql));

@@ -29,12 +29,13 @@ SERDES = (
     "serde2.lazybinary.LazyBinarySerDe",
 )
 # Hive's schema for MySQL is in Latin-1, and stores other characters as question marks. These statements convert the
-# tables with users' text. An index holds at most 3,072 bytes, so the first four shorten their keys.
+# tables with users' text. An index holds at most 3,072 bytes, so four keys get shorter.
 UTF8 = "CHARACTER SET utf8mb4 COLLATE utf8mb4_bin"
 MYSQL_TO_UTF8 = (
     f"ALTER TABLE COLUMNS_V2 MODIFY COLUMN_NAME varchar(766) {UTF8} NOT NULL,",
-    # MySQL would silently cut a comment after 256 characters.
+    # MySQL would silently cut a comment or a partition value after 256 characters.
     f"  MODIFY COMMENT text {UTF8};",
+    "ALTER TABLE PARTITION_KEY_VALS MODIFY PART_KEY_VAL varchar(767);",
     "ALTER TABLE PARTITIONS DROP KEY UNIQUEPARTITION, ADD UNIQUE UNIQUEPARTITION (PART_NAME(766), TBL_ID);",
     "ALTER TABLE TAB_COL_STATS DROP KEY TAB_COL_STATS_IDX,",
     "  ADD KEY TAB_COL_STATS_IDX (CAT_NAME(32), DB_NAME, TABLE_NAME, COLUMN_NAME(96));",
@@ -49,6 +50,12 @@ MYSQL_TO_UTF8 = (
             *("PART_COL_STATS", "SDS", "SERDE_PARAMS", "SORT_COLS", "TABLE_PARAMS", "TAB_COL_STATS", "TBLS"),
         )
     ),
+)
+# Derby and PostgreSQL refuse a long comment or partition value without a reason. A partition's name has up to 767
+# characters, and Derby's `varchar` up to 32,672.
+WIDER_COLUMNS = (
+    'ALTER TABLE "COLUMNS_V2" ALTER COLUMN "COMMENT" SET DATA TYPE varchar(32672);',
+    'ALTER TABLE "PARTITION_KEY_VALS" ALTER COLUMN "PART_KEY_VAL" SET DATA TYPE varchar(767);',
 )
 
 
@@ -159,7 +166,8 @@ def schema_queries(dialect: Dialect) -> list[str]:
 def schema_creation(dialect: Dialect) -> list[str]:
     """Uses one transaction, so a database with transactional DDL never keeps a partial schema."""
     script = paths.METASTORE / f"scripts/metastore/upgrade/{dialect.name}/hive-schema-{SCHEMA}.{dialect.name}.sql"
-    return ["!autocommit off", f"!run {script}", *(MYSQL_TO_UTF8 if dialect.name == "mysql" else ()), "!commit"]
+    changes = MYSQL_TO_UTF8 if dialect.name == "mysql" else WIDER_COLUMNS
+    return ["!autocommit off", f"!run {script}", *changes, "!commit"]
 
 
 def schema_problem(settings: MetastoreSettings, answer: str) -> str | None:

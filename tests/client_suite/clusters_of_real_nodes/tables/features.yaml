@@ -135,13 +135,19 @@ schema:
         shows: field_400
   - name: long column comments
     connectors: [hive]
-    limits: {standalone: &comment Add request failed, postgresql: *comment}
     untested: {glue: "moto checks no lengths."}
     steps:
       - keep: SELECT rpad('', 4000, 'x')
       - CREATE TABLE t (id integer COMMENT '@kept.')
       - sql: DESCRIBE t
         shows: x.
+  - name: long partition values
+    connectors: [hive]
+    steps:
+      - CREATE TABLE t (id integer, part varchar) WITH (partitioned_by = ARRAY['part'])
+      - INSERT INTO t VALUES (1, rpad('', 300, 'x'))
+      - sql: SELECT id, length(part) FROM t
+        rows: [[1, 300]]
   - name: comments and names outside Latin-1
     connectors: [hive, iceberg, delta]
     steps:
