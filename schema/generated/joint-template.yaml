@@ -941,7 +941,7 @@ Parameters:
     Description: >-
       `yes` or `no` for the VPC endpoints of s3, cloudformation, ec2, autoscaling, secretsmanager, logs, monitoring,
       glue, ssm, ssmmessages, in this order. None is created by default, because an endpoint reroutes its service for
-      the whole VPC.
+      the whole VPC. Use `unknown` for monitoring if nodes may be unable to reach it: alarms then count instances.
     Default: "no,no,no,no,no,no,no,no,no,no"
     Type: "CommaDelimitedList"
   ClientAddress:
@@ -1321,7 +1321,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 06cf49a89e86eb36fd76f961cc0660d3170f898cb17b6b5823226717c003f967 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 7e7750861cf324df71e9208a8e83e1c21c3d98e5781fc5d790fd829ef25014d1 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -1510,11 +1510,21 @@ Conditions:
   # Monitoring
   HasMetrics: {Fn::Equals: [{Ref: EnableCloudWatchMetrics}, "yes"]}
   HasAlarms: {Fn::Not: [{Fn::Equals: [{Ref: AlarmTopic}, ""]}]}
+  # Alarms follow the nodes' health only if the nodes are sure to reach CloudWatch. Must match plan/alarms.rs.
+  HasHealthAlarms:
+    Fn::And:
+      - {Condition: HasAlarms}
+      - {Condition: OwnProfile}
+      - Fn::Or:
+          - {Condition: HasMetrics}
+          - Fn::Not: [{Fn::Or: [{Condition: HasBoundary}, {Fn::Equals: [{Fn::Select: [6, {Ref: VpcEndpoints}]}, unknown]}]}]
+  HasMetastoreAlarm: {Fn::And: [{Condition: HasHealthAlarms}, {Condition: RunsMetastore}]}
+  HasSupersetAlarm: {Fn::And: [{Condition: HasHealthAlarms}, {Condition: HasSuperset}]}
   HasQueryLog: {Fn::Not: [{Fn::Equals: [{Ref: QueryLogDays}, ""]}]}
   HasCertificateAlarm: {Fn::And: [{Condition: HasHttps}, {Condition: HasAlarms}]}
   WatchesCertificate: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: HasMetrics}]}
   HasQueryLogAlarm: {Fn::And: [{Condition: HasQueryLog}, {Condition: HasAlarms}]}
-  CoordinatorsPublish: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: HasQueryLog}, {Condition: Scales}]}
+  CoordinatorsPublish: {Fn::Or: [{Condition: HasHealthAlarms}, {Condition: HasCertificateAlarm}, {Condition: HasQueryLog}, {Condition: Scales}]}
 
 Resources:
   # VPC endpoints let nodes without public addresses reach AWS. Private DNS routes the whole VPC to them, so their
@@ -1867,7 +1877,7 @@ Resources:
                   - HasQueryLog
                   - {Effect: Allow, Action: [logs:CreateLogStream, logs:PutLogEvents], Resource: {Fn::GetAtt: [QueryLog, Arn]}}
                   - {Ref: AWS::NoValue}
-              # Publish metrics: missing workers, certificate expiry and lost query log records
+              # Publish metrics: unavailable nodes, missing workers, certificate expiry and lost query log records
               - Fn::If:
                   - CoordinatorsPublish
                   - Effect: Allow
@@ -1995,6 +2005,10 @@ Resources:
                   - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: MetastorePassword}}
                   - {Ref: AWS::NoValue}
               - Fn::If:
+                  - HasHealthAlarms
+                  - {Effect: Allow, Action: cloudwatch:PutMetricData, Resource: "*", Condition: {StringEquals: {cloudwatch:namespace: Starburst}}}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
                   - MetastoreReadsAny
                   - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: MetastoreReads}}
                   - {Ref: AWS::NoValue}
@@ -2039,6 +2053,10 @@ Resources:
               - Fn::If:
                   - SupersetLogsIn
                   - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SupersetLogin}}
+                  - {Ref: AWS::NoValue}
+              - Fn::If:
+                  - HasHealthAlarms
+                  - {Effect: Allow, Action: cloudwatch:PutMetricData, Resource: "*", Condition: {StringEquals: {cloudwatch:namespace: Starburst}}}
                   - {Ref: AWS::NoValue}
               - Fn::If:
                   - SupersetReadsAny
@@ -3203,6 +3221,8 @@ Resources:
       Strategy: {Fn::If: [IsBlueGreen, blueGreen, {Ref: AWS::NoValue}]}
       # The new coordinator of a blue/green update reads these.
       Checks: {Fn::If: [HasChecks, {Ref: Checks}, {Ref: AWS::NoValue}]}
+      # Nodes poll this, so enabling the alarms replaces none.
+      HealthAlarms: {Fn::If: [HasHealthAlarms, "yes", {Ref: AWS::NoValue}]}
     Properties:
       RetentionInDays: {Ref: LogRetentionDays}
   # Counts and CPU come from AWS, cache bytes from the workers (watch/cache.py), and the rest from the CloudWatch agent
@@ -3214,50 +3234,109 @@ Resources:
       DashboardBody:
         Fn::Sub:
           - >-
-            {"widgets":[${W}"metrics":[["AWS/AutoScaling","GroupInServiceInstances",${C}],["...","${Workers}"]]}},${W}"metrics":[["AWS/EC2","CPUUtilization",${C}],["...","${Workers}"],["Starburst","mem_used_percent",${C}],["...","${Workers}"],[".","disk_used_percent",${C}],["...","${Workers}"]]}},${W}"metrics":[["Starburst","${Q}RunningQueries",${C}],[".","${Q}QueuedQueries",${C}],[".","${Q}FailedQueries",${C},{"stat":"Sum"}],[".","Cluster_LostWorkers",${C}]]}},${W}"metrics":[["Starburst","trino_memory_type_MemoryPool_name_general_ReservedBytes",${C}],["...","${Workers}"]]}},${S}"title":"Cache","metrics":[["Starburst","CacheHitBytes",${K},{"id":"hit"}],[".","CacheFetchedBytes",${K},{"id":"fetched"}],[{"expression":"100*hit/(hit+fetched)","label":"Hit rate (%)","yAxis":"right"}]]}},${S}"title":"Size of the cache","metrics":[["Starburst","CacheUsedBytes",${K}],[".","PreloadedPercent",${C},{"stat":"Minimum","yAxis":"right"}]]}}]}
+            {"widgets":[${W}"metrics":[["AWS/AutoScaling","GroupInServiceInstances",${G}],["...","${Workers}"]]}},${W}"metrics":[["AWS/EC2","CPUUtilization",${G}],["...","${Workers}"],["Starburst","mem_used_percent",${C}],["...","worker"],[".","disk_used_percent",${C}],["...","worker"]]}},${W}"metrics":[["Starburst","${Q}RunningQueries",${C}],[".","${Q}QueuedQueries",${C}],[".","${Q}FailedQueries",${C},{"stat":"Sum"}],[".","Cluster_LostWorkers",${C}]]}},${W}"metrics":[["Starburst","trino_memory_type_MemoryPool_name_general_ReservedBytes",${C}],["...","worker"]]}},${S}"title":"Cache","metrics":[["Starburst","CacheHitBytes",${K},{"id":"hit"}],[".","CacheFetchedBytes",${K},{"id":"fetched"}],[{"expression":"100*hit/(hit+fetched)","label":"Hit rate (%)","yAxis":"right"}]]}},${S}"title":"Size of the cache","metrics":[["Starburst","CacheUsedBytes",${K}],[".","PreloadedPercent",${C},{"stat":"Minimum","yAxis":"right"}]]}}]}
           - W: {Fn::Sub: '{"type":"metric","properties":{"region":"${AWS::Region}","stat":"Maximum",'}
             S: {Fn::Sub: '{"type":"metric","properties":{"region":"${AWS::Region}","stat":"Sum","period":60,'}
-            K: {Fn::Sub: '"AutoScalingGroupName","${Workers}"'}
-            C: {Fn::Sub: '"AutoScalingGroupName","${Coordinators}"'}
+            G: {Fn::Sub: '"AutoScalingGroupName","${Coordinators}"'}
+            K: {Fn::Sub: '"StackName","${AWS::StackName}","Role","worker"'}
+            C: {Fn::Sub: '"StackName","${AWS::StackName}","Role","coordinator"'}
             Q: trino_execution_name_QueryManager_
-  # Compares with the current desired capacity, which autoscaling or an operator may have set.
+  # Health alarms read what serving nodes publish (watch/availability.py). Without them, these two count instances.
+  # Both forms compare with the current desired capacity, which autoscaling or an operator may have set. A coordinator
+  # counts the workers, so missing data says nothing about them.
   WorkersMissing:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
+    DependsOn: Workers
     Properties:
       AlarmActions: [{Ref: AlarmTopic}]
       OKActions: [{Ref: AlarmTopic}]
       Metrics:
-        - {Id: missing, Expression: wanted - running}
-        - Id: running
-          ReturnData: false
-          MetricStat:
-            Metric: {Namespace: AWS/AutoScaling, MetricName: GroupInServiceInstances, Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Workers}}]}
-            Period: 60
-            Stat: Minimum
-        - Id: wanted
-          ReturnData: false
-          MetricStat:
-            Metric: {Namespace: AWS/AutoScaling, MetricName: GroupDesiredCapacity, Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Workers}}]}
-            Period: 60
-            Stat: Minimum
+        Fn::If:
+          - HasHealthAlarms
+          - - Id: unavailable
+              ReturnData: true
+              MetricStat:
+                Metric: {Namespace: Starburst, MetricName: UnavailableNodes, Dimensions: [{Name: StackName, Value: {Ref: AWS::StackName}}, {Name: Role, Value: worker}]}
+                Period: 60
+                Stat: Minimum
+          - - {Id: missing, Expression: wanted - running}
+            - Id: running
+              ReturnData: false
+              MetricStat:
+                Metric: {Namespace: AWS/AutoScaling, MetricName: GroupInServiceInstances, Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Workers}}]}
+                Period: 60
+                Stat: Minimum
+            - Id: wanted
+              ReturnData: false
+              MetricStat:
+                Metric: {Namespace: AWS/AutoScaling, MetricName: GroupDesiredCapacity, Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Workers}}]}
+                Period: 60
+                Stat: Minimum
       EvaluationPeriods: 15
       ComparisonOperator: GreaterThanThreshold
       Threshold: 0
+      TreatMissingData: {Fn::If: [HasHealthAlarms, notBreaching, {Ref: AWS::NoValue}]}
+      # In a new stack, the last values are from the first boot.
+      WarmUpConfiguration: {Fn::If: [HasHealthAlarms, {WarmUpPeriodDurationInMinutes: 5, OnlyStartEvaluatingAfterWarmUpPeriodEnds: true}, {Ref: AWS::NoValue}]}
+  # A new alarm waits for the first values. In an upgrade it is not new, so it changes after the workers, when the
+  # coordinators have published for a while.
   CoordinatorsMissing:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
+    DependsOn: Workers
     Properties:
       AlarmActions: [{Ref: AlarmTopic}]
       OKActions: [{Ref: AlarmTopic}]
-      Namespace: AWS/AutoScaling
-      MetricName: GroupInServiceInstances
-      Dimensions: [{Name: AutoScalingGroupName, Value: {Ref: Coordinators}}]
+      Namespace: {Fn::If: [HasHealthAlarms, Starburst, AWS/AutoScaling]}
+      MetricName: {Fn::If: [HasHealthAlarms, UnavailableNodes, GroupInServiceInstances]}
+      Dimensions:
+        Fn::If:
+          - HasHealthAlarms
+          - [{Name: StackName, Value: {Ref: AWS::StackName}}, {Name: Role, Value: coordinator}]
+          - [{Name: AutoScalingGroupName, Value: {Ref: Coordinators}}]
       Statistic: Minimum
       Period: 60
       EvaluationPeriods: 5
-      ComparisonOperator: LessThanThreshold
-      Threshold: {Ref: HACoordinatorsCount}
+      ComparisonOperator: {Fn::If: [HasHealthAlarms, GreaterThanThreshold, LessThanThreshold]}
+      Threshold: {Fn::If: [HasHealthAlarms, 0, {Ref: HACoordinatorsCount}]}
+      TreatMissingData: {Fn::If: [HasHealthAlarms, breaching, {Ref: AWS::NoValue}]}
+      WarmUpConfiguration: {Fn::If: [HasHealthAlarms, {WarmUpPeriodDurationInMinutes: 15}, {Ref: AWS::NoValue}]}
+  MetastoreMissing:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasMetastoreAlarm
+    DependsOn: Metastore
+    Properties:
+      AlarmActions: [{Ref: AlarmTopic}]
+      OKActions: [{Ref: AlarmTopic}]
+      Namespace: Starburst
+      MetricName: UnavailableNodes
+      Dimensions: [{Name: StackName, Value: {Ref: AWS::StackName}}, {Name: Role, Value: metastore}]
+      Statistic: Minimum
+      Period: 60
+      EvaluationPeriods: 5
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: breaching
+      WarmUpConfiguration: {WarmUpPeriodDurationInMinutes: 15}
+  # A new node takes several minutes to install Superset.
+  SupersetMissing:
+    Type: AWS::CloudWatch::Alarm
+    Condition: HasSupersetAlarm
+    DependsOn: Superset
+    Properties:
+      AlarmActions: [{Ref: AlarmTopic}]
+      OKActions: [{Ref: AlarmTopic}]
+      Namespace: Starburst
+      MetricName: UnavailableNodes
+      Dimensions: [{Name: StackName, Value: {Ref: AWS::StackName}}, {Name: Role, Value: superset}]
+      Statistic: Minimum
+      Period: 60
+      EvaluationPeriods: 15
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: breaching
+      WarmUpConfiguration: {WarmUpPeriodDurationInMinutes: 15}
 
   # The program that every node runs. User data fetches these pieces with DescribeStackResource, joins them and verifies
   # the digest. A handle without a wait condition creates nothing. Each template version has its own handles, so nodes
@@ -4562,7 +4641,7 @@ Resources:
             def _block(self, old_workers):
 
                 blocked = set(files.read(self._blocked).split())
-                wanted = {address for group in old_workers for address in self._aws.addresses(group.name)}
+                wanted = {one.address for group in old_workers for one in self._aws.instances(group.name)}
                 files.write(self._blocked, " ".join(blocked | wanted))
                 network.block(wanted)
                 network.unblock(blocked - wanted)
@@ -5210,7 +5289,7 @@ Resources:
         from starburst_node.boot.preparation import Preparation
         from starburst_node.constants import CACHE_PORT, PROXY_FIRST_PORT
         from starburst_node.errors import NodeError, ServiceError
-        from starburst_node.node import BOOTED_FILE, CLUSTER_FILE, Node, tolerated
+        from starburst_node.node import BOOTED_FILE, BOOTING, CLUSTER_FILE, Node, tolerated
         from starburst_node.render import agent, log_excerpt
         from starburst_node.system import files, machine, network, process, waiting
         from starburst_node.system.log import log
@@ -5250,7 +5329,7 @@ Resources:
             with tolerated("the ports of the services are not reserved"):
                 network.reserve_ports(*HIGH_PORTS)
             configured = waiting.in_background(node.aws.use_classic_transfers)
-            node.report("booting")
+            node.report(BOOTING)
             with tolerated("`aws s3` keeps its default transfer client"):
                 configured.result()
             for folder in (paths.RUN, paths.LOGS):
@@ -6521,6 +6600,33 @@ Resources:
         cat >starburst_node/decide/__init__.py <<'EOF'
 
         EOF
+        cat >starburst_node/decide/availability.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        from dataclasses import dataclass
+
+
+        @dataclass(frozen=True)
+        class Seen:
+            desired: int
+            healthy: int
+            booting: int
+
+            has_new_node: bool = False
+
+            is_updating: bool = False
+
+
+        def unavailable(seen):
+
+            if seen.is_updating and seen.healthy:
+                return 0
+
+            expected = seen.booting if seen.has_new_node else 0
+            return max(0, seen.desired - seen.healthy - expected)
+        EOF
         cat >starburst_node/decide/catalogs.py <<'EOF'
 
 
@@ -7398,6 +7504,7 @@ Resources:
         from starburst_node.system.trino import Trino
 
         CONSOLE_LINES = 50
+        BOOTING = "booting"
         READY = "ready"
 
         UNREPORTED = "unreported"
@@ -7460,8 +7567,11 @@ Resources:
                 if (paths.RUN / UNREPORTED).exists():
                     self._set_tag()
 
+            def problems(self):
+                return "; ".join(filter(None, map(files.read, sorted(paths.RUN.glob("*.problem")))))
+
             def _full_status(self):
-                problems = "; ".join(filter(None, map(files.read, sorted(paths.RUN.glob("*.problem")))))
+                problems = self.problems()
                 return redact(DEGRADED_STATUS + problems if problems and self.status == READY else self.status)
 
             def _show(self):
@@ -9541,16 +9651,13 @@ Resources:
         cat >starburst_node/render/agent.py <<'EOF'
 
 
-
-
-
         from __future__ import annotations
 
         import json
         from pathlib import Path
 
         from starburst_node import paths
-        from starburst_node.render import query_log
+        from starburst_node.render import dimensions, query_log
         from starburst_node.render.login import RELAY_PORT
         from starburst_node.settings import CoordinatorSettings, Settings, TrinoSettings
 
@@ -9558,7 +9665,6 @@ Resources:
         SERVICE = "amazon-cloudwatch-agent"
 
         QUERY_LOG_STATE = Path("/opt/aws/amazon-cloudwatch-agent/logs/state", str(query_log.FILE).replace("/", "_"))
-        DIMENSION = "AutoScalingGroupName"
 
         KEPT = (
             "trino_execution_name_QueryManager_(Running|Queued|Failed)Queries",
@@ -9584,32 +9690,35 @@ Resources:
                 logs["force_flush_interval"] = 1
             agent: dict[str, object] = {"agent": {"omit_hostname": True}, "logs": logs}
             documents = {"agent.json": agent}
+            by_group, by_role = dimensions.both(settings, group)
+            labels, sets = by_group | by_role, [list(by_group), list(by_role)]
             if settings.metrics:
-                agent["metrics"] = _of_machine(group)
+                agent["metrics"] = _of_machine(labels, sets)
             if settings.metrics and isinstance(settings, TrinoSettings):
-                logs["metrics_collected"] = {"prometheus": _of_services(settings)}
+                logs["metrics_collected"] = {"prometheus": _of_services(settings, sets)}
 
-                documents["scrape.yaml"] = {"scrape_configs": [_scrape(settings, instance, group)]}
+                documents["scrape.yaml"] = {"scrape_configs": [_scrape(settings, instance, labels)]}
             return {name: json.dumps(document, indent=2) for name, document in documents.items()}
 
 
-        def _of_machine(group):
-            used = {"append_dimensions": {DIMENSION: group}, "measurement": ["used_percent"]}
+        def _of_machine(labels, sets):
+            used = {"append_dimensions": labels, "measurement": ["used_percent"]}
 
+            memory = {"drop_original_metrics": ["mem_used_percent"]}
             disks = {"resources": ["/", "/data", str(paths.DATA)], "drop_original_metrics": ["disk_used_percent"]}
             return {
                 "namespace": "Starburst",
-                "aggregation_dimensions": [[DIMENSION]],
-                "metrics_collected": {"mem": used, "disk": {**used, **disks}},
+                "aggregation_dimensions": sets,
+                "metrics_collected": {"mem": {**used, **memory}, "disk": {**used, **disks}},
             }
 
 
-        def _of_services(settings):
+        def _of_services(settings, sets):
             declaration = {
                 "source_labels": ["job"],
                 "label_matcher": ".",
                 "metric_selectors": ["^(trino|Cluster)_"],
-                "dimensions": [[DIMENSION]],
+                "dimensions": sets,
             }
             return {
                 "prometheus_config_path": f"{paths.HOME}/scrape.yaml",
@@ -9620,12 +9729,13 @@ Resources:
             }
 
 
-        def _scrape(settings, instance, group):
+        def _scrape(settings, instance, labels):
             port = RELAY_PORT if isinstance(settings, CoordinatorSettings) and settings.relays_metrics else settings.port
-            targets = [{"targets": [f"127.0.0.1:{port}"], "labels": {DIMENSION: group}}]
+            targets = [{"targets": [f"127.0.0.1:{port}"], "labels": labels}]
             if settings.role == "coordinator" and settings.has_alluxio:
-                labels = {DIMENSION: group, "__metrics_path__": "/metrics/prometheus/"}
-                targets.append({"targets": ["127.0.0.1:19999"], "labels": labels})
+                targets.append(
+                    {"targets": ["127.0.0.1:19999"], "labels": labels | {"__metrics_path__": "/metrics/prometheus/"}}
+                )
             return {
                 "job_name": f"metrics-{settings.role}-{instance}",
                 "scrape_interval": "1m",
@@ -10072,6 +10182,26 @@ Resources:
                 if len(text) <= LONGEST_TAG:
                     break
             return text
+        EOF
+        cat >starburst_node/render/dimensions.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        from starburst_node.settings import Membership
+
+
+        def of_group(group):
+            return {"AutoScalingGroupName": group}
+
+
+        def of_role(stack, role):
+
+            return {"StackName": stack, "Role": role}
+
+
+        def both(member, group):
+            return [of_group(group), of_role(member.stack, member.role)]
         EOF
         cat >starburst_node/render/folder.py <<'EOF'
 
@@ -10740,6 +10870,7 @@ Resources:
             f"ALTER TABLE COLUMNS_V2 MODIFY COLUMN_NAME varchar(766) {UTF8} NOT NULL,",
 
             f"  MODIFY COMMENT text {UTF8};",
+            "ALTER TABLE PARTITION_KEY_VALS MODIFY PART_KEY_VAL varchar(767);",
             "ALTER TABLE PARTITIONS DROP KEY UNIQUEPARTITION, ADD UNIQUE UNIQUEPARTITION (PART_NAME(766), TBL_ID);",
             "ALTER TABLE TAB_COL_STATS DROP KEY TAB_COL_STATS_IDX,",
             "  ADD KEY TAB_COL_STATS_IDX (CAT_NAME(32), DB_NAME, TABLE_NAME, COLUMN_NAME(96));",
@@ -10754,6 +10885,12 @@ Resources:
                     *("PART_COL_STATS", "SDS", "SERDE_PARAMS", "SORT_COLS", "TABLE_PARAMS", "TAB_COL_STATS", "TBLS"),
                 )
             ),
+        )
+
+
+        WIDER_COLUMNS = (
+            'ALTER TABLE "COLUMNS_V2" ALTER COLUMN "COMMENT" SET DATA TYPE varchar(32672);',
+            'ALTER TABLE "PARTITION_KEY_VALS" ALTER COLUMN "PART_KEY_VAL" SET DATA TYPE varchar(767);',
         )
 
 
@@ -10864,7 +11001,8 @@ Resources:
         def schema_creation(dialect):
 
             script = paths.METASTORE / f"scripts/metastore/upgrade/{dialect.name}/hive-schema-{SCHEMA}.{dialect.name}.sql"
-            return ["!autocommit off", f"!run {script}", *(MYSQL_TO_UTF8 if dialect.name == "mysql" else ()), "!commit"]
+            changes = MYSQL_TO_UTF8 if dialect.name == "mysql" else WIDER_COLUMNS
+            return ["!autocommit off", f"!run {script}", *changes, "!commit"]
 
 
         def schema_problem(settings, answer):
@@ -12606,9 +12744,10 @@ Resources:
         from dataclasses import dataclass
         from typing import Any
 
-        from starburst_node.constants import DRAIN_HOOK, GENERATION_SUFFIX, LONGEST_TAG
+        from starburst_node.constants import DRAIN_HOOK, GENERATION_SUFFIX, LONGEST_TAG, STATUS_TAG
         from starburst_node.errors import NodeError
         from starburst_node.facts import Slot
+        from starburst_node.render import dimensions
         from starburst_node.settings import Membership
         from starburst_node.system import process
 
@@ -12629,6 +12768,13 @@ Resources:
             def generation(self):
                 number = self.name.rpartition(GENERATION_SUFFIX)[2]
                 return int(number) if number.isdecimal() else 0
+
+
+        @dataclass(frozen=True)
+        class Instance:
+            id: str
+            address: str
+            status: str
 
 
         @dataclass(frozen=True)
@@ -12722,13 +12868,13 @@ Resources:
                         return str(mapping["Ebs"]["VolumeId"])
                 raise NodeError(f"the instance has no volume at {device}")
 
-            def addresses(self, group):
+            def instances(self, group):
 
                 filters = [{"Name": "tag:aws:autoscaling:groupName", "Values": [group]}]
                 reservations = self.call("ec2", "describe-instances", 60, Filters=filters)["Reservations"]
                 instances = (instance for reservation in reservations for instance in reservation["Instances"])
                 live = (instance for instance in instances if instance["State"]["Name"] != "terminated")
-                return [instance["PrivateIpAddress"] for instance in live if "PrivateIpAddress" in instance]
+                return [_instance(instance) for instance in live if "PrivateIpAddress" in instance]
 
             def delete_group(self, group):
                 self.call("autoscaling", "delete-auto-scaling-group", 60, AutoScalingGroupName=group, ForceDelete=True)
@@ -12768,26 +12914,24 @@ Resources:
                 self.call("autoscaling", "set-instance-health", InstanceId=self.instance, HealthStatus="Unhealthy")
 
             def publish_missing_workers(self, group, number):
-                self._publish(group, {"MissingWorkers": number}, 9, StorageResolution=1)
+                self._publish([_datum("MissingWorkers", number, dimensions.of_group(group), StorageResolution=1)], 9)
 
             def publish_certificate_days(self, group, days):
-                self._publish(group, {"CertificateDaysLeft": days}, 30)
+                self._publish([_datum("CertificateDaysLeft", days, dimensions.of_group(group))])
 
             def publish_lost_records(self, group, number):
-                self._publish(group, {"LostQueryRecords": number}, 30)
+                self._publish([_datum("LostQueryRecords", number, dimensions.of_group(group))])
 
-            def publish_preloaded_percent(self, group, percent):
-                self._publish(group, {"PreloadedPercent": percent}, 30, Unit="Percent")
+            def publish_unavailable_nodes(self, by_role):
+                stack = self.member.stack
+                self._publish([_datum("UnavailableNodes", by_role[role], dimensions.of_role(stack, role)) for role in by_role])
 
-            def publish_engine_metrics(self, group, values):
-                self._publish(group, values, 30)
+            def publish_metrics(self, group, values, **common):
 
-            def publish_bytes(self, group, values, timestamp):
-                self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
+                both = dimensions.both(self.member, group)
+                self._publish([_datum(name, value, one, **common) for one in both for name, value in values.items()])
 
-            def _publish(self, group, values, timeout, **common):
-                common["Dimensions"] = [{"Name": "AutoScalingGroupName", "Value": group}]
-                data = [{"MetricName": name, "Value": value, **common} for name, value in values.items()]
+            def _publish(self, data, timeout= 30):
                 self.call("cloudwatch", "put-metric-data", timeout, Namespace="Starburst", MetricData=data)
 
             def hook_metadata(self, group):
@@ -12807,8 +12951,20 @@ Resources:
                 self.call("autoscaling", action, 60, **hook, **more)
 
 
+        def _datum(name, value, by, **more):
+            return {"MetricName": name, "Value": value, "Dimensions": [{"Name": key, "Value": by[key]} for key in by], **more}
+
+
+        def _tags(resource):
+            return {tag["Key"]: tag.get("Value", "") for tag in resource.get("Tags", [])}
+
+
+        def _instance(instance):
+            return Instance(instance["InstanceId"], instance["PrivateIpAddress"], _tags(instance).get(STATUS_TAG, ""))
+
+
         def _group(group):
-            tags = {tag["Key"]: tag.get("Value", "") for tag in group.get("Tags", [])}
+            tags = _tags(group)
             instances = {instance["InstanceId"]: instance["LifecycleState"] for instance in group.get("Instances", [])}
             resource = tags.get("aws:cloudformation:logical-id", "")
             sizes = (group["MinSize"], group["DesiredCapacity"])
@@ -14046,6 +14202,7 @@ Resources:
         import json
         import re
         import time
+        from collections import Counter
         from collections.abc import Generator
         from dataclasses import dataclass, field
         from functools import partial
@@ -14107,18 +14264,21 @@ Resources:
                 return sorted(set(_addresses(listed)) - {coordinator})
 
             def is_accepted_by(self, coordinator):
+                return self.address in self.accepted_workers(coordinator)
+
+            def accepted_workers(self, coordinator):
 
 
 
 
 
                 if self.engine.supports("announce"):
-                    return self.address in self.workers(coordinator)
+                    return set(self.workers(coordinator))
                 listed, failed = (
-                    sum(_addresses(node["uri"]) == [self.address] for node in self._list(coordinator, resource))
+                    Counter(address for node in self._list(coordinator, resource) for address in _addresses(node["uri"]))
                     for resource in ("node", "node/failed")
                 )
-                return listed > failed
+                return set(listed - failed)
 
             def has_active_worker(self, coordinator):
 
@@ -14764,6 +14924,94 @@ Resources:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
+        cat >starburst_node/watch/availability.py <<'EOF'
+
+
+
+
+
+        from __future__ import annotations
+
+        import time
+        from collections.abc import Callable
+        from dataclasses import replace
+
+        from starburst_node.constants import DEGRADED_STATUS
+        from starburst_node.decide import availability
+        from starburst_node.node import BOOTING, READY, tolerated
+        from starburst_node.system.aws import Aws, Group
+        from starburst_node.system.trino import Trino
+        from starburst_node.watch.duty import PollResult
+
+
+        PERIOD = 50
+        RETRY_SECONDS = 5
+
+
+        class Availability:
+            def __init__(self, aws, serves, count= dict):
+                self._aws = aws
+                self._serves = serves
+                self._count = count
+                self._has_alarms = False
+                self._counted: dict[str, int] = {}
+
+            def poll(self):
+                began = time.monotonic()
+                if not self._serves():
+                    return PollResult("the health checks", "publish nothing until this node serves", RETRY_SECONDS)
+
+                with tolerated("the stack's alarms were not read"):
+                    if (metadata := self._aws.resource_metadata("LogGroup")) is not None:
+                        self._has_alarms = "HealthAlarms" in metadata
+                if not self._has_alarms:
+                    return PollResult("the stack's metadata", "the stack has no health alarms", PERIOD)
+                with tolerated("the last count of the other nodes is repeated"):
+                    self._counted = self._count()
+                by_role = {self._aws.member.role: 0} | self._counted
+                self._aws.publish_unavailable_nodes(by_role)
+                return PollResult(by_role, "publish the unavailable nodes", max(1, began + PERIOD - time.monotonic()))
+
+
+        class Counter:
+
+
+            def __init__(self, aws, trino, is_active, *, is_tiered):
+                self._aws = aws
+                self._trino = trino
+                self._is_active = is_active
+                self._is_tiered = is_tiered
+                self._healthy: dict[str, set[str]] = {}
+
+            def count(self):
+                groups = self._aws.groups(30)
+                own = self._aws.own_group(groups)
+                by_role = {"coordinator": self._unavailable(own, lambda _: True) if own.desired > 1 else 0}
+                for group in groups:
+                    if (group.resource, group.generation) == ("Workers", own.generation) and self._is_active():
+
+                        joined = self._trino.accepted_workers(self._trino.address)
+                        by_role["worker"] = self._unavailable(group, joined.__contains__)
+                return by_role
+
+            def _unavailable(self, group, has_joined):
+                nodes = self._aws.instances(group.name)
+                ready = (one for one in nodes if one.id == self._aws.instance or self._is_ready(one.status))
+                healthy = {one.id for one in ready if has_joined(one.address)}
+                has_new_node = bool(healthy - self._healthy.get(group.name, healthy))
+                self._healthy[group.name] = healthy
+                booting = sum(one.status in ("", BOOTING) for one in nodes)
+                seen = availability.Seen(group.desired, len(healthy), booting, has_new_node)
+                if availability.unavailable(seen):
+                    seen = replace(seen, is_updating=self._aws.resource_metadata(group.resource) is None)
+                return availability.unavailable(seen)
+
+            def _is_ready(self, status):
+
+                if self._is_tiered and status.startswith(DEGRADED_STATUS):
+                    return all("alluxio" in problem.lower() for problem in status.split("; "))
+                return status == READY
+        EOF
         cat >starburst_node/watch/cache.py <<'EOF'
 
 
@@ -14802,7 +15050,7 @@ Resources:
                     "CacheFetchedBytes": _growth(self._published.fetched, counts.fetched),
                     "CacheUsedBytes": counts.used,
                 }
-                self._aws.publish_bytes(self._group, values, minute * PERIOD)
+                self._aws.publish_metrics(self._group, values, Unit="Bytes", Timestamp=minute * PERIOD)
                 self._published, self._minute = counts, minute
                 return PollResult(counts, "publish once a minute", _until_next_minute())
 
@@ -15257,7 +15505,7 @@ Resources:
                     failed = queries["FailedQueries.TotalCount"]
 
                     values[COUNTER.format("Failed")] = failed - self._failed if failed >= self._failed else failed
-                self._aws.publish_engine_metrics(self._group, values)
+                self._aws.publish_metrics(self._group, values)
                 self._failed = failed
                 return PollResult(values, "publish once a minute", 60)
         EOF
@@ -15325,6 +15573,10 @@ Resources:
                 own_answers = may_serve and self._trino.answers() and proxy.answers(self._slot.address)
                 return failover.Seen(in_metadata, on_interface, active_answers, own_answers)
         EOF
+  NodeScript6R:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/health.py <<'EOF'
 
 
@@ -15383,11 +15635,18 @@ Resources:
                 self._answers = answers
                 self._state = health.State(time.monotonic())
                 self._has_reported = False
+                self._healthy_until = 0.0
+
+            def is_healthy(self):
+
+                return time.monotonic() < self._healthy_until
 
             def poll(self):
                 silent = [service for service, answers in self._answers.items() if not answers()]
                 decision = health.decide(self._state, self._node.aws.member.role, silent, time.monotonic())
                 self._state = decision.state
+                if not silent:
+                    self._healthy_until = time.monotonic() + health.REPORT_AFTER
                 for service in decision.kill:
                     log.info("%s hangs: ending it", service)
                     with tolerated(f"{service} was not ended"):
@@ -15404,10 +15663,6 @@ Resources:
                     self._has_reported = False
                 return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
         EOF
-  NodeScript6R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/leaving.py <<'EOF'
 
 
@@ -15781,7 +16036,7 @@ Resources:
                     self._reported = report
                 if self._settings.metrics and target.listed and time.monotonic() >= self._publish_at:
                     self._group = self._group or aws.own_group().name
-                    aws.publish_preloaded_percent(self._group, progress.percent(target.folders))
+                    aws.publish_metrics(self._group, {"PreloadedPercent": progress.percent(target.folders)}, Unit="Percent")
                     self._publish_at = time.monotonic() + PUBLISH_SECONDS
                 return PollResult(report or "no folders", "show the progress in a tag", 2)
 
@@ -15861,6 +16116,10 @@ Resources:
                     self._aws.publish_lost_records(self._aws.own_group().name, self._unpublished)
                     self._unpublished = 0
         EOF
+  NodeScript6S:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/run.py <<'EOF'
 
 
@@ -15883,10 +16142,11 @@ Resources:
         from starburst_node.preload import routes
         from starburst_node.proxy import service as proxy
         from starburst_node.render import memory
-        from starburst_node.system import alluxio, machine, network
+        from starburst_node.system import alluxio, machine, network, probes
         from starburst_node.watch import cache, health, membership
         from starburst_node.watch.access import Access
         from starburst_node.watch.alluxio import Servers, take_checkpoint
+        from starburst_node.watch.availability import Availability, Counter
         from starburst_node.watch.catalogs import Catalogs
         from starburst_node.watch.drain import Drain, leave_group
         from starburst_node.watch.duty import Duty, PollResult
@@ -15926,7 +16186,10 @@ Resources:
             if isinstance(own, settings.TrinoSettings):
                 _run_with_engine(node, own, leaving)
             else:
-                _start({"health": health.Health(node, health.of_service(own.role)).poll}, leaving)
+                checks = health.Health(node, health.of_service(own.role))
+
+                serves = probes.superset_answers if own.role == "superset" else checks.is_healthy
+                _start({"health": checks.poll, "availability": Availability(node.aws, serves).poll}, leaving)
                 leaving.wait()
                 leave_group(node)
             return 0
@@ -16024,7 +16287,8 @@ Resources:
             services = health.of_trino(own, cluster.place, trino)
             if own.has_alluxio and not own.is_tiered:
                 services |= health.of_alluxio(own.role, trino.address)
-            duties: Duties = {"health": health.Health(node, services).poll}
+            checks = health.Health(node, services)
+            duties: Duties = {"health": checks.poll}
             if own.role == "worker":
                 duties["registration"] = membership.Registration(node, cluster.place, trino).poll
             if own.has_alluxio:
@@ -16034,6 +16298,7 @@ Resources:
             if own.has_live_catalogs:
                 duties["catalogs"] = Catalogs(node, own, cluster, queries, is_active).poll
             if isinstance(own, settings.CoordinatorSettings):
+                duties["availability"] = _availability(node, own, cluster, checks, is_active).poll
                 duties["scaling"] = Scaling(node.aws, trino, is_active, queries, cluster.place.generation).poll
                 if own.has_alluxio:
                     duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
@@ -16047,6 +16312,18 @@ Resources:
             elif cluster.place.awaits_handover:
                 duties["handover"] = lambda: worker.follow_address(cluster.place)
             return duties
+
+
+        def _availability(
+            node, own, cluster, checks, is_active
+        ):
+            trino = cluster.trino(own)
+
+            def serves():
+                is_healthy = checks.is_healthy() and (own.is_tiered or not node.problems())
+                return is_healthy and (is_active() or trino.answers(cluster.place.client_address))
+
+            return Availability(node.aws, serves, Counter(node.aws, trino, is_active, is_tiered=own.is_tiered).count)
 
 
         def _duties_of_alluxio(node, own, place):
@@ -16087,10 +16364,6 @@ Resources:
             alluxio.abort_uploads(bucket, ABANDONED_AFTER)
             return PollResult("the open uploads", "abort those that are older than a day", 3600)
         EOF
-  NodeScript6S:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/scaling.py <<'EOF'
 
 

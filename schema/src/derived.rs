@@ -233,10 +233,11 @@ derived_parameters! {
          more can be attached: `no` opens all ports between nodes. An update from `no` or from an older template \
          needs `pending`, which does both, until the old nodes are gone.").fixed(),
     VpcEndpoints(CommaDelimitedList, "no,no,no,no,no,no,no,no,no,no",
-        &[&network::VPC_ID, &network::SUBNET_ID, &network::VPC_ENDPOINTS, &monitoring::CLOUD_WATCH_METRICS, &hive_metastore::TYPE, &catalogs::CATALOGS, &ec2::SESSION_MANAGER, &ec2::AUTO_SCALING_MAX_WORKERS, &monitoring::ALARM_TOPIC_ARN, &presto::HTTPS_CERTIFICATE_SECRET_ARN, &presto::HTTPS_CERTIFICATE_ARN, &monitoring::QUERY_LOG_RETENTION_DAYS],
+        &[&network::VPC_ID, &network::SUBNET_ID, &network::VPC_ENDPOINTS, &monitoring::CLOUD_WATCH_METRICS, &hive_metastore::TYPE, &catalogs::CATALOGS, &ec2::SESSION_MANAGER, &ec2::AUTO_SCALING_MAX_WORKERS, &monitoring::ALARM_TOPIC_ARN, &presto::HTTPS_CERTIFICATE_SECRET_ARN, &presto::HTTPS_CERTIFICATE_ARN, &monitoring::QUERY_LOG_RETENTION_DAYS, &ec2::INSTANCE_PROFILE, &ec2::PERMISSIONS_BOUNDARY_ARN],
         "`yes` or `no` for the VPC endpoints of s3, cloudformation, ec2, autoscaling, secretsmanager, logs, \
          monitoring, glue, ssm, ssmmessages, in this order. None is created by default, because an endpoint reroutes \
-         its service for the whole VPC.").fixed(),
+         its service for the whole VPC. Use `unknown` for monitoring if nodes may be unable to reach it: alarms then \
+         count instances.").fixed(),
     ClientAddress(String, "", &[],
         "Address at which clients reach the coordinators of an existing stack. A coordinator may have moved it to \
          another slot.").fixed(),

@@ -2,6 +2,7 @@
 //! time.
 
 mod access;
+mod alarms;
 mod blue_green;
 mod busy_groups;
 mod cache_modes;

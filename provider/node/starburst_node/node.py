@@ -23,6 +23,7 @@ from starburst_node.system.metadata import Metadata
 from starburst_node.system.trino import Trino
 
 CONSOLE_LINES = 50
+BOOTING = "booting"
 READY = "ready"
 # This file exists while the status tag is outdated.
 UNREPORTED = "unreported"
@@ -85,8 +86,11 @@ class Node:
         if (paths.RUN / UNREPORTED).exists():
             self._set_tag()
 
+    def problems(self) -> str:
+        return "; ".join(filter(None, map(files.read, sorted(paths.RUN.glob("*.problem")))))
+
     def _full_status(self) -> str:
-        problems = "; ".join(filter(None, map(files.read, sorted(paths.RUN.glob("*.problem")))))
+        problems = self.problems()
         return redact(DEGRADED_STATUS + problems if problems and self.status == READY else self.status)
 
     def _show(self) -> None:

@@ -87,7 +87,7 @@ class OnWorker(OnNode):
             with mock.patch("time.time", return_value=now):
                 duty.poll()
         sent = [request["MetricData"] for request in self.aws.requests("put-metric-data")]
-        self.assertEqual([[datum["Value"] for datum in data] for data in sent], [[100, 70, 70], [25, 5, 75]])
+        self.assertEqual([[datum["Value"] for datum in data] for data in sent], [[100, 70, 70] * 2, [25, 5, 75] * 2])
         self.assertEqual([data[0]["Timestamp"] for data in sent], [6000, 6060])
 
     def test_trino_counts_the_bytes_of_each_catalog(self) -> None:

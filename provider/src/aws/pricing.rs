@@ -98,18 +98,23 @@ fn attributes(product: &Product) -> (&'static str, BTreeMap<&'static str, String
                 ("groupDescription", "Charge for per GB data processed by NatGateways"),
             ],
         ),
+        Product::Metric => of("AmazonCloudWatch", &[("productFamily", "Metric"), ("group", "Metric")]),
+        Product::AlarmMetric => {
+            of("AmazonCloudWatch", &[("productFamily", "Alarm"), ("group", "Alarm"), ("alarmType", "Standard")])
+        }
         Product::Address => of("AmazonVPC", &[("groupDescription", "Hourly charge for In-use Public IPv4 Addresses")]),
     }
 }
 
-/// Returns the On-Demand prices in the record of a product: one for each tier and currency.
+/// Returns the On-Demand prices in the record of a product: those of the first tier, in each currency.
 fn prices_in(record: &str) -> Vec<Price> {
     fn values(object: &Json) -> impl Iterator<Item = &Json> {
         object.as_object().into_iter().flat_map(serde_json::Map::values)
     }
     let record: Json = serde_json::from_str(record).unwrap_or_default();
     let dimensions = values(&record["terms"]["OnDemand"]).flat_map(|term| values(&term["priceDimensions"]));
-    let listed = dimensions.filter_map(|dimension| dimension["pricePerUnit"].as_object()).flatten();
+    let first = dimensions.filter(|dimension| dimension["beginRange"].as_str().is_none_or(|begin| begin == "0"));
+    let listed = first.filter_map(|dimension| dimension["pricePerUnit"].as_object()).flatten();
     let price = |(currency, amount): (&String, &Json)| {
         let amount = amount.as_str()?.parse().ok().filter(|amount: &f64| amount.is_finite() && *amount >= 0.0)?;
         let is_code = currency.len() == 3 && currency.bytes().all(|letter| letter.is_ascii_uppercase());

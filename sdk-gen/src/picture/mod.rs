@@ -61,12 +61,13 @@ fn box_index(title: &str) -> Result<usize> {
     PARTS.iter().position(|part| part.title == title).with_context(|| format!("no box is called {title}"))
 }
 
-/// Logical ID suffix of the per-role security groups. The diagram treats them as a resource type.
-const ROLE_GROUP_SUFFIX: &str = "Ports";
+/// Logical ID suffixes of the per-role security groups and alarms. The diagram treats each as a resource type.
+const PER_ROLE: [&str; 2] = ["Ports", "Missing"];
 /// Resource types shown as a count, because their individual names are of no interest.
-const COUNTED: [(&str, &str); 6] = [
+const COUNTED: [(&str, &str); 7] = [
     ("PrefixList", "prefix lists"),
-    (ROLE_GROUP_SUFFIX, "per-role security groups"),
+    ("Ports", "per-role security groups"),
+    ("Missing", "per-role alarms"),
     ("WaitConditionHandle", "pieces of the node program"),
     ("InstanceProfile", "instance profiles"),
     ("Policy", "shared policies"),
@@ -85,7 +86,7 @@ fn box_lines(template: &Value) -> Result<Vec<Vec<Line>>> {
         let at = at.with_context(|| format!("{id} has no box: give it one in sdk-gen/src/picture/boxes.rs"))?;
         let stem = id.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
         let kind = resource["Type"].as_str().unwrap_or_default().rsplit("::").next().unwrap_or_default().to_owned();
-        let kind = if id.ends_with(ROLE_GROUP_SUFFIX) { ROLE_GROUP_SUFFIX.to_owned() } else { kind };
+        let kind = PER_ROLE.into_iter().find(|suffix| id.ends_with(suffix)).map_or(kind, str::to_owned);
         let together = kind == "VPCEndpoint" || COUNTED.iter().any(|(counted, _)| *counted == kind);
         let key = if together { (String::new(), kind) } else { (stem, kind) };
         found[at].entry(key).or_default().push(id.clone());

@@ -14,6 +14,7 @@ use starburst_tests::real::query::query;
 use starburst_tests::real::table::{self, TABLE};
 use starburst_tests::real::{Cluster, Mode, Program, Wait, presto};
 
+use super::alarms::{self, Published};
 use super::handover::{LONG_TIME, start_long};
 use super::login::secured::Secured;
 use super::on_real_nodes_with;
@@ -63,7 +64,11 @@ fn replace_all(cluster: &Cluster) -> Result<()> {
 #[test(slow)]
 fn a_new_release_fails_no_query_and_misses_no_write() -> Result<()> {
     super::on_real_nodes(MEMORY, |base| {
-        let cluster = Cluster::new(base, Program::readme()?.long_drains().release(OLD).metastore())?;
+        let monitoring = json!({ "cloudWatchMetrics": true, "alarmTopicArn": alarms::TOPIC });
+        let cluster = Cluster::new(
+            base,
+            Program::readme()?.long_drains().release(OLD).metastore().with("monitoring", monitoring),
+        )?;
         table::fill(&cluster.world, 2, 1_000)?;
         cluster.set_preload(&["sales"])?;
         cluster.up_and_query(1)?;
@@ -75,6 +80,9 @@ fn a_new_release_fails_no_query_and_misses_no_write() -> Result<()> {
         let checks = [&format!("SELECT count(*) = 2000 FROM {TABLE}"), "SELECT * FROM hive.new.events;"];
         cluster.set_program(blue_green(cluster.program().release(NEW), &checks))?;
         let load = Load::short(&cluster.coordinator()?);
+        let health = ["coordinator", "worker", "metastore"].map(|role| Published::unavailable(&cluster, role));
+        let memory = || Published::new(&cluster, "mem_used_percent", "worker")?.wait_for(|percent| percent > 0.0);
+        memory()?;
         under_load(&cluster, &load, "476 to 483", || {
             std::thread::scope(|threads| {
                 let beside = threads.spawn(|| long_query_and_write(&cluster, &load));
@@ -85,6 +93,9 @@ fn a_new_release_fails_no_query_and_misses_no_write() -> Result<()> {
         ensure!(cluster.coordinator()? == load.url, "the URL has changed");
         cluster.until_preloaded()?;
         ensure!(cluster.query("SELECT sum(id) FROM hive.new.events")? == [json!([3])], "Alluxio misses the write");
+        memory().context("the new nodes do not continue the metric")?;
+        Published::unavailable(&cluster, "worker")?.ensure_quiet()?;
+        health.into_iter().try_for_each(|role| role?.ensure_quiet())?;
         cluster.world.end().map(drop)
     })
 }

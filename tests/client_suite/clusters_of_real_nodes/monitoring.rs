@@ -1,19 +1,20 @@
 //! Logs, metrics and alarms in CloudWatch, using the bundled template's agent configuration. The nodes' servers are
 //! stubs that replay responses recorded from Trino 476 and Alluxio 2.9.4.
 
+mod alarm_rules;
+
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, ensure};
-use fake_aws::groups::Instance;
 use fake_aws::services::logs::LOG_STREAM;
 use fake_aws::services::metrics::Metric;
 use fake_aws::state::AccountRegion;
-use fake_aws::{self as fake, ACCOUNT, World, seed};
+use fake_aws::{ACCOUNT, World, seed};
 use real_clients::or_skip;
 use serde_json::{Value, json};
-use starburst_core::template::{BODY, COORDINATORS, WORKERS};
+use starburst_core::template::BODY;
 use starburst_tests::real::Wait;
 use starburst_tests::real::{self, RealWorld, world::REGION};
 
@@ -39,7 +40,7 @@ fn place() -> AccountRegion {
 }
 
 /// Starts creating a stack with one coordinator, one worker, a preloaded folder, metrics and an alarm topic.
-fn create(model: &World, body: &str) -> Result<()> {
+fn create(model: &World, body: &str, more: &[(&str, &str)]) -> Result<()> {
     let values = [
         ("VPC", seed::VPC),
         ("Subnet", seed::PUBLIC_SUBNET),
@@ -50,7 +51,9 @@ fn create(model: &World, body: &str) -> Result<()> {
         ("EnableCloudWatchMetrics", "yes"),
         ("AlarmTopic", TOPIC),
     ];
-    let given = values.map(|(name, value)| json!({ "ParameterKey": name, "ParameterValue": value }));
+    let given = Vec::from_iter(
+        values.iter().chain(more).map(|(name, value)| json!({ "ParameterKey": name, "ParameterValue": value })),
+    );
     let request = json!({ "StackName": STACK, "TemplateURL": model.host_template(REGION, body), "Parameters": given,
         "Capabilities": ["CAPABILITY_IAM"], "OnFailure": "DO_NOTHING" });
     model.call("cloudformation", "CreateStack", request).map_err(|error| anyhow!("{error}")).map(drop)
@@ -133,7 +136,7 @@ fn watched(base: &Path) -> Result<()> {
         world.put(seed::BUCKET, &format!("alluxio/recorded/{name}.txt"), text.as_bytes())?;
     }
     ensure!(BODY.contains(BOOT), "user data starts the script");
-    create(model, &BODY.replace(BOOT, BOOT_WITH_STAND_INS))?;
+    create(model, &BODY.replace(BOOT, BOOT_WITH_STAND_INS), &[])?;
     until_none(&world, "the stack is not complete", || {
         let status = model.stack_status(REGION, STACK).unwrap_or_default();
         ensure!(!status.contains("FAILED"), "{status}\n{}", world.logs());
@@ -141,6 +144,8 @@ fn watched(base: &Path) -> Result<()> {
     })?;
     let widgets = shown(model)?;
     ensure!(widgets.len() > 10, "the dashboard shows little: {widgets:?}");
+    let mut own = widgets.iter().filter(|metric| metric.namespace == "Starburst").flat_map(|metric| &metric.dimensions);
+    ensure!(own.all(|(name, _)| name != "AutoScalingGroupName"), "a blue/green update would empty a widget");
     until_none(&world, "a widget shows what nobody publishes", || {
         let published: BTreeSet<Metric> = model.with(|w| w.region(&place()).metrics.data.keys().cloned().collect());
         let of_ec2 = |metric: &Metric| (metric.namespace.as_str(), metric.name.as_str()) == OF_EC2;
@@ -195,7 +200,7 @@ fn values_are_those_of_the_servers(model: &World) -> Result<()> {
 /// CloudWatch charges per metric, so each group publishes a fixed number, however many nodes it has.
 fn no_more_than_the_documented_metrics(model: &World) -> Result<()> {
     let own = model.with(|w| w.region(&place()).metrics.data.keys().filter(|m| m.namespace == "Starburst").count());
-    ensure!(own == 17, "a coordinators' group publishes 11 metrics and a workers' group 6, and these are {own}");
+    ensure!(own == 34, "coordinators publish 11 metrics and workers 6, each by group and by role, and these are {own}");
     Ok(())
 }
 
@@ -208,77 +213,4 @@ fn every_widget_shows_what_nodes_publish_and_every_log_arrives() -> Result<()> {
         real::inside(&format!("{}::monitoring::{name}", super::MODULE), LIMIT, watched)
     };
     or_skip(run())
-}
-
-/// Creates the bundled template's stack in the simulator, without real nodes.
-fn simulated() -> Result<std::sync::Arc<World>> {
-    let model = World::new(fake::WorldConfig::simulated(&fake::SimClock::new()));
-    create(&model, BODY)?;
-    model.settle(100_000);
-    ensure!(model.stack_status(REGION, STACK).as_deref() == Some("CREATE_COMPLETE"), "the stack is not complete");
-    Ok(model)
-}
-
-/// Advances the clock, and returns the alarms that have fired so far.
-fn minutes(model: &World, minutes: usize) -> Result<Vec<String>> {
-    for _ in 0..minutes {
-        model.advance_to(model.now().plus_ms(60_000));
-        model.evaluate_alarms();
-    }
-    told(model, "ALARM")
-}
-
-/// Returns the alarms that notified the topic of this state, in order.
-fn told(model: &World, state: &str) -> Result<Vec<String>> {
-    let told = model.with(|w| w.region(&place()).metrics.notifications.clone());
-    ensure!(told.iter().all(|one| one["TopicArn"] == TOPIC), "{told:?}");
-    let of_state = told.iter().filter(|one| one["NewStateValue"] == state);
-    Ok(of_state.filter_map(|one| one["AlarmName"].as_str().map(str::to_owned)).collect())
-}
-
-/// Removes all nodes from a group without triggering replacements, and returns them.
-fn lose(model: &World, group: &str) -> Vec<Instance> {
-    model.with(|w| {
-        let group = w.region(&place()).groups.get_mut(group);
-        group.map(|group| std::mem::take(&mut group.instances)).unwrap_or_default()
-    })
-}
-
-#[test]
-fn a_missing_worker_is_told_to_the_topic_once_and_after_a_quarter_of_an_hour() -> Result<()> {
-    let model = simulated()?;
-    let alarm = physical(&model, "WorkersMissing")?;
-    assert_eq!(minutes(&model, 20)?, Vec::<String>::new(), "nothing is wrong");
-    let workers = physical(&model, WORKERS)?;
-    let nodes = lose(&model, &workers);
-    assert_eq!(minutes(&model, 13)?, Vec::<String>::new(), "a roll takes as long");
-    assert_eq!(minutes(&model, 5)?, [alarm.as_str()]);
-    assert_eq!(minutes(&model, 20)?, [alarm.as_str()], "it is told once");
-    let before = told(&model, "OK")?.len();
-    model.with(|w| {
-        w.region(&place()).groups.get_mut(&workers).into_iter().for_each(|group| group.instances.clone_from(&nodes))
-    });
-    assert_eq!(minutes(&model, 20)?, [alarm.as_str()]);
-    assert_eq!(told(&model, "OK")?[before..], [alarm.as_str()], "that it is over is told, too");
-    Ok(())
-}
-
-#[test]
-fn workers_that_scaling_took_away_are_not_missing() -> Result<()> {
-    let model = simulated()?;
-    let workers = physical(&model, WORKERS)?;
-    lose(&model, &workers);
-    model.with(|w| w.region(&place()).groups.get_mut(&workers).into_iter().for_each(|group| group.desired = 0));
-    assert_eq!(minutes(&model, 20)?, Vec::<String>::new());
-    Ok(())
-}
-
-#[test]
-fn a_missing_coordinator_is_told_to_the_topic_after_five_minutes() -> Result<()> {
-    let model = simulated()?;
-    assert_eq!(minutes(&model, 6)?, Vec::<String>::new(), "nothing is wrong");
-    lose(&model, &physical(&model, COORDINATORS)?);
-    assert_eq!(minutes(&model, 3)?, Vec::<String>::new(), "three minutes are no alarm");
-    assert_eq!(minutes(&model, 3)?, [physical(&model, "CoordinatorsMissing")?]);
-    Ok(())
 }

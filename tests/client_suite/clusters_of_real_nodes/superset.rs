@@ -49,6 +49,7 @@ fn an_analyst_builds_a_dashboard() -> Result<()> {
         required_step("dashboard", || analyst::builds_a_dashboard(&cluster));
         step("no-workers", || analyst::charts_wait_for_workers(&cluster, &node));
         step("busy", || analyst::busy_is_not_hung(&cluster, &node));
+        step("older-connections", || analyst::older_connections(&cluster, &node));
         step("new-node", || analyst::work_outlives_the_node(&cluster, &node));
         cluster.down_without_drains()
     })

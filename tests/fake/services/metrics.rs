@@ -52,6 +52,8 @@ pub struct Metrics {
     pub alarms: BTreeMap<String, &'static str>,
     /// Notifications sent to topics: topic, alarm, new state, reason.
     pub notifications: Vec<Value>,
+    /// When the warm-up period of each alarm ends.
+    warm_at: BTreeMap<String, Timestamp>,
     /// When each alarm last called a scaling policy.
     called: BTreeMap<String, Timestamp>,
     /// The last minute for which Auto Scaling published.
@@ -131,6 +133,7 @@ pub fn poll(w: &mut State) {
             region.metrics.published = minute;
             publish_groups(region, now);
         }
+        start_warm_ups(region, now);
         for (name, change) in changes(w.region(&place), now) {
             turn(w, &place, &name, change);
         }
@@ -182,9 +185,28 @@ fn publish_groups(region: &mut Region, now: Timestamp) {
     }
 }
 
+/// Starts the warm-up period of new alarms. An update does not restart it.
+fn start_warm_ups(region: &mut Region, now: Timestamp) {
+    for ((_, name), alarm) in region.objects.iter().filter(|((kind, _), _)| kind == ALARM) {
+        let minutes = of(&alarm.properties["WarmUpConfiguration"], "WarmUpPeriodDurationInMinutes").unwrap_or(0.0);
+        region.metrics.warm_at.entry(name.clone()).or_insert(Timestamp(now.0 + minutes as i64 * MINUTE));
+    }
+}
+
+/// By default, a warm-up period ends early when each evaluation period has data.
+fn is_warm(region: &Region, name: &str, alarm: &Value, now: Timestamp) -> bool {
+    region.metrics.alarms.contains_key(name)
+        || region.metrics.warm_at.get(name).is_none_or(|at| at.0 <= now.0)
+        || get(&alarm["WarmUpConfiguration"], "OnlyStartEvaluatingAfterWarmUpPeriodEnds") != "true"
+            && periods(region, alarm, now).is_some_and(|seen| seen.iter().all(Option::is_some))
+}
+
 /// Returns the alarms whose state has changed, with the new state.
 fn changes(region: &Region, now: Timestamp) -> Vec<(String, &'static str)> {
-    let alarms = region.objects.iter().filter(|((kind, _), _)| kind == ALARM);
+    let alarms = region
+        .objects
+        .iter()
+        .filter(|((kind, name), alarm)| kind == ALARM && is_warm(region, name, &alarm.properties, now));
     let states = alarms.filter_map(|((_, name), alarm)| Some((name.clone(), state(region, &alarm.properties, now)?)));
     states.filter(|(name, state)| region.metrics.alarms.get(name) != Some(state)).collect()
 }
@@ -209,17 +231,22 @@ fn last_values(region: &Region, alarm: &Value, now: Timestamp) -> Option<Vec<f64
 }
 
 /// Returns `ALARM` if the required number of periods (by default all) breach the threshold. Otherwise returns `OK` if a
-/// period does not breach, or if missing data counts as not breaching. `None` leaves the state unchanged.
+/// period does not breach. `TreatMissingData` decides about periods without data. `None` leaves the state unchanged.
 fn state(region: &Region, alarm: &Value, now: Timestamp) -> Option<&'static str> {
     let seen = periods(region, alarm, now)?;
     let (threshold, comparison) = (of(alarm, "Threshold")?, get(alarm, "ComparisonOperator"));
-    let breaching = seen.iter().flatten().filter(|value| breaches(&comparison, **value, threshold)).count();
+    let if_missing = match get(alarm, "TreatMissingData").as_str() {
+        "breaching" => Some(true),
+        "notBreaching" => Some(false),
+        _ => None,
+    };
+    let judge = |value: &Option<f64>| value.map(|value| breaches(&comparison, value, threshold)).or(if_missing);
+    let breaching: Vec<bool> = seen.iter().filter_map(judge).collect();
     let needed = of(alarm, "DatapointsToAlarm").map_or(seen.len(), |needed| needed as usize);
-    if breaching >= needed {
+    if breaching.iter().filter(|is| **is).count() >= needed {
         return Some("ALARM");
     }
-    let fine = breaching < seen.iter().flatten().count() || get(alarm, "TreatMissingData") == "notBreaching";
-    fine.then_some("OK")
+    breaching.contains(&false).then_some("OK")
 }
 
 /// Returns an alarm's value for a period: its metric, or its expression (the difference of two metrics).
@@ -231,6 +258,9 @@ fn watched(region: &Region, alarm: &Value, from: i64, to: i64) -> Option<f64> {
         let stat = metrics.iter().find(|one| one["Id"] == id).map(|one| &one["MetricStat"])?;
         in_period(region, &stat["Metric"], &get(stat, "Stat"), from, to)
     };
+    if let [only] = metrics.as_slice() {
+        return value(&get(only, "Id"));
+    }
     let (left, right) = metrics.iter().find_map(|one| one["Expression"].as_str()?.split_once(" - "))?;
     Some(value(left)? - value(right)?)
 }

@@ -39,6 +39,8 @@ const IOPS: [(&str, &str, f64); 5] = [
     ("io2", "EBS IOPS Tier 2", 0.0455),
     ("io2", "EBS IOPS Tier 3", 0.03185),
 ];
+/// Where each further price tier of custom metrics begins, and its dollars.
+const METRIC_TIERS: [(&str, f64); 3] = [("10000", 0.10), ("250000", 0.05), ("1000000", 0.02)];
 
 struct Product {
     service: &'static str,
@@ -97,6 +99,13 @@ fn products() -> Vec<Product> {
         let description = format!("Hourly charge for {usage} Public IPv4 Addresses");
         all.push(vpc(None, json!({ "group": "VPCPublicIPv4Address", "groupDescription": description }), "Hrs", 0.005));
     }
+    for (family, attributes, unit, dollars) in [
+        ("Metric", json!({ "group": "Metric" }), "Metrics", 0.30),
+        ("Alarm", json!({ "group": "Alarm", "alarmType": "Standard" }), "Alarms", 0.10),
+        ("Alarm", json!({ "group": "Alarm", "alarmType": "High Resolution" }), "Alarms", 0.30),
+    ] {
+        all.push(Product { service: "AmazonCloudWatch", family: Some(family), attributes, unit, dollars });
+    }
     all
 }
 
@@ -126,11 +135,17 @@ fn record(sku: &str, Product { service, family, mut attributes, unit, dollars }:
     if let Some(family) = family {
         product["productFamily"] = json!(family);
     }
-    let (term, rate) = (format!("{sku}.JRTCKXETXF"), format!("{sku}.JRTCKXETXF.6YS6EN2CT7"));
-    let dimension = json!({
-        "unit": unit, "beginRange": "0", "endRange": "Inf", "appliesTo": [], "rateCode": rate,
-        "pricePerUnit": { "USD": format!("{dollars:.10}") },
-    });
-    let terms = json!({ term: { "sku": sku, "offerTermCode": "JRTCKXETXF", "priceDimensions": { rate: dimension } } });
+    let term = format!("{sku}.JRTCKXETXF");
+    let (mut rates, mut end) = (json!({}), "Inf");
+    let further = METRIC_TIERS.into_iter().filter(|_| family == Some("Metric"));
+    for (begin, dollars) in further.rev().chain([("0", dollars)]) {
+        let rate = format!("{term}.{end}");
+        rates[&rate] = json!({
+            "unit": unit, "beginRange": begin, "endRange": end, "appliesTo": [], "rateCode": rate,
+            "pricePerUnit": { "USD": format!("{dollars:.10}") },
+        });
+        end = begin;
+    }
+    let terms = json!({ term: { "sku": sku, "offerTermCode": "JRTCKXETXF", "priceDimensions": rates } });
     json!({ "product": product, "serviceCode": service, "terms": { "OnDemand": terms } })
 }

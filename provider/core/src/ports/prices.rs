@@ -19,6 +19,10 @@ pub enum Product {
     Address,
     /// One GB that a NAT gateway processes.
     NatData,
+    /// A custom CloudWatch metric, in the first price tier. The price is for a month.
+    Metric,
+    /// A metric in a CloudWatch alarm of standard resolution. The price is for a month.
+    AlarmMetric,
 }
 
 /// The price of one unit of a product.

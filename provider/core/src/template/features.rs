@@ -65,6 +65,8 @@ pub enum Feature {
     Snapshots,
     /// A MySQL catalog without TLS asks the server for its public key.
     MySqlPublicKey,
+    /// Alarms can follow the health of the nodes, and metrics also have the dimensions `StackName` and `Role`.
+    HealthAlarms,
 }
 
 impl Feature {
@@ -100,7 +102,8 @@ impl Feature {
             | Self::BlueGreenUpgrades
             | Self::ExclusiveRules
             | Self::Snapshots
-            | Self::MySqlPublicKey => 6,
+            | Self::MySqlPublicKey
+            | Self::HealthAlarms => 6,
         }
     }
 

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
-use starburst_schema::fields::ec2::WORKER_COUNT;
+use starburst_schema::fields::{self, ec2::WORKER_COUNT};
 use starburst_schema::{DERIVED, Derived, MAX_PARAMETER_BYTES, ParameterType};
 
 use super::conditions::Conditions;
@@ -26,7 +26,8 @@ enum Fixed<'a> {
     /// All of them.
     All,
     /// All of them, with the user data left in the body. That saves a parameter for its script, and one for each role.
-    /// If there are still too many parameters, parts of the node script stay in the body too.
+    /// Settings at their default need no parameter. If there are still too many parameters, parts of the node script
+    /// stay in the body too.
     AllInBody,
 }
 
@@ -85,7 +86,10 @@ impl Version {
                     known.constant(name).filter(|_| !known.is_list(name))
                 });
             }
-            let omittable = self.omittable_parameters();
+            let mut omittable = self.omittable_parameters();
+            if fixed == Fixed::AllInBody {
+                omittable.extend(self.node_setting_parameters());
+            }
             let is_fixed_default = |name: &str| omittable.contains(name) && known.is_default(name);
             shrink::shorten_substitutions(&mut template, &|name| {
                 known.constant(name).filter(|_| is_fixed_default(name))
@@ -111,10 +115,21 @@ impl Version {
             .unwrap_or_default()
     }
 
+    /// Returns the parameters of the nodes' settings, which [`Fixed::AllInBody`] also omits at their default value.
+    fn node_setting_parameters(&self) -> impl Iterator<Item = &'static str> {
+        let tree = self.tree().filter(|_| Feature::SparesParameters.is_in(self.number));
+        let settings = fields::all_rows().into_iter().filter(|field| field.node_setting.is_some());
+        settings.filter_map(move |field| {
+            let name = field.parameter?.name;
+            let declared = &tree?["Parameters"][name];
+            (declared.get("Default").is_some() && declared.get("NoEcho").is_none()).then_some(name)
+        })
+    }
+
     /// Adds the defaults of the parameters that a request body omitted to a stack's parameters.
     pub fn add_left_out(&self, parameters: &mut BTreeMap<String, String>) {
         let Some(whole) = self.tree() else { return };
-        for name in self.omittable_parameters() {
+        for name in self.omittable_parameters().into_iter().chain(self.node_setting_parameters()) {
             let default = &whole["Parameters"][name]["Default"];
             parameters
                 .entry(name.to_owned())

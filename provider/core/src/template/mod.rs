@@ -190,6 +190,8 @@ pub const FIELDS_OF_RESOURCES: &[(&str, &str)] = &[
     ("Dashboard", "monitoring.cloudWatchMetrics"),
     ("WorkersMissing", "monitoring.alarmTopicArn"),
     ("CoordinatorsMissing", "monitoring.alarmTopicArn"),
+    ("MetastoreMissing", "monitoring.alarmTopicArn"),
+    ("SupersetMissing", "monitoring.alarmTopicArn"),
 ];
 
 /// Returns the minimum capabilities for the bundled template. CloudFormation ignores conditions here, so even a role

@@ -96,7 +96,7 @@ class Takeover:
     def _block(self, old_workers: list[Group]) -> None:
         """Old workers announce themselves at the client address. With the same release, they would get new tasks."""
         blocked = set(files.read(self._blocked).split())
-        wanted = {address for group in old_workers for address in self._aws.addresses(group.name)}
+        wanted = {one.address for group in old_workers for one in self._aws.instances(group.name)}
         files.write(self._blocked, " ".join(blocked | wanted))
         network.block(wanted)
         network.unblock(blocked - wanted)

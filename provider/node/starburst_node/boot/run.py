@@ -8,7 +8,7 @@ from starburst_node.boot import metastore, services, superset, trino
 from starburst_node.boot.preparation import Preparation
 from starburst_node.constants import CACHE_PORT, PROXY_FIRST_PORT
 from starburst_node.errors import NodeError, ServiceError
-from starburst_node.node import BOOTED_FILE, CLUSTER_FILE, Node, tolerated
+from starburst_node.node import BOOTED_FILE, BOOTING, CLUSTER_FILE, Node, tolerated
 from starburst_node.render import agent, log_excerpt
 from starburst_node.system import files, machine, network, process, waiting
 from starburst_node.system.log import log
@@ -48,7 +48,7 @@ def _boot(node: Node, text: str) -> None:
     with tolerated("the ports of the services are not reserved"):
         network.reserve_ports(*HIGH_PORTS)
     configured = waiting.in_background(node.aws.use_classic_transfers)
-    node.report("booting")
+    node.report(BOOTING)
     with tolerated("`aws s3` keeps its default transfer client"):
         configured.result()
     for folder in (paths.RUN, paths.LOGS):

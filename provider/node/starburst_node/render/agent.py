@@ -1,7 +1,4 @@
-"""The configuration of the CloudWatch agent.
-
-The group is the only dimension of all metrics: CloudWatch charges by metric, so their number must not grow with nodes.
-"""
+"""The configuration of the CloudWatch agent."""
 
 from __future__ import annotations
 
@@ -9,7 +6,7 @@ import json
 from pathlib import Path
 
 from starburst_node import paths
-from starburst_node.render import query_log
+from starburst_node.render import dimensions, query_log
 from starburst_node.render.login import RELAY_PORT
 from starburst_node.settings import CoordinatorSettings, Settings, TrinoSettings
 
@@ -17,7 +14,6 @@ LOGS = ("node", "presto", "alluxio", "alluxio-proxy", "metastore", "superset", "
 SERVICE = "amazon-cloudwatch-agent"
 # Its first line is the number of bytes that the agent has sent. Source: the agent's package internal/state.
 QUERY_LOG_STATE = Path("/opt/aws/amazon-cloudwatch-agent/logs/state", str(query_log.FILE).replace("/", "_"))
-DIMENSION = "AutoScalingGroupName"
 # Out of about 4,000 metrics. The rest would be billed as logs.
 KEPT = (
     "trino_execution_name_QueryManager_(Running|Queued|Failed)Queries",
@@ -43,32 +39,35 @@ def files(settings: Settings, instance: str, group: str) -> dict[str, str]:
         logs["force_flush_interval"] = 1
     agent: dict[str, object] = {"agent": {"omit_hostname": True}, "logs": logs}
     documents = {"agent.json": agent}
+    by_group, by_role = dimensions.both(settings, group)
+    labels, sets = by_group | by_role, [list(by_group), list(by_role)]
     if settings.metrics:
-        agent["metrics"] = _of_machine(group)
+        agent["metrics"] = _of_machine(labels, sets)
     if settings.metrics and isinstance(settings, TrinoSettings):
-        logs["metrics_collected"] = {"prometheus": _of_services(settings)}
+        logs["metrics_collected"] = {"prometheus": _of_services(settings, sets)}
         # JSON is YAML too.
-        documents["scrape.yaml"] = {"scrape_configs": [_scrape(settings, instance, group)]}
+        documents["scrape.yaml"] = {"scrape_configs": [_scrape(settings, instance, labels)]}
     return {name: json.dumps(document, indent=2) for name, document in documents.items()}
 
 
-def _of_machine(group: str) -> dict[str, object]:
-    used = {"append_dimensions": {DIMENSION: group}, "measurement": ["used_percent"]}
-    # Only the aggregate of the disks is kept. Its maximum is the fullest one.
+def _of_machine(labels: dict[str, str], sets: list[list[str]]) -> dict[str, object]:
+    used = {"append_dimensions": labels, "measurement": ["used_percent"]}
+    # Only the aggregates are kept. The maximum of the disks is the fullest one.
+    memory = {"drop_original_metrics": ["mem_used_percent"]}
     disks = {"resources": ["/", "/data", str(paths.DATA)], "drop_original_metrics": ["disk_used_percent"]}
     return {
         "namespace": "Starburst",
-        "aggregation_dimensions": [[DIMENSION]],
-        "metrics_collected": {"mem": used, "disk": {**used, **disks}},
+        "aggregation_dimensions": sets,
+        "metrics_collected": {"mem": {**used, **memory}, "disk": {**used, **disks}},
     }
 
 
-def _of_services(settings: Settings) -> dict[str, object]:
+def _of_services(settings: Settings, sets: list[list[str]]) -> dict[str, object]:
     declaration = {
         "source_labels": ["job"],
         "label_matcher": ".",
         "metric_selectors": ["^(trino|Cluster)_"],
-        "dimensions": [[DIMENSION]],
+        "dimensions": sets,
     }
     return {
         "prometheus_config_path": f"{paths.HOME}/scrape.yaml",
@@ -79,12 +78,13 @@ def _of_services(settings: Settings) -> dict[str, object]:
     }
 
 
-def _scrape(settings: TrinoSettings, instance: str, group: str) -> dict[str, object]:
+def _scrape(settings: TrinoSettings, instance: str, labels: dict[str, str]) -> dict[str, object]:
     port = RELAY_PORT if isinstance(settings, CoordinatorSettings) and settings.relays_metrics else settings.port
-    targets = [{"targets": [f"127.0.0.1:{port}"], "labels": {DIMENSION: group}}]
+    targets = [{"targets": [f"127.0.0.1:{port}"], "labels": labels}]
     if settings.role == "coordinator" and settings.has_alluxio:
-        labels = {DIMENSION: group, "__metrics_path__": "/metrics/prometheus/"}
-        targets.append({"targets": ["127.0.0.1:19999"], "labels": labels})
+        targets.append(
+            {"targets": ["127.0.0.1:19999"], "labels": labels | {"__metrics_path__": "/metrics/prometheus/"}}
+        )
     return {
         "job_name": f"metrics-{settings.role}-{instance}",
         "scrape_interval": "1m",

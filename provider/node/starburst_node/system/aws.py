@@ -7,9 +7,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from starburst_node.constants import DRAIN_HOOK, GENERATION_SUFFIX, LONGEST_TAG
+from starburst_node.constants import DRAIN_HOOK, GENERATION_SUFFIX, LONGEST_TAG, STATUS_TAG
 from starburst_node.errors import NodeError
 from starburst_node.facts import Slot
+from starburst_node.render import dimensions
 from starburst_node.settings import Membership
 from starburst_node.system import process
 
@@ -30,6 +31,13 @@ class Group:
     def generation(self) -> int:
         number = self.name.rpartition(GENERATION_SUFFIX)[2]
         return int(number) if number.isdecimal() else 0
+
+
+@dataclass(frozen=True)
+class Instance:
+    id: str
+    address: str
+    status: str
 
 
 @dataclass(frozen=True)
@@ -123,13 +131,13 @@ class Aws:
                 return str(mapping["Ebs"]["VolumeId"])
         raise NodeError(f"the instance has no volume at {device}")
 
-    def addresses(self, group: str) -> list[str]:
-        """Returns the private addresses of a group's instances. Another node may have that of a terminated one."""
+    def instances(self, group: str) -> list[Instance]:
+        """Returns a group's instances that have an address. Another node may have that of a terminated one."""
         filters = [{"Name": "tag:aws:autoscaling:groupName", "Values": [group]}]
         reservations = self.call("ec2", "describe-instances", 60, Filters=filters)["Reservations"]
         instances = (instance for reservation in reservations for instance in reservation["Instances"])
         live = (instance for instance in instances if instance["State"]["Name"] != "terminated")
-        return [instance["PrivateIpAddress"] for instance in live if "PrivateIpAddress" in instance]
+        return [_instance(instance) for instance in live if "PrivateIpAddress" in instance]
 
     def delete_group(self, group: str) -> None:
         self.call("autoscaling", "delete-auto-scaling-group", 60, AutoScalingGroupName=group, ForceDelete=True)
@@ -169,26 +177,24 @@ class Aws:
         self.call("autoscaling", "set-instance-health", InstanceId=self.instance, HealthStatus="Unhealthy")
 
     def publish_missing_workers(self, group: str, number: int) -> None:
-        self._publish(group, {"MissingWorkers": number}, 9, StorageResolution=1)
+        self._publish([_datum("MissingWorkers", number, dimensions.of_group(group), StorageResolution=1)], 9)
 
     def publish_certificate_days(self, group: str, days: int) -> None:
-        self._publish(group, {"CertificateDaysLeft": days}, 30)
+        self._publish([_datum("CertificateDaysLeft", days, dimensions.of_group(group))])
 
     def publish_lost_records(self, group: str, number: int) -> None:
-        self._publish(group, {"LostQueryRecords": number}, 30)
+        self._publish([_datum("LostQueryRecords", number, dimensions.of_group(group))])
 
-    def publish_preloaded_percent(self, group: str, percent: int) -> None:
-        self._publish(group, {"PreloadedPercent": percent}, 30, Unit="Percent")
+    def publish_unavailable_nodes(self, by_role: Mapping[str, int]) -> None:
+        stack = self.member.stack
+        self._publish([_datum("UnavailableNodes", by_role[role], dimensions.of_role(stack, role)) for role in by_role])
 
-    def publish_engine_metrics(self, group: str, values: Mapping[str, int]) -> None:
-        self._publish(group, values, 30)
+    def publish_metrics(self, group: str, values: Mapping[str, int], **common: object) -> None:
+        """Publishes metrics of `monitoring.cloudWatchMetrics`."""
+        both = dimensions.both(self.member, group)
+        self._publish([_datum(name, value, one, **common) for one in both for name, value in values.items()])
 
-    def publish_bytes(self, group: str, values: Mapping[str, int], timestamp: int) -> None:
-        self._publish(group, values, 30, Unit="Bytes", Timestamp=timestamp)
-
-    def _publish(self, group: str, values: Mapping[str, int], timeout: float, **common: object) -> None:
-        common["Dimensions"] = [{"Name": "AutoScalingGroupName", "Value": group}]
-        data = [{"MetricName": name, "Value": value, **common} for name, value in values.items()]
+    def _publish(self, data: list[dict[str, object]], timeout: float = 30) -> None:
         self.call("cloudwatch", "put-metric-data", timeout, Namespace="Starburst", MetricData=data)
 
     def hook_metadata(self, group: str) -> str:
@@ -208,8 +214,20 @@ class Aws:
         self.call("autoscaling", action, 60, **hook, **more)
 
 
+def _datum(name: str, value: int, by: Mapping[str, str], **more: object) -> dict[str, object]:
+    return {"MetricName": name, "Value": value, "Dimensions": [{"Name": key, "Value": by[key]} for key in by], **more}
+
+
+def _tags(resource: Any) -> dict[str, str]:
+    return {tag["Key"]: tag.get("Value", "") for tag in resource.get("Tags", [])}
+
+
+def _instance(instance: Any) -> Instance:
+    return Instance(instance["InstanceId"], instance["PrivateIpAddress"], _tags(instance).get(STATUS_TAG, ""))
+
+
 def _group(group: Any) -> Group:
-    tags = {tag["Key"]: tag.get("Value", "") for tag in group.get("Tags", [])}
+    tags = _tags(group)
     instances = {instance["InstanceId"]: instance["LifecycleState"] for instance in group.get("Instances", [])}
     resource = tags.get("aws:cloudformation:logical-id", "")
     sizes = (group["MinSize"], group["DesiredCapacity"])

@@ -11,6 +11,7 @@ import hmac
 import json
 import re
 import time
+from collections import Counter
 from collections.abc import Generator
 from dataclasses import dataclass, field
 from functools import partial
@@ -72,18 +73,21 @@ class Trino:
         return sorted(set(_addresses(listed)) - {coordinator})
 
     def is_accepted_by(self, coordinator: str) -> bool:
-        """Returns whether a coordinator knows this worker, and does not count it as failed.
+        return self.address in self.accepted_workers(coordinator)
+
+    def accepted_workers(self, coordinator: str) -> set[str]:
+        """Returns the addresses that a coordinator knows, and does not count as failed.
 
         The failure detector of older engines counts a new worker as failed for five seconds. It also keeps the entries
         of earlier servers at the same address.
         """
         if self.engine.supports("announce"):
-            return self.address in self.workers(coordinator)
+            return set(self.workers(coordinator))
         listed, failed = (
-            sum(_addresses(node["uri"]) == [self.address] for node in self._list(coordinator, resource))
+            Counter(address for node in self._list(coordinator, resource) for address in _addresses(node["uri"]))
             for resource in ("node", "node/failed")
         )
-        return listed > failed
+        return set(listed - failed)
 
     def has_active_worker(self, coordinator: str) -> bool:
         """A draining worker still announces itself, but Trino starts no statement for it."""

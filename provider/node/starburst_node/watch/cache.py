@@ -35,7 +35,7 @@ class CacheMetrics:
             "CacheFetchedBytes": _growth(self._published.fetched, counts.fetched),
             "CacheUsedBytes": counts.used,
         }
-        self._aws.publish_bytes(self._group, values, minute * PERIOD)
+        self._aws.publish_metrics(self._group, values, Unit="Bytes", Timestamp=minute * PERIOD)
         self._published, self._minute = counts, minute
         return PollResult(counts, "publish once a minute", _until_next_minute())
 

@@ -26,6 +26,6 @@ class EngineMetrics:
             failed = queries["FailedQueries.TotalCount"]
             # The counter resets when the engine restarts.
             values[COUNTER.format("Failed")] = failed - self._failed if failed >= self._failed else failed
-        self._aws.publish_engine_metrics(self._group, values)
+        self._aws.publish_metrics(self._group, values)
         self._failed = failed
         return PollResult(values, "publish once a minute", 60)

@@ -55,11 +55,18 @@ class Health:
         self._answers = answers
         self._state = health.State(time.monotonic())
         self._has_reported = False
+        self._healthy_until = 0.0
+
+    def is_healthy(self) -> bool:
+        """Whether all services have answered recently."""
+        return time.monotonic() < self._healthy_until
 
     def poll(self) -> PollResult:
         silent = [service for service, answers in self._answers.items() if not answers()]
         decision = health.decide(self._state, self._node.aws.member.role, silent, time.monotonic())
         self._state = decision.state
+        if not silent:
+            self._healthy_until = time.monotonic() + health.REPORT_AFTER
         for service in decision.kill:
             log.info("%s hangs: ending it", service)
             with tolerated(f"{service} was not ended"):

@@ -129,7 +129,7 @@ class Preload:
             self._reported = report
         if self._settings.metrics and target.listed and time.monotonic() >= self._publish_at:
             self._group = self._group or aws.own_group().name
-            aws.publish_preloaded_percent(self._group, progress.percent(target.folders))
+            aws.publish_metrics(self._group, {"PreloadedPercent": progress.percent(target.folders)}, Unit="Percent")
             self._publish_at = time.monotonic() + PUBLISH_SECONDS
         return PollResult(report or "no folders", "show the progress in a tag", 2)
 

@@ -19,10 +19,11 @@ from starburst_node.own_queries import OwnQueries
 from starburst_node.preload import routes
 from starburst_node.proxy import service as proxy
 from starburst_node.render import memory
-from starburst_node.system import alluxio, machine, network
+from starburst_node.system import alluxio, machine, network, probes
 from starburst_node.watch import cache, health, membership
 from starburst_node.watch.access import Access
 from starburst_node.watch.alluxio import Servers, take_checkpoint
+from starburst_node.watch.availability import Availability, Counter
 from starburst_node.watch.catalogs import Catalogs
 from starburst_node.watch.drain import Drain, leave_group
 from starburst_node.watch.duty import Duty, PollResult
@@ -62,7 +63,10 @@ def run(node: Node, text: str) -> int:
     if isinstance(own, settings.TrinoSettings):
         _run_with_engine(node, own, leaving)
     else:
-        _start({"health": health.Health(node, health.of_service(own.role)).poll}, leaving)
+        checks = health.Health(node, health.of_service(own.role))
+        # A busy Superset is not replaced, but its users get no page.
+        serves = probes.superset_answers if own.role == "superset" else checks.is_healthy
+        _start({"health": checks.poll, "availability": Availability(node.aws, serves).poll}, leaving)
         leaving.wait()
         leave_group(node)
     return 0
@@ -160,7 +164,8 @@ def _duties(node: Node, own: settings.TrinoSettings, cluster: Cluster, queries: 
     services = health.of_trino(own, cluster.place, trino)
     if own.has_alluxio and not own.is_tiered:
         services |= health.of_alluxio(own.role, trino.address)
-    duties: Duties = {"health": health.Health(node, services).poll}
+    checks = health.Health(node, services)
+    duties: Duties = {"health": checks.poll}
     if own.role == "worker":
         duties["registration"] = membership.Registration(node, cluster.place, trino).poll
     if own.has_alluxio:
@@ -170,6 +175,7 @@ def _duties(node: Node, own: settings.TrinoSettings, cluster: Cluster, queries: 
     if own.has_live_catalogs:
         duties["catalogs"] = Catalogs(node, own, cluster, queries, is_active).poll
     if isinstance(own, settings.CoordinatorSettings):
+        duties["availability"] = _availability(node, own, cluster, checks, is_active).poll
         duties["scaling"] = Scaling(node.aws, trino, is_active, queries, cluster.place.generation).poll
         if own.has_alluxio:
             duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
@@ -183,6 +189,18 @@ def _duties(node: Node, own: settings.TrinoSettings, cluster: Cluster, queries: 
     elif cluster.place.awaits_handover:
         duties["handover"] = lambda: worker.follow_address(cluster.place)
     return duties
+
+
+def _availability(
+    node: Node, own: settings.TrinoSettings, cluster: Cluster, checks: health.Health, is_active: Callable[[], bool]
+) -> Availability:
+    trino = cluster.trino(own)
+
+    def serves() -> bool:
+        is_healthy = checks.is_healthy() and (own.is_tiered or not node.problems())
+        return is_healthy and (is_active() or trino.answers(cluster.place.client_address))
+
+    return Availability(node.aws, serves, Counter(node.aws, trino, is_active, is_tiered=own.is_tiered).count)
 
 
 def _duties_of_alluxio(node: Node, own: settings.TrinoSettings, place: Place) -> Duties:

@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use starburst_tests::real::program::WORKERS;
 use starburst_tests::real::{Cluster, Wait};
 
+use super::super::alarms::{self, Published};
 use super::api::Superset;
 
 const WAITING_QUERIES: usize = 40;
@@ -57,7 +58,9 @@ fn waiting_queries(cluster: &Cluster) -> Result<usize> {
 pub fn charts_wait_for_workers(cluster: &Cluster, node: &str) -> Result<()> {
     let superset = Superset::log_in(cluster)?;
     let chart = json!({ "datasource": { "id": 1, "type": "table" }, "queries": [{ "metrics": ["count"] }] });
+    let health = ["coordinator", "worker", "superset"].map(|role| Published::unavailable(cluster, role));
     cluster.set(WORKERS, 0)?;
+    cluster.set(alarms::INPUT, alarms::TOPIC)?;
     cluster.act(UP)?;
     cluster.until_drained()?;
     std::thread::scope(|scope| {
@@ -74,6 +77,7 @@ pub fn charts_wait_for_workers(cluster: &Cluster, node: &str) -> Result<()> {
         std::thread::sleep(DEFAULT_TIMEOUT);
         assert_eq!(superset.call("dashboard/", None)?["count"], 1, "other pages load");
         let waiting = waiting_queries(cluster)?;
+        let quiet = health.into_iter().try_for_each(|role| role?.ensure_quiet());
         cluster.set(WORKERS, 1)?;
         cluster.act(UP)?;
         for query in queries {
@@ -81,7 +85,7 @@ pub fn charts_wait_for_workers(cluster: &Cluster, node: &str) -> Result<()> {
         }
         dashboard.join().expect("no panic")?;
         ensure!(waiting > WAITING_QUERIES, "only {waiting} queries have waited");
-        Ok(())
+        quiet
     })?;
     ensure_healthy(cluster, node)
 }
@@ -104,11 +108,35 @@ pub fn busy_is_not_hung(cluster: &Cluster, node: &str) -> Result<()> {
     cluster.world.signal(node, "superset", "CONT")
 }
 
+fn extra(superset: &Superset) -> Result<Value> {
+    let connection = superset.call("database/1/connection", None)?;
+    Ok(serde_json::from_str(connection["result"]["extra"].as_str().context("the connection's settings")?)?)
+}
+
+/// Repeats the boot step that updates the connection, which is faster than a new node.
+fn update_connection(cluster: &Cluster, node: &str) -> Result<()> {
+    let script = r#"cd /var/lib/starburst && runuser -u superset -- env HOME=$PWD SUPERSET_CONFIG_PATH=/opt/starburst/superset/config.py \
+        /opt/starburst/superset/bin/python -P /opt/starburst/starburst_node/boot/superset_admin.py $(cat connection connection) <<<"$0""#;
+    let passwords = json!([cluster.output("supersetAdminPassword")?, ""]).to_string();
+    cluster.world.on(node, "bash", &["-c", script, &passwords]).map(drop)
+}
+
+/// The connection of an older template gets the catalog picker, unless a user has changed its URI.
+pub fn older_connections(cluster: &Cluster, node: &str) -> Result<()> {
+    let superset = Superset::log_in(cluster)?;
+    let uri = || anyhow::Ok(superset.call("database/1/connection", None)?["result"]["sqlalchemy_uri"].take());
+    let (own, mut older) = (uri()?, extra(&superset)?);
+    older.as_object_mut().and_then(|all| all.remove("allow_multi_catalog")).context("the picker's setting")?;
+    let edited = json!(own.as_str().context("a URI")?.replacen("superset", "analyst", 1));
+    for (given, picker) in [(edited, Value::Null), (own, json!(true))] {
+        superset.request("PUT", "database/1", Some(json!({ "sqlalchemy_uri": given, "extra": older.to_string() })))?;
+        update_connection(cluster, node)?;
+        assert_eq!((uri()?, extra(&superset)?["allow_multi_catalog"].take()), (given, picker));
+    }
+    Ok(())
+}
+
 pub fn work_outlives_the_node(cluster: &Cluster, node: &str) -> Result<()> {
-    let extra = |superset: &Superset| -> Result<Value> {
-        let connection = superset.call("database/1/connection", None)?;
-        Ok(serde_json::from_str(connection["result"]["extra"].as_str().context("the connection's settings")?)?)
-    };
     let superset = Superset::log_in(cluster)?;
     let mut edited = extra(&superset)?;
     edited["allows_virtual_table_explore"] = json!(false);

@@ -23,7 +23,9 @@ impl PriceList {
     pub fn new(prices: BTreeMap<Product, Price>) -> Option<Self> {
         let currency = prices.values().next()?.currency.clone();
         let hourly = |(product, price): (Product, Price)| {
-            let hours = if matches!(product, Product::Storage(_) | Product::Iops(..)) { HOURS_PER_MONTH } else { 1.0 };
+            let is_monthly =
+                matches!(product, Product::Storage(_) | Product::Iops(..) | Product::Metric | Product::AlarmMetric);
+            let hours = if is_monthly { HOURS_PER_MONTH } else { 1.0 };
             (price.currency == currency).then_some((product, price.amount / hours))
         };
         let by_product = prices.into_iter().map(hourly).collect::<Option<_>>()?;
@@ -86,16 +88,19 @@ pub fn of_extra_nodes(extra: &Usage, (likely, at_most): (Millis, Millis), prices
 
 fn total_line(usage: &Usage, prices: &PriceList) -> String {
     let uses = |product: Product| usage.products().any(|used| *used == product);
-    let parts = match (usage.counts_network, uses(Product::Endpoint), uses(Product::Address)) {
-        (false, _, _) => "instances and volumes; endpoints and addresses are not known yet",
-        (true, false, false) => "instances and volumes",
-        (true, false, true) => "instances, volumes and public addresses",
-        (true, true, false) => "instances, volumes and VPC endpoints",
-        (true, true, true) => "instances, volumes, VPC endpoints and public addresses",
-    };
+    let optional = [
+        (Product::Endpoint, "VPC endpoints"),
+        (Product::Address, "public addresses"),
+        (Product::Metric, "metrics"),
+        (Product::AlarmMetric, "alarms"),
+    ];
+    let mut parts = vec!["instances", "volumes"];
+    parts.extend(optional.into_iter().filter_map(|(product, name)| uses(product).then_some(name)));
+    let last = parts.pop().unwrap_or_default();
+    let unknown = if usage.counts_network { "" } else { "; endpoints and addresses are not known yet" };
     let spot = if usage.has_spot { "; Spot Instances cost less" } else { "" };
     let cost = prices.span(prices.hourly(usage), "");
-    format!("{}: about {cost} (On-Demand prices of {parts}{spot})", node_count(usage))
+    format!("{}: about {cost} (On-Demand prices of {} and {last}{unknown}{spot})", node_count(usage), parts.join(", "))
 }
 
 fn change_line(before: &Usage, after: &Usage, prices: &PriceList) -> String {

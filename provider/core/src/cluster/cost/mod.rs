@@ -1,8 +1,9 @@
 //! Cost estimates for previews. Missing prices are never an error: the preview reports node-hours instead.
 //!
-//! `usage` counts the billable resources, and `format` formats the estimate.
+//! `usage` and `monitoring` count the billable resources, and `format` formats the estimate.
 
 mod format;
+mod monitoring;
 #[cfg(test)]
 mod tests;
 mod usage;
@@ -22,6 +23,7 @@ use crate::cluster::observe::facts::Facts;
 use crate::cluster::plan::blue_green;
 use crate::failure::Message;
 use crate::ports::{Group, Ports, Price, Product, Stack};
+use crate::template::VERSION;
 
 /// A previewed create or update.
 #[derive(Clone, Copy)]
@@ -67,7 +69,8 @@ pub async fn per_hour(
     workers: u32,
     other_generation: &[(String, Group)],
 ) -> Option<Price> {
-    let usage = Usage::of(inputs, &Facts::default(), Network::of(inputs, &stack.parameters))
+    // Older templates have fewer metrics, which makes about a cent.
+    let usage = Usage::of(inputs, VERSION, &Facts::default(), Network::of(inputs, &stack.parameters))
         .filter(|usage| usage.is_complete)?;
     let usage = Usage { workers: owner::Range { least: workers, most: workers }, ..usage }
         .with_groups(inputs, other_generation);
@@ -88,16 +91,16 @@ fn usages(ports: Ports<'_>, change: Change<'_>) -> Option<(Option<Usage>, Usage)
     };
     // The program's worker count has no effect on a group that is scaled externally.
     let kept = scaled.map(|scaled| scaled.group.desired).or_else(|| owner::written(&prior?.inputs));
-    let usage = |inputs: &Inputs, derived: &BTreeMap<String, String>| {
+    let usage = |inputs: &Inputs, version: u32, derived: &BTreeMap<String, String>| {
         let sized = kept.filter(|_| Owner::of(inputs) == Owner::Operators).map(|size| owner::at_size(inputs, size));
         let network = Network::of(inputs, derived).filter(|_| counts_network);
-        Usage::of(sized.as_ref().unwrap_or(inputs), facts, network)
+        Usage::of(sized.as_ref().unwrap_or(inputs), version, facts, network)
     };
     let before = match prior {
-        Some(prior) => Some(usage(&prior.inputs, stored)?),
+        Some(prior) => Some(usage(&prior.inputs, prior.private_state.template_version, stored)?),
         None => None,
     };
-    Some((before, usage(inputs, &derived)?))
+    Some((before, usage(inputs, plan.template.next_version(), &derived)?))
 }
 
 /// Returns the prices of all products, or `None` if any is missing, because a partial sum would be misleading.

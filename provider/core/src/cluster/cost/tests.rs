@@ -13,7 +13,8 @@ use crate::ports::{Price, Product};
 use crate::template;
 
 fn usage(ec2: &Json) -> Usage {
-    Usage::of(&Inputs::from(&json!({ "ec2": ec2 })), &Facts::default(), None).expect("the nodes are known")
+    Usage::of(&Inputs::from(&json!({ "ec2": ec2 })), template::VERSION, &Facts::default(), None)
+        .expect("the nodes are known")
 }
 
 /// An instance costs 2 per hour, and everything else is free.

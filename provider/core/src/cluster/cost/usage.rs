@@ -6,6 +6,7 @@ use starburst_schema::fields::{ec2, hive_metastore as hive, network, presto, sup
 use starburst_schema::node_groups::InstanceType;
 use starburst_schema::{Field, NODE_GROUPS, Role};
 
+use super::monitoring;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::{data_volumes, generation};
 use crate::cluster::observe::facts::Facts;
@@ -68,7 +69,7 @@ impl Network {
 
 impl Usage {
     /// Returns the usage, once the number of nodes is known.
-    pub fn of(inputs: &Inputs, facts: &Facts, network: Option<Network>) -> Option<Self> {
+    pub fn of(inputs: &Inputs, version: u32, facts: &Facts, network: Option<Network>) -> Option<Self> {
         let counted = [&ec2::HA_COORDINATOR_COUNT, &hive::TYPE, &superset::ENABLED];
         let bounds = [&ec2::AUTO_SCALING_MIN_WORKERS, &ec2::AUTO_SCALING_MAX_WORKERS];
         if counted.into_iter().chain(bounds).any(|field| inputs.value(field).is_unknown()) {
@@ -95,6 +96,8 @@ impl Usage {
         count.add(Some(Product::Endpoint), Some(network.map_or(0, |network| network.endpoints)));
         let has_elastic_address = has_public_addresses && inputs.is_on(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP);
         count.add(Some(Product::Address), Some(u64::from(has_elastic_address)));
+        count.add(Some(Product::Metric), monitoring::metrics(inputs, version));
+        count.add(Some(Product::AlarmMetric), Some(monitoring::alarm_metrics(inputs, version)));
         Some(Self {
             workers: schedule::span(inputs)?,
             other_nodes,

@@ -10,13 +10,12 @@ use crate::cluster::inputs::parameters;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::read::all_clusters;
 use crate::cluster::plan::computed_values::vpc_of;
-use crate::cluster::plan::endpoints::{PARAMETER, created_services, is_called};
+use crate::cluster::plan::endpoints::{PARAMETER, created_services, is_called_by};
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::{CallErrorKind, CallResult, Ports, Progress, Stack, Subnet, VpcEndpoint};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
-use crate::template;
 use crate::time::{Millis, Timestamp};
 
 /// CloudFormation's tag with the ARN of the stack that owns a resource.
@@ -119,7 +118,7 @@ async fn users(ports: Ports<'_>, prior: &Prior, kept: &[&str]) -> CallResult<Vec
         inputs.text(&network::VPC_ID).as_ref() == Some(&vpc)
             && facts.has_internet_access(&inputs) == Some(false)
             && to_delete.iter().any(|endpoint| {
-                (is_called(&inputs, template::VERSION, service(endpoint)) || uses_glue && service(endpoint) == "glue")
+                (is_called_by(stack, &inputs, service(endpoint)) || uses_glue && service(endpoint) == "glue")
                     && facts.is_served_by(endpoint, &inputs)
             })
     });

@@ -3,13 +3,17 @@
 use starburst_schema::fields::{ec2, monitoring};
 use starburst_schema::{DERIVED, DerivedParameter};
 
+use super::alarms;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::{access, catalogs};
 use crate::cluster::workers::owner::Owner;
+use crate::ports::Stack;
 use crate::template::{self, ENDPOINT_SERVICES, Feature};
 
 /// The bundled template's parameter that selects the endpoints to create.
 pub const PARAMETER: &str = DerivedParameter::VpcEndpoints.name();
+/// The item of [`PARAMETER`] for CloudWatch if nodes may be unable to reach it.
+pub const UNKNOWN: &str = "unknown";
 
 /// Returns the services for which a value of [`PARAMETER`] creates endpoints.
 pub fn created_services(places: Option<&String>) -> Vec<&'static str> {
@@ -24,6 +28,7 @@ pub fn is_called(inputs: &Inputs, template_version: u32, service: &str) -> bool 
         "monitoring" => {
             on(&monitoring::CLOUD_WATCH_METRICS)
                 || Owner::of(inputs).range().is_some()
+                || alarms::follow_health(inputs, template_version)
                 || access::watches_certificate(inputs)
                 || Feature::FailsClosed.is_in(template_version)
                     && inputs.is_written(&monitoring::QUERY_LOG_RETENTION_DAYS)
@@ -35,10 +40,19 @@ pub fn is_called(inputs: &Inputs, template_version: u32, service: &str) -> bool 
     }
 }
 
-/// Returns whether the nodes of these inputs call other services in another version of the template.
+/// Returns whether the nodes of another cluster call a service. Its template is not read: only versions with health
+/// alarms have the role as an output.
+pub fn is_called_by(stack: &Stack, inputs: &Inputs, service: &str) -> bool {
+    let may_publish_health = stack.outputs.contains_key("CoordinatorRoleArn")
+        && stack.parameters.get(PARAMETER).is_none_or(|items| !items.contains(UNKNOWN));
+    is_called(inputs, if may_publish_health { template::VERSION } else { Feature::FailsClosed.since() }, service)
+}
+
+/// Returns whether [`PARAMETER`] has another value for these inputs in another version of the template.
 #[must_use]
 pub fn differ_by_version(inputs: &Inputs) -> bool {
     is_called(inputs, 1, "monitoring") != is_called(inputs, template::VERSION, "monitoring")
+        || alarms::may_lack_endpoint(inputs, template::VERSION)
 }
 
 /// Returns whether all inputs that select the endpoints are known.

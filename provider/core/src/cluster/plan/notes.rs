@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use starburst_schema::fields::{ec2, network, stack, superset};
 use starburst_schema::{Field, Role};
 
-use super::{cache, coordinator_count, engine, isolation, losses, replacement, rolls, template_version, upgrade_notes};
+use super::{
+    alarms, cache, coordinator_count, engine, isolation, losses, replacement, rolls, template_version, upgrade_notes,
+};
 use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::plan::blue_green;
@@ -75,6 +77,7 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     notes.add(Harm::Outage, template_version::catalog_outage(&plan.template, inputs));
     notes.add(NoteTopic::Effects, isolation::note(inputs, plan, &prior.private_state));
     notes.add(NoteTopic::Effects, side_effects(inputs, plan));
+    notes.add(NoteTopic::Effects, alarms::note(Some(prior), inputs, &plan.template));
     notes.append(cache::notes(prior, inputs, plan));
     notes.add(Harm::LostData, losses::of_data(prior, inputs, plan));
     notes.add(Harm::LostAccess, losses::of_access(prior, inputs, plan));

@@ -17,6 +17,7 @@ use crate::cluster::inputs::long_lists;
 use crate::cluster::inputs::parameters::{Uploaded, canonical_network, encode, inputs_of, plain_json};
 use crate::cluster::inputs::{access, catalog_permissions, catalogs, generation, passwords, web_ports};
 use crate::cluster::observe::facts::Facts;
+use crate::cluster::plan::alarms;
 use crate::cluster::plan::endpoints::{self, is_called};
 use crate::cluster::plan::{self, engine, isolation, rolls};
 use crate::cluster::request::next_generation;
@@ -466,7 +467,10 @@ impl<'a> DeriveContext<'a> {
             "auto" => !has_internet_access && is_called(self.inputs, version, service) && !self.has_endpoint(service),
             _ => false,
         };
-        let places = template::ENDPOINT_SERVICES.iter().map(|service| yes_no(creates(service)));
+        let places = template::ENDPOINT_SERVICES.iter().map(|service| match *service {
+            "monitoring" if alarms::may_lack_endpoint(self.inputs, version) => endpoints::UNKNOWN.to_owned(),
+            _ => yes_no(creates(service)),
+        });
         places.collect::<Vec<_>>().join(",")
     }
 

@@ -171,8 +171,18 @@ SSMMessages: {Fn::Equals: [{Fn::Select: [9, {Ref: VpcEndpoints}]}, "yes"]}
 # Monitoring
 HasMetrics: {Fn::Equals: [{Ref: EnableCloudWatchMetrics}, "yes"]}
 HasAlarms: {Fn::Not: [{Fn::Equals: [{Ref: AlarmTopic}, ""]}]}
+# Alarms follow the nodes' health only if the nodes are sure to reach CloudWatch. Must match plan/alarms.rs.
+HasHealthAlarms:
+  Fn::And:
+    - {Condition: HasAlarms}
+    - {Condition: OwnProfile}
+    - Fn::Or:
+        - {Condition: HasMetrics}
+        - Fn::Not: [{Fn::Or: [{Condition: HasBoundary}, {Fn::Equals: [{Fn::Select: [6, {Ref: VpcEndpoints}]}, unknown]}]}]
+HasMetastoreAlarm: {Fn::And: [{Condition: HasHealthAlarms}, {Condition: RunsMetastore}]}
+HasSupersetAlarm: {Fn::And: [{Condition: HasHealthAlarms}, {Condition: HasSuperset}]}
 HasQueryLog: {Fn::Not: [{Fn::Equals: [{Ref: QueryLogDays}, ""]}]}
 HasCertificateAlarm: {Fn::And: [{Condition: HasHttps}, {Condition: HasAlarms}]}
 WatchesCertificate: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: HasMetrics}]}
 HasQueryLogAlarm: {Fn::And: [{Condition: HasQueryLog}, {Condition: HasAlarms}]}
-CoordinatorsPublish: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: HasQueryLog}, {Condition: Scales}]}
+CoordinatorsPublish: {Fn::Or: [{Condition: HasHealthAlarms}, {Condition: HasCertificateAlarm}, {Condition: HasQueryLog}, {Condition: Scales}]}

@@ -69,7 +69,7 @@ Role:
                 - HasQueryLog
                 - {Effect: Allow, Action: [logs:CreateLogStream, logs:PutLogEvents], Resource: {Fn::GetAtt: [QueryLog, Arn]}}
                 - {Ref: AWS::NoValue}
-            # Publish metrics: missing workers, certificate expiry and lost query log records
+            # Publish metrics: unavailable nodes, missing workers, certificate expiry and lost query log records
             - Fn::If:
                 - CoordinatorsPublish
                 - Effect: Allow
@@ -197,6 +197,10 @@ MetastoreRole:
                 - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: MetastorePassword}}
                 - {Ref: AWS::NoValue}
             - Fn::If:
+                - HasHealthAlarms
+                - {Effect: Allow, Action: cloudwatch:PutMetricData, Resource: "*", Condition: {StringEquals: {cloudwatch:namespace: Starburst}}}
+                - {Ref: AWS::NoValue}
+            - Fn::If:
                 - MetastoreReadsAny
                 - {Effect: Allow, Action: [s3:GetObject, secretsmanager:GetSecretValue], Resource: {Ref: MetastoreReads}}
                 - {Ref: AWS::NoValue}
@@ -241,6 +245,10 @@ SupersetRole:
             - Fn::If:
                 - SupersetLogsIn
                 - {Effect: Allow, Action: secretsmanager:GetSecretValue, Resource: {Ref: SupersetLogin}}
+                - {Ref: AWS::NoValue}
+            - Fn::If:
+                - HasHealthAlarms
+                - {Effect: Allow, Action: cloudwatch:PutMetricData, Resource: "*", Condition: {StringEquals: {cloudwatch:namespace: Starburst}}}
                 - {Ref: AWS::NoValue}
             - Fn::If:
                 - SupersetReadsAny

@@ -1,0 +1,84 @@
+//! Which alarms a cluster gets, what the preview says about them, and what they cost.
+
+use anyhow::{Result, ensure};
+use serde_json::{Value as Json, json};
+use starburst_tests::support::with;
+
+use crate::parity::both::{Both, isolated, named_cluster};
+
+const NOTE: &str = "the alarms count running instances";
+
+fn with_topic(program: Json) -> Json {
+    with(program, "/monitoring/alarmTopicArn", json!("arn:aws:sns:us-east-1:123456789012:alarms"))
+}
+
+/// Returns how many alarms follow health, and how many count instances.
+fn alarms(both: &Both) -> [usize; 2] {
+    let all = both.objects("AWS::CloudWatch::Alarm");
+    ["UnavailableNodes", "GroupInServiceInstances"]
+        .map(|name| all.iter().filter(|one| one.to_string().contains(name)).count())
+}
+
+fn has_endpoint(both: &Both) -> bool {
+    both.parameter("VpcEndpoints").as_str().and_then(|all| all.split(',').nth(6)) == Some("yes")
+}
+
+fn roles_that_publish(both: &Both) -> usize {
+    both.objects("AWS::IAM::Role").iter().filter(|role| role.to_string().contains("PutMetricData")).count()
+}
+
+#[tokio::test]
+async fn a_topic_brings_its_permission_and_endpoint() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let program = with(isolated(named_cluster()), "/hiveMetastore/type", json!("standalone"));
+    let program = with(program, "/superset/enabled", json!(true));
+    both.apply(&program).await?;
+    let said = both.previewed(&with_topic(program.clone())).await?;
+    ensure!(!said.contains(NOTE) && !said.contains("replaced"), "{said}");
+    // Four metrics, four alarms and an endpoint: 1.20 + 0.40 + 7.30.
+    ensure!(said.contains("+$9 a month") && said.contains("VPC endpoints, metrics and alarms)"), "{said}");
+    both.apply(&with_topic(program.clone())).await?;
+    assert_eq!((alarms(&both), has_endpoint(&both), roles_that_publish(&both)), ([4, 0], true, 3));
+    both.apply(&program).await?;
+    assert_eq!((alarms(&both), has_endpoint(&both), roles_that_publish(&both)), ([0, 0], false, 0));
+    Ok(())
+}
+
+#[tokio::test]
+async fn alarms_count_instances_if_nodes_may_not_publish() -> Result<()> {
+    for (input, value, with_metrics) in [
+        ("/ec2/instanceProfile", "analytics-nodes", [0, 2]),
+        ("/ec2/permissionsBoundaryArn", "arn:aws:iam::123456789012:policy/boundary", [2, 0]),
+        ("/network/vpcEndpoints", "none", [2, 0]),
+    ] {
+        let mut both = Both::instant().await?;
+        let program = with(with_topic(named_cluster()), input, json!(value));
+        let said = both.previewed(&program).await?;
+        ensure!(said.contains(NOTE), "{input}: {said}");
+        both.apply(&program).await?;
+        assert_eq!(alarms(&both), [0, 2], "{input}");
+
+        let program = with(program, "/monitoring/cloudWatchMetrics", json!(true));
+        let said = both.previewed(&program).await?;
+        // 32 metrics at 0.30, and at most 0.50 for other alarms.
+        ensure!(!said.contains(NOTE) && said.contains("+$10 a month"), "{input}: {said}");
+        both.apply(&program).await?;
+        assert_eq!(alarms(&both), with_metrics, "{input}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn an_upgrade_switches_to_health_alarms() -> Result<()> {
+    let without_endpoints = with(named_cluster(), "/network/vpcEndpoints", json!("none"));
+    for (program, expected) in [(isolated(named_cluster()), ([2, 0], true)), (without_endpoints, ([0, 2], false))] {
+        let mut both = Both::instant().await?;
+        let at = |version: u32| with(with_topic(program.clone()), "/stack/templateVersion", json!(version.to_string()));
+        both.apply(&at(5)).await?;
+        assert_eq!((alarms(&both), has_endpoint(&both)), ([0, 2], false));
+        assert_eq!(both.previewed(&at(6)).await?.contains(NOTE), !expected.1);
+        both.apply(&at(6)).await?;
+        assert_eq!((alarms(&both), has_endpoint(&both)), expected);
+    }
+    Ok(())
+}
