@@ -36,6 +36,7 @@ Identity providers <identity-providers>
 Secrets and roles <secrets>
 Settings and query limits <settings>
 Data <data>
+Tables <tables>
 The cache <cache>
 Presto <presto>
 Monitoring <monitoring>

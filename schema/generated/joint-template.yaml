@@ -1515,16 +1515,16 @@ Conditions:
     Fn::And:
       - {Condition: HasAlarms}
       - {Condition: OwnProfile}
-      - Fn::Or:
-          - {Condition: HasMetrics}
-          - Fn::Not: [{Fn::Or: [{Condition: HasBoundary}, {Fn::Equals: [{Fn::Select: [6, {Ref: VpcEndpoints}]}, unknown]}]}]
+      - {Fn::Or: [{Condition: HasMetrics}, {Fn::Not: [{Condition: HasBoundary}]}]}
+      - {Fn::Or: [{Condition: HasMetrics}, {Fn::Not: [{Fn::Equals: [{Fn::Select: [6, {Ref: VpcEndpoints}]}, unknown]}]}]}
   HasMetastoreAlarm: {Fn::And: [{Condition: HasHealthAlarms}, {Condition: RunsMetastore}]}
   HasSupersetAlarm: {Fn::And: [{Condition: HasHealthAlarms}, {Condition: HasSuperset}]}
   HasQueryLog: {Fn::Not: [{Fn::Equals: [{Ref: QueryLogDays}, ""]}]}
   HasCertificateAlarm: {Fn::And: [{Condition: HasHttps}, {Condition: HasAlarms}]}
   WatchesCertificate: {Fn::Or: [{Condition: HasCertificateAlarm}, {Condition: HasMetrics}]}
   HasQueryLogAlarm: {Fn::And: [{Condition: HasQueryLog}, {Condition: HasAlarms}]}
-  CoordinatorsPublish: {Fn::Or: [{Condition: HasHealthAlarms}, {Condition: HasCertificateAlarm}, {Condition: HasQueryLog}, {Condition: Scales}]}
+  # With HasAlarms spelled out, a request can drop the other operands and their parameters.
+  CoordinatorsPublish: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: AlarmTopic}, ""]}]}, {Condition: HasQueryLog}, {Condition: Scales}]}
 
 Resources:
   # VPC endpoints let nodes without public addresses reach AWS. Private DNS routes the whole VPC to them, so their

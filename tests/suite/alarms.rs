@@ -20,7 +20,7 @@ fn alarms(both: &Both) -> [usize; 2] {
 }
 
 fn has_endpoint(both: &Both) -> bool {
-    both.parameter("VpcEndpoints").as_str().and_then(|all| all.split(',').nth(6)) == Some("yes")
+    both.parameter("VpcEndpoints")[6] == "yes"
 }
 
 fn roles_that_publish(both: &Both) -> usize {

@@ -38,7 +38,7 @@ def group(name, desired=1):
 
 
 def old_worker(state):
-    instance = {"State": {"Name": state}}
+    instance = {"InstanceId": "i-old", "State": {"Name": state}}
     return {"Reservations": [{"Instances": [instance | {"PrivateIpAddress": "10.0.0.9"}, instance]}]}
 
 

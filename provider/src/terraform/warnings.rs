@@ -43,6 +43,7 @@ fn summary(topic: NoteTopic, plan: &Plan, is_update: bool) -> Option<&'static st
         NoteTopic::Cache => "How the cache changes",
         NoteTopic::Access => "Who gains access",
         NoteTopic::Limits => "Who gets which limit",
+        NoteTopic::Alarms => "The alarms miss some outages",
         NoteTopic::Cost => "What the cluster costs",
         NoteTopic::NoCatalog => "The cluster has no catalog",
         NoteTopic::DefaultTags => "Default tags of the provider",

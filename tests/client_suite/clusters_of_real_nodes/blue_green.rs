@@ -64,11 +64,7 @@ fn replace_all(cluster: &Cluster) -> Result<()> {
 #[test(slow)]
 fn a_new_release_fails_no_query_and_misses_no_write() -> Result<()> {
     super::on_real_nodes(MEMORY, |base| {
-        let monitoring = json!({ "cloudWatchMetrics": true, "alarmTopicArn": alarms::TOPIC });
-        let cluster = Cluster::new(
-            base,
-            Program::readme()?.long_drains().release(OLD).metastore().with("monitoring", monitoring),
-        )?;
+        let cluster = Cluster::new(base, Program::readme()?.long_drains().release(OLD).metastore())?;
         table::fill(&cluster.world, 2, 1_000)?;
         cluster.set_preload(&["sales"])?;
         cluster.up_and_query(1)?;
@@ -80,9 +76,6 @@ fn a_new_release_fails_no_query_and_misses_no_write() -> Result<()> {
         let checks = [&format!("SELECT count(*) = 2000 FROM {TABLE}"), "SELECT * FROM hive.new.events;"];
         cluster.set_program(blue_green(cluster.program().release(NEW), &checks))?;
         let load = Load::short(&cluster.coordinator()?);
-        let health = ["coordinator", "worker", "metastore"].map(|role| Published::unavailable(&cluster, role));
-        let memory = || Published::new(&cluster, "mem_used_percent", "worker")?.wait_for(|percent| percent > 0.0);
-        memory()?;
         under_load(&cluster, &load, "476 to 483", || {
             std::thread::scope(|threads| {
                 let beside = threads.spawn(|| long_query_and_write(&cluster, &load));
@@ -93,9 +86,6 @@ fn a_new_release_fails_no_query_and_misses_no_write() -> Result<()> {
         ensure!(cluster.coordinator()? == load.url, "the URL has changed");
         cluster.until_preloaded()?;
         ensure!(cluster.query("SELECT sum(id) FROM hive.new.events")? == [json!([3])], "Alluxio misses the write");
-        memory().context("the new nodes do not continue the metric")?;
-        Published::unavailable(&cluster, "worker")?.ensure_quiet()?;
-        health.into_iter().try_for_each(|role| role?.ensure_quiet())?;
         cluster.world.end().map(drop)
     })
 }
@@ -213,11 +203,18 @@ fn prestodb_replaces_its_only_coordinator() -> Result<()> {
     let needs = || presto::prepare(engine);
     on_real_nodes_with(MEMORY, needs, |base| {
         let program = blue_green(presto::program(base, engine)?, &["SELECT count(*) = 25 FROM tpch.tiny.nation"]);
-        let cluster = Cluster::new(base, program)?;
+        let monitoring = json!({ "cloudWatchMetrics": true, "alarmTopicArn": alarms::TOPIC });
+        let cluster = Cluster::new(base, program.with("monitoring", monitoring))?;
         cluster.act(UP)?;
+        let health = ["coordinator", "worker"].map(|role| Published::unavailable(&cluster, role));
+        let memory = || Published::new(&cluster, "mem_used_percent", "worker")?.wait_for(|percent| percent > 0.0);
+        memory()?;
         cluster.set(COORDINATOR_TYPE, "m5.large")?;
         let load = Load { drivers: vec![Driver::Presto(engine)], ..Load::short(&cluster.coordinator()?) };
         under_load(&cluster, &load, "PrestoDB", || replace_all(&cluster))?;
+        memory().context("the new nodes do not continue the metric")?;
+        Published::unavailable(&cluster, "worker")?.ensure_quiet()?;
+        health.into_iter().try_for_each(|role| role?.ensure_quiet())?;
         cluster.world.end().map(drop)
     })
 }

@@ -15,6 +15,7 @@ use starburst_tests::real::databases::{self, Database, Kind};
 use starburst_tests::real::{Cluster, Program, Wait};
 
 use self::features::{Store, Topic};
+use super::alarms::{self, Published};
 use super::glue::DELTA_RELEASE;
 use super::metastore::{self, MARIADB, POSTGRESQL};
 use super::steps::{required_step, step};
@@ -73,6 +74,7 @@ fn features_work_with_each_metastore() -> Result<()> {
     let needs = || kinds.into_iter().try_for_each(|kind| databases::find(kind).map(drop));
     super::on_real_nodes_with(MEMORY, needs, |base| {
         let program = Program::readme()?.metastore().with("alluxio.preload", [PRELOADED]);
+        let program = program.with(alarms::INPUT, alarms::TOPIC);
         let cluster = &Cluster::new(base, program.clone())?;
         cluster.world.put(BUCKET, &format!("alluxio/{PRELOADED}/first"), b"A folder needs a file.")?;
         let [postgresql, mysql] = kinds.map(|kind| Database::start(kind, &databases::find(kind)?));
@@ -86,8 +88,10 @@ fn features_work_with_each_metastore() -> Result<()> {
 
         let node =
             cluster.nodes(&format!("{}-metastore", cluster.output("stackName")?)).pop().context("a metastore")?;
+        let health = Published::unavailable(cluster, "metastore")?;
         step("logs", || errors_are_logged(cluster, &node));
         step("hive-iceberg", || features::check(cluster, &["hive", "iceberg"], &STORES));
+        step("health", || health.ensure_quiet());
         step("slow-commit", || locks::slow_commit(cluster, &postgresql));
         // The lock expires during the next steps.
         required_step("killed-commit", || locks::kill_during_commit(cluster, &postgresql));

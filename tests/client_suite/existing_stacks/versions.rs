@@ -155,7 +155,7 @@ async fn a_version_that_this_plugin_does_not_know_is_kept_with_its_parameters() 
 /// Expected preview lines for the upgrade from version 1 to the newest.
 const FORESEEN: &[&str] = &[
     "the bundled template goes from version 1 to version 6; for this cluster that changes:",
-    "CoordinatorsMissing (AWS::CloudWatch::Alarm): OKActions",
+    "CoordinatorsMissing (AWS::CloudWatch::Alarm): ComparisonOperator, Dimensions, MetricName, Namespace, OKActions",
     "WorkersMissing (AWS::CloudWatch::Alarm): ComparisonOperator, Dimensions, MetricName, Metrics, Namespace, OKActions",
 ];
 

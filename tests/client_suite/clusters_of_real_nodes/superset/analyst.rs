@@ -41,8 +41,9 @@ pub fn builds_a_dashboard(cluster: &Cluster) -> Result<()> {
     browse(cluster, "build")?;
 
     // The preview of a Hive table still reads only its last partition.
-    cluster.query(&format!("CREATE TABLE files.sales.archive WITH (partitioned_by = {orders}"))?;
-    let table = "database/1/table_metadata/?catalog=files&schema=sales&name=archive";
+    cluster.query("CREATE SCHEMA files.old WITH (location = 's3://analytics-data/alluxio/old')")?;
+    cluster.query(&format!("CREATE TABLE files.old.archive WITH (partitioned_by = {orders}"))?;
+    let table = "database/1/table_metadata/?catalog=files&schema=old&name=archive";
     let preview = Superset::log_in(cluster)?.call(table, None)?["selectStar"].to_string();
     ensure!(preview.contains("orderpriority = '5-LOW'"), "{preview}");
     Ok(())

@@ -44,6 +44,8 @@ pub enum NoteTopic {
     Access,
     /// The limits of queries.
     Limits,
+    /// The alarms only count instances.
+    Alarms,
     /// The cost of a new cluster, or the cost difference of an update.
     Cost,
     /// A new cluster would have no catalog.

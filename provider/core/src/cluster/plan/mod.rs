@@ -128,7 +128,7 @@ fn creation(inputs: &Inputs) -> Plan {
     plan.violations.extend(isolation::warning(inputs, &plan));
     plan.violations.extend(engine::hidden_tables(inputs, &plan));
     plan.notes.add(NoteTopic::Effects, notes::of_creation(&plan.template));
-    plan.notes.add(NoteTopic::Effects, alarms::note(None, inputs, &plan.template));
+    plan.notes.add(NoteTopic::Alarms, alarms::note(None, inputs, &plan.template));
     plan.notes.add(NoteTopic::Cache, preload::notes(None, inputs, &plan));
     plan.notes.add(NoteTopic::Limits, limits::lines(inputs, &plan));
     plan.notes.append(access_lines::notes(None, inputs));

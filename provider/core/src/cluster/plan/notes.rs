@@ -77,7 +77,7 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     notes.add(Harm::Outage, template_version::catalog_outage(&plan.template, inputs));
     notes.add(NoteTopic::Effects, isolation::note(inputs, plan, &prior.private_state));
     notes.add(NoteTopic::Effects, side_effects(inputs, plan));
-    notes.add(NoteTopic::Effects, alarms::note(Some(prior), inputs, &plan.template));
+    notes.add(NoteTopic::Alarms, alarms::note(Some(prior), inputs, &plan.template));
     notes.append(cache::notes(prior, inputs, plan));
     notes.add(Harm::LostData, losses::of_data(prior, inputs, plan));
     notes.add(Harm::LostAccess, losses::of_access(prior, inputs, plan));

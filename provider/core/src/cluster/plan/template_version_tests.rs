@@ -75,7 +75,8 @@ fn an_upgrade_names_the_versions_and_what_differs_for_this_cluster() {
         &format!("the bundled template goes from version 1 to version {VERSION}; for this cluster that changes:"),
         "  AlluxioAccess (AWS::EC2::PrefixList) is new",
         "  CoordinatorNode (AWS::EC2::LaunchTemplate): LaunchTemplateData, TagSpecifications, Metadata",
-        "  CoordinatorsMissing (AWS::CloudWatch::Alarm): OKActions",
+        "  CoordinatorsMissing (AWS::CloudWatch::Alarm): ComparisonOperator, Dimensions, MetricName, Namespace, OKActions, \
+         Threshold, TreatMissingData, WarmUpConfiguration, DependsOn",
     ] {
         assert!(messages.iter().any(|note| note == line), "{line}: {messages:?}");
     }
