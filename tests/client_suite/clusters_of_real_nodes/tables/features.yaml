@@ -148,6 +148,29 @@ schema:
       - INSERT INTO t VALUES (1, rpad('', 300, 'x'))
       - sql: SELECT id, length(part) FROM t
         rows: [[1, 300]]
+  - name: partition values that differ in trailing spaces
+    connectors: [hive]
+    limits: {standalone: &padded Expecting a partition with name, mysql: *padded}
+    steps:
+      - CREATE TABLE t (id, part) WITH (partitioned_by = ARRAY['part']) AS VALUES (1, varchar 'us'), (2, 'US')
+      - INSERT INTO t VALUES (3, 'us ')
+      - sql: SELECT id FROM t WHERE part = 'us '
+        rows: [[3]]
+  - name: hyphens in the fields of a row
+    connectors: [iceberg]
+    limits: {standalone: &field "but '-' is found", postgresql: *field, mysql: *field}
+    steps:
+      - CREATE TABLE t AS SELECT 1 AS id, CAST(ROW(2) AS ROW("a-b" integer)) AS nested
+      - sql: SELECT nested."a-b" FROM t
+        rows: [[2]]
+  - name: statistics of an empty partition with an array
+    connectors: [hive]
+    limits: {standalone: &array "unsupported type: array", postgresql: *array, mysql: *array}
+    untested: {glue: "moto has no column statistics."}
+    steps:
+      - CREATE TABLE t (items array(bigint), part varchar) WITH (partitioned_by = ARRAY['part'])
+      - CALL system.create_empty_partition('@schema', 't', ARRAY['part'], ARRAY['a'])
+      - ANALYZE t
   - name: comments and names outside Latin-1
     connectors: [hive, iceberg, delta]
     steps:
