@@ -99,9 +99,10 @@ def main(browser, url, picture, task, *arguments):
         page.set_default_timeout(LIMIT)
         print(f"Chromium {chromium.version}")
         try:
-            page.goto("/login/")
+            # The session is in a cookie. A late response to the login page's own requests can overwrite it.
+            page.goto("/login/", wait_until="networkidle")
             page.locator("input#username").fill("admin")
-            page.locator("input#password").fill(password)
+            page.locator("input#password").press_sequentially(password, delay=100)
             page.locator("button[type=submit], input[type=submit]").first.click()
             page.wait_for_url(lambda at: "/login" not in at)
             TASKS[task](page, *arguments)
