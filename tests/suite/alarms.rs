@@ -69,6 +69,15 @@ async fn alarms_count_instances_if_nodes_may_not_publish() -> Result<()> {
 }
 
 #[tokio::test]
+async fn a_small_cost_is_shown_in_cents() -> Result<()> {
+    let mut both = Both::instant().await?;
+    both.apply(&named_cluster()).await?;
+    let said = both.previewed(&with_topic(named_cluster())).await?;
+    ensure!(said.contains("this change: about +$0.80 a month"), "{said}");
+    Ok(())
+}
+
+#[tokio::test]
 async fn an_upgrade_switches_to_health_alarms() -> Result<()> {
     let without_endpoints = with(named_cluster(), "/network/vpcEndpoints", json!("none"));
     for (program, expected) in [(isolated(named_cluster()), ([2, 0], true)), (without_endpoints, ([0, 2], false))] {

@@ -55,6 +55,10 @@ impl PriceList {
                 )
             }))
         };
+        // An hour would round to nothing.
+        if hourly.iter().all(|amount| amount.abs() < 0.005) {
+            return format!("{} a month", over(HOURS_PER_MONTH, 2));
+        }
         format!("{} an hour, {} a month", over(1.0, 2), over(HOURS_PER_MONTH, 0))
     }
 }

@@ -32,9 +32,12 @@ pub fn note(prior: Option<&Prior>, inputs: &Inputs, template: &TemplateChange) -
     if before.is_some_and(|before| before.path == field.path) {
         return None;
     }
-    let note = Message::new("the alarms count running instances, and miss nodes that fail to boot: with this ")
-        .field(field)
-        .text(", nodes may be unable to publish their health");
+    let note = Message::new(
+        "the alarms count running instances, so they miss nodes that fail to boot, and none watches a metastore or \
+         Superset: with this ",
+    )
+    .field(field)
+    .text(", nodes may be unable to publish their health");
     if inputs.is_written(&ec2::INSTANCE_PROFILE) {
         return Some(note);
     }

@@ -108,7 +108,7 @@ fn side_effects(inputs: &Inputs, plan: &Plan) -> Vec<Message> {
         notes.push(Message::of(&stack::ROLE_ARN).text(why));
     }
     if plan.touches(&network::VPC_ENDPOINTS) && !inputs.is(&network::VPC_ENDPOINTS, "none") {
-        notes.push(Message::new("other hosts in the VPC also use the VPC endpoints that the stack creates"));
+        notes.push(Message::new("other hosts in the VPC also use any VPC endpoints that the stack creates"));
     }
     notes
 }
