@@ -1,7 +1,7 @@
 //! Counts the metrics and alarms of the section `monitoring`. `docs/monitoring.md` lists them.
 
 use starburst_schema::Role;
-use starburst_schema::fields::monitoring::{ALARM_TOPIC_ARN, CLOUD_WATCH_METRICS, QUERY_LOG_RETENTION_DAYS};
+use starburst_schema::fields::monitoring::{ALARM_TOPIC_ARN, CLOUD_WATCH_METRICS};
 
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::{access, cache};
@@ -36,8 +36,7 @@ pub fn alarm_metrics(inputs: &Inputs, version: u32) -> u64 {
         return 0;
     }
     let of_nodes = if alarms::follow_health(inputs, version) { roles(inputs) } else { OF_INSTANCE_ALARMS };
-    let watches_query_log = Feature::FailsClosed.is_in(version) && inputs.is_written(&QUERY_LOG_RETENTION_DAYS);
-    of_nodes + u64::from(access::has_https(inputs)) + u64::from(watches_query_log)
+    of_nodes + u64::from(access::has_https(inputs)) + u64::from(alarms::watch_query_log(inputs, version))
 }
 
 /// Coordinators, workers, and the services that have a node.

@@ -17,6 +17,14 @@ pub fn follow_health(inputs: &Inputs, version: u32) -> bool {
     are_wanted(inputs, version) && obstacle(inputs).is_none()
 }
 
+/// Returns whether an alarm reports lost records of the query log.
+#[must_use]
+pub fn watch_query_log(inputs: &Inputs, version: u32) -> bool {
+    Feature::FailsClosed.is_in(version)
+        && inputs.is_written(&monitoring::QUERY_LOG_RETENTION_DAYS)
+        && inputs.is_written(&monitoring::ALARM_TOPIC_ARN)
+}
+
 /// Returns whether the template must be told that nodes may have no route to CloudWatch.
 #[must_use]
 pub fn may_lack_endpoint(inputs: &Inputs, version: u32) -> bool {

@@ -30,9 +30,7 @@ pub fn is_called(inputs: &Inputs, template_version: u32, service: &str) -> bool 
                 || Owner::of(inputs).range().is_some()
                 || alarms::follow_health(inputs, template_version)
                 || access::watches_certificate(inputs)
-                || Feature::FailsClosed.is_in(template_version)
-                    && inputs.is_written(&monitoring::QUERY_LOG_RETENTION_DAYS)
-                    && inputs.is_written(&monitoring::ALARM_TOPIC_ARN)
+                || alarms::watch_query_log(inputs, template_version)
         }
         "glue" => catalogs::nodes_use_glue(inputs),
         "ssm" | "ssmmessages" => on(&ec2::SESSION_MANAGER),

@@ -53,7 +53,9 @@ pub fn of_older_types(inputs: &Inputs, newer: &BTreeMap<String, String>) -> impl
 #[must_use]
 pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     if !plan.replace.is_empty() {
-        return replacement::notes(prior, inputs, plan);
+        let mut notes = replacement::notes(prior, inputs, plan);
+        notes.add(NoteTopic::Alarms, alarms::note(None, inputs, &template_version::template_change(None, inputs)));
+        return notes;
     }
     if plan.template.involves_custom() {
         return of_template_switch(&plan.template);
