@@ -101,7 +101,7 @@ fn the_story_is_told_the_assumptions_hold_and_nothing_is_left() -> Result<()> {
         let question = run.stdout.split("Type yes").next().unwrap_or_default();
         ensure!(question.contains(ACCOUNT) && question.contains(" USD"), "{run}");
         let report = caller.report()?;
-        ensure!(report.matches("| holds: ").count() == 15 && report.contains("lifecycle succeeded"), "{report}");
+        ensure!(report.matches("| holds: ").count() == 18 && report.contains("lifecycle succeeded"), "{report}");
         let calls = caller.world()?.calls();
         ensure!(calls.iter().any(|call| call.action == "DeleteSnapshot"), "the cluster left no snapshot");
         caller.is_as_before()
@@ -184,6 +184,9 @@ fn turn_round(name: &str, settings: &mut Settings) {
         "renamed" => Opposite::ReplacementSkipsSignals,
         "retained" => Opposite::RetainedGroupsLoseTags,
         "address" => Opposite::UpdatesRemoveAddresses,
+        "last-update" => Opposite::UpdateTimeStays,
+        "hidden-value" => Opposite::HiddenValuesAreLost,
+        "rollback" => Opposite::PolicyAloneIsIgnored,
         other => panic!("the simulator cannot turn {other} round"),
     };
     settings.opposites.push(opposite);

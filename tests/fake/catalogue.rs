@@ -47,6 +47,7 @@ pub static SPECS: &[Spec] = &[
     s("m5.2xlarge", 8, 32, X86, (0, 0)),
     s("m5.4xlarge", 16, 64, X86, (0, 0)),
     s("m5d.2xlarge", 8, 32, X86, (1, 300)),
+    s("m6g.large", 2, 8, ARM, (0, 0)),
     s("m6g.xlarge", 4, 16, ARM, (0, 0)),
     s("m6g.2xlarge", 8, 32, ARM, (0, 0)),
     s("m6i.2xlarge", 8, 32, X86, (0, 0)),

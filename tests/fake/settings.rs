@@ -44,6 +44,12 @@ pub enum Opposite {
     RetainedGroupsLoseTags,
     /// An update of a network interface removes the secondary addresses that its template does not ask for.
     UpdatesRemoveAddresses,
+    /// A resource keeps its old update policy unless something else of it changes.
+    PolicyAloneIsIgnored,
+    /// Only a stack's first update sets `LastUpdatedTime`.
+    UpdateTimeStays,
+    /// The previous value of a `NoEcho` parameter is empty.
+    HiddenValuesAreLost,
 }
 
 /// Settings that a test may change.

@@ -112,6 +112,8 @@ pub enum Clock {
         start: SystemTime,
         /// Virtual seconds in one real second, above 0.
         speed: f64,
+        /// The virtual milliseconds by which it was set back.
+        behind: Arc<AtomicI64>,
     },
 }
 
@@ -119,7 +121,16 @@ impl Clock {
     /// Returns a clock that starts now and runs at `speed` virtual seconds per second.
     #[must_use]
     pub fn real(speed: f64) -> Self {
-        Self::Real { start: SystemTime::now(), speed }
+        Self::Real { start: SystemTime::now(), speed, behind: Arc::default() }
+    }
+
+    /// Sets a clock that is faster than real time back to `to`. Returns false for any other clock.
+    pub(crate) fn set_back(&self, to: Timestamp) -> bool {
+        let Self::Real { speed, behind, .. } = self else { return false };
+        if *speed > 1.0 {
+            behind.fetch_add(self.now().0 - to.0, Ordering::SeqCst);
+        }
+        *speed > 1.0
     }
 
     /// Returns the current simulated time.
@@ -127,10 +138,10 @@ impl Clock {
     pub fn now(&self) -> Timestamp {
         match self {
             Self::Simulated(clock) => clock.now(),
-            Self::Real { start, speed } => {
+            Self::Real { start, speed, behind } => {
                 let begun = start.duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as i64;
                 let passed = start.elapsed().unwrap_or_default().as_secs_f64() * 1000.0 * speed;
-                Timestamp(begun + passed as i64)
+                Timestamp(begun + passed as i64 - behind.load(Ordering::SeqCst))
             }
         }
     }

@@ -13,10 +13,14 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
 /// The default account.
 pub const ACCOUNT: &str = "123456789012";
+
+/// The real time for which one call may run events.
+const LONGEST_CATCH_UP: Duration = Duration::from_secs(1);
 
 /// The identity and region of a caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -99,10 +103,30 @@ impl World {
         self.clock.now()
     }
 
+    /// Returns the clock, if a test moves it.
+    #[must_use]
+    pub fn virtual_clock(&self) -> Option<SimClock> {
+        if let Clock::Simulated(clock) = &self.clock { Some(clock.clone()) } else { None }
+    }
+
     /// Runs the events that are due.
     pub fn advance(&self) {
-        let now = self.clock.now();
-        self.state().advance_to(now);
+        drop(self.current_state());
+    }
+
+    /// Locks the state and runs the events that are due. A clock that outruns them is set back, because each call would
+    /// otherwise leave more events for the next.
+    fn current_state(&self) -> MutexGuard<'_, State> {
+        let mut state = self.state();
+        let (now, started) = (self.clock.now(), Instant::now());
+        while let Some(next) = state.next_wakeup().filter(|next| *next <= now) {
+            if started.elapsed() > LONGEST_CATCH_UP && self.clock.set_back(state.now) {
+                return state;
+            }
+            state.advance_to(next);
+        }
+        state.advance_to(now);
+        state
     }
 
     /// Advances a simulated clock to `to` and runs the events that are due.
@@ -129,20 +153,22 @@ impl World {
         self.state().next_wakeup()
     }
 
-    /// Runs events until no stack has an operation in progress, at most `limit` events. Simulated clocks only.
+    /// Runs events until no stack has an operation in progress, at most `limit` events.
     pub fn settle(&self, limit: usize) {
         for _ in 0..limit {
             let is_in_progress = self
                 .with(|w| w.places.values().flat_map(|r| r.stacks.values()).any(super::stacks::Stack::is_in_progress));
             let Some(next) = self.next_wakeup().filter(|_| is_in_progress) else { return };
+            if let Clock::Real { speed, .. } = self.clock {
+                std::thread::sleep(Duration::from_secs_f64((next.seconds() - self.now().seconds()).max(0.0) / speed));
+            }
             self.advance_to(next);
         }
     }
 
     /// Brings the state up to date and passes it to `run`.
     pub fn with<T>(&self, run: impl FnOnce(&mut State) -> T) -> T {
-        let mut state = self.state();
-        state.advance_to(self.clock.now());
+        let mut state = self.current_state();
         lag::keep(&mut state);
         run(&mut state)
     }
@@ -213,10 +239,8 @@ impl World {
         {
             clock.advance_to(clock.now().plus_ms(self.call_time));
         }
-        let now = self.clock.now();
         let answer = {
-            let mut w = self.state();
-            w.advance_to(now);
+            let mut w = self.current_state();
             let instance = w.sessions.get(&caller.key).cloned();
             let may = service == "sts" || instance.is_none() && w.iam_requests.is_none() || {
                 let call = AuthorizationRequest::of(w.region(&caller.place), &caller.place, service, action, params);

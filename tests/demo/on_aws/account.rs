@@ -185,7 +185,8 @@ impl Account {
         ))
     }
 
-    async fn until_updated(&self, stack: &str) -> Result<String> {
+    /// Waits for the update that has just started, and returns the stack's status.
+    pub async fn until_updated(&self, stack: &str) -> Result<String> {
         // The first reads can still have the status from before.
         self.pause().await;
         let has_ended = |status: &String| status.starts_with("UPDATE") && !status.ends_with("IN_PROGRESS");

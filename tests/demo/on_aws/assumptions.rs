@@ -14,7 +14,7 @@ use starburst_schema::MAX_PARAMETER_BYTES;
 use super::account::TIMEOUT;
 pub use super::probe::Site;
 use super::probe::{self, DRAINING, IN_SERVICE, Probe, Shape};
-use super::{removal, repairs};
+use super::{removal, repairs, updates};
 
 /// Whether the assumption holds, and the observed behavior.
 pub(super) type Observation = Result<(bool, String)>;
@@ -59,7 +59,7 @@ impl Assumption {
     }
 }
 
-pub static ASSUMPTIONS: [Assumption; 15] = [
+pub static ASSUMPTIONS: [Assumption; 18] = [
     Assumption {
         name: "script",
         claim: "DescribeStackResource returns 28 KB of metadata that is joined from parameters, unchanged, and the same \
@@ -150,6 +150,24 @@ pub static ASSUMPTIONS: [Assumption; 15] = [
         claim: "a drift-aware change set removes a rule that was added to a security group",
         otherwise: "ports that were opened by hand stay open after an apply, with a warning",
         trial: |site, name| Box::pin(repairs::added_rule(site, name)),
+    },
+    Assumption {
+        name: "last-update",
+        claim: "each update changes `LastUpdatedTime`, and after a rollback GetTemplate returns the restored template",
+        otherwise: "after a failed or an outside update, plans are refused even after a refresh",
+        trial: |site, name| Box::pin(updates::last_update(site, name)),
+    },
+    Assumption {
+        name: "hidden-value",
+        claim: "`UsePreviousValue` carries a `NoEcho` parameter into another template",
+        otherwise: "a switch of template loses the secrets that the program does not set",
+        trial: |site, name| Box::pin(updates::hidden_value(site, name)),
+    },
+    Assumption {
+        name: "rollback",
+        claim: "a rollback uses the update policy of the last update, even if that changed nothing else of the group",
+        otherwise: "after a restart, the rollback of the next rolling update replaces all nodes at once",
+        trial: |site, name| Box::pin(updates::rollback_policy(site, name)),
     },
 ];
 

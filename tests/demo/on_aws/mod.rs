@@ -9,6 +9,7 @@ mod probe;
 pub mod removal;
 mod repairs;
 mod report;
+mod updates;
 
 use std::path::PathBuf;
 use std::time::Instant;

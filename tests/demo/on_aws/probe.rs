@@ -33,7 +33,8 @@ impl<'a> Site<'a> {
         Ok(Self { account, subnet: network.subnet.clone(), security_group: security_group.to_owned(), image })
     }
 
-    fn template(&self, shape: Shape) -> Value {
+    /// Returns the template of a probe.
+    pub(super) fn template(&self, shape: Shape) -> Value {
         let workers = &template::tree()["Resources"][template::WORKERS]["UpdatePolicy"];
         let mut probe = json!({ "Resources": {
             "Launch": { "Type": "AWS::EC2::LaunchTemplate", "Properties": { "LaunchTemplateData": {

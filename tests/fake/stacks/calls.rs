@@ -218,7 +218,10 @@ pub fn update(w: &mut State, place: &AccountRegion, params: &Value) -> Answer {
     if checks::token(w, &arn, params, "UpdateStack")? {
         return Ok(answer(w, &arn));
     }
-    let stack = w.stack(&arn).ok_or_else(missing)?.clone_without_history();
+    let mut stack = w.stack(&arn).ok_or_else(missing)?.clone_without_history();
+    if w.settings.does(Opposite::HiddenValuesAreLost) {
+        stack.config.parameters.values_mut().filter(|one| one.no_echo).for_each(|one| one.given.clear());
+    }
     may_update(&stack, flag(params, "DisableRollback"))?;
     checks::role(w, &get(params, "RoleARN"))?;
     checks::triggers(params)?;
@@ -254,7 +257,7 @@ pub fn start_update(
     operation.refused = refused(&config);
     operation.findings = findings;
     let during = get(params, "StackPolicyDuringUpdateBody");
-    let now = w.now;
+    let (now, keeps_time) = (w.now, w.settings.does(Opposite::UpdateTimeStays));
     let Some(stack) = w.stack(arn) else { return Err(ApiError::validation("Stack vanished")) };
     // A policy sent with the update applies only to later updates.
     operation.policy = if during.is_empty() { stack.policy.clone() } else { Some(during) };
@@ -264,7 +267,7 @@ pub fn start_update(
         operation.refused = operation.refused.or(denied);
     }
     operation.previous = Some(std::mem::replace(&mut stack.config, config));
-    stack.updated = Some(now);
+    stack.updated = stack.updated.filter(|_| keeps_time).or(Some(now));
     stack.disable_rollback = operation.disable_rollback;
     stack.express = operation.express;
     options(stack, params);

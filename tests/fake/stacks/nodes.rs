@@ -205,7 +205,9 @@ fn modify(w: &mut State, arn: &str, logical: &str, run: u64) {
     };
     let changed = differences(&old, &properties, &metadata, &tags);
     if !is_updated(&old.kind, &changed) {
-        if let Some(resource) = w.stack(arn).and_then(|s| s.resources.get_mut(logical)) {
+        if !w.settings.does(crate::settings::Opposite::PolicyAloneIsIgnored)
+            && let Some(resource) = w.stack(arn).and_then(|s| s.resources.get_mut(logical))
+        {
             resource.definition = definition;
         }
         done(w, arn, logical);

@@ -329,3 +329,16 @@ fn r6_token_buckets_refill() {
     w.advance_to(w.now().plus_ms(1_000));
     assert!(call().is_ok());
 }
+
+#[test]
+fn a_clock_that_outruns_the_events_does_not_hang() {
+    fn slow_poll(state: &mut crate::state::State) {
+        std::thread::sleep(std::time::Duration::from_millis(10));
+        state.after(10_000, slow_poll);
+    }
+    let world = crate::World::new(crate::WorldConfig::real(5000.0));
+    world.with(slow_poll);
+    let (answer, answered) = std::sync::mpsc::channel();
+    std::thread::spawn(move || answer.send(Vec::from_iter((0..8).map(|_| world.with(|state| state.now)))));
+    assert!(answered.recv_timeout(std::time::Duration::from_secs(120)).is_ok_and(|times| times.is_sorted()));
+}
