@@ -42,6 +42,13 @@ resource "starburst_presto_alluxio_cluster" "analytics" {
     termination_protection = var.protected
     prevent_replacement    = var.protected
   }
+
+  lifecycle {
+    precondition {
+      condition     = var.environment == terraform.workspace
+      error_message = "These variables are for ${var.environment}, but the workspace is ${terraform.workspace}. Run `terraform workspace select -or-create ${var.environment}`."
+    }
+  }
 }
 
 # prevent_destroy takes no variable, so it is on a resource that is replaced and destroyed with the cluster.

@@ -137,6 +137,7 @@ fn by_terraform() -> Result<()> {
         let options = ProjectOptions::of_folder(Client::Tofu, &folder("multi-environment/terraform"))?;
         let project = TerraformProject::new(ProjectOptions { env: backend.env(), ..options })?;
         project.set_variables(&variables(name, protected))?;
+        project.run(&["workspace", "new", name])?.success()?;
         Ok(project)
     };
     let (dev, prod) = (made("dev", false)?, made("prod", true)?);
@@ -146,10 +147,12 @@ fn by_terraform() -> Result<()> {
         other.join().ok().context("the other client's thread ended")?
     })?;
     assert_eq!((dev.planned()?, prod.planned()?), (Planned::Empty, Planned::Empty));
-    // Apply each environment's variables to the other's state.
-    for (state, wrong, word) in
-        [(&dev, variables("prod", true), "prevent_replacement"), (&prod, variables("dev", false), "SB3002")]
-    {
+    // Apply the variables of other environments, of which staging does not exist yet.
+    for (state, wrong, word) in [
+        (&dev, variables("prod", true), "are for prod"),
+        (&dev, variables("staging", false), "are for staging"),
+        (&prod, variables("dev", false), "are for dev"),
+    ] {
         state.set_variables(&wrong)?;
         backend.world().context("the model")?.clear_calls();
         let refused = state.apply(&[])?.failure()?;
