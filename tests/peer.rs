@@ -35,6 +35,8 @@ fn request(backend: &Backend) -> RequestText {
 pub fn project(backend: &Backend, mirror: &Path) -> Result<TerraformProject> {
     let endpoint = backend.env().into_iter().find(|(name, _)| name == "AWS_ENDPOINT_URL").context("the endpoint")?.1;
     let RequestText { body, parameters, .. } = request(backend);
+    // The YAML parser of the AWS provider 6 rejects a colon in an unquoted value after a tag.
+    let body = regex::Regex::new(r"(: !Ref) (AWS::\w+)")?.replace_all(&body, "$1 '$2'").into_owned();
     let program = json!({
         "terraform": { "required_providers": { "aws": { "source": "registry.terraform.io/hashicorp/aws" } } },
         "provider": { "aws": {

@@ -94,9 +94,7 @@ pub fn mirror(executable: &Path, folder: &Path) -> Result<()> {
 
 /// Returns the filesystem mirror with the official AWS provider, as set in the environment.
 pub fn aws_provider_mirror() -> Result<PathBuf> {
-    let why = format!(
-        "it is 700 MB and on no package index; set {AWS_PROVIDER_MIRROR} to a filesystem mirror that contains it"
-    );
+    let why = format!("it takes 1.3 GB; set {AWS_PROVIDER_MIRROR} to a filesystem mirror that contains it");
     let folder = std::env::var_os(AWS_PROVIDER_MIRROR).map(PathBuf::from);
     Ok(folder.ok_or_else(|| Missing::new("the AWS provider of Terraform", why))?)
 }

@@ -70,6 +70,15 @@ pub fn state_of_aws(id: &str, name: &str) -> Json {
     })
 }
 
+/// Keeps the bucket and the account out of host names. With a known account, version 6 reads tags from S3 Control.
+const FOR_EMULATORS: &str = r#"provider "aws" {
+  s3_use_path_style           = true
+  skip_credentials_validation = true
+  skip_requesting_account_id  = true
+  allowed_account_ids         = null
+}
+"#;
+
 /// A network with the tags that the example module looks up.
 const NETWORK: &str = r#"terraform {
   required_providers {
@@ -118,21 +127,15 @@ fn the_module_of_a_team_lives_on_ministack() -> Result<()> {
         project(vec![("main.tf".to_owned(), NETWORK.to_owned())], json!({}))?.apply(&[])?.success()?;
         let examples = ProjectOptions::of_folder(client, &place::workspace().join("examples/terraform"))?.files;
         let files = examples.into_iter().filter_map(|(name, text)| match name.strip_prefix("root/") {
-            // Move the root module to the top, and use path-style S3 URLs, which the emulator needs.
-            Some(name) => {
-                let text = text.replace("../modules", "./modules");
-                Some((
-                    name.to_owned(),
-                    text.replace("provider \"aws\" {", "provider \"aws\" {\n  s3_use_path_style = true"),
-                ))
-            }
+            // Move the root module to the top.
+            Some(name) => Some((name.to_owned(), text.replace("../modules", "./modules"))),
             None => name.starts_with("modules/").then_some((name, text)),
         });
         let values = json!({
             "environment": "dev", "region": starburst_tests::demo::backend::REGION, "account_id": "123456789012",
             "worker_count": 3, "protect": false,
         });
-        let team = project(files.collect(), values)?;
+        let team = project(files.chain([("override.tf".to_owned(), FOR_EMULATORS.to_owned())]).collect(), values)?;
         team.apply(&[])?.success()?;
         assert_eq!(team.planned()?, Planned::Empty);
         ensure!(backend.stack("analytics-team-dev")?.is_some(), "the module made the cluster's stack");
@@ -150,9 +153,7 @@ fn the_example_for_an_empty_account_can_be_applied() -> Result<()> {
         let backend = Backend::start(Aws::Model, SPEED)?;
         let mut options =
             ProjectOptions::of_folder(Client::Terraform115, &place::workspace().join("examples/empty-account"))?;
-        options
-            .files
-            .push(("override.tf".to_owned(), "provider \"aws\" {\n  s3_use_path_style = true\n}\n".to_owned()));
+        options.files.push(("override.tf".to_owned(), FOR_EMULATORS.to_owned()));
         let project = TerraformProject::new(ProjectOptions { env: backend.env(), mirror, ..options })?;
         let applied = project.apply(&[])?.success()?.text();
         ensure!(!applied.contains("SB1"), "{applied}");
