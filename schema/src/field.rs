@@ -62,10 +62,12 @@ pub struct Field {
     pub node_setting: Option<NodeSetting>,
     /// The clients that offer the field.
     pub clients: Clients,
-    /// Whether empty elements of a list or map are validated instead of dropped. Dropping the only element would make
-    /// an account list allow every account, and a list of credentials files fall back to the default file. For objects,
+    /// Whether empty strings in a list are validated instead of dropped. Dropping the only element would make an
+    /// account list allow every account, and a list of credentials files fall back to the default file. For objects,
     /// this makes an empty collection an error, because treating it as unset would grant more access.
     pub keeps_empty: bool,
+    /// What `null` in the list or map means.
+    pub nulls: Nulls,
     /// Environment variables that an unset provider setting falls back to, in order of precedence.
     pub environment: &'static [&'static str],
     /// Short description for users: meaning, unit, allowed values and behavior if unset.
@@ -203,6 +205,17 @@ pub enum Exposure {
     Plain,
     /// Is only sent to AWS, and is marked as a secret wherever a client stores it.
     Secret,
+}
+
+/// What `null` in a list or map means.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Nulls {
+    /// The element is left out.
+    Absent,
+    /// The same, unless no element remains: an unset input would allow more.
+    RefusedAlone,
+    /// An error, because the missing element could widen access or select other credentials.
+    Refused,
 }
 
 /// The clients that offer a field.
@@ -357,6 +370,7 @@ impl Field {
             node_setting: None,
             clients: Clients::Both,
             keeps_empty: false,
+            nulls: Nulls::Absent,
             environment: &[],
             doc: "",
             example: "",
@@ -442,6 +456,12 @@ impl Field {
     #[must_use]
     pub const fn terraform_only(mut self) -> Self {
         self.clients = Clients::TerraformOnly;
+        self
+    }
+    /// Sets what `null` in the list or map means.
+    #[must_use]
+    pub const fn nulls(mut self, nulls: Nulls) -> Self {
+        self.nulls = nulls;
         self
     }
     /// Keeps empty elements.

@@ -21,8 +21,8 @@ pub mod terraform;
 pub use codes::Code;
 pub use derived::{DERIVED, Derived, DerivedParameter};
 pub use field::{
-    Clients, Constraint, DefaultValue, Effect, Exposure, Field, Form, Kind, NodeSetting, Parameter, ParameterEncoding,
-    ParameterType, Role, padded_list,
+    Clients, Constraint, DefaultValue, Effect, Exposure, Field, Form, Kind, NodeSetting, Nulls, Parameter,
+    ParameterEncoding, ParameterType, Role, padded_list,
 };
 pub use fields::{FIELDS, SECTIONS, Section};
 pub use format::Format;

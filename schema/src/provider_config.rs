@@ -1,6 +1,6 @@
 //! Provider settings: region, credentials, account restrictions and endpoints.
 
-use crate::field::{Constraint, Field, Kind};
+use crate::field::{Constraint, Field, Kind, Nulls};
 use crate::format::Format;
 
 /// The AWS services that the provider calls, as keys of `endpoints`.
@@ -17,10 +17,12 @@ pub static PROVIDER_CONFIG: &[Field] = &[
         .environment(&["AWS_PROFILE"])
         .doc("Profile in the shared configuration and credentials files."),
     Field::new("sharedConfigFiles", Kind::List)
+        .nulls(Nulls::Refused)
         .keeps_empty()
         .environment(&["AWS_CONFIG_FILE"])
         .doc("Paths of shared configuration files to use instead of `~/.aws/config`."),
     Field::new("sharedCredentialsFiles", Kind::List)
+        .nulls(Nulls::Refused)
         .keeps_empty()
         .environment(&["AWS_SHARED_CREDENTIALS_FILE"])
         .doc("Paths of shared credentials files to use instead of `~/.aws/credentials`."),
@@ -55,15 +57,16 @@ pub static PROVIDER_CONFIG: &[Field] = &[
         .environment(&["AWS_ROLE_SESSION_NAME"])
         .doc("Name of the role session, as shown in CloudTrail, 2 to 64 characters."),
     Field::new("allowedAccountIds", Kind::List)
+        .nulls(Nulls::Refused)
         .keeps_empty()
         .constraints(&[Constraint::Form(Format::AccountId)])
         .doc("The only AWS accounts that the provider may use. Conflicts with `forbiddenAccountIds`."),
     Field::new("forbiddenAccountIds", Kind::List)
+        .nulls(Nulls::Refused)
         .keeps_empty()
         .constraints(&[Constraint::Form(Format::AccountId)])
         .doc("AWS accounts that the provider must not use. Conflicts with `allowedAccountIds`."),
     Field::new("defaultTags", Kind::Map)
-        .keeps_empty()
         .constraints(&[
             Constraint::Items(0, 50),
             Constraint::Keys(Format::TagKey),
@@ -85,7 +88,8 @@ pub static PROVIDER_CONFIG: &[Field] = &[
         .environment(&["AWS_ENDPOINT_URL"])
         .doc("Endpoint URL for all AWS services, for example of an AWS emulator."),
     Field::new("endpoints", Kind::Map)
-        .keeps_empty()
+        // Without its endpoint, a request for an emulator would go to AWS.
+        .nulls(Nulls::Refused)
         .constraints(&[Constraint::Keys(Format::OneOf(SERVICES)), Constraint::Values(Format::HttpUrl)])
         .doc(
             "Endpoint URLs by service: `cloudformation`, `ec2`, `autoscaling`, `sts`, `s3`, `secretsmanager`, \

@@ -1,6 +1,8 @@
 //! Each guard on each path, with the real clients and with the benches.
 
 pub mod files;
+mod live_stack;
+mod rolls;
 mod two_clusters;
 
 use anyhow::{Context, Result, anyhow, ensure};
@@ -8,7 +10,7 @@ use fake_aws::seed;
 use real_clients::or_skip;
 use serde_json::json;
 use starburst_tests::support::deployment::outcome::{Inventory, apply_as_previewed};
-use starburst_tests::support::deployment::{Deployment, Force, Program, Tool};
+use starburst_tests::support::deployment::{Deployment, Force, Output, Program, Tool};
 use starburst_tests::support::pulumi::{REGION, STACK};
 
 const SUBNET: &str = "network.subnetId";
@@ -80,6 +82,20 @@ impl Cluster {
         let again = self.client.preview(&self.program)?.success()?;
         ensure!(!again.has_changes, "the previous program has changes: {}", again.text);
         Ok(())
+    }
+
+    /// Applies a program, which must do what its preview says. Returns the preview.
+    pub fn apply(&mut self, program: &Program) -> Result<Output> {
+        apply_as_previewed(self.client.as_mut(), program)?.success()
+    }
+
+    /// Expects the preview and the apply to fail with this text, and to change nothing. Returns the preview.
+    pub fn stops(&mut self, program: &Program, text: &str) -> Result<Output> {
+        let before = self.inventory();
+        let preview = self.client.preview(program)?.refused(text)?;
+        self.client.apply(program)?.refused(text)?;
+        assert_eq!(self.inventory(), before);
+        Ok(preview)
     }
 
     pub fn inventory(&self) -> Inventory {
@@ -303,5 +319,35 @@ fn no_replacement_guard_blocks_a_refresh() -> Result<()> {
         });
         cluster.client.refresh(&program)?.success()?;
         cluster.client.apply(&program)?.refused("SB1117")?.shows("SB3004").map(drop)
+    })
+}
+
+#[test]
+fn a_retained_cluster_is_managed_again() -> Result<()> {
+    let program = Program { options: json!({ "retainOnDelete": true }), ..Program::default() };
+    with_cluster(&[Tool::Pulumi], &program, |cluster| {
+        let before = cluster.inventory();
+        cluster.client.apply(&program.with(SUBNET, seed::PRIVATE_SUBNET))?.refused("retainOnDelete")?;
+        cluster.client.preview(&program)?.success()?;
+        cluster.client.apply(&program)?.success()?;
+        assert_eq!(cluster.inventory(), before);
+        cluster.apply(&program.with("ec2.workerCount", 3))?;
+        assert_eq!(cluster.inventory().nodes["Workers"].len(), 3);
+        Ok(())
+    })
+}
+
+#[test]
+fn one_tag_can_force_a_replacement() -> Result<()> {
+    let tagged = Program::default().with("stack.tags", json!({ "release": "1", "team": "bi" }));
+    let program = Program { options: json!({ "replaceOnChanges": ["stack.tags.release"] }), ..tagged };
+    with_cluster(&[Tool::Pulumi], &program, |cluster| {
+        let before = cluster.inventory().stacks;
+        cluster.client.preview(&program.with("stack.tags.team", "ml"))?.shows("joint update")?;
+        let next = program.with("stack.tags.release", "2");
+        cluster.client.preview(&next)?.shows("joint replace")?.lacks("nothing is created")?;
+        cluster.client.apply(&next)?.success()?;
+        ensure!(cluster.inventory().stacks.keys().ne(before.keys()));
+        Ok(())
     })
 }

@@ -3,6 +3,7 @@
 #[macro_use]
 extern crate test_attribute;
 
+mod adoption;
 mod backup;
 mod blue_green;
 mod caller_policy;

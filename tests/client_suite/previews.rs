@@ -4,20 +4,16 @@ use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
 use serde_json::json;
 use starburst_tests::support::deployment::outcome::apply_as_previewed;
-use starburst_tests::support::deployment::{Output, Program, Tool};
+use starburst_tests::support::deployment::{Program, Tool};
 use starburst_tests::support::model_world::publish_image;
 
 use crate::guards::files::with_script;
-use crate::guards::{Cluster, with_cluster};
-
-fn apply(cluster: &mut Cluster, program: &Program) -> Result<Output> {
-    apply_as_previewed(cluster.client.as_mut(), program)?.success()
-}
+use crate::guards::with_cluster;
 
 /// Applies one change. Its preview must have these texts, in this order.
 fn announces(before: &Program, after: &Program, texts: &[&str]) -> Result<()> {
     with_cluster(&Tool::ALL, before, |cluster| {
-        let preview = apply(cluster, after)?.text;
+        let preview = cluster.apply(after)?.text;
         let places: Option<Vec<usize>> = texts.iter().map(|text| preview.find(text)).collect();
         ensure!(places.is_some_and(|places| places.is_sorted()), "{texts:?} in: {preview}");
         Ok(())
@@ -79,7 +75,7 @@ fn an_unknown_value_turns_out_unchanged() -> Result<()> {
     let (program, _file) = with_script()?;
     with_cluster(&Tool::ALL, &program, |cluster| {
         for path in ["superset.instanceType", "stack.template.current", "stack.assetBucket"] {
-            apply(cluster, &unknown(path, program.clone())).context(path)?;
+            cluster.apply(&unknown(path, program.clone())).context(path)?;
         }
         Ok(())
     })
@@ -111,9 +107,9 @@ fn uploads_move_with_the_bucket() -> Result<()> {
     let (program, _file) = with_script()?;
     with_cluster(&Tool::ALL, &program, |cluster| {
         let moved = program.with("stack.assetBucket", seed::OTHER_BUCKET);
-        apply(cluster, &moved)?.shows("the coordinator is replaced")?;
+        cluster.apply(&moved)?.shows("the coordinator is replaced")?;
         let nodes = cluster.inventory().nodes;
-        apply(cluster, &moved.with("stack.tags", json!({ "team": "bi" })))?;
+        cluster.apply(&moved.with("stack.tags", json!({ "team": "bi" })))?;
         assert_eq!(cluster.inventory().nodes, nodes);
         Ok(())
     })
@@ -124,13 +120,62 @@ fn an_image_refresh_replaces_nodes_only_for_a_newer_image() -> Result<()> {
     let program = Program::default().with("ec2.rollingUpdate.strategy", "blueGreen");
     with_cluster(&Tool::ALL, &program, |cluster| {
         let nodes = cluster.inventory().nodes;
-        apply(cluster, &program.with("ec2.imageRefresh", "1"))?.shows("already the newest")?;
+        cluster.apply(&program.with("ec2.imageRefresh", "1"))?.shows("already the newest")?;
         assert_eq!(cluster.inventory().nodes, nodes);
         publish_image(&cluster.client.simulator(), "ami-0123456789abcdef1");
         let change = format!("worker image: {} → ami-0123456789abcdef1", seed::IMAGE_X86);
-        apply(cluster, &program.with("ec2.imageRefresh", "2"))?
+        cluster
+            .apply(&program.with("ec2.imageRefresh", "2"))?
             .shows(&change)?
             .shows("blue/green update because")
             .map(drop)
     })
+}
+
+#[test]
+fn workers_follow_bounds_that_exclude_their_first_count() -> Result<()> {
+    let bounded = |least: usize, most: usize| {
+        Program::default().with("ec2.autoScaling", json!({ "minWorkers": least, "maxWorkers": most }))
+    };
+    with_cluster(&Tool::ALL, &bounded(1, 4), |cluster| {
+        for (least, most) in [(3, 6), (1, 1)] {
+            cluster.apply(&bounded(least, most))?;
+            assert_eq!(cluster.inventory().nodes["Workers"].len(), least);
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn lost_permissions_are_announced() -> Result<()> {
+    let before = Program::default().with("presto.exchangeUri", "s3://analytics-data/a");
+    with_cluster(&Tool::BENCHES, &before, |cluster| {
+        let moved = before.with("presto.exchangeUri", "s3://analytics-data/b");
+        cluster.apply(&moved)?.shows("the whole cluster restarts")?.shows("lose the old folder")?;
+        let mounted = moved.with("alluxio.s3RootMount", "s3://analytics-data/next");
+        cluster.client.preview(&mounted)?.shows("lose the old folder")?;
+        let allowed = mounted.with("s3.dataBuckets", json!([seed::BUCKET]));
+        cluster.client.preview(&allowed)?.success()?.lacks("lose the old folder")?;
+        cluster
+            .client
+            .preview(&moved.with("ec2.instanceProfile", "analytics-nodes"))?
+            .shows("roles are deleted")
+            .map(drop)
+    })
+}
+
+#[test]
+fn an_omitted_worker_count_stays_through_a_roll() -> Result<()> {
+    let after = Program::default().with("ec2", json!({ "workerInstanceType": "r5.8xlarge" }));
+    with_cluster(&Tool::BENCHES, &Program::default().with("ec2.workerCount", 4), |cluster| {
+        cluster.apply(&after)?.shows("at least 4 workers")?;
+        assert_eq!(cluster.inventory().nodes["Workers"].len(), 4);
+        Ok(())
+    })
+}
+
+#[test]
+fn the_metastore_follows_the_coordinators_to_arm() -> Result<()> {
+    let before = Program::default().with("hiveMetastore.type", "standalone");
+    announces(&before, &before.with("ec2.coordinatorInstanceType", "r6g.4xlarge"), &["the metastore is replaced"])
 }

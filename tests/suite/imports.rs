@@ -114,3 +114,16 @@ async fn an_edited_copy_of_the_bundled_template_is_imported_as_a_custom_one() ->
     assert_eq!((both.stack()["status"].take(), nodes(&both.pulumi.model)), (json!("CREATE_COMPLETE"), before));
     Ok(())
 }
+
+#[tokio::test]
+async fn only_a_pinned_image_and_release_become_inputs() -> Result<()> {
+    for pinned in [[json!(fake_aws::seed::IMAGE_X86), json!(476)], [Json::Null, Json::Null]] {
+        let program =
+            with(with(named_cluster(), "/ec2/imageId", pinned[0].clone()), "/presto/version", pinned[1].clone());
+        let mut both = Both::instant().await?;
+        both.apply(&program).await?;
+        let inputs = both.pulumi.import(STACK).await?.expect("the stack exists").inputs;
+        assert_eq!([&inputs["ec2"]["imageId"], &inputs["presto"]["version"]], pinned.each_ref());
+    }
+    Ok(())
+}

@@ -104,3 +104,12 @@ async fn the_same_holds_for_a_blue_green_update() -> Result<()> {
     ensure!((missed + unmet) * 10 <= points + sampled, "too many points were not reached");
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_same_holds_for_a_prepared_rollback() -> Result<()> {
+    let (points, missed) = all_points(&Before::a_cluster().await?, Act::PreparedRoll).await?;
+    let (sampled, unmet) =
+        over_terraform::sample(&over_terraform::Standing::a_cluster().await?, Act::PreparedRoll).await?;
+    ensure!((missed + unmet) * 10 <= points + sampled, "{missed} and {unmet} points were not reached");
+    Ok(())
+}

@@ -29,7 +29,6 @@ const ELSEWHERE: &[(&str, &str)] = &[
     ("cloudformation:DescribeStackResourceDrifts", "drift: full detection"),
     ("cloudformation:DetectStackDrift", "drift: full detection"),
     ("cloudformation:DetectStackResourceDrift", "CloudFormation asks for it behind DetectStackDrift"),
-    ("cloudformation:GetStackPolicy", "takeover"),
     ("cloudformation:GetTemplateSummary", "existing_stacks: a template of the user's"),
     ("cloudformation:ListStacks", "DescribeStacks without a name needs it too: lists of clusters"),
     ("cloudformation:RollbackStack", "status_table::recoveries"),

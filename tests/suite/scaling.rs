@@ -510,14 +510,20 @@ async fn an_update_can_be_rolled_back_after_its_bounds_left_the_first_size_behin
 
 #[tokio::test]
 async fn a_rollback_sets_the_sizes_of_the_workers_once() -> Result<()> {
-    let (bench, stored, size) = grown().await?;
-    let group = stored.outputs["workerAutoScalingGroupName"].as_str().context("the group")?;
-    ensure!(bench.model.set_group_size(REGION, group, 2, size, 12), "an operator changes the bounds");
-    bench.model.no_capacity("r5.8xlarge");
-    bench.model.clear_calls();
-    failed(bench.update(&stored, &with(elastic(), "/ec2/workerInstanceType", json!("r5.8xlarge"))).await?)?;
-    let resized = bench.model.calls().iter().filter(|call| call.action == "UpdateAutoScalingGroup").count();
-    assert_eq!((resized, workers(&bench.model)?.0), (1, (1, size, 8)));
+    // To keep workers in service, a first update gives the stack their number, and the rollback then needs no correction.
+    for (program, calls) in [
+        (with(elastic(), "/ec2/rollingUpdate", json!({ "minInService": 0, "maxBatchSize": "100%" })), 1),
+        (elastic(), 0),
+    ] {
+        let (bench, stored, size) = grown().await?;
+        let group = stored.outputs["workerAutoScalingGroupName"].as_str().context("the group")?;
+        ensure!(bench.model.set_group_size(REGION, group, 2, size, 12), "an operator changes the bounds");
+        bench.model.no_capacity("r5.8xlarge");
+        bench.model.clear_calls();
+        failed(bench.update(&stored, &with(program, "/ec2/workerInstanceType", json!("r5.8xlarge"))).await?)?;
+        let resized = bench.model.calls().iter().filter(|call| call.action == "UpdateAutoScalingGroup").count();
+        assert_eq!((resized, workers(&bench.model)?.0), (calls, (1, size, 8)));
+    }
     Ok(())
 }
 

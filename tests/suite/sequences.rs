@@ -1,13 +1,14 @@
 //! Property test: in a random sequence of changes, each apply does what its preview said.
 
+mod events;
 mod generator;
 
 use std::ops::Range;
 
 use anyhow::{Context, Result, bail, ensure};
-use starburst_tests::support::deployment::outcome::apply_as_previewed;
 use starburst_tests::support::deployment::{Program, Tool};
 
+use self::events::Event;
 use self::generator::Generator;
 use crate::parity::furnish;
 
@@ -47,17 +48,25 @@ fn run_all(bench: Tool, client: Tool, mut seeds: Range<usize>) -> Result<()> {
 fn run(tool: Tool, seed: usize, history: &mut Vec<String>) -> Result<()> {
     let mut deployment = tool.start()?;
     furnish(&deployment.simulator());
+    events::host_copy(&deployment.simulator());
     let mut generator = Generator::new(seed, tool)?;
     let mut program = Program::default();
     for _ in 0..ATTEMPTS {
         let mut next = generator.change(&program, history.len())?;
-        // Only a preview with all values can refuse a wrong one.
-        if next.unknown.is_some() && !deployment.preview(&Program { unknown: None, ..next.clone() })?.passed {
+        let event = if history.is_empty() { None } else { Event::draw(&mut generator, &program, &mut next) };
+        // Only a preview with all values can refuse a wrong one. An event needs a program that is valid without it.
+        if (next.unknown.is_some() || event.is_some())
+            && !deployment.preview(&Program { unknown: None, ..next.clone() })?.lacks(events::UNPLANNED)?.passed
+        {
             continue;
         }
-        history.push(generator::describe(&program, &next));
-        let preview = apply_as_previewed(deployment.as_mut(), &next)?;
-        if !preview.passed || !preview.has_changes {
+        let cause = event.map(|event| format!("{event:?}: ")).unwrap_or_default();
+        history.push(cause + &generator::describe(&program, &next));
+        let preview = match event {
+            Some(event) => event.apply(tool, &mut deployment, &program, &next)?,
+            None => events::apply_undisturbed(deployment.as_mut(), &next)?,
+        };
+        if event.is_none() && !(preview.passed && preview.has_changes) {
             history.pop();
         }
         if preview.passed {

@@ -56,6 +56,8 @@ async fn both_clients_take_it_over_and_only_once() -> Result<()> {
             assert_eq!(live.map_err(|error| anyhow!("{error}"))?["StackPolicyBody"], *written);
         }
         assert_eq!(both.apply(&program).await?, Outcome::Done(Action::NoOp));
+        // The create comes from another state.
+        both.pulumi.restart().await?;
         is_refused(&both.pulumi, &program).await?;
     }
     Ok(())

@@ -65,16 +65,18 @@ impl Started {
 pub async fn start(durations: fake::durations::Durations) -> Result<Started> {
     let clock = fake::SimClock::new();
     let model = fake::World::new(fake::WorldConfig { durations, ..fake::WorldConfig::simulated(&clock) });
-    serve(model, clock).await
+    serve(model).await
 }
 
 /// Starts an independent copy of an idle simulator.
 pub async fn start_from(quiet: &fake::World) -> Result<Started> {
-    let (model, clock) = quiet.copied().context("the simulator still has pending events")?;
-    serve(model, clock).await
+    let (model, _) = quiet.copied().context("the simulator still has pending events")?;
+    serve(model).await
 }
 
-async fn serve(model: Arc<fake::World>, clock: fake::SimClock) -> Result<Started> {
+/// Serves an existing simulator on another port.
+pub async fn serve(model: Arc<fake::World>) -> Result<Started> {
+    let clock = model.virtual_clock().context("the simulator runs in real time")?;
     let server = fake::serve(model.clone()).await?;
     let world = ModelWorld {
         clock: clock.clone(),

@@ -16,9 +16,26 @@ impl Outside<'_> {
         self.model.call(service, action, params).map_err(|error| anyhow!("{service} {action}: {error}"))
     }
 
+    /// Returns the name of the only stack, or the usual one.
+    pub fn stack_name(&self) -> String {
+        self.model.with(|state| {
+            let stacks = state.places.values().flat_map(|region| region.stacks.values());
+            match Vec::from_iter(stacks.filter(|stack| stack.deleted.is_none()))[..] {
+                [only] => only.name.clone(),
+                _ => STACK.to_owned(),
+            }
+        })
+    }
+
+    /// Calls `SuspendProcesses` or `ResumeProcesses`.
+    pub fn processes(&self, action: &str, group: &str, process: &str) -> Result<()> {
+        let request = json!({ "AutoScalingGroupName": self.physical(group)?, "ScalingProcesses": [process] });
+        self.call("autoscaling", action, request).map(drop)
+    }
+
     /// Returns physical id of a resource.
     pub fn physical(&self, logical: &str) -> Result<String> {
-        let params = json!({ "StackName": STACK, "LogicalResourceId": logical });
+        let params = json!({ "StackName": self.stack_name(), "LogicalResourceId": logical });
         let answer = self.call("cloudformation", "DescribeStackResource", params)?;
         let id = answer.pointer("/StackResourceDetail/PhysicalResourceId").and_then(Json::as_str);
         Ok(id.context("no physical id")?.to_owned())
@@ -150,7 +167,15 @@ impl Outside<'_> {
 
     /// Calls UpdateStack with these parameters, keeping the previous values of the others.
     pub fn stack(&self, changes: &[(&str, &str)], more: Json) -> Result<()> {
-        let all = self.call("cloudformation", "DescribeStacks", json!({ "StackName": STACK }))?;
+        self.start_update(changes, more)?;
+        self.model.settle(10_000);
+        Ok(())
+    }
+
+    /// Like [`Self::stack`], without waiting for the update.
+    pub fn start_update(&self, changes: &[(&str, &str)], more: Json) -> Result<()> {
+        let stack = self.stack_name();
+        let all = self.call("cloudformation", "DescribeStacks", json!({ "StackName": stack }))?;
         let names = all.pointer("/Stacks/0/Parameters").and_then(Json::as_array).cloned().unwrap_or_default();
         let parameters: Vec<Json> = names
             .iter()
@@ -162,14 +187,19 @@ impl Outside<'_> {
                 }
             })
             .collect();
-        let mut params = json!({ "StackName": STACK, "UsePreviousTemplate": true, "Parameters": parameters,
+        let mut params = json!({ "StackName": stack, "UsePreviousTemplate": true, "Parameters": parameters,
             "Capabilities": ["CAPABILITY_IAM"] });
         for (key, value) in more.as_object().into_iter().flatten() {
             params[key] = value.clone();
         }
-        self.call("cloudformation", "UpdateStack", params)?;
-        self.model.settle(10_000);
-        Ok(())
+        self.call("cloudformation", "UpdateStack", params).map(drop)
+    }
+
+    /// Downloads the stack's template, edits it, and updates the stack.
+    pub fn edit_template(&self, edit: impl FnOnce(&str) -> String) -> Result<()> {
+        let found = self.call("cloudformation", "GetTemplate", json!({ "StackName": self.stack_name() }))?;
+        let body = edit(found["TemplateBody"].as_str().context("no template")?);
+        self.stack(&[], json!({ "UsePreviousTemplate": false, "TemplateBody": body }))
     }
 
     pub fn tag(&self, key: &str, value: &str) -> Result<()> {

@@ -146,11 +146,16 @@ impl Message {
         self
     }
 
-    /// Replaces every occurrence of these secrets in the literal text with `[secret]`.
+    /// Replaces these secrets and their parts with `[secret]`, in the literal text.
     pub fn hide(&mut self, secrets: &[String]) {
+        self.rewrite(|text| crate::redact::secrets(text, secrets));
+    }
+
+    /// Changes each fragment of literal text.
+    pub(crate) fn rewrite(&mut self, change: impl Fn(&str) -> String) {
         for fragment in &mut self.0 {
             if let Fragment::Text(text) = fragment {
-                *text = secrets.iter().fold(std::mem::take(text), |text, secret| text.replace(secret, "[secret]"));
+                *text = change(text);
             }
         }
     }
@@ -192,7 +197,7 @@ impl Advice {
             (Self::ApplyDependencies, Client::Terraform) => {
                 "first apply its source with `terraform apply -target=ADDRESS`".into()
             }
-            (Self::Rename, Client::Pulumi) => "add its old name to the option `aliases`".into(),
+            (Self::Rename, Client::Pulumi) => "add its old name or parent to the option `aliases`".into(),
             (Self::Rename, Client::Terraform) => "add a `moved` block".into(),
             (Self::Forget, Client::Pulumi) => "`pulumi state delete URN`".into(),
             (Self::Forget, Client::Terraform) => "`terraform state rm ADDRESS`".into(),
@@ -345,7 +350,8 @@ impl Failure {
     #[must_use]
     pub fn invalid(violations: Vec<Violation>) -> Self {
         let code = violations.first().map_or(&starburst_schema::codes::bug::BUG, |first| first.code);
-        let mut failure = Self::new(FailureKind::Invalid, code, Message::new("invalid inputs"));
+        let summary = if violations.iter().all(|one| one.path == Path::root()) { code.title } else { "invalid inputs" };
+        let mut failure = Self::new(FailureKind::Invalid, code, Message::new(summary));
         failure.violations = violations;
         failure
     }
@@ -354,7 +360,8 @@ impl Failure {
     pub fn render(&self, client: Client) -> String {
         let mut lines = vec![format!("{}: {}", self.code, self.summary.render(client))];
         for violation in &self.violations {
-            lines.push(format!("  {}: {}", violation.path.render(client.casing()), violation.render(client)));
+            let path = violation.path.render(client.casing());
+            lines.push(format!("  {path}{}{}", if path.is_empty() { "" } else { ": " }, violation.render(client)));
         }
         for cause in &self.causes {
             lines.push(format!("  cause: {} ({}): {}", cause.logical_id, cause.resource_type, cause.reason));

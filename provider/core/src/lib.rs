@@ -16,6 +16,7 @@ pub mod failure;
 pub mod nearest;
 pub mod path;
 pub mod ports;
+mod redact;
 pub mod stack;
 pub mod template;
 pub mod time;

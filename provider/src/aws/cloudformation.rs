@@ -69,6 +69,7 @@ impl CloudFormationClient {
                 .and_then(|config| config.mode)
                 .is_some_and(|mode| mode == types::DeploymentConfigMode::Express),
             created: timestamp(stack.creation_time),
+            updated: stack.last_updated_time.map(|time| timestamp(Some(time))),
             parent_id: stack.parent_id.filter(|id| !id.is_empty()),
         }
     }

@@ -22,6 +22,10 @@ pub async fn create(provider: &Provider, request: CreateRequest) -> Result<Creat
     let refresh_before_update = cluster::is_wanted_before_updates(&inputs);
     let replaced = provider.run().start_create(&request.urn);
     if let Some(prior) = replaced {
+        if !request.preview && replacement::keeps_old(provider, &request.urn, &prior, &inputs).await? {
+            let properties = Some(encode(&prior.outputs, Unknowns::LeftOut));
+            return Ok(CreateResponse { id: prior.id, properties, refresh_before_update });
+        }
         let notes = replacement::admit(provider, &request.urn, &prior, &inputs, Cause::Forced).await?;
         if request.preview {
             replacement::report(provider, &request.urn, &notes).await;

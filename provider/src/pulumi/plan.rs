@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use starburst_core::cluster::inputs::marks;
 use starburst_core::cluster::{Inputs, Plan, guard};
 use starburst_core::path::{Casing, Path, Step};
 use starburst_core::value::Value;
@@ -62,10 +63,12 @@ fn response(plan: &Plan, old_inputs: &Value, before: &Value, after: &Value) -> D
     let mut diffs = BTreeSet::new();
     let mut replaces = BTreeSet::new();
     for path in paths {
-        let kind = kind(before.at(path), after.at(path), replace.contains(path));
-        // After a failed update, the engine must take the old value from the outputs, which include the inputs.
-        let input_diff = old_inputs.at(path).exposed() == before.at(path).exposed();
-        detailed.insert(path.render(Casing::Camel), PropertyDiff { kind: kind.into(), input_diff });
+        for entry in changed_entries(path, before, after) {
+            let kind = kind(before.at(&entry), after.at(&entry), replace.contains(path));
+            // After a failed update, the engine must take the old value from the outputs, which include the inputs.
+            let input_diff = old_inputs.at(&entry).exposed() == before.at(&entry).exposed();
+            detailed.insert(entry.render(Casing::Camel), PropertyDiff { kind: kind.into(), input_diff });
+        }
         let top = top(path);
         if replace.contains(path) {
             replaces.insert(top.clone());
@@ -84,6 +87,21 @@ fn response(plan: &Plan, old_inputs: &Value, before: &Value, after: &Value) -> D
         has_detailed_diff: !detailed.is_empty(),
         detailed_diff: detailed,
     }
+}
+
+/// Returns the entries that differ in a changed map, so that `replaceOnChanges` can name one. Any other value is
+/// reported as a whole, and so is a secret map, whose keys must not be shown.
+fn changed_entries(path: &Path, before: &Value, after: &Value) -> Vec<Path> {
+    let is_open = |side: &&Value| matches!(side.at(path), Value::Map(_) | Value::Null) && !marks::is_marked(side, path);
+    let sides = [before, after];
+    let maps = sides.iter().filter(|_| sides.iter().all(is_open)).filter_map(|side| side.at(path).as_map());
+    let keys = BTreeSet::from_iter(maps.flat_map(BTreeMap::keys)).into_iter().map(|key| path.key(key));
+    let changed = keys.filter(|entry| before.at(entry).exposed() != after.at(entry).exposed());
+    let entries = Vec::from_iter(changed.flat_map(|entry| {
+        let is_kept = sides.iter().all(|side| !side.at(&entry).is_null());
+        if is_kept { changed_entries(&entry, before, after) } else { vec![entry] }
+    }));
+    if entries.is_empty() { vec![path.clone()] } else { entries }
 }
 
 /// Classifies a change. A value left at its default counts as unset, because the engine shows only explicit inputs.

@@ -6,8 +6,11 @@ use starburst_core::cluster;
 use starburst_core::cluster::Inputs;
 use starburst_core::cluster::inputs::marks;
 use starburst_core::failure::{Failure, FailureKind, Message};
+use starburst_core::path::Path;
 use starburst_core::time::Millis;
+use starburst_core::value::Value;
 use starburst_schema::codes::observe::TIMED_OUT;
+use starburst_schema::{Clients, FIELDS};
 use tonic::Status;
 
 use super::apply::timeout;
@@ -54,6 +57,10 @@ pub async fn read(provider: &Provider, request: ReadRequest) -> Result<ReadRespo
     };
     if let Ok(Some(found)) = &mut found {
         take_region(&mut found.inputs, &written);
+        for field in FIELDS.iter().filter(|field| field.clients == Clients::TerraformOnly) {
+            found.inputs.set(field, Value::Null);
+            found.outputs.put(&Path::from(*field), Value::Null);
+        }
         marks::mark(&written, &mut found.inputs);
         marks::mark(&written, &mut found.outputs);
         provider.mark_secrets(&mut found.outputs);

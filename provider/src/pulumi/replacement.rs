@@ -46,6 +46,30 @@ pub async fn admit(
     notes.map_err(status)
 }
 
+/// Returns whether the old cluster takes the place of the new one, because it still exists and has the same inputs.
+///
+/// With `retainOnDelete`, the engine skips the delete of a replacement. If the create then fails, it asks for a create
+/// in every later run, even after the change is undone (pulumi/pulumi#13428).
+pub async fn keeps_old(provider: &Provider, urn: &str, prior: &Prior, inputs: &Inputs) -> Result<bool, Status> {
+    if !provider.session.plan(Some(prior), inputs).changes.is_empty() {
+        return Ok(false);
+    }
+    let operation = provider.operation_in(urn, inputs).await.map_err(|failure| errors::status(&failure))?;
+    let ports = operation.connection.ports(&operation.cancelled, &operation.progress);
+    // The checks of the replacement report a stack that cannot be read.
+    let is_kept = cluster::stack_status(ports, &prior.id).await.ok().flatten().is_some_and(|status| status.is_ready());
+    if is_kept {
+        provider.run().updated(&prior.id);
+        operation.progress.warning(format!(
+            "the cluster is not replaced: stack {} still exists with these inputs, and this resource manages it again; a \
+             replacement needs another name, or `deleteBeforeReplace: true` without `retainOnDelete`",
+            prior.id
+        ));
+    }
+    operation.progress.finish().await;
+    Ok(is_kept)
+}
+
 /// Logs the harms. The preview of the create that follows has the other notes.
 pub async fn report(provider: &Provider, urn: &str, notes: &Notes) {
     let progress = provider.progress(urn);

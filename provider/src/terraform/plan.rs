@@ -47,6 +47,14 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     let config = object(request.config.as_ref())?.unwrap_or_default();
     let private = private::parse(&request.prior_private)?;
     let prior = stored.as_ref().map(|stored| request::prior(stored, &private, Some(&config))).transpose()?;
+    let deferred = request::deferred(provider, request.client_capabilities.as_ref());
+    if deferred.is_none()
+        && prior.as_ref().is_some_and(|prior| private.record.is_none() && prior.inputs.stack_name().is_none())
+    {
+        let detail = "After a move or an import, the state has only the stack's ID, so this plan would replace the cluster. \
+                      Plan once without `-refresh=false`, and with known provider settings.";
+        return Err(vec![diagnostics::error("The cluster needs a refresh", detail)]);
+    }
     let inputs = tree::inputs(&config, &CLUSTER);
     let checked = check::checked(provider, inputs, prior.as_ref().map(|prior| &prior.inputs)).await;
     let errors = checked.errors();
@@ -65,7 +73,6 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     let forced = replaced_stack.as_ref().filter(|_| prior.is_none()).and_then(|id| provider.run().kept.remove(id));
     let replaced_stack =
         replaced_stack.or(duplicates::record(&mut provider.run(), prior.as_ref(), &checked.inputs, &change)?);
-    let deferred = request::deferred(provider, request.client_capabilities.as_ref());
     if provider.session.is_unknown() && deferred.is_none() && (forced.is_some() || !change.replace.is_empty()) {
         return Err(vec![diagnostics::violation(&guard::unchecked_replacement(), &CLUSTER)]);
     }

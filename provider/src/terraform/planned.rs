@@ -102,7 +102,9 @@ impl StatePlanner<'_> {
         // When the user removes an argument, the plugin computes it again and may choose a different value.
         let path = Path::from(field);
         let changes = self.plan.changes.iter().any(|change| change.path == path);
-        let is_resolved = !prior.is_null() || self.keeps_custom_template() || self.keeps_release(field);
+        // A stack that was launched by hand can lack the value for good.
+        let stays_unset = self.prior.is_some() && !self.resumes && !self.plan.touches_stack();
+        let is_resolved = !prior.is_null() || stays_unset || self.keeps_custom_template() || self.keeps_release(field);
         let kept = is_resolved && !changes && !may_change(self.plan, field);
         if kept { prior.clone() } else { Value::Unknown }
     }

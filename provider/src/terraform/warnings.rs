@@ -28,6 +28,8 @@ fn summary(topic: NoteTopic, plan: &Plan, is_update: bool) -> Option<&'static st
         NoteTopic::Harm(Harm::LostAccess) => "This plan removes access",
         NoteTopic::Unknown => "This plan depends on unknown values",
         NoteTopic::StackStatus => "The stack is not ready",
+        NoteTopic::Rollback => "If this update fails",
+        NoteTopic::Defaults => "The bundled template has other defaults",
         NoteTopic::Drift => "This plan repairs drift",
         NoteTopic::Restore => "This plan restores data",
         NoteTopic::Effects if plan.is_blue_green() && plan.rolls.is_empty() => {

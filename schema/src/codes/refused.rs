@@ -187,6 +187,24 @@ pub static GROUP_REFERENCED: Code = Code::new(
     "Remove the rule and run the command again. Let databases admit a group of your own in `network.securityGroupIds`.",
 );
 
+/// The request differs from the live stack in more than the plan announces.
+pub static UNPLANNED: Code = Code::new(
+    3019,
+    "the update would do more than the plan shows",
+    "The plan comes from the state. Compared with the live stack, the update would also replace or remove nodes, or \
+     delete a resource. Usually someone has changed the stack since the last refresh.",
+    "Refresh and preview again. Then copy the outside change into your program, or apply to revert it.",
+);
+
+/// A group cannot launch or terminate the nodes of an update.
+pub static PROCESS_SUSPENDED: Code = Code::new(
+    3020,
+    "a group cannot launch or terminate nodes",
+    "The update needs the process `Launch` or `Terminate` of an Auto Scaling group, and it is suspended. The update \
+     would wait until it times out, and so might its rollback.",
+    "Resume the process with the command in the message.",
+);
+
 /// All codes of this file, ascending.
 pub static CODES: &[&Code] = &[
     &DENIED,
@@ -211,4 +229,6 @@ pub static CODES: &[&Code] = &[
     &OBJECT_CHANGED,
     &UNKNOWN_GENERATION,
     &GROUP_REFERENCED,
+    &UNPLANNED,
+    &PROCESS_SUSPENDED,
 ];

@@ -1,6 +1,6 @@
 //! Fields of `presto.authentication` and `presto.accessControl`.
 
-use crate::field::{COORDINATORS, Constraint, Field, Kind, Parameter, ParameterEncoding, ParameterType};
+use crate::field::{COORDINATORS, Constraint, Field, Kind, Nulls, Parameter, ParameterEncoding, ParameterType};
 use crate::format::Format;
 
 /// `presto.authentication.oidc.issuer`.
@@ -191,6 +191,7 @@ const GRANT: &[Field] = &[
 
 /// `presto.accessControl.grants`.
 pub static GRANTS: Field = Field::new("presto.accessControl.grants", Kind::Objects(GRANT))
+    .nulls(Nulls::Refused)
     .constraints(&[Constraint::Items(0, 10_000)])
     .keeps_empty()
     .parameter(Parameter::text("Grants").fixed().encoding(ParameterEncoding::Json))

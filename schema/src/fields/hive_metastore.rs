@@ -1,7 +1,8 @@
 //! Fields of section `hiveMetastore`: the Hive metastore.
 
 use crate::field::{
-    ALL_NODES, Constraint, DATA_NODES, Effect, Field, Kind, METASTORE, Parameter, ParameterEncoding, ParameterType,
+    ALL_NODES, Constraint, DATA_NODES, Effect, Field, Kind, METASTORE, Nulls, Parameter, ParameterEncoding,
+    ParameterType,
 };
 use crate::format::Format;
 
@@ -113,6 +114,7 @@ pub static MYSQL_DRIVER_SHA256: Field = Field::new("hiveMetastore.mysqlDriverSha
 
 /// `hiveMetastore.glueDatabases`.
 pub static GLUE_DATABASES: Field = Field::new("hiveMetastore.glueDatabases", Kind::Set)
+    .nulls(Nulls::RefusedAlone)
     .constraints(&[Constraint::Items(1, 1000), Constraint::Form(Format::GlueDatabase)])
     .parameter(
         Parameter::text("GlueDatabases")

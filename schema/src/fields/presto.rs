@@ -195,6 +195,8 @@ pub static LICENSE_SHA256: Field = Field::new("presto.licenseSha256", Kind::Text
 pub static EXCHANGE_URI: Field = Field::new("presto.exchangeUri", Kind::Text)
     .constraints(&[Constraint::Form(Format::S3Mount)])
     .node_setting("exchange", QUERY_NODES)
+    // A worker fails the tasks of a coordinator whose exchange it lacks.
+    .effect(Effect::Restart)
     .parameter(Parameter::text("ExchangeURI"))
     .doc(
         "S3 folder for the data that workers exchange. Enables fault-tolerant execution: if a worker is lost, Trino \

@@ -35,6 +35,8 @@ fn by_terraform(client: Client) -> Result<()> {
         let options =
             ProjectOptions { env: backend.env(), mirror: Some(mirror.clone()), ..ProjectOptions::new(client, &files) };
         let project = TerraformProject::new(options)?;
+        let unread = project.apply(&["-refresh=false"])?.failure()?;
+        ensure!(unread.text().contains("The cluster needs a refresh"), "{shape}:\n{}", unread.text());
         let plan = project.plan(&[])?.success()?;
         ensure!(plan.text().contains("has moved to"), "{shape}:\n{}", plan.text());
         ensure!(

@@ -56,6 +56,7 @@ fn program(act: Act) -> Json {
             "/ec2/rolling_update/strategy",
             json!("blueGreen"),
         ),
+        Act::PreparedRoll => with(program(Act::Roll), "/ec2/rolling_update/boot_timeout", json!("50m")),
         Act::Roll => with(three_workers(), "/ec2/worker_instance_type", json!("r5.4xlarge")),
     }
 }

@@ -24,6 +24,8 @@ pub enum Act {
     Roll,
     /// Changes the coordinator instance type in the first blue/green update.
     BlueGreen,
+    /// Like `Roll`, with a longer boot timeout, which a first update sets for the rollback.
+    PreparedRoll,
     Delete,
 }
 
@@ -39,6 +41,7 @@ impl Act {
             Self::Scale => "scale",
             Self::Roll => "roll",
             Self::BlueGreen => "blue/green",
+            Self::PreparedRoll => "prepared roll",
             Self::Delete => "delete",
         }
     }
@@ -56,6 +59,10 @@ impl Act {
             Self::BlueGreen => {
                 program["ec2"]["coordinatorInstanceType"] = json!("r5.4xlarge");
                 program["ec2"]["rollingUpdate"] = json!({ "strategy": "blueGreen" });
+            }
+            Self::PreparedRoll => {
+                program = Self::Roll.program();
+                program["ec2"]["rollingUpdate"] = json!({ "bootTimeout": "50m" });
             }
             Self::Roll => program["ec2"]["workerInstanceType"] = json!("r5.4xlarge"),
         }
@@ -181,8 +188,8 @@ pub async fn killed(before: &Before, act: Act, point: &Point, like: &Undisturbed
     settled(&bench.model)?;
     same(&like.left, &digest::of(&bench.model))?;
     let mutations = bench.model.calls().into_iter().filter(|call| call.params.get("ClientRequestToken").is_some());
-    // The first blue/green update adds the slots in a separate update.
-    Ok(mutations.count() > 1 + usize::from(act == Act::BlueGreen))
+    // These consist of two updates.
+    Ok(mutations.count() > 1 + usize::from(matches!(act, Act::BlueGreen | Act::PreparedRoll)))
 }
 
 /// Runs the operation from the stored state.

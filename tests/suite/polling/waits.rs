@@ -106,7 +106,7 @@ async fn theirs(
 fn mutation(act: Act) -> &'static str {
     match act {
         Act::Create => "CreateStack",
-        Act::Update | Act::Scale | Act::Roll | Act::BlueGreen => "UpdateStack",
+        Act::Update | Act::Scale | Act::Roll | Act::PreparedRoll | Act::BlueGreen => "UpdateStack",
         Act::Delete => "DeleteStack",
     }
 }

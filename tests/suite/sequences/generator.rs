@@ -66,7 +66,7 @@ impl Generator {
         Ok(next)
     }
 
-    fn below(&mut self, bound: usize) -> usize {
+    pub fn below(&mut self, bound: usize) -> usize {
         self.random.next_u32() as usize % bound
     }
 
@@ -124,7 +124,7 @@ fn more_values(field: &Field) -> Vec<Json> {
     match (field.path, field.kind) {
         (_, Kind::Choice(choices)) => choices.iter().map(|choice| json!(choice)).collect(),
         ("ec2.workerCount" | "ec2.rollingUpdate.minInService", _) => vec![json!(0)],
-        ("ec2.workerInstanceType" | "ec2.coordinatorInstanceType", _) => vec![json!("r6gd.4xlarge")],
+        ("ec2.workerInstanceType" | "ec2.coordinatorInstanceType", _) => vec![json!("r6g.4xlarge")],
         ("stack.templateVersion", _) => vec![json!("4"), json!("5")],
         _ => Vec::new(),
     }

@@ -8,7 +8,7 @@ use starburst_tests::support::with;
 
 use starburst_tests::support::pulumi::STACK;
 use starburst_tests::support::terraform::bench::{Stored, TerraformBench};
-use starburst_tests::support::terraform::client::errors;
+use starburst_tests::support::terraform::client::{Object, errors};
 use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::terraform::value::decode;
 use starburst_tests::support::terraform::{AWS, changes, generated, moved, three_workers};
@@ -70,6 +70,9 @@ async fn a_stack_of_the_official_provider_is_adopted_without_a_call_and_nothing_
     assert_eq!(bench.model.calls().len(), 0);
     let state = decode(answer.target_state.as_ref(), &fresh.cluster)?;
     assert_eq!(state["id"], arn.as_str());
+    let unread = Object { value: state.clone(), private: answer.target_private.clone(), identity: Json::Null };
+    let refused = bench.client().plan(Some(&unread), &written(), &written()).await?.diagnostics;
+    ensure!(refused.iter().any(|one| one.is_error && one.summary.contains("needs a refresh")), "{refused:?}");
     let (attributes, identity) = (state.to_string(), "null".to_owned());
     bench.store(Some(Stored { attributes, version: 0, private: answer.target_private, identity, tainted: false }));
     let planned = bench.plan(&written()).await?;

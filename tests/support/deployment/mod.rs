@@ -27,19 +27,39 @@ pub enum Tool {
 }
 
 impl Tool {
+    pub const BENCHES: [Self; 2] = [Self::PulumiBench, Self::TerraformBench];
     pub const ALL: [Self; 4] = [Self::PulumiBench, Self::TerraformBench, Self::Pulumi, Self::Terraform];
 
     pub fn is_pulumi(self) -> bool {
         matches!(self, Self::Pulumi | Self::PulumiBench)
     }
 
+    /// Returns the same kind of tool for the other front end.
+    pub fn other(self) -> Self {
+        match self {
+            Self::Pulumi => Self::Terraform,
+            Self::Terraform => Self::Pulumi,
+            Self::PulumiBench => Self::TerraformBench,
+            Self::TerraformBench => Self::PulumiBench,
+        }
+    }
+
     /// Starts a simulator whose operations finish instantly, with an empty state.
     pub fn start(self) -> Result<Box<dyn Deployment>> {
+        let config = match self {
+            Self::Pulumi | Self::Terraform => fake::WorldConfig::real(600.0),
+            Self::PulumiBench | Self::TerraformBench => fake::WorldConfig::simulated(&fake::SimClock::new()),
+        };
+        self.start_on(fake::World::new(fake::WorldConfig { durations: model_world::instantly(), ..config }))
+    }
+
+    /// Starts with an empty state, on a simulator that other clients may use too.
+    pub fn start_on(self, world: Arc<fake::World>) -> Result<Box<dyn Deployment>> {
         Ok(match self {
-            Self::Pulumi => Box::new(pulumi_cli::PulumiCli::start()?),
-            Self::Terraform => Box::new(terraform_cli::TerraformCli::start()?),
-            Self::PulumiBench => Box::new(pulumi_bench::InProcess::start()?),
-            Self::TerraformBench => Box::new(terraform_bench::InProcess::start()?),
+            Self::Pulumi => Box::new(pulumi_cli::PulumiCli::start(Simulator::serve(world)?)?),
+            Self::Terraform => Box::new(terraform_cli::TerraformCli::start(Simulator::serve(world)?)?),
+            Self::PulumiBench => Box::new(pulumi_bench::InProcess::start(world)?),
+            Self::TerraformBench => Box::new(terraform_bench::InProcess::start(world)?),
         })
     }
 }
@@ -67,6 +87,8 @@ pub struct Program {
     /// An input that comes from another resource. When it changes, that resource is replaced, and deleted first.
     pub dependency: Option<&'static str>,
     pub creates_first: bool,
+    /// More resource options, for the real `pulumi`.
+    pub options: Json,
     pub force: Option<Force>,
     pub account: &'static str,
     pub region: &'static str,
@@ -96,6 +118,7 @@ impl Default for Program {
             unknown: None,
             dependency: None,
             creates_first: false,
+            options: json!({}),
             force: None,
             account,
             region,
@@ -158,6 +181,17 @@ impl Output {
         self.shows(text)
     }
 
+    pub fn lacks(self, text: &str) -> Result<Self> {
+        ensure!(!self.text.contains(text), "`{text}` is in: {}", self.text);
+        Ok(self)
+    }
+
+    /// Expects a preview without changes.
+    pub fn empty(self) -> Result<Self> {
+        ensure!(!self.has_changes, "it has changes: {}", self.text);
+        self.success()
+    }
+
     pub fn shows(self, text: &str) -> Result<Self> {
         ensure!(self.text.contains(text), "`{text}` is missing from: {}", self.text);
         Ok(self)
@@ -181,12 +215,8 @@ struct Simulator {
 }
 
 impl Simulator {
-    fn start() -> Result<Self> {
+    fn serve(world: Arc<fake::World>) -> Result<Self> {
         let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
-        let world = fake::World::new(fake::WorldConfig {
-            durations: model_world::instantly(),
-            ..fake::WorldConfig::real(600.0)
-        });
         Ok(Self { server: runtime.block_on(fake::serve(world.clone()))?, world, _runtime: runtime })
     }
 

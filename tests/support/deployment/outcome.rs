@@ -10,7 +10,7 @@ use super::{Deployment, Output, Program};
 
 const RESTART: &str = "the whole cluster restarts";
 const BLUE_GREEN: &str = "blue/green update because of";
-const REPLACEMENT: &str = "a new stack replaces the old one";
+pub const REPLACEMENT: &str = "a new stack replaces the old one";
 /// A switch of template announces the loss of everything.
 const SWITCHES: [&str; 2] = ["your template replaces the bundled one", "the bundled template replaces yours"];
 /// The words that announce the replacement of each group's nodes.
@@ -62,16 +62,27 @@ impl Inventory {
     }
 
     /// Auto scaling can add and remove workers at any time.
-    fn without_scaled_workers(&self) -> Self {
+    pub fn without_scaled_workers(&self) -> Self {
         let mut rest = self.clone();
         rest.nodes.retain(|group, _| !(self.has_scaling_policy && group.contains("Workers")));
         rest
     }
 }
 
-/// Previews a program, and applies it unless the preview fails. Fails if the two disagree, or if the next preview is
-/// not empty. Returns the preview, or the apply if a stack policy refused it as announced.
+/// Like [`apply_and_compare`], and also fails if the next preview is not empty.
 pub fn apply_as_previewed(deployment: &mut dyn Deployment, program: &Program) -> Result<Output> {
+    let preview = apply_and_compare(deployment, program)?;
+    if preview.passed {
+        let known = Program { unknown: None, ..program.clone() };
+        deployment.refresh(&known)?.success().context("refresh")?;
+        deployment.preview(&known)?.empty().context("the next preview")?;
+    }
+    Ok(preview)
+}
+
+/// Previews a program, and applies it unless the preview fails. Fails if the two disagree. Returns the preview, or the
+/// apply if a stack policy refused it as announced.
+pub fn apply_and_compare(deployment: &mut dyn Deployment, program: &Program) -> Result<Output> {
     let simulator = deployment.simulator();
     let first = Inventory::of(&simulator);
     let preview = deployment.preview(program)?;
@@ -89,10 +100,6 @@ pub fn apply_as_previewed(deployment: &mut dyn Deployment, program: &Program) ->
     if let Err(difference) = compare(&simulator, &before, &preview.text, program) {
         bail!("{difference}\npreview: {}", preview.text);
     }
-    let known = Program { unknown: None, ..program.clone() };
-    deployment.refresh(&known)?.success().context("refresh")?;
-    let next = deployment.preview(&known)?.success().context("the next preview")?;
-    ensure!(!next.has_changes, "the next preview is not empty: {}", next.text);
     Ok(preview)
 }
 
@@ -130,13 +137,17 @@ fn compare(simulator: &World, before: &Inventory, preview: &str, program: &Progr
             name if name.contains("Endpoint") => "the stack's VPC endpoints for",
             _ => "journal volumes",
         };
-        ensure!(shows(&[phrase]), "{logical}: deleted unannounced");
+        ensure!(
+            shows(&[phrase, "your template may also delete", &format!("{logical} (AWS::")]),
+            "{logical}: deleted unannounced"
+        );
     }
     let fewest = simulator.observed(&AccountRegion::of_arn(arn).region, arn);
     let had = |group: &str| before.nodes.get(group).is_some_and(|nodes| !nodes.is_empty());
     let is_down = is_custom || shows(&["the cluster is down"]);
     ensure!(fewest.coordinators > 0 || !had("Coordinators") || is_down, "no coordinator served, unannounced");
-    let has_no_workers = is_down || shows(&["no query can run", "at least 0 workers", "may be no worker"]);
+    let has_no_workers =
+        is_down || shows(&["no query can run", "at least 0 workers", "may be no worker", "Workers is left without"]);
     // An idle cluster that scales to zero starts a worker for the next query.
     let may_be_idle = !program.at("ec2.autoScaling.idleStop").is_null();
     ensure!(fewest.workers > 0 || may_be_idle || !had("Workers") || has_no_workers, "no worker served, unannounced");

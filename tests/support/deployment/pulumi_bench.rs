@@ -14,6 +14,7 @@ use tonic::transport::server::TcpIncoming;
 use tonic::{Request, Response, Status};
 
 use super::{Deployment, Force, Output, Program};
+use crate::support::model_world;
 use crate::support::pulumi::{ApplyFailure, Bench, Stored};
 
 /// The messages that the engine would print at the end.
@@ -40,9 +41,9 @@ pub struct InProcess {
 }
 
 impl InProcess {
-    pub fn start() -> Result<Self> {
+    pub fn start(world: Arc<fake_aws::World>) -> Result<Self> {
         let (runtime, log) = (Builder::new_current_thread().enable_all().build()?, Log::default());
-        let mut bench = runtime.block_on(Bench::instant())?;
+        let mut bench = runtime.block_on(Bench::on(json!({}), runtime.block_on(model_world::serve(world))?))?;
         let listener = runtime.block_on(tokio::net::TcpListener::bind(("127.0.0.1", 0)))?;
         bench.engine = Some(listener.local_addr()?.to_string());
         let incoming = TcpIncoming::from(listener).with_nodelay(Some(true));

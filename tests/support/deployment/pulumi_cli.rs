@@ -20,8 +20,7 @@ pub struct PulumiCli {
 }
 
 impl PulumiCli {
-    pub fn start() -> Result<Self> {
-        let simulator = Simulator::start()?;
+    pub fn start(simulator: Simulator) -> Result<Self> {
         let mut environment = simulator.environment();
         environment.push((SECRETS_PROVIDER.to_owned(), format!("awskms://alias/pulumi?region={REGION}")));
         let empty = real_clients::Program::Yaml("name: suite\nruntime: yaml\n".to_owned());
@@ -59,7 +58,8 @@ fn resources(program: &Program, is_preview: bool) -> Json {
         resources["later"] = json!({ "type": STASH, "properties": { "input": UNKNOWN } });
         program = program.with(path, "ref{later.output}");
     }
-    let mut options = json!({ "deleteBeforeReplace": !program.creates_first });
+    let mut options = program.options.clone();
+    options["deleteBeforeReplace"] = json!(!program.creates_first);
     if program.force == Some(Force::Option) {
         options["replaceOnChanges"] = json!(["*"]);
     }
@@ -95,6 +95,10 @@ impl Deployment for PulumiCli {
     }
 
     fn import(&mut self, program: &Program, id: &str) -> Result<Output> {
-        self.run(program, json!({}), &["import", "--yes", "--generate-code=false", TYPE, "joint", id])
+        self.run(
+            program,
+            json!({}),
+            &["import", "--yes", "--generate-code=false", "--protect=false", TYPE, "joint", id],
+        )
     }
 }

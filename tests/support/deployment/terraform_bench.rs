@@ -8,6 +8,7 @@ use starburst_schema::terraform::resource;
 use tokio::runtime::{Builder, Runtime};
 
 use super::{Deployment, Output, Program};
+use crate::support::model_world;
 use crate::support::terraform::bench::{Applied, Planned, Stored, TerraformBench};
 use crate::support::terraform::client::{Diagnostic, errors};
 use crate::support::terraform::core::Action;
@@ -22,10 +23,10 @@ pub struct InProcess {
 }
 
 impl InProcess {
-    pub fn start() -> Result<Self> {
+    pub fn start(world: Arc<fake_aws::World>) -> Result<Self> {
         let runtime = Builder::new_current_thread().enable_all().build()?;
         Ok(Self {
-            bench: runtime.block_on(TerraformBench::instant())?,
+            bench: runtime.block_on(TerraformBench::on(json!({}), runtime.block_on(model_world::serve(world))?))?,
             saved: None,
             applied: Program::default(),
             runtime,

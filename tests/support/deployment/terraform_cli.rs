@@ -24,8 +24,7 @@ pub struct TerraformCli {
 }
 
 impl TerraformCli {
-    pub fn start() -> Result<Self> {
-        let simulator = Simulator::start()?;
+    pub fn start(simulator: Simulator) -> Result<Self> {
         let required = json!({ "terraform": { "required_providers": { "starburst": { "source": plugin::SOURCE } } } });
         let options = ProjectOptions::new(Client::Terraform115, &[("required.tf.json", &required.to_string())]);
         let project = TerraformProject::new(ProjectOptions { env: simulator.environment(), ..options })?;

@@ -115,7 +115,8 @@ impl TerraformBench {
         Self::on(json!({}), model_world::start_from(quiet).await?).await
     }
 
-    async fn on(extra: Json, Started { model, server, world, .. }: Started) -> Result<Self> {
+    /// Uses a running simulator, with extra provider settings.
+    pub async fn on(extra: Json, Started { model, server, world, .. }: Started) -> Result<Self> {
         let client = Client::start(world.clone()).await?;
         let (settings, create_before_destroy) = (provider_settings(&extra, &client)?, false);
         let mut bench = Self {

@@ -9,14 +9,13 @@ use crate::cluster::outputs::stack_output;
 use crate::failure::Failure;
 use crate::ports::{CallErrorKind, CallResult, Group, Ports, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
+use crate::template::resource_types::NESTED_STACK;
 use crate::template::{COORDINATORS, WORKERS};
 
 /// CloudFormation's tag with a resource's logical ID.
 const LOGICAL_ID_TAG: &str = "aws:cloudformation:logical-id";
 /// CloudFormation's tag with the ARN of the stack that owns a resource.
 const STACK_TAG: &str = "aws:cloudformation:stack-id";
-/// Type of a nested stack.
-const NESTED: &str = "AWS::CloudFormation::Stack";
 
 /// Returns a stack's groups by logical ID. Retained groups keep their tags, so the stack's generation decides between
 /// two with the same ID. Filters again because an AWS emulator may ignore the request's filter.
@@ -82,7 +81,7 @@ pub async fn all(ports: Ports<'_>, stack: &Stack) -> CallResult<BTreeMap<String,
     let mut groups = by_logical_id(stack, ports.auto_scaling.stack_groups(&stack.id).await?);
     if groups.is_empty() {
         let resources = ports.cloud_formation.stack_resources(&stack.id).await?;
-        for inner in resources.into_iter().filter(|one| one.resource_type == NESTED).take(MAX_NESTED) {
+        for inner in resources.into_iter().filter(|one| one.resource_type == NESTED_STACK).take(MAX_NESTED) {
             groups.extend(at_generation(
                 &inner.physical_id,
                 0,

@@ -152,6 +152,8 @@ pub struct Stack {
     pub express: bool,
     /// Creation time.
     pub created: Timestamp,
+    /// Start of the last update, if there was one.
+    pub updated: Option<Timestamp>,
     /// ARN of the stack in which this one is nested.
     pub parent_id: Option<String>,
 }

@@ -27,4 +27,5 @@ pub use driver::run;
 pub use follow::{Followed, Follower};
 pub use operation::{
     EarlyScaleIn, Goal, OnConflict, OnInterrupt, Operation, Outcome, OwnerTag, PendingOperation, Recovery,
+    StopWhenReady,
 };

@@ -71,6 +71,17 @@ pub enum OnInterrupt {
     CancelUpdate,
 }
 
+/// When an update stops before its request, so that the caller can check the stack again.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StopWhenReady {
+    /// The request is always sent.
+    Never,
+    /// After waiting for another operation.
+    AfterWaiting,
+    /// In any case, but it still joins an operation with the same request.
+    Always,
+}
+
 /// Options for recovering a stuck stack.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Recovery {
@@ -125,8 +136,8 @@ pub struct Operation {
     pub unconfirmed: Option<String>,
     /// Whether the plan has no changes. The update then only waits for a running operation, or completes a failed one.
     pub changes_nothing: bool,
-    /// Whether an update ends as soon as the stack is ready for it, without sending its request.
-    pub stops_when_ready: bool,
+    /// Whether an update ends with [`Outcome::Ready`] instead of sending its request.
+    pub stops_when_ready: StopWhenReady,
     /// Behavior when another operation is in progress.
     pub on_conflict: OnConflict,
     /// Handling of a running update when the client cancels.
@@ -164,7 +175,7 @@ impl Operation {
             instance: String::new(),
             unconfirmed: None,
             changes_nothing: false,
-            stops_when_ready: false,
+            stops_when_ready: StopWhenReady::Never,
             on_conflict: OnConflict::default(),
             on_interrupt: OnInterrupt::default(),
             timeout: Millis::from_seconds(3600),
@@ -231,6 +242,8 @@ pub enum Outcome {
         /// The current stack description.
         stack: Stack,
     },
+    /// The stack can be updated, and no request was sent.
+    Ready,
     /// The stack is gone.
     Deleted,
     /// An update was previewed with a change set; the stack was not modified.
@@ -261,7 +274,7 @@ impl Outcome {
         use super::status::{Class, StackStatus};
         match self {
             Self::Succeeded { stack } | Self::Unchanged { stack } => Some(&stack.id),
-            Self::Deleted => None,
+            Self::Ready | Self::Deleted => None,
             Self::Previewed { stack, .. } => stack.as_ref().map(|stack| stack.id.as_str()),
             Self::Failed { stack: Some(stack), may_have_changed_stack: true, .. } => {
                 let status = StackStatus::from(stack.status.as_str());
@@ -281,7 +294,7 @@ impl Outcome {
     pub fn stack(&self) -> Option<&Stack> {
         match self {
             Self::Succeeded { stack } | Self::Unchanged { stack } => Some(stack),
-            Self::Deleted => None,
+            Self::Ready | Self::Deleted => None,
             Self::Previewed { stack, .. } => stack.as_ref(),
             Self::Failed { stack, .. } => stack.as_deref(),
         }

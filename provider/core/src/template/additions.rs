@@ -92,10 +92,15 @@ pub fn count_policies(text: &str) -> usize {
     text.matches(&format!("\n  {MANAGED_POLICY_PREFIX}")).count()
 }
 
+/// Returns whether a logical ID belongs to an added resource.
+pub(super) fn is_addition(logical_id: &str) -> bool {
+    logical_id.starts_with(CLIENT) || logical_id.starts_with(MANAGED_POLICY_PREFIX)
+}
+
 /// Removes the additions from a parsed template.
 pub(super) fn remove(template: &mut Value) {
     let Some(resources) = template["Resources"].as_object_mut() else { return };
-    resources.retain(|id, _| !id.starts_with(CLIENT) && !id.starts_with(MANAGED_POLICY_PREFIX));
+    resources.retain(|id, _| !is_addition(id));
     let is_added = |arn: &Value| arn["Ref"].as_str().is_some_and(|id| id.starts_with(MANAGED_POLICY_PREFIX));
     for properties in resources.values_mut().filter_map(|resource| resource.get_mut("Properties")?.as_object_mut()) {
         properties

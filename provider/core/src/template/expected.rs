@@ -15,7 +15,7 @@ use crate::template::document;
 
 /// A template bound to the parameters of one stack.
 pub struct Expected<'a> {
-    tree: Cow<'static, Json>,
+    tree: Cow<'a, Json>,
     stack: &'a Stack,
     region: &'a str,
     /// Maps a custom template's parameter names to the bundled template's; `None` for the bundled template.
@@ -56,6 +56,12 @@ impl<'a> Expected<'a> {
     #[must_use]
     pub fn over(tree: Json, stack: &'a Stack, region: &'a str) -> Self {
         Self { tree: Cow::Owned(tree), stack, region, names: None }
+    }
+
+    /// Like [`Self::over`], without a copy of the template.
+    #[must_use]
+    pub const fn over_ref(tree: &'a Json, stack: &'a Stack, region: &'a str) -> Self {
+        Self { tree: Cow::Borrowed(tree), stack, region, names: None }
     }
 
     /// Marks the template as custom. Its parameters are then looked up and reported by the bundled template's names.
@@ -104,6 +110,12 @@ impl<'a> Expected<'a> {
     #[must_use]
     pub fn properties(&self, logical_id: &str) -> Json {
         self.resolve(&self.tree["Resources"][logical_id]["Properties"])
+    }
+
+    /// Returns one of [`Self::properties`].
+    #[must_use]
+    pub fn property(&self, logical_id: &str, name: &str) -> Json {
+        self.resolve(&self.tree["Resources"][logical_id]["Properties"][name])
     }
 
     /// Returns the resolved definition of a resource, without `Type` and `Condition`.
@@ -257,10 +269,11 @@ impl<'a> Expected<'a> {
         match function {
             "Ref" => self.reference(argument.as_str().unwrap_or_default()),
             "Fn::If" => self.resolve(&self.chosen(json!({ "Fn::If": argument }))),
+            "Fn::GetAtt" if argument.is_string() => json!(format!("${{{}}}", text(argument))),
             "Fn::GetAtt" => json!(format!("${{{}.{}}}", text(&argument[0]), text(&argument[1]))),
             "Fn::Select" => {
                 let list = self.resolve(&argument[1]);
-                let at = text(&argument[0]).parse().unwrap_or(usize::MAX);
+                let at = text(&self.resolve(&argument[0])).parse().unwrap_or(usize::MAX);
                 // An item of a list that only AWS knows is unknown too.
                 if list.is_string() { list } else { list.get(at).cloned().unwrap_or_default() }
             }
@@ -278,7 +291,7 @@ impl<'a> Expected<'a> {
             "Fn::Base64" => self.resolve(argument),
             "Fn::FindInMap" => {
                 let found = argument.as_array().into_iter().flatten();
-                found.fold(&self.tree["Mappings"], |map, key| &map[text(key)]).clone()
+                found.fold(&self.tree["Mappings"], |map, key| &map[text(&self.resolve(key))]).clone()
             }
             _ => json!(format!("${{{function}}}")),
         }

@@ -67,6 +67,8 @@ pub enum Feature {
     MySqlPublicKey,
     /// Alarms can follow the health of the nodes, and metrics also have the dimensions `StackName` and `Role`.
     HealthAlarms,
+    /// The metadata names the inputs that the program pins, and has a digest of an inline body.
+    RecordsOrigin,
 }
 
 impl Feature {
@@ -103,7 +105,8 @@ impl Feature {
             | Self::ExclusiveRules
             | Self::Snapshots
             | Self::MySqlPublicKey
-            | Self::HealthAlarms => 6,
+            | Self::HealthAlarms
+            | Self::RecordsOrigin => 6,
         }
     }
 

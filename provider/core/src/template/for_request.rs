@@ -47,7 +47,8 @@ impl Version {
     pub fn for_request(&self, parameters: &BTreeMap<String, ParameterValue>, recorded: &Value) -> RequestText {
         let sets = self.fixed_parameters();
         let mut general = sets.iter().map(|names| self.text(parameters, recorded, Fixed::Only(names)));
-        let fitting = general.find(|text| text.body.len() <= MAX_BODY_BYTES && !self.must_spare_parameters(text));
+        let largest = MAX_BODY_BYTES - settings::room_for_owner(self.number, recorded);
+        let fitting = general.find(|text| text.body.len() <= largest && !self.must_spare_parameters(text));
         fitting.unwrap_or_else(|| self.shortest(parameters, recorded))
     }
 
@@ -101,7 +102,8 @@ impl Version {
             }
         }
         let room = if is_general { usize::MAX } else { MAX_BODY_BYTES };
-        let body = settings::record(&compact_yaml::write(&template), self.number, recorded, room);
+        let body = settings::with_digest(compact_yaml::write(&template), self.number);
+        let body = settings::record(&body, self.number, recorded, room);
         let parameter_count = template["Parameters"].as_object().map_or(0, serde_json::Map::len);
         RequestText { body, parameters: moved, left_out, parameter_count }
     }
@@ -135,6 +137,14 @@ impl Version {
                 .entry(name.to_owned())
                 .or_insert_with(|| default.as_str().map_or_else(|| default.to_string(), str::to_owned));
         }
+    }
+
+    /// Returns whether a parameter of an inline body carries a part of the template's text.
+    #[must_use]
+    pub fn carries_text(&self, parameter: &str) -> bool {
+        let is_script =
+            parameter.strip_prefix(&self.script_parameter_prefix()).is_some_and(|at| at.parse::<u32>().is_ok());
+        is_script || shrink::carries_user_data(parameter)
     }
 
     /// Returns the names of the parameters with an empty default, which a shortened body can omit.

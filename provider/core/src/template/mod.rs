@@ -9,6 +9,7 @@ mod engines;
 pub(crate) mod expected;
 mod features;
 mod for_request;
+pub(crate) mod impact;
 pub(crate) mod joint_template;
 pub mod launch_tags;
 mod node_constants;
@@ -16,6 +17,7 @@ pub mod packages;
 pub mod prestodb;
 pub mod releases;
 pub mod reserved;
+pub(crate) mod resource_types;
 mod settings;
 mod shrink;
 #[cfg(test)]

@@ -2,8 +2,13 @@
 //! inputs that the stack does not otherwise contain. Secrets are never stored.
 
 use serde_json::{Map, Value};
+use starburst_schema::fields::stack::OWNER;
 
-use super::{MAX_BODY_BYTES, MAX_OBJECT_BYTES, Version, document, launch_tags, version};
+use super::{Feature, MAX_BODY_BYTES, MAX_OBJECT_BYTES, Version, document, launch_tags, version};
+use crate::stack::token;
+
+const INLINE_METADATA: &str = "Metadata: ";
+const DIGEST: &str = "Digest";
 
 /// The plugin's metadata in a bundled template.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -24,13 +29,29 @@ impl Version {
     }
 }
 
+/// Returns the bytes to leave free for `stack.owner`. Only Terraform has it, and both clients should get the same body.
+pub(super) fn room_for_owner(number: u32, settings: &Value) -> usize {
+    const USUAL_LENGTH: usize = 100;
+    if !Feature::RecordsOrigin.is_in(number) {
+        return 0;
+    }
+    let mut with_owner = settings.clone();
+    with_owner[OWNER.path] = "x".repeat(USUAL_LENGTH).into();
+    let size = |settings| record(&start_of_entry(number), number, settings, usize::MAX).len();
+    size(&with_owner).saturating_sub(size(settings))
+}
+
+fn start_of_entry(number: u32) -> String {
+    format!("{{\"TemplateVersion\":{number}")
+}
+
 /// Adds as many settings to a body as fit within `largest` bytes.
 pub(super) fn record(body: &str, number: u32, settings: &Value, largest: usize) -> String {
     let body = body.trim_end();
     let mut all: Vec<_> =
         settings.as_object().into_iter().flatten().map(|(key, value)| (value.to_string(), key)).collect();
     all.sort_by_key(|(text, key)| (text.len(), *key));
-    let (from, mark) = (format!("{{\"TemplateVersion\":{number}"), ",\"Settings\":");
+    let (from, mark) = (start_of_entry(number), ",\"Settings\":");
     let (mut kept, mut size) = (Map::new(), body.len() + mark.len() + 2);
     for (text, key) in all {
         // Key and value with their quotes, colon and comma.
@@ -49,23 +70,47 @@ pub(super) fn record(body: &str, number: u32, settings: &Value, largest: usize) 
 /// Returns the metadata of a bundled template of any version; `None` for other templates.
 #[must_use]
 pub fn recognize(body: &str) -> Option<Bundled> {
-    // The entry is one line of JSON, so no YAML parser is needed. In an inline body, all metadata shares that line.
-    let record = body.lines().find_map(|line| match line.strip_prefix("Metadata: ") {
-        Some(metadata) => serde_json::from_str::<Value>(metadata).ok()?.get_mut("Starburst").map(Value::take),
-        None => serde_json::from_str::<Value>(line.strip_prefix("  Starburst: ")?).ok(),
-    })?;
+    let record = metadata(body)?;
     Some(Bundled {
         version: u32::try_from(record.get("TemplateVersion")?.as_u64()?).ok()?,
         settings: record.get("Settings").and_then(Value::as_object).cloned().unwrap_or_default(),
     })
 }
 
-/// Returns whether a body that claims this version is an edited copy of the full template.
+/// The entry is one line of JSON, so no YAML parser is needed. In an inline body, all metadata shares that line.
+fn metadata(body: &str) -> Option<Value> {
+    body.lines().find_map(|line| match line.strip_prefix(INLINE_METADATA) {
+        Some(metadata) => serde_json::from_str::<Value>(metadata).ok()?.get_mut("Starburst").map(Value::take),
+        None => serde_json::from_str::<Value>(line.strip_prefix("  Starburst: ")?).ok(),
+    })
+}
+
+/// Adds the digest of an inline body to its metadata. It shows edits, and does not protect against them.
+pub(super) fn with_digest(body: String, number: u32) -> String {
+    if !Feature::RecordsOrigin.is_in(number) {
+        return body;
+    }
+    let version = start_of_entry(number);
+    body.replacen(&version, &format!("{version},\"{DIGEST}\":\"{}\"", digest(&body)), 1)
+}
+
+fn digest(body: &str) -> String {
+    let lines = body.lines().map(str::trim_end).filter(|line| !line.is_empty() && !line.starts_with(INLINE_METADATA));
+    format!("{:.8}", token::digest(&Vec::from_iter(lines.map(str::as_bytes))))
+}
+
+/// Returns whether a body that claims this version was edited. In an inline body without a digest, only added resources
+/// are noticed, because the rest varies with the parameters.
 #[must_use]
 pub fn is_edited(body: &str, number: u32) -> bool {
-    // Inline bodies are not compared: they vary with the parameters, and nobody edits them.
-    let is_whole = body.lines().any(|line| line.starts_with("  Starburst: "));
-    let Some(bundled) = version(number).filter(|_| is_whole) else { return false };
+    let Some(bundled) = version(number) else { return false };
+    if !body.lines().any(|line| line.starts_with("  Starburst: ")) {
+        if let Some(recorded) = metadata(body).unwrap_or_default()[DIGEST].as_str() {
+            return recorded != digest(body);
+        }
+        let tree = document::tree(body).unwrap_or_default();
+        return tree["Resources"].as_object().into_iter().flatten().any(|(id, _)| !bundled.can_create(id));
+    }
     let sections = |text: &str| {
         // CloudFormation returns `?` for characters outside ASCII.
         let mut tree = document::tree(&text.replace(|character: char| !character.is_ascii(), "?")).ok()?;

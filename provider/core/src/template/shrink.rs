@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
-use starburst_schema::MAX_PARAMETER_BYTES;
+use starburst_schema::{MAX_PARAMETER_BYTES, NODE_GROUPS};
 
 use super::MAX_PARAMETERS;
 use super::document::mentioned;
@@ -12,6 +12,12 @@ use super::document::mentioned;
 const USER_DATA: &str = "UserDataScript";
 /// Characters that can stand for a line break in a parameter. The console's input fields drop line breaks.
 const LINE_BREAKS: [&str; 4] = ["~", "^", "`", "<"];
+
+/// Returns whether [`move_script`] or [`move_settings`] declares this parameter.
+pub fn carries_user_data(parameter: &str) -> bool {
+    parameter == USER_DATA
+        || NODE_GROUPS.iter().any(|group| parameter.strip_suffix("Settings") == Some(group.launch_template))
+}
 
 /// Moves the script of the user data from the mappings into a parameter.
 pub fn move_script(template: &mut Value, moved: &mut BTreeMap<String, String>) {

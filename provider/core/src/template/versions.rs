@@ -136,6 +136,13 @@ impl Version {
         if is_packed { self.script_pieces().len() - self.packed_pieces().len() } else { 0 }
     }
 
+    /// Returns whether any form of this version has a resource with this logical ID.
+    #[must_use]
+    pub fn can_create(&self, logical_id: &str) -> bool {
+        let declared = &super::expected::tree(self.number)["Resources"];
+        declared.get(logical_id.trim_start_matches(PACKED)).is_some() || super::additions::is_addition(logical_id)
+    }
+
     /// Returns names of the parameters that it declares.
     #[must_use]
     pub fn parameters(&self) -> BTreeSet<&'static str> {

@@ -1,6 +1,7 @@
 //! Maps Terraform attributes to and from the core's inputs and outputs. Both are trees with camelCase keys, but the
 //! Terraform tree contains every attribute, even null ones. The mapping depends on attribute roles, not on field names.
 
+use starburst_core::cluster::inputs::equality::without_absent;
 use starburst_core::cluster::{Inputs, same};
 use starburst_core::path::{Casing, Path};
 use starburst_core::value::{FileSource, FileValue, Value};
@@ -115,8 +116,10 @@ fn is_empty(value: &Value) -> bool {
 /// configuration: a write-only secret in it counts as unchanged if its version is unchanged.
 #[must_use]
 pub fn prior_inputs(state: &Value, private: &Private, config: Option<&Value>, attributes: &[Attribute]) -> Inputs {
-    let mut prior = inputs(state, attributes);
-    for field in FIELDS.iter().filter(|field| private.is_filled(field)) {
+    let mut prior = inputs(&without_absent(state.clone()), attributes);
+    // A collection without entries is unset, as in checked inputs.
+    let is_unset = |field: &Field| !field.kept && same(field, state.at(&Path::from(field)), &Value::Null);
+    for field in FIELDS.iter().filter(|field| private.is_filled(field) || is_unset(field)) {
         prior.put(&Path::from(*field), Value::Null);
     }
     walk(state, attributes, &mut |attribute, digest| {

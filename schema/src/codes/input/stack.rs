@@ -154,7 +154,8 @@ pub static PARAMETER_WITHOUT_VALUE: Code = Code::new(
 pub static VALUE_NOT_TAKEN: Code = Code::new(
     1154,
     "your template does not accept this value",
-    "The template lists the values that the parameter accepts, or expects the name of a Systems Manager parameter.",
+    "The template lists the values that the parameter accepts, or expects the name of a Systems Manager parameter. \
+     A copy of the shortened bundled template can also have the old value built in.",
     "Use a value that the message lists, or set the parameter in `stack.template.parameters`.",
 );
 

@@ -30,6 +30,10 @@ pub enum NoteTopic {
     Unknown,
     /// The stack is not ready, and the apply has to deal with that first.
     StackStatus,
+    /// A rollback would fail, or keep fewer nodes in service than the update.
+    Rollback,
+    /// Values that change with the template, although no input does.
+    Defaults,
     /// The drift that the update repairs, where no input shows it.
     Drift,
     /// The snapshots that fill new volumes.
@@ -64,7 +68,15 @@ impl NoteTopic {
     /// Returns whether its notes are warnings, rather than information.
     #[must_use]
     pub const fn is_warning(self) -> bool {
-        matches!(self, Self::Harm(_) | Self::Unknown | Self::StackStatus | Self::ChangeSetProblem)
+        matches!(
+            self,
+            Self::Harm(_)
+                | Self::Unknown
+                | Self::StackStatus
+                | Self::Rollback
+                | Self::Defaults
+                | Self::ChangeSetProblem
+        )
     }
 }
 
@@ -89,6 +101,11 @@ impl Notes {
     /// Removes what a plan that is repeated before the apply need not show again. Nothing removes a harm.
     pub fn remove_repeated(&mut self) {
         self.0.retain(|topic, _| !matches!(topic, NoteTopic::ChangeSet | NoteTopic::StackStatus));
+    }
+
+    /// Hides these secrets in all notes.
+    pub fn hide(&mut self, secrets: &[String]) {
+        self.0.values_mut().flatten().for_each(|note| note.hide(secrets));
     }
 
     /// Returns whether there is an outage, lost data or lost access.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use starburst_schema::{Effect, Field, Role};
+use starburst_schema::{DERIVED, Effect, FIELDS, Field, Role};
 
 use super::notes::Notes;
 use crate::cluster::inputs::cache::CacheMode;
@@ -236,6 +236,14 @@ impl Plan {
     pub fn touches(&self, field: &Field) -> bool {
         let path = Path::from(field);
         self.changes.iter().any(|change| change.path == path && change.effect != Effect::Operational)
+    }
+
+    /// Returns the parameters of the bundled template that carry a changed input, or are derived from one.
+    #[must_use]
+    pub fn changed_parameters(&self) -> Vec<&'static str> {
+        let changed = Vec::from_iter(FIELDS.iter().filter(|field| self.touches(field)));
+        let derived = DERIVED.iter().filter(|row| changed.iter().any(|field| row.is_from(field.path)));
+        changed.iter().filter_map(|field| Some(field.parameter?.name)).chain(derived.map(|row| row.name)).collect()
     }
 
     /// Returns whether CloudFormation replaces the workers.

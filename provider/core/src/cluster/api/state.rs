@@ -12,6 +12,7 @@ use crate::failure::{Failure, FailureKind, Message};
 use crate::path::Path;
 use crate::ports::Sizes;
 use crate::stack::PendingOperation;
+use crate::time::Timestamp;
 use crate::value::Value;
 
 /// Name of the output that stores the private state. Clients hide keys that start with two underscores.
@@ -79,6 +80,12 @@ pub struct ClusterState {
     /// Versions of the named secrets that nodes read when they started, by the path of the field.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub secret_versions: BTreeMap<String, String>,
+    /// The time of the stack's last update, as the last apply or refresh saw it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_update: Option<Timestamp>,
+    /// Whether the stack was imported since the last apply, or a refresh has found another update or drift.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub changed_outside: bool,
     /// The operation that was in progress when the plugin stopped watching.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub operation: Option<PendingOperation>,

@@ -33,11 +33,14 @@ pub fn is_wanted(inputs: &Inputs) -> bool {
 
 /// Returns why a preview cannot create the change set that the apply would execute.
 #[must_use]
-pub fn obstacle(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Message> {
+pub fn obstacle(prior: &Prior, inputs: &Inputs, plan: &Plan, prepares_rollback: bool) -> Option<Message> {
     let message = Message::new("no change set was created, because ");
     if blue_green::adds_slots(prior, plan) {
         let why = "this takes two updates of the stack; to see one, first apply only ";
         return Some(message.text(why).field(&ec2::ROLLING_UPDATE_STRATEGY));
+    }
+    if prepares_rollback {
+        return Some(message.text("the first update of the stack would discard it; the apply creates one"));
     }
     inputs.has_unknown().then(|| message.text("a value is unknown; to see one, ").command(Advice::ApplyDependencies))
 }
@@ -94,8 +97,6 @@ pub fn shown(plan: &Plan) -> PlannedChanges {
     let (from, to) = plan.template.other_version().unwrap_or_default();
     let of_former = expected::tree(from)["Resources"].as_object().into_iter().flatten().map(|(id, _)| id.clone());
     let removed = of_former.filter(|id| expected::tree(to)["Resources"][id].is_null());
-    let of_inputs = starburst_schema::DERIVED.iter().filter(|row| changed.iter().any(|path| row.is_from(path)));
-    let switches = Vec::from_iter(parameters.clone().map(|one| one.name).chain(of_inputs.map(|row| row.name)));
     PlannedChanges {
         parameters: parameters.map(|parameter| parameter.name.to_owned()).chain(derived).collect(),
         resources: template::FIELDS_OF_RESOURCES
@@ -106,7 +107,7 @@ pub fn shown(plan: &Plan) -> PlannedChanges {
             .chain(passwords)
             .chain(open_ports)
             .chain(removed)
-            .chain(expected::switched_by(plan.template.next_version(), &switches))
+            .chain(expected::switched_by(plan.template.next_version(), &plan.changed_parameters()))
             .collect(),
     }
 }

@@ -1,6 +1,7 @@
 //! Reports the snapshots that CloudFormation takes when it deletes the volume of the metastore or of Superset.
 
 use crate::cluster::api::Prior;
+use crate::cluster::custom_template::{Source, source};
 use crate::cluster::inputs::data_volumes::{DATA_VOLUMES, DataVolume};
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Advice, Message};
@@ -17,6 +18,7 @@ pub struct DeletedVolumes<'a> {
 impl<'a> DeletedVolumes<'a> {
     /// Reads the IDs while the stack still lists them. `inputs` is `None` if the whole cluster is deleted.
     pub async fn read(ports: Ports<'_>, prior: &'a Prior, inputs: Option<&Inputs>) -> Self {
+        let inputs = inputs.map(|next| if source(next) == Some(Source::Current) { &prior.inputs } else { next });
         let is_deleted =
             |volume: &&DataVolume| volume.exists(&prior.inputs) && !inputs.is_some_and(|next| volume.exists(next));
         let mut volumes = Vec::from_iter(DATA_VOLUMES.iter().filter(is_deleted).map(|volume| (volume, None)));

@@ -5,7 +5,6 @@ mod drift_change_set;
 mod empty_stack;
 mod final_snapshots;
 pub(crate) mod first_steps;
-mod green_slots;
 mod groups;
 mod leftover_versions;
 mod live_plan;
@@ -16,15 +15,16 @@ pub(crate) mod preview;
 mod recreate;
 mod retained_groups;
 pub(crate) mod revert;
+mod send;
 mod undo_log;
 
-use starburst_schema::DerivedParameter;
 use starburst_schema::fields::{ec2, stack as stack_fields};
+use starburst_schema::{DerivedParameter, FIELDS};
 
 use self::final_snapshots::DeletedVolumes;
 use self::undo_log::{End, UndoLog};
 use super::api::{Applied, Context, FailedApply, Pending, Plan, Prior, Requester};
-use super::plan::{isolation, plan, plan_with_settings, rolls};
+use super::plan::{imported, isolation, plan, plan_with_settings, rolls};
 use super::workers::after_update::SizesToRestore;
 use super::workers::live::Scaled;
 use super::workers::owner::Owner;
@@ -35,15 +35,14 @@ use crate::cluster::inputs::generation;
 use crate::cluster::inputs::ownership::{OWNER_TAG, owner_tag};
 use crate::cluster::inputs::{diagnosis, uploads};
 use crate::cluster::interruption::unless_cancelled;
+use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::shared_endpoints;
 use crate::cluster::outputs;
-use crate::cluster::plan::blue_green;
 use crate::cluster::request::assets::Upload;
 use crate::cluster::request::builder::RequestBuilder;
 use crate::cluster::request::{assets, pending, secrets};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::{Ports, Progress, Stack, StackRequest, until_cancelled};
-use crate::stack::status::StackStatus;
 use crate::stack::{self, ChangeSetUse, Goal, OnConflict, OnInterrupt, Operation, Outcome, OwnerTag, Recovery};
 use crate::template::Feature;
 use crate::template::expected::Expected;
@@ -112,8 +111,8 @@ async fn first_request(
 /// 2. All checks and uploads run before the cluster is changed, so that a failed check leaves nothing to undo.
 ///    Deleted resources are then recreated, and both steps are repeated.
 /// 3. The worker group's bounds and the stack policy are set next, because the old ones can block the stack update.
-/// 4. The stack is updated. If the update did not start or was rolled back, step 3 is undone. After any other failure
-///    it may still be running, so the private state keeps the worker group's sizes for the next run.
+/// 4. The stack is updated; see [`send`]. If that did not start or was rolled back, step 3 is undone. After any other
+///    failure it may still be running, so the private state keeps the worker group's sizes for the next run.
 /// 5. Sizes set by operators are restored before drift is reverted, because the revert keeps the sizes that it finds.
 /// 6. After a blue/green update, the nodes hand over, and the old groups are deleted.
 /// 7. If all ports are still open between nodes, a second update closes them once the old nodes are gone.
@@ -132,11 +131,7 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Res
     let half_deleted = interrupted.is_some_and(|operation| operation.status == "DELETE_FAILED");
     let is_settled = !plan.touches_stack() && plan.pending.is_empty();
     if is_settled && (interrupted.is_none() || (half_deleted && !plan.is_empty())) {
-        return Ok(Applied {
-            id: prior.id.clone(),
-            outputs: echo(inputs, &prior.outputs),
-            private_state: prior.private_state.clone(),
-        });
+        return Ok(stored(prior, inputs));
     }
     let deadline = timeout.map(|limit| ports.clock.now() + limit);
     unless_cancelled(ports, guard::may_update(context, prior)).await?;
@@ -185,7 +180,7 @@ async fn update_stack(
         old_nodes::wait(ports, prior, deadline).await?;
     }
     unless_cancelled(ports, retained_groups::before_update(ports, prior, inputs, &plan, deadline)).await?;
-    let Checked { plan, scaled, sends_size, versions, request, state, without_slots } =
+    let Checked { plan, scaled, sends_size, versions, request, state, facts } =
         unless_cancelled(ports, checked(context, prior, inputs, plan)).await?;
     let limit = timeout.unwrap_or_else(|| default_update_timeout(prior, inputs, &plan));
     let mut operation = operation(requester, inputs, Goal::Update, Some(prior), Some(request), limit);
@@ -195,17 +190,15 @@ async fn update_stack(
         operation.change_set = ChangeSetUse::Execute(change_set::shown(&plan));
     }
     let deleted_volumes = DeletedVolumes::read(ports, prior, Some(inputs)).await;
-    let undo_log = UndoLog::prepare(ports, prior, inputs, scaled.as_ref(), versions).await?;
-    if let Some(stack) = &without_slots
-        && let Err(failure) = green_slots::add(ports, prior, inputs, stack, &operation).await
-    {
-        undo_log.undo(End::NotStarted).await;
-        return Err(failure.into());
-    }
+    let mut undo_log = UndoLog::prepare(ports, prior, inputs, scaled.as_ref(), versions).await?;
     if let Some(deadline) = deadline.filter(|_| plan.is_blue_green()) {
         operation.timeout = deadline - ports.clock.now();
     }
-    let outcome = stack::run(ports, operation).await;
+    let builder =
+        RequestBuilder { context, prior: Some(prior), inputs, plan: &plan, facts: &facts, scaled: scaled.as_ref() };
+    let outcome = Box::pin(send::update(builder, operation, &mut undo_log)).await.unwrap_or_else(|failure| {
+        Outcome::Failed { failure, stack: None, pending_operation: None, may_have_changed_stack: false }
+    });
     match &outcome {
         Outcome::Failed { failure, .. } if failure.kind == FailureKind::RolledBack => {
             if generation::of(&state.derived) > 0 {
@@ -251,8 +244,7 @@ struct Checked {
     versions: leftover_versions::Newest,
     request: StackRequest,
     state: ClusterState,
-    /// The stack, if the update needs the second set of slots and it has none.
-    without_slots: Option<Stack>,
+    facts: Facts,
 }
 
 /// Runs preflight for an update and builds its request.
@@ -267,18 +259,14 @@ async fn checked(context: Context<'_>, prior: &Prior, inputs: &Inputs, mut plan:
     let facts = guard::update(context, prior, inputs, &plan).await?;
     let builder =
         RequestBuilder { context, prior: Some(prior), inputs, plan: &plan, facts: &facts, scaled: scaled.as_ref() };
-    let (request, state) = builder.build(Upload::Yes).await?;
+    let draft = builder.draft().await?;
+    if let Some(live) = &facts.live {
+        guard::request::admit(builder, live, &draft.0).await?;
+    }
+    let (request, state) = builder.upload(draft, Upload::Yes).await?;
     let versions = leftover_versions::newest(ports, prior, &plan).await;
     let sends_size = facts.custom_template.as_ref().is_none_or(|own| own.takes(inputs, &ec2::WORKER_COUNT));
-    // If an earlier run has started to add them, the same request joins that update.
-    let adds_slots = |stack: &Stack| {
-        let may_lack_them =
-            !generation::has_green_slots(&stack.parameters) || StackStatus::from(stack.status.as_str()).is_busy();
-        generation::of(&stack.parameters) == 0
-            && (blue_green::adds_slots(prior, &plan) || plan.is_blue_green() && may_lack_them)
-    };
-    let without_slots = facts.stack.filter(adds_slots);
-    Ok(Checked { plan, scaled, sends_size, versions, request, state, without_slots })
+    Ok(Checked { plan, scaled, sends_size, versions, request, state, facts })
 }
 
 /// Deletes the cluster. Succeeds if it is already gone.
@@ -386,11 +374,12 @@ async fn conclude(
     let remaining = outcome.remaining_id().map(str::to_owned);
     match outcome {
         Outcome::Succeeded { stack } | Outcome::Unchanged { stack } => {
+            state.last_update = stack.updated;
             secrets::note_counters(&mut state, &stack);
             custom_template::load_shown_outputs(ports, &stack, &mut state).await;
             Ok((applied(ports, inputs, &state, &stack).await, stack))
         }
-        Outcome::Deleted | Outcome::Previewed { .. } => Err(stack_is_gone().into()),
+        Outcome::Ready | Outcome::Deleted | Outcome::Previewed { .. } => Err(stack_is_gone().into()),
         Outcome::Failed { failure, stack, pending_operation, .. } => {
             state.operation = pending_operation;
             let partial = match (keeps_partial(failure.kind), remaining) {
@@ -438,13 +427,20 @@ async fn applied(ports: Ports<'_>, inputs: &Inputs, state: &ClusterState, stack:
 }
 
 /// Combines the new inputs with the old outputs, for changes that do not touch the stack.
-fn echo(inputs: &Inputs, outputs: &Value) -> Value {
+fn stored(prior: &Prior, inputs: &Inputs) -> Applied {
     let mut all = inputs.as_map().cloned().unwrap_or_default();
-    for (key, value) in outputs.as_map().into_iter().flatten() {
+    for (key, value) in prior.outputs.as_map().into_iter().flatten() {
         let is_output = key == STATE_KEY || starburst_schema::OUTPUTS.iter().any(|output| output.name == key);
         if is_output {
             all.insert(key.clone(), value.clone());
         }
     }
-    Value::Map(all)
+    let mut applied =
+        Applied { id: prior.id.clone(), outputs: Value::Map(all), private_state: prior.private_state.clone() };
+    for field in FIELDS {
+        if let Some(uri) = imported::same_upload(&prior.inputs, inputs, field) {
+            applied.change_private_state(|state| drop(state.uploaded.insert(field.path.to_owned(), uri)));
+        }
+    }
+    applied
 }

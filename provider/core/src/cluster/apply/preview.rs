@@ -2,15 +2,17 @@
 
 use super::{change_set, first_steps, live_plan};
 use crate::cluster::api::{Context, Harm, NoteTopic, Notes, Plan, PreviewUse, Previewed, Prior};
+use crate::cluster::guard::request::Findings;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::{self, shared_endpoints, status_notice};
-use crate::cluster::plan::{endpoints, losses, notes, plan_with_settings, replacement};
+use crate::cluster::plan::{endpoints, hide_secrets, losses, notes, plan_with_settings, replacement};
 use crate::cluster::request::assets::Upload;
 use crate::cluster::request::builder::RequestBuilder;
 use crate::cluster::request::pending;
+use crate::cluster::request::rollback::Rollback;
 use crate::cluster::{cost, custom_template, guard, outputs, workers};
 use crate::failure::{Failure, Message};
 use crate::ports::until_cancelled;
@@ -41,6 +43,7 @@ pub async fn preview(
     plan.notes.append(custom_template::preview_notes(facts.custom_template.as_ref(), prior, inputs, &plan));
     plan.notes.add(NoteTopic::Restore, facts.restores);
     plan.violations.extend(facts.warnings);
+    hide_secrets(prior, inputs, &mut plan);
     let name = inputs.stack_name().unwrap_or_default();
     let known = observe::known(&name, &ports.identity.region());
     let outputs = outputs::planned_outputs(inputs, prior.map(|prior| &prior.outputs), &plan, &known);
@@ -127,29 +130,10 @@ async fn of_update(
     }
     let facts = unless_cancelled(ports, guard::update(context, prior, inputs, plan)).await?;
     plan.notes.add(Harm::LostAccess, losses::of_endpoints(inputs, &facts.deleted_endpoints));
-    plan.notes
-        .add(NoteTopic::StackStatus, unless_cancelled(ports, status_notice::of_update(ports, prior, inputs)).await?);
-    let mut by_change_set = change_set::is_wanted(inputs);
-    if by_change_set && let Some(why) = change_set::obstacle(prior, inputs, plan) {
-        plan.notes.add(NoteTopic::ChangeSet, [why]);
-        by_change_set = false;
-    }
-    if by_change_set || facts.before.is_some() {
-        let builder = RequestBuilder { context, prior: Some(prior), inputs, plan, facts: &facts, scaled };
-        let upload = if by_change_set { Upload::Template } else { Upload::No };
-        let (request, state) = unless_cancelled(ports, builder.build(upload)).await?;
-        if let Some(before) = &facts.before {
-            let (own, region) = (facts.custom_template.as_ref(), ports.identity.region());
-            plan.notes.append(if own.is_none() && plan.template.is_custom() {
-                custom_template::unknown_switch_notes(before)
-            } else {
-                custom_template::switch_notes(before, own, state.template_version, &request, &region)
-            });
-        }
-        if by_change_set {
-            change_set::preview(ports, prior, inputs, request, usage == PreviewUse::Shown, &mut plan.notes).await?;
-        }
-    }
+    let stack = facts.live.as_ref().map(|live| &live.stack);
+    plan.notes.add(NoteTopic::StackStatus, status_notice::of_update(stack, prior, inputs)?);
+    let builder = RequestBuilder { context, prior: Some(prior), inputs, plan, facts: &facts, scaled };
+    Box::pin(of_request(builder, prior, usage)).await?.add_to(plan);
     // When the client repeats the plan, the cost has already been shown.
     if usage == PreviewUse::Shown {
         let change = cost::Change { prior: Some(prior), inputs, plan, facts: &facts, scaled };
@@ -157,4 +141,40 @@ async fn of_update(
         plan.notes.add(NoteTopic::Cost, cost);
     }
     Ok(facts)
+}
+
+/// Builds the request that the apply would send, and compares it with the live stack.
+async fn of_request(builder: RequestBuilder<'_>, prior: &Prior, usage: PreviewUse) -> Result<Findings, Failure> {
+    let RequestBuilder { context: Context { ports, .. }, inputs, plan, facts, .. } = builder;
+    let draft = builder.draft().await;
+    let known = if inputs.has_unknown() { builder.draft_of_known_inputs().await } else { Some(draft.clone()?.0) };
+    let (mut findings, mut prepares_rollback) = (Findings::default(), false);
+    if let Some((live, request)) = facts.live.as_ref().zip(known) {
+        findings = unless_cancelled(ports, guard::request::admit(builder, live, &request)).await?;
+        let rollback = Rollback::of(prior, inputs, plan, live, &request);
+        prepares_rollback = !rollback.parameters.is_empty();
+        findings.notes.append(rollback.notes);
+    }
+    let notes = &mut findings.notes;
+    if let Some(before) = &facts.before {
+        let own = facts.custom_template.as_ref();
+        notes.append(match &draft {
+            Ok((request, state)) if own.is_some() || !plan.template.is_custom() => {
+                custom_template::switch_notes(before, own, state.template_version, request, &ports.identity.region())
+            }
+            _ => custom_template::unknown_switch_notes(before),
+        });
+        if plan.template.leaves_custom() {
+            notes.add(NoteTopic::Defaults, custom_template::changed_defaults(before, prior, inputs));
+        }
+    }
+    if change_set::is_wanted(inputs) {
+        if let Some(why) = change_set::obstacle(prior, inputs, plan, prepares_rollback) {
+            notes.add(NoteTopic::ChangeSet, [why]);
+        } else {
+            let (request, _) = unless_cancelled(ports, builder.upload(draft?, Upload::Template)).await?;
+            change_set::preview(ports, prior, inputs, request, usage == PreviewUse::Shown, notes).await?;
+        }
+    }
+    Ok(findings)
 }

@@ -21,7 +21,7 @@ use crate::cluster::workers::owner::Owner;
 use crate::failure::Failure;
 use crate::ports::{OnFailure, ParameterValue, Ports, Stack, StackRequest, until_cancelled};
 use crate::stack::status::StackStatus;
-use crate::stack::{self, ChangeSetUse, Goal, OnConflict, Operation};
+use crate::stack::{self, ChangeSetUse, Goal, OnConflict, Operation, StopWhenReady};
 use crate::time::Timestamp;
 
 /// Returns the repaired cluster with its new outputs, if the last refresh found deleted resources.
@@ -75,6 +75,7 @@ async fn revert_all(
         .run(&mut state)
         .await?;
     let stack = current_stack(ports, &prior.id).await?;
+    state.last_update = stack.updated;
     let maximum = stack.parameters.get_key_value(Parameter::WorkersMaximum.name());
     state.derived.extend(maximum.map(|(name, value)| (name.clone(), value.clone())));
     let outputs = super::applied(ports, &prior.inputs, &state, &stack).await.outputs;
@@ -93,7 +94,7 @@ async fn ready_stack(ports: Ports<'_>, id: &str, main: &Operation, options: &Sta
     }
     let operation = Operation {
         request: Some(deployed::unchanged(&stack, options.clone())),
-        stops_when_ready: true,
+        stops_when_ready: StopWhenReady::Always,
         on_conflict: OnConflict::Wait,
         change_set: ChangeSetUse::No,
         counters: [].into(),

@@ -24,8 +24,8 @@ pub enum End {
 enum Change<'a> {
     /// The bounds of this worker group were widened.
     WidenedBounds(&'a Group),
-    /// The stack got the new policy.
-    Policy,
+    /// The stack got a new policy instead of this one.
+    Policy(String),
     /// CloudFormation adds launch template versions after these.
     Versions(leftover_versions::Newest),
     /// CloudFormation resizes groups. Contains the worker group if scaling or operators had set its size.
@@ -37,6 +37,7 @@ pub struct UndoLog<'a> {
     ports: Ports<'a>,
     prior: &'a Prior,
     changes: Vec<Change<'a>>,
+    has_first_update: bool,
 }
 
 impl<'a> UndoLog<'a> {
@@ -51,7 +52,7 @@ impl<'a> UndoLog<'a> {
         scaled: Option<&'a Scaled>,
         versions: leftover_versions::Newest,
     ) -> Result<Self, Failure> {
-        let mut undo_log = Self { ports, prior, changes: Vec::new() };
+        let mut undo_log = Self { ports, prior, changes: Vec::new(), has_first_update: false };
         if let Err(failure) = undo_log.change(inputs, scaled).await {
             undo_log.undo(End::NotStarted).await;
             return Err(failure);
@@ -71,10 +72,20 @@ impl<'a> UndoLog<'a> {
         let former = request::policy(&self.prior.inputs, None);
         let policy = request::policy(inputs, Some(&self.prior.inputs));
         if let Some(policy) = policy.filter(|policy| former.as_ref() != Some(policy)) {
+            // An imported stack can have a policy that no input shows.
+            let former = match former {
+                None => self.ports.cloud_formation.stack_policy(&self.prior.id).await.ok().flatten(),
+                known => known,
+            };
             self.set_policy(&policy).await?;
-            self.changes.push(Change::Policy);
+            self.changes.push(Change::Policy(former.unwrap_or_else(|| request::ALLOW_ALL.to_owned())));
         }
         Ok(())
+    }
+
+    /// Records a smaller update ahead of the main one. It can set the workers' bounds.
+    pub fn note_first_update(&mut self) {
+        self.has_first_update = true;
     }
 
     /// Undoes the changes, newest first. A failure is a warning and does not stop the remaining steps.
@@ -86,10 +97,12 @@ impl<'a> UndoLog<'a> {
                 (Change::Versions(before), End::RolledBack) => {
                     until_cancelled(ports, leftover_versions::delete(ports, prior, before)).await;
                 }
-                (Change::Policy, _) => {
-                    let policy = request::policy(&prior.inputs, None).unwrap_or_else(|| request::ALLOW_ALL.to_owned());
+                (Change::Policy(policy), _) => {
                     let stays = "the stack keeps the new stack policy, although the update failed";
-                    or_warn(ports, stays, self.set_policy(&policy)).await;
+                    or_warn(ports, stays, self.set_policy(policy)).await;
+                }
+                (Change::Sizes(Some(group)), End::NotStarted) if self.has_first_update => {
+                    groups::restore_sizes(ports, &prior.id, &group.name, SizesToRestore::All(group.sizes())).await;
                 }
                 (Change::WidenedBounds(group), End::NotStarted) => {
                     groups::restore_sizes(ports, &prior.id, &group.name, SizesToRestore::All(group.sizes())).await;

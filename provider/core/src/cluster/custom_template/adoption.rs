@@ -5,9 +5,10 @@ use starburst_schema::{DERIVED, Field};
 
 use super::names::Sources;
 use super::source::is_as_imported;
-use super::summary::summary_of;
+use super::summary::{bundled_default, shortened_version, summary_of};
 use super::thrift;
 use super::values::{fit, ours};
+use crate::cluster::api::Prior;
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::{self, NO_ECHO};
@@ -33,7 +34,7 @@ pub fn adopted(stack: &Stack, summary: &TemplateSummary, inputs: &mut Inputs, st
         inputs.set(&fields::TEMPLATE_CAPABILITIES, Value::List(given));
     }
     let sources = Sources::of(summary, inputs);
-    for parameter in &summary.parameters {
+    for parameter in &readable_parameters(summary) {
         if is_secret(parameter, sources.get(parameter), inputs) {
             state.secret_parameters.insert(parameter.name.clone());
         }
@@ -54,7 +55,7 @@ pub fn adopted(stack: &Stack, summary: &TemplateSummary, inputs: &mut Inputs, st
 pub fn refreshed(stack: &Stack, summary: &TemplateSummary, state: &ClusterState, inputs: &mut Inputs) -> Vec<Message> {
     let sources = Sources::of(summary, inputs);
     let mut notes = Vec::new();
-    for parameter in &summary.parameters {
+    for parameter in &readable_parameters(summary) {
         let Some(live) = shown(stack, parameter) else { continue };
         let sources = sources.get(parameter);
         let secret = state.secret_parameters.contains(&parameter.name);
@@ -77,6 +78,19 @@ pub fn refreshed(stack: &Stack, summary: &TemplateSummary, state: &ClusterState,
     notes
 }
 
+/// Returns the parameters that can become inputs. A copy of the shortened bundled template has others, with the node
+/// program, and lacks its defaults.
+fn readable_parameters(summary: &TemplateSummary) -> Vec<TemplateParameter> {
+    let mut parameters = summary.parameters.clone();
+    if let Some(version) = shortened_version(summary) {
+        parameters.retain(|parameter| !version.carries_text(&parameter.name));
+        for parameter in parameters.iter_mut().filter(|parameter| parameter.default.is_none()) {
+            parameter.default = bundled_default(version, &parameter.name);
+        }
+    }
+    parameters
+}
+
 /// Returns whether the program specifies the template and parameters that an imported stack already has, in any
 /// equivalent form. A value for a `NoEcho` parameter cannot be compared, so it counts as different.
 #[must_use]
@@ -94,6 +108,20 @@ pub fn repeats_import(state: &ClusterState, prior: &Inputs, inputs: &Inputs) -> 
         is_same(parameter, &is.unwrap_or_default(), &was)
     };
     !inputs.has_unknown() && summary.parameters.iter().all(is_equal)
+}
+
+/// Returns the live stack, with the state's value in each parameter that a request changes to that of `sent`.
+#[must_use]
+pub fn stack_in_state(prior: &Prior, summary: &TemplateSummary, live: &Stack, sent: &Stack) -> Stack {
+    let (sources, mut stack) = (Sources::of(summary, &prior.inputs), live.clone());
+    let is_changed = |name: &String| live.parameters.get(name) != sent.parameters.get(name);
+    for parameter in
+        readable_parameters(summary).iter().filter(|one| shown(live, one).is_some() && is_changed(&one.name))
+    {
+        let stored = expected_value(parameter, sources.get(parameter), &prior.private_state, &prior.inputs);
+        stack.parameters.extend(stored.map(|text| (parameter.name.clone(), text)));
+    }
+    stack
 }
 
 /// Returns whether a value matches the live one. AWS strips the spaces after commas in a list.

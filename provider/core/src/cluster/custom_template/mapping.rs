@@ -7,6 +7,7 @@ use starburst_schema::{DERIVED, FIELDS, Field};
 
 use super::names::Sources;
 use super::reading::CustomTemplate;
+use super::summary::{bundled_default, shortened_version};
 use super::thrift;
 use super::values::fit;
 use crate::cluster::api::Prior;
@@ -130,13 +131,20 @@ pub fn map<'a>(summary: &'a TemplateSummary, given: Given<'_>) -> Mapped<'a> {
     let sources = Sources::of(summary, given.inputs);
     let before = given.prior.map(|prior| Sources::of(summary, prior));
     let row = |parameter: &'a TemplateParameter| {
-        row(parameter, given, sources.get(parameter), before.as_ref().map_or(&[], |before| before.get(parameter)))
+        row(
+            summary,
+            parameter,
+            given,
+            sources.get(parameter),
+            before.as_ref().map_or(&[], |before| before.get(parameter)),
+        )
     };
     Mapped(summary.parameters.iter().map(row).collect())
 }
 
 /// `sources` and `before`: the bundled template's names of the parameter, now and in the last run.
 fn row<'a>(
+    summary: &TemplateSummary,
     parameter: &'a TemplateParameter,
     given: Given<'_>,
     sources: &[&'static str],
@@ -146,7 +154,9 @@ fn row<'a>(
     candidates.extend(sources.iter().filter_map(|name| by_input(name, parameter, given)));
     let mut candidates = candidates.into_iter();
     if let Some(first) = candidates.next() {
-        let conflict = candidates.find(|other| other.value != first.value).map(|other| other.source);
+        let is_set =
+            |row: &Row<'_>| !matches!(row.source, ValueSource::Field(field) if !given.inputs.is_written(field));
+        let conflict = candidates.find(|other| other.value != first.value && is_set(other)).map(|other| other.source);
         return Row { conflict, ..first };
     }
     let was = |field: &Field, under: &str| {
@@ -156,6 +166,12 @@ fn row<'a>(
     let removed = was(&fields::TEMPLATE_PARAMETERS, &parameter.name)
         || was(&fields::TEMPLATE_SECRET_PARAMETERS, &parameter.name)
         || given.prior.is_some_and(|prior| was_filled(before, prior, given.inputs));
+    if removed
+        && parameter.default.is_none()
+        && let Some(text) = shortened_version(summary).and_then(|version| bundled_default(version, &parameter.name))
+    {
+        return Row::fitted(parameter, ValueSource::Default, None, &text, parameter.no_echo);
+    }
     let is_on_stack = given.on_stack.is_some_and(|names| names.contains(&parameter.name));
     if is_on_stack && !(removed && parameter.default.is_some()) {
         return Row::of(parameter, ValueSource::Kept, Some(ParameterValue::Previous));
@@ -167,11 +183,11 @@ fn row<'a>(
 }
 
 /// Returns whether the parameter was set by an input that is now removed or aliased to another parameter. Omitting a
-/// required input does not count: the stack keeps its value.
+/// required input or the release does not count: the stack keeps its value.
 fn was_filled(before: &[&'static str], prior: &Inputs, inputs: &Inputs) -> bool {
     let written = |value: &Value, field: &Field| !value.at(&Path::from(field)).is_null();
     let mut fields = before.iter().filter_map(|name| of_parameter(name)).filter(|field| written(prior, field));
-    fields.any(|field| !field.kept || written(inputs, field))
+    fields.any(|field| !parameters::is_kept(field) || written(inputs, field))
 }
 
 impl<'a> Row<'a> {
@@ -224,7 +240,10 @@ fn by_input<'a>(name: &'static str, parameter: &'a TemplateParameter, given: Giv
         ParameterValue::Previous if is_on_stack => {
             Some(Row::of(parameter, ValueSource::Field(field), Some(ParameterValue::Previous)))
         }
-        ParameterValue::Previous => None,
+        ParameterValue::Previous => {
+            let text = parameters::encode(field, given.inputs.written(field))?;
+            Some(Row::fitted(parameter, ValueSource::Field(field), Some(field), &text, true))
+        }
         ParameterValue::Text(text) => {
             let text = thrift::whole(field, parameter, given.inputs, text);
             Some(Row::fitted(parameter, ValueSource::Field(field), Some(field), &text, parameter.no_echo))

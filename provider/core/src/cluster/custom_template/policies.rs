@@ -10,10 +10,7 @@ use serde_json::Value as Json;
 use super::summary::plain;
 use crate::failure::Message;
 use crate::template::document::{Tree, mentioned};
-
-const GROUP: &str = "AWS::AutoScaling::AutoScalingGroup";
-/// Group properties that define its nodes.
-const NODES: &[&str] = &["LaunchTemplate", "LaunchConfigurationName", "MixedInstancesPolicy"];
+use crate::template::resource_types::{GROUP, LAUNCH_PROPERTIES};
 
 /// Returns a line for each group whose nodes depend on the `changed` parameters. `None` means that the template itself
 /// changes, which may affect every group.
@@ -88,7 +85,8 @@ fn describe_policy(group: &Json) -> String {
 
 /// Returns whether the group's nodes depend on a changed parameter, directly or indirectly.
 fn reaches(tree: &Tree, group: &Json, changed: &BTreeSet<String>) -> bool {
-    let mut open: Vec<String> = NODES.iter().flat_map(|property| mentioned(&group["Properties"][*property])).collect();
+    let mut open: Vec<String> =
+        LAUNCH_PROPERTIES.iter().flat_map(|property| mentioned(&group["Properties"][*property])).collect();
     let mut seen = BTreeSet::new();
     while let Some(name) = open.pop() {
         if changed.contains(&name) {

@@ -41,9 +41,7 @@ pub fn preview_notes(custom: Option<&CustomTemplate>, prior: Option<&Prior>, inp
         if let Some(tree) = &custom.tree {
             let changed = (!other).then(|| changed(custom, inputs, plan));
             lines.extend(on_change(tree, changed.as_ref()));
-            let groups = replaced_groups(tree, changed.as_ref()).join(", ");
-            let outage = format!("queries may fail while your template replaces the nodes of {groups}");
-            notes.add(Harm::Outage, (!groups.is_empty()).then(|| Message::new(outage)));
+            notes.add(Harm::Outage, outage_of(replaced_groups(tree, changed.as_ref())));
         } else {
             lines.push(Message::new(
                 "your template could not be read: its update policies determine what happens to nodes",
@@ -52,6 +50,19 @@ pub fn preview_notes(custom: Option<&CustomTemplate>, prior: Option<&Prior>, inp
     }
     notes.add(NoteTopic::Effects, lines);
     notes
+}
+
+/// Returns the groups whose nodes the preview says may be replaced, if the template stays.
+#[must_use]
+pub fn announced_groups<'a>(custom: &'a CustomTemplate, inputs: &Inputs, plan: &Plan) -> Vec<&'a str> {
+    custom.tree.as_ref().map(|tree| replaced_groups(tree, Some(&changed(custom, inputs, plan)))).unwrap_or_default()
+}
+
+/// Returns the note on groups whose nodes are replaced.
+pub fn outage_of<'a>(groups: impl IntoIterator<Item = &'a str>) -> Option<Message> {
+    let groups = Vec::from_iter(groups).join(", ");
+    (!groups.is_empty())
+        .then(|| Message::new(format!("queries may fail while your template replaces the nodes of {groups}")))
 }
 
 /// Returns whether the plan switches the stack to another template. Keeping the current one is not a switch.

@@ -15,7 +15,7 @@ use crate::cluster::api::Prior;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
-use crate::ports::{CallErrorKind, CallResult, Ports, SummaryOf, TemplateSummary};
+use crate::ports::{CallErrorKind, CallResult, Ports, Stack, SummaryOf, TemplateSummary};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::token::sha256;
 use crate::template::MAX_BODY_BYTES;
@@ -51,7 +51,7 @@ impl CustomTemplate {
     }
 }
 
-/// Reads the template that the inputs name, in at most three calls. Returns `None` for the bundled template, and an
+/// Reads the template that the inputs name, in at most two calls. Returns `None` for the bundled template, and an
 /// inner error for an unusable one.
 ///
 /// # Errors
@@ -59,6 +59,7 @@ impl CustomTemplate {
 pub async fn read(
     ports: Ports<'_>,
     prior: Option<&Prior>,
+    stack: Option<&Stack>,
     inputs: &Inputs,
 ) -> Result<Option<Result<CustomTemplate, Violation>>, Failure> {
     let Some(source) = source(inputs) else { return Ok(None) };
@@ -79,13 +80,7 @@ pub async fn read(
         }
         Err(error) => return Err(from_call(&error)),
     };
-    let on_stack = match prior {
-        Some(prior) => {
-            let stack = ports.cloud_formation.describe_stack(&prior.id).await.map_err(|error| from_call(&error))?;
-            Some(stack.map(|stack| stack.parameters.into_keys().collect()).unwrap_or_default())
-        }
-        None => None,
-    };
+    let on_stack = prior.map(|_| stack.iter().flat_map(|stack| stack.parameters.keys().cloned()).collect());
     // Send the body that was verified against the digest, if it fits in a request.
     let pinned = !inputs.is_absent(&fields::TEMPLATE_SHA256);
     let (source, pinned) = match (source, text.filter(|_| pinned)) {

@@ -15,27 +15,12 @@ use super::summary::plain;
 use crate::cluster::api::{Harm, NoteTopic, Notes};
 use crate::failure::{Message, Violation};
 use crate::path::Path;
-use crate::ports::{ParameterValue, Stack, StackRequest, StackResource};
-use crate::template::VERSION;
-use crate::template::document::Tree;
+use crate::ports::{ParameterValue, Stack, StackRequest, StackResource, TemplateSource};
+use crate::template::document::{self, Tree};
 use crate::template::expected::{self, Expected};
+use crate::template::resource_types::is_stateful;
+use crate::template::{MAX_BODY_BYTES, VERSION};
 
-/// Resource types with state that a template cannot recreate: data, logs, secrets, and addresses that others use.
-const STATEFUL_TYPES: &[&str] = &[
-    "AWS::DynamoDB::Table",
-    "AWS::EC2::EIP",
-    "AWS::EC2::Instance",
-    "AWS::EC2::NetworkInterface",
-    "AWS::EC2::Volume",
-    "AWS::EFS::FileSystem",
-    "AWS::ElasticLoadBalancing::LoadBalancer",
-    "AWS::ElasticLoadBalancingV2::LoadBalancer",
-    "AWS::Logs::LogGroup",
-    "AWS::RDS::DBCluster",
-    "AWS::RDS::DBInstance",
-    "AWS::S3::Bucket",
-    "AWS::SecretsManager::Secret",
-];
 /// Maximum number of names listed in one line.
 const MAX_NAMES: usize = 12;
 
@@ -89,9 +74,14 @@ pub fn switch_notes(
     let parameters = request.parameters.iter().filter_map(text).collect();
     let stack = Stack { parameters, ..before.stack.clone() };
     let next = match custom.map(|custom| &custom.tree) {
-        None => Expected::new(version, &stack, region),
+        None => match &request.template {
+            TemplateSource::Text(text) if text.body.len() <= MAX_BODY_BYTES => {
+                Expected::over(document::tree(&text.body).unwrap_or_default(), &stack, region)
+            }
+            _ => Expected::new(version, &stack, region),
+        },
         // Macros create resources that the template body does not show.
-        Some(Some(tree)) if tree["Transform"].is_null() => Expected::over(tree.clone(), &stack, region),
+        Some(Some(tree)) if tree["Transform"].is_null() => Expected::over_ref(tree, &stack, region),
         Some(_) => return unknown_switch_notes(before),
     };
     notes(before, &next.resources())
@@ -100,7 +90,7 @@ pub fn switch_notes(
 /// Returns the harms of a switch to a template whose resources are not known before the apply.
 #[must_use]
 pub fn unknown_switch_notes(before: &Before) -> Notes {
-    let stateful = live_resources(before).filter(|one| STATEFUL_TYPES.contains(&one.resource_type.as_str()));
+    let stateful = live_resources(before).filter(|one| is_stateful(&one.resource_type));
     let names = Vec::from_iter(stateful.map(|one| one.logical_id.as_str())).join(", ");
     let outage = "the new template's resources are unknown, so queries may fail while your template replaces nodes";
     let lost = format!("stateful resources that may be lost: {names}");
@@ -153,7 +143,7 @@ fn notes(before: &Before, next: &BTreeMap<String, String>) -> Notes {
     .filter(|(_, names)| !names.is_empty())
     .map(|(what, names)| Message::new(format!("{what}: {} ({})", names.len(), listed(&names))))
     .collect();
-    let stateful = removed.iter().filter(|one| STATEFUL_TYPES.contains(&one.resource_type.as_str()));
+    let stateful = removed.iter().filter(|one| is_stateful(&one.resource_type));
     let lost: Vec<String> = stateful
         .map(|one| {
             let after = if policy(one) == "Snapshot" { ", a snapshot is kept" } else { "" };

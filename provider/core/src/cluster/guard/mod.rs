@@ -10,11 +10,16 @@
 //! | rules of other security groups | | | a warning | yes | |
 //! | the plan's errors, and preflight | yes | yes | of the new cluster | | |
 //! | [files changed since a saved plan](PlannedFiles) | yes | yes | yes | | |
+//! | the [request](request), compared with the live stack | | yes | | | |
 
 mod files;
+mod launches;
 mod protection;
 mod referenced_groups;
+pub(super) mod request;
+mod shortened;
 mod successor;
+mod unplanned;
 
 use starburst_schema::codes::input::{OBJECT_MISSING, REFERENCE_UNUSABLE};
 use starburst_schema::codes::refused::NAME_TAKEN;

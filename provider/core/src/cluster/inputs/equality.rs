@@ -18,8 +18,7 @@ pub fn same(field: &Field, before: &Value, after: &Value) -> bool {
 
 /// Returns the canonical form of a value for comparison.
 fn canonical(field: &Field, value: &Value) -> Value {
-    let value = value.exposed();
-    match (field.kind, value) {
+    match (field.kind, without_absent(value.exposed())) {
         (kind, Value::List(items)) => {
             let items = items.into_iter().filter(|item| item.as_text() != Some(""));
             let mut items: Vec<Value> = items.map(|item| canonical_item(field, item)).collect();
@@ -30,11 +29,38 @@ fn canonical(field: &Field, value: &Value) -> Value {
             if items.is_empty() { Value::Null } else { Value::List(items) }
         }
         (_, Value::Map(map)) if map.is_empty() => Value::Null,
-        (Kind::Named(_) | Kind::Keyed(_), value) => value.without_nulls(),
+        (Kind::Named(_), Value::Map(mut entries)) => {
+            // A form's empty properties are none. The form itself may be empty.
+            for form in entries.values_mut().flat_map(members) {
+                if let Value::Map(fields) = form {
+                    fields.retain(|_, value| !value.as_map().is_some_and(BTreeMap::is_empty));
+                }
+            }
+            Value::Map(entries)
+        }
         (_, Value::Text(text)) if text.is_empty() => Value::Null,
         (_, Value::File(file)) => content(&file),
         (_, text @ Value::Text(_)) => canonical_item(field, text),
         (_, other) => other,
+    }
+}
+
+fn members(value: &mut Value) -> Vec<&mut Value> {
+    if let Value::Map(map) = value { map.values_mut().collect() } else { Vec::new() }
+}
+
+/// Removes the nulls from maps and lists, at any depth. Terraform's state keeps them.
+#[must_use]
+pub fn without_absent(value: Value) -> Value {
+    match value {
+        Value::List(items) => {
+            Value::List(items.into_iter().filter(|item| !item.is_null()).map(without_absent).collect())
+        }
+        Value::Map(map) => {
+            let present = map.into_iter().filter(|(_, item)| !item.is_null());
+            Value::Map(present.map(|(key, item)| (key, without_absent(item))).collect())
+        }
+        other => other,
     }
 }
 

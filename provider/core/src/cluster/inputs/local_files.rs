@@ -5,6 +5,7 @@ use starburst_schema::codes::input::UNREADABLE_FILE;
 use starburst_schema::{FIELDS, Kind};
 
 use super::effective::Inputs;
+use super::{marks, uploads};
 use crate::failure::{Failure, FailureKind, Message, Violation};
 use crate::path::Path;
 use crate::ports::{LocalEntry, LocalFiles, Ports};
@@ -32,7 +33,12 @@ pub async fn digest_local_paths(files: &dyn LocalFiles, prior: Option<&Inputs>, 
         if known.is_some() && known == client_digest.as_deref() {
             continue;
         }
-        match digest(files, &local, known).await {
+        let uploaded = prior.and_then(|prior| prior.at(&path).as_text());
+        let hash = match digest_of_upload(files, &local, archive, uploaded).await {
+            Some(hash) => Ok(hash),
+            None => digest(files, &local, known).await,
+        };
+        match hash {
             Ok(hash) => {
                 let file = FileValue { archive, hash, source: Some(FileSource::Path(local)) };
                 inputs.put(&path, Value::File(file));
@@ -47,7 +53,15 @@ pub async fn digest_local_paths(files: &dyn LocalFiles, prior: Option<&Inputs>, 
             )),
         }
     }
-    violations
+    marks::hidden(inputs, violations)
+}
+
+/// Returns the digest that the name of an upload starts with, if the local content is the same. An import has only that
+/// name.
+async fn digest_of_upload(files: &dyn LocalFiles, path: &str, is_folder: bool, uri: Option<&str>) -> Option<String> {
+    let (uri, entries) = (uri?, files.entries(path).await.ok()?);
+    let content = if is_folder { files.pack(&entries).ok()? } else { entries.into_iter().next()?.content };
+    uri.contains(&uploads::content_digest(&content)).then(|| token::digest(&[&content]))
 }
 
 /// Returns whether a string is a local path rather than a URI.
@@ -64,7 +78,8 @@ pub(crate) async fn digest(files: &dyn LocalFiles, path: &str, known: Option<&st
     let Some(known) = known.filter(|known| *known != digest) else { return Ok(digest) };
     // Earlier provider versions hashed an archive of the files exactly as they were on disk.
     let packed = |entries: &[LocalEntry]| Ok::<_, String>(token::digest(&[&files.pack(entries)?]));
-    let is_known = known == packed(&entries)? || known == packed(&files.raw_entries(path).await?)?;
+    let is_upload = matches!(&entries[..], [file] if known == token::digest(&[&file.content]));
+    let is_known = is_upload || known == packed(&entries)? || known == packed(&files.raw_entries(path).await?)?;
     Ok(if is_known { known.to_owned() } else { digest })
 }
 

@@ -8,10 +8,9 @@ use super::parameters::scalar;
 use super::passwords;
 use crate::failure::Violation;
 use crate::path::{Path, Step};
+use crate::redact;
+pub(crate) use crate::redact::MIN_SECRET_LENGTH;
 use crate::value::Value;
-
-/// Minimum length of a secret to search for. Shorter values match too many unrelated strings.
-pub(crate) const MIN_SECRET_LENGTH: usize = 4;
 
 /// A scalar value in an input that the schema does not declare secret.
 pub struct Leaf {
@@ -42,6 +41,7 @@ pub fn walk(value: &Value, path: &Path, visit: &mut dyn FnMut(&Path, String)) {
     match value.peeled() {
         Value::Map(map) => map.iter().for_each(|(key, value)| walk(value, &path.key(key), visit)),
         Value::List(items) => items.iter().enumerate().for_each(|(at, item)| walk(item, &path.index(at), visit)),
+        Value::Number(number) => visit(path, number.to_string()),
         single => scalar(single).into_iter().for_each(|text| visit(path, text)),
     }
 }
@@ -91,17 +91,31 @@ pub fn secret_texts(inputs: &Value) -> Vec<String> {
 /// Redacts secret input values in violations.
 #[must_use]
 pub fn hidden(inputs: &Value, violations: Vec<Violation>) -> Vec<Violation> {
-    if violations.is_empty() { violations } else { without(secret_texts(inputs), violations) }
+    if violations.is_empty() {
+        violations
+    } else {
+        without_own_values(inputs, without(&secret_texts(inputs), violations))
+    }
+}
+
+/// Redacts the secret value at the path of each violation, even one that is too short to search for in others.
+#[must_use]
+pub fn without_own_values(values: &Value, mut violations: Vec<Violation>) -> Vec<Violation> {
+    for Violation { path, message, .. } in violations.iter_mut().filter(|one| is_marked(values, &one.path)) {
+        if let Some(value) = scalar(values.at(path)) {
+            message.rewrite(|text| {
+                redact::words(&text.replace(&format!("`{value}`"), "`[secret]`"), |word| word == value)
+            });
+        }
+    }
+    violations
 }
 
 /// Redacts these strings in violations, whether complete or [`shortened`].
 #[must_use]
-pub fn without(secrets: Vec<String>, mut violations: Vec<Violation>) -> Vec<Violation> {
-    let secrets: Vec<String> = secrets
-        .into_iter()
-        .filter(|text| text.len() >= MIN_SECRET_LENGTH)
-        .flat_map(|text| [shortened(&text), text])
-        .collect();
+pub fn without(secrets: &[String], mut violations: Vec<Violation>) -> Vec<Violation> {
+    let searched = secrets.iter().filter(|text| text.len() >= MIN_SECRET_LENGTH);
+    let secrets = Vec::from_iter(searched.flat_map(|text| [text.clone(), shortened(text)]));
     for violation in &mut violations {
         violation.message.hide(&secrets);
         violation.instead.hide(&secrets);

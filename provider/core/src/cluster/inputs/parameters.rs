@@ -2,15 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use starburst_schema::{FIELDS, Field, Kind, ParameterEncoding, format, padded_list};
+use starburst_schema::{FIELDS, Field, Kind, ParameterEncoding, fields, format, padded_list};
 
 use super::effective::Inputs;
 use crate::path::Path;
 use crate::ports::{ParameterValue, Stack};
+pub use crate::template::impact::NO_ECHO;
 use crate::value::{FileSource, Value};
-
-/// The mask that CloudFormation returns for a NoEcho parameter. It is never sent back.
-pub const NO_ECHO: &str = "****";
 
 /// Escape for a comma in a value of `KEY=VALUE,KEY=VALUE`. Java decodes it when it reads the node's property file.
 const COMMA: &str = "\\u002c";
@@ -59,6 +57,24 @@ fn parameter_value(
         None => encode(field, &inputs.value(field))?,
     };
     Some(if field.is_secret() { ParameterValue::Secret(text) } else { ParameterValue::Text(text) })
+}
+
+/// Returns whether leaving this field unset keeps the cluster's current value.
+#[must_use]
+pub fn is_kept(field: &Field) -> bool {
+    let kept = [
+        fields::stack::NAME.path,
+        fields::network::SUBNET_AUTO_ASSIGNS_PUBLIC_IP.path,
+        fields::presto::VERSION.path,
+        fields::REGION.path,
+    ];
+    field.kept || kept.contains(&field.path)
+}
+
+/// Returns the input that names a secret in Secrets Manager in place of this secret input.
+#[must_use]
+pub fn secret_arn_of(field: &Field) -> Option<&'static Field> {
+    FIELDS.iter().copied().find(|other| other.path.strip_suffix("SecretArn") == Some(field.path))
 }
 
 /// Encodes an effective value as a parameter string; `None` leaves the parameter at its default.

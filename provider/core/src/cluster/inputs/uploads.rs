@@ -1,6 +1,6 @@
 //! The bucket and the names of a cluster's uploads.
 
-use starburst_schema::fields;
+use starburst_schema::{Field, Kind, fields};
 
 use super::effective::Inputs;
 use crate::template::UPLOAD_DIGEST_LENGTH;
@@ -24,4 +24,16 @@ pub fn content_digest(content: &[u8]) -> String {
     let mut digest = crate::stack::token::digest(&[content]);
     digest.truncate(UPLOAD_DIGEST_LENGTH);
     digest
+}
+
+/// Returns the key of a local file or folder with this [`content_digest`].
+pub fn key(prefix: &str, field: &Field, digest: &str) -> String {
+    let name = field.path.rsplit('.').next().unwrap_or(field.path);
+    let ending = match field.kind {
+        Kind::Folder => "zip",
+        _ if field.path == fields::access::RULES.path => "json",
+        _ if field.path == fields::access::GROUPS_FILE.path => "txt",
+        _ => "sh",
+    };
+    format!("{prefix}/{name}-{digest}.{ending}")
 }

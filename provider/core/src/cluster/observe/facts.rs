@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use starburst_schema::fields::network;
 
+use super::live_stack::LiveStack;
 use crate::cluster::custom_template::{Before, CustomTemplate};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::instance_types::architecture_of;
@@ -46,7 +47,9 @@ pub struct Facts {
     pub custom_template: Option<CustomTemplate>,
     /// The current stack, if the inputs switch its template.
     pub before: Option<Before>,
-    /// The stack that an update changes, if its template has generations.
+    /// The stack that an update changes.
+    pub live: Option<LiveStack>,
+    /// The same with all parameters, if its template has generations.
     pub stack: Option<Stack>,
     /// A note for each snapshot that is restored.
     pub restores: Vec<Message>,

@@ -1,10 +1,12 @@
 //! Reads a live cluster: refresh, import, lookup, drift, and the outputs that DescribeStacks does not return.
 
+mod adopt;
 pub(crate) mod coordinator_endpoint;
 pub(crate) mod coordinators;
 pub(crate) mod drift;
 pub(crate) mod facts;
 pub(crate) mod list_objects;
+pub(crate) mod live_stack;
 pub(crate) mod lookup;
 pub(crate) mod named_secrets;
 pub(crate) mod newer_image;

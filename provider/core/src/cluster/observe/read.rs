@@ -1,13 +1,13 @@
 //! Refresh, import and list. A read starts from the prior inputs and overwrites those whose live values differ.
 
-use starburst_schema::fields::{alluxio, stack as stack_fields, superset};
+use starburst_schema::fields::{alluxio, ec2, stack as stack_fields, superset};
 use starburst_schema::{FIELDS, Field, ParameterEncoding, codes};
 
+use super::adopt::{add_left_out, adopt_derived, imported, outside_update};
 use super::{drift, list_objects, newer_image, provisioned_product, status_notice};
 use crate::cluster::account;
-use crate::cluster::api::state::{ClusterState, STATE_KEY, STATE_VERSION};
+use crate::cluster::api::state::{ClusterState, STATE_KEY};
 use crate::cluster::api::{Listed, Prior, ReadCluster, Settings};
-use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::effective::{Inputs, default_of};
 use crate::cluster::inputs::long_lists;
 use crate::cluster::inputs::ownership::{CLUSTER_TAG, is_plugin_tag};
@@ -26,7 +26,6 @@ use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
 use crate::stack::table::{self, Decision};
 use crate::stack::{Goal, PendingOperation};
-use crate::template;
 use crate::value::Value;
 
 /// Budget of AWS calls for a refresh that finds no changes, without the one for uploads.
@@ -87,6 +86,7 @@ async fn read_cluster(
         }
         None => imported(ports, &mut stack, &mut state).await?,
     };
+    outside_update(ports, &mut stack, &mut state, &mut inputs).await?;
     add_left_out(&mut stack, &state);
     let before = inputs.clone();
     let mut template_notes = Vec::new();
@@ -96,6 +96,9 @@ async fn read_cluster(
         let summary = ports.cloud_formation.template_summary(SummaryOf::Stack(&stack.id)).await;
         let summary = summary.map_err(|error| from_call(&error))?;
         template_notes = custom_template::refreshed(&stack, &summary, &state, &mut inputs);
+        if is_kept_size(&before, &ec2::WORKER_COUNT) {
+            inputs.set(&ec2::WORKER_COUNT, before.written(&ec2::WORKER_COUNT).clone());
+        }
     }
     let mut inputs = passwords::with_placeholders(&inputs, state.template_version).into_owned();
     let (with_lists, damaged) = list_objects::resolve(ports, &stack, state.template_version).await?;
@@ -114,6 +117,7 @@ async fn read_cluster(
         adopt_mode(&stack, &mut state);
     }
     let drift = drift::detect(ports, &stack, &mut state, &before, &mut inputs).await?;
+    state.changed_outside |= !state.drifted.is_empty() || !state.drifted_inputs.is_empty();
     let unfinished = if prior.is_some() { unfinished(&stack, &inputs, &mut state) } else { None };
     wrap_secrets(&mut inputs);
     let rotated = named_secrets::rotated(ports, &inputs, &mut state).await;
@@ -203,71 +207,12 @@ fn is_gone(stack: &Stack) -> bool {
     table::decide(&StackStatus::from(stack.status.as_str()), Goal::Observe) == Decision::Gone
 }
 
-/// Adds the parameters that the request left out because they have their default. Without them, an update would compute
-/// them again.
-fn add_left_out(stack: &mut Stack, state: &ClusterState) {
-    if let Some(version) = template::version(state.template_version) {
-        version.add_left_out(&mut stack.parameters);
-    }
-}
-
-/// Copies the selected derived parameters from the stack into the private state.
-fn adopt_derived(stack: &Stack, state: &mut ClusterState, wanted: impl Fn(&str) -> bool) {
-    for derived in starburst_schema::DERIVED.iter().filter(|derived| !derived.secret && wanted(derived.name)) {
-        if let Some(text) = stack.parameters.get(derived.name) {
-            state.derived.insert(derived.name.to_owned(), text.clone());
-        }
-    }
-}
-
 /// Stores a cache mode that changed without this state, so that a program without the input keeps it.
 fn adopt_mode(stack: &Stack, state: &mut ClusterState) {
     let live = alluxio::MODE.parameter.and_then(|parameter| stack.parameters.get_key_value(parameter.name));
     if let Some((name, mode)) = live.filter(|(_, mode)| stored_text(&alluxio::MODE, state) != Some(mode)) {
         state.derived.insert(name.clone(), mode.clone());
     }
-}
-
-/// Builds the initial inputs and private state of an imported stack. Inputs that have their default stay unset.
-async fn imported(ports: Ports<'_>, stack: &mut Stack, state: &mut ClusterState) -> Result<Inputs, Failure> {
-    let mut inputs = Inputs::default();
-    let body = ports.cloud_formation.template(&stack.id).await.map_err(|error| from_call(&error))?;
-    state.version = STATE_VERSION;
-    let Some(bundled) = template::recognize(&body).filter(|found| !template::is_edited(&body, found.version)) else {
-        let summary = ports.cloud_formation.template_summary(SummaryOf::Stack(&stack.id)).await;
-        let summary = summary.map_err(|error| from_call(&error))?;
-        if !stack.tags.contains_key(CLUSTER_TAG) && !custom_template::is_a_cluster(&summary) {
-            return Err(Failure::new(
-                FailureKind::Refused,
-                &codes::refused::FOREIGN_TEMPLATE,
-                Message::new(format!("stack {} is not a Presto and Alluxio cluster", stack.name)),
-            ));
-        }
-        custom_template::adopted(stack, &summary, &mut inputs, state);
-        state.imported_template = Some(custom_template::digest(&body));
-        // The policy is not imported as an input, because a program without that input would then remove it.
-        let policy = ports.cloud_formation.stack_policy(&stack.id).await.ok().flatten();
-        state.imported_policy = policy.as_deref().map(custom_template::policy_digest);
-        state.shown_outputs = Some(custom_template::shown_outputs_of(&body, &state.secret_parameters));
-        inputs.set(&stack_fields::NAME, Value::text(stack.name.as_str()));
-        return Ok(inputs);
-    };
-    state.template_version = bundled.version;
-    add_left_out(stack, state);
-    adopt_derived(stack, state, |_| true);
-    for parameter in FIELDS.iter().filter(|field| field.computed).filter_map(|field| field.parameter) {
-        // Only a program chooses the embedded cache, so that value is imported as an input.
-        if let Some(text) = stack.parameters.get(parameter.name).filter(|text| *text != CacheMode::Embedded.name()) {
-            state.derived.insert(parameter.name.to_owned(), text.clone());
-        }
-    }
-    for field in FIELDS {
-        if let Some(json) = bundled.settings.get(field.path) {
-            inputs.set(field, Value::from(json));
-        }
-    }
-    inputs.set(&stack_fields::NAME, Value::text(stack.name.as_str()));
-    Ok(inputs)
 }
 
 /// Overwrites the inputs whose live values differ.
@@ -367,7 +312,8 @@ fn notes(stack: &Stack, inputs: &Inputs, import: bool) -> Vec<Message> {
                 .parameter
                 .is_some_and(|parameter| stack.parameters.get(parameter.name).is_some_and(|text| text == NO_ECHO));
             if hidden && !inputs.is_written(field) {
-                notes.push(Message::of(field).text(" keeps the stack's current value: AWS does not return secrets"));
+                notes.push(Message::of(field).text(" keeps the stack's current value unless your program sets it: AWS does not return secrets, so even the \
+                     same value would replace the nodes that use it"));
             }
         }
     }

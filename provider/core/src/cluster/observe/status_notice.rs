@@ -7,8 +7,7 @@ use crate::cluster::api::Prior;
 use crate::cluster::inputs::diagnosis;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Failure, Message};
-use crate::ports::{CallErrorKind, Ports, Stack};
-use crate::stack::diagnosis::call_failure::from_call;
+use crate::ports::Stack;
 use crate::stack::status::StackStatus;
 use crate::stack::table::{Decision, decide};
 use crate::stack::{self, Goal};
@@ -52,23 +51,17 @@ pub fn next_step(stack: &Stack, goal: Goal, inputs: &Inputs) -> Option<Message> 
     })
 }
 
-/// Returns the status note for an update preview. Makes one AWS call.
+/// Returns the status note for an update preview.
 ///
 /// # Errors
-/// Fails if the stack does not exist or cannot be updated in its current status, or if the call fails.
-pub async fn of_update(ports: Ports<'_>, prior: &Prior, inputs: &Inputs) -> Result<Option<Message>, Failure> {
+/// Fails if the stack does not exist or cannot be updated in its current status.
+pub fn of_update(found: Option<&Stack>, prior: &Prior, inputs: &Inputs) -> Result<Option<Message>, Failure> {
     let name = inputs.stack_name().unwrap_or_default();
-    let found = match ports.cloud_formation.describe_stack(&prior.id).await {
-        Ok(found) => found,
-        // Without read permission, skip the note. The apply reports any problem.
-        Err(error) if error.kind == CallErrorKind::Denied => return Ok(None),
-        Err(error) => return Err(from_call(&error)),
-    };
-    let status = found.as_ref().map_or(StackStatus::Absent, |stack| StackStatus::from(stack.status.as_str()));
+    let status = found.map_or(StackStatus::Absent, |stack| StackStatus::from(stack.status.as_str()));
     if is_dead_end(&status) {
         return Err(stack::cannot_be_updated(&name, &prior.id, &status, diagnosis::fields_of(inputs)));
     }
-    Ok(found.and_then(|stack| next_step(&stack, Goal::Update, inputs)))
+    Ok(found.and_then(|stack| next_step(stack, Goal::Update, inputs)))
 }
 
 /// Returns the note for a create preview about a stack left by an earlier create of the same resource.

@@ -18,7 +18,8 @@ use crate::value::Value;
 pub fn computed_values(inputs: &Inputs, private_state: &ClusterState) -> Value {
     let mut filled = Value::Map(std::collections::BTreeMap::new());
     for field in FIELDS.iter().filter(|field| field.computed && !inputs.is_written(field)) {
-        if let Some(text) = stored_text(field, private_state) {
+        // A stack that was launched by hand can leave the choice of its image to EC2.
+        if let Some(text) = stored_text(field, private_state).filter(|text| !text.starts_with("resolve:")) {
             filled.put(&Path::from(*field), parameters::decode(field, text));
         }
     }
@@ -42,7 +43,7 @@ pub fn vpc_of(prior: &Prior) -> Option<String> {
 /// Returns whether the plan may change the computed value of this field.
 #[must_use]
 pub fn may_change(plan: &Plan, field: &Field) -> bool {
-    let is_release = field.path == presto::VERSION.path && plan.changes_engine;
+    let is_release = field.path == presto::VERSION.path && (plan.changes_engine || plan.template.leaves_custom());
     !plan.replace.is_empty() || is_release || is_image(field) && plan.unknown_outputs.contains(names::IMAGE_IDS)
 }
 

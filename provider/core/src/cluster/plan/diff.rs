@@ -65,7 +65,7 @@ fn change(prior: &Prior, inputs: &Inputs, field: &'static Field, imported: &Impo
     // An input that stays unset is not a change, even if a different template has a different default.
     let is_unwritten = prior.inputs.at(&path).is_null()
         && [&prior.inputs, inputs].iter().all(|inputs| inputs.part_of_endpoint(field).is_none());
-    if written.is_null() && (is_kept(field) || is_unwritten) {
+    if written.is_null() && (parameters::is_kept(field) || is_unwritten) {
         return None;
     }
     if field.kept && inputs.is_empty_list(field) {
@@ -108,17 +108,6 @@ fn reverts_drift(prior: &Prior, field: &Field, after: &Value) -> bool {
     let state = &prior.private_state;
     let deployed = state.drifted_inputs.get(field.path);
     deployed.is_some() && parameters::encode(field, after).as_ref() == deployed
-}
-
-/// Returns whether leaving this field unset keeps the cluster's current value.
-fn is_kept(field: &Field) -> bool {
-    let kept = [
-        fields::stack::NAME.path,
-        network::SUBNET_AUTO_ASSIGNS_PUBLIC_IP.path,
-        fields::presto::VERSION.path,
-        fields::REGION.path,
-    ];
-    field.kept || kept.contains(&field.path)
 }
 
 /// Returns the value that the plugin chose for an unset input, from the outputs or else from the private state.

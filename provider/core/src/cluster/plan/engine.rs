@@ -4,7 +4,7 @@ use starburst_schema::codes::input::ONE_ENDPOINT;
 use starburst_schema::fields::catalogs::{ANY, CATALOGS};
 use starburst_schema::fields::{alluxio, hive_metastore, packages, presto, stack};
 
-use super::computed_values::computed_values;
+use super::computed_values::{computed_values, stored_text};
 use super::template_version::template_change;
 use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior, TemplateChange};
 use crate::cluster::inputs::connectors::connectors;
@@ -40,7 +40,9 @@ pub fn resolve(
     } else if inputs.is_written(&presto::VERSION) {
         Some(version(inputs)?)
     } else if let Some(prior) = prior.filter(|prior| installs_trino(&prior.inputs)) {
-        version(&prior.inputs).or_else(|| version(&computed_values(inputs, &prior.private_state).into()))
+        let kept = version(&prior.inputs).or_else(|| version(&computed_values(inputs, &prior.private_state).into()));
+        let is_chosen = template.leaves_custom() && stored_text(&presto::VERSION, &prior.private_state).is_none();
+        kept.or_else(|| default_release(inputs, mirror).filter(|_| is_chosen))
     } else {
         default_release(inputs, mirror)
     };

@@ -7,9 +7,10 @@ use starburst_schema::{Field, Kind};
 use crate::cluster::api::{Change, Prior};
 use crate::cluster::custom_template::{alias, is_as_imported, policy_digest, repeats_import};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::parameters;
+use crate::cluster::inputs::{parameters, uploads};
 use crate::path::Path;
-use crate::value::Value;
+use crate::template::UPLOAD_DIGEST_LENGTH;
+use crate::value::{FileSource, Value};
 
 /// A program, compared with the stack that an import found.
 pub struct Imported<'a> {
@@ -41,9 +42,25 @@ impl<'a> Imported<'a> {
         } else if [stack::TEMPLATE_BODY.path, stack::TEMPLATE_CURRENT.path].contains(&field.path) {
             is_as_imported(state, &self.prior.inputs, self.inputs)
         } else {
-            self.has_same_parameters && only_fills_parameters(field)
+            same_upload(&self.prior.inputs, self.inputs, field).is_some()
+                || self.has_same_parameters && only_fills_parameters(field)
         }
     }
+}
+
+/// Returns the URI in the state, if the program names a local file that would be uploaded to that URI.
+pub fn same_upload(prior: &Inputs, inputs: &Inputs, field: &Field) -> Option<String> {
+    let Value::File(file) = inputs.written(field).peeled() else { return None };
+    let digest = match &file.source {
+        Some(FileSource::Text(content)) => uploads::content_digest(content.as_bytes()),
+        _ => file.hash.get(..UPLOAD_DIGEST_LENGTH)?.to_owned(),
+    };
+    let uri = format!(
+        "s3://{}/{}",
+        inputs.text(&stack::ASSET_BUCKET)?,
+        uploads::key(&uploads::prefix(inputs), field, &digest)
+    );
+    prior.is(field, &uri).then_some(uri)
 }
 
 /// Returns whether an input affects a custom template only through parameters whose values AWS returns.

@@ -15,11 +15,12 @@ pub(crate) mod diff;
 pub(crate) mod endpoints;
 pub(crate) mod engine;
 pub(crate) mod images;
-mod imported;
+pub(crate) mod imported;
 pub(crate) mod isolation;
 mod limits;
 pub(crate) mod losses;
 pub(crate) mod notes;
+mod old_permissions;
 mod pending;
 #[cfg(test)]
 mod plan_tests;
@@ -32,7 +33,7 @@ pub(crate) mod rolls;
 mod rolls_tests;
 mod secrets;
 mod snapshots;
-mod stack_policy;
+pub(crate) mod stack_policy;
 pub(crate) mod tags;
 pub(crate) mod template_version;
 mod unknown;
@@ -49,6 +50,7 @@ use starburst_schema::{AffectedBy, Effect, OUTPUTS, Role};
 use super::api::{Change, NoteTopic, Plan, Prior, Settings};
 use super::workers::owner::{self, Owner, at_size};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::marks;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 
@@ -132,6 +134,7 @@ fn creation(inputs: &Inputs) -> Plan {
     plan.notes.add(NoteTopic::Cache, preload::notes(None, inputs, &plan));
     plan.notes.add(NoteTopic::Limits, limits::lines(inputs, &plan));
     plan.notes.append(access_lines::notes(None, inputs));
+    hide_secrets(None, inputs, &mut plan);
     plan
 }
 
@@ -213,7 +216,16 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, live: &Live)
     plan.notes.add(NoteTopic::LaunchTags, tags::launch_tags_note(inputs, &plan));
     plan.notes.add(NoteTopic::StackPolicy, stack_policy::note(inputs, &plan));
     plan.notes.add(NoteTopic::Unknown, unknown::notes(prior, inputs, &plan));
+    hide_secrets(Some(prior), inputs, &mut plan);
     plan
+}
+
+/// Redacts secret input values in the notes and violations of a plan.
+pub(crate) fn hide_secrets(prior: Option<&Prior>, inputs: &Inputs, plan: &mut Plan) {
+    let mut secrets = marks::secret_texts(inputs);
+    secrets.extend(prior.into_iter().flat_map(|prior| marks::secret_texts(&prior.inputs)));
+    plan.notes.hide(&secrets);
+    plan.violations = marks::without(&secrets, std::mem::take(&mut plan.violations));
 }
 
 /// Returns the names of the stable outputs and of those that may change.

@@ -6,7 +6,8 @@ use starburst_schema::fields::{ec2, network, stack, superset};
 use starburst_schema::{Field, Role};
 
 use super::{
-    alarms, cache, coordinator_count, engine, isolation, losses, replacement, rolls, template_version, upgrade_notes,
+    alarms, cache, coordinator_count, engine, isolation, losses, old_permissions, replacement, rolls, template_version,
+    upgrade_notes,
 };
 use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::effective::Inputs;
@@ -74,6 +75,7 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     notes.append(of_rolls(prior, inputs, plan, &plan.rolls));
     notes.add(NoteTopic::Effects, order(plan));
     notes.append(coordinator_count::notes(prior, inputs, plan));
+    notes.add(Harm::Outage, old_permissions::outages(&prior.inputs, inputs, plan));
     notes.add(Harm::Outage, advice);
     notes.add(Harm::Outage, template_version::downgrade_outage(&plan.template));
     notes.add(Harm::Outage, template_version::catalog_outage(&plan.template, inputs));

@@ -16,7 +16,9 @@ pub fn note(inputs: &Inputs, plan: &Plan) -> Option<Message> {
     })
 }
 
-fn allows_all(policy: &str) -> bool {
+/// Returns whether a policy has the effect of none.
+#[must_use]
+pub fn allows_all(policy: &str) -> bool {
     let all = json!({ "Effect": "Allow", "Action": "Update:*", "Principal": "*", "Resource": "*" });
     serde_json::from_str::<Json>(policy).is_ok_and(|policy| [json!([all]), all].contains(&policy["Statement"]))
 }

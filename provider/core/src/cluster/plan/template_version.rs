@@ -27,11 +27,8 @@ use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::{ParameterValue, Stack};
 use crate::template::expected::{Expected, launch_template};
+use crate::template::resource_types::LAUNCH_PROPERTIES;
 use crate::template::{self, Feature, VERSION, Version};
-
-/// Group properties whose change triggers a rolling update. Source: AWS CloudFormation user guide, UpdatePolicy
-/// attribute, AutoScalingRollingUpdate; read November 2026.
-const ROLLING: &[&str] = &["LaunchTemplate", "MixedInstancesPolicy", "VPCZoneIdentifier", "PlacementGroup"];
 
 /// Returns the stack's version after the next operation. A number selects that version. `latest` resolves once, when it
 /// is first set, so it never upgrades a cluster later. If the input is unset, an existing stack keeps its version.
@@ -172,7 +169,7 @@ fn rolls(before: &Expected<'_>, after: &Expected<'_>, group: &str) -> bool {
     let (was, is) = (before.properties(group), after.properties(group));
     let node = launch_template(&is)["LaunchTemplateId"].as_str().unwrap_or_default();
     let node = node.trim_start_matches("${").trim_end_matches('}');
-    ROLLING.iter().any(|name| was[*name] != is[*name]) || before.properties(node) != after.properties(node)
+    LAUNCH_PROPERTIES.iter().any(|name| was[*name] != is[*name]) || before.properties(node) != after.properties(node)
 }
 
 /// Returns preview notes on how a version change affects this cluster.

@@ -3,16 +3,16 @@
 use starburst_schema::codes::input::{KEY_TWICE, NOT_CHECKED, OTHER_NUMBER};
 use starburst_schema::fields::stack;
 
-use crate::cluster::api::{Plan, Prior, StackTemplate};
+use super::Case;
+use crate::cluster::api::StackTemplate;
 use crate::cluster::custom_template::{self, Before, CustomTemplate};
-use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::validate::Violations;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
-use crate::ports::{CallError, Ports};
+use crate::ports::Ports;
 use crate::stack::diagnosis::call_failure::from_call;
+use crate::template::expected;
 use crate::template::yaml::ParseWarning;
-use crate::template::{document, expected};
 
 /// Reads the custom template and checks the inputs against it. Returns `None` for the bundled template or a rejected
 /// one.
@@ -21,11 +21,12 @@ use crate::template::{document, expected};
 /// An AWS call failed.
 pub async fn rules(
     ports: Ports<'_>,
-    prior: Option<&Prior>,
-    inputs: &Inputs,
+    case: &Case<'_>,
     found: &mut Violations,
 ) -> Result<Option<CustomTemplate>, Failure> {
-    let custom = match custom_template::read(ports, prior, inputs).await? {
+    let Case { prior, inputs, .. } = *case;
+    let stack = case.read.facts.live.as_ref().map(|live| &live.stack);
+    let custom = match custom_template::read(ports, prior, stack, inputs).await? {
         None => return Ok(None),
         Some(Err(violation)) => {
             found.push(violation);
@@ -53,23 +54,28 @@ pub async fn rules(
     Ok(Some(custom))
 }
 
-/// If the template changes, reads the stack (three calls) and checks that no resource changes type. Returns `None`
+/// If the template changes, reads the stack's resources and checks that no resource changes type. Returns `None`
 /// if the template is unchanged or the resources cannot be read.
 ///
 /// # Errors
 /// Transient AWS failures.
 pub async fn exchange(
     ports: Ports<'_>,
-    prior: Option<&Prior>,
-    inputs: &Inputs,
-    plan: &Plan,
+    case: &Case<'_>,
     custom: Option<&CustomTemplate>,
     found: &mut Violations,
 ) -> Result<Option<Before>, Failure> {
-    let switch_notes = |_: &&Prior| custom_template::is_exchanged(inputs, plan);
-    let Some(prior) = prior.filter(switch_notes) else { return Ok(None) };
-    let before = match read(ports, &prior.id).await {
-        Ok(before) => before,
+    let Case { inputs, plan, .. } = *case;
+    let Some(live) = case.read.facts.live.as_ref().filter(|_| custom_template::is_exchanged(inputs, plan)) else {
+        return Ok(None);
+    };
+    if let Some(violation) =
+        custom_template::missing_password(&live.stack, inputs).filter(|_| plan.template.leaves_custom())
+    {
+        found.push(violation);
+    }
+    let before = match ports.cloud_formation.stack_resources(&live.stack.id).await {
+        Ok(resources) => Before { stack: live.stack.clone(), resources, tree: live.template.clone().ok() },
         Err(error) if error.kind.is_transient() => return Err(from_call(&error)),
         Err(error) => {
             let message = Message::new(format!(
@@ -90,12 +96,4 @@ pub async fn exchange(
         found.push(violation);
     }
     Ok(Some(before))
-}
-
-async fn read(ports: Ports<'_>, id: &str) -> Result<Before, CallError> {
-    let resources = ports.cloud_formation.stack_resources(id).await?;
-    let stack = ports.cloud_formation.describe_stack(id).await?.unwrap_or_default();
-    // The template body is needed only for its deletion policies.
-    let text = ports.cloud_formation.template(id).await.unwrap_or_default();
-    Ok(Before { stack, resources, tree: document::tree(&text).ok() })
 }

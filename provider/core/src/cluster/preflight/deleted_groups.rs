@@ -8,17 +8,14 @@ use starburst_schema::{NODE_GROUPS, Role};
 use super::Case;
 use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::observe::drift::is_complete;
-use crate::cluster::observe::read::existing_stack;
 use crate::cluster::plan::{repair, rolls};
-use crate::cluster::stack_groups;
 use crate::cluster::validate::Violations;
 use crate::cluster::workers::owner::{self, Owner};
 use crate::failure::{Advice, Message};
 use crate::path::Path;
-use crate::ports::Ports;
 
 /// Checks the groups that the last run saw and that the update keeps. If they cannot be read, the update goes on.
-pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
+pub fn rules(case: &Case<'_>, found: &mut Violations) {
     let Case { inputs, plan, .. } = *case;
     let Some(prior) = case.prior.filter(|_| plan.changes_stack_inputs() && !plan.template.involves_custom()) else {
         return;
@@ -30,29 +27,20 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
         let is_recreated = repair.is_some_and(|repair| repair.deleted.contains(group.logical_id));
         is_kept && !is_recreated && prior.private_state.versions.contains_key(group.logical_id)
     }));
-    if missing.is_empty() {
-        return;
-    }
-    let Ok(groups) = ports.auto_scaling.stack_groups(&prior.id).await else { return };
-    let live = stack_groups::at_generation(
-        &prior.id,
-        prior.generation(),
-        groups.into_iter().filter(|one| !one.is_deleting).collect(),
-    );
-    missing.retain(|group| !live.contains_key(group.logical_id));
-    if missing.is_empty() {
-        return;
-    }
     // The update itself reports a stack that is gone or half deleted.
-    let Some(stack) = existing_stack(ports, &prior.id).await.ok().flatten().filter(is_complete) else { return };
+    let Some(live) = case.read.facts.live.as_ref().filter(|live| live.groups.is_ok() && is_complete(&live.stack))
+    else {
+        return;
+    };
+    missing.retain(|group| live.group(group.logical_id).is_none());
     let refresh = Message::new("run ").command(Advice::Refresh).text(" and apply again to recreate it");
     let instead = match repair {
         None => Message::new("first apply only ").field(&DRIFT_DETECTION).text(" = `quick`, then ").then(refresh),
         Some(repair) if repair.lost.is_empty() => refresh,
         Some(_) => {
             // No group comes back until the lost resource has left the stack, so allow an update that does only that.
-            let has_same_size =
-                Owner::of(inputs) != Owner::Program || owner::written(inputs) == owner::written(&inputs_of(&stack));
+            let has_same_size = Owner::of(inputs) != Owner::Program
+                || owner::written(inputs) == owner::written(&inputs_of(&live.stack));
             missing
                 .retain(|group| plan.replaces(group.role) || !has_same_size || !repair::only_removes_lost(prior, plan));
             Message::new(

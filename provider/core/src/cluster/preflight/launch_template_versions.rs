@@ -5,10 +5,9 @@ use starburst_schema::NODE_GROUPS;
 use starburst_schema::codes::input::{FOREIGN_LAUNCH_VERSION, NOT_CHECKED};
 use starburst_schema::fields::stack;
 
-use crate::cluster::api::{Plan, Prior};
-use crate::cluster::stack_groups::at_generation;
+use super::Case;
 use crate::cluster::validate::Violations;
-use crate::failure::{Failure, Message, Violation};
+use crate::failure::{Advice, Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::{CallError, Group, Ports};
 use crate::stack::diagnosis::call_failure::from_call;
@@ -18,20 +17,16 @@ use crate::stack::diagnosis::call_failure::from_call;
 ///
 /// # Errors
 /// Transient AWS failures.
-pub async fn rules(
-    ports: Ports<'_>,
-    prior: Option<&Prior>,
-    plan: &Plan,
-    found: &mut Violations,
-) -> Result<(), Failure> {
-    let tags = Path::from(&stack::TAGS);
-    let Some(prior) = prior.filter(|_| plan.changes.iter().any(|one| one.path == tags)) else {
+pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) -> Result<(), Failure> {
+    let (plan, tags) = (case.plan, Path::from(&stack::TAGS));
+    let Some((prior, live)) = case.prior.zip(case.read.facts.live.as_ref()).filter(|_| plan.touches(&stack::TAGS))
+    else {
         return Ok(());
     };
     let state = &prior.private_state;
-    let groups = match ports.auto_scaling.stack_groups(&prior.id).await {
-        Ok(groups) => at_generation(&prior.id, prior.generation(), groups),
-        Err(error) => return not_read(&error, found),
+    let groups = match &live.groups {
+        Ok(groups) => groups,
+        Err(error) => return not_read(error, found),
     };
     // A rolling update that only reverts drift creates no version.
     let rolls = |id: &str| {
@@ -48,7 +43,11 @@ pub async fn rules(
         let Some((own, newest)) = own.parse::<u64>().ok().zip(newest).filter(|(own, newest)| newest > own) else {
             continue;
         };
-        let (message, instead) = describe(logical_id, group, own, newest);
+        let (message, mut instead) = describe(logical_id, group, own, newest);
+        // An update in the console may have created the version, and then the stack needs it.
+        if group.launch_template_version != own.to_string() && !state.drifted.contains(logical_id) {
+            instead = Message::new("run ").command(Advice::Refresh).text(", and preview again");
+        }
         found.push(Violation::error(&FOREIGN_LAUNCH_VERSION, tags.clone(), message, instead));
     }
     Ok(())

@@ -69,13 +69,13 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::ownership::{OWNER_TAG, owner_tag};
 use crate::cluster::inputs::uploads;
 use crate::cluster::observe::facts::Facts;
+use crate::cluster::observe::live_stack::LiveStack;
 use crate::cluster::observe::shared_endpoints;
 use crate::cluster::request::inline_policies::predicted_stack;
-use crate::failure::{Advice, Failure, Message, Severity, Violation};
+use crate::failure::{Advice, Client, Failure, Message, Severity, Violation};
 use crate::path::Path;
 use crate::ports::{Ports, Stack};
 use crate::stack::Goal;
-use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
 use crate::stack::table::{self, Decision};
 use crate::template::{Engine, Feature};
@@ -155,12 +155,13 @@ pub async fn preflight(
     };
     let scope = if is_custom { scope.for_custom_template() } else { scope };
     let mut read = reads::read(ports, inputs, scope).await?;
-    if prior.is_none() {
-        replaced::release(ports, requester, inputs, &mut read).await?;
+    match prior {
+        None => replaced::release(ports, requester, inputs, &mut read).await?,
+        Some(prior) => read.facts.live = LiveStack::read(ports, &prior.id).await?,
     }
     let current = plan.template.versions().and_then(|(number, _)| crate::template::version(number));
-    if let Some((prior, version)) = prior.zip(current).filter(|(_, version)| Feature::BlueGreen.is_in(version.number)) {
-        read.facts.stack = ports.cloud_formation.describe_stack(&prior.id).await.map_err(|error| from_call(&error))?;
+    if let Some(version) = current.filter(|version| Feature::BlueGreen.is_in(version.number)) {
+        read.facts.stack = read.facts.live.as_ref().map(|live| live.stack.clone());
         read.facts.stack.iter_mut().for_each(|stack| version.add_left_out(&mut stack.parameters));
     }
     let mut found = Violations::default();
@@ -189,6 +190,10 @@ pub async fn preflight(
     network::rules(&case, scope, &mut found);
     if !is_custom {
         nodes::rules(&case, &mut found);
+        // Emulators have no catalog of images.
+        if !settings.basic_resources {
+            nodes::newest_images(&case, &mut found);
+        }
         access::rules(&case, &mut found);
         policy_size::rules(&case, &mut found);
         removed::of_catalogs(&case, &mut found);
@@ -208,7 +213,7 @@ pub async fn preflight(
         known_bugs::rules(&case, &mut found);
         duration::of_boot(&case, &mut found);
         proxy::ports(&case, &mut found);
-        deleted_groups::rules(ports, &case, &mut found).await;
+        deleted_groups::rules(&case, &mut found);
         handover::rules(ports, &case, &mut found).await;
         objects::rules(ports, &case, &mut found).await;
         preload::rules(ports, &case, &mut found).await;
@@ -220,10 +225,10 @@ pub async fn preflight(
     duration::rules(&case, ports, timeout, &mut found);
     tags::count(settings, inputs, &mut found);
     name(&case, requester, &mut found);
-    let template = custom_template::rules(ports, prior, inputs, &mut found).await?;
-    let before = custom_template::exchange(ports, prior, inputs, plan, template.as_ref(), &mut found).await?;
+    let template = custom_template::rules(ports, &case, &mut found).await?;
+    let before = custom_template::exchange(ports, &case, template.as_ref(), &mut found).await?;
     if !is_custom {
-        launch_template_versions::rules(ports, prior, plan, &mut found).await?;
+        launch_template_versions::rules(ports, &case, &mut found).await?;
     }
     if scope.assets || case.nodes_differ() {
         files::rules(ports, &case, &mut found).await?;
@@ -303,7 +308,7 @@ fn name(case: &Case<'_>, requester: &Requester, found: &mut Violations) {
     ));
     let instead = Message::new("use another name, or import the stack with ")
         .command(Advice::Import(existing_stack.name.clone()))
-        .text("; for a renamed resource, ")
+        .text("; for a renamed or moved resource, ")
         .command(Advice::Rename);
     found.error_at(&NAME_TAKEN, Path::from(&stack::NAME), message, instead);
 }
@@ -316,9 +321,15 @@ fn name_with_same_owner(existing_stack: &Stack, requester: &Requester, found: &m
         "a stack {} exists already ({}, {}) and has the same owner as this resource",
         existing_stack.name, existing_stack.id, existing_stack.status
     );
+    let retained = if requester.client == Client::Pulumi {
+        "\n  - if `retainOnDelete` has kept the old cluster, use another name, or undo the change to manage it again"
+    } else {
+        ""
+    };
     let instead = Message::new("do one of these:\n  - for a second cluster, use another name\n  - for a replacement, ")
         .command(Advice::DeleteFirst)
-        .text("\n  - for a renamed resource, ")
+        .text(retained)
+        .text("\n  - for a renamed or moved resource, ")
         .command(Advice::Rename)
         .text("\n  - if an earlier run was interrupted or the state was lost, import the cluster: ")
         .command(Advice::Import(existing_stack.id.clone()));

@@ -2,13 +2,16 @@
 
 use starburst_schema::Field;
 use starburst_schema::codes::input::{
-    IMAGE_ABSENT, IMAGE_ARCHITECTURE, MEMORY_DOES_NOT_FIT, NO_LOCAL_DISKS, TYPE_NOT_OFFERED,
+    IMAGE_ABSENT, IMAGE_ARCHITECTURE, MEMORY_DOES_NOT_FIT, NO_LOCAL_DISKS, NOT_CHECKED, TYPE_NOT_OFFERED,
 };
-use starburst_schema::fields::{alluxio, ec2};
+use starburst_schema::fields::{alluxio, ec2, of_parameter};
+use starburst_schema::node_groups::{InstanceType, with_own_image};
 
 use super::Case;
 use super::reads::{types_in_use, types_of_workers};
 use crate::cluster::inputs::cache::{CacheMode, is_embedded};
+use crate::cluster::plan::computed_values::stored_text;
+use crate::cluster::plan::tags::has_launch_template;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::template::{DEFAULT_CACHE_PERCENT, MIN_HEAP_MIB};
@@ -127,6 +130,38 @@ fn images(case: &Case<'_>, found: &mut Violations) {
                 let instead = Message::new("use an image of the same architecture, or another type in ").field(role);
                 found.error(&IMAGE_ARCHITECTURE, field, message, instead);
             }
+        }
+    }
+}
+
+/// Without an image, nodes would get the template's default: whichever image for x86 is the newest at their launch.
+pub fn newest_images(case: &Case<'_>, found: &mut Violations) {
+    let Case { prior, inputs, read, .. } = *case;
+    for (architecture, is_denied) in &read.without_image {
+        let derived = case.derived(inputs);
+        let lacks_image = with_own_image().any(|group| {
+            let InstanceType::Input(field) = group.instance_type else { return false };
+            has_launch_template(group.role, inputs)
+                && inputs.text(field).is_some_and(|name| read.facts.architecture(&name) == *architecture)
+                && !derived.contains_key(group.image_parameter)
+                && of_parameter(group.image_parameter).is_none_or(|field| !inputs.is_written(field))
+        });
+        if !lacks_image {
+            continue;
+        }
+        let has_image = prior.is_some_and(|prior| {
+            let stored = stored_text(&ec2::IMAGE_ID, &prior.private_state);
+            prior.inputs.is_written(&ec2::IMAGE_ID) || stored.is_some_and(|id| id.starts_with("ami-"))
+        });
+        let message =
+            Message::new(format!("no image of Amazon Linux 2023 for {architecture} was found in {}", case.region));
+        let remedy = if *is_denied { "allow ec2:DescribeImages" } else { "check the account's Allowed AMIs" };
+        let instead = Message::new(format!("set this input, or {remedy}"));
+        if *is_denied && architecture == "x86_64" && !has_image {
+            let message = message.text(", so each node gets the one that is the newest at its launch");
+            found.warn(&NOT_CHECKED, &ec2::IMAGE_ID, message, instead);
+        } else {
+            found.error(&IMAGE_ABSENT, &ec2::IMAGE_ID, message, instead);
         }
     }
 }

@@ -44,6 +44,8 @@ pub struct Readings {
     pub nearest: BTreeMap<String, String>,
     /// IDs of the images that were looked up.
     pub images_read: BTreeSet<String>,
+    /// The architectures for which no image of Amazon Linux was found, and whether that is because access was denied.
+    pub without_image: BTreeMap<String, bool>,
     /// Root mount, asset, data and exchange buckets: input, bucket name and lookup result.
     pub buckets: Vec<(&'static Field, String, Bucket)>,
     /// An existing stack with the requested name, if read.
@@ -316,10 +318,13 @@ async fn images(ports: Ports<'_>, inputs: &Inputs, scope: Scope, readings: &mut 
         }
     }
     for (architecture, called) in architectures.iter().zip(newest) {
+        let is_denied = called.is_err();
         let image = value_or_warn(Some(called), &ec2::IMAGE_ID, warnings)?.flatten();
         if let Some(image) = image {
             images.insert(image.id.clone(), image.clone());
             readings.facts.newest_images.insert(architecture.clone(), image);
+        } else {
+            readings.without_image.insert(architecture.clone(), is_denied);
         }
     }
     readings.facts.images = images;

@@ -29,6 +29,7 @@ fn image(id: &str, architecture: &str) -> Image {
 
 pub(super) fn world() -> FakeAws {
     FakeAws {
+        template: "Resources: {}".into(),
         subnets: vec![Subnet {
             id: "subnet-00000001".into(),
             vpc_id: "vpc-00000001".into(),
@@ -496,14 +497,11 @@ fn an_update_reads_what_its_inputs_need() {
         run(&world, Some(&prior()), &inputs(pairs)).expect("no failure");
         world.calls.into_inner().expect("calls")
     };
-    assert_eq!(
-        calls(&[("stack.tags", json!({ "a": "b" }))]),
-        ["sts:GetCallerIdentity", "autoscaling:DescribeAutoScalingGroups", "cloudformation:DescribeStacks"]
-    );
-    assert_eq!(
-        calls(&[("ec2.keyName", json!("analytics"))]),
-        ["sts:GetCallerIdentity", "ec2:DescribeSubnets", "ec2:DescribeKeyPairs", "cloudformation:DescribeStacks"]
-    );
+    let (account, of_key) = (["sts:GetCallerIdentity"], ["ec2:DescribeSubnets", "ec2:DescribeKeyPairs"]);
+    let stack =
+        ["cloudformation:DescribeStacks", "cloudformation:GetTemplate", "autoscaling:DescribeAutoScalingGroups"];
+    assert_eq!(calls(&[("stack.tags", json!({ "a": "b" }))]), [&account[..], &stack].concat());
+    assert_eq!(calls(&[("ec2.keyName", json!("analytics"))]), [&account[..], &of_key, &stack].concat());
     let types = calls(&[("ec2.workerInstanceType", json!("r6gd.4xlarge"))]);
     assert!(types.contains(&"ec2:DescribeInstanceTypes") && types.contains(&"ec2:DescribeImages"), "{types:?}");
     let described = types.iter().filter(|call| **call == "cloudformation:DescribeStacks").count();

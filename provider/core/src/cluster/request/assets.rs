@@ -10,7 +10,8 @@ use crate::cluster::custom_template::{CustomTemplate, Source, url_of};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::local_files::{local_entries, unreadable};
 use crate::cluster::inputs::parameters::Uploaded;
-use crate::cluster::inputs::uploads::{bucket, content_digest, prefix};
+use crate::cluster::inputs::recorded;
+use crate::cluster::inputs::uploads::{self, bucket, content_digest, prefix};
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::request;
 use crate::failure::{Failure, Message, Violation};
@@ -182,7 +183,7 @@ pub async fn host_bundled(
     let (true, Some(bundled), Some(bucket)) = (is_needed, template::version(version), bucket(inputs)) else {
         return fits;
     };
-    let mut text = bundled.with_settings(&request::operational(inputs));
+    let mut text = bundled.with_settings(&recorded::settings(inputs, version));
     template::launch_tags::write_into_text(&mut text, &request.parameters);
     additions.write_into(&mut text);
     if Feature::PackedUploads.is_in(version) && !whole {
@@ -243,14 +244,7 @@ fn content_of(ports: Ports<'_>, field: &Field, entries: Vec<LocalEntry>) -> Resu
 
 /// Returns the key of a local file or folder with this content.
 pub fn key_of(prefix: &str, field: &Field, content: &[u8]) -> String {
-    let name = field.path.rsplit('.').next().unwrap_or(field.path);
-    let ending = match field.kind {
-        Kind::Folder => "zip",
-        _ if field.path == starburst_schema::fields::access::RULES.path => "json",
-        _ if field.path == fields::access::GROUPS_FILE.path => "txt",
-        _ => "sh",
-    };
-    format!("{prefix}/{name}-{}.{ending}", content_digest(content))
+    uploads::key(prefix, field, &content_digest(content))
 }
 
 #[cfg(test)]

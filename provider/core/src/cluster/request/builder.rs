@@ -1,32 +1,33 @@
 //! Builds the request of a create or an update from its plan. The preview and the apply build the same request, so that
 //! the apply recognizes the preview's change set.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use starburst_schema::fields::{presto, stack as stack_fields};
 use starburst_schema::outputs::COORDINATOR_ADDRESS;
+use starburst_schema::{DerivedParameter, FIELDS};
 
 use super::derive::DeriveContext;
 use super::inline_policies::predicted_stack;
-use super::{list_objects, managed_policies, pending, secrets};
+use super::{list_objects, managed_policies, pending, rollback, secrets};
 use crate::cluster::api::state::{ClusterState, STATE_VERSION};
-use crate::cluster::api::{Context, Plan, Prior, Settings};
+use crate::cluster::api::{Context, Plan, Prior};
 use crate::cluster::custom_template::CustomTemplate;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::local_files::unreadable;
 use crate::cluster::inputs::long_lists;
 use crate::cluster::inputs::parameters::{self, Uploaded};
 use crate::cluster::inputs::uploads;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::named_secrets;
-use crate::cluster::plan::{tags, template_version};
+use crate::cluster::plan::{Live, plan_with_live_values, stack_policy, tags, template_version};
 use crate::cluster::request::assets::{self, Upload};
 use crate::cluster::request::{self, RequestData, derive, next_generation};
 use crate::cluster::workers::live::Scaled;
 use crate::cluster::workers::owner::at_size;
 use crate::failure::Failure;
 use crate::path::Path;
-use crate::ports::{OnFailure, Ports, StackRequest};
-use crate::stack::diagnosis::call_failure::from_call;
+use crate::ports::{OnFailure, StackRequest};
 use crate::template;
 use crate::template::Feature;
 use crate::template::additions::{Additions, client_rules};
@@ -55,13 +56,22 @@ impl RequestBuilder<'_> {
     /// # Errors
     /// A file cannot be read, or an AWS call failed.
     pub async fn build(self, upload: Upload) -> Result<(StackRequest, ClusterState), Failure> {
+        self.upload(self.draft().await?, upload).await
+    }
+
+    /// The first half of [`Self::build`], which makes no call. The bundled template is inline, whatever its size.
+    ///
+    /// # Errors
+    /// A file cannot be read, or the state does not know the stack's generation.
+    pub async fn draft(self) -> Result<(StackRequest, ClusterState), Failure> {
         let Self { context: Context { ports, requester, settings, .. }, prior, inputs, plan, facts, scaled } = self;
-        let (uploaded, mut state) = prepare(ports, inputs, prior, upload).await?;
+        let uploaded = self.local_files(Upload::No).await?;
+        let mut state = next_state(prior, &uploaded);
+        let live = facts.live.as_ref().map(|live| &live.stack);
         state.default_tags = Some(settings.default_tags.clone());
         note_template(&mut state, facts.custom_template.as_ref(), template_version::target_version(prior, inputs));
         let before = std::mem::replace(&mut state.derived, self.derived(&uploaded));
-        let custom_template = assets::custom_template(ports, inputs, facts, upload).await?;
-        let newer = newer(ports, prior, &state).await?;
+        let custom_template = assets::custom_template(ports, inputs, facts, Upload::No).await?;
         // For the bundled template, `write_into` sets the live worker count below.
         let sized = self.live_workers().filter(|_| facts.custom_template.is_some()).map(|live| at_size(inputs, live));
         let (mut request, derived) = request::build(&RequestData {
@@ -71,7 +81,7 @@ impl RequestBuilder<'_> {
             prior: self.deployed_inputs().as_ref(),
             uploaded: &uploaded,
             state: &state,
-            newer,
+            on_stack: live.iter().flat_map(|stack| stack.parameters.keys().cloned()).collect(),
             before: &before,
             custom_template,
         });
@@ -79,20 +89,57 @@ impl RequestBuilder<'_> {
         if let Some(scaled) = scaled.filter(|_| facts.custom_template.is_none()) {
             scaled.write_into(&mut request, plan);
         }
-        let mut whole = false;
         if let Some(prior) = prior {
             facts.stack.iter().try_for_each(|stack| next_generation::refuse_unknown(prior, plan, stack, &request))?;
             // CloudFormation replaces no resource in an update without a rollback.
             if plan.is_blue_green() {
                 request.on_failure = OnFailure::Rollback;
             }
-            request.tags.extend(ignored_tags(ports, settings, &prior.id).await?);
+            // An update removes the tags that its request omits.
+            let live_tags = live.into_iter().flat_map(|stack| stack.tags.clone());
+            request
+                .tags
+                .extend(live_tags.filter(|(key, _)| !key.starts_with("aws:") && tags::is_ignored(settings, key)));
             secrets::count(&mut request, &mut state);
-            whole = keeps_whole_text(ports, prior, plan).await?;
         } else {
             request.policy_body = pending::policy(inputs);
             state.claimed = facts.unconfirmed.as_ref().is_some_and(pending::has_ended);
         }
+        Ok((request, state))
+    }
+
+    /// Drafts the request of an update in which each unknown input turns out to be unchanged, as far as it can be built.
+    pub async fn draft_of_known_inputs(self) -> Option<StackRequest> {
+        let prior = self.prior.filter(|_| self.plan.template.is_custom() == self.facts.custom_template.is_some())?;
+        let mut inputs = Inputs::default();
+        for field in FIELDS {
+            let source = if self.inputs.written(field).has_unknown() { &prior.inputs } else { self.inputs };
+            inputs.set(field, source.written(field).clone());
+        }
+        let live = Live { workers: self.live_workers(), images: None };
+        let plan = plan_with_live_values(self.context.settings, prior, &inputs, &live);
+        RequestBuilder { inputs: &inputs, plan: &plan, ..self }.draft().await.ok().map(|(request, _)| request)
+    }
+
+    /// The second half of [`Self::build`]: stores what the draft refers to, and a template that is too large.
+    ///
+    /// # Errors
+    /// A file has changed since the draft, or an AWS call failed.
+    pub async fn upload(
+        self,
+        (mut request, mut state): (StackRequest, ClusterState),
+        upload: Upload,
+    ) -> Result<(StackRequest, ClusterState), Failure> {
+        let Self { context: Context { ports, .. }, prior, inputs, facts, .. } = self;
+        if upload == Upload::Yes {
+            let mut uploaded = self.local_files(upload).await?.into_iter();
+            if let Some((path, _)) = uploaded.find(|(_, uri)| !state.uploaded.values().any(|drafted| drafted == uri)) {
+                return Err(unreadable(&path, "it changed while it was read"));
+            }
+            let before = prior.map(|prior| &prior.inputs);
+            state.secret_versions = named_secrets::versions(ports, inputs, before, &state.secret_versions).await;
+        }
+        assets::custom_template(ports, inputs, facts, upload).await?;
         let (version, mut additions) = (state.template_version, Additions::default());
         if Feature::LongLists.is_in(version) {
             let (partition, region) = (ports.identity.partition(), ports.identity.region());
@@ -103,8 +150,34 @@ impl RequestBuilder<'_> {
                 list_objects::upload(ports, long_lists::of(inputs, version), &state.derived).await?;
             }
         }
+        let whole = self.keeps_whole_text().await;
         assets::host_bundled(ports, inputs, &mut request, version, additions, whole, upload).await?;
         Ok((request, state))
+    }
+
+    async fn local_files(self, upload: Upload) -> Result<Uploaded, Failure> {
+        let Self { context, prior, inputs, .. } = self;
+        let before =
+            prior.map(|prior| assets::Before { inputs: &prior.inputs, uploaded: &prior.private_state.uploaded });
+        let (bucket, prefix) = (inputs.text(&stack_fields::ASSET_BUCKET), uploads::prefix(inputs));
+        assets::places(context.ports, inputs, before, (bucket.as_deref(), &prefix), upload).await
+    }
+
+    /// Returns whether the stack has the readable node script and a stack policy. The packed script is in other
+    /// resources, and the policy may forbid deleting the current ones.
+    async fn keeps_whole_text(self) -> bool {
+        let kept = self.plan.template.versions().filter(|(had, next)| had == next);
+        let script = kept.and_then(|(number, _)| template::version(number)?.script_pieces().into_iter().next());
+        let (Some(script), Some(prior), Some(live)) = (script, self.prior, &self.facts.live) else { return false };
+        let stacks = self.context.ports.cloud_formation;
+        let is_readable = match &live.template {
+            Ok(tree) => tree["Resources"].get(&script).is_some(),
+            Err(_) => stacks.stack_resources(&prior.id).await.iter().flatten().any(|one| one.logical_id == script),
+        };
+        let restricts = |policy: Option<String>| policy.is_some_and(|policy| !stack_policy::allows_all(&policy));
+        is_readable
+            && (request::policy(self.inputs, Some(&prior.inputs)).is_some()
+                || stacks.stack_policy(&prior.id).await.map_or(true, restricts))
     }
 
     fn live_workers(self) -> Option<u32> {
@@ -113,8 +186,7 @@ impl RequestBuilder<'_> {
 
     /// Returns the prior inputs, as far as the stack is known to have their values.
     fn deployed_inputs(self) -> Option<Inputs> {
-        // The bundled template cannot reuse the previous parameter values of a custom template.
-        let prior = self.prior.filter(|_| !self.plan.template.leaves_custom())?;
+        let prior = self.prior?;
         // If an earlier run may have sent different secrets, send all of them again.
         let is_uncertain = prior.private_state.operation.as_ref().is_some_and(|operation| operation.secrets_open);
         Some(if is_uncertain { secrets::without_secrets(&prior.inputs) } else { prior.inputs.clone() })
@@ -123,6 +195,9 @@ impl RequestBuilder<'_> {
     fn derived(self, uploaded: &Uploaded) -> BTreeMap<String, String> {
         let Self { context: Context { ports, settings, .. }, prior, inputs, plan, facts, scaled } = self;
         let mut stored = prior.map(|prior| prior.private_state.derived.clone()).unwrap_or_default();
+        if let Some(revision) = stored.get_mut(DerivedParameter::OptionsRevision.name()) {
+            *revision = rollback::unmarked(revision).to_owned();
+        }
         // Removing `presto.version` from the program keeps the current Trino release.
         let release =
             prior.and_then(|prior| parameters::encode(&presto::VERSION, prior.inputs.written(&presto::VERSION)));
@@ -144,31 +219,6 @@ impl RequestBuilder<'_> {
     }
 }
 
-/// Returns whether the stack has the readable node script and a stack policy. The packed script is in other resources,
-/// and the policy may forbid deleting the current ones.
-async fn keeps_whole_text(ports: Ports<'_>, prior: &Prior, plan: &Plan) -> Result<bool, Failure> {
-    let kept =
-        plan.template.versions().filter(|(had, next)| had == next && request::policy(&prior.inputs, None).is_some());
-    let version = kept.and_then(|(number, _)| template::version(number)).filter(|version| version.tree().is_some());
-    let Some(script) = version.map(|version| version.node_script()) else { return Ok(false) };
-    let resources = ports.cloud_formation.stack_resources(&prior.id).await.map_err(|error| from_call(&error))?;
-    Ok(resources.iter().any(|resource| resource.logical_id.starts_with(&script)))
-}
-
-/// Returns the stack's ignored tags. They must be resent, because an update removes tags that its request omits.
-async fn ignored_tags(
-    ports: Ports<'_>,
-    settings: &Settings,
-    stack_id: &str,
-) -> Result<BTreeMap<String, String>, Failure> {
-    if settings.ignore_tags.is_empty() && settings.ignore_tag_prefixes.is_empty() {
-        return Ok(BTreeMap::new());
-    }
-    let stack = ports.cloud_formation.describe_stack(stack_id).await.map_err(|error| from_call(&error))?;
-    let tags = stack.map(|stack| stack.tags).unwrap_or_default();
-    Ok(tags.into_iter().filter(|(key, _)| !key.starts_with("aws:") && tags::is_ignored(settings, key)).collect())
-}
-
 /// Returns the address in the URL of the coordinators.
 pub fn client_address(prior: &Prior) -> Option<String> {
     if let Some(address) = prior.outputs.at(&Path::field(COORDINATOR_ADDRESS)).as_text() {
@@ -179,43 +229,17 @@ pub fn client_address(prior: &Prior) -> Option<String> {
     place.split(':').next().filter(|host| host.parse::<std::net::Ipv4Addr>().is_ok()).map(str::to_owned)
 }
 
-/// Returns the stack's parameter names if its bundled template comes from a newer plugin, otherwise `None`.
-async fn newer(
-    ports: Ports<'_>,
-    prior: Option<&Prior>,
-    state: &ClusterState,
-) -> Result<Option<BTreeSet<String>>, Failure> {
-    let Some(prior) = prior.filter(|_| state.template_version > template::VERSION) else { return Ok(None) };
-    let stack = ports.cloud_formation.describe_stack(&prior.id).await.map_err(|error| from_call(&error))?;
-    Ok(stack.map(|stack| stack.parameters.into_keys().collect()))
-}
-
-/// Uploads local files, or only computes their URIs, and prepares the private state for a new operation.
-///
-/// # Errors
-/// A file cannot be read or uploaded.
-async fn prepare(
-    ports: Ports<'_>,
-    inputs: &Inputs,
-    prior: Option<&Prior>,
-    upload: Upload,
-) -> Result<(Uploaded, ClusterState), Failure> {
+/// Prepares the private state for a new operation.
+fn next_state(prior: Option<&Prior>, uploaded: &Uploaded) -> ClusterState {
     let mut state = prior.map(|prior| prior.private_state.clone()).unwrap_or_default();
-    let prior = prior.map(|prior| &prior.inputs);
-    let bucket = inputs.text(&stack_fields::ASSET_BUCKET);
-    let before = prior.map(|inputs| assets::Before { inputs, uploaded: &state.uploaded });
-    let places = (bucket.as_deref(), uploads::prefix(inputs));
-    let uploaded = assets::places(ports, inputs, before, (places.0, &places.1), upload).await?;
-    if upload == Upload::Yes {
-        state.secret_versions = named_secrets::versions(ports, inputs, prior, &state.secret_versions).await;
-    }
+    state.changed_outside = false;
     state.version = STATE_VERSION;
     state.operation = None;
     state.workers_before = None;
     state.edited.clear();
     state.uploaded =
         uploaded.iter().map(|(path, uri)| (path.render(crate::path::Casing::Camel), uri.clone())).collect();
-    Ok((uploaded, state))
+    state
 }
 
 /// Records the stack's template after the next operation: `custom`, or else this version of the bundled template.

@@ -203,6 +203,8 @@ impl<'a> DeriveContext<'a> {
             None => {
                 ALWAYS_RECOMPUTED.contains(&derived.id)
                     || self.follows_version(derived.id)
+                    // A custom template stores only the parameters that it has.
+                    || self.plan.template.leaves_custom() && !derived.from.is_empty() && !derived.name.ends_with("Revision")
                     || self.is_pending(derived.id)
                     || derived.id == Parameter::CatalogFiles && self.moves_catalogs()
                     || derived.id == Parameter::WorkersMaximum && self.has_adopted_count()
@@ -391,6 +393,11 @@ impl<'a> DeriveContext<'a> {
         .to_owned()
     }
 
+    /// Returns whether the stack gets the bundled template for the first time.
+    fn is_new(&self) -> bool {
+        self.stack_id.is_none() || self.plan.template.leaves_custom()
+    }
+
     fn restarts(&self) -> bool {
         !self.plan.restart.is_empty() && self.stack_id.is_some()
     }
@@ -512,7 +519,7 @@ impl<'a> DeriveContext<'a> {
     /// Returns the Trino release for a new cluster, or for one that stops using a custom package or PrestoDB.
     fn release(&self, facts: &Facts) -> Option<u32> {
         let leaves_presto = self.plan.changes_engine && self.changes(&[&presto::DISTRIBUTION]);
-        let is_open = self.stack_id.is_none() || self.changes(&[&presto::PACKAGE_URI]) || leaves_presto;
+        let is_open = self.is_new() || self.changes(&[&presto::PACKAGE_URI]) || leaves_presto;
         engine::default_release(self.inputs, facts.mirror.as_ref())
             .filter(|_| is_open && facts.custom_template.is_none())
     }
@@ -584,7 +591,9 @@ impl<'a> DeriveContext<'a> {
         });
         let refreshed = self.stack_id.is_some() && self.changes(&[&ec2::IMAGE_REFRESH, &ec2::IMAGE_ID]);
         let kept = self.stored.get(parameter.name).filter(|_| !refreshed && !other_architecture);
-        let newest = || self.facts.newest_images.get(&wanted).map(|image| image.id.clone());
+        // A stack that follows the template's default keeps doing so.
+        let is_open = self.is_new() || refreshed || other_architecture || self.changes(&[field]);
+        let newest = || self.facts.newest_images.get(&wanted).filter(|_| is_open).map(|image| image.id.clone());
         if let Some(id) = kept.cloned().or_else(newest) {
             all.insert(parameter.name.to_owned(), id);
         }

@@ -11,21 +11,22 @@ mod list_objects;
 pub(super) mod managed_policies;
 pub(super) mod next_generation;
 pub(super) mod pending;
+mod previous_values;
+pub(super) mod rollback;
 pub(super) mod secrets;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use starburst_schema::codes::input::TEMPLATE_TOO_LARGE;
 use starburst_schema::fields::{self, stack as stack_fields};
-use starburst_schema::{Effect, FIELDS};
 
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::api::{Requester, Settings};
 use crate::cluster::custom_template::CustomTemplate;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::ownership::{CLUSTER_TAG, OWNER_TAG, owner_tag};
-use crate::cluster::inputs::parameters::{self, Uploaded, plain_json};
-use crate::cluster::inputs::{long_lists, marks, passwords};
+use crate::cluster::inputs::parameters::{self, Uploaded};
+use crate::cluster::inputs::{long_lists, passwords, recorded};
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::{OnFailure, ParameterValue, RollbackTrigger, StackRequest, TemplateSource};
@@ -47,9 +48,8 @@ pub struct RequestData<'a> {
     pub uploaded: &'a Uploaded,
     /// The private state, with the derived parameters and the template version.
     pub state: &'a ClusterState,
-    /// The stack's parameter names, if its bundled template comes from a newer plugin. The stack then keeps that
-    /// template and these parameters.
-    pub newer: Option<BTreeSet<String>>,
+    /// The names of the parameters that the stack has.
+    pub on_stack: BTreeSet<String>,
     /// The derived parameters of the last run.
     pub before: &'a BTreeMap<String, String>,
     /// The custom template and its source for the request.
@@ -137,8 +137,12 @@ fn bundled(data: &RequestData<'_>) -> (TemplateSource, BTreeMap<String, Paramete
         open.to_mut().set(groups, Value::Null);
     }
     let mut all = parameters::from_inputs(&open, data.prior, data.uploaded);
+    if let Some(prior) = data.prior {
+        previous_values::limit(&mut all, prior, &open, &data.on_stack);
+    }
     let has_passwords = data.before.get(passwords::REVISION).is_some_and(|revision| !revision.is_empty());
-    all.extend(passwords::parameters(data.inputs, data.prior.filter(|_| has_passwords)));
+    let deployed = data.prior.filter(|prior| has_passwords && !prior.uses_custom_template());
+    all.extend(passwords::parameters(data.inputs, deployed));
     for list in long_lists::of(data.inputs, data.state.template_version) {
         all.insert(list.parameter.to_owned(), ParameterValue::Text(list.uri));
     }
@@ -152,12 +156,15 @@ fn bundled(data: &RequestData<'_>) -> (TemplateSource, BTreeMap<String, Paramete
         for name in version.empty_by_default() {
             all.entry(name.to_owned()).or_insert_with(|| ParameterValue::Text(String::new()));
         }
-        return (TemplateSource::Text(version.for_request(&all, &operational(data.inputs))), all);
+        return (
+            TemplateSource::Text(version.for_request(&all, &recorded::settings(data.inputs, version.number))),
+            all,
+        );
     }
-    let known = data.newer.clone().unwrap_or_default();
-    all.retain(|name, _| known.contains(name));
-    for name in known {
-        all.entry(name).or_insert(ParameterValue::Previous);
+    // A template from a newer plugin stays, and so do the parameters that this one does not know.
+    all.retain(|name, _| data.on_stack.contains(name));
+    for name in &data.on_stack {
+        all.entry(name.clone()).or_insert(ParameterValue::Previous);
     }
     (TemplateSource::Previous, all)
 }
@@ -179,35 +186,6 @@ pub fn users_tags(settings: &Settings, inputs: &Inputs) -> BTreeMap<String, Stri
     let mut tags = settings.default_tags.clone();
     tags.extend(own.filter_map(|(key, value)| Some((key.clone(), value.as_text()?.to_owned()))));
     tags
-}
-
-/// Returns the inputs that the stack does not otherwise store, as JSON for the template's metadata. Imports read them.
-#[must_use]
-pub fn operational(inputs: &Inputs) -> serde_json::Value {
-    let mut recorded = serde_json::Map::new();
-    for field in FIELDS {
-        let local = field.parameter.is_none() && !field.is_secret();
-        let elsewhere = [
-            stack_fields::NAME.path,
-            stack_fields::TAGS.path,
-            stack_fields::ROLE_ARN.path,
-            stack_fields::NOTIFICATION_ARNS.path,
-            stack_fields::TERMINATION_PROTECTION.path,
-            fields::REGION.path,
-        ]
-        .contains(&field.path);
-        let transient = field.path.starts_with(fields::stack::TEMPLATE_PREFIX) && field.effect != Effect::Operational;
-        let value = inputs.written(field);
-        if local
-            && !elsewhere
-            && !transient
-            && !marks::is_marked(inputs, &Path::from(*field))
-            && let Some(json) = plain_json(value)
-        {
-            recorded.insert(field.path.to_owned(), json);
-        }
-    }
-    serde_json::Value::Object(recorded)
 }
 
 fn triggers(inputs: &Inputs) -> Vec<RollbackTrigger> {

@@ -34,6 +34,7 @@ pub fn check(request: &CheckRequest<'_>) -> Checked {
     super::required::size_without_scaling(request.prior, &inputs, &mut found);
     let view = View::new(&inputs, request.prior, found.paths());
     validate::run(&view, &mut found);
-    let violations = marks::hidden(&inputs, found.into_sorted());
+    // A message can quote a value as it was written, or in its normal form.
+    let violations = marks::hidden(request.inputs, marks::hidden(&inputs, found.into_sorted()));
     Checked { inputs, violations }
 }

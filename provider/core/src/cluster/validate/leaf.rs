@@ -6,7 +6,7 @@ use starburst_schema::codes::input::{
     BAD_FORM, NOT_A_CHOICE, ONE_CONNECTOR, OUT_OF_BOUNDS, REQUIRED, UNKNOWN_KEY, WRONG_KIND,
 };
 use starburst_schema::format::control;
-use starburst_schema::{Constraint, Field, Form, Format, Kind};
+use starburst_schema::{Constraint, Field, Form, Format, Kind, Nulls};
 
 use super::violations::Violations;
 use crate::cluster::inputs::marks::shortened;
@@ -45,7 +45,16 @@ pub fn normalize(field: &Field, path: &Path, value: &Value, found: &mut Violatio
         Kind::Named(forms) => named(field, forms, path, value, found),
     };
     // An unknown value is marked as secret only once it is known.
-    if field.is_secret() && !normal.is_null() && !normal.is_unknown() { normal.exposed().secret() } else { normal }
+    if field.is_secret() && !normal.is_null() && !normal.is_unknown() {
+        normal.exposed().secret()
+    } else {
+        marked_like(value, normal)
+    }
+}
+
+/// Gives the normal form of a secret value the same mark.
+fn marked_like(written: &Value, normal: Value) -> Value {
+    if written.is_secret() && !normal.is_null() && !normal.is_unknown() { normal.secret() } else { normal }
 }
 
 /// Coerces a value to its field's type. YAML and stack configuration can turn quoted digits into numbers, and shells
@@ -64,11 +73,9 @@ fn coerce(field: &Field, value: &Value) -> Value {
             _ => Value::text(text.as_str()),
         },
         (Kind::List | Kind::Set, Value::List(items)) => {
-            let items = items.iter().map(|item| as_text(field, item));
             // Drop elements that a string template or function in the program left empty.
-            Value::List(
-                items.filter(|item| field.keeps_empty || !item.is_null() && item.as_text() != Some("")).collect(),
-            )
+            let present = present_items(field, items).map(|(_, item)| as_text(field, item));
+            Value::List(present.filter(|item| field.keeps_empty || item.as_text() != Some("")).collect())
         }
         (Kind::Map, Value::Map(map)) => {
             Value::Map(map.iter().map(|(key, item)| (key.clone(), as_text(field, item))).collect())
@@ -76,6 +83,13 @@ fn coerce(field: &Field, value: &Value) -> Value {
         (_, other) => other.clone(),
     };
     if value.is_secret() { new.secret() } else { new }
+}
+
+/// Returns the items of a list with their positions, without the nulls that mean absent.
+fn present_items<'a>(field: &Field, items: &'a [Value]) -> impl Iterator<Item = (usize, &'a Value)> {
+    let is_empty = |item: &Value| item.is_null() || item.as_text() == Some("");
+    let is_error = field.nulls == Nulls::Refused || field.nulls == Nulls::RefusedAlone && items.iter().all(is_empty);
+    items.iter().enumerate().filter(move |(_, item)| is_error || !item.is_null())
 }
 
 fn as_text(field: &Field, value: &Value) -> Value {
@@ -129,6 +143,7 @@ pub fn kind_of(value: &Value) -> &'static str {
 fn wrong_kind(path: &Path, value: &Value, wanted: &str, found: &mut Violations) {
     let hint = match value.peeled() {
         Value::Text(_) if wanted.starts_with("a whole") || wanted.starts_with("true") => "remove the quotes",
+        Value::Null => "remove it: ignoring it could allow more than you intend",
         _ => "",
     };
     found.error_at(
@@ -304,7 +319,7 @@ fn list(field: &Field, path: &Path, value: &Value, set: bool, found: &mut Violat
     if normal.is_empty() && !field.kept {
         return Value::Null;
     }
-    if value.is_secret() { Value::List(normal).secret() } else { Value::List(normal) }
+    marked_like(value, Value::List(normal))
 }
 
 fn sort_key(item: &Value) -> (bool, String) {
@@ -328,7 +343,7 @@ fn map(field: &Field, path: &Path, value: &Value, found: &mut Violations) -> Val
         return value.clone();
     };
     let mut normal = BTreeMap::new();
-    for (key, item) in entries.iter().filter(|(_, item)| field.keeps_empty || !item.is_null()) {
+    for (key, item) in entries.iter().filter(|(_, item)| field.nulls == Nulls::Refused || !item.is_null()) {
         match item.as_text() {
             Some(text) => {
                 check_string(field, &path.key(key), text, found);
@@ -344,7 +359,7 @@ fn map(field: &Field, path: &Path, value: &Value, found: &mut Violations) -> Val
     if normal.is_empty() {
         return Value::Null;
     }
-    if value.is_secret() { Value::Map(normal).secret() } else { Value::Map(normal) }
+    Value::Map(normal)
 }
 
 fn file(field: &Field, path: &Path, value: &Value, folder: bool, found: &mut Violations) -> Value {
@@ -380,7 +395,7 @@ fn objects(field: &Field, rows: &'static [Field], path: &Path, value: &Value, fo
         return value.clone();
     };
     let normal: Vec<Value> =
-        items.iter().enumerate().map(|(at, item)| object(rows, &path.index(at), item, found)).collect();
+        present_items(field, items).map(|(at, item)| object(rows, &path.index(at), item, found)).collect();
     let unknown = normal.iter().filter(|item| item.is_unknown()).count();
     count(field, path, normal.len() - unknown, unknown, found);
     if normal.is_empty() { empty_collection(field, path, value, found) } else { Value::List(normal) }
@@ -457,7 +472,7 @@ fn one_form(forms: &'static [Form], path: &Path, item: &Value, found: &mut Viola
     let known = forms.iter().filter_map(|form| Some((form, entries.get(form.name).filter(|value| !value.is_null())?)));
     let normal =
         known.map(|(form, value)| (form.name.to_owned(), object(form.fields, &path.key(form.name), value, found)));
-    Value::Map(normal.collect())
+    marked_like(item, Value::Map(normal.collect()))
 }
 
 /// Returns the entries of an object and reports unrecognized keys. If the value is unknown or not an object, returns it
@@ -501,6 +516,5 @@ fn object(rows: &'static [Field], path: &Path, item: &Value, found: &mut Violati
             normal.insert(row.path.to_owned(), value);
         }
     }
-    let normal = Value::Map(normal);
-    if item.is_secret() { normal.secret() } else { normal }
+    marked_like(item, Value::Map(normal))
 }

@@ -11,17 +11,19 @@ use crate::failure::Message;
 
 pub static RULES: &[Rule] = &[required];
 
-/// Applies only to new clusters. For an existing cluster, an omitted required input keeps its previous value.
+/// Applies to new clusters and to those that leave a custom template. Elsewhere, an omitted required input keeps
+/// its previous value.
 fn required(view: &View<'_>, found: &mut Violations) {
     // A custom template declares its own required parameters.
-    if view.prior().is_some() || may_have_custom_template(view) {
+    if view.prior().is_some_and(|prior| !prior.uses_custom_template()) || may_have_custom_template(view) {
         return;
     }
     let scales = view.is_written(&ec2::AUTO_SCALING_MAX_WORKERS);
     let is_needed = |field: &Field| field.required || field.path == ec2::WORKER_COUNT.path && !scales;
     for field in FIELDS.iter().filter(|field| is_needed(field) && view.is_absent(field)) {
         let instead = Message::new(format!("set a value such as {}", field.example));
-        found.error(&REQUIRED, field, Message::new("a new cluster needs this input"), instead);
+        let subject = if view.prior().is_some() { "the bundled template" } else { "a new cluster" };
+        found.error(&REQUIRED, field, Message::new(format!("{subject} needs this input")), instead);
     }
 }
 

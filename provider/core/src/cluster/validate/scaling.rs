@@ -6,6 +6,7 @@ use starburst_schema::codes::input::{
 use starburst_schema::fields::ec2;
 
 use super::{Rule, View, Violations};
+use crate::cluster::Inputs;
 use crate::cluster::workers::schedule::{self, Entry};
 use crate::failure::Message;
 use crate::path::Path;
@@ -87,6 +88,12 @@ fn range(view: &View<'_>, found: &mut Violations) {
         return;
     }
     let Some(workers) = view.integer(&ec2::WORKER_COUNT) else { return };
+    // The count is only the initial one, and programs ignore its changes. A running group follows new bounds.
+    let has_started =
+        |prior: &Inputs| !prior.uses_custom_template() && prior.integer(&ec2::WORKER_COUNT) == Some(workers);
+    if view.has_bundled_template() && view.prior().is_some_and(has_started) {
+        return;
+    }
     let start = |bound: i64| {
         let message = Message::new(format!("the range does not include the {workers} workers set in "));
         (message.field(&ec2::WORKER_COUNT), Message::new("set ").field(&ec2::WORKER_COUNT).text(format!(" = {bound}")))

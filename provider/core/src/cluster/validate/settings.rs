@@ -30,7 +30,7 @@ pub fn normal_form(given: &Value) -> (Value, Vec<Violation>) {
         }
     });
     engines.iter().for_each(|path| settings.put(path, given.at(path).clone()));
-    (settings, marks::without(secrets, found.into_found()))
+    (settings, marks::without_own_values(&written, marks::without(&secrets, found.into_found())))
 }
 
 /// Decodes JSON strings in a setting or section. Generated SDKs and Pulumi stack configuration send all non-string

@@ -34,7 +34,7 @@ impl<'a> View<'a> {
                 values.put(&whole, rest);
             }
         }
-        if let Some(prior) = prior {
+        if let Some(prior) = prior.filter(|prior| !prior.uses_custom_template() || inputs.uses_custom_template()) {
             for field in FIELDS.iter().filter(|field| field.kept) {
                 if values.is_absent(field) {
                     values.set(field, if prior.is_absent(field) { Value::Unknown } else { prior.value(field) });

@@ -16,7 +16,8 @@ use crate::stack::status::StackStatus;
 use crate::template;
 use crate::time::Millis;
 
-/// A worker group whose size is controlled by scaling or operators before or after an update.
+/// A worker group whose size is controlled by scaling or operators before or after an update, or that the program
+/// omits.
 pub struct Scaled {
     /// The current group, or the group as it was before an operation that an earlier run left in progress.
     pub group: Group,
@@ -35,7 +36,7 @@ pub struct Scaled {
 }
 
 impl Scaled {
-    /// Reads the worker group, in two calls. Returns `None` if the program controls the size both before and after the
+    /// Reads the worker group, in two calls. Returns `None` if the program sets the size both before and after the
     /// update, or if access is denied. `turn` is the maximum time until the update reaches the workers.
     ///
     /// # Errors
@@ -48,7 +49,8 @@ impl Scaled {
         turn: Millis,
     ) -> Result<Option<Self>, Failure> {
         let owner = Owner::of(inputs);
-        if owner == Owner::Program && Owner::of(&prior.inputs) == Owner::Program {
+        let is_fixed = owner == Owner::Program && Owner::of(&prior.inputs) == Owner::Program;
+        if is_fixed && (inputs.is_written(&ec2::WORKER_COUNT) || plan.template.involves_custom()) {
             return Ok(None);
         }
         let stack = ports.cloud_formation.describe_stack(&prior.id).await.map_err(|error| from_call(&error))?;
@@ -84,6 +86,8 @@ impl Scaled {
             // A count that replaces the stack's parameter must be at least 1.
             workers.max(u32::from(stored != known))
         });
+        // A program that omits the count keeps the stack's.
+        let wanted = if is_fixed { known } else { wanted };
         Ok(Some(Self { group, owner, wanted, stored, moves_bounds, busy, is_replaced: plan.is_blue_green() }))
     }
 

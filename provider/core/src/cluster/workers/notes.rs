@@ -56,7 +56,9 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Message>
 /// Returns the note about a worker count that differs from the program's. Calls AWS to find out why scaling chose it.
 pub async fn kept(ports: Ports<'_>, prior: &Prior, scaled: &Scaled) -> Option<Message> {
     let Scaled { group, wanted: Some(wanted), stored, .. } = scaled else { return None };
-    if owner::written(&prior.inputs) == Some(group.desired) && *wanted == group.desired {
+    if scaled.owner == Owner::Program
+        || owner::written(&prior.inputs) == Some(group.desired) && *wanted == group.desired
+    {
         return None;
     }
     if scaled.owner == Owner::Operators {

@@ -13,7 +13,7 @@ use crate::stack::diagnosis::call_failure::{from_call_while, is_status_conflict}
 use crate::stack::diagnosis::hints::Topic;
 use crate::stack::diagnosis::{cause, failures};
 use crate::stack::events::{Feed, History};
-use crate::stack::operation::{Goal, OnConflict, Outcome};
+use crate::stack::operation::{Goal, OnConflict, Outcome, StopWhenReady};
 use crate::stack::status::StackStatus;
 use crate::stack::table::{self, Decision};
 use crate::stack::token::{self, Call};
@@ -309,7 +309,6 @@ impl Machine {
                 self.phase = Phase::Mutate(Step::Protect(id, false));
             }
             Decision::DeleteThenCreate => self.delete(&id, Call::Create),
-            Decision::Update if self.operation.stops_when_ready => self.act(now, Decision::Report, status),
             Decision::Update => self.update(now, &id),
             Decision::UpdateIfKeeping | Decision::RollBackThenUpdate if self.keeps_failures() => self.update(now, &id),
             Decision::RollBackThenUpdate if self.stack.as_ref().is_some_and(|stack| stack.express) => {
@@ -364,6 +363,10 @@ impl Machine {
     }
 
     fn update(&mut self, now: Timestamp, id: &str) {
+        let stops = self.operation.stops_when_ready;
+        if stops == StopWhenReady::Always || stops == StopWhenReady::AfterWaiting && self.waited {
+            return self.finish(Outcome::Ready);
+        }
         let Some(mut request) = self.operation.request.clone() else { return self.fail(failures::no_request(), false) };
         let salt = if self.salt > 0 { format!("+{}", self.salt) } else { String::new() };
         request.token = token::token(&self.content, &format!("{}{salt}", self.before));

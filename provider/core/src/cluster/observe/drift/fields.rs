@@ -8,10 +8,8 @@ use crate::cluster::inputs::parameters;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::template::expected::{Expected, PropertySource};
+pub use crate::template::resource_types::LAUNCH_PROPERTIES;
 use crate::value::Value;
-
-/// A change of these properties of a group starts a rolling update. Source: CloudFormation User Guide, UpdatePolicy.
-pub const LAUNCH_PROPERTIES: [&str; 3] = ["LaunchTemplate", "MixedInstancesPolicy", "VPCZoneIdentifier"];
 
 /// What a difference is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]

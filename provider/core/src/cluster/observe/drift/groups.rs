@@ -18,8 +18,7 @@ use crate::ports::{Group, LaunchData, Ports, Sizes, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::template;
 use crate::template::expected::{Expected, launch_template, text};
-
-const GROUP: &str = "AWS::AutoScaling::AutoScalingGroup";
+use crate::template::resource_types::GROUP;
 
 /// Returns the sizes that the template sets for a group; `None` if a custom template leaves the capacity to scaling.
 #[must_use]
@@ -72,7 +71,7 @@ pub async fn compare(
         compare_tags(stack, expected, &logical_id, group, report);
         for process in &group.suspended {
             let then = if ["Launch", "Terminate"].contains(&process.as_str()) {
-                ", and no update can replace the group's nodes until it is resumed"
+                ", and no rolling update can replace the group's nodes until it is resumed"
             } else {
                 ""
             };

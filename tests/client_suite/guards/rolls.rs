@@ -1,0 +1,119 @@
+//! A rolling update starts only if it can finish, and its rollback keeps as many nodes in service.
+
+use anyhow::{Result, ensure};
+use fake_aws::faults::NodeFate;
+use fake_aws::seed;
+use serde_json::json;
+use starburst_tests::support::deployment::{Program, Tool};
+use starburst_tests::support::model_world::publish_image;
+use starburst_tests::support::outside::Outside;
+use starburst_tests::support::pulumi::{REGION, STACK};
+
+use super::{Cluster, with_cluster};
+use crate::adoption::OWN_TEMPLATE;
+
+fn larger(program: &Program) -> Program {
+    program.with("ec2.workerInstanceType", "r5.8xlarge").with("ec2.coordinatorInstanceType", "r5.8xlarge")
+}
+
+#[test]
+fn a_suspended_process() -> Result<()> {
+    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+        let (outside, next) = (Outside { model: &cluster.client.simulator() }, larger(&cluster.program));
+        let suspended = [("Coordinators", "Launch"), ("Workers", "Terminate")];
+        suspended.iter().try_for_each(|(group, process)| outside.processes("SuspendProcesses", group, process))?;
+        cluster
+            .stops(&next, "Launch of group Coordinators")?
+            .shows("Terminate of group Workers")?
+            .shows("resume-processes")?;
+        suspended.iter().try_for_each(|(group, process)| outside.processes("ResumeProcesses", group, process))?;
+        cluster.apply(&next).map(drop)
+    })
+}
+
+#[test]
+fn a_roll_for_a_hidden_parameter() -> Result<()> {
+    let user_data = "{ UserData: { 'Fn::Base64': !Ref ExternalRdbmsMetastorePassword }, ImageId";
+    let program = Program::default().with("stack.template.body", OWN_TEMPLATE.replace("{ ImageId", user_data));
+    with_cluster(&Tool::BENCHES, &program, |cluster| {
+        Outside { model: &cluster.client.simulator() }.processes("SuspendProcesses", "Workers", "Launch")?;
+        let next = program.with("stack.template.secretParameters.ExternalRdbmsMetastorePassword", "made-up");
+        cluster.stops(&next, "SB3020")?.lacks("invalid inputs").map(drop)
+    })
+}
+
+#[test]
+fn a_deregistered_image() -> Result<()> {
+    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+        let (simulator, next) = (cluster.client.simulator(), larger(&cluster.program));
+        publish_image(&simulator, "ami-0c0c0c0c0c0c0c0c0");
+        simulator.remove_ec2(REGION, "image", seed::IMAGE_X86);
+        cluster.stops(&next, "cannot launch nodes")?.shows(seed::IMAGE_X86)?;
+        cluster.apply(&next.with("ec2.imageRefresh", "2"))?.shows("its rollback fails too").map(drop)
+    })
+}
+
+#[test]
+fn no_image_takes_the_place_of_a_missing_one() -> Result<()> {
+    with_cluster(&Tool::BENCHES, &Program::default(), |cluster| {
+        cluster.client.simulator().with(|state| {
+            let regions = state.places.values_mut();
+            regions.for_each(|region| region.kind("image").retain(|_, image| image["architecture"] != "arm64"));
+        });
+        cluster.stops(&cluster.program.with("ec2.workerInstanceType", "r6g.4xlarge"), "for arm64 was found").map(drop)
+    })
+}
+
+#[test]
+fn another_architecture_in_a_custom_template() -> Result<()> {
+    let program = Program::default().with("stack.template.body", OWN_TEMPLATE);
+    with_cluster(&Tool::BENCHES, &program, |cluster| {
+        cluster.stops(&program.with("ec2.workerInstanceType", "r6g.4xlarge"), "Workers cannot launch r6g").map(drop)
+    })
+}
+
+/// Fails the fourth new worker. Returns the fewest coordinators and workers that served until the rollback ended.
+fn fewest_in_rollback(cluster: &mut Cluster, program: &Program) -> Result<(usize, usize)> {
+    let simulator = cluster.client.simulator();
+    cluster.client.preview(program)?.success()?.shows("a rollback would be as gentle")?;
+    simulator.node_fate("Workers", NodeFate::Healthy, 3);
+    simulator.node_fate("Workers", NodeFate::Fails, 1);
+    simulator.observe(REGION, STACK);
+    cluster.client.apply(program)?.refused("is back in its former state")?;
+    let fewest = simulator.observed(REGION, STACK);
+    cluster.apply(program)?;
+    Ok((fewest.coordinators, fewest.workers))
+}
+
+#[test]
+fn a_rollback_after_a_restart() -> Result<()> {
+    let program = Program::default().with("ec2", json!({ "workerCount": 4, "haCoordinatorCount": 3 }));
+    with_cluster(&Tool::ALL, &program.with("presto.version", 476), |cluster| {
+        let restarted = program.with("presto.version", 483);
+        cluster.apply(&restarted)?.shows("the whole cluster restarts")?;
+        assert_eq!(fewest_in_rollback(cluster, &larger(&restarted))?, (2, 4));
+        Ok(())
+    })
+}
+
+#[test]
+fn a_rollback_after_scaling() -> Result<()> {
+    let program = Program::default().with("ec2.autoScaling", json!({ "minWorkers": 1, "maxWorkers": 9 }));
+    with_cluster(&Tool::BENCHES, &program, |cluster| {
+        let simulator = cluster.client.simulator();
+        ensure!(simulator.set_group_size(REGION, "Workers", 1, 6, 9));
+        simulator.advance_to(simulator.now().plus_ms(1000));
+        assert_eq!(fewest_in_rollback(cluster, &program.with("ec2.workerInstanceType", "r5.8xlarge"))?, (1, 6));
+        Ok(())
+    })
+}
+
+#[test]
+fn an_old_template_gets_a_warning() -> Result<()> {
+    let program = Program::default()
+        .with("stack.templateVersion", "4")
+        .with("network.securityGroupIds", json!([seed::SECURITY_GROUP]));
+    with_cluster(&Tool::BENCHES, &program, |cluster| {
+        cluster.apply(&larger(&program))?.shows("a rollback can terminate healthy workers").map(drop)
+    })
+}
