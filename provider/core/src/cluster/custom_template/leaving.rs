@@ -50,12 +50,12 @@ pub fn changed_defaults(before: &Before, prior: &Prior, inputs: &Inputs) -> Vec<
 #[must_use]
 pub fn missing_password(stack: &Stack, inputs: &Inputs) -> Option<Violation> {
     let field = &hive_metastore::PASSWORD;
-    let has_database = ["mysql", "postgresql"].iter().any(|kind| inputs.is(&hive_metastore::TYPE, kind));
-    (has_database && !is_set(inputs, field) && !stack.parameters.contains_key(field.parameter?.name)).then(|| {
-        let message = Message::new("the bundled template cannot take the database's password from your template");
-        let instead = Message::new("set it here, or set ").field(&hive_metastore::PASSWORD_SECRET_ARN);
-        Violation::error(&METASTORE_NEEDS, Path::from(field), message, instead)
-    })
+    (inputs.has_metastore_database() && !is_set(inputs, field) && !stack.parameters.contains_key(field.parameter?.name))
+        .then(|| {
+            let message = Message::new("the bundled template cannot take the database's password from your template");
+            let instead = Message::new("set it here, or set ").field(&hive_metastore::PASSWORD_SECRET_ARN);
+            Violation::error(&METASTORE_NEEDS, Path::from(field), message, instead)
+        })
 }
 
 fn is_set(inputs: &Inputs, field: &Field) -> bool {

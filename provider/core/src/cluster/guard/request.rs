@@ -12,13 +12,13 @@ use crate::cluster::custom_template::{CustomTemplate, Source};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::marks;
 use crate::cluster::observe::live_stack::LiveStack;
+use crate::cluster::observe::status_notice::is_dead_end;
 use crate::cluster::request::builder::RequestBuilder;
 use crate::cluster::request::deployed;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::{ParameterValue, Stack, StackRequest, TemplateSource};
 use crate::stack::Goal;
-use crate::stack::table::{self, Decision};
 use crate::template::impact::{self, Impact, NO_ECHO};
 use crate::template::resource_types::NESTED_STACK;
 use crate::template::{self, document};
@@ -88,10 +88,8 @@ fn is_compared(prior: &Prior, plan: &Plan, live: &LiveStack) -> bool {
     // The preview of the earlier run has announced the effects.
     let own = prior.private_state.operation.as_ref().filter(|own| own.goal == Goal::Update && !own.token.is_empty());
     let resumes = own.is_some() && !plan.changes_stack_inputs();
-    // The update itself reports these.
-    let is_dead =
-        matches!(table::decide(&live.status(), Goal::Update), Decision::Gone | Decision::Dead | Decision::Stuck);
-    !resumes && !is_dead && !live.status().is_busy()
+    // The update itself reports a stack that cannot be updated.
+    !resumes && !is_dead_end(&live.status()) && !live.status().is_busy()
 }
 
 /// Returns the live template and that of the request. For one that cannot be read, the closest known one stands in.

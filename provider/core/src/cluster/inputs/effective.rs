@@ -144,6 +144,12 @@ impl Inputs {
             || current.as_bool() == Some(true)
     }
 
+    /// Returns whether the metastore uses an external database.
+    #[must_use]
+    pub fn has_metastore_database(&self) -> bool {
+        ["mysql", "postgresql"].iter().any(|kind| self.is(&hive_metastore::TYPE, kind))
+    }
+
     /// Returns the inputs as they are if each unknown one turns out to be unset.
     fn without_unknown(&self) -> Self {
         let mut known = Self::default();

@@ -312,8 +312,10 @@ fn notes(stack: &Stack, inputs: &Inputs, import: bool) -> Vec<Message> {
                 .parameter
                 .is_some_and(|parameter| stack.parameters.get(parameter.name).is_some_and(|text| text == NO_ECHO));
             if hidden && !inputs.is_written(field) {
-                notes.push(Message::of(field).text(" keeps the stack's current value unless your program sets it: AWS does not return secrets, so even the \
-                     same value would replace the nodes that use it"));
+                notes.push(Message::of(field).text(
+                    " keeps the stack's current value unless your program sets it: AWS does not return secrets, so even \
+                     the same value would replace the nodes that use it",
+                ));
             }
         }
     }

@@ -73,7 +73,7 @@ pub fn of_leftover(status: Option<&str>, inputs: &Inputs) -> Option<Message> {
 
 /// Returns whether an update is certain to be rejected, because the stack needs deletion or manual repair.
 #[must_use]
-fn is_dead_end(status: &StackStatus) -> bool {
+pub fn is_dead_end(status: &StackStatus) -> bool {
     matches!(decide(status, Goal::Update), Decision::Dead | Decision::Stuck | Decision::Gone)
 }
 

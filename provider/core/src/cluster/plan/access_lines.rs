@@ -110,14 +110,16 @@ fn rights(inputs: &Inputs, shown: &[&Field]) -> BTreeSet<Right> {
 
 /// Returns the connections on which encryption is off or not enforced.
 fn unencrypted(inputs: &Inputs) -> Vec<String> {
-    let has_database = ["mysql", "postgresql"].iter().any(|kind| inputs.is(&hive_metastore::TYPE, kind));
     let may_be_open = |tls: Option<&str>| matches!(tls, None | Some("off"));
     let has_thrift = rolls::nodes(Role::Metastore, inputs) > 0 || inputs.is(&hive_metastore::TYPE, "external");
     let fixed = [
         (inputs.flag(&presto::INTERNAL_TLS) == Some(false), "Trino between nodes"),
         (!is_embedded(inputs), "Alluxio between nodes"),
         (has_thrift, "nodes to the metastore"),
-        (has_database && may_be_open(inputs.text(&hive_metastore::TLS).as_deref()), "the metastore to its database"),
+        (
+            inputs.has_metastore_database() && may_be_open(inputs.text(&hive_metastore::TLS).as_deref()),
+            "the metastore to its database",
+        ),
         (inputs.text(&access::LDAP_URL).is_some_and(|url| url.starts_with("ldap://")), "coordinators to LDAP"),
         (inputs.is_on(&superset::ENABLED), "browsers to Superset"),
         (inputs.text(&s3::ENDPOINT).is_some_and(|endpoint| endpoint.starts_with("http://")), "nodes to S3"),

@@ -34,12 +34,7 @@ pub fn outages(before: &Inputs, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
             .text("finish, keep its bucket in ")
             .field(&s3::DATA_BUCKETS)
     }));
-    // A removed catalog has its own note.
-    let mut kept = before.clone();
-    let mut catalogs = before.written(&CATALOGS).as_map().cloned().unwrap_or_default();
-    catalogs.retain(|name, _| inputs.written(&CATALOGS).as_map().is_some_and(|all| all.contains_key(name)));
-    kept.set(&CATALOGS, Value::Map(catalogs));
-    if plan.touches(&CATALOGS) && !of_catalogs(&kept).is_subset(&of_catalogs(inputs)) {
+    if plan.touches(&CATALOGS) && changes_catalog_access(before, inputs) {
         let note = ": the nodes lose a catalog's old role, table bucket or access to AWS Glue when the update starts, so \
                     its queries can fail until the nodes have the new settings";
         notes.push(Message::of(&CATALOGS).text(note));
@@ -53,6 +48,15 @@ fn allows(inputs: &Inputs, folder: &str) -> bool {
     let is_listed = |name: &String| name.strip_suffix('*').map_or(name == bucket, |start| bucket.starts_with(start));
     let is_parent = |parent: String| format!("{folder}/").starts_with(&format!("{}/", parent.trim_end_matches('/')));
     inputs.texts(&s3::DATA_BUCKETS).iter().any(is_listed) || inputs.text(&alluxio::S3_ROOT_MOUNT).is_some_and(is_parent)
+}
+
+/// Returns whether a remaining catalog loses a permission. A removed catalog has its own note.
+fn changes_catalog_access(before: &Inputs, inputs: &Inputs) -> bool {
+    let mut kept = before.clone();
+    let mut catalogs = before.written(&CATALOGS).as_map().cloned().unwrap_or_default();
+    catalogs.retain(|name, _| inputs.written(&CATALOGS).as_map().is_some_and(|all| all.contains_key(name)));
+    kept.set(&CATALOGS, Value::Map(catalogs));
+    !of_catalogs(&kept).is_subset(&of_catalogs(inputs))
 }
 
 fn of_catalogs(inputs: &Inputs) -> BTreeSet<String> {
