@@ -62,7 +62,7 @@ fn more_workers() -> Result<()> {
             cluster,
             &cluster.program.with(RETENTION, 90),
             grow,
-            ["shrink Workers from 3 to 2", "worker"],
+            ["shrink Workers from 3 to 2", "workers: from 3 to 2"],
         )
     })
 }
@@ -118,6 +118,20 @@ fn another_template_at_the_same_url() -> Result<()> {
         cluster.stops(&larger, "AuditLog")?.shows("sha256")?;
         let digest = starburst_core::stack::token::sha256(OWN_TEMPLATE.as_bytes());
         cluster.apply(&larger.with("stack.template.sha256", digest))?.shows("AuditLog").map(drop)
+    })
+}
+
+#[test]
+fn a_kept_value_is_not_drift() -> Result<()> {
+    let program = Program::default().with("stack.template.body", OWN_TEMPLATE);
+    with_cluster(&Tool::BENCHES, &program, |cluster| {
+        let nodes = cluster.inventory().nodes;
+        let next = program.with("stack.template.body", OWN_TEMPLATE.replace("r5.8xlarge", "r5.xlarge"));
+        cluster.apply(&next)?;
+        cluster.apply(&next.with("stack.tags.team", "bi"))?;
+        assert_eq!(cluster.inventory().nodes, nodes);
+        cluster.apply(&next.with("ec2.workerInstanceType", "r5.xlarge"))?.shows("the nodes of Workers")?;
+        cluster.apply(&next).map(drop)
     })
 }
 

@@ -68,6 +68,9 @@ pub struct ClusterState {
     /// Names of custom template parameters that the program marks as secret, regardless of how they are declared.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub secret_parameters: BTreeSet<String>,
+    /// Values that a custom template's parameters kept from an earlier template, where they differ from its defaults.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub kept_parameters: BTreeMap<String, String>,
     /// SHA-256 of the custom template at import. A program with an identical template causes no change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub imported_template: Option<String>,

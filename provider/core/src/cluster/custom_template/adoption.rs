@@ -1,17 +1,23 @@
 //! Import and refresh for a stack with a custom template: parameters that differ from their defaults become inputs.
 
+use std::collections::BTreeMap;
+
 use starburst_schema::fields::{of_parameter, stack as fields};
 use starburst_schema::{DERIVED, Field};
 
+use super::mapping::{Row, ValueSource};
 use super::names::Sources;
+use super::preview_notes::is_exchanged;
+use super::reading::CustomTemplate;
 use super::source::is_as_imported;
 use super::summary::{bundled_default, shortened_version, summary_of};
 use super::thrift;
 use super::values::{fit, ours};
-use crate::cluster::api::Prior;
 use crate::cluster::api::state::ClusterState;
+use crate::cluster::api::{Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::{self, NO_ECHO};
+use crate::cluster::inputs::passwords::has_password;
 use crate::cluster::validate::takes;
 use crate::failure::Message;
 use crate::path::Path;
@@ -76,6 +82,29 @@ pub fn refreshed(stack: &Stack, summary: &TemplateSummary, state: &ClusterState,
         put(parameter, live, sources, inputs);
     }
     notes
+}
+
+/// Returns the values that the stack keeps although a new template has other defaults. They are not drift.
+#[must_use]
+pub fn kept_parameters(
+    custom: &CustomTemplate,
+    prior: &Prior,
+    inputs: &Inputs,
+    plan: &Plan,
+    live: &Stack,
+) -> BTreeMap<String, String> {
+    let sources = Sources::of(&custom.summary, inputs);
+    let is_new = plan.template.switches_kind() || is_exchanged(inputs, plan);
+    let kept = |&Row { parameter, .. }: &Row<'_>| {
+        let recorded = prior.private_state.kept_parameters.get(&parameter.name).map(String::as_str);
+        let text = if is_new { shown(live, parameter) } else { recorded }?;
+        let is_hidden = custom.secret.contains(&parameter.name)
+            || is_secret(parameter, sources.get(parameter), inputs)
+            || has_password(text);
+        (parameter.default.as_ref()? != text && !is_hidden).then(|| (parameter.name.clone(), text.to_owned()))
+    };
+    let rows = custom.planned_mapping(inputs, Some(prior)).0;
+    rows.iter().filter(|row| matches!(row.source, ValueSource::Kept)).filter_map(kept).collect()
 }
 
 /// Returns the parameters that can become inputs. A copy of the shortened bundled template has others, with the node
@@ -174,7 +203,8 @@ fn expected_value(
         Some(fit(Some(field), &text, parameter).unwrap_or(text))
     });
     let recorded = || sources.iter().find_map(|name| state.derived.get(*name).cloned());
-    written.or_else(recorded).or_else(|| parameter.default.clone())
+    let kept = || state.kept_parameters.get(&parameter.name).cloned();
+    written.or_else(kept).or_else(recorded).or_else(|| parameter.default.clone())
 }
 
 /// Sets an entry of `secretParameters`. The whole map is a single secret.

@@ -12,6 +12,7 @@ use super::thrift;
 use super::values::fit;
 use crate::cluster::api::Prior;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::equality::same;
 use crate::cluster::inputs::parameters::{self, Uploaded, scalar};
 use crate::path::Path;
 use crate::ports::{ParameterValue, TemplateParameter, TemplateSummary};
@@ -254,8 +255,8 @@ fn by_input<'a>(name: &'static str, parameter: &'a TemplateParameter, given: Giv
     }
 }
 
-/// Returns a computed value if one of its inputs is set (`from_input`), or if the template has no default
-/// (`!from_input`). A custom template's defaults take precedence over the plugin's.
+/// Returns a computed value if one of its inputs is set or has just been removed (`from_input`), or if the template has
+/// no default (`!from_input`). A custom template's defaults take precedence over the plugin's.
 fn computed<'a>(
     name: &'static str,
     parameter: &'a TemplateParameter,
@@ -264,7 +265,16 @@ fn computed<'a>(
 ) -> Option<Row<'a>> {
     let text = given.derived.get(name)?;
     let derived = DERIVED.iter().find(|derived| derived.name == name);
-    let written = derived.is_some_and(|derived| derived.from.iter().any(|field| given.inputs.is_written(field)));
-    let wanted = if from_input { written } else { parameter.default.is_none() };
+    let applies = |field: &&Field| {
+        // Terraform stores defaults.
+        let was_set =
+            |prior: &Inputs| prior.is_written(field) && !same(field, &prior.value(field), &prior.default_for(field));
+        given.inputs.is_written(field) || !parameters::is_kept(field) && given.prior.is_some_and(was_set)
+    };
+    let wanted = if from_input {
+        derived.is_some_and(|derived| derived.from.iter().any(applies))
+    } else {
+        parameter.default.is_none()
+    };
     wanted.then(|| Row::fitted(parameter, ValueSource::Derived(name), None, text, derived.is_some_and(|it| it.secret)))
 }

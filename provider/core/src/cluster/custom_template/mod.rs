@@ -26,7 +26,7 @@ mod table;
 mod thrift;
 mod values;
 
-pub use adoption::{adopted, is_a_cluster, refreshed, repeats_import, stack_in_state};
+pub use adoption::{adopted, is_a_cluster, kept_parameters, refreshed, repeats_import, stack_in_state};
 pub use leaving::{changed_defaults, missing_password};
 pub use mapping::{Given, Mapped, Row, ValueSource, computable, map};
 pub use names::{alias, known_names};

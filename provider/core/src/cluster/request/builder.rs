@@ -12,7 +12,7 @@ use super::inline_policies::predicted_stack;
 use super::{list_objects, managed_policies, pending, rollback, secrets};
 use crate::cluster::api::state::{ClusterState, STATE_VERSION};
 use crate::cluster::api::{Context, Plan, Prior};
-use crate::cluster::custom_template::CustomTemplate;
+use crate::cluster::custom_template::{CustomTemplate, kept_parameters};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::local_files::unreadable;
 use crate::cluster::inputs::long_lists;
@@ -101,6 +101,10 @@ impl RequestBuilder<'_> {
                 .tags
                 .extend(live_tags.filter(|(key, _)| !key.starts_with("aws:") && tags::is_ignored(settings, key)));
             secrets::count(&mut request, &mut state);
+            state.kept_parameters = match (&facts.custom_template, live) {
+                (Some(custom), Some(live)) => kept_parameters(custom, prior, inputs, plan, live),
+                _ => BTreeMap::new(),
+            };
         } else {
             request.policy_body = pending::policy(inputs);
             state.claimed = facts.unconfirmed.as_ref().is_some_and(pending::has_ended);
