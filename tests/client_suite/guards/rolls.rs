@@ -10,7 +10,7 @@ use starburst_tests::support::outside::Outside;
 use starburst_tests::support::pulumi::{REGION, STACK};
 
 use super::{Cluster, with_cluster};
-use crate::adoption::OWN_TEMPLATE;
+use crate::adoption::{OWN_TEMPLATE, with_audit_log};
 
 fn larger(program: &Program) -> Program {
     program.with("ec2.workerInstanceType", "r5.8xlarge").with("ec2.coordinatorInstanceType", "r5.8xlarge")
@@ -68,7 +68,38 @@ fn no_image_takes_the_place_of_a_missing_one() -> Result<()> {
 fn another_architecture_in_a_custom_template() -> Result<()> {
     let program = Program::default().with("stack.template.body", OWN_TEMPLATE);
     with_cluster(&Tool::BENCHES, &program, |cluster| {
-        cluster.stops(&program.with("ec2.workerInstanceType", "r6g.4xlarge"), "Workers cannot launch r6g").map(drop)
+        let next = program.with("ec2.workerInstanceType", "r6g.4xlarge");
+        cluster.stops(&next, "Workers cannot launch r6g")?;
+        cluster.client.simulator().settings(|settings| settings.denied.push("ec2:DescribeInstanceTypes".into()));
+        cluster.client.preview(&next)?.shows("the architecture of r6g.4xlarge was not checked").map(drop)
+    })
+}
+
+#[test]
+fn an_external_group_at_its_maximum() -> Result<()> {
+    let program = Program::default().with("ec2.workerScaling", "external");
+    with_cluster(&Tool::BENCHES, &program, |cluster| {
+        let simulator = cluster.client.simulator();
+        ensure!(simulator.set_group_size(REGION, "Workers", 1, 2, 2));
+        cluster.apply(&larger(&program))?.shows("workers are replaced")?;
+        let bounds = simulator.with(|state| {
+            let mut groups = state.places.values().flat_map(|region| region.groups.values());
+            groups.find(|group| group.logical == "Workers").map(|group| (group.min, group.max))
+        });
+        assert_eq!(bounds, Some((1, 2)));
+        cluster.apply(&Program::default())?.shows("workers are replaced").map(drop)
+    })
+}
+
+#[test]
+fn a_removed_input_updates_derived_parameters() -> Result<()> {
+    with_cluster(&Tool::BENCHES, &Program::default().with("ec2.haCoordinatorCount", 3), |cluster| {
+        let url = cluster.client.simulator().host_template(REGION, &with_audit_log(starburst_core::template::BODY));
+        let copy = json!({ "url": url, "capabilities": ["CAPABILITY_IAM"] });
+        cluster.apply(&cluster.program.with("stack.template", copy.clone()))?;
+        cluster.apply(&Program::default().with("stack.template", copy))?;
+        assert_eq!(cluster.inventory().nodes["Coordinators"].len(), 1);
+        Ok(())
     })
 }
 
@@ -105,6 +136,20 @@ fn a_rollback_after_scaling() -> Result<()> {
         simulator.advance_to(simulator.now().plus_ms(1000));
         assert_eq!(fewest_in_rollback(cluster, &program.with("ec2.workerInstanceType", "r5.8xlarge"))?, (1, 6));
         Ok(())
+    })
+}
+
+#[test]
+fn a_conflict_after_a_prepared_rollback() -> Result<()> {
+    with_cluster(&Tool::BENCHES, &Program::default().with("presto.version", 476), |cluster| {
+        let (simulator, restarted) = (cluster.client.simulator(), Program::default().with("presto.version", 483));
+        cluster.apply(&restarted)?;
+        cluster.client.preview(&larger(&restarted))?.shows("a rollback would be as gentle")?;
+        simulator.node_fate("Workers", NodeFate::Fails, 1);
+        cluster.client.apply(&larger(&restarted))?.refused("is back in its former state")?;
+        cluster.client.preview(&larger(&restarted))?.success()?;
+        Outside { model: &simulator }.start_update(&[("WorkerInstanceType", "r5.xlarge")], json!({}))?;
+        cluster.client.apply(&larger(&restarted))?.refused("UPDATE_IN_PROGRESS")?.lacks("waiting until").map(drop)
     })
 }
 

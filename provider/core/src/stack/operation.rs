@@ -59,6 +59,8 @@ pub enum OnConflict {
     Fail,
     /// Wait for it to finish, then continue.
     Wait,
+    /// Wait only if some run of the plugin started it.
+    WaitForPlugin,
 }
 
 /// Handling of a running update when the client cancels.

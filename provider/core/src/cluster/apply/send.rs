@@ -69,8 +69,8 @@ pub async fn update(
         let is_busy = live.status().is_busy();
         operation.stops_when_ready = if is_busy { StopWhenReady::Always } else { StopWhenReady::AfterWaiting };
         // An earlier run may have been killed during its first update.
-        if rollback::is_prepared(&live.stack.parameters) {
-            operation.on_conflict = OnConflict::Wait;
+        if rollback::is_prepared(&live.stack.parameters) && operation.on_conflict == OnConflict::Fail {
+            operation.on_conflict = OnConflict::WaitForPlugin;
         }
         match stack::run(ports, operation.clone()).await {
             Outcome::Ready => {}

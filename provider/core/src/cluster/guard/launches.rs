@@ -106,12 +106,13 @@ fn images<'a>(comparison: &'a Comparison<'_>, rolled: &BTreeSet<&str>) -> BTreeM
     let Comparison { prior, inputs, plan, live, ref impact, .. } = *comparison;
     let are_known =
         [&IMAGE_ID, &WORKER_IMAGE_ID, &IMAGE_REFRESH].iter().all(|field| !inputs.written(field).is_unknown());
+    let repair = repair::of(prior, inputs, plan);
     let mut images = BTreeMap::<&str, Users<'_>>::new();
     for (id, (old, new)) in &impact.images {
         let is_rolled = rolled.contains(id.as_str());
         let grows =
             impact.resized.get(id).is_some_and(|(_, size)| *size > live.group(id).map_or(0, |group| group.desired));
-        let is_recreated = repair::of(prior, inputs, plan).is_some_and(|repair| repair.deleted.contains(id));
+        let is_recreated = repair.as_ref().is_some_and(|repair| repair.deleted.contains(id));
         if are_known && (is_rolled || grows || is_recreated || impact.replaced.contains_key(id)) {
             images.entry(new).or_default().in_update.push(id);
         }
@@ -136,7 +137,11 @@ async fn architectures(
         if !groups.contains(&group.as_str()) || !differs(architecture_of(name)) || comparison.inputs.has_unknown() {
             continue;
         }
-        let found = context.ports.compute.instance_types(std::slice::from_ref(name)).await.unwrap_or_default();
+        let found = context.ports.compute.instance_types(std::slice::from_ref(name)).await.unwrap_or_else(|error| {
+            let what = format!("{} failed, so the architecture of {name} was not checked", error.action);
+            findings.not_checked(what, format!("make sure that it can run an image for {}", image.architecture));
+            Vec::new()
+        });
         if found.iter().any(|one| one.name == *name && differs(&one.architecture)) {
             let message = format!("image {} is for {}, so {group} cannot launch {name}", image.id, image.architecture);
             let instead = Message::new("use an image and an instance type of the same architecture");

@@ -29,6 +29,8 @@ pub struct Scaled {
     pub(super) stored: Option<u32>,
     /// Whether the update changes the bounds. CloudFormation may then set all three sizes.
     moves_bounds: bool,
+    /// Whether a rolling update may run in a group whose maximum operators have set.
+    needs_room: bool,
     /// Whether a stack operation is in progress.
     busy: bool,
     /// Whether the update replaces the group with that of a new generation.
@@ -88,7 +90,19 @@ impl Scaled {
         });
         // A program that omits the count keeps the stack's.
         let wanted = if is_fixed { known } else { wanted };
-        Ok(Some(Self { group, owner, wanted, stored, moves_bounds, busy, is_replaced: plan.is_blue_green() }))
+        let may_roll = plan.replaces_workers() || prior.private_state.changed_outside;
+        let needs_room =
+            may_roll && !plan.is_blue_green() && [owner, Owner::of(&prior.inputs)].contains(&Owner::Operators);
+        Ok(Some(Self {
+            group,
+            owner,
+            wanted,
+            stored,
+            moves_bounds,
+            needs_room,
+            busy,
+            is_replaced: plan.is_blue_green(),
+        }))
     }
 
     /// Raises the derived maximum size to leave room for a rolling update of the requested workers.
@@ -118,14 +132,19 @@ impl Scaled {
     pub fn widened_bounds(&self, inputs: &Inputs) -> Option<Sizes> {
         let now = self.group.sizes();
         let workers = self.wanted.or_else(|| owner::written(inputs)).unwrap_or(1);
-        let widened = if self.is_replaced {
+        let mut widened = if self.owner == Owner::Operators {
+            // The update sends the current size.
+            now
+        } else if self.is_replaced {
             // The old group loses its scaling policy before its last query, which would then wait in vain for a worker.
             Sizes { min: now.min.max(1), desired: now.desired.max(1), max: now.max.max(1) }
         } else {
             Sizes { desired: now.desired, ..now.around(workers) }
         };
-        // If operators control the group, the update sends its current size.
-        (!self.busy && self.owner != Owner::Operators && widened != now).then_some(widened)
+        if self.needs_room {
+            widened.max = widened.max.max(batches::of(inputs, workers, false).max);
+        }
+        (!self.busy && widened != now).then_some(widened)
     }
 }
 

@@ -278,7 +278,12 @@ impl Machine {
         let own_earlier = self.operation.pending_operation.as_ref().is_some_and(|pending_operation| {
             !pending_operation.token.is_empty() && pending_operation.token == history.token()
         });
-        if own_earlier || self.operation.changes_nothing || self.operation.on_conflict == OnConflict::Wait {
+        let waits = match self.operation.on_conflict {
+            OnConflict::Fail => false,
+            OnConflict::Wait => true,
+            OnConflict::WaitForPlugin => token::is_ours(history.token()),
+        };
+        if own_earlier || self.operation.changes_nothing || waits {
             return self.await_idle(now);
         }
         let failure = match &self.stack {
