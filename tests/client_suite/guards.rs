@@ -338,6 +338,18 @@ fn a_retained_cluster_is_managed_again() -> Result<()> {
 }
 
 #[test]
+fn a_trigger_cannot_create_first() -> Result<()> {
+    let program = |trigger| Program {
+        options: json!({ "replacementTrigger": trigger }),
+        creates_first: true,
+        ..Program::default()
+    };
+    with_cluster(&[Tool::Pulumi], &program("a"), |cluster| {
+        cluster.stays(|client, _| client.apply(&program("b"))?.refused("SB3002").map(drop))
+    })
+}
+
+#[test]
 fn one_tag_can_force_a_replacement() -> Result<()> {
     let tagged = Program::default().with("stack.tags", json!({ "release": "1", "team": "bi" }));
     let program = Program { options: json!({ "replaceOnChanges": ["stack.tags.release"] }), ..tagged };

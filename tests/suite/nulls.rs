@@ -108,6 +108,8 @@ fn in_every_input() -> Result<()> {
 #[tokio::test]
 async fn in_every_provider_setting() {
     for (path, value) in PROVIDER_CONFIG.iter().filter_map(|field| Some((field.path, only_null(field)?))) {
+        // Any other key would be refused as an unknown service.
+        let value = if path == "endpoints" { json!({ "cloudformation": null }) } else { value };
         let nested = |spell: fn(&str) -> String| {
             path.rsplit('.').fold(value.clone(), |inner, name| json!({ spell(name): inner }))
         };

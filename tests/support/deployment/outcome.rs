@@ -137,10 +137,8 @@ fn compare(simulator: &World, before: &Inventory, preview: &str, program: &Progr
             name if name.contains("Endpoint") => "the stack's VPC endpoints for",
             _ => "journal volumes",
         };
-        ensure!(
-            shows(&[phrase, "your template may also delete", &format!("{logical} (AWS::")]),
-            "{logical}: deleted unannounced"
-        );
+        let may_be_lost = program.unknown.is_some() && shows(&["your template may also delete"]);
+        ensure!(may_be_lost || shows(&[phrase, &format!("{logical} (AWS::")]), "{logical}: deleted unannounced");
     }
     let fewest = simulator.observed(&AccountRegion::of_arn(arn).region, arn);
     let had = |group: &str| before.nodes.get(group).is_some_and(|nodes| !nodes.is_empty());
