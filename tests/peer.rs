@@ -6,6 +6,7 @@ use std::path::Path;
 use anyhow::{Context, Result};
 use real_clients::terraform::ProjectOptions;
 use real_clients::{Client, TerraformProject};
+use regex::{Captures, Regex};
 use serde_json::{Value as Json, json};
 use starburst_core::ports::RequestText;
 use starburst_core::template::{NEWEST, capabilities};
@@ -31,12 +32,21 @@ fn request(backend: &Backend) -> RequestText {
     request
 }
 
+/// Quotes each plain scalar with a colon. The YAML parser of the AWS provider 6 rejects some of them in flow style.
+fn quote_colons(template: &str) -> Result<String> {
+    let scalars = Regex::new(r#""(?:[^"\\]|\\.)*"|'[^']*'|(?<plain>[\w-]+(?::+[\w*/.-]+)+)"#)?;
+    let quoted = scalars.replace_all(template, |found: &Captures<'_>| match found.name("plain") {
+        Some(plain) => format!("'{}'", plain.as_str()),
+        None => found[0].to_owned(),
+    });
+    Ok(quoted.into_owned())
+}
+
 /// Returns the program, whose variable `tag` changes the stack in place. `mirror` contains the AWS provider.
 pub fn project(backend: &Backend, mirror: &Path) -> Result<TerraformProject> {
     let endpoint = backend.env().into_iter().find(|(name, _)| name == "AWS_ENDPOINT_URL").context("the endpoint")?.1;
     let RequestText { body, parameters, .. } = request(backend);
-    // The YAML parser of the AWS provider 6 rejects a colon in an unquoted value after a tag.
-    let body = regex::Regex::new(r"(: !Ref) (AWS::\w+)")?.replace_all(&body, "$1 '$2'").into_owned();
+    let body = quote_colons(&body)?;
     let program = json!({
         "terraform": { "required_providers": { "aws": { "source": "registry.terraform.io/hashicorp/aws" } } },
         "provider": { "aws": {
