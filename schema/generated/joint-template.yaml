@@ -1325,12 +1325,12 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q b0c0f34e3ae35e7b04bb6b53a7a5fef228ec1480a66719a4220f6872b85301ba && exec bash node.sh boot
+        sha256sum node.sh | grep -q eba970d030448a0467348137a4517f658a1f0bb176ad85d6eeb074e876ae1daa && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
         [ "$plain" ] || start PackedNodeScript6{A..E} || plain=1
-        [ "$plain" ] && ! start NodeScript6{A..U} && plain=
+        [ "$plain" ] && ! start NodeScript6{A..T} && plain=
         sleep $((RANDOM%20))
         done
         cat errors
@@ -4895,6 +4895,7 @@ Resources:
         import zipfile
         from pathlib import Path
 
+        from starburst_node import paths
         from starburst_node.system.log import log
 
 
@@ -4902,13 +4903,17 @@ Resources:
 
         ANNOTATION = b"javax/ws/rs/"
         MANIFEST = "META-INF/MANIFEST.MF"
+        FOLDER = "rest-resources"
 
 
         def separate_rest_resources(alluxio):
 
+
+
+
             for jar in filter(zipfile.is_zipfile, sorted(alluxio.glob("assembly/*.jar"))):
                 try:
-                    _separate(jar, alluxio / "rest-resources")
+                    _separate(jar, alluxio / FOLDER)
                 except zipfile.BadZipFile as error:
                     log.info("%s stays as it is: %s", jar.name, error)
 
@@ -4925,7 +4930,7 @@ Resources:
                 removed = {archive.NameToInfo.pop(MANIFEST, None), *(entry for entry in searched if entry.is_dir())}
                 archive.filelist[:] = [entry for entry in archive.filelist if entry not in removed]
                 version, _, rest = manifest.partition(b"\n")
-                archive.writestr(MANIFEST, b"%s\nClass-Path: %s/\r\n%s" % (version, bytes(folder), rest))
+                archive.writestr(MANIFEST, b"%s\nClass-Path: %s/\r\n%s" % (version, bytes(paths.ALLUXIO / FOLDER), rest))
         EOF
         cat >starburst_node/boot/configuration.py <<'EOF'
 
@@ -4957,7 +4962,6 @@ Resources:
         SERVICE_USER = "presto"
 
         MANY_CATALOGS = 20
-        LOGGERS = ("Bootstrap", "io.trino.bootstrap", "com.facebook.airlift.bootstrap")
 
 
         def write(
@@ -4987,7 +4991,7 @@ Resources:
             has_relay = isinstance(settings, CoordinatorSettings) and settings.has_relay
             if settings.catalog_secrets or settings.passwords or has_relay or not cluster.engine.resolves_secrets:
 
-                etc["log.properties"] = etc.get("log.properties", "") + properties.write(dict.fromkeys(LOGGERS, "WARN"))
+                etc["log.properties"] = etc.get("log.properties", "") + trino.QUIET_START
             of_user, executables = read_folder(node, settings)
             of_user = folder.with_inline_properties(settings, of_user)
             etc = folder.merge(settings, etc, of_user)
@@ -5296,10 +5300,6 @@ Resources:
                 output.seek(0)
                 return output.read()
         EOF
-  NodeScript6D:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/preparation.py <<'EOF'
 
 
@@ -5367,6 +5367,10 @@ Resources:
             files.write(mark, f"{package.uri}\n", reader="root")
             return True
         EOF
+  NodeScript6D:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/root_mount.py <<'EOF'
 
 
@@ -6017,10 +6021,6 @@ Resources:
 
         TrinoDialect.get_indexes = _indexes
         EOF
-  NodeScript6E:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/topology.py <<'EOF'
 
 
@@ -6067,6 +6067,10 @@ Resources:
             tags = (group.tags.get("starburst:address", "") for group in groups)
             return next(filter(None, [*tags, *(slot.second_address for slot in slots)]), "")
         EOF
+  NodeScript6E:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/trino.py <<'EOF'
 
 
@@ -6801,10 +6805,6 @@ Resources:
             expected = seen.booting if seen.has_new_node else 0
             return max(0, seen.desired - seen.healthy - expected)
         EOF
-  NodeScript6F:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/decide/catalogs.py <<'EOF'
 
 
@@ -6904,6 +6904,10 @@ Resources:
                 return Failure.PENDING
             return Failure.REJECTED if re.search(r"(?m)^1\) |^No factory for connector", error) else Failure.PENDING
         EOF
+  NodeScript6F:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/decide/drain.py <<'EOF'
 
 
@@ -7581,6 +7585,11 @@ Resources:
         from dataclasses import dataclass, field
 
 
+        def tls_host(address):
+
+            return f"{address.replace('.', '-')}.ip"
+
+
         @dataclass(frozen=True)
         class Slot:
 
@@ -7671,10 +7680,6 @@ Resources:
 
                 return self.uri.partition("?")[0].rpartition("/")[2]
         EOF
-  NodeScript6G:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/node.py <<'EOF'
 
 
@@ -7888,6 +7893,10 @@ Resources:
             else:
                 let_manage_catalogs(access.NOBODY)
         EOF
+  NodeScript6G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/own_queries.py <<'EOF'
 
 
@@ -8307,10 +8316,6 @@ Resources:
         cat >starburst_node/preload/__init__.py <<'EOF'
 
         EOF
-  NodeScript6H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/preload/loader.py <<'EOF'
 
 
@@ -8614,6 +8619,10 @@ Resources:
 
             return files.read(paths.S3_MAPPING) == catalogs.s3_mapping(settings, place)
         EOF
+  NodeScript6H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/preload/warming.py <<'EOF'
 
 
@@ -9056,10 +9065,6 @@ Resources:
 
                     proxy.hold_new_queries(hold=False)
         EOF
-  NodeScript6I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/proxy/service.py <<'EOF'
 
 
@@ -9431,6 +9436,10 @@ Resources:
                     if newer.exists():
                         newer.replace(older)
         EOF
+  NodeScript6I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/relay/server.py <<'EOF'
 
 
@@ -9794,10 +9803,6 @@ Resources:
         cat >starburst_node/render/__init__.py <<'EOF'
 
         EOF
-  NodeScript6J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/access.py <<'EOF'
 
 
@@ -10135,6 +10140,10 @@ Resources:
 
             return properties.lines(pair for pair in pairs.split(",") if pair)
         EOF
+  NodeScript6J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/catalogs.py <<'EOF'
 
 
@@ -10491,10 +10500,6 @@ Resources:
         def own_settings(config):
             return {name: properties.unescape(value).strip() for name, value in config.items() if name.startswith(OWN)}
         EOF
-  NodeScript6K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/folder.py <<'EOF'
 
 
@@ -10854,6 +10859,10 @@ Resources:
             queued = queue.get("maxQueued", DEFAULT_MAX_QUEUED)
             return {"name": name, "softMemoryLimit": "100%", "hardConcurrencyLimit": queue["maxRunning"], "maxQueued": queued}
         EOF
+  NodeScript6K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/log_excerpt.py <<'EOF'
 
 
@@ -11123,10 +11132,6 @@ Resources:
                 )
             return Shares(trino, alluxio, proxy, cache)
         EOF
-  NodeScript6L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/metastore.py <<'EOF'
 
 
@@ -11569,6 +11574,10 @@ Resources:
             kept = {name: value for name, value in fields.items() if value is not None}
             return json.dumps(kept, ensure_ascii=False, separators=(",", ":"))
         EOF
+  NodeScript6L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/s3_settings.py <<'EOF'
 
 
@@ -11692,7 +11701,7 @@ Resources:
 
         from starburst_node import partitions, paths
         from starburst_node.engines.base import Engine
-        from starburst_node.facts import Place
+        from starburst_node.facts import Place, tls_host
         from starburst_node.render import encryption, limits, login, properties, trino_cache
         from starburst_node.render.catalogs import key_variables
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
@@ -11701,10 +11710,14 @@ Resources:
 
         WORKER_WAIT_MINUTES = 15
 
+        QUIET_START = properties.write(
+            dict.fromkeys(("Bootstrap", "io.trino.bootstrap", "com.facebook.airlift.bootstrap"), "WARN")
+        )
+
 
         def node_properties(settings, place):
 
-            address = f"{place.address.replace('.', '-')}.ip" if settings.internal_tls else place.address
+            address = tls_host(place.address) if settings.internal_tls else place.address
             return properties.write(
                 {
                     "node.environment": "cluster",
@@ -11750,7 +11763,7 @@ Resources:
                 _of_coordinator(settings, engine) if isinstance(settings, CoordinatorSettings) else engine.worker_properties()
             )
             if settings.internal_tls:
-                config |= _internal_tls(settings, discovery)
+                config |= internal_tls(discovery, settings.https_port)
             if settings.has_trino_cache and engine.distribution == "trino":
                 config |= trino_cache.of_server(engine, settings.role)
             if settings.exchange:
@@ -11779,13 +11792,13 @@ Resources:
             return config
 
 
-        def _internal_tls(settings, discovery):
+        def internal_tls(discovery, port):
 
             return {
                 "http-server.https.enabled": "true",
-                "http-server.https.port": settings.https_port,
+                "http-server.https.port": port,
                 "internal-communication.https.required": "true",
-                "discovery.uri": f"https://{discovery}:{settings.https_port}",
+                "discovery.uri": f"https://{discovery}:{port}",
             }
 
 
@@ -11926,10 +11939,6 @@ Resources:
                 ]
             )
         EOF
-  NodeScript6M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/user_mapping.py <<'EOF'
 
 
@@ -12348,6 +12357,10 @@ Resources:
             }
         }
         EOF
+  NodeScript6M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/AlluxioListingsV1.java <<'EOF'
         import com.amazonaws.Request;
         import com.amazonaws.Response;
@@ -12591,10 +12604,6 @@ Resources:
             }
         }
         EOF
-  NodeScript6N:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/AlluxioRoutes.java <<'EOF'
         import com.amazonaws.AmazonWebServiceRequest;
         import com.amazonaws.Request;
@@ -12938,6 +12947,10 @@ Resources:
         cat >starburst_node/system/__init__.py <<'EOF'
 
         EOF
+  NodeScript6N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/alluxio.py <<'EOF'
 
 
@@ -13102,10 +13115,6 @@ Resources:
                 except NodeError as error:
                     log.info("the abandoned upload of %s stays: %s", key, error)
         EOF
-  NodeScript6O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/aws.py <<'EOF'
 
 
@@ -13676,6 +13685,10 @@ Resources:
             advice = "; without internet access, set packages.mirrorUri" if is_offline else ""
             return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}{advice}")
         EOF
+  NodeScript6O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/files.py <<'EOF'
 
 
@@ -13836,13 +13849,15 @@ Resources:
         from starburst_node.system import files, machine
 
 
-        def command(*options, data= paths.TRINO_DATA):
+        def command(home= None):
 
+            data = home / "data" if home else paths.TRINO_DATA
+            options = f" --etc-dir={home}/etc --data-dir={data}" if home else ""
             steps = (
 
                 f"rm -f {data}/var/run/launcher.pid",
                 f". {paths.TRINO_ETC}/secrets.sh",
-                " ".join([f"exec {paths.TRINO}/bin/launcher run", *options]),
+                f"exec {paths.TRINO}/bin/launcher run{options}",
             )
             return ["/bin/bash", "-c", "; ".join(steps)]
 
@@ -13897,10 +13912,6 @@ Resources:
                 handler.setFormatter(form)
             log.setLevel(logging.INFO)
         EOF
-  NodeScript6P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/login_server.py <<'EOF'
 
 
@@ -14131,6 +14142,8 @@ Resources:
         NETWORKD = Path("/run/systemd/network")
         RESET = ("-j", "REJECT", "--reject-with", "tcp-reset")
 
+        NO_SUCH_RULE = 1
+
 
         @dataclass(frozen=True)
         class Device:
@@ -14230,9 +14243,19 @@ Resources:
 
         def _set_rule(*rule, exists):
 
-            if process.succeeds("iptables", "-C", *rule) == exists:
+            if _has_rule(*rule) == exists:
                 return False
             process.run("iptables", "-I" if exists else "-D", *rule)
+            return True
+
+
+        def _has_rule(*rule):
+            try:
+                process.run("iptables", "-C", *rule)
+            except process.ProcessError as error:
+                if error.status != NO_SUCH_RULE:
+                    raise
+                return False
             return True
 
 
@@ -14258,10 +14281,7 @@ Resources:
 
 
         def refuse_outgoing(address, port, *, refuse= True):
-
-            process.run(
-                "iptables", "-I" if refuse else "-D", "OUTPUT", "-d", address, "-p", "tcp", "--dport", str(port), *RESET
-            )
+            _set_rule("OUTPUT", "-d", address, "-p", "tcp", "--dport", str(port), *RESET, exists=refuse)
 
 
         def has_accepted_all(port):
@@ -14461,6 +14481,10 @@ Resources:
                 return ""
             return text if text.isascii() else ""
         EOF
+  NodeScript6P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/secrets.py <<'EOF'
 
 
@@ -14646,10 +14670,6 @@ Resources:
                 properties.strip(),
             )
         EOF
-  NodeScript6Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/trino.py <<'EOF'
 
 
@@ -14676,6 +14696,7 @@ Resources:
         from starburst_node.decide.scaling import Work
         from starburst_node.engines.base import Engine
         from starburst_node.errors import NodeError
+        from starburst_node.facts import tls_host
         from starburst_node.render import login
         from starburst_node.system import waiting, web
 
@@ -14807,7 +14828,7 @@ Resources:
 
                 uri = f"http://{worker.address}:{worker.port}"
                 if worker.internal_tls:
-                    uri = f"https://{worker.address.replace('.', '-')}.ip:{worker.https_port}"
+                    uri = f"https://{tls_host(worker.address)}:{worker.https_port}"
                 if self.engine.supports("announce"):
                     return self._announce(self.address, uri)
                 info = self._list(self.address, "info")
@@ -15248,6 +15269,10 @@ Resources:
         cat >starburst_node/warm_up/__init__.py <<'EOF'
 
         EOF
+  NodeScript6Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/warm_up/coordinator.py <<'EOF'
 
 
@@ -15258,7 +15283,8 @@ Resources:
         from dataclasses import dataclass, replace
         from pathlib import Path
 
-        from starburst_node.render import access, catalogs, properties
+        from starburst_node.facts import tls_host
+        from starburst_node.render import access, catalogs, properties, trino
         from starburst_node.system.trino import LOCAL
 
 
@@ -15290,7 +15316,7 @@ Resources:
                     "node.environment": properties.read(of_worker["node.properties"])["node.environment"],
                     "node.id": "warm-up",
                     "node.bind-ip": LOCAL,
-                    "node.internal-address": f"{LOCAL.replace('.', '-')}.ip" if self.context.settings.internal_tls else LOCAL,
+                    "node.internal-address": tls_host(LOCAL) if self.context.settings.internal_tls else LOCAL,
                 }
                 trust = [line for line in of_worker["jvm.config"].splitlines() if line.startswith("-Djavax.net.ssl.")]
                 rules = {"queries": [{"user": self.user, "allow": ["execute", "view", "kill"]}]}
@@ -15298,8 +15324,7 @@ Resources:
                     "node.properties": properties.write(node),
                     "config.properties": properties.write(self._config(properties.read(of_worker["config.properties"]))),
                     "jvm.config": properties.lines([*JVM_OPTIONS, *self.context.engine.jvm_options(), *trust]),
-
-                    "log.properties": "Bootstrap=WARN\nio.trino.bootstrap=WARN\n",
+                    "log.properties": trino.QUIET_START,
                     "rules.json": json.dumps(rules),
                     access.ACCESS_CONTROL: access.file_rules(str(self.folder / "etc/rules.json")),
                     **{f"catalog/{catalog_name(one)}.properties": self._catalog(one) for one in self.connectors},
@@ -15318,9 +15343,7 @@ Resources:
                     "web-ui.enabled": "false",
                 }
                 if self.context.settings.internal_tls:
-                    config["http-server.https.enabled"] = "true"
-                    config["http-server.https.port"] = self.https_port
-                    config["discovery.uri"] = f"https://{LOCAL}:{self.https_port}"
+                    config |= trino.internal_tls(LOCAL, self.https_port)
                 if not self.context.engine.supports("announce"):
 
                     config["failure-detector.enabled"] = "false"
@@ -15343,10 +15366,6 @@ Resources:
                 cache = {"fs.cache.directories": self.folder / "data" / f"{connector}-cache", "fs.cache.max-sizes": "64MB"}
                 return properties.replaced(text, cache) if context.divides_cache else text
         EOF
-  NodeScript6R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/warm_up/run.py <<'EOF'
 
 
@@ -15439,10 +15458,8 @@ Resources:
 
                 self._hide_worker(is_hidden=True)
                 self._write_files()
-                options = (f"--etc-dir={FOLDER}/etc", f"--data-dir={FOLDER}/data")
-                command = launcher.command(*options, data=FOLDER / "data")
                 environment = launcher.environment(self._cluster.engine)
-                machine.start_unchecked(SERVICE, "presto", command, environment, {"Restart": "no"})
+                machine.start_unchecked(SERVICE, "presto", launcher.command(FOLDER), environment, {"Restart": "no"})
 
             def _hide_worker(self, *, is_hidden):
 
@@ -15899,7 +15916,7 @@ Resources:
 
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         EOF
-  NodeScript6S:
+  NodeScript6R:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -16494,7 +16511,7 @@ Resources:
                     self._has_reported = False
                 return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
         EOF
-  NodeScript6T:
+  NodeScript6S:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -17205,7 +17222,7 @@ Resources:
             alluxio.abort_uploads(bucket, ABANDONED_AFTER)
             return PollResult("the open uploads", "abort those that are older than a day", 3600)
         EOF
-  NodeScript6U:
+  NodeScript6T:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |

@@ -6,6 +6,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 
+def tls_host(address: str) -> str:
+    """Returns the name that Trino's own certificate has for an address, such as 10-0-0-5.ip."""
+    return f"{address.replace('.', '-')}.ip"
+
+
 @dataclass(frozen=True)
 class Slot:
     """A network interface of the stack, with a volume where the stack has one. Both outlive a node."""

@@ -82,7 +82,7 @@ class TwoGenerations(OnNode):
         self.holder = self.patch("starburst_node.system.aws.Aws.holder", return_value="")
         self.patch("starburst_node.system.network.devices", return_value={PLACE.client_address: mock.Mock()})
         self.commands = self.patch("starburst_node.system.process.run")
-        self.patch("starburst_node.system.process.succeeds", return_value=False)
+        self.patch("starburst_node.system.network._has_rule", return_value=False)
         self.routes = ["waiting"]
         self.patch("starburst_node.proxy.service.default_route", side_effect=lambda: self.routes[-1])
         self.patch("starburst_node.proxy.service.route_new_queries", side_effect=self.routes.append)

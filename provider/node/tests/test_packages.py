@@ -19,7 +19,7 @@ class AlluxioJars(OnNode):
             "alluxio/worker/block/Store.class": b"code",
         }
         changed = {MANIFEST: b"Manifest-Version: 1.0\r\nA: b\r\n", "alluxio/worker/": b"", "alluxio/worker/block/": b""}
-        manifest = f"Manifest-Version: 1.0\r\nClass-Path: {self.home}/rest-resources/\r\nA: b\r\n".encode()
+        manifest = b"Manifest-Version: 1.0\r\nClass-Path: /opt/starburst/alluxio/rest-resources/\r\nA: b\r\n"
         (self.home / "assembly").mkdir()
         (self.home / "assembly/damaged.jar").write_text("no archive")
         with zipfile.ZipFile(self.home / "assembly/server.jar", "w", zipfile.ZIP_DEFLATED) as jar:

@@ -13,7 +13,7 @@ from starburst_node.boot import configuration, metastore, superset
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download
 from starburst_node.settings import MetastoreSettings, SupersetSettings
-from starburst_node.system import files, process, secrets
+from starburst_node.system import files, network, process, secrets
 from starburst_node.system.downloads import Downloads
 from tests.world import PROJECT, WORKER, OnNode
 
@@ -21,6 +21,15 @@ RIGHT = b'echo "the right one ran as $1 in $AWS_DEFAULT_REGION"'
 SUM = hashlib.sha256(RIGHT).hexdigest()
 NAME = hashlib.sha256(len(RIGHT).to_bytes(8, "big") + RIGHT).hexdigest()[:32]
 UPLOADED = f"s3://assets/starburst/analytics/bootstrapScript-{NAME}.sh"
+
+
+class PacketFilter(OnNode):
+    def test_a_failed_check_is_no_missing_rule(self) -> None:
+        missing, failed = (process.ProcessError("iptables", status, "") for status in (1, 4))
+        run = self.patch("starburst_node.system.process.run", side_effect=[missing, failed])
+        network.unblock({"10.0.0.9"})
+        self.assertRaises(NodeError, network.unblock, {"10.0.0.9"})
+        self.assertEqual([call.args[1] for call in run.mock_calls], ["-C", "-C"])
 
 
 class Files(OnNode):

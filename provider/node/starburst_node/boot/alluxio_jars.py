@@ -8,6 +8,7 @@ from __future__ import annotations
 import zipfile
 from pathlib import Path
 
+from starburst_node import paths
 from starburst_node.system.log import log
 
 # Source: Alluxio's `MasterWebServer`, `WorkerWebServer` and `ProxyWebServer`.
@@ -15,13 +16,17 @@ SEARCHED = ("alluxio/master/", "alluxio/worker/", "alluxio/proxy/")
 # A resource or provider names an annotation of this package.
 ANNOTATION = b"javax/ws/rs/"
 MANIFEST = "META-INF/MANIFEST.MF"
+FOLDER = "rest-resources"
 
 
 def separate_rest_resources(alluxio: Path) -> None:
-    """Lets Jersey search a small folder in place of each jar. The jars keep all their classes."""
+    """Lets Jersey search a small folder in place of each jar. The jars keep all their classes.
+
+    They refer to the folder by its place on a node, so that a script may move them.
+    """
     for jar in filter(zipfile.is_zipfile, sorted(alluxio.glob("assembly/*.jar"))):
         try:
-            _separate(jar, alluxio / "rest-resources")
+            _separate(jar, alluxio / FOLDER)
         except zipfile.BadZipFile as error:
             log.info("%s stays as it is: %s", jar.name, error)
 
@@ -38,4 +43,4 @@ def _separate(jar: Path, folder: Path) -> None:
         removed = {archive.NameToInfo.pop(MANIFEST, None), *(entry for entry in searched if entry.is_dir())}
         archive.filelist[:] = [entry for entry in archive.filelist if entry not in removed]
         version, _, rest = manifest.partition(b"\n")
-        archive.writestr(MANIFEST, b"%s\nClass-Path: %s/\r\n%s" % (version, bytes(folder), rest))
+        archive.writestr(MANIFEST, b"%s\nClass-Path: %s/\r\n%s" % (version, bytes(paths.ALLUXIO / FOLDER), rest))

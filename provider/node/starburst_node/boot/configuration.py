@@ -27,7 +27,6 @@ from starburst_node.system.log import log
 SERVICE_USER = "presto"
 # By default, Trino loads one catalog at a time.
 MANY_CATALOGS = 20
-LOGGERS = ("Bootstrap", "io.trino.bootstrap", "com.facebook.airlift.bootstrap")
 
 
 def write(
@@ -57,7 +56,7 @@ def write(
     has_relay = isinstance(settings, CoordinatorSettings) and settings.has_relay
     if settings.catalog_secrets or settings.passwords or has_relay or not cluster.engine.resolves_secrets:
         # Trino would log all properties, including these variables, the relay key and the OAuth state key.
-        etc["log.properties"] = etc.get("log.properties", "") + properties.write(dict.fromkeys(LOGGERS, "WARN"))
+        etc["log.properties"] = etc.get("log.properties", "") + trino.QUIET_START
     of_user, executables = read_folder(node, settings)
     of_user = folder.with_inline_properties(settings, of_user)
     etc = folder.merge(settings, etc, of_user)

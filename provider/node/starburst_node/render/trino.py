@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from starburst_node import partitions, paths
 from starburst_node.engines.base import Engine
-from starburst_node.facts import Place
+from starburst_node.facts import Place, tls_host
 from starburst_node.render import encryption, limits, login, properties, trino_cache
 from starburst_node.render.catalogs import key_variables
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
@@ -12,11 +12,15 @@ from starburst_node.settings import CoordinatorSettings, TrinoSettings
 EXCHANGE_MANAGER = "exchange-manager.properties"
 # How long a query waits for the first worker.
 WORKER_WAIT_MINUTES = 15
+# Lines of `log.properties`. At the default level, these loggers print all properties.
+QUIET_START = properties.write(
+    dict.fromkeys(("Bootstrap", "io.trino.bootstrap", "com.facebook.airlift.bootstrap"), "WARN")
+)
 
 
 def node_properties(settings: TrinoSettings, place: Place) -> str:
     # This name in the TLS handshake distinguishes nodes from clients.
-    address = f"{place.address.replace('.', '-')}.ip" if settings.internal_tls else place.address
+    address = tls_host(place.address) if settings.internal_tls else place.address
     return properties.write(
         {
             "node.environment": "cluster",
@@ -62,7 +66,7 @@ def config_properties(settings: TrinoSettings, engine: Engine, place: Place, sha
         _of_coordinator(settings, engine) if isinstance(settings, CoordinatorSettings) else engine.worker_properties()
     )
     if settings.internal_tls:
-        config |= _internal_tls(settings, discovery)
+        config |= internal_tls(discovery, settings.https_port)
     if settings.has_trino_cache and engine.distribution == "trino":
         config |= trino_cache.of_server(engine, settings.role)
     if settings.exchange:
@@ -91,13 +95,13 @@ def _of_coordinator(settings: CoordinatorSettings, engine: Engine) -> dict[str, 
     return config
 
 
-def _internal_tls(settings: TrinoSettings, discovery: str) -> dict[str, object]:
+def internal_tls(discovery: str, port: int) -> dict[str, object]:
     """Each node derives its certificate from the shared secret."""
     return {
         "http-server.https.enabled": "true",
-        "http-server.https.port": settings.https_port,
+        "http-server.https.port": port,
         "internal-communication.https.required": "true",
-        "discovery.uri": f"https://{discovery}:{settings.https_port}",
+        "discovery.uri": f"https://{discovery}:{port}",
     }
 
 

@@ -10,13 +10,15 @@ from starburst_node.engines.base import Engine
 from starburst_node.system import files, machine
 
 
-def command(*options: str, data: Path = paths.TRINO_DATA) -> list[str]:
-    """Returns the command that runs the engine in the foreground. `data` is the folder that it will use."""
+def command(home: Path | None = None) -> list[str]:
+    """Returns the command that runs the engine in the foreground. A second engine has `etc` and `data` in `home`."""
+    data = home / "data" if home else paths.TRINO_DATA
+    options = f" --etc-dir={home}/etc --data-dir={data}" if home else ""
     steps = (
         # After a crash, this PID may belong to another process.
         f"rm -f {data}/var/run/launcher.pid",
         f". {paths.TRINO_ETC}/secrets.sh",
-        " ".join([f"exec {paths.TRINO}/bin/launcher run", *options]),
+        f"exec {paths.TRINO}/bin/launcher run{options}",
     )
     return ["/bin/bash", "-c", "; ".join(steps)]
 

@@ -17,6 +17,8 @@ PROXY_TABLE = "78"
 KEPT = ("protocol", "kernel")
 NETWORKD = Path("/run/systemd/network")
 RESET = ("-j", "REJECT", "--reject-with", "tcp-reset")
+# The status of `iptables -C`. A wrong option gives 2, and a lack of resources 4.
+NO_SUCH_RULE = 1
 
 
 @dataclass(frozen=True)
@@ -117,9 +119,19 @@ def unblock(sources: set[str]) -> None:
 
 def _set_rule(*rule: str, exists: bool) -> bool:
     """Adds or removes a rule of the packet filter, unless an earlier attempt has. Returns whether it changed."""
-    if process.succeeds("iptables", "-C", *rule) == exists:
+    if _has_rule(*rule) == exists:
         return False
     process.run("iptables", "-I" if exists else "-D", *rule)
+    return True
+
+
+def _has_rule(*rule: str) -> bool:
+    try:
+        process.run("iptables", "-C", *rule)
+    except process.ProcessError as error:
+        if error.status != NO_SUCH_RULE:
+            raise
+        return False
     return True
 
 
@@ -145,10 +157,7 @@ def refuse(port: int) -> None:
 
 
 def refuse_outgoing(address: str, port: int, *, refuse: bool = True) -> None:
-    """Fails if there is no rule to remove. Asking for it first would take any error of `iptables` for its absence."""
-    process.run(
-        "iptables", "-I" if refuse else "-D", "OUTPUT", "-d", address, "-p", "tcp", "--dport", str(port), *RESET
-    )
+    _set_rule("OUTPUT", "-d", address, "-p", "tcp", "--dport", str(port), *RESET, exists=refuse)
 
 
 def has_accepted_all(port: int) -> bool:

@@ -23,6 +23,7 @@ from starburst_node.constants import NODE_USER
 from starburst_node.decide.scaling import Work
 from starburst_node.engines.base import Engine
 from starburst_node.errors import NodeError
+from starburst_node.facts import tls_host
 from starburst_node.render import login
 from starburst_node.system import waiting, web
 
@@ -154,7 +155,7 @@ class Trino:
         """Announces a worker to this coordinator, as the worker would itself."""
         uri = f"http://{worker.address}:{worker.port}"
         if worker.internal_tls:
-            uri = f"https://{worker.address.replace('.', '-')}.ip:{worker.https_port}"
+            uri = f"https://{tls_host(worker.address)}:{worker.https_port}"
         if self.engine.supports("announce"):
             return self._announce(self.address, uri)
         info = self._list(self.address, "info")
@@ -293,7 +294,7 @@ class Trino:
 
 
 def _addresses(uris: str) -> list[str]:
-    """With TLS between nodes, the host of 10.0.0.5 is 10-0-0-5.ip."""
+    """Also reads the hosts of `tls_host`."""
     return [host.replace("-", ".") for host in re.findall(r"//(\d+(?:[.-]\d+){3})", uris)]
 
 

@@ -7,7 +7,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from starburst_node.render import access, catalogs, properties
+from starburst_node.facts import tls_host
+from starburst_node.render import access, catalogs, properties, trino
 from starburst_node.system.trino import LOCAL
 
 # The connectors whose first scan is slow, with the lines that make their tables independent of any server.
@@ -39,7 +40,7 @@ class Coordinator:
             "node.environment": properties.read(of_worker["node.properties"])["node.environment"],
             "node.id": "warm-up",
             "node.bind-ip": LOCAL,
-            "node.internal-address": f"{LOCAL.replace('.', '-')}.ip" if self.context.settings.internal_tls else LOCAL,
+            "node.internal-address": tls_host(LOCAL) if self.context.settings.internal_tls else LOCAL,
         }
         trust = [line for line in of_worker["jvm.config"].splitlines() if line.startswith("-Djavax.net.ssl.")]
         rules = {"queries": [{"user": self.user, "allow": ["execute", "view", "kill"]}]}
@@ -47,8 +48,7 @@ class Coordinator:
             "node.properties": properties.write(node),
             "config.properties": properties.write(self._config(properties.read(of_worker["config.properties"]))),
             "jvm.config": properties.lines([*JVM_OPTIONS, *self.context.engine.jvm_options(), *trust]),
-            # At the default level, Trino logs all properties.
-            "log.properties": "Bootstrap=WARN\nio.trino.bootstrap=WARN\n",
+            "log.properties": trino.QUIET_START,
             "rules.json": json.dumps(rules),
             access.ACCESS_CONTROL: access.file_rules(str(self.folder / "etc/rules.json")),
             **{f"catalog/{catalog_name(one)}.properties": self._catalog(one) for one in self.connectors},
@@ -67,9 +67,7 @@ class Coordinator:
             "web-ui.enabled": "false",
         }
         if self.context.settings.internal_tls:
-            config["http-server.https.enabled"] = "true"
-            config["http-server.https.port"] = self.https_port
-            config["discovery.uri"] = f"https://{LOCAL}:{self.https_port}"
+            config |= trino.internal_tls(LOCAL, self.https_port)
         if not self.context.engine.supports("announce"):
             # It would count the worker as failed for five seconds.
             config["failure-detector.enabled"] = "false"

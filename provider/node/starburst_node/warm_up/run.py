@@ -89,10 +89,8 @@ class WarmUp:
         """Starts the temporary coordinator, which then boots beside the worker."""
         self._hide_worker(is_hidden=True)
         self._write_files()
-        options = (f"--etc-dir={FOLDER}/etc", f"--data-dir={FOLDER}/data")
-        command = launcher.command(*options, data=FOLDER / "data")
         environment = launcher.environment(self._cluster.engine)
-        machine.start_unchecked(SERVICE, "presto", command, environment, {"Restart": "no"})
+        machine.start_unchecked(SERVICE, "presto", launcher.command(FOLDER), environment, {"Restart": "no"})
 
     def _hide_worker(self, *, is_hidden: bool) -> None:
         """A coordinator uses only the workers that announce themselves."""
