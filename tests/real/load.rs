@@ -206,7 +206,7 @@ impl Drop for Running {
 }
 
 /// What the clients saw.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Seen {
     /// The sorted durations of the queries with the right result.
     pub answered: Vec<Duration>,

@@ -224,6 +224,13 @@ pub fn folder(base: &Path, id: &str) -> PathBuf {
     base.join("nodes").join(id)
 }
 
+/// Returns all nodes that were launched, whether or not they still run.
+#[must_use]
+pub fn launched(base: &Path) -> Vec<String> {
+    let entries = fs::read_dir(base.join("nodes")).into_iter().flatten().flatten();
+    entries.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect()
+}
+
 /// Returns the log files of a node and its services, whether or not it still runs.
 #[must_use]
 pub fn logs(base: &Path, id: &str) -> Vec<PathBuf> {

@@ -1,8 +1,7 @@
 //! Gives a node its engine and Alluxio already unpacked, as a custom image can. That saves a download on each boot.
 
 use std::collections::BTreeMap;
-use std::fs::{self, File};
-use std::io::{BufWriter, Cursor, Write as _};
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
@@ -13,12 +12,10 @@ use base64::engine::general_purpose::STANDARD;
 use real_clients::node_packages::{self, ALLUXIO_ARCHIVE};
 use real_clients::{command, place};
 use starburst_core::template::{prestodb, releases};
-use zip::write::SimpleFileOptions;
-use zip::{ZipArchive, ZipWriter};
 
 const UNPACK_LIMIT: Duration = Duration::from_secs(600);
-/// The packages in which Alluxio's web servers search for their REST resources.
-const SCANNED: [&str; 3] = ["alluxio/master/", "alluxio/worker/", "alluxio/proxy/"];
+/// The module that changes Alluxio's jars. A new version must unpack them again.
+const JAR_CHANGES: &str = include_str!("../../provider/node/starburst_node/boot/alluxio_jars.py");
 
 /// The folder of each unpacked archive, by the archive's name.
 #[derive(Debug, Clone, Default)]
@@ -32,13 +29,13 @@ impl Unpacked {
             let name = archive.file_name().to_string_lossy().into_owned();
             if name.contains("-server-") || name == ALLUXIO_ARCHIVE {
                 let folder = place::tool_folder(&format!("unpacked-{}", name.trim_end_matches(".tar.gz")));
-                let digest = format!("{} {SCANNED:?}", node_packages::sha256_of(&name)?);
+                let changes = if name == ALLUXIO_ARCHIVE { JAR_CHANGES.trim_end() } else { "" };
+                let digest = node_packages::sha256_of(&name)? + changes;
                 place::fill_once(&folder, &digest, |empty| {
                     let mut tar = Command::new("tar");
                     tar.args(["--strip-components=1", "--no-same-owner", "-xf"]).arg(archive.path());
                     command::run(tar.current_dir(empty), UNPACK_LIMIT)?.success()?;
-                    let jars = Vec::from_iter(fs::read_dir(empty.join("assembly")).into_iter().flatten().flatten());
-                    jars.iter().try_for_each(|jar| split(empty, &jar.file_name().to_string_lossy()))
+                    separate_rest_resources(empty)
                 })?;
                 folders.insert(name, folder);
             }
@@ -64,21 +61,14 @@ impl Unpacked {
     }
 }
 
-/// Moves all but [`SCANNED`] from one of Alluxio's jars to another, which follows it on the class path. The search
-/// decompresses each jar that has such a package, which otherwise takes most of a server's start.
-fn split(alluxio: &Path, name: &str) -> Result<()> {
-    let (jar, rest) = (alluxio.join("assembly").join(name), format!("rest-of-{name}"));
-    let mut whole = ZipArchive::new(Cursor::new(fs::read(&jar)?))?;
-    let create = |file: &Path| File::create(file).map(|file| ZipWriter::new(BufWriter::new(file)));
-    let (mut scanned, mut others) = (create(&jar)?, create(&alluxio.join(&rest))?);
-    scanned.start_file("META-INF/MANIFEST.MF", SimpleFileOptions::default())?;
-    writeln!(scanned, "Manifest-Version: 1.0\nClass-Path: /opt/starburst/alluxio/{rest}")?;
-    for index in 0..whole.len() {
-        let entry = whole.by_index_raw(index)?;
-        let is_scanned = SCANNED.iter().any(|package| entry.name_raw().starts_with(package.as_bytes()));
-        if is_scanned { &mut scanned } else { &mut others }.raw_copy_file(entry)?;
-    }
-    [scanned, others].into_iter().try_for_each(|writer| Ok(writer.finish()?.flush()?))
+/// Changes Alluxio's jars as a node does after a download. Other packages have no such jars.
+fn separate_rest_resources(package: &Path) -> Result<()> {
+    let call = "import pathlib, sys
+from starburst_node.boot import alluxio_jars
+alluxio_jars.separate_rest_resources(pathlib.Path(sys.argv[1]))";
+    let mut python = Command::new("python3");
+    python.args(["-B", "-c", call]).arg(package).current_dir(place::workspace().join("provider/node"));
+    command::run(&mut python, UNPACK_LIMIT)?.success().map(drop)
 }
 
 /// Returns the folder and the URI of each package in the settings at the end of the user data.

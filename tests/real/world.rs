@@ -207,18 +207,15 @@ impl RealWorld {
     /// Returns the size of all logs of node scripts, which grows while nodes boot, drain or change.
     #[must_use]
     pub fn logged_bytes(&self) -> u64 {
-        let nodes = std::fs::read_dir(self.base.join("nodes")).into_iter().flatten().flatten();
-        let files =
-            nodes.flat_map(|node| ["init.log", "node.log", "disk/opt/node.log"].map(|name| node.path().join(name)));
+        let nodes = machine::launched(&self.base).into_iter().map(|id| machine::folder(&self.base, &id));
+        let files = nodes.flat_map(|node| ["init.log", "node.log", "disk/opt/node.log"].map(|name| node.join(name)));
         files.filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum()
     }
 
     /// Returns the logs of all nodes, for failure messages.
     #[must_use]
     pub fn logs(&self) -> String {
-        let nodes = std::fs::read_dir(self.base.join("nodes")).into_iter().flatten().flatten();
-        let ids = nodes.map(|entry| entry.file_name().to_string_lossy().into_owned());
-        ids.map(|id| format!("===== {id}\n{}", self.log(&id))).collect()
+        machine::launched(&self.base).iter().map(|id| format!("===== {id}\n{}", self.log(id))).collect()
     }
 
     /// Runs a future on the environment's runtime.

@@ -17,7 +17,8 @@ use starburst_tests::real::{Cluster, Program, Wait};
 /// A command that succeeds only on nodes of version 5 and later.
 const SORTS_JARS: &str = "test -d /opt/starburst/starburst_node/relay";
 /// Old workers drain while new ones already run.
-const MEMORY: u64 = 16;
+const MEMORY_OF_WORKERS: u64 = 16;
+const MEMORY_OF_COORDINATORS: u64 = 12;
 
 /// Returns a program that works with every template version from 3 on. `script` ends its bootstrap script.
 pub fn program(base: &Path, script: &str) -> Result<Program> {
@@ -36,7 +37,7 @@ pub fn print_phases(cluster: &Cluster, node: &str) {
 
 #[test(slow)]
 fn of_workers() -> Result<()> {
-    super::on_real_nodes_with(MEMORY, || HaProxy::Old.folder().map(drop), workers::benchmark)
+    super::on_real_nodes_with(MEMORY_OF_WORKERS, || HaProxy::Old.folder().map(drop), workers::benchmark)
 }
 
 /// Lets the group replace the active coordinator, as one batch of a rolling update does.
@@ -60,17 +61,21 @@ fn replace_active(cluster: &Cluster) -> Result<()> {
 /// A measurement compares with template version 3.
 #[test(slow)]
 fn of_coordinators() -> Result<()> {
-    super::on_real_nodes(MEMORY, |base| {
+    super::on_real_nodes(MEMORY_OF_COORDINATORS, |base| {
         let program = program(base, "")?.with(COORDINATORS, 3);
         let cluster = Cluster::with(base, super::timed_boots(), program.clone())?;
-        for version in [VERSION].into_iter().chain(super::is_measuring().then_some(3)) {
+        let longest_gap = |version: u32| {
             cluster.set_program(program.clone().with("stack.templateVersion", version.to_string()))?;
             cluster.act(UP)?;
             cluster.query("SELECT count(*) FROM tpch.tiny.nation")?;
             let seen = Load::short(&cluster.coordinator()?).during(|| replace_active(&cluster))?;
             ensure!(version == 3 || seen.errors() == 0, "{seen:?}\n{}", cluster.world.logs());
             println!("measured: no answer for {:.1?} with template version {version}", seen.longest_gap);
-            cluster.act(DESTROY)?;
+            cluster.act(DESTROY).map(|()| seen.longest_gap)
+        };
+        let new = longest_gap(VERSION)?;
+        if super::is_measuring() {
+            println!("measured: a ratio of {:.2}", new.div_duration_f64(longest_gap(3)?));
         }
         cluster.world.end().map(drop)
     })

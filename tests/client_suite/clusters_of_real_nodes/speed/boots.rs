@@ -62,12 +62,12 @@ impl Boot {
 
 /// Runs `change`, and also returns the boots of the nodes that it launched, by instance.
 pub fn during<T>(base: &Path, change: impl FnOnce() -> Result<T>) -> Result<(T, BTreeMap<String, Boot>)> {
-    let (earlier, has_ended) = (nodes(base), AtomicBool::new(false));
+    let (earlier, has_ended) = (machine::launched(base), AtomicBool::new(false));
     std::thread::scope(|scope| {
         let profile = scope.spawn(|| {
             let mut boots = BTreeMap::new();
             while !has_ended.load(Ordering::Relaxed) {
-                for id in nodes(base).into_iter().filter(|id| !earlier.contains(id)) {
+                for id in machine::launched(base).into_iter().filter(|id| !earlier.contains(id)) {
                     let folder = machine::folder(base, &id);
                     let launch =
                         Step { name: "user data".to_owned(), at: SystemTime::now(), processor: Duration::ZERO };
@@ -83,9 +83,4 @@ pub fn during<T>(base: &Path, change: impl FnOnce() -> Result<T>) -> Result<(T, 
         let boots = profile.join().map_err(|_| anyhow!("the profiler panicked"))?;
         Ok((result.map_err(|_| anyhow!("an assertion failed"))??, boots))
     })
-}
-
-fn nodes(base: &Path) -> Vec<String> {
-    let entries = fs::read_dir(base.join("nodes")).into_iter().flatten().flatten();
-    entries.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect()
 }

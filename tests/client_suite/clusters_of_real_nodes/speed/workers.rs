@@ -64,11 +64,12 @@ fn measure(cluster: &Cluster, base: &Path, program: &Program, version: u32) -> R
     let load = orders(cluster)?;
     // A second client would keep the two cores busy, and raise the median.
     let log = join(cluster, base, &Load { drivers: vec![Driver::Python], ..load.clone() }, &mut figures)?;
-    step("join", || {
-        ensure!(figures.joining.errors() == 0, "{:?}", figures.joining);
-        if version == VERSION { warmed_up(cluster, &log) } else { Ok(()) }
-    });
-    step("replace", || replace(cluster, &load, &mut figures));
+    // The old version's failed queries only appear in the table.
+    let check = |seen: &Seen| if version == VERSION { seen.clone().all_answered().map(drop) } else { Ok(()) };
+    if version == VERSION {
+        step("join", || check(&figures.joining).and_then(|()| warmed_up(cluster, &log)));
+    }
+    step("replace", || replace(cluster, &load, &mut figures).and_then(|()| check(&figures.replacing)));
     Ok(figures)
 }
 
@@ -135,7 +136,9 @@ fn join(cluster: &Cluster, base: &Path, load: &Load, figures: &mut Figures) -> R
     let mut log = String::new();
     cluster.set(WORKERS, FIRST_WORKERS + 1)?;
     figures.joining = load.during(|| {
+        let begun = Instant::now();
         let ((), mut boots) = boots::during(base, || cluster.act(UP))?;
+        println!("measured: {:.0?} to add a worker", begun.elapsed());
         let (worker, boot) = boots.pop_first().context("no worker was launched")?;
         boot.print("a worker that joins");
         figures.boot = boot.duration()?;
@@ -185,7 +188,6 @@ fn replace(cluster: &Cluster, load: &Load, figures: &mut Figures) -> Result<()> 
     let new = cluster.nodes("worker");
     ensure!(new.len() == old.len() && new.iter().all(|id| !old.contains(id)), "{old:?} became {new:?}");
     println!("measured: {:.0?} to replace four workers; {}", begun.elapsed(), figures.replacing);
-    ensure!(figures.replacing.errors() == 0, "{:?}", figures.replacing);
     Ok(())
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use futures_util::lock::Mutex;
+use starburst_schema::format::s3_parts;
 
 use crate::ports::{LocalEntry, Ports};
 
@@ -17,8 +18,9 @@ type Unpacked = Result<Vec<LocalEntry>, String>;
 pub struct Archives(Mutex<BTreeMap<String, Unpacked>>);
 
 impl Archives {
-    /// `bucket` and `key` are the parts of `uri`.
-    pub async fn read(&self, ports: Ports<'_>, uri: &str, bucket: &str, key: &str) -> Unpacked {
+    /// Returns `None` if the URI is not one of S3.
+    pub async fn read(&self, ports: Ports<'_>, uri: &str) -> Option<Unpacked> {
+        let (bucket, key) = s3_parts(uri)?;
         let mut known = self.0.lock().await;
         if !known.contains_key(uri) {
             let unpacked = match ports.objects.content(bucket, key, LARGEST_ARCHIVE).await {
@@ -28,6 +30,6 @@ impl Archives {
             };
             known.insert(uri.to_owned(), unpacked);
         }
-        known[uri].clone()
+        known.get(uri).cloned()
     }
 }

@@ -2,7 +2,6 @@
 
 use starburst_schema::codes::input::{LINE_IGNORED, NOT_CHECKED, SET_TWICE};
 use starburst_schema::fields::{access, presto, stack};
-use starburst_schema::format::s3_parts;
 
 use super::Case;
 use super::configuration::properties;
@@ -96,8 +95,7 @@ pub async fn read_from_s3(
     found: &mut Violations,
 ) -> Option<Vec<LocalEntry>> {
     let uri = scalar(case.inputs.at(path)).filter(|_| case.plan.template.supports(Feature::LiveAccess))?;
-    let (bucket, key) = s3_parts(&uri)?;
-    let entries = case.archives.read(ports, &uri, bucket, key).await;
+    let entries = case.archives.read(ports, &uri).await?;
     if let Err(why) = &entries
         && has_login(case.inputs)
         && *path == Path::from(&presto::COORDINATOR_CONFIGURATION)
