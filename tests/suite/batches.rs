@@ -1,6 +1,7 @@
 //! The batches of a rolling update, and the vCPUs and addresses that they need. All tests run on both front ends.
 
 use anyhow::Result;
+use fake_aws::faults::NodeFate;
 use serde_json::json;
 use starburst_tests::support::deployment::outcome::apply_and_compare;
 use starburst_tests::support::deployment::{Deployment, Output, Program, on_both};
@@ -39,6 +40,36 @@ fn version_6_rolls_in_four_batches() -> Result<()> {
 }
 
 #[test]
+fn the_vcpus_count_the_type_and_the_size() -> Result<()> {
+    on_both(|client| {
+        let program = Program::default().with("ec2.workerCount", 8).with(TYPE, "r5.xlarge");
+        client.apply(&program)?.success()?;
+        let larger = program.with(TYPE, "r5.4xlarge");
+        // Eight new workers of 16 and two old ones of 4, in place of eight old ones.
+        client.preview(&larger)?.shows("needs 104 more vCPUs")?.shows("2 extra workers and the larger instance")?;
+        client.preview(&larger.with("ec2.workerCount", 12))?.shows("needs 184 more vCPUs")?.shows("7 extra workers")?;
+        let old_first = larger.with(BATCH, "1").with("ec2.rollingUpdate.minInService", 7);
+        client.preview(&old_first)?.shows("needs 96 more vCPUs of your EC2 quota, for the larger").map(drop)
+    })
+}
+
+#[test]
+fn a_rollback_keeps_to_a_smaller_batch() -> Result<()> {
+    on_both(|client| {
+        let program = Program::default().with("ec2.workerCount", 8);
+        client.apply(&program)?.success()?;
+        let (simulator, program) = (client.simulator(), program.with(TYPE, "r5.xlarge").with(BATCH, "1"));
+        simulator.node_fate("Workers", NodeFate::Healthy, 4);
+        simulator.node_fate("Workers", NodeFate::Fails, 1);
+        client.apply(&program)?.refused("is back in its former state")?;
+        let reasons = simulator.events(REGION, STACK).into_iter().map(|(.., reason)| reason);
+        let rolls = Vec::from_iter(reasons.filter(|reason| reason.contains("obsolete instance(s) in batches of")));
+        assert!(rolls.len() == 2 && rolls.iter().all(|roll| roll.contains("batches of 1,")), "{rolls:?}");
+        Ok(())
+    })
+}
+
+#[test]
 fn a_full_subnet_gets_a_batch_that_fits() -> Result<()> {
     on_both(|client| {
         let program = Program::default().with("ec2.workerScaling", "external");
@@ -47,7 +78,7 @@ fn a_full_subnet_gets_a_batch_that_fits() -> Result<()> {
         let program = program.with(TYPE, "r5.xlarge");
         set_free_addresses(&client.simulator(), 3);
         client.preview(&program)?.refused("needs 5 more")?.shows("ize to `3`")?;
-        client.preview(&program.with(BATCH, "3"))?.success()?;
+        client.preview(&program.with(BATCH, "3"))?.success()?.lacks("one batch replaces all")?;
         set_free_addresses(&client.simulator(), 0);
         client.preview(&program)?.refused("ize to `1`")?.shows("ervice to 2,")?;
         let one_by_one = program.with(BATCH, "1").with("ec2.rollingUpdate.minInService", 2);

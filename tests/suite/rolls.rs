@@ -219,14 +219,16 @@ async fn each_node_of_a_roll_is_told_and_costs_little() -> Result<()> {
 
 #[tokio::test]
 async fn progress_counts_the_workers_that_will_exist() -> Result<()> {
-    for waits in [true, false] {
+    for (waits, count, batch) in [(true, 1, "1"), (false, 1, "1"), (true, 3, "2")] {
         let mut roll = Roll::of(json!({})).await?;
         roll.started.model.settings(|settings| settings.roll_waits_for_hook = waits);
         let mut after = inputs(json!({ "workerInstanceType": "r5.4xlarge" }));
-        after.put(&Path::field("ec2.workerCount"), Value::integer(1));
+        after.put(&Path::field("ec2.workerCount"), Value::integer(count));
+        after.put(&Path::field("ec2.rollingUpdate.maxBatchSize"), Value::text(batch));
         let (_, mut lines) = roll.update(&after).await?;
         lines.retain(|line| line.contains("new workers ready"));
-        ensure!(!lines.is_empty() && lines.iter().all(|line| line.contains(" of 1 new")), "{lines:#?}");
+        let counts_them = |line: &String| (0..=count).any(|ready| line.contains(&format!("{ready} of {count} new")));
+        ensure!(!lines.is_empty() && lines.iter().all(counts_them), "{lines:#?}");
     }
     Ok(())
 }

@@ -198,7 +198,7 @@ pub static SHORT_BOOT: Code = Code::new(
     "the boot timeout is very short",
     "A node starts, downloads Trino and Alluxio, and joins the cluster. If it is not ready in time, the operation \
      fails.",
-    "Use 3m or more.",
+    "Use 5m or more.",
 );
 
 /// A worker cannot shut down gracefully within this timeout.

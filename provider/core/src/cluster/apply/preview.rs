@@ -1,7 +1,5 @@
 //! Previews: a plan plus the checks and data that require reading from AWS.
 
-use std::collections::BTreeSet;
-
 use super::{change_set, first_steps, live_plan};
 use crate::cluster::api::{Context, Harm, NoteTopic, Notes, Plan, PreviewUse, Previewed, Prior};
 use crate::cluster::guard::request::Findings;
@@ -10,15 +8,14 @@ use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::interruption::unless_cancelled;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::{self, shared_endpoints, status_notice};
-use crate::cluster::plan::{endpoints, hide_secrets, losses, notes, plan_with_settings, replacement, rolls};
+use crate::cluster::plan::{endpoints, hide_secrets, losses, notes, plan_with_settings, replacement};
 use crate::cluster::request::assets::Upload;
 use crate::cluster::request::builder::RequestBuilder;
 use crate::cluster::request::pending;
 use crate::cluster::request::rollback::Rollback;
-use crate::cluster::workers::capacity;
 use crate::cluster::{cost, custom_template, guard, outputs, workers};
 use crate::failure::{Failure, Message};
-use crate::ports::{Ports, until_cancelled};
+use crate::ports::until_cancelled;
 
 /// Previews a create (no `prior`), an update or a replacement. Makes read-only calls, and none if only operational
 /// settings change. If requested, an update preview also creates a change set.
@@ -139,27 +136,14 @@ async fn of_update(
     Box::pin(of_request(builder, prior, usage)).await?.add_to(plan);
     // When the client repeats the plan, the cost has already been shown.
     if usage == PreviewUse::Shown {
-        let extra = until_cancelled(ports, extra_workers(ports, inputs, plan, &facts)).await.flatten();
-        plan.notes.add(NoteTopic::Effects, extra);
+        let vcpus = workers::vcpus::note(ports, &prior.inputs, inputs, plan, &facts);
+        let vcpus = until_cancelled(ports, vcpus).await.flatten();
+        plan.notes.add(NoteTopic::Effects, vcpus);
         let change = cost::Change { prior: Some(prior), inputs, plan, facts: &facts, scaled };
         let cost = until_cancelled(ports, cost::of(ports, change)).await.unwrap_or_default();
         plan.notes.add(NoteTopic::Cost, cost);
     }
     Ok(facts)
-}
-
-/// Returns the note on the vCPUs that a rolling update needs, unless the instance types cannot be read.
-async fn extra_workers(ports: Ports<'_>, inputs: &Inputs, plan: &Plan, facts: &Facts) -> Option<Message> {
-    let count = rolls::extra_workers(plan);
-    let names = BTreeSet::from_iter(capacity::type_names(inputs).map(|(_, name)| name));
-    if count == 0 || names.is_empty() {
-        return None;
-    }
-    let vcpus = match capacity::types(inputs, &facts.instance_types).map(|(_, kind)| kind.vcpus).max() {
-        Some(vcpus) => vcpus,
-        None => ports.compute.instance_types(&Vec::from_iter(names)).await.ok()?.iter().map(|kind| kind.vcpus).max()?,
-    };
-    (vcpus > 0).then(|| notes::of_extra_workers(count, vcpus))
 }
 
 /// Builds the request that the apply would send, and compares it with the live stack.

@@ -101,13 +101,6 @@ pub fn of_rolls(prior: &Prior, inputs: &Inputs, plan: &Plan, rolls: &[Roll]) -> 
     notes
 }
 
-/// Returns the note on the workers that a rolling update adds for a while. `vcpus` are those of the largest type.
-#[must_use]
-pub fn of_extra_workers(count: u32, vcpus: u32) -> Message {
-    let workers = counted(count, "extra worker", "extra workers");
-    Message::new(format!("the update needs {} more vCPUs of your EC2 quota, for {workers}", count * vcpus))
-}
-
 fn outage_if(is_outage: bool) -> NoteTopic {
     if is_outage { Harm::Outage.into() } else { NoteTopic::Effects }
 }
@@ -209,6 +202,6 @@ fn order(plan: &Plan) -> Option<Message> {
     waits.then(|| Message::new("coordinators are replaced first, and workers when all coordinators are ready"))
 }
 
-pub(super) fn counted(number: u32, one: &str, many: &str) -> String {
+pub(crate) fn counted(number: u32, one: &str, many: &str) -> String {
     format!("{number} {}", if number == 1 { one } else { many })
 }

@@ -1,8 +1,8 @@
 //! Keeps a rollback as gentle as its update.
 //!
 //! CloudFormation rolls back with the sizes and update policies from before the update (template reference, UpdatePolicy
-//! attribute). Those can be from a restart, which keeps no node in service, or from when scaling had fewer workers. So a
-//! separate update sets them first.
+//! attribute). Those can be from a restart, which keeps no node in service, or from when scaling had fewer workers. They
+//! can also need more addresses than the update's smaller batches. So a separate update sets them first.
 
 use std::collections::BTreeMap;
 
@@ -48,9 +48,13 @@ impl Rollback {
         if !is_known || !live.status().is_ready() || inputs.is(&stack::ON_FAILURE, "keep") || plan.is_blue_green() {
             return rollback;
         }
+        let has_own_batches = [&ec2::ROLLING_UPDATE_MAX_BATCH_SIZE, &ec2::ROLLING_UPDATE_MIN_IN_SERVICE]
+            .iter()
+            .any(|field| inputs.is_written(field));
+        let max_extra_nodes = if has_own_batches { rolls::extra_workers(plan) } else { u32::MAX };
         for roll in plan.rolls.iter().filter(|roll| roll.floor > 0) {
             let nodes = if roll.role == Role::Worker { "workers" } else { "coordinators" };
-            let warning = match rollback.keep_in_service(roll, live) {
+            let warning = match rollback.keep_in_service(roll, max_extra_nodes, live) {
                 Some(kept) if kept < roll.floor => {
                     format!("a rollback restores the old size first, so it keeps only {kept} {nodes} in service")
                 }
@@ -84,7 +88,7 @@ impl Rollback {
     }
 
     /// Sets the parameters of one group if needed. Returns how many of its nodes a rollback then keeps in service.
-    fn keep_in_service(&mut self, roll: &Roll, live: &LiveStack) -> Option<u32> {
+    fn keep_in_service(&mut self, roll: &Roll, max_extra_nodes: u32, live: &LiveStack) -> Option<u32> {
         let deployed = inputs_of(&live.stack);
         let number = |parameter: Parameter| live.stack.parameters.get(parameter.name())?.parse::<u32>().ok();
         let (size, range) = (rolls::nodes(roll.role, &deployed), Owner::of(&deployed).range());
@@ -98,7 +102,7 @@ impl Rollback {
         let mut group =
             Group { obsolete: size, desired: size, max, in_service: number(in_service)?, batch: number(batch)? };
         let kept = |group: Group| RollSchedule::of(group).lowest.min(group.desired);
-        if kept(group) >= roll.floor {
+        if kept(group) >= roll.floor && RollSchedule::of(group).largest - size <= max_extra_nodes {
             return Some(roll.floor);
         }
         let mut set = |name: &str, value: u32| self.parameters.insert(name.to_owned(), value.to_string());

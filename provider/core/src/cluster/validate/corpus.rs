@@ -342,7 +342,7 @@ pub static ROWS: &[Row] = &[
     ),
     row(
         "hurried boot",
-        r##"{"ec2":{"rollingUpdate":{"bootTimeout":"179s"}}}"##,
+        r##"{"ec2":{"rollingUpdate":{"bootTimeout":"299s"}}}"##,
         1047,
         r#"ec2.rollingUpdate.bootTimeout"#,
     ),

@@ -7,7 +7,7 @@ use starburst_schema::fields::ec2;
 use starburst_schema::format::{BatchSize, parse_batch_size};
 
 use super::{Rule, View, Violations};
-use crate::cluster::node_times::{DECOMMISSION, GRACE_PERIODS, LONGEST_PAUSE, TYPICAL_BOOT};
+use crate::cluster::node_times::{DECOMMISSION, GRACE_PERIODS, LONGEST_PAUSE, LONGEST_WARM_UP, TYPICAL_BOOT};
 use crate::failure::Message;
 use crate::template;
 use crate::time::Millis;
@@ -41,9 +41,10 @@ fn in_service(view: &View<'_>, found: &mut Violations) {
 
 fn batch(view: &View<'_>, found: &mut Violations) {
     let field = &ec2::ROLLING_UPDATE_MAX_BATCH_SIZE;
-    let (Some(text), Some(workers)) = (view.text(field), view.integer(&ec2::WORKER_COUNT)) else { return };
+    let largest_size = view.integer(&ec2::AUTO_SCALING_MAX_WORKERS).or_else(|| view.integer(&ec2::WORKER_COUNT));
+    let (Some(text), Some(workers)) = (view.text(field), largest_size) else { return };
     let all = match parse_batch_size(&text) {
-        Some(BatchSize::Nodes(nodes)) => i64::from(nodes) >= workers,
+        Some(BatchSize::Nodes(nodes)) => i64::from(nodes) >= workers && !view.is(&ec2::WORKER_SCALING, "external"),
         Some(BatchSize::Percent(share)) => share == 100,
         None => false,
     };
@@ -58,9 +59,10 @@ fn boot(view: &View<'_>, found: &mut Violations) {
     if let Some(given) = view.seconds(field).filter(|seconds| !(MIN_TIMEOUT..=LONGEST_BOOT).contains(seconds)) {
         let message = bounds(MIN_TIMEOUT, LONGEST_BOOT, given);
         found.error(&BOOT_TIMEOUT, field, message, Message::new("use a duration from `1m` to `60m`"));
-    } else if view.seconds(field).is_some_and(|seconds| seconds < TYPICAL_BOOT.seconds()) {
-        let message = Message::new("a node takes about ").span(TYPICAL_BOOT).text(" to boot under normal conditions");
-        found.warn(&SHORT_BOOT, field, message, Message::new("use `3m` or more; `15m` leaves a safe margin"));
+    } else if view.seconds(field).is_some_and(|seconds| seconds < TYPICAL_BOOT.seconds() + LONGEST_WARM_UP.seconds()) {
+        let message = Message::new("a node takes about ").span(TYPICAL_BOOT).text(" to boot, and a worker up to ");
+        let message = message.span(LONGEST_WARM_UP).text(" more to warm up");
+        found.warn(&SHORT_BOOT, field, message, Message::new("use `5m` or more; `15m` leaves a safe margin"));
     }
 }
 

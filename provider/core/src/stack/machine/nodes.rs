@@ -112,9 +112,9 @@ impl Watched {
         self.outdated == 0
     }
 
-    /// Returns the expected total of new nodes.
+    /// Returns the number of new nodes that will stay. A rolling update launches a full batch for a smaller last one, too.
     fn total_arriving(&self) -> usize {
-        (self.added + self.outdated).max(self.arriving.len())
+        if self.is_only_growing() { self.added.max(self.arriving.len()) } else { self.added + self.outdated }
     }
 
     /// Returns the expected total of leaving nodes.
@@ -140,7 +140,7 @@ impl Watched {
         let progress = if self.leaving.iter().any(|other| other == id) {
             format!("{} of {} old {nodes} done", count(&self.leaving, &[DRAINED, GONE]), of.max(self.leaving.len()))
         } else if self.arriving.iter().any(|other| other == id) {
-            let ready = count(&self.arriving, &[READY]);
+            let ready = count(&self.arriving, &[READY]).min(self.total_arriving());
             match (self.is_only_growing(), self.replaces) {
                 // No event has the size of a new group, so it is unknown until the first poll.
                 (true, true) => format!("{ready} of the new {nodes} ready"),
