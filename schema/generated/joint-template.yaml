@@ -1325,12 +1325,12 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q eba970d030448a0467348137a4517f658a1f0bb176ad85d6eeb074e876ae1daa && exec bash node.sh boot
+        sha256sum node.sh | grep -q a8cf6b9bd95d435899134879e2a8b432fc0005604ec8d5ea128c47cf2ecf86df && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
         [ "$plain" ] || start PackedNodeScript6{A..E} || plain=1
-        [ "$plain" ] && ! start NodeScript6{A..T} && plain=
+        [ "$plain" ] && ! start NodeScript6{A..U} && plain=
         sleep $((RANDOM%20))
         done
         cat errors
@@ -5173,6 +5173,31 @@ Resources:
         def _resource(encryption):
             return {"starburst-encryption.properties": properties.write({"sse": encryption})}
         EOF
+        cat >starburst_node/boot/iceberg_lengths.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        from starburst_node import paths
+        from starburst_node.engines.base import Engine
+        from starburst_node.node import tolerated
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import java
+
+        INTERCEPTOR = "IcebergLengths"
+
+
+        def configure(settings, engine):
+
+            jar = paths.TRINO / "plugin/iceberg/starburst-iceberg-lengths.jar"
+
+            jar.unlink(missing_ok=True)
+            if settings.role != "coordinator" or not settings.has_trino_cache or not engine.supports("s3-application-id"):
+                return
+            with tolerated("each query asks S3 for the lengths of Iceberg's metadata files"):
+                classes = java.compile_classes(engine.java, jar.parent.glob("*.jar"), INTERCEPTOR)
+                java.add_to_jar(jar, {**classes, java.INTERCEPTORS: INTERCEPTOR})
+        EOF
         cat >starburst_node/boot/metastore.py <<'EOF'
 
 
@@ -5300,6 +5325,10 @@ Resources:
                 output.seek(0)
                 return output.read()
         EOF
+  NodeScript6D:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/preparation.py <<'EOF'
 
 
@@ -5367,10 +5396,6 @@ Resources:
             files.write(mark, f"{package.uri}\n", reader="root")
             return True
         EOF
-  NodeScript6D:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/root_mount.py <<'EOF'
 
 
@@ -5624,9 +5649,7 @@ Resources:
         def _install(cluster, folders, names, resources):
 
             libraries = [*folders[0].glob("*.jar"), *paths.TRINO.glob("lib/*jackson*.jar")]
-            classes = java.compile_classes(
-                cluster.engine.java, libraries, *names, "AlluxioBody", "PreloadedFolders", "RootMount"
-            )
+            classes = java.compile_classes(cluster.engine.java, libraries, *names)
             for folder in set(folders):
                 java.add_to_jar(folder / JAR, {**classes, **resources})
         EOF
@@ -6021,6 +6044,10 @@ Resources:
 
         TrinoDialect.get_indexes = _indexes
         EOF
+  NodeScript6E:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/topology.py <<'EOF'
 
 
@@ -6067,10 +6094,6 @@ Resources:
             tags = (group.tags.get("starburst:address", "") for group in groups)
             return next(filter(None, [*tags, *(slot.second_address for slot in slots)]), "")
         EOF
-  NodeScript6E:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/trino.py <<'EOF'
 
 
@@ -6090,6 +6113,7 @@ Resources:
             alluxio,
             configuration,
             encryption,
+            iceberg_lengths,
             root_mount,
             s3_routes,
             services,
@@ -6150,6 +6174,7 @@ Resources:
             configuration.leave_out_missing_agents()
             s3_routes.configure(settings, cluster, keys.access_key)
             encryption.configure_exchange(settings, cluster.engine)
+            iceberg_lengths.configure(settings, cluster.engine)
             if isinstance(settings, CoordinatorSettings) and settings.has_relay:
                 relay.start(cluster.trino(settings))
             if isinstance(settings, CoordinatorSettings):
@@ -6805,6 +6830,10 @@ Resources:
             expected = seen.booting if seen.has_new_node else 0
             return max(0, seen.desired - seen.healthy - expected)
         EOF
+  NodeScript6F:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/decide/catalogs.py <<'EOF'
 
 
@@ -6904,10 +6933,6 @@ Resources:
                 return Failure.PENDING
             return Failure.REJECTED if re.search(r"(?m)^1\) |^No factory for connector", error) else Failure.PENDING
         EOF
-  NodeScript6F:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/decide/drain.py <<'EOF'
 
 
@@ -7680,6 +7705,10 @@ Resources:
 
                 return self.uri.partition("?")[0].rpartition("/")[2]
         EOF
+  NodeScript6G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/node.py <<'EOF'
 
 
@@ -7893,10 +7922,6 @@ Resources:
             else:
                 let_manage_catalogs(access.NOBODY)
         EOF
-  NodeScript6G:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/own_queries.py <<'EOF'
 
 
@@ -8316,6 +8341,10 @@ Resources:
         cat >starburst_node/preload/__init__.py <<'EOF'
 
         EOF
+  NodeScript6H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/preload/loader.py <<'EOF'
 
 
@@ -8619,10 +8648,6 @@ Resources:
 
             return files.read(paths.S3_MAPPING) == catalogs.s3_mapping(settings, place)
         EOF
-  NodeScript6H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/preload/warming.py <<'EOF'
 
 
@@ -9065,6 +9090,10 @@ Resources:
 
                     proxy.hold_new_queries(hold=False)
         EOF
+  NodeScript6I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/proxy/service.py <<'EOF'
 
 
@@ -9436,10 +9465,6 @@ Resources:
                     if newer.exists():
                         newer.replace(older)
         EOF
-  NodeScript6I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/relay/server.py <<'EOF'
 
 
@@ -9803,6 +9828,10 @@ Resources:
         cat >starburst_node/render/__init__.py <<'EOF'
 
         EOF
+  NodeScript6J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/access.py <<'EOF'
 
 
@@ -10140,10 +10169,6 @@ Resources:
 
             return properties.lines(pair for pair in pairs.split(",") if pair)
         EOF
-  NodeScript6J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/catalogs.py <<'EOF'
 
 
@@ -10500,6 +10525,10 @@ Resources:
         def own_settings(config):
             return {name: properties.unescape(value).strip() for name, value in config.items() if name.startswith(OWN)}
         EOF
+  NodeScript6K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/folder.py <<'EOF'
 
 
@@ -10859,10 +10888,6 @@ Resources:
             queued = queue.get("maxQueued", DEFAULT_MAX_QUEUED)
             return {"name": name, "softMemoryLimit": "100%", "hardConcurrencyLimit": queue["maxRunning"], "maxQueued": queued}
         EOF
-  NodeScript6K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/log_excerpt.py <<'EOF'
 
 
@@ -11132,6 +11157,10 @@ Resources:
                 )
             return Shares(trino, alluxio, proxy, cache)
         EOF
+  NodeScript6L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/metastore.py <<'EOF'
 
 
@@ -11574,10 +11603,6 @@ Resources:
             kept = {name: value for name, value in fields.items() if value is not None}
             return json.dumps(kept, ensure_ascii=False, separators=(",", ":"))
         EOF
-  NodeScript6L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/s3_settings.py <<'EOF'
 
 
@@ -11939,6 +11964,10 @@ Resources:
                 ]
             )
         EOF
+  NodeScript6M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/user_mapping.py <<'EOF'
 
 
@@ -12357,10 +12386,6 @@ Resources:
             }
         }
         EOF
-  NodeScript6M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/AlluxioListingsV1.java <<'EOF'
         import com.amazonaws.Request;
         import com.amazonaws.Response;
@@ -12465,15 +12490,11 @@ Resources:
         EOF
         cat >starburst_node/system/AlluxioReads.java <<'EOF'
         import java.io.InputStream;
-        import java.util.HashMap;
         import java.util.Optional;
-        import java.util.concurrent.CompletableFuture;
         import java.util.concurrent.Semaphore;
         import software.amazon.awssdk.core.interceptor.*;
         import software.amazon.awssdk.http.*;
-        import software.amazon.awssdk.http.auth.spi.scheme.AuthScheme;
-        import software.amazon.awssdk.http.auth.spi.signer.*;
-        import software.amazon.awssdk.identity.spi.*;
+        import software.amazon.awssdk.identity.spi.Identity;
         import software.amazon.awssdk.services.s3.model.GetObjectRequest;
         import software.amazon.awssdk.utils.http.SdkHttpUtils;
 
@@ -12482,8 +12503,8 @@ Resources:
          * and all other requests go to S3. It also guards the bodies that a security mapping requests from Alluxio.
          */
         public class AlluxioReads implements ExecutionInterceptor {
-            // An interceptor serves all catalogs of a plugin. Those that may use Alluxio have this s3.application-id.
-            private static final String APPLICATION = " app/starburst-preload ";
+            // Catalogs that may use Alluxio have this s3.application-id.
+            private static final String APPLICATION = "starburst-preload";
             // The SDK's retry quota pays for 100 retries at once. If more reads failed together, queries would fail.
             private static final Semaphore OPEN_ATTEMPTS = new Semaphore(64);
             private static final ExecutionAttribute<Read> READ = new ExecutionAttribute<>("AlluxioRead");
@@ -12492,16 +12513,13 @@ Resources:
                 return request.host().equals("127.0.0.1") && request.port() == PreloadedFolders.PORT;
             }
 
-            // Only a signer can change a request for one attempt. Older SDKs choose it right after this call.
             @Override
             public void beforeExecution(Context.BeforeExecution context, ExecutionAttributes attributes) {
-                var schemes = attributes.getAttribute(SdkInternalExecutionAttribute.AUTH_SCHEMES);
-                if (schemes != null && context.request() instanceof GetObjectRequest get && get.versionId() == null
+                if (context.request() instanceof GetObjectRequest get && get.versionId() == null
                         && get.sseCustomerKey() == null && PreloadedFolders.contain(get.bucket(), get.key())) {
                     var read = new Read(get);
-                    var wrapped = new HashMap<>(schemes);
-                    wrapped.computeIfPresent("aws.auth#sigv4", (name, scheme) -> new Signer<>(scheme, read));
-                    attributes.putAttribute(SdkInternalExecutionAttribute.AUTH_SCHEMES, wrapped).putAttribute(READ, read);
+                    attributes.putAttribute(READ, read);
+                    Redirect.install(attributes, read);
                 }
             }
 
@@ -12537,7 +12555,7 @@ Resources:
                 return attributes.getOptionalAttribute(READ).filter(read -> read.isDiverted).isPresent();
             }
 
-            private static final class Read {
+            private static final class Read implements Redirect.Call {
                 private final GetObjectRequest get;
                 private boolean isRetry;
                 private boolean isDiverted;
@@ -12546,14 +12564,13 @@ Resources:
                     this.get = get;
                 }
 
-                /** Returns the request to Alluxio, or nothing if this attempt goes to S3. */
-                Optional<SdkHttpRequest> beginAttempt(SdkHttpRequest request) {
+                @Override
+                public Optional<SdkHttpRequest> beginAttempt(SdkHttpRequest request, Identity identity) {
                     if (isDiverted) {
                         PreloadedFolders.pause();
                     }
                     endAttempt();
-                    String agent = request.firstMatchingHeader("User-Agent").orElse("") + " ";
-                    isDiverted = !isRetry && agent.contains(APPLICATION) && OPEN_ATTEMPTS.tryAcquire();
+                    isDiverted = !isRetry && Redirect.isFrom(APPLICATION, request) && OPEN_ATTEMPTS.tryAcquire();
                     isRetry = true;
                     if (!isDiverted) {
                         return Optional.empty();
@@ -12573,37 +12590,12 @@ Resources:
                     isDiverted = false;
                 }
             }
-
-            private record Signer<T extends Identity>(AuthScheme<T> scheme, Read read) implements AuthScheme<T>, HttpSigner<T> {
-                @Override
-                public String schemeId() {
-                    return scheme.schemeId();
-                }
-
-                @Override
-                public IdentityProvider<T> identityProvider(IdentityProviders providers) {
-                    return scheme.identityProvider(providers);
-                }
-
-                @Override
-                public HttpSigner<T> signer() {
-                    return this;
-                }
-
-                @Override
-                public SignedRequest sign(SignRequest<? extends T> request) {
-                    return read.beginAttempt(request.request())
-                            .map(diverted -> SignedRequest.builder().request(diverted).build())
-                            .orElseGet(() -> scheme.signer().sign(request));
-                }
-
-                @Override
-                public CompletableFuture<AsyncSignedRequest> signAsync(AsyncSignRequest<? extends T> request) {
-                    return scheme.signer().signAsync(request);
-                }
-            }
         }
         EOF
+  NodeScript6N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/AlluxioRoutes.java <<'EOF'
         import com.amazonaws.AmazonWebServiceRequest;
         import com.amazonaws.Request;
@@ -12842,6 +12834,132 @@ Resources:
             }
         }
         EOF
+        cat >starburst_node/system/IcebergLengths.java <<'EOF'
+        import com.sun.net.httpserver.HttpServer;
+        import java.io.IOException;
+        import java.net.InetSocketAddress;
+        import java.time.Duration;
+        import java.time.Instant;
+        import java.util.Map;
+        import java.util.Optional;
+        import java.util.concurrent.ConcurrentHashMap;
+        import java.util.regex.Pattern;
+        import software.amazon.awssdk.core.SdkResponse;
+        import software.amazon.awssdk.core.interceptor.*;
+        import software.amazon.awssdk.http.*;
+        import software.amazon.awssdk.identity.spi.*;
+        import software.amazon.awssdk.services.s3.model.*;
+
+        /**
+         * An interceptor for version 2 of the AWS SDK, on coordinators. Trino caches the content of Iceberg's metadata files,
+         * but asks S3 for their lengths in every query. This class repeats S3's answer to the same credentials.
+         */
+        public class IcebergLengths implements ExecutionInterceptor {
+            // Each commit writes files with new names.
+            private static final Pattern IMMUTABLE =
+                    Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}(\\.gz)?\\.(metadata\\.json|avro)$");
+            private static final Duration LIFETIME = Duration.ofMinutes(10);
+            private static final int MAX_FILES = 10_000;
+            private static final ExecutionAttribute<Head> HEAD = new ExecutionAttribute<>("IcebergLength");
+            private static final Map<String, Answer> ANSWERS = new ConcurrentHashMap<>();
+            private static volatile Instant pausedUntil = Instant.MIN;
+            private static HttpServer server;
+
+            private record Answer(Long length, Instant modified, String etag, Instant expires) {}
+
+            @Override
+            public void beforeExecution(Context.BeforeExecution context, ExecutionAttributes attributes) {
+                if (context.request() instanceof HeadObjectRequest request && request.sseCustomerKey() == null
+                        && IMMUTABLE.matcher(request.key()).find()) {
+                    var head = new Head();
+                    attributes.putAttribute(HEAD, head);
+                    Redirect.install(attributes, head);
+                }
+            }
+
+            // A catalog's HTTP proxy may refuse the loopback address. The SDK retries status 500.
+            @Override
+            public SdkHttpResponse modifyHttpResponse(Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
+                var response = context.httpResponse();
+                var head = attributes.getAttribute(HEAD);
+                boolean hasFailed = head != null && head.answer != null && !response.isSuccessful();
+                return hasFailed ? response.toBuilder().statusCode(500).build() : response;
+            }
+
+            @Override
+            public SdkResponse modifyResponse(Context.ModifyResponse context, ExecutionAttributes attributes) {
+                if (context.request() instanceof DeleteObjectRequest || context.request() instanceof DeleteObjectsRequest) {
+                    ANSWERS.clear();
+                }
+                var head = attributes.getAttribute(HEAD);
+                return head == null ? context.response() : head.complete((HeadObjectResponse) context.response());
+            }
+
+            /** An interceptor cannot skip the HTTP exchange. So it goes to this server, which answers 200 to everything. */
+            private static synchronized int localPort() throws IOException {
+                if (server == null) {
+                    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+                    server.createContext("/", exchange -> {
+                        // An idle connection would take a place in the client's pool.
+                        exchange.getResponseHeaders().set("Connection", "close");
+                        exchange.sendResponseHeaders(200, -1);
+                        exchange.close();
+                    });
+                    server.start();
+                }
+                return server.getAddress().getPort();
+            }
+
+            private static final class Head implements Redirect.Call {
+                // Null for a catalog with an application ID of its own.
+                private String key;
+                // Null if this attempt goes to S3.
+                private Answer answer;
+
+                @Override
+                public Optional<SdkHttpRequest> beginAttempt(SdkHttpRequest request, Identity identity) {
+                    var now = Instant.now();
+                    boolean isRetryOfLocalAttempt = answer != null;
+                    if (isRetryOfLocalAttempt) {
+                        pausedUntil = now.plus(LIFETIME);
+                    }
+                    answer = null;
+                    if (now.isBefore(pausedUntil) || !(identity instanceof AwsCredentialsIdentity credentials)
+                            || !(Redirect.isFrom("Trino", request) || Redirect.isFrom("starburst-preload", request))) {
+                        return Optional.empty();
+                    }
+                    key = credentials.accessKeyId() + " " + request.getUri();
+                    var known = ANSWERS.get(key);
+                    if (known == null || now.isAfter(known.expires())) {
+                        return Optional.empty();
+                    }
+                    try {
+                        var local = SdkHttpFullRequest.builder().method(SdkHttpMethod.HEAD).protocol("http").host("127.0.0.1")
+                                .port(localPort()).encodedPath("/").build();
+                        answer = known;
+                        return Optional.of(local);
+                    } catch (IOException noServer) {
+                        return Optional.empty();
+                    }
+                }
+
+                HeadObjectResponse complete(HeadObjectResponse response) {
+                    if (answer != null) {
+                        return response.toBuilder()
+                                .contentLength(answer.length()).lastModified(answer.modified()).eTag(answer.etag()).build();
+                    }
+                    if (key != null) {
+                        if (ANSWERS.size() >= MAX_FILES) {
+                            ANSWERS.clear();
+                        }
+                        var expires = Instant.now().plus(LIFETIME);
+                        ANSWERS.put(key, new Answer(response.contentLength(), response.lastModified(), response.eTag(), expires));
+                    }
+                    return response;
+                }
+            }
+        }
+        EOF
         cat >starburst_node/system/PreloadedFolders.java <<'EOF'
         import java.io.IOException;
         import java.nio.file.Files;
@@ -12875,6 +12993,65 @@ Resources:
             /** After a failure, all reads go to S3 for a while. */
             static synchronized void pause() {
                 pausedUntil = System.nanoTime() + PAUSE;
+            }
+        }
+        EOF
+        cat >starburst_node/system/Redirect.java <<'EOF'
+        import java.util.HashMap;
+        import java.util.Optional;
+        import java.util.concurrent.CompletableFuture;
+        import software.amazon.awssdk.core.interceptor.*;
+        import software.amazon.awssdk.http.SdkHttpRequest;
+        import software.amazon.awssdk.http.auth.spi.scheme.AuthScheme;
+        import software.amazon.awssdk.http.auth.spi.signer.*;
+        import software.amazon.awssdk.identity.spi.*;
+
+        /** Sends single attempts of a call to another server than S3. Only a signer can change a request for one attempt. */
+        record Redirect<T extends Identity>(AuthScheme<T> scheme, Call call) implements AuthScheme<T>, HttpSigner<T> {
+            interface Call {
+                /** Returns the request to the other server, or nothing if this attempt goes to S3. */
+                Optional<SdkHttpRequest> beginAttempt(SdkHttpRequest request, Identity identity);
+            }
+
+            /** For `beforeExecution`, because older SDKs choose the signer right afterwards. */
+            static void install(ExecutionAttributes attributes, Call call) {
+                attributes.getOptionalAttribute(SdkInternalExecutionAttribute.AUTH_SCHEMES).ifPresent(schemes -> {
+                    var wrapped = new HashMap<>(schemes);
+                    wrapped.computeIfPresent("aws.auth#sigv4", (name, scheme) -> new Redirect<>(scheme, call));
+                    attributes.putAttribute(SdkInternalExecutionAttribute.AUTH_SCHEMES, wrapped);
+                });
+            }
+
+            /** An interceptor serves all catalogs of a plugin, and tells them apart by their `s3.application-id`. */
+            static boolean isFrom(String application, SdkHttpRequest request) {
+                return (request.firstMatchingHeader("User-Agent").orElse("") + " ").contains(" app/" + application + " ");
+            }
+
+            @Override
+            public String schemeId() {
+                return scheme.schemeId();
+            }
+
+            @Override
+            public IdentityProvider<T> identityProvider(IdentityProviders providers) {
+                return scheme.identityProvider(providers);
+            }
+
+            @Override
+            public HttpSigner<T> signer() {
+                return this;
+            }
+
+            @Override
+            public SignedRequest sign(SignRequest<? extends T> request) {
+                return call.beginAttempt(request.request(), request.identity())
+                        .map(redirected -> SignedRequest.builder().request(redirected).build())
+                        .orElseGet(() -> scheme.signer().sign(request));
+            }
+
+            @Override
+            public CompletableFuture<AsyncSignedRequest> signAsync(AsyncSignRequest<? extends T> request) {
+                return scheme.signer().signAsync(request);
             }
         }
         EOF
@@ -12947,7 +13124,7 @@ Resources:
         cat >starburst_node/system/__init__.py <<'EOF'
 
         EOF
-  NodeScript6N:
+  NodeScript6O:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -13685,7 +13862,7 @@ Resources:
             advice = "; without internet access, set packages.mirrorUri" if is_offline else ""
             return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}{advice}")
         EOF
-  NodeScript6O:
+  NodeScript6P:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -13824,9 +14001,11 @@ Resources:
         def compile_classes(version, libraries, *names):
 
             javac = (machine.java_home(version) / "bin/java", "-XX:TieredStopAtLevel=1", "com.sun.tools.javac.Main")
-            sources = [Path(__file__).with_name(f"{name}.java") for name in names]
+            folder = Path(__file__).parent
+            search = ("-cp", ":".join(map(str, libraries)), "-sourcepath", folder)
+            sources = [folder / f"{name}.java" for name in names]
             with tempfile.TemporaryDirectory() as classes:
-                process.run(*javac, "-proc:none", "-cp", ":".join(map(str, libraries)), "-d", classes, *sources, timeout=300)
+                process.run(*javac, "-proc:none", *search, "-d", classes, *sources, timeout=300)
                 return {file.name: file.read_bytes() for file in Path(classes).iterdir()}
 
 
@@ -14481,7 +14660,7 @@ Resources:
                 return ""
             return text if text.isascii() else ""
         EOF
-  NodeScript6P:
+  NodeScript6Q:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -15269,7 +15448,7 @@ Resources:
         cat >starburst_node/warm_up/__init__.py <<'EOF'
 
         EOF
-  NodeScript6Q:
+  NodeScript6R:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -15916,7 +16095,7 @@ Resources:
 
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         EOF
-  NodeScript6R:
+  NodeScript6S:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -16511,7 +16690,7 @@ Resources:
                     self._has_reported = False
                 return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
         EOF
-  NodeScript6S:
+  NodeScript6T:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -17222,7 +17401,7 @@ Resources:
             alluxio.abort_uploads(bucket, ABANDONED_AFTER)
             return PollResult("the open uploads", "abort those that are older than a day", 3600)
         EOF
-  NodeScript6T:
+  NodeScript6U:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -17304,7 +17483,9 @@ Resources:
                 work = {name: one for name, one in work.items() if name.partition(".")[0] != self._own.latest_id}
                 self._looks.append(work)
                 backlogs = [self._trino.backlog(host) for host in by_coordinator] if queries else []
-                registered = len(self._trino.workers(self._trino.address)) if queries else group.desired
+
+                draining = sum(state == "Terminating:Wait" for state in group.instances.values())
+                registered = max(0, len(self._trino.workers(self._trino.address)) - draining) if queries else group.desired
                 return scaling.Load(
                     workers=group.desired,
                     queries=queries,

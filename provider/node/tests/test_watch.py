@@ -49,9 +49,9 @@ class Duties(OnNode):
 class Measuring(OnNode):
     read_workers = staticmethod(Trino.workers)
 
-    def published(self, answers: dict[str, object], successors: tuple[str, ...] = (), workers: int = 2) -> list[int]:
+    def published(self, answers, successors=(), workers=2, draining=0):
         self.aws.calls.clear()
-        self.aws.answers["describe-auto-scaling-groups"] = workers_group(threads="32")
+        self.aws.answers["describe-auto-scaling-groups"] = workers_group(threads="32", draining=draining)
         # Tests may connect to only one address, so that worker counts several times.
         answers = answers | {"/v1/announce": ["http://127.0.0.1:8080"]}
         self.patch("starburst_node.system.trino.Trino.workers", new=lambda *call: self.read_workers(*call) * workers)
@@ -90,6 +90,9 @@ class Measuring(OnNode):
 
     def test_booting_workers_are_not_doubled(self) -> None:
         self.assertEqual(self.published(self.with_waiting_tasks(40), workers=1), [0])
+
+    def test_draining_workers_are_not_doubled(self) -> None:
+        self.assertEqual(self.published(self.with_waiting_tasks(40), workers=8, draining=7), [0])
 
     def test_a_handover_counts_the_successor_and_removes_no_worker(self) -> None:
         self.assertEqual(self.published(self.with_waiting_tasks(2), successors=("127.0.0.1",)), [2])

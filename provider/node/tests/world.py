@@ -42,13 +42,14 @@ class AnsweringAws(Aws):
         return [request for called, request in self.calls if called == action]
 
 
-def workers_group(threads: str = "") -> dict[str, Any]:
+def workers_group(threads: str = "", draining: int = 0) -> dict[str, Any]:
     tags = {"aws:cloudformation:logical-id": "Workers", "starburst:threads": threads}
+    leaving = [{"InstanceId": f"i-old{number}", "LifecycleState": "Terminating:Wait"} for number in range(draining)]
     group = {
         "AutoScalingGroupName": "workers",
         "MinSize": 0,
         "DesiredCapacity": 2,
-        "Instances": [{"InstanceId": "i-1", "LifecycleState": "InService"}],
+        "Instances": [{"InstanceId": "i-1", "LifecycleState": "InService"}, *leaving],
         "Tags": [{"Key": key, "Value": value} for key, value in tags.items()],
     }
     return {"AutoScalingGroups": [group]}

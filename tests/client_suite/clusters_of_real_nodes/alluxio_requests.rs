@@ -32,13 +32,19 @@ fn passes(class: &str, release: u32, folder: &str) -> Result<()> {
     command::run(&mut java, LIMIT)?.success().map(drop)
 }
 
+fn passes_with_trino(class: &str, folder: &str) -> Result<()> {
+    real_clients::node_packages::release(483)?;
+    [476, 483].into_iter().try_for_each(|release| passes(class, release, folder))
+}
+
 #[test]
 fn trino_falls_back_to_s3() -> Result<()> {
-    let with_both = || {
-        real_clients::node_packages::release(483)?;
-        [476, 483].into_iter().try_for_each(|release| passes("SecondSdk", release, "plugin/hive"))
-    };
-    or_skip(with_both())
+    or_skip(passes_with_trino("SecondSdk", "plugin/hive"))
+}
+
+#[test]
+fn trino_remembers_lengths() -> Result<()> {
+    or_skip(passes_with_trino("Lengths", "plugin/iceberg"))
 }
 
 /// Trino 476 still has version 1 of the SDK, for Hadoop.

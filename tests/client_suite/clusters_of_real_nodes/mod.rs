@@ -45,6 +45,7 @@ mod tables;
 mod under_queries;
 mod upgrade;
 mod user_data;
+mod warm_up;
 
 use std::path::Path;
 use std::time::Duration;

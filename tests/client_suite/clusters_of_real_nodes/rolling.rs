@@ -18,7 +18,6 @@ fn tables_survive_the_replacement_of_all_nodes() -> Result<()> {
         let script =
             format!("if grep -q test.revision /etc/alluxio/alluxio-site.properties; then\n{new}else\n{old}fi\n");
         let program = Program::readme()?.metastore().with(WORKERS, 2).script(base, &script)?;
-        // The image's copies of the jars are split.
         let cluster = Cluster::with(base, Options { downloads: true, ..Options::default() }, program)?;
         table::fill(&cluster.world, 4, 1_000)?;
         cluster.up_and_query(2)?;

@@ -8,10 +8,12 @@ use fake_aws::seed::{self, BUCKET};
 use real_clients::node_packages::Presto;
 use real_clients::pulumi::UP;
 use serde_json::json;
+use starburst_tests::real::program::WORKERS;
 use starburst_tests::real::{Cluster, Mode, Program, presto, table};
 use starburst_tests::support::deployment::strict_inputs;
 
 use super::steps::{required_step, step};
+use super::warm_up;
 
 const MEMORY: u64 = 11;
 const ENCRYPTION: &str = "s3.serverSideEncryption";
@@ -45,6 +47,11 @@ fn trino() -> Result<()> {
         step("no-backup", || {
             ensure!(back_up(&cluster).is_err() && !has_backup(&cluster), "Alluxio wrote a backup");
             nothing_was_denied(&cluster)
+        });
+        step("warm-up", || {
+            let worker = warm_up::new_worker(&cluster, || switch(&cluster, cluster.program().with(WORKERS, 2)))?;
+            let result = warm_up::check(&cluster, &worker).and_then(|()| nothing_was_denied(&cluster));
+            switch(&cluster, cluster.program().with(WORKERS, 1)).and(result)
         });
         step("through-alluxio", || {
             // The old nodes still write with the key.

@@ -112,8 +112,6 @@ def _folders_with(pattern: str) -> list[Path]:
 def _install(cluster: Cluster, folders: list[Path], names: Iterable[str], resources: Mapping[str, str]) -> None:
     """Compiles classes against the engine's own SDK, and adds them to its plugins."""
     libraries = [*folders[0].glob("*.jar"), *paths.TRINO.glob("lib/*jackson*.jar")]
-    classes = java.compile_classes(
-        cluster.engine.java, libraries, *names, "AlluxioBody", "PreloadedFolders", "RootMount"
-    )
+    classes = java.compile_classes(cluster.engine.java, libraries, *names)
     for folder in set(folders):
         java.add_to_jar(folder / JAR, {**classes, **resources})

@@ -16,6 +16,7 @@ from starburst_node.boot import (
     alluxio,
     configuration,
     encryption,
+    iceberg_lengths,
     root_mount,
     s3_routes,
     services,
@@ -76,6 +77,7 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     configuration.leave_out_missing_agents()
     s3_routes.configure(settings, cluster, keys.access_key)
     encryption.configure_exchange(settings, cluster.engine)
+    iceberg_lengths.configure(settings, cluster.engine)
     if isinstance(settings, CoordinatorSettings) and settings.has_relay:
         relay.start(cluster.trino(settings))
     if isinstance(settings, CoordinatorSettings):

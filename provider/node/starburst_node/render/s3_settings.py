@@ -23,7 +23,7 @@ NEUTRAL = re.compile(
 )
 FOR_ALLUXIO = {"s3.streaming.part-size": PART_SIZE, **dict.fromkeys(SOCKET_TIMEOUTS, SOCKET_TIMEOUT)}
 
-# `AlluxioReads.java` recognizes a catalog by this ID.
+# `AlluxioReads.java` and `IcebergLengths.java` recognize a catalog by this ID.
 APPLICATION, PRELOADING = "s3.application-id", "starburst-preload"
 
 

@@ -1,13 +1,9 @@
 import java.io.InputStream;
-import java.util.HashMap;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import software.amazon.awssdk.core.interceptor.*;
 import software.amazon.awssdk.http.*;
-import software.amazon.awssdk.http.auth.spi.scheme.AuthScheme;
-import software.amazon.awssdk.http.auth.spi.signer.*;
-import software.amazon.awssdk.identity.spi.*;
+import software.amazon.awssdk.identity.spi.Identity;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.utils.http.SdkHttpUtils;
 
@@ -16,8 +12,8 @@ import software.amazon.awssdk.utils.http.SdkHttpUtils;
  * and all other requests go to S3. It also guards the bodies that a security mapping requests from Alluxio.
  */
 public class AlluxioReads implements ExecutionInterceptor {
-    // An interceptor serves all catalogs of a plugin. Those that may use Alluxio have this s3.application-id.
-    private static final String APPLICATION = " app/starburst-preload ";
+    // Catalogs that may use Alluxio have this s3.application-id.
+    private static final String APPLICATION = "starburst-preload";
     // The SDK's retry quota pays for 100 retries at once. If more reads failed together, queries would fail.
     private static final Semaphore OPEN_ATTEMPTS = new Semaphore(64);
     private static final ExecutionAttribute<Read> READ = new ExecutionAttribute<>("AlluxioRead");
@@ -26,16 +22,13 @@ public class AlluxioReads implements ExecutionInterceptor {
         return request.host().equals("127.0.0.1") && request.port() == PreloadedFolders.PORT;
     }
 
-    // Only a signer can change a request for one attempt. Older SDKs choose it right after this call.
     @Override
     public void beforeExecution(Context.BeforeExecution context, ExecutionAttributes attributes) {
-        var schemes = attributes.getAttribute(SdkInternalExecutionAttribute.AUTH_SCHEMES);
-        if (schemes != null && context.request() instanceof GetObjectRequest get && get.versionId() == null
+        if (context.request() instanceof GetObjectRequest get && get.versionId() == null
                 && get.sseCustomerKey() == null && PreloadedFolders.contain(get.bucket(), get.key())) {
             var read = new Read(get);
-            var wrapped = new HashMap<>(schemes);
-            wrapped.computeIfPresent("aws.auth#sigv4", (name, scheme) -> new Signer<>(scheme, read));
-            attributes.putAttribute(SdkInternalExecutionAttribute.AUTH_SCHEMES, wrapped).putAttribute(READ, read);
+            attributes.putAttribute(READ, read);
+            Redirect.install(attributes, read);
         }
     }
 
@@ -71,7 +64,7 @@ public class AlluxioReads implements ExecutionInterceptor {
         return attributes.getOptionalAttribute(READ).filter(read -> read.isDiverted).isPresent();
     }
 
-    private static final class Read {
+    private static final class Read implements Redirect.Call {
         private final GetObjectRequest get;
         private boolean isRetry;
         private boolean isDiverted;
@@ -80,14 +73,13 @@ public class AlluxioReads implements ExecutionInterceptor {
             this.get = get;
         }
 
-        /** Returns the request to Alluxio, or nothing if this attempt goes to S3. */
-        Optional<SdkHttpRequest> beginAttempt(SdkHttpRequest request) {
+        @Override
+        public Optional<SdkHttpRequest> beginAttempt(SdkHttpRequest request, Identity identity) {
             if (isDiverted) {
                 PreloadedFolders.pause();
             }
             endAttempt();
-            String agent = request.firstMatchingHeader("User-Agent").orElse("") + " ";
-            isDiverted = !isRetry && agent.contains(APPLICATION) && OPEN_ATTEMPTS.tryAcquire();
+            isDiverted = !isRetry && Redirect.isFrom(APPLICATION, request) && OPEN_ATTEMPTS.tryAcquire();
             isRetry = true;
             if (!isDiverted) {
                 return Optional.empty();
@@ -105,35 +97,6 @@ public class AlluxioReads implements ExecutionInterceptor {
                 OPEN_ATTEMPTS.release();
             }
             isDiverted = false;
-        }
-    }
-
-    private record Signer<T extends Identity>(AuthScheme<T> scheme, Read read) implements AuthScheme<T>, HttpSigner<T> {
-        @Override
-        public String schemeId() {
-            return scheme.schemeId();
-        }
-
-        @Override
-        public IdentityProvider<T> identityProvider(IdentityProviders providers) {
-            return scheme.identityProvider(providers);
-        }
-
-        @Override
-        public HttpSigner<T> signer() {
-            return this;
-        }
-
-        @Override
-        public SignedRequest sign(SignRequest<? extends T> request) {
-            return read.beginAttempt(request.request())
-                    .map(diverted -> SignedRequest.builder().request(diverted).build())
-                    .orElseGet(() -> scheme.signer().sign(request));
-        }
-
-        @Override
-        public CompletableFuture<AsyncSignedRequest> signAsync(AsyncSignRequest<? extends T> request) {
-            return scheme.signer().signAsync(request);
         }
     }
 }

@@ -15,11 +15,13 @@ INTERCEPTORS = "software/amazon/awssdk/global/handlers/execution.interceptors"
 
 
 def compile_classes(version: int, libraries: Iterable[Path], *names: str) -> dict[str, bytes]:
-    """Returns the class files by name."""
+    """Returns the class files by name, with those of the other classes that they use."""
     javac = (machine.java_home(version) / "bin/java", "-XX:TieredStopAtLevel=1", "com.sun.tools.javac.Main")
-    sources = [Path(__file__).with_name(f"{name}.java") for name in names]
+    folder = Path(__file__).parent
+    search = ("-cp", ":".join(map(str, libraries)), "-sourcepath", folder)
+    sources = [folder / f"{name}.java" for name in names]
     with tempfile.TemporaryDirectory() as classes:
-        process.run(*javac, "-proc:none", "-cp", ":".join(map(str, libraries)), "-d", classes, *sources, timeout=300)
+        process.run(*javac, "-proc:none", *search, "-d", classes, *sources, timeout=300)
         return {file.name: file.read_bytes() for file in Path(classes).iterdir()}
 
 

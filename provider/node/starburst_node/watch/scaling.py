@@ -75,7 +75,9 @@ class Scaling:
         work = {name: one for name, one in work.items() if name.partition(".")[0] != self._own.latest_id}
         self._looks.append(work)
         backlogs = [self._trino.backlog(host) for host in by_coordinator] if queries else []
-        registered = len(self._trino.workers(self._trino.address)) if queries else group.desired
+        # A draining worker still announces itself, but takes no task.
+        draining = sum(state == "Terminating:Wait" for state in group.instances.values())
+        registered = max(0, len(self._trino.workers(self._trino.address)) - draining) if queries else group.desired
         return scaling.Load(
             workers=group.desired,
             queries=queries,

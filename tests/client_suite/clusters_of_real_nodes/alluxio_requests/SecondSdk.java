@@ -55,10 +55,14 @@ public class SecondSdk {
         Stubs.expect(servers);
     }
 
-    private static S3Client client(String endpoint, String key, String application) {
+    static S3Client client(String endpoint, String key, String application) {
+        return client(endpoint, key, application, ApacheHttpClient.builder());
+    }
+
+    static S3Client client(String endpoint, String key, String application, ApacheHttpClient.Builder http) {
         return S3Client.builder().endpointOverride(URI.create(endpoint)).forcePathStyle(true).region(Region.US_EAST_1)
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(key, "secret")))
-                .httpClientBuilder(ApacheHttpClient.builder())
+                .httpClientBuilder(http)
                 .overrideConfiguration(settings -> settings.appId(application))
                 .build();
     }

@@ -78,7 +78,7 @@ final class Stubs {
 
     private static void respond(HttpExchange exchange, boolean isAlluxio) throws IOException {
         String uri = exchange.getRequestURI().toString();
-        boolean hasNodesKey = exchange.getRequestHeaders().getFirst("Authorization").contains("Credential=node/");
+        boolean hasNodesKey = ("" + exchange.getRequestHeaders().getFirst("Authorization")).contains("Credential=node/");
         if (!isAlluxio && (!hasNodesKey || uri.contains("denied"))) {
             send(exchange, 403, "<Error><Code>AccessDenied</Code></Error>".getBytes());
         } else if (uri.contains("prefix=")) {
@@ -91,6 +91,10 @@ final class Stubs {
             exchange.getResponseBody().write("<Error><Code>InternalError</Code></Error>".getBytes());
             exchange.getResponseBody().flush();
             throw new IOException("the server closes the connection");
+        } else if (exchange.getRequestMethod().equals("HEAD")) {
+            exchange.getResponseHeaders().set("Content-Length", "" + DATA.length);
+            exchange.getResponseHeaders().set("Last-Modified", "Fri, 01 Jan 2027 00:00:00 GMT");
+            send(exchange, 200, new byte[0]);
         } else {
             send(exchange, 200, exchange.getRequestMethod().equals("GET") ? DATA : new byte[0]);
         }

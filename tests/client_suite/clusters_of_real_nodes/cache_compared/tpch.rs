@@ -31,8 +31,8 @@ const WARM_ROUNDS: usize = 3;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Way {
     Cached,
-    /// S3 answers at once. This is the most that a warm query could gain by sending no request to S3.
-    CachedWithoutLatency,
+    /// The coordinator asks S3 for the lengths of the metadata files.
+    CachedWithoutLengths,
     Plain,
     Local,
 }
@@ -49,13 +49,15 @@ fn all_queries() -> Result<()> {
     on_real_nodes(MEMORY, |base| {
         // Decimals make all sums exact, whatever the order of the rows.
         let properties = json!({ "tpch.column-naming": "STANDARD", "tpch.double-type-mapping": "DECIMAL" });
-        let program = super::program(base)?.with("catalogs.gen.tpch.properties", properties);
+        let script = format!("{}echo s3.application-id=own >>embedded_lake.properties\n", tables::OTHER_CATALOGS);
+        let program = super::program(base)?.script(base, &script)?.with("catalogs.gen.tpch.properties", properties);
         let options = Options { usual_java: is_measuring(), engine_heap: 3000, ..Options::default() };
         let cluster = &Cluster::with(base, options, program.with(WORKERS, 2).with(CACHE_PERCENT, 20))?;
         cluster.act(real_clients::pulumi::UP)?;
         tables::create_local_folder(base)?;
         let queries = queries()?;
         step("answers", || check_answers(cluster, &queries));
+        step("lengths", || check_lengths(cluster));
         if is_measuring() {
             step("scale-1", || measure(cluster, &queries));
         }
@@ -96,17 +98,17 @@ fn create_tables(cluster: &Cluster, scale: &str) -> Result<()> {
             cluster.query(&format!("CREATE TABLE plain_lake.{schema}.{table} {with} AS TABLE {source}.{table}"))?;
         }
     }
+    cluster.world.s3.store().set_link(S3);
     Ok(())
 }
 
 fn run(cluster: &Cluster, scale: &str, way: Way, query: &Query) -> Result<(Vec<Value>, Cost)> {
-    let (catalog, prefix, link) = match way {
-        Way::Cached => ("lake", "", S3),
-        Way::CachedWithoutLatency => ("lake", "", Link::default()),
-        Way::Plain => ("plain_lake", "", S3),
-        Way::Local => ("plain_lake", "local_", S3),
+    let (catalog, prefix) = match way {
+        Way::Cached => ("lake", ""),
+        Way::CachedWithoutLengths => ("embedded_lake", ""),
+        Way::Plain => ("plain_lake", ""),
+        Way::Local => ("plain_lake", "local_"),
     };
-    cluster.world.s3.store().set_link(link);
     let (catalog, schema) = (format!("X-Trino-Catalog: {catalog}"), format!("X-Trino-Schema: {prefix}{scale}"));
     let (url, session) = (cluster.coordinator()?, ["-H", "X-Trino-User: test", "-H", &catalog, "-H", &schema]);
     cost::of_call(cluster, || query_as(&session, &url, &query.sql, LIMIT))
@@ -123,6 +125,25 @@ fn check_answers(cluster: &Cluster, queries: &[Query]) -> Result<()> {
             ensure!(is_right, "query {}, {way:?}: {rows:?} is not {:?}", query.number, query.answer);
         }
     }
+    Ok(())
+}
+
+/// A repeated query sends no request to S3, and still sees the next commit of another catalog.
+fn check_lengths(cluster: &Cluster) -> Result<()> {
+    let location = format!("s3://{BUCKET}/alluxio/lengths");
+    cluster.query("CREATE SCHEMA plain_lake.lengths")?;
+    cluster
+        .query(&format!("CREATE TABLE plain_lake.lengths.numbers WITH (location = '{location}') AS SELECT 1 AS n"))?;
+    let url = cluster.coordinator()?;
+    let sum = |catalog: &str| cost::of(cluster, &url, &format!("SELECT sum(n) FROM {catalog}.lengths.numbers"));
+    for (catalog, requests) in [("lake", 0.0), ("embedded_lake", 2.0)] {
+        sum(catalog)?;
+        let (_, cost) = sum(catalog)?;
+        ensure!(cost.requests == requests, "{catalog}: {cost:?}");
+    }
+    cluster.query("INSERT INTO plain_lake.lengths.numbers VALUES 2")?;
+    let (rows, _) = sum("lake")?;
+    ensure!(rows == [json!([3])], "{rows:?}");
     Ok(())
 }
 
@@ -145,8 +166,7 @@ fn measure(cluster: &Cluster, queries: &[Query]) -> Result<()> {
     println!("TPC-H at scale 1              seconds  CPU s  requests     MB  time / no cache  time / local files");
     for round in 0..=WARM_ROUNDS {
         let mut costs = BTreeMap::<Way, Vec<Cost>>::new();
-        let ways = [Way::Cached, Way::Plain, Way::Local].into_iter();
-        let ways = Vec::from_iter(ways.chain((round > 0).then_some(Way::CachedWithoutLatency)));
+        let ways = vec![Way::Cached, Way::CachedWithoutLengths, Way::Plain, Way::Local];
         for query in queries {
             let mut answers = Vec::new();
             for way in shuffled((round, query.number), ways.clone()) {

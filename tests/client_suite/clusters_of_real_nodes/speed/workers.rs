@@ -19,7 +19,7 @@ use starburst_tests::real::{Cluster, Options, Program, Wait};
 use starburst_tests::support::deployment::{self, Tool};
 
 use super::super::steps::step;
-use super::super::{is_measuring, timed_boots};
+use super::super::{is_measuring, timed_boots, warm_up};
 use super::boots;
 
 /// The template version to compare with. Its coordinators need HAProxy 2.6.
@@ -63,11 +63,11 @@ fn measure(cluster: &Cluster, base: &Path, program: &Program, version: u32) -> R
     create(cluster, base, &mut figures)?;
     let load = orders(cluster)?;
     // A second client would keep the two cores busy, and raise the median.
-    let log = join(cluster, base, &Load { drivers: vec![Driver::Python], ..load.clone() }, &mut figures)?;
+    let worker = join(cluster, base, &Load { drivers: vec![Driver::Python], ..load.clone() }, &mut figures)?;
     // The old version's failed queries only appear in the table.
     let check = |seen: &Seen| if version == VERSION { seen.clone().all_answered().map(drop) } else { Ok(()) };
     if version == VERSION {
-        step("join", || check(&figures.joining).and_then(|()| warmed_up(cluster, &log)));
+        step("join", || check(&figures.joining).and_then(|()| warmed_up(cluster, &worker)));
     }
     step("replace", || replace(cluster, &load, &mut figures).and_then(|()| check(&figures.replacing)));
     Ok(figures)
@@ -131,9 +131,9 @@ fn orders(cluster: &Cluster) -> Result<Load> {
     Ok(Load::of(&cluster.coordinator()?, sql, 15_000))
 }
 
-/// Returns the logs of the new worker.
+/// Returns the new worker.
 fn join(cluster: &Cluster, base: &Path, load: &Load, figures: &mut Figures) -> Result<String> {
-    let mut log = String::new();
+    let mut new = String::new();
     cluster.set(WORKERS, FIRST_WORKERS + 1)?;
     figures.joining = load.during(|| {
         let begun = Instant::now();
@@ -142,24 +142,19 @@ fn join(cluster: &Cluster, base: &Path, load: &Load, figures: &mut Figures) -> R
         let (worker, boot) = boots.pop_first().context("no worker was launched")?;
         boot.print("a worker that joins");
         figures.boot = boot.duration()?;
-        log = cluster.world.log(&worker);
         figures.joining_worker = first_task(cluster, &worker)?.duration_since(boot.launched())?;
+        new = worker;
         Ok(())
     })?;
     println!("measured: {:.0?} to the first task; {}", figures.joining_worker, figures.joining);
-    Ok(log)
+    Ok(new)
 }
 
-/// Checks that only the joining worker has warmed up, and that nothing is left of it.
-fn warmed_up(cluster: &Cluster, log: &str) -> Result<()> {
-    ensure!(log.contains("step: warming up") && !log.contains("the warm-up failed"), "{log}");
-    let workers = cluster.nodes("worker");
-    let count = workers.iter().filter(|id| cluster.world.log(id).contains("step: warming up")).count();
+/// Checks that only the joining worker has warmed up.
+fn warmed_up(cluster: &Cluster, worker: &str) -> Result<()> {
+    let count = cluster.nodes("worker").iter().filter(|id| cluster.world.log(id).contains(warm_up::STARTED)).count();
     ensure!(count == 1, "{count} workers have warmed up");
-    let objects = cluster.world.s3.store().below(BUCKET, "alluxio/.starburst-");
-    ensure!(objects.is_empty(), "{} objects are left", objects.len());
-    let is_clean = "! test -e /opt/starburst/warm-up && ! systemctl is-active -q warm-up";
-    workers.iter().try_for_each(|id| cluster.world.on(id, "bash", &["-c", is_clean]).map(drop))
+    warm_up::check(cluster, worker)
 }
 
 /// Waits until a worker has read files for five queries. Returns when it finished its first task for any query.
