@@ -1325,7 +1325,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q a8cf6b9bd95d435899134879e2a8b432fc0005604ec8d5ea128c47cf2ecf86df && exec bash node.sh boot
+        sha256sum node.sh | grep -q 0f7712031b928c8e88d298be7126e03f28dc1a9bf650807f9714cb60ad3441c9 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -15471,12 +15471,23 @@ Resources:
             "hive": ["hive.metastore=file", "hive.non-managed-table-writes-enabled=true"],
             "iceberg": ["iceberg.catalog.type=TESTING_FILE_METASTORE", "iceberg.extended-statistics.collect-on-write=false"],
         }
+        SHARED = ("internal-communication.", "exchange.compression-", "exchange.data-integrity-verification")
 
         JVM_OPTIONS = ["-Xmx768M", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"]
 
 
         def catalog_name(connector):
             return f"starburst_warm_up_{connector}"
+
+
+        def _shared_with(of_worker):
+
+            config = {name: value for name, value in of_worker.items() if name.startswith(SHARED)}
+
+            is_fault_tolerant = of_worker.get("retry-policy", "").strip().upper() == "TASK"
+            if is_fault_tolerant and "exchange.compression-enabled" not in config:
+                config.setdefault("exchange.compression-codec", "LZ4")
+            return config
 
 
         @dataclass(frozen=True)
@@ -15511,7 +15522,7 @@ Resources:
 
             def _config(self, of_worker):
                 config: dict[str, object] = {
-                    **{name: value for name, value in of_worker.items() if name.startswith("internal-communication.")},
+                    **_shared_with(of_worker),
                     "coordinator": "true",
                     "node-scheduler.include-coordinator": "false",
                     "http-server.http.port": self.port,

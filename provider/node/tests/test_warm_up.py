@@ -156,9 +156,18 @@ class Failures(OnNode):
 
 
 class Files(OnNode):
-    def etc(self, settings):
+    def etc(self, settings, more=""):
         context = catalogs.Context(settings, CLUSTER.engine, PLACE, has_keys=False)
-        return Coordinator(context, self.home, ["iceberg"], 1, 2, "only-user").etc(OF_WORKER)
+        of_worker = {**OF_WORKER, "config.properties": OF_WORKER["config.properties"] + more}
+        return Coordinator(context, self.home, ["iceberg"], 1, 2, "only-user").etc(of_worker)
+
+    def test_it_decompresses_the_workers_pages(self):
+        def codec(lines):
+            return properties.read(self.etc(TIERED, lines)["config.properties"]).get("exchange.compression-codec")
+
+        self.assertIsNone(codec(""))
+        self.assertEqual(codec("retry-policy=TASK\n"), "LZ4")
+        self.assertEqual(codec("retry-policy=TASK\nexchange.compression-codec=ZSTD\n"), "ZSTD")
 
     def test_only_the_node_can_run_queries(self):
         etc = self.etc(TIERED)

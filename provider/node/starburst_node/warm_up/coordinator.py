@@ -16,12 +16,23 @@ CONNECTORS = {
     "hive": ["hive.metastore=file", "hive.non-managed-table-writes-enabled=true"],
     "iceberg": ["iceberg.catalog.type=TESTING_FILE_METASTORE", "iceberg.extended-statistics.collect-on-write=false"],
 }
+SHARED = ("internal-communication.", "exchange.compression-", "exchange.data-integrity-verification")
 # It runs for seconds, so the optimizing compiler would not pay off.
 JVM_OPTIONS = ["-Xmx768M", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"]
 
 
 def catalog_name(connector: str) -> str:
     return f"starburst_warm_up_{connector}"
+
+
+def _shared_with(of_worker: Mapping[str, str]) -> dict[str, str]:
+    """Returns the properties on which a coordinator and its workers must agree."""
+    config = {name: value for name, value in of_worker.items() if name.startswith(SHARED)}
+    # Source: Trino, `FeaturesConfig.applyFaultTolerantExecutionDefaults`.
+    is_fault_tolerant = of_worker.get("retry-policy", "").strip().upper() == "TASK"
+    if is_fault_tolerant and "exchange.compression-enabled" not in config:
+        config.setdefault("exchange.compression-codec", "LZ4")
+    return config
 
 
 @dataclass(frozen=True)
@@ -56,7 +67,7 @@ class Coordinator:
 
     def _config(self, of_worker: Mapping[str, str]) -> dict[str, object]:
         config: dict[str, object] = {
-            **{name: value for name, value in of_worker.items() if name.startswith("internal-communication.")},
+            **_shared_with(of_worker),
             "coordinator": "true",
             "node-scheduler.include-coordinator": "false",
             "http-server.http.port": self.port,
