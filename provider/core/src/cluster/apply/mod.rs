@@ -17,6 +17,7 @@ mod retained_groups;
 pub(crate) mod revert;
 mod send;
 mod undo_log;
+mod vcpus;
 
 use starburst_schema::fields::{ec2, stack as stack_fields};
 use starburst_schema::{DerivedParameter, FIELDS};

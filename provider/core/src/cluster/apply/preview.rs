@@ -1,6 +1,6 @@
 //! Previews: a plan plus the checks and data that require reading from AWS.
 
-use super::{change_set, first_steps, live_plan};
+use super::{change_set, first_steps, live_plan, vcpus};
 use crate::cluster::api::{Context, Harm, NoteTopic, Notes, Plan, PreviewUse, Previewed, Prior};
 use crate::cluster::guard::request::Findings;
 use crate::cluster::inputs::effective::Inputs;
@@ -136,7 +136,7 @@ async fn of_update(
     Box::pin(of_request(builder, prior, usage)).await?.add_to(plan);
     // When the client repeats the plan, the cost has already been shown.
     if usage == PreviewUse::Shown {
-        let vcpus = workers::vcpus::note(ports, &prior.inputs, inputs, plan, &facts);
+        let vcpus = vcpus::note(ports, &prior.inputs, inputs, plan, &facts);
         let vcpus = until_cancelled(ports, vcpus).await.flatten();
         plan.notes.add(NoteTopic::Effects, vcpus);
         let change = cost::Change { prior: Some(prior), inputs, plan, facts: &facts, scaled };

@@ -8,7 +8,7 @@
 //! | Sizes set or restored after an update | `after_update` |
 //! | Keeping healthy workers in a failed upgrade | `rollback` |
 //! | Drift detection | `drift` |
-//! | Messages for users | `notes`, `vcpus` |
+//! | Messages for users | `notes` |
 
 pub(super) mod after_update;
 pub(super) mod batches;
@@ -20,4 +20,3 @@ pub(super) mod notes;
 pub(super) mod owner;
 pub(super) mod rollback;
 pub(super) mod schedule;
-pub(super) mod vcpus;

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use starburst_schema::Role;
 
-use super::capacity;
 use crate::cluster::api::{Plan, Roll};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::plan::notes::counted;
+use crate::cluster::workers::capacity;
 use crate::failure::Message;
 use crate::ports::Ports;
 use crate::template::WORKERS;
