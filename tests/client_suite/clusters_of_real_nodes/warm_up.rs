@@ -20,14 +20,14 @@ const FAILED: &str = "the warm-up failed";
 pub fn check(cluster: &Cluster, worker: &str) -> Result<()> {
     let log = cluster.world.log(worker);
     ensure!(log.contains(STARTED) && !log.contains(FAILED), "{log}");
-    check_nothing_is_left(cluster, worker)
+    check_nothing_is_left(cluster)
 }
 
-fn check_nothing_is_left(cluster: &Cluster, worker: &str) -> Result<()> {
-    let objects = cluster.world.s3.store().below(BUCKET, &format!("alluxio/.starburst-{worker}"));
+fn check_nothing_is_left(cluster: &Cluster) -> Result<()> {
+    let objects = cluster.world.s3.store().below(BUCKET, "alluxio/.starburst-");
     ensure!(objects.is_empty(), "{} objects are left", objects.len());
     let is_clean = "! test -e /opt/starburst/warm-up && ! systemctl is-active -q warm-up";
-    cluster.world.on(worker, "bash", &["-c", is_clean]).map(drop)
+    cluster.nodes("worker").iter().try_for_each(|id| cluster.world.on(id, "bash", &["-c", is_clean]).map(drop))
 }
 
 /// Runs `change`, and returns a worker that it has launched.
@@ -78,7 +78,7 @@ fn with_tls_on_476() -> Result<()> {
             let worker = add_worker(&mut secured)?;
             let log = secured.cluster.world.log(&worker);
             ensure!(log.contains(FAILED), "{log}");
-            check_nothing_is_left(&secured.cluster, &worker)
+            check_nothing_is_left(&secured.cluster)
         });
         secured.cluster.world.end().map(drop)
     })
