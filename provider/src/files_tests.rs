@@ -47,7 +47,7 @@ async fn a_folder_is_read_in_the_order_of_names() {
 }
 
 #[tokio::test]
-async fn a_single_file_is_one_entry_and_an_absent_one_is_named() {
+async fn reads_single_file_and_reports_missing_one() {
     let folder = Folder::new("single");
     folder.write("script.sh", "#!/bin/sh\n");
     assert_eq!(names(&folder.files().entries("script.sh").await.expect("entries")), ["script.sh"]);
@@ -85,7 +85,7 @@ fn names_cannot_be_packed_twice() {
 }
 
 #[tokio::test]
-async fn what_is_no_archive_is_told() {
+async fn invalid_archive_is_reported() {
     let folder = Folder::new("broken");
     folder.write("broken.zip", "not an archive");
     let error = folder.files().entries("broken.zip").await.expect_err("refused");

@@ -222,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn terraforms_variables_say_how_much_unless_ours_does() {
+    fn own_level_variable_overrides_tf_log() {
         let none: &[(&str, &str)] = &[];
         let rows = [
             (none, &[][..]),
@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn terraform_gets_one_object_a_line_with_texts_where_it_needs_them() {
+    fn terraform_logs_are_json_lines() {
         let text = written(Reader::Terraform, &[("TF_LOG", "TRACE")], || {
             tracing::warn!(target: "starburst_core::stack", calls = 3, slow = true, "two\nlines");
             tracing::info!(target: "starburst_core", message = 7);

@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn the_name_goes_before_the_environment_and_that_before_the_arguments() {
+    fn mode_precedence_is_name_environment_arguments() {
         let (pulumi, terraform) = ("/opt/pulumi-resource-starburst", "plugins/terraform-provider-starburst_v0.1.0");
         let address = "127.0.0.1:7";
         let engine = expected(ServeMode::Pulumi(Some(address)));
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_client_terraforms_name_tells_what_it_is() {
+    fn direct_run_of_terraform_plugin_prints_help() {
         for arguments in [&[][..], &["127.0.0.1:7"], &["explian"]] {
             let why = of("terraform-provider-starburst", arguments, false);
             assert!(why.is_err_and(|why| why.contains("Terraform") && why.contains("--help")), "{arguments:?}");

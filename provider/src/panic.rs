@@ -24,7 +24,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_client_learns_that_it_is_our_mistake_and_nothing_of_what_the_panic_said() {
+    fn panic_returns_internal_error_without_its_message() {
         let answer = answer(Box::new("hunter2"));
         let header = |name: &str| answer.headers().get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
         assert_eq!(header("grpc-status"), "13");

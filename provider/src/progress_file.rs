@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn times_are_those_of_the_calendar() {
+    fn formats_timestamps_as_rfc3339() {
         for (seconds, text) in [
             (0, "1970-01-01T00:00:00Z"),
             (951_782_399, "2000-02-28T23:59:59Z"),
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn every_report_is_one_line_after_those_that_are_there() {
+    fn each_report_appends_one_line() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("progress.log");
         std::fs::write(&path, "before\n").expect("a file");

@@ -57,7 +57,7 @@ mod tests {
     use crate::fields::FIELDS;
 
     #[test]
-    fn words_are_cut_where_a_reader_would() {
+    fn snake_case_splits_at_word_boundaries() {
         for (camel, snake) in [
             ("ec2.workerCount", "ec2.worker_count"),
             ("ec2.rootVolume.sizeGiB", "ec2.root_volume.size_gib"),

@@ -40,7 +40,7 @@ fn parse(json: &str, path: &str) -> Value {
 }
 
 #[test]
-fn the_joint_list_is_the_sections_lists_in_order() {
+fn field_list_concatenates_the_sections() {
     let sections: [&[&Field]; 12] = [
         fields::network::FIELDS,
         fields::ec2::FIELDS,
@@ -145,7 +145,7 @@ fn required_computed_and_default_exclude_each_other() {
 }
 
 #[test]
-fn docs_say_what_absent_means_and_end_in_a_full_stop() {
+fn docs_are_well_formed_and_explain_defaults() {
     let docs = all_rows()
         .into_iter()
         .map(|field| (field.path, field.doc))
@@ -278,7 +278,7 @@ fn operational_fields_have_no_parameter() {
 }
 
 #[test]
-fn the_contracts_effects_stand() {
+fn key_fields_keep_their_effects() {
     use starburst_schema::field::{ALL_NODES, COORDINATORS, METASTORE, QUERY_NODES, SUPERSET, WORKERS};
     for (path, effect) in [
         ("network.vpcId", Effect::Replace),

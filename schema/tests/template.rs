@@ -33,7 +33,7 @@ fn declared(template: &Value) -> Vec<(&'static Field, &Value)> {
 }
 
 #[test]
-fn its_parameters_are_the_tables() {
+fn template_parameters_match_the_schema() {
     let template = template();
     let of_fields = FIELDS.iter().filter_map(|field| field.parameter).map(|parameter| parameter.name);
     let wanted: BTreeSet<&str> =
@@ -102,7 +102,7 @@ fn every_output_that_the_stack_answers_is_an_output_of_the_template() {
 }
 
 #[test]
-fn a_bucket_can_hold_it() {
+fn template_fits_the_s3_size_limit() {
     let bytes = text("joint-template.yaml").len();
     assert!(bytes <= MAX_BODY_BYTES, "{bytes} bytes");
 }

@@ -84,7 +84,7 @@ fn nothing_that_was_released_breaks() -> anyhow::Result<()> {
 }
 
 #[test]
-fn what_breaks_is_found() -> anyhow::Result<()> {
+fn detects_breaking_changes() -> anyhow::Result<()> {
     let before: Value = serde_json::from_str(CURRENT)?;
     let cluster = "starburst:index:PrestoAlluxioCluster";
     for (pointer, new, word) in [

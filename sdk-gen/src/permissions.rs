@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn each_fits_into_a_managed_policy() {
+    fn policies_fit_the_managed_policy_limit() {
         let (template, _) = joint_template().expect("the template");
         for policy in [caller(), resources(&template), boundary(&template)] {
             let size = policy.to_string().len();
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn every_type_of_the_template_has_its_rights_and_no_other() {
+    fn permissions_match_the_templates_resource_types() {
         let template: Value = serde_json::from_str(starburst_core::template::JSON).unwrap_or_default();
         let resources = template["Resources"].as_object().cloned().unwrap_or_default();
         let used: BTreeSet<&str> = resources

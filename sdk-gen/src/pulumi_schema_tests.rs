@@ -60,7 +60,7 @@ fn every_field_is_an_input_and_an_output_of_the_same_type() {
 }
 
 #[test]
-fn no_field_of_terraform_alone_is_offered() {
+fn terraform_only_fields_are_omitted() {
     let schema = generate().unwrap_or_else(|error| panic!("{error}"));
     for field in FIELDS.iter().filter(|field| field.clients == Clients::TerraformOnly) {
         assert!(!schema.contains(field.doc), "{}", field.path);
@@ -107,7 +107,7 @@ fn references(value: &Value, found: &mut BTreeSet<String>) {
 }
 
 #[test]
-fn a_closed_set_is_an_enum_of_all_its_texts_with_names_that_differ() {
+fn choices_become_enums_with_unique_names() {
     let schema = schema();
     for field in offered() {
         let Kind::Choice(choices) = field.kind else { continue };
@@ -122,7 +122,7 @@ fn a_closed_set_is_an_enum_of_all_its_texts_with_names_that_differ() {
 }
 
 #[test]
-fn files_and_folders_take_a_text_or_what_pulumi_packs() {
+fn files_accept_strings_assets_or_archives() {
     let schema = schema();
     for (path, packed) in
         [("presto.bootstrapScript", "pulumi.json#/Asset"), ("presto.workerConfiguration", "pulumi.json#/Archive")]

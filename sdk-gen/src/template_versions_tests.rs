@@ -116,7 +116,7 @@ fn a_released_version_never_changes() -> Result<()> {
 }
 
 #[test]
-fn no_upgrade_and_no_way_back_replaces_what_holds_state() -> Result<()> {
+fn version_changes_never_replace_stateful_resources() -> Result<()> {
     let all = versions()?;
     for (from, before) in &all {
         for (to, after) in &all {
@@ -139,7 +139,7 @@ fn roles_are_trusted_alike_in_all_versions() -> Result<()> {
 }
 
 #[test]
-fn what_would_be_lost_is_found() -> Result<()> {
+fn detects_lost_stateful_resources() -> Result<()> {
     let (_, present) = versions()?.pop().context("no current version")?;
     for (pointer, value, expected) in [
         ("/Resources/SecurityGroup/Properties/GroupDescription", json!("Other words"), "SecurityGroup is replaced"),

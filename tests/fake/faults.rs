@@ -140,7 +140,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_fault_skips_then_strikes_then_ends() {
+    fn fault_honours_skip_and_times() {
         let mut faults = Faults::default();
         faults.calls.push(Fault {
             service: "cloudformation".into(),

@@ -296,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn functions_give_what_the_user_guide_says() {
+    fn functions_match_the_user_guide() {
         let cases = [
             (json!({"Ref": "P"}), json!("x")),
             (json!({"Ref": "R"}), json!("R/id")),

@@ -70,7 +70,7 @@ mod tests {
     use crate::time::Timestamp;
 
     #[test]
-    fn an_instance_without_a_way_out_gets_to_what_has_an_endpoint_and_nowhere_else() {
+    fn isolated_instance_reaches_only_vpc_endpoints() {
         let place = AccountRegion { account: "123456789012".to_owned(), region: "us-east-1".to_owned() };
         let mut region = seed::region(&place, Timestamp(0));
         for (id, subnet, address) in

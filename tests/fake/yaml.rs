@@ -120,7 +120,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn it_reads_version_1_1() {
+    fn plain_scalars_follow_yaml_1_1() {
         let text = "[yes, 'yes', Off, y, 012345670123, 033677994240, 22:22, 0x10, 1_0, 1.50, 2012-10-17, 1.2.3, ~]";
         let read = json!([
             true,
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_of_two_keys_counts_and_aliases_do_not() {
+    fn last_duplicate_key_wins_and_aliases_fail() {
         assert_eq!(tree("A: 1\nA: !GetAtt B.C.D\n"), Ok(json!({ "A": { "Fn::GetAtt": ["B", "C.D"] } })));
         assert!(tree("A: &a 1\nB: *a\n").unwrap_err().contains("aliases are not allowed"));
     }

@@ -384,7 +384,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_resource_is_kept_by_the_command_that_its_client_needs() {
+    fn untaint_advice_depends_on_the_client() {
         let message = Message::new("run ").command(Advice::Untaint);
         assert_eq!(message.render(Client::Terraform), "run `terraform untaint ADDRESS`");
         assert_eq!(message.render(Client::Pulumi), "run `pulumi up`");

@@ -52,7 +52,7 @@ mod tests {
     use super::nearest;
 
     #[test]
-    fn another_casing_a_slip_and_a_swap_are_near_and_the_rest_is_not() {
+    fn matches_case_changes_typos_and_transpositions() {
         let names = ["workerCount", "workerScaling", "keyName"];
         assert_eq!(nearest("worker_count", names), Some("workerCount"));
         assert_eq!(nearest("workersCount", names), Some("workerCount"));

@@ -162,7 +162,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_is_read_as_it_is_shown() {
+    fn parse_and_render_round_trip() {
         for text in
             ["ec2.workerCount", "stack.tags[\"cost center\"]", "stack.rollback.triggers[0].arn", "a[\"b\\\"c\"]"]
         {

@@ -55,7 +55,7 @@ fn is_separator(character: char) -> bool {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn hides_parts_and_keeps_the_advice() {
+    fn masks_parts_of_a_secret() {
         let secret = ["https://Vault-7.example/x".to_owned()];
         assert_eq!(super::secrets("`vault-7` needs https", &secret), "`[secret]` needs https");
     }

@@ -298,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn no_answer_is_transport() {
+    fn connection_failure_is_a_transport_error() {
         let refused = std::io::Error::from(std::io::ErrorKind::ConnectionRefused);
         let error = sdk_error(SdkError::dispatch_failure(ConnectorError::io(refused.into())));
         assert_eq!(error.kind, Kind::Transport);

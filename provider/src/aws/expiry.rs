@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn the_life_of_the_credentials_in_use_is_known_once_they_are_asked_for() {
+    async fn expiry_is_known_after_credentials_resolve() {
         let until = UNIX_EPOCH + Duration::from_secs(1_800_000_000);
         for (given, expected) in [(Some(until), Some(Timestamp(1_800_000_000_000))), (None, None)] {
             let keys = Credentials::new("AKID", "secret", None, given, "test");

@@ -144,7 +144,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_without_a_sound_price_has_none() {
+    fn invalid_prices_are_ignored() {
         let record = |price: &str| {
             format!(
                 r#"{{"terms": {{"OnDemand": {{"A": {{"priceDimensions": {{"B": {{"pricePerUnit": {price}}}}}}}}}}}}}"#

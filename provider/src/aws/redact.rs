@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn what_would_move_a_cursor_or_forge_a_line_is_blanked() {
+    fn control_characters_become_spaces() {
         let redactor = Redactor::default();
         assert_eq!(redactor.redact("a\u{1b}[2J\r\nerror: b\u{9b}c\u{2028}d"), "a [2J  error: b c d");
     }

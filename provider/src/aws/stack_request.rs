@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn express_mode_says_rollback_in_its_own_place_alone() {
+    fn express_mode_sets_rollback_in_deployment_config() {
         let standard = request(OnFailure::Keep, false);
         assert_eq!(on_failure(&standard), None, "with DO_NOTHING it could not be updated");
         assert_eq!(disable_rollback(&standard), Some(true));
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_brings_its_own_parameters() {
+    fn only_inline_templates_add_their_parameters() {
         let names = |template| {
             let request = StackRequest { template, ..request(OnFailure::Rollback, false) };
             let parameters = parameters(&request);

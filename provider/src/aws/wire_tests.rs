@@ -143,7 +143,7 @@ async fn a_wrong_endpoint_does_not_make_a_stack_be_gone() {
 }
 
 #[tokio::test]
-async fn a_head_answer_without_body_tells_by_its_status() {
+async fn head_errors_are_classified_by_status() {
     let aws = Canned::new(404, "").await.aws().await;
     assert_eq!(aws.objects.bucket("b").await.map_err(|error| error.kind), Err(CallErrorKind::NotFound));
     assert_eq!(aws.objects.exists("b", "k").await, Ok(false));
@@ -199,7 +199,7 @@ async fn a_refusal_that_quotes_a_secret_does_not_show_it() {
 }
 
 #[tokio::test]
-async fn a_call_that_aws_fails_is_tried_again_and_then_told() {
+async fn server_errors_are_retried_then_reported() {
     let server = Canned::new(500, &refusal("InternalFailure", "")).await;
     let error = server.aws().await.cloud_formation.template("demo").await.expect_err("failed");
     assert_eq!(error.kind, CallErrorKind::Server);

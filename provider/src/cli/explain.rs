@@ -29,7 +29,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_code_is_refused() {
+    fn unknown_codes_are_refused() {
         for nonsense in ["", "SB", "SB1", "banana", "SB99999999"] {
             assert!(explain(nonsense).is_err(), "{nonsense}");
         }

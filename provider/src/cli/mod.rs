@@ -189,7 +189,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_programs_name_says_whose_words_are_spoken() {
+    fn executable_name_selects_the_client() {
         for (path, expected) in [
             ("/opt/terraform-provider-starburst_v0.1.0", ("terraform-provider-starburst", Client::Terraform)),
             ("terraform-provider-starburst", ("terraform-provider-starburst", Client::Terraform)),
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn the_command_line_is_sound_and_every_command_is_known_as_ours() {
+    fn every_subcommand_is_valid_and_registered() {
         CommandLine::command().debug_assert();
         for command in CommandLine::command().get_subcommands() {
             assert!(CLI_ARGUMENTS.contains(&command.get_name()), "{}", command.get_name());

@@ -290,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn for_ones_own_stacks_nothing_touches_roles_of_others() {
+    fn narrowed_policy_excludes_foreign_roles() {
         for text in [
             include_str!("../../../schema/generated/policies/caller.json"),
             include_str!("../../../schema/generated/policies/resources.json"),

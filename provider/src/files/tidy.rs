@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn what_others_left_is_known_by_its_name() {
+    fn recognizes_os_and_editor_clutter() {
         for left in
             [".DS_Store", "etc/.DS_Store", "__MACOSX/etc/._a", "etc/thumbs.db", "etc/a.properties~", "etc/.a.swp"]
         {

@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn the_users_naming_comes_first() {
+    fn autonaming_options_take_precedence() {
         let with = |mode: Mode| {
             let options = AutonamingOptions { proposed_name: "an_y".to_owned(), mode: mode.into() };
             naming("urn:pulumi:dev::shop::t::joint", Some(&options))

@@ -77,7 +77,7 @@ fn every_kind_of_value_survives_the_round_trip() {
 }
 
 #[test]
-fn every_sentinel_is_unknown_and_one_is_written() {
+fn every_unknown_sentinel_decodes_as_unknown() {
     for sentinel in UNKNOWNS {
         assert_eq!(decoded(text(sentinel)), Value::Unknown, "{sentinel}");
         assert_eq!(decoded(special(SECRET, &[("value", text(sentinel))])), Value::Unknown.secret());
@@ -87,7 +87,7 @@ fn every_sentinel_is_unknown_and_one_is_written() {
 }
 
 #[test]
-fn what_happened_holds_no_unknown() {
+fn unknowns_can_be_omitted_when_encoding() {
     let whole = Value::Map(BTreeMap::from([
         ("gone".to_owned(), Value::Unknown),
         ("list".to_owned(), Value::List(vec![Value::Unknown])),
@@ -114,7 +114,7 @@ fn a_reference_is_an_id_else_a_urn() {
 }
 
 #[test]
-fn an_output_value_is_its_value() {
+fn output_values_are_unwrapped() {
     let yes = Wire { kind: Some(Kind::BoolValue(true)) };
     assert_eq!(decoded(special(OUTPUT, &[("value", text("x"))])), Value::text("x"));
     assert_eq!(decoded(special(OUTPUT, &[("value", text("x")), ("secret", yes.clone())])), Value::text("x").secret());
@@ -122,13 +122,13 @@ fn an_output_value_is_its_value() {
 }
 
 #[test]
-fn an_absent_kind_and_an_absent_struct_are_nothing() {
+fn missing_kind_and_struct_decode_as_empty() {
     assert_eq!(decoded(Wire { kind: None }), Value::Null);
     assert_eq!(decode(None), Ok(Value::Map(BTreeMap::new())));
 }
 
 #[test]
-fn an_empty_asset_is_told_from_one_without_its_content() {
+fn empty_asset_differs_from_asset_without_content() {
     let empty = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
     let asset = |hash: &str| decoded(special(ASSET, &[("hash", text(hash)), ("text", text(""))]));
     assert_eq!(asset(empty), file(false, empty, Some(FileSource::Text(String::new()))));
@@ -136,7 +136,7 @@ fn an_empty_asset_is_told_from_one_without_its_content() {
 }
 
 #[test]
-fn what_is_malformed_is_refused_by_its_path() {
+fn malformed_values_are_refused_with_their_path() {
     let list = |item: Wire| Wire { kind: Some(Kind::ListValue(prost_types::ListValue { values: vec![item] })) };
     let byte_string = special("803fd3297a5875dc03ca845dda5d2a98", &[("value", text("aGk="))]);
     assert_eq!(refused(list(byte_string)).0, "a[0]");

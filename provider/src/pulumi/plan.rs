@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn kinds_follow_what_is_written_on_either_side() {
+    fn diff_kind_depends_on_old_and_new_inputs() {
         let before = inputs(serde_json::json!({"a": {"left": 1, "both": 1}}));
         let after = inputs(serde_json::json!({"a": {"right": 1, "both": 2}}));
         let changes = vec![
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replacing_path_without_a_change_is_told() {
+    fn replacement_without_change_appears_in_diff() {
         let plan =
             Plan { replace: vec![Path::field("a.b")], replacement_conflict: Some("same name"), ..Plan::default() };
         let response = response(&plan, &Value::Null, &Value::Null, &Value::Null);

@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn a_create_that_was_joined_belongs_to_the_new_entry() {
+    fn resumed_create_takes_over_the_stack() {
         let mut run = Run::default();
         assert!(!run.took_over("stack", true));
         run.created("stack");
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replacement_by_inputs_is_known_to_the_previewed_create() {
+    fn replacement_diff_is_remembered_for_create() {
         let mut run = Run::default();
         run.compared("urn", &stack(), true, true);
         assert_eq!(run.replaces("urn"), Replaces::Only(BTreeSet::from(["stack".to_owned()])));

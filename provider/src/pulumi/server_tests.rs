@@ -100,7 +100,7 @@ async fn the_first_calls_of_an_engine_are_answered() {
 }
 
 #[tokio::test]
-async fn configure_calls_nothing_and_the_first_use_says_what_is_missing() {
+async fn configuration_errors_appear_on_first_use() {
     let mut served = served().await;
     let create = CreateRequest { urn: URN.to_owned(), properties: inputs(serde_json::json!({})), ..Default::default() };
     let early = served.client.create(create.clone()).await.expect_err("not configured");
@@ -126,7 +126,7 @@ async fn a_cancel_is_answered_at_once_and_later_calls_are_served() {
 }
 
 #[tokio::test]
-async fn what_is_unknown_is_an_argument_error() {
+async fn unknown_types_return_invalid_argument() {
     let mut served = served().await;
     let urn = "urn:pulumi:dev::shop::starburst:index:Nothing::joint".to_owned();
     let responses = [
@@ -215,7 +215,7 @@ async fn an_enormous_message_is_refused_before_it_is_read() {
 }
 
 #[tokio::test]
-async fn a_cancel_ends_what_runs_and_not_what_comes_later() {
+async fn cancel_affects_only_running_calls() {
     let provider = Provider::new(Arc::new(NoAws), None);
     let running = provider.session.cancellation();
     assert!(!running.is_cancelled());

@@ -56,7 +56,7 @@ fn a_create_makes_a_view_of_each_resource_under_a_name_of_the_cluster() {
 }
 
 #[test]
-fn an_update_names_as_old_only_what_the_state_has() {
+fn update_takes_old_views_from_the_state() {
     let created =
         stored(&after(&[], &[("A", "1", "CREATE_COMPLETE"), ("B", "2", "CREATE_COMPLETE")], OwnerOutcome::Succeeded));
     let events = [
@@ -79,7 +79,7 @@ fn an_update_names_as_old_only_what_the_state_has() {
 }
 
 #[test]
-fn only_what_failed_in_a_failed_operation_is_a_failed_step() {
+fn step_fails_only_if_resource_and_operation_fail() {
     let failed = [("A", "1", "CREATE_FAILED")];
     let summarize = |steps: &[ViewStep]| (steps[0].op(), steps[0].status(), steps[0].error.clone());
     let steps = after(&[], &failed, OwnerOutcome::Failed);
@@ -97,7 +97,7 @@ fn only_what_failed_in_a_failed_operation_is_a_failed_step() {
 }
 
 #[test]
-fn what_the_stack_left_behind_or_retained_is_no_view_of_it() {
+fn retained_and_orphaned_resources_lose_their_views() {
     let created =
         stored(&after(&[], &[("A", "1", "CREATE_COMPLETE"), ("B", "2", "CREATE_COMPLETE")], OwnerOutcome::Succeeded));
     let after_stack = |events: &[(&str, &str, &str)], stack: &str| {
@@ -118,7 +118,7 @@ fn what_the_stack_left_behind_or_retained_is_no_view_of_it() {
 }
 
 #[tokio::test]
-async fn a_cluster_of_another_urn_names_no_view_of_the_former_one() {
+async fn renamed_cluster_warns_about_old_views() {
     let created = stored(&after(&[], &[("A", "1", "CREATE_COMPLETE")], OwnerOutcome::Succeeded));
     let urns = [
         (URN, false),
@@ -137,14 +137,14 @@ async fn a_cluster_of_another_urn_names_no_view_of_the_former_one() {
 }
 
 #[test]
-fn every_view_goes_with_its_cluster_also_when_nobody_asks_for_views_any_more() {
+fn delete_removes_views_even_when_disabled() {
     let created = stored(&after(&[], &[("A", "1", "CREATE_COMPLETE")], OwnerOutcome::Succeeded));
     let views = Views::new(false, URN, target(created)).expect("the state has some");
     assert_eq!(summarize(&views.steps(OwnerOutcome::Deleted)), [(Op::Delete, "analytics-A-1f2e", true, false)]);
 }
 
 #[test]
-fn there_are_none_unless_they_are_asked_for_and_possible() {
+fn views_require_opt_in_and_engine_support() {
     assert!(Views::new(false, URN, target(vec![])).is_none());
     for impossible in [
         Target { supported: false, ..target(vec![]) },
@@ -156,7 +156,7 @@ fn there_are_none_unless_they_are_asked_for_and_possible() {
 }
 
 #[tokio::test]
-async fn an_engine_that_takes_none_costs_a_warning() {
+async fn failed_publish_returns_a_warning() {
     let views = Views::new(true, URN, target(vec![])).expect("views are enabled");
     views.take(&event("A", "1", "CREATE_COMPLETE"));
     let refused = views.publish(OwnerOutcome::Succeeded).await.expect("nobody listens");

@@ -30,7 +30,7 @@ fn attributes() -> Vec<Attribute> {
 }
 
 #[test]
-fn what_is_encoded_decodes_to_itself() {
+fn values_round_trip() {
     let json = serde_json::json!({
         "oneText": "a", "oneNumber": 2.5, "oneSet": ["b", "a"], "oneMap": {"some.key": "v"},
         "inner": {"oneFlag": true}, "many": [{"arn": "x"}, {"arn": null}],
@@ -63,7 +63,7 @@ fn numbers_come_as_integers_fractions_and_texts() {
 }
 
 #[test]
-fn every_extension_is_unknown_and_unknown_is_sent_as_one() {
+fn msgpack_extensions_decode_as_unknown() {
     for wire in [Wire::Ext(0, vec![0]), Wire::Ext(12, vec![0x81, 1, 0xc2]), Wire::Ext(99, Vec::new())] {
         let object = packed(&Wire::Map(vec![(Wire::from("one_text"), wire)]));
         let decoded = decode(Some(&object), &attributes()).expect("decoded").expect("an object");
@@ -74,7 +74,7 @@ fn every_extension_is_unknown_and_unknown_is_sent_as_one() {
 }
 
 #[test]
-fn null_is_nil_in_a_value_that_is_there() {
+fn null_is_encoded_as_msgpack_nil() {
     assert_eq!(encode(None, &attributes()).msgpack, [0xc0]);
     assert_eq!(decode(Some(&DynamicValue { msgpack: vec![0xc0], json: Vec::new() }), &attributes()), Ok(None));
     assert_eq!(decode(None, &attributes()), Ok(None));
@@ -91,7 +91,7 @@ fn a_stored_state_of_another_version_is_read_leniently() {
 }
 
 #[test]
-fn malformed_values_are_told_with_their_place_and_without_the_value() {
+fn decode_errors_show_path_but_not_value() {
     let wrong = packed(&Wire::Map(vec![(Wire::from("one_text"), Wire::from(true))]));
     let malformed = decode(Some(&wrong), &attributes()).expect_err("refused");
     assert!(malformed.to_string().starts_with("one_text: "), "{malformed}");

@@ -104,7 +104,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_later_object_of_a_stack_has_it() {
+    fn later_apply_supersedes_earlier() {
         let mut run = Run::default();
         run.record_apply("stack", "1700000000000-7-0");
         run.record_apply("stack", "1700000001000-9-0");

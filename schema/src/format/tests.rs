@@ -180,7 +180,7 @@ fn batches_are_numbers_or_shares() {
 }
 
 #[test]
-fn buckets_and_keys_are_told_apart() {
+fn splits_s3_uri_into_bucket_and_key() {
     assert_eq!(s3_parts("s3://bucket/a/b"), Some(("bucket", "a/b")));
     assert_eq!(s3_parts("s3://bucket"), Some(("bucket", "")));
     assert_eq!(s3_parts("https://bucket/a"), None);
@@ -188,7 +188,7 @@ fn buckets_and_keys_are_told_apart() {
 
 /// Each case has equivalent spellings and one value that differs from them.
 #[test]
-fn other_spellings_mean_the_same_and_other_values_do_not() {
+fn equivalent_spellings_normalize_equally() {
     const KEY: &str = "0a1b2c3d-0a1b-2c3d-4e5f-0a1b2c3d4e5f";
     let key = format!("arn:aws:kms:eu-central-1:123456789012:key/{KEY}");
     let rows: [(Format, &[&str], &str); 14] = [

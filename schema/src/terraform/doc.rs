@@ -27,7 +27,7 @@ mod tests {
     use super::spelled;
 
     #[test]
-    fn names_are_spelled_and_values_are_kept() {
+    fn converts_names_but_not_values_to_snake_case() {
         let doc = "Set this or `hiveMetastore.passwordSecretArn`; see `stackOutputs`. `cancelUpdate` rolls back.";
         let expected =
             "Set this or `hive_metastore.password_secret_arn`; see `stack_outputs`. `cancelUpdate` rolls back.";

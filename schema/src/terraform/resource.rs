@@ -212,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_section_requires_makes_it_required() {
+    fn only_the_stack_section_is_required() {
         let modes: Vec<(String, Mode)> =
             cluster().into_iter().map(|attribute| (attribute.name, attribute.mode)).collect();
         let of = |name: &str| modes.iter().find(|(found, _)| found == name).map(|(_, mode)| *mode);
@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn a_secret_has_its_forms_and_no_plain_output() {
+    fn secrets_have_write_only_forms_and_no_output() {
         let tree = cluster();
         let mut all = Vec::new();
         each(&tree, &mut all);

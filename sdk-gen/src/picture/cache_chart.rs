@@ -74,7 +74,7 @@ mod tests {
     use super::groups;
 
     #[test]
-    fn a_bar_is_the_first_figure_of_a_cell() -> anyhow::Result<()> {
+    fn bar_uses_first_number_in_cell() -> anyhow::Result<()> {
         let page = "| write, Hive | 1.5 / 2.0 | – | 1.0 / 1.1 | – | 0.4 |\n| write, Iceberg | 9 | – | 9 | – | 9 |";
         assert_eq!(groups(page)?, [("write".to_owned(), vec![(0, 1.5), (2, 1.0)])]);
         Ok(())

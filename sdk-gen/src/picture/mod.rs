@@ -262,7 +262,7 @@ mod tests {
     use crate::template;
 
     #[test]
-    fn every_resource_stands_in_one_box_and_every_arrow_in_the_template() {
+    fn every_resource_is_in_exactly_one_box() {
         let (joint, _) = template::joint_template().unwrap();
         let picture = joint_stack(&joint).unwrap();
         for id in ["LogGroup", "Workers", "SupersetVolume", "PublicAddress"] {
@@ -310,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn a_box_is_not_called_optional_by_an_input_that_decides_over_nothing_in_it() {
+    fn box_input_that_controls_nothing_is_refused() {
         let (mut joint, _) = template::joint_template().unwrap();
         joint["Conditions"]["HasSuperset"] = serde_json::json!({ "Fn::Equals": ["yes", "yes"] });
         let error = joint_stack(&joint).unwrap_err().to_string();
@@ -318,7 +318,7 @@ mod tests {
     }
 
     #[test]
-    fn clients_come_in_by_the_ports_of_the_rules() {
+    fn client_ports_come_from_ingress_rules() {
         let (mut joint, _) = template::joint_template().unwrap();
         let rules = "/Resources/SecurityGroup/Properties/SecurityGroupIngress/Fn::If/1";
         joint.pointer_mut(rules).unwrap()[3]["Fn::If"][1]["FromPort"] = serde_json::json!(9099);
@@ -327,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn a_resource_without_a_box_is_told_where_to_put_it() {
+    fn resource_without_a_box_is_refused() {
         let (mut joint, _) = template::joint_template().unwrap();
         joint["Resources"]["Novelty"] = serde_json::json!({ "Type": "AWS::SNS::Topic" });
         let error = joint_stack(&joint).unwrap_err().to_string();

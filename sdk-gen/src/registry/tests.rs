@@ -108,7 +108,7 @@ fn every_nested_schema_that_is_pointed_to_is_there_once() {
 }
 
 #[test]
-fn the_table_of_effects_and_the_lines_say_what_a_change_of_every_field_does() {
+fn effects_table_lists_each_field_once() {
     let page = page("resources/presto_alluxio_cluster.md");
     let table = page.split_once("## What a change does").map_or("", |(_, rest)| rest);
     let table: String = table
@@ -128,7 +128,7 @@ fn the_table_of_effects_and_the_lines_say_what_a_change_of_every_field_does() {
 }
 
 #[test]
-fn secrets_are_marked_and_defaults_and_parameters_are_told() {
+fn attributes_show_sensitivity_defaults_and_parameters() {
     let page = page("resources/presto_alluxio_cluster.md");
     let line = |start: &str| page.lines().find(|line| line.starts_with(start)).unwrap_or_default().to_owned();
     assert!(line("- `password_wo` ").starts_with("- `password_wo` (String, Sensitive, Write-only) "));
@@ -139,7 +139,7 @@ fn secrets_are_marked_and_defaults_and_parameters_are_told() {
 }
 
 #[test]
-fn every_environment_variable_of_a_setting_is_told() {
+fn every_environment_variable_is_documented() {
     let page = page("index.md");
     for variable in PROVIDER_CONFIG.iter().flat_map(|setting| setting.environment) {
         assert!(page.contains(&format!("`{variable}`")), "{variable}");

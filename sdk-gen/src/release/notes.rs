@@ -46,7 +46,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_is_unreleased_is_taken() {
+    fn extracts_only_the_unreleased_section() {
         let text = "# Changelog\n\n## Unreleased\n- new\n\n## 0.0.1\n- old\n";
         assert_eq!(unreleased(text).as_deref(), Some("- new"));
         assert_eq!(unreleased("# Changelog\n\n## Unreleased\n\n## 0.0.1\n- old\n"), None);

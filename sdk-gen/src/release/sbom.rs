@@ -127,14 +127,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_are_those_of_the_calendar() {
+    fn formats_timestamps_as_rfc3339() {
         assert_eq!(timestamp(0), "1970-01-01T00:00:00Z");
         assert_eq!(timestamp(1_709_164_800), "2024-02-29T00:00:00Z");
         assert_eq!(timestamp(1_735_689_599), "2024-12-31T23:59:59Z");
     }
 
     #[test]
-    fn the_bill_names_what_is_linked_and_nothing_that_only_tests_need() -> Result<()> {
+    fn sbom_lists_only_linked_crates() -> Result<()> {
         let bill: Value = serde_json::from_str(&bill(&super::super::compile::host()?, 0)?)?;
         let names: Vec<&str> =
             bill["components"].as_array().into_iter().flatten().filter_map(|it| it["name"].as_str()).collect();

@@ -196,7 +196,7 @@ fn r34_roles() {
 }
 
 #[test]
-fn an_update_with_a_parameter_that_names_nothing_is_taken_back() {
+fn update_with_missing_vpc_rolls_back() {
     let w = world();
     let body =
         r#"{"Parameters": {"V": {"Type": "AWS::EC2::VPC::Id"}}, "Resources": {"T": {"Type": "AWS::SNS::Topic"}}}"#;

@@ -55,7 +55,7 @@ fn f13_silent_nodes_fail_a_creation_after_exactly_the_timeout() {
 }
 
 #[test]
-fn f15_silence_in_the_rollback_too_ends_stuck_and_can_be_continued() {
+fn f15_failed_rollback_can_be_continued() {
     let template = template(&policy(1, 1));
     let w = created(&template, &[]);
     w.node_fate("*", NodeFate::Silent, 2);
@@ -146,7 +146,7 @@ fn r54_cancel_rolls_back() {
 }
 
 #[test]
-fn f33_a_rollback_that_cannot_delete_then_retained() {
+fn f33_undeletable_resource_can_be_retained() {
     let w = world();
     w.fail_resource("Group", Phase::Create, "no", 1);
     w.fail_resource("Role", Phase::Delete, "in use", 2);
@@ -170,7 +170,7 @@ fn f33_a_rollback_that_cannot_delete_then_retained() {
 }
 
 #[test]
-fn f17_f18_what_is_in_use_is_not_deleted() {
+fn f17_f18_non_empty_bucket_fails_the_delete() {
     let w = created(
         &json!({ "Resources": {
         "Store": { "Type": "AWS::S3::Bucket" },

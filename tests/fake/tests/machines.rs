@@ -89,7 +89,7 @@ fn a_machine_is_launched_with_its_user_data_and_signals_by_itself() {
 }
 
 #[test]
-fn what_one_instance_holds_is_free_when_that_is_terminated() {
+fn termination_releases_attachments() {
     let (w, recorder, id) = launched();
     let (slot, volume) = (only(&w, "network-interface"), free_volume(&w));
     let interface = json!({ "NetworkInterfaceId": slot, "InstanceId": id, "DeviceIndex": "1" });

@@ -76,7 +76,7 @@ fn a_nested_stack_without_changes_is_updated_all_the_same() {
 }
 
 #[test]
-fn a_change_set_says_that_a_nested_stack_may_have_changed() {
+fn change_set_lists_nested_stack_as_dynamic() {
     let w = stored();
     create(&w, &outer(), &[]).unwrap();
     w.settle(100_000);
@@ -93,7 +93,7 @@ fn a_change_set_says_that_a_nested_stack_may_have_changed() {
 }
 
 #[test]
-fn a_template_that_changed_behind_its_url_comes_and_goes_with_the_parent() {
+fn nested_template_changes_and_rolls_back_with_parent() {
     let w = stored();
     let mut outer = outer();
     outer["Resources"]["Late"] = json!({ "Type": "AWS::SNS::Topic", "DependsOn": "Inner" });
@@ -144,7 +144,7 @@ fn a_failed_nested_stack_is_mended_by_an_update_without_rollback() {
 }
 
 #[test]
-fn a_failure_inside_is_told_by_the_embedded_stack() {
+fn parent_reports_nested_stack_failure() {
     let w = stored();
     w.fail_resource("Access", Phase::Create, "no", 1);
     create(&w, &outer(), &[]).unwrap();
@@ -156,7 +156,7 @@ fn a_failure_inside_is_told_by_the_embedded_stack() {
 }
 
 #[test]
-fn a_failed_update_inside_takes_both_back() {
+fn failed_nested_update_rolls_back_both_stacks() {
     let w = stored();
     create(&w, &outer(), &[]).unwrap();
     w.settle(100_000);
@@ -169,7 +169,7 @@ fn a_failed_update_inside_takes_both_back() {
 }
 
 #[test]
-fn capabilities_of_the_parent_count_inside() {
+fn nested_stack_inherits_parent_capabilities() {
     let w = stored();
     let request = json!({ "StackName": "s", "TemplateBody": outer().to_string() });
     w.call("cloudformation", "CreateStack", request).unwrap();
@@ -178,7 +178,7 @@ fn capabilities_of_the_parent_count_inside() {
 }
 
 #[test]
-fn a_name_keeps_its_type() {
+fn changing_a_resource_type_is_refused() {
     let mut template = template(&policy(1, 1));
     let w = created(&template, &[]);
     template["Resources"]["Role"] = json!({ "Type": "AWS::SNS::Topic" });

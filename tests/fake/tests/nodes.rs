@@ -92,7 +92,7 @@ fn r76_a_worker_drains_its_queries_then_alluxio_then_answers_its_hook() {
 }
 
 #[test]
-fn r76_at_the_limit_of_the_hooks_metadata_the_rest_is_cut_off() {
+fn r76_drain_timeout_cuts_off_remaining_queries() {
     let w = created(&cluster(), &[]);
     // The instance that scale-in picks.
     let victim = instances(&w, "Workers").into_iter().min().unwrap();
@@ -142,7 +142,7 @@ fn r79_an_unhealthy_instance_is_replaced_unless_that_is_suspended() {
 }
 
 #[test]
-fn r82_reads_that_lie_behind_do_not_know_a_fresh_instance() {
+fn r82_stale_reads_miss_a_new_instance() {
     let w = created(&cluster(), &[]);
     w.settings(|s| s.lag = 15_000);
     shrink(&w, 4);

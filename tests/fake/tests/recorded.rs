@@ -378,7 +378,7 @@ fn agrees(key: &str, value: &Value, fact: &Value, ended: &Ended) -> bool {
 }
 
 #[test]
-fn the_model_answers_as_aws_was_recorded() {
+fn simulator_matches_aws_recordings() {
     let all = facts();
     let facts = all["facts"].as_array().unwrap();
     let (tried, left): (Vec<&Value>, Vec<&Value>) = facts.iter().partition(|fact| fact["steps"].is_array());

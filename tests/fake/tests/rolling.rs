@@ -37,7 +37,7 @@ fn roll(n: usize, most: usize, keep: usize, batch: usize) -> (Vec<usize>, Option
 }
 
 #[test]
-fn r60_rows_of_the_table() {
+fn r60_batches_match_measured_rolls() {
     assert_eq!(roll(5, 10, 5, 10), (vec![5], Some(10), 5));
     assert_eq!(roll(3, 5, 3, 1), (vec![1, 1, 1], Some(4), 3));
     assert_eq!(roll(2, 4, 1, 1), (vec![1, 1], Some(2), 1));
@@ -48,7 +48,7 @@ fn r60_rows_of_the_table() {
 }
 
 #[test]
-fn r60_rollback_row_rolls_only_the_new_ones() {
+fn r60_rollback_replaces_only_new_instances() {
     // Six old instances, and three new ones that never signal. The template sets no desired capacity, so it stays nine.
     let mut template = template(&policy(3, 9));
     template["Resources"]["Group"]["Properties"].as_object_mut().unwrap().remove("DesiredCapacity");
@@ -88,7 +88,7 @@ fn r61_texts_are_exact() {
 }
 
 #[test]
-fn r63_r31_keep_must_be_below_the_largest_size() {
+fn r63_f31_min_in_service_must_be_below_max_size() {
     let template = template(&policy(3, 1));
     let w = created(&template, &[("Most", "3")]);
     update(&w, &template, &[("Most", "3"), ("Kind", "r5.2xlarge")]).unwrap();
@@ -160,7 +160,7 @@ fn r71_a_replacing_update_makes_a_second_group() {
 }
 
 #[test]
-fn r74_no_instances_roll_at_once() {
+fn r74_empty_group_rolls_immediately() {
     let template = template(&policy(0, 1));
     let w = created(&template, &[("Workers", "0")]);
     update(&w, &template, &[("Workers", "0"), ("Kind", "r5.2xlarge")]).unwrap();

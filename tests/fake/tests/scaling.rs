@@ -58,7 +58,7 @@ fn a_missing_metric_ends_an_alarm_and_the_group_keeps_its_size() {
 }
 
 #[test]
-fn nothing_leaves_while_something_is_on_its_way_and_no_policy_acts_while_its_process_is_suspended() {
+fn warm_up_and_suspension_block_scale_in() {
     let w = created(&scaled(), &[]);
     publish(&w, 55.0, 30);
     publish(&w, 10.0, 30);

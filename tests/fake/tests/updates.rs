@@ -27,7 +27,7 @@ fn r29_nothing_to_do_is_refused() {
 }
 
 #[test]
-fn r29_changed_metadata_of_a_resource_is_a_change_of_it_alone() {
+fn r29_metadata_change_updates_only_that_resource() {
     let mut template = template(&policy(1, 1));
     let w = created(&template, &[]);
     let before = w.events("us-east-1", "s").len();
@@ -42,7 +42,7 @@ fn r29_changed_metadata_of_a_resource_is_a_change_of_it_alone() {
 }
 
 #[test]
-fn r19_only_what_changes_has_events_and_r10_the_clean_up_status_appears() {
+fn r19_r10_events_cover_only_changes_and_cleanup() {
     let template = template(&policy(1, 1));
     let w = created(&template, &[]);
     let before = w.events("us-east-1", "s").len();
@@ -117,7 +117,7 @@ fn r30_r41_tags() {
 }
 
 #[test]
-fn r41_tags_of_cloudformation_are_missing_where_the_schema_of_the_type_says_so() {
+fn r41_system_tags_depend_on_resource_type() {
     let resource = |kind: &str, properties: Value| json!({ "Type": kind, "Properties": properties });
     let w = created(
         &json!({ "Resources": {

@@ -43,7 +43,7 @@ async fn r2_errors_have_code_and_status() {
 }
 
 #[tokio::test]
-async fn r5_r53_faults_break_as_primed() {
+async fn r5_r53_injected_faults_reach_the_client() {
     let w = world();
     let server = serve(Arc::clone(&w)).await.unwrap();
     let body = "Action=CreateStack&Version=2010-05-15&StackName=s&TemplateBody=%7B%22Resources%22%3A%7B%22T%22%3A%7B%22Type%22%3A%22AWS%3A%3ASNS%3A%3ATopic%22%7D%7D%7D";

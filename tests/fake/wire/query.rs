@@ -55,7 +55,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_and_structures_come_back() {
+    fn parses_lists_and_structures() {
         let tree =
             parse(b"Action=X&Tags.member.1.Key=a&Tags.member.1.Value=b&Tags.member.2.Key=c&Filter.1.Value.1=v&Empty=");
         assert_eq!(

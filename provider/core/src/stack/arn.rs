@@ -36,7 +36,7 @@ mod tests {
     use super::parse;
 
     #[test]
-    fn an_arn_tells_region_account_and_name() {
+    fn parses_region_account_and_name() {
         let arn = parse("arn:aws-cn:cloudformation:cn-north-1:123456789012:stack/analytics-dev/0a1b")
             .map(|arn| (arn.partition, arn.region, arn.account, arn.name));
         let expected = ("aws-cn", "cn-north-1", "123456789012", "analytics-dev");

@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn only_own_change_sets_are_looked_at() {
+    fn ignores_foreign_change_sets() {
         let content = token::content(token::Call::Update, "arn:stack", b"request", "");
         let (now, before) = (token::token(&content, "event-2"), token::token(&content, "event-1"));
         let other = token::token(&token::content(token::Call::Update, "arn:stack", b"another", ""), "event-2");
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reading_without_values_adds_what_was_left_out() {
+    fn merge_adds_missing_changes() {
         let mut known = vec![change("A", "Modify", "False", "One")];
         merge(&mut known, vec![change("A", "Modify", "True", "Two"), change("B", "Remove", "", "")]);
         let merged: Vec<_> =
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn more_than_was_shown_is_a_removal_or_replacement_that_nothing_explains() {
+    fn detects_unplanned_removals_and_replacements() {
         let shown = PlannedChanges { parameters: ["One".to_owned()].into(), resources: ["C".to_owned()].into() };
         let changes = [
             change("A", "Modify", "True", "One"),
@@ -257,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn the_words_of_aws_tell_where_a_change_set_is() {
+    fn maps_status_and_reason_to_readiness() {
         let page = |status: &str, execution: &str, reason: &str| ChangeSetPage {
             status: status.into(),
             execution: execution.into(),

@@ -399,7 +399,7 @@ mod tests {
     }
 
     #[test]
-    fn the_end_of_a_roll_is_near_when_its_last_instances_have_terminated_for_a_while() {
+    fn detects_the_approaching_end_of_a_roll() {
         let at = |seconds: u64, status: &str, reason: &str| StackEvent {
             time: Timestamp(seconds * 1000),
             reason: reason.into(),

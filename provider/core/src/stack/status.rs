@@ -243,7 +243,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_text_comes_back() {
+    fn status_text_round_trips() {
         for (status, text) in KNOWN {
             assert_eq!(StackStatus::from(text), status);
             assert_eq!(status.text(), text);
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn only_review_is_at_rest_among_those_in_progress() {
+    fn in_progress_statuses_are_busy_except_review() {
         for (status, text) in KNOWN {
             let is_in_progress = text.ends_with("_IN_PROGRESS") && text != "REVIEW_IN_PROGRESS";
             assert_eq!(status.is_busy(), is_in_progress, "{text}");
@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn a_suffix_does_not_make_a_status() {
+    fn complete_suffix_does_not_imply_ready() {
         assert_eq!(StackStatus::from("UPDATE_ROLLBACK_COMPLETE").class(), Class::Ready);
         assert_eq!(StackStatus::from("ROLLBACK_COMPLETE").class(), Class::Dead);
     }

@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn every_cell_is_what_was_decided() {
+    fn decisions_match_the_expected_table() {
         let mut cells = 0;
         for line in CELLS.lines().map(str::trim).filter(|line| !line.is_empty()) {
             let (status, words) = match line.strip_prefix("(no stack)") {

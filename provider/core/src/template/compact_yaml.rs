@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn what_yaml_takes_for_something_else_is_quoted() {
+    fn ambiguous_scalars_are_quoted() {
         for (text, written) in [
             ("127.0.0.1/32", "127.0.0.1/32"),
             ("/dev/sdf", "/dev/sdf"),

@@ -108,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_template_is_said() {
+    fn invalid_templates_are_rejected_with_a_reason() {
         for text in ["", "Resources: []", "a: [", "{", "{}"] {
             assert!(tree(text).is_err(), "{text}");
         }

@@ -190,7 +190,7 @@ mod tests {
     use super::{Engine, TABLE, rows};
 
     #[test]
-    fn the_table_has_its_columns_and_one_java_for_each_release() {
+    fn engine_table_is_well_formed() {
         let engines: Vec<&str> = rows("engine").map(|(name, _)| name).collect();
         for line in
             TABLE.lines().filter(|line| !line.is_empty() && !line.starts_with('#') && !line.starts_with("engine "))

@@ -121,7 +121,7 @@ fn the_specialized_body_of_a_usual_cluster_leaves_room() {
 }
 
 #[test]
-fn it_fits_also_where_no_text_is_empty() {
+fn body_fits_with_every_parameter_set() {
     let mut parameters = as_sent(EVERYTHING);
     let empty = |(_, value): &(&String, &mut ParameterValue)| **value == ParameterValue::Text(String::new());
     for (_, value) in parameters.iter_mut().filter(empty) {
@@ -147,7 +147,7 @@ fn the_node_script_goes_in_parameters_of_its_own() {
 }
 
 #[test]
-fn a_list_that_is_joined_and_split_is_written_as_it_is() {
+fn short_lists_are_inlined() {
     let groups = |ids: &str| {
         let template = template(&texts(&[("SecurityGroups", ids)]));
         template["Resources"]["Slot1"]["Properties"]["GroupSet"].clone()
@@ -170,7 +170,7 @@ fn settings_of_nodes_do_not_name_empty_parameters() {
 }
 
 #[test]
-fn it_has_the_resources_that_the_parameters_ask_for_and_those_that_only_aws_can_decide() {
+fn keeps_only_enabled_or_undecidable_resources() {
     let all = bundled();
     let parameters = texts(&[EVERYTHING, &[("UpdateStrategy", "blueGreen")]].concat());
     let everything = template(&parameters);
@@ -214,7 +214,7 @@ fn a_choice_that_stays_open_keeps_both_branches() {
 }
 
 #[test]
-fn it_names_nothing_that_it_does_not_have() {
+fn has_no_dangling_references() {
     for parameters in [BTreeMap::new(), texts(EVERYTHING), texts(&[("ResourceTypes", "basic")])] {
         let template = template(&parameters);
         let text = template.to_string();
@@ -226,7 +226,7 @@ fn it_names_nothing_that_it_does_not_have() {
 }
 
 #[test]
-fn a_usual_cluster_keeps_what_an_update_in_the_console_may_switch_on() {
+fn typical_cluster_keeps_features_for_console_updates() {
     let isolated = [
         ("AvailabilityZone", "us-east-1a"),
         ("RouteTables", "rtb-1"),
@@ -293,7 +293,7 @@ fn every_cluster_that_needed_no_bucket_still_needs_none() {
 }
 
 #[test]
-fn each_text_makes_the_resources_of_the_whole_template() {
+fn every_request_form_yields_the_same_resources() {
     for mut parameters in [as_sent(&[]), as_sent(EVERYTHING)] {
         parameters.extend(texts(&[("AlluxioProperties", "a=~${b}"), ("SecurityGroups", "sg-1")]));
         let text = |(name, value): (&String, &ParameterValue)| match value {

@@ -238,7 +238,7 @@ Resources:
     }
 
     #[test]
-    fn policies_keep_nodes_and_resources() {
+    fn update_policies_can_prevent_replacement() {
         for (old, new, change) in [
             ("AutoScalingRollingUpdate", "AutoScalingScheduledAction", ("Size", "big")),
             ("!GetAtt Node.LatestVersionNumber", "1", ("Size", "big")),

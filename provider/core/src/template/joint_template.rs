@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_answer_of_the_table_is_there_and_no_other() {
+    fn outputs_match_the_schema() {
         let outputs = joint_template();
         let names: Vec<&String> = outputs.as_map().into_iter().flatten().map(|(name, _)| name).collect();
         let rows: BTreeSet<&str> = JOINT_TEMPLATE_OUTPUTS.iter().map(|answer| answer.name).collect();
@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn the_policy_of_the_nodes_is_all_their_statements() {
+    fn node_policy_merges_all_role_statements() {
         let role = |sid: &str| {
             serde_json::json!({"Type": "AWS::IAM::Role", "Properties": {"Policies": [
                 {"PolicyName": "p", "PolicyDocument": {"Statement": [{"Sid": sid}]}}]}})
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn a_statement_under_a_condition_stands_without_it() {
+    fn node_policy_includes_conditional_statements() {
         let either = serde_json::json!({"Fn::If": ["C", {"Sid": "a"}, {"Fn::If": ["D", {"Sid": "b"}, {"Sid": "c"}]}]});
         let maybe = serde_json::json!({"Fn::If": ["C", {"Sid": "d"}, {"Ref": "AWS::NoValue"}]});
         let template = serde_json::json!({"Resources": {"A": {"Type": "AWS::IAM::Role", "Properties": {"Policies": [

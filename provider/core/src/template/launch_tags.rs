@@ -116,7 +116,7 @@ mod tests {
     use crate::template::{BODY, NEWEST, document};
 
     #[test]
-    fn both_texts_have_the_tags_of_every_role_as_they_were_written() {
+    fn both_template_forms_keep_every_roles_tags() {
         let tags = [("Cost Center", "0420"), ("on", "Z\u{fc}rich: \u{20000}")];
         let text = encode(&tags.map(|(key, value)| (key.to_owned(), value.to_owned())).into());
         let parameters = NODE_GROUPS

@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn an_edited_copy_is_told_from_what_the_plugin_sends() {
+    fn detects_an_edited_template() {
         for number in 1..=VERSION {
             let sent = version(number).expect("a version").with_settings(&serde_json::json!({ "a": 1 }));
             assert!(!super::is_edited(&sent, number), "{number}");

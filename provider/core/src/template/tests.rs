@@ -143,7 +143,7 @@ fn texts_in_user_data_are_bounded() {
 }
 
 #[test]
-fn parameters_are_those_of_the_table() {
+fn parameters_match_the_schema() {
     let template = template();
     let declared = template["Parameters"].as_object().expect("parameters");
     let mut names: Vec<&str> = FIELDS.iter().filter_map(|field| field.parameter).map(|p| p.name).collect();
@@ -166,7 +166,7 @@ fn a_launch_by_hand_needs_the_required_inputs_alone() {
 }
 
 #[test]
-fn secrets_are_hidden_and_reach_nothing_but_secrets() {
+fn secret_parameters_reach_only_secrets_manager() {
     let template = template();
     for field in FIELDS.iter().filter(|field| field.is_secret()) {
         let Some(parameter) = field.parameter else { continue };
@@ -196,7 +196,7 @@ fn outputs_are_looked_up_by_their_keys() {
 }
 
 #[test]
-fn every_resource_has_an_input_or_cannot_fail_for_one() {
+fn resources_map_to_inputs_for_diagnosis() {
     let template = template();
     let resources = template["Resources"].as_object().expect("resources");
     for (logical_id, path) in FIELDS_OF_RESOURCES {
@@ -209,7 +209,7 @@ fn every_resource_has_an_input_or_cannot_fail_for_one() {
 }
 
 #[test]
-fn types_that_stand_ins_lack_depend_on_a_condition() {
+fn types_missing_from_emulators_are_conditional() {
     let template = template();
     for (logical_id, resource) in template["Resources"].as_object().expect("resources") {
         let kind = resource["Type"].as_str().unwrap_or_default();
@@ -228,7 +228,7 @@ fn every_interface_has_the_tag_that_the_printed_policies_need() {
 }
 
 #[test]
-fn texts_that_nodes_write_into_files_take_no_line_break_by_hand() {
+fn file_parameters_reject_line_breaks() {
     let template = template();
     for name in ["AlluxioProperties", "ExternalMetastoreHost", "ExternalRdbmsMetastoreUserName", "S3Endpoint"] {
         assert_eq!(template["Parameters"][name]["AllowedPattern"], ".*", "{name}");

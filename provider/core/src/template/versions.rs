@@ -164,7 +164,7 @@ mod tests {
     use super::{JSON, NEWEST, VERSION, Version, version};
 
     #[test]
-    fn only_the_node_script_may_differ() -> serde_json::Result<()> {
+    fn detects_versions_differing_only_in_node_script() -> serde_json::Result<()> {
         let (own, next) = (NEWEST.without_script(super::super::tree()), Version { number: VERSION + 1, ..NEWEST });
         let renamed = JSON.replace(&NEWEST.node_script(), &next.node_script());
         for (old, new, is_equal) in [
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn every_number_up_to_the_newest_is_a_version_that_says_so_itself() {
+    fn every_version_exists_and_contains_its_number() {
         for number in 1..=VERSION {
             let found = version(number).unwrap_or_else(|| panic!("version {number} is missing"));
             let bundled = super::super::recognize(found.body).unwrap_or_default();

@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn texts_without_quotes_are_what_yaml_1_1_calls_them() {
+    fn plain_scalars_follow_yaml_1_1() {
         let rows = [
             ("yes", json!(true)),
             ("OFF", json!(false)),
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn what_reads_otherwise_than_it_looks_is_named_with_its_line() {
+    fn warns_of_duplicate_keys_and_misread_numbers() {
         let text = "A:\n  Type: T\n  Type: !Ref U\n  12: {}\nB: 012345670123\nC: 0x10\n";
         let Ok((tree, surprises)) = read(text) else { panic!("it is YAML") };
         assert_eq!(tree["A"], json!({ "Type": { "Ref": "U" }, "12": {} }));
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_read_names_its_line() {
+    fn syntax_and_nesting_errors_are_explained() {
         for (text, line) in [("a:\n  b: [", "line"), ("a: &x 1\nb: *x\n", "line 2"), ("a: 'b", "line")] {
             let why = read(text).unwrap_err();
             assert!(why.contains(line), "{why}");

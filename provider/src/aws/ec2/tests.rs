@@ -124,7 +124,7 @@ async fn groups_of_a_network_and_of_a_stack() {
 }
 
 #[tokio::test]
-async fn ways_out_of_a_network() {
+async fn reads_route_tables_endpoints_and_prefix_lists() {
     let tables = "<routeTableSet>
         <item><routeTableId>rtb-1</routeTableId><vpcId>vpc-1</vpcId><routeSet>
           <item><destinationCidrBlock>10.0.0.0/16</destinationCidrBlock><gatewayId>local</gatewayId>
@@ -314,7 +314,7 @@ async fn a_list_is_read_to_its_last_page() {
 }
 
 #[tokio::test]
-async fn refusals_and_what_is_no_answer() {
+async fn classifies_errors_and_malformed_responses() {
     let aws = Canned::new(400, &refusal("InvalidVpcID.Malformed", "Invalid id: \"vpc\"")).await.aws().await;
     assert_eq!(aws.compute.vpc("vpc").await, Ok(None));
     let aws = Canned::new(403, &refusal("UnauthorizedOperation", "You are &lt;not&gt; authorized")).await.aws().await;
@@ -329,7 +329,7 @@ async fn refusals_and_what_is_no_answer() {
 }
 
 #[tokio::test]
-async fn permissions_are_asked_for_without_doing() {
+async fn permission_checks_use_dry_run() {
     let server = Canned::new(412, &refusal("DryRunOperation", "Request would have succeeded")).await;
     let aws = server.aws().await;
     let tags = BTreeMap::from([("a".to_owned(), "b".to_owned())]);
@@ -376,7 +376,7 @@ async fn permissions_are_asked_for_without_doing() {
 }
 
 #[tokio::test]
-async fn calls_are_signed_and_say_who_makes_them() {
+async fn calls_are_signed_and_carry_the_user_agent() {
     let server = Canned::new(200, &response("DescribeKeyPairs", "<keySet/>")).await;
     assert_eq!(server.aws().await.compute.key_pair_exists("ops").await, Ok(false));
     let head = server.heads().pop().expect("a request").to_lowercase();
@@ -393,7 +393,7 @@ async fn calls_are_signed_and_say_who_makes_them() {
 }
 
 #[tokio::test]
-async fn versions_that_were_not_deleted_are_read_from_a_success() {
+async fn reports_launch_versions_that_were_not_deleted() {
     let failed = "<unsuccessfullyDeletedLaunchTemplateVersionSet>
         <item><versionNumber>3</versionNumber><responseError><code>unexpectedError</code><message>why</message></responseError></item>
         <item><versionNumber>4</versionNumber><responseError><code>launchTemplateVersionDoesNotExist</code></responseError></item>

@@ -41,7 +41,7 @@ fn a_warning_names_the_resource_the_line_and_the_right_name() {
 }
 
 #[test]
-fn the_advice_is_a_neighbour_another_section_or_all_names() {
+fn suggests_nearest_name_other_section_or_all_names() {
     for (arguments, advice) in [
         ("ec2 = { workerCount = 1 }", "use ec2.worker_count."),
         ("hive_metastore = { pasword_wo = 1 }", "use hive_metastore.password_wo."),
@@ -55,7 +55,7 @@ fn the_advice_is_a_neighbour_another_section_or_all_names() {
 }
 
 #[test]
-fn literal_names_are_found_in_every_form_that_keeps_them() {
+fn finds_unknown_names_in_nested_expressions() {
     for (arguments, name) in [
         ("ec2 = { \"typo\" : 1 }", "ec2.typo"),
         ("ec2 = ({ root_volume = { typo = 1 } })", "ec2.root_volume.typo"),
@@ -72,7 +72,7 @@ fn literal_names_are_found_in_every_form_that_keeps_them() {
 }
 
 #[test]
-fn what_cannot_be_judged_gets_no_warning() {
+fn dynamic_or_unchecked_names_get_no_warning() {
     for arguments in [
         "ec2 = local.ec2",
         "ec2 = { (var.name) = 1, \"${var.name}\" = 2 }",

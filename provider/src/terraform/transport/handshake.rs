@@ -125,14 +125,14 @@ mod tests {
     }
 
     #[test]
-    fn only_the_right_cookie_is_a_client() {
+    fn client_is_detected_by_magic_cookie() {
         assert!(is_client(&|name| (name == COOKIE).then(|| COOKIE_VALUE.to_owned())));
         assert!(!is_client(&|name| (name == COOKIE).then(|| "d602".to_owned())));
         assert!(!is_client(&|_| None));
     }
 
     #[test]
-    fn offered_versions_are_a_set() {
+    fn finds_protocol_6_among_offered_versions() {
         for (versions, ours) in
             [("5,6", true), ("6,5", true), ("6", true), (" 6 ", true), ("5", false), ("16,60", false), ("six", false)]
         {
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn the_line_keeps_its_sixth_place_without_tls() {
+    fn handshake_keeps_certificate_field_without_tls() {
         assert_eq!(offer(&[]).line("unix", "/tmp/s", ""), "1|6|unix|/tmp/s|grpc|");
         assert_eq!(offer(&[]).line("tcp", "127.0.0.1:7", "MII"), "1|6|tcp|127.0.0.1:7|grpc|MII");
     }
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn clients_attach_under_both_registries() {
+    fn reattach_config_covers_both_registries() {
         let line = reattach_line("unix", "/tmp/it's", 42);
         let json = line.strip_prefix("TF_REATTACH_PROVIDERS='").and_then(|rest| rest.strip_suffix('\''));
         let json = json.expect("quoted").replace(r"'\''", "'");
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn people_are_told_where_it_belongs() {
+    fn direct_run_help_explains_usage() {
         let text = direct_run_help();
         for part in ["presto-alluxio/starburst", "terraform-provider-starburst_v", "--help", "--debug"] {
             assert!(text.contains(part), "{part}: {text}");

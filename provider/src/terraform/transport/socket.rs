@@ -139,7 +139,7 @@ mod unix {
         }
 
         #[tokio::test]
-        async fn the_file_and_its_folder_go_with_the_socket() {
+        async fn drop_removes_the_socket_and_its_folder() {
             let socket = Socket::open(&offer(None, None)).expect("socket");
             let path = socket.path.clone();
             let folder = path.parent().expect("folder").to_path_buf();
@@ -178,7 +178,7 @@ mod unix {
         }
 
         #[tokio::test]
-        async fn a_path_that_is_too_long_is_told_with_both_lengths() {
+        async fn overlong_path_error_shows_the_limit() {
             let base = tempfile::tempdir().expect("folder");
             let long = base.path().join("x".repeat(120));
             std::fs::create_dir(&long).expect("folder");

@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn the_certificate_goes_without_padding_and_is_made_anew_each_time() {
+    fn server_certificate_is_fresh_and_unpadded() {
         let (certificate, _) = own_certificate().expect("certificate");
         let client = format!(
             "-----BEGIN CERTIFICATE-----\n{}\n-----END CERTIFICATE-----\n",

@@ -31,7 +31,7 @@ fn scaling() -> Json {
 }
 
 #[test]
-fn without_prices_the_lines_count_node_hours() {
+fn shows_node_hours_without_prices() {
     let three = json!({ "workerCount": 3 });
     assert_eq!(lines(None, &three, None), ["4 nodes, 96 node-hours a day"]);
     assert_eq!(lines(None, &scaling(), None), ["2 to 9 nodes, 48 to 216 node-hours a day"]);
@@ -41,7 +41,7 @@ fn without_prices_the_lines_count_node_hours() {
 }
 
 #[test]
-fn a_change_has_a_sign_and_a_cluster_that_scales_has_a_range() {
+fn cost_change_shows_sign_and_range() {
     for (after, change) in [
         (json!({ "workerCount": 2 }), "-1 worker: about -$2.00 an hour, -$1,460 a month"),
         (json!({ "workerCount": 1000 }), "+997 workers: about +$1,994.00 an hour, +$1,455,620 a month"),
@@ -58,7 +58,7 @@ fn another_currency_is_named() {
 }
 
 #[test]
-fn only_iops_above_the_included_ones_count_each_in_its_tier() {
+fn extra_iops_are_priced_by_tier() {
     for (kind, iops, by_tier) in [
         ("gp3", 3_000, vec![]),
         ("gp3", 5_000, vec![2_000]),

@@ -285,7 +285,7 @@ Resources: {}
     }
 
     #[test]
-    fn what_the_program_calls_secret_stays_secret_although_the_template_shows_it() {
+    fn secret_parameters_stay_secret_without_no_echo() {
         let names = ["Word", "S3SecretKey"].map(str::to_owned).into();
         let state = ClusterState { secret_parameters: names, ..ClusterState::default() };
         let written = program();
@@ -305,7 +305,7 @@ Resources: {}
     }
 
     #[test]
-    fn an_import_takes_a_known_secret_for_one() {
+    fn import_marks_known_secret_parameters() {
         let summary = summary_of(&tree(TEMPLATE).expect("a template"));
         let (mut inputs, mut state) = (Inputs::default(), ClusterState::default());
         adopted(&stack("plain", "canary-2"), &summary, &mut inputs, &mut state);

@@ -80,7 +80,7 @@ Outputs:
     }
 
     #[test]
-    fn only_what_is_known_to_hide_nothing_is_shown() {
+    fn shows_only_outputs_without_secrets() {
         assert_eq!(shown(TEMPLATE, &[]), ["Arn", "OfPlain", "OfSize", "OfWord", "Parameter"]);
         assert_eq!(
             shown(TEMPLATE, &["Word"]),

@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn what_stays_comes_and_goes_is_told_with_what_is_lost() {
+    fn lists_kept_created_and_deleted_resources() {
         let next = [("Workers", "AWS::AutoScaling::AutoScalingGroup"), ("Slot", "AWS::EC2::NetworkInterface")];
         let next = next.map(|(id, kind)| (id.to_owned(), kind.to_owned())).into();
         let lines: Vec<String> = notes(&before(), &next).effects().map(|line| line.render(Client::Pulumi)).collect();
@@ -212,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_keeps_its_type() {
+    fn changing_a_resource_type_is_refused() {
         let next =
             json!({ "Resources": { "Disk": { "Type": "AWS::EC2::Volume" }, "Rule": { "Type": "AWS::SNS::Topic" } } });
         let violation = retyped(&before(), &next, true).map(|found| found.message.render(Client::Pulumi));

@@ -371,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn each_connector_has_the_properties_of_its_page() {
+    fn each_connector_gets_its_properties() {
         let s3 = "connector.name=iceberg|!s3|";
         for (metastore, catalog, lines) in [
             ("glue", json!({ "iceberg": {} }), format!("{s3}iceberg.catalog.type=glue|!glue|")),
@@ -424,7 +424,7 @@ mod tests {
     }
 
     #[test]
-    fn nodes_are_told_of_secrets_and_of_glue() {
+    fn detects_secrets_and_glue_in_catalogs() {
         let database = json!({ "mysql": { "host": "db", "userName": "u", "passwordSecretArn": ARN } });
         assert_eq!(secrets(&inputs("none", &database)), [ARN.to_owned()].into());
         assert!(!use_glue(&inputs("glue", &database)));

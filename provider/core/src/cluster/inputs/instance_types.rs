@@ -116,7 +116,7 @@ mod tests {
     use crate::cluster::inputs::instance_types::*;
 
     #[test]
-    fn names_tell_architecture_and_missing_disks() {
+    fn infers_architecture_and_disks_from_name() {
         for (name, architecture, diskless) in [
             ("r4.4xlarge", "x86_64", true),
             ("r5d.4xlarge", "x86_64", false),

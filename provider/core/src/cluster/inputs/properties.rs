@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_is_taken_out_of_a_stacks_arn_alone() {
+    fn extracts_stack_name_from_arn() {
         let arn = "arn:aws-us-gov:cloudformation:us-gov-west-1:123456789012:stack/analytics-dev/0a1b";
         assert_eq!(stack_name_from_arn(arn).as_deref(), Ok("analytics-dev"));
         for wrong in ["", "analytics-dev", "arn:aws:s3:::bucket", "arn:aws:cloudformation:r:1:stack/", "arn:aws:x"] {

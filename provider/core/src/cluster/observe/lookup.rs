@@ -117,7 +117,7 @@ mod tests {
     use crate::cluster::observe::lookup::*;
 
     #[test]
-    fn no_secret_is_shown_and_nothing_without_a_value() {
+    fn omits_secret_and_null_outputs() {
         let outputs = Value::Map(BTreeMap::from([
             (SUPERSET_ADMIN_PASSWORD.to_owned(), Value::text("hidden").secret()),
             (WORKER_AUTO_SCALING_GROUP_NAME.to_owned(), Value::text("group")),
@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn inputs_are_told_as_text_and_no_secret_is() {
+    fn formats_inputs_as_text_without_secrets() {
         let given = Inputs::from(&serde_json::json!({
             "network": { "securityGroupIds": ["sg-1", "sg-2"] }, "ec2": { "workerCount": 3, "sessionManager": true },
             "stack": { "tags": { "a": "1", "b": "2" } }, "hiveMetastore": { "password": "hidden" },
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn names_of_answers_are_no_names_of_outputs() {
+    fn lookup_outputs_have_distinct_names() {
         for answer in LOOKUP_OUTPUTS {
             assert!(OUTPUTS.iter().all(|output| output.name != answer.name), "{}", answer.name);
         }

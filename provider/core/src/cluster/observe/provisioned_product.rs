@@ -74,7 +74,7 @@ mod tests {
     use crate::cluster::observe::provisioned_product::id_of;
 
     #[test]
-    fn products_are_told_from_names_that_only_look_like_them() {
+    fn extracts_product_id_from_stack_name() {
         assert_eq!(id_of("SC-123456789012-pp-4u2wj6rtdb3hm"), Some("pp-4u2wj6rtdb3hm"));
         for other in ["SC-analytics", "SC-12345-pp-4u2wj6rtdb3hm", "analytics-pp-1", "SC-123456789012-pp-"] {
             assert_eq!(id_of(other), None, "{other}");

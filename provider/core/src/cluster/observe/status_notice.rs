@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn every_status_that_is_not_ready_is_spoken_of() {
+    fn every_unready_status_has_a_notice() {
         for (status, text) in KNOWN {
             let quiet = status.is_ready() || status == StackStatus::DeleteComplete;
             assert_eq!(notice(text, "{}").is_none(), quiet, "{text}");
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn inputs_decide_what_is_said() {
+    fn notice_depends_on_inputs() {
         let has = |status, json, words: &str| {
             assert!(notice(status, json).is_some_and(|text| text.contains(words)), "{words}")
         };

@@ -163,7 +163,7 @@ const SWITCH_ON: [&str; 8] = [
 ];
 
 #[test]
-fn every_field_does_what_its_row_says() {
+fn every_field_has_its_declared_effect() {
     for field in FIELDS {
         let mut after = base();
         after.put(&Path::from(*field), another(field));
@@ -229,7 +229,7 @@ fn counts_and_tags_leave_every_endpoint_known() {
 }
 
 #[test]
-fn a_count_that_changes_with_a_roll_is_set_first_and_only_older_workers_roll() {
+fn resize_with_roll_replaces_only_old_workers() {
     let bigger =
         |count: i64| with(&[("ec2.workerInstanceType", json!("r5.8xlarge")), ("ec2.workerCount", json!(count))]);
     for (count, expected) in [(2, (2, 2, 2)), (3, (3, 3, 3)), (8, (3, 2, 3))] {
@@ -240,7 +240,7 @@ fn a_count_that_changes_with_a_roll_is_set_first_and_only_older_workers_roll() {
 }
 
 #[test]
-fn a_restart_takes_the_place_of_rolls_and_tells_what_is_lost() {
+fn restart_supersedes_rolls_and_lists_losses() {
     let plan =
         between(base(), &with(&[("alluxio.s3RootMount", json!("s3://my-bucket/other")), ("ec2.keyName", json!("k"))]));
     assert!(plan.rolls.is_empty());
@@ -287,7 +287,7 @@ fn a_replacement_names_its_losses() {
 }
 
 #[test]
-fn the_express_mode_is_refused_with_rolls_alone() {
+fn express_mode_is_refused_only_with_rolls() {
     let express = |pairs: &[(&str, Json)]| {
         let mut pairs = pairs.to_vec();
         pairs.push(("stack.deploymentMode", json!("express")));
@@ -299,7 +299,7 @@ fn the_express_mode_is_refused_with_rolls_alone() {
 }
 
 #[test]
-fn a_creation_adds_what_is_written_and_knows_nothing_but_names() {
+fn create_plan_lists_inputs_and_known_outputs() {
     let plan = plan(None, &base());
     assert_eq!(
         changed(&plan),

@@ -59,7 +59,7 @@ mod tests {
     use crate::cluster::plan::rolling_update::{Group, RollSchedule};
 
     #[test]
-    fn the_measured_rolls_come_out_with_the_same_numbers() {
+    fn schedule_matches_measured_rolls() {
         // Obsolete, desired, max, in service, batch; then batch, rounds, temporary size, low-water mark.
         type Row = ((u32, u32, u32, u32, u32), (u32, u32, u32, u32));
         let rows: [Row; 8] = [
@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn nodes_are_waited_for_when_they_come_first_and_after_each_round_but_one_that_needs_none() {
+    fn counts_waits_for_booting_nodes() {
         let boots = |desired, max, in_service, batch| {
             RollSchedule::of(Group { obsolete: 3, desired, max, in_service, batch }).boots
         };

@@ -16,7 +16,7 @@ fn running(workers: u32) -> Live {
 }
 
 #[test]
-fn a_roll_of_workers_is_told_in_numbers() {
+fn worker_roll_reports_batches_and_duration() {
     let plan = between(base(), &with(&[("ec2.workerInstanceType", json!("r5.4xlarge"))]));
     let roll = plan.rolls.first().expect("a roll");
     assert_eq!((roll.nodes, roll.batch_size, roll.batches, roll.floor, roll.largest), (3, 1, 3, 3, 4));
@@ -72,7 +72,7 @@ fn a_restart_asks_for_no_larger_batch_than_cloudformation_takes() {
 }
 
 #[test]
-fn a_roll_replaces_the_nodes_that_were_there_whatever_the_count_becomes() {
+fn roll_with_resize_counts_only_existing_nodes() {
     for (before, after, expected) in [(3, 5, (3, 2, 3, 7)), (5, 3, (3, 3, 3, 4))] {
         let plan = between(
             with(&[("ec2.workerCount", json!(before))]),
@@ -84,7 +84,7 @@ fn a_roll_replaces_the_nodes_that_were_there_whatever_the_count_becomes() {
 }
 
 #[test]
-fn a_roll_at_the_operators_size_tells_their_number() {
+fn external_scaling_rolls_the_live_worker_count() {
     let external = [("ec2.workerScaling", json!("external"))];
     let mut after = with(&external);
     after.put(&Path::field("ec2.workerInstanceType"), Value::text("r5.4xlarge"));
@@ -151,21 +151,21 @@ fn one_coordinator_is_an_outage_and_several_are_not() {
 }
 
 #[test]
-fn coordinators_come_before_workers_and_the_preview_says_so() {
+fn coordinators_roll_before_workers() {
     let plan = between(base(), &with(&[("ec2.keyName", json!("k"))]));
     assert_eq!(plan.rolls.iter().map(|roll| roll.role).collect::<Vec<_>>(), [Role::Coordinator, Role::Worker]);
     assert!(lines(&plan).iter().any(|line| line.starts_with("coordinators are replaced first")), "{:?}", lines(&plan));
 }
 
 #[test]
-fn scaling_in_says_how_long_workers_may_take_to_leave() {
+fn scale_in_reports_the_drain_time() {
     let plan = between(base(), &with(&[("ec2.workerCount", json!(1))]));
     assert!(plan.rolls.is_empty());
     assert_eq!(lines(&plan), ["workers: from 3 to 1; the 2 that leave finish their queries first, for at most 30 min"]);
 }
 
 #[test]
-fn an_estimate_counts_what_comes_and_goes() {
+fn estimate_includes_boot_and_drain_times() {
     let minutes = |before: &[(&str, Json)], after: &[(&str, Json)]| {
         let (before, after) = (prior(with(before)), with(after));
         let plan = crate::cluster::plan(Some(&before), &after);

@@ -47,7 +47,7 @@ fn a_cluster_keeps_its_version_until_another_is_asked_for() {
 }
 
 #[test]
-fn another_word_for_the_same_version_reaches_no_stack() {
+fn equivalent_version_leaves_the_stack_unchanged() {
     for (before, inputs) in [
         (at(VERSION, base()), written("latest")),
         (at(VERSION, written("latest")), written(&VERSION.to_string())),
@@ -101,7 +101,7 @@ fn an_upgrade_names_the_versions_and_what_differs_for_this_cluster() {
 }
 
 #[test]
-fn a_cluster_that_stays_behind_is_told_of_the_newer_version() {
+fn old_version_gets_an_upgrade_notice() {
     let messages = |version| -> String {
         let found = plan(Some(&at(version, base())), &with(&[("ec2.workerCount", json!(4))]));
         found.violations.iter().map(|warning| warning.render(Client::Pulumi)).chain(lines(&found)).collect()
@@ -130,7 +130,7 @@ fn templates_of_the_users_have_no_version() {
 }
 
 #[test]
-fn an_input_that_the_version_does_not_know_is_named_with_the_version_that_does() {
+fn unsupported_input_names_the_required_version() {
     let newest = template::version(VERSION).unwrap_or_else(|| panic!("the newest"));
     let without: String =
         newest.body.lines().filter(|line| *line != "  PrestoHttpPort:").collect::<Vec<_>>().join("\n");

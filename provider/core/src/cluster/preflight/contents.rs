@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn a_size_without_its_unit_and_a_catalog_with_another_ending_are_told() {
+    fn reports_bad_size_unit_and_catalog_extension() {
         let sizes = "# query.max-memory=1G\nquery.max-memory=3G\nquery.max-run-time=5m\nshutdown.grace-period=2h\n";
         let reported = messages("etc/config.properties", sizes);
         assert!(matches!(&reported[..], [one] if one.contains("line 2") && one.contains("3GB")), "{reported:?}");
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn a_property_file_of_another_code_page_is_told_with_its_line() {
+    fn reports_non_utf8_properties_with_line() {
         let messages = |content: &[u8]| messages("etc/catalog/sales.properties", content);
         let reported = messages(b"# f\xfcr alle\nconnection-user=m\xfcller\n");
         assert!(matches!(&reported[..], [one] if one.contains("line 2") && one.contains("ISO-8859-1")), "{reported:?}");

@@ -59,7 +59,7 @@ fn inputs(pairs: &[(&str, Json)]) -> Inputs {
 }
 
 #[test]
-fn every_rule_is_told_with_code_and_path() {
+fn every_rule_reports_code_and_path() {
     type Row = (&'static str, fn(&mut FakeAws), &'static [(&'static str, &'static str)], u16, &'static str);
     let rows: &[Row] = &[
         ("required input missing", |_| {}, &[("ec2.keyName", "null")], 1153, "ec2.keyName"),
@@ -154,7 +154,7 @@ fn another_template_may_not_turn_a_resource_into_another_type() {
 }
 
 #[test]
-fn what_cloudformation_reads_otherwise_is_a_warning() {
+fn ambiguous_yaml_causes_warnings() {
     let more = "\nDescription: one\nDescription: two\nMetadata: { Owner: 012345670123 }\nResources:";
     let text = VENDOR.replacen("\nResources:", more, 1);
     let template = json!({ "body": text, "capabilities": ["CAPABILITY_IAM"] });
@@ -165,7 +165,7 @@ fn what_cloudformation_reads_otherwise_is_a_warning() {
 }
 
 #[test]
-fn a_digest_says_which_content_is_meant() {
+fn template_url_must_match_its_sha256() {
     let world = FakeAws { template: VENDOR.into(), ..world() };
     let digest = crate::stack::token::sha256(VENDOR.as_bytes());
     for (digest, refused) in [(digest.to_uppercase(), false), (digest.replace(['0', '1'], "2"), true)] {
@@ -201,7 +201,7 @@ fn sent(inputs: &Inputs, prior: Option<&Inputs>, stack: Option<&[&str]>) -> Vec<
 }
 
 #[test]
-fn inputs_reach_the_templates_own_names_in_its_own_spelling() {
+fn inputs_map_to_template_names_and_values() {
     let inputs = inputs(&[
         ("ec2.workerInstanceType", json!("r5.4xlarge")),
         ("superset.enabled", json!(true)),
@@ -267,7 +267,7 @@ fn the_address_of_a_metastore_is_one_parameter_in_old_templates() {
 }
 
 #[test]
-fn a_stack_keeps_what_no_input_says_and_gets_the_default_back_when_an_input_goes() {
+fn unset_parameters_persist_and_removed_ones_reset() {
     let names = ["VPC", "Subnet", "WorkersInstanceType", "EnableFips", "S3SecretKey", "KeyName", "WorkersCount"];
     let find = |all: &[(String, String)], name: &str| {
         all.iter().find(|(key, _)| key == name).map(|(_, text)| text.clone()).unwrap_or_default()
@@ -283,7 +283,7 @@ fn a_stack_keeps_what_no_input_says_and_gets_the_default_back_when_an_input_goes
 }
 
 #[test]
-fn a_running_stack_becomes_inputs_and_finds_nothing_to_do() {
+fn imported_stack_refreshes_without_changes() {
     let tree = document::tree(VENDOR).expect("a template");
     let summary = custom_template::summary_of(&tree);
     let parameters = [
@@ -326,7 +326,7 @@ fn a_running_stack_becomes_inputs_and_finds_nothing_to_do() {
 }
 
 #[test]
-fn a_preview_shows_the_mapping_and_what_becomes_of_nodes() {
+fn preview_shows_parameter_mapping_and_node_replacement() {
     let world = world();
     let lines = |prior: Option<&Prior>, inputs: &Inputs| -> Vec<String> {
         let previewed = run(&world, prior, inputs).map_err(|failure| failure.render(Client::Pulumi)).expect("accepted");
@@ -348,7 +348,7 @@ fn a_preview_shows_the_mapping_and_what_becomes_of_nodes() {
 }
 
 #[test]
-fn another_template_in_place_is_told_and_can_be_prevented() {
+fn template_switch_is_reported_and_preventable() {
     let world = world();
     let prior = Prior::new(ARN, inputs(&[]), Value::from(&json!({ "stackId": ARN }))).expect("a known form");
     let bundled = |more: &[(&str, Json)]| {

@@ -79,7 +79,7 @@ fn a_roll_that_may_outlast_the_timeout_is_warned_of() {
 }
 
 #[test]
-fn a_preview_of_an_external_size_reads_it_and_counts_with_it() {
+fn external_scaling_preview_reads_the_live_size() {
     let external = [("ec2.workerScaling", json!("external"))];
     let mut world = world();
     let outputs = [("WorkerAutoScalingGroupName".to_owned(), "workers".to_owned())].into();

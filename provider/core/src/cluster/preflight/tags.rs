@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn default_tags_count_and_one_of_the_same_key_counts_once() {
+    fn tag_limit_counts_merged_default_tags() {
         let tags = |from: usize, to: usize| (from..to).map(|n| (format!("k{n}"), "v".to_owned()));
         let settings = Settings { default_tags: tags(0, 30).collect(), ..Settings::default() };
         for (own, refused) in [(0..25, false), (10..45, false), (20..46, true), (30..55, true)] {
@@ -55,7 +55,7 @@ mod tests {
     }
 
     #[test]
-    fn a_default_tag_in_another_letter_case_is_told_once() {
+    fn default_tag_case_conflict_is_reported_once() {
         let default_tags = [("Environment".to_owned(), "dev".to_owned())].into();
         let settings = Settings { default_tags, ..Settings::default() };
         for (own, count) in [("Environment", 0), ("environment", 1), ("team", 0)] {

@@ -110,7 +110,7 @@ pub(super) fn prior() -> Prior {
 type Row = (&'static str, fn(&mut FakeAws), &'static [(&'static str, &'static str)], u16, &'static str);
 
 #[test]
-fn every_rule_is_told_with_code_and_path() {
+fn every_rule_reports_code_and_path() {
     let rows: &[Row] = &[
         ("no VPC", |world| world.vpcs.clear(), &[], 1130, "network.vpcId"),
         ("no subnet", |world| world.subnets.clear(), &[], 1131, "network.subnetId"),
@@ -327,7 +327,7 @@ fn every_rule_is_told_with_code_and_path() {
 }
 
 #[test]
-fn a_gateway_endpoint_of_another_stack_is_named_where_the_nodes_use_it() {
+fn reports_used_gateway_endpoint_of_another_stack() {
     let mut world = world();
     world.tables[0].default_route = None;
     let inputs = inputs(&[("packages.mirrorUri", json!("s3://my-bucket/mirror"))]);
@@ -344,7 +344,7 @@ fn a_gateway_endpoint_of_another_stack_is_named_where_the_nodes_use_it() {
 }
 
 #[test]
-fn a_configuration_that_leaves_the_node_its_own_is_sound() {
+fn configuration_without_conflicts_passes() {
     let mut world = world();
     let files = [
         ("etc/config.properties", "http-server.http.port=8080\nquery.max-memory=1GB\naccess-control.config-files=a"),
@@ -366,7 +366,7 @@ fn a_configuration_that_leaves_the_node_its_own_is_sound() {
 }
 
 #[test]
-fn a_sound_program_passes_and_knows_its_facts() {
+fn valid_program_passes_and_collects_facts() {
     let world = world();
     let inputs = inputs(&[("ec2.keyName", json!("analytics"))]);
     assert_eq!(violations(run(&world, None, &inputs)), []);
@@ -381,7 +381,7 @@ fn a_sound_program_passes_and_knows_its_facts() {
 }
 
 #[test]
-fn several_mistakes_are_told_at_once() {
+fn reports_several_errors_at_once() {
     let mut world = world();
     world.groups.clear();
     world.buckets.clear();
@@ -391,7 +391,7 @@ fn several_mistakes_are_told_at_once() {
 }
 
 #[test]
-fn a_type_that_is_not_offered_is_told_with_the_nearest() {
+fn unavailable_instance_type_suggests_the_nearest() {
     let mut world = world();
     world.offered.retain(|name| name != "r4.4xlarge");
     let failure = run(&world, None, &inputs(&[])).expect_err("not offered");
@@ -466,7 +466,7 @@ fn guards_of_the_account_come_first() {
 }
 
 #[test]
-fn a_stack_of_our_own_is_joined() {
+fn own_existing_stack_is_accepted() {
     let mut world = world();
     let tags = [("starburst:owner".to_owned(), "urn".to_owned())].into();
     world.stack = Some(Stack { name: "joint".into(), tags, ..Stack::default() });
@@ -486,7 +486,7 @@ fn unknown_inputs_are_not_asked_for() {
 }
 
 #[test]
-fn nothing_is_called_when_nothing_changes_or_operational_settings_do() {
+fn empty_or_operational_changes_make_no_calls() {
     for after in [inputs(&[]), inputs(&[("stack.onConflict", json!("wait"))])] {
         let world = world();
         let previewed = run(&world, Some(&prior()), &after).expect("no failure");
@@ -496,7 +496,7 @@ fn nothing_is_called_when_nothing_changes_or_operational_settings_do() {
 }
 
 #[test]
-fn an_update_reads_what_its_inputs_need() {
+fn update_reads_only_for_changed_inputs() {
     let calls = |pairs: &[(&str, Json)]| {
         let world = world();
         run(&world, Some(&prior()), &inputs(pairs)).expect("no failure");
@@ -525,7 +525,7 @@ fn a_roll_needs_room_for_one_batch_beside_the_cluster() {
 }
 
 #[test]
-fn a_preview_keeps_what_stays_and_has_every_output() {
+fn preview_keeps_stable_outputs_known() {
     let world = world();
     let scaled = run(&world, Some(&prior()), &inputs(&[("ec2.workerCount", json!(5))])).expect("no failure");
     assert_eq!(scaled.outputs.at(&Path::field("coordinatorUrl")), &Value::text("http://10.0.0.5:8080"));
@@ -555,7 +555,7 @@ fn a_replacement_reports_all_errors_at_once() {
 }
 
 #[test]
-fn every_rule_with_reads_has_a_row() {
+fn every_preflight_code_has_a_test() {
     let plan = Plan::default();
     assert!(plan.is_empty());
     let here = [

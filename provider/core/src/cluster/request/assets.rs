@@ -262,7 +262,7 @@ mod tests {
     use crate::cluster::request::assets::{content_digest, is_asset};
 
     #[test]
-    fn what_others_put_beside_the_assets_is_none() {
+    fn unrelated_objects_are_not_assets() {
         let digest = content_digest(b"x");
         for name in [format!("template-{digest}"), format!("joint-template-3-{digest}.yaml"), format!("a-{digest}.zip")]
         {

@@ -103,7 +103,7 @@ fn endpoints(derived: &BTreeMap<String, String>) -> Vec<&'static str> {
 }
 
 #[test]
-fn nothing_flips_while_the_world_around_the_cluster_changes() {
+fn derived_values_ignore_changes_in_aws() {
     let program = inputs(&[("s3.secretKey", json!("one"))]);
     let stored = created(&program, &facts());
     let mut later = facts();
@@ -125,7 +125,7 @@ fn nothing_flips_while_the_world_around_the_cluster_changes() {
 }
 
 #[test]
-fn a_change_computes_what_comes_from_it_and_nothing_else() {
+fn change_recomputes_only_dependent_values() {
     let stored: BTreeMap<String, String> = DERIVED
         .iter()
         .map(|derived| {
@@ -162,7 +162,7 @@ fn a_change_computes_what_comes_from_it_and_nothing_else() {
 }
 
 #[test]
-fn volumes_that_last_keep_their_key() {
+fn persistent_volumes_keep_their_kms_key() {
     let stored = created(&inputs(&[("ec2.kmsKeyId", json!("alias/one"))]), &facts());
     assert_eq!(stored["LastingKey"], "alias/one");
     let other = inputs(&[("ec2.kmsKeyId", json!("alias/two"))]);
@@ -182,7 +182,7 @@ fn more_workers_raise_the_largest_size() {
 }
 
 #[test]
-fn a_coordinators_successor_is_waited_for_until_the_drain_before_it_ends_and_an_hour_at_most() {
+fn coordinator_pause_covers_drain_up_to_an_hour() {
     let pause = |drain: &str| {
         let inputs = inputs(&[("ec2.rollingUpdate.drainTimeout", json!(drain))]);
         created(&inputs, &facts())["CoordinatorsPause"].clone()
@@ -253,7 +253,7 @@ fn joined_lists_survive_an_import() {
 }
 
 #[test]
-fn a_revision_grows_with_its_secret_and_tells_nothing_of_it() {
+fn secret_change_increments_revision_without_leaking() {
     let secret = "correct-horse-battery-staple";
     let with = |secret: &str| {
         let mut inputs = inputs(&[]);
@@ -314,7 +314,7 @@ fn no_network_stands_twice_in_the_prefix_list() {
 }
 
 #[test]
-fn the_template_rolls_as_the_preview_says() {
+fn rolling_update_parameters_match_the_preview() {
     use crate::cluster::api::Prior;
     use crate::cluster::plan::rolling_update::{Group, RollSchedule};
     for count in [1, 2, 3, 9, 10, 25, 100] {
@@ -374,7 +374,7 @@ fn a_new_cluster_gets_the_current_release_of_trino_and_keeps_it() {
 }
 
 #[test]
-fn what_catalogs_need_reaches_the_nodes_that_query_and_no_others() {
+fn only_query_nodes_get_catalog_secrets() {
     let arn = "arn:aws:secretsmanager:eu-central-1:123456789012:secret:crm-AbCdEf";
     let without = created(&inputs(&[]), &facts());
     assert_eq!((without["CatalogFiles"].as_str(), without["CatalogsUseGlue"].as_str()), ("", "no"));

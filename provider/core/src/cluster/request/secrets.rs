@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn no_token_tells_one_secret_of_the_table_from_another_and_a_counter_does() {
+    fn tokens_depend_on_counters_not_secrets() {
         let secret = FIELDS.iter().filter(|field| field.is_secret() && field.parameter.is_some());
         let mut seen = 0;
         for field in secret {
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn every_update_with_a_secret_is_another_request() {
+    fn secret_updates_produce_distinct_requests() {
         let mut state = ClusterState::default();
         let (mut first, mut second) = (request("s3.secretKey", &json!("a")), request("s3.secretKey", &json!("b")));
         count(&mut first, &mut state);

@@ -27,7 +27,7 @@ fn examples_and_defaults_obey_their_own_rules() {
 }
 
 #[test]
-fn every_kind_of_rule_says_what_is_right() {
+fn each_constraint_describes_valid_values() {
     let alarm = "arn:aws:cloudwatch:eu-central-1:123456789012:alarm:a";
     let groups: Vec<String> = (1..=5).map(|number| format!("sg-0000000{number}")).collect();
     for (path, value, expected) in [
@@ -64,7 +64,7 @@ fn bounds_are_allowed_and_their_neighbours_are_not() {
 }
 
 #[test]
-fn absent_is_never_wrong_here() {
+fn null_passes_every_constraint() {
     for field in all_rows().into_iter().chain(PROVIDER_CONFIG) {
         assert_eq!(messages_for(field, &Json::Null), [""; 0], "{}", field.path);
     }

@@ -77,7 +77,7 @@ mod tests {
     use super::sanitize;
 
     #[test]
-    fn names_become_what_cloudformation_takes() {
+    fn sanitizes_names_for_cloudformation() {
         assert_eq!(sanitize("shop-dev-joint"), "shop-dev-joint");
         assert_eq!(sanitize("3rd_shop"), "s-3rd-shop");
         assert_eq!(sanitize("__"), "s");

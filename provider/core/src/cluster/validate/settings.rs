@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn a_number_may_come_as_text_and_a_wrong_one_is_told() {
+    fn number_accepts_only_numeric_strings() {
         let setting = first(|kind| matches!(kind, Kind::Integer)).expect("a setting that is a number");
         let (settings, wrong) = normal_form(&inputs(setting.path, Value::text("7")));
         assert_eq!(
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn all_violations_are_told_at_once_and_the_engines_keys_are_kept() {
+    fn reports_all_violations_and_keeps_engine_keys() {
         let given =
             Value::from(&serde_json::json!({"nonsense": "1", "folly": "2", "version": "1.0.0", "__internal": {}}));
         let (settings, wrong) = normal_form(&given);
@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_setting_names_those_beside_it() {
+    fn unknown_setting_lists_its_siblings() {
         let nested = PROVIDER_CONFIG.iter().find_map(|setting| setting.path.split_once('.'));
         let (object, known) = nested.expect("an object of settings");
         let first_message = |given| normal_form(&Value::from(&given)).1[0].render(Client::Pulumi);
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn every_wrong_value_is_told_at_its_own_path() {
+    fn invalid_values_are_reported_by_path() {
         let reported = reported(serde_json::json!({
             "region": "Frankfurt",
             "maxRetries": 26,
@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mistake_gets_the_code_and_the_advice_that_an_input_gets() {
+    fn invalid_settings_get_codes_and_hints() {
         let (_, wrong) = normal_form(&Value::from(&serde_json::json!({ "maxRetries": 26, "regoin": "eu-west-1" })));
         let hints: Vec<_> = wrong.iter().map(|one| (one.code.number, one.instead.render(Client::Pulumi))).collect();
         assert_eq!(hints, [(1005, "the nearest allowed number is 25".to_owned()), (1003, "use region".to_owned())]);
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_variable_left_empty_switches_no_guard_off() {
+    fn empty_values_do_not_disable_guards() {
         for given in [
             serde_json::json!({ "allowedAccountIds": [""] }),
             serde_json::json!({ "allowedAccountIds": ["\u{feff}"] }),
@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_variable_left_empty_is_absent_and_digits_are_texts() {
+    fn drops_empty_values_and_stringifies_numbers() {
         let given = serde_json::json!({
             "assumeRole": { "roleArn": "" }, "profile": "", "token": " ", "region": "EU-Central-1",
             "allowedAccountIds": [12_345_678_901_u64, "123456789012"], "defaultTags": { "cost": 4200, "live": true },
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn settings_that_need_or_exclude_each_other_are_told_at_once() {
+    fn reports_dependent_and_conflicting_settings_together() {
         let paths: Vec<String> = reported(serde_json::json!({
             "secretKey": "s",
             "token": "t",

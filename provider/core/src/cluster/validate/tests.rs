@@ -62,7 +62,7 @@ fn errors(checked: &Checked) -> Vec<(u16, String)> {
 }
 
 #[test]
-fn every_row_of_the_corpus_is_told_with_code_and_path() {
+fn every_corpus_row_reports_code_and_path() {
     assert!(ROWS.len() >= 60);
     let mut failed = Vec::new();
     for row in ROWS {
@@ -80,7 +80,7 @@ fn every_row_of_the_corpus_is_told_with_code_and_path() {
 }
 
 #[test]
-fn control_characters_are_told_in_every_text_of_the_table_at_once() {
+fn reports_control_characters_in_every_string() {
     let mut wanted = Vec::new();
     let mut inputs = Value::Map(BTreeMap::new());
     for field in FIELDS {
@@ -115,7 +115,7 @@ fn texts_that_have_lines_by_nature_may_have_them() {
 }
 
 #[test]
-fn rows_with_an_own_mistake_tell_that_mistake_alone() {
+fn single_mistake_reports_one_error() {
     for name in ["number in words", "access without networks", "no local disks", "secret in the open", "bad VPC id"] {
         let row = ROWS.iter().find(|row| row.name == name).expect("row");
         assert_eq!(reported(&run(&program(row.inputs), None)), [(row.code, row.path.to_owned())], "{name}");
@@ -123,7 +123,7 @@ fn rows_with_an_own_mistake_tell_that_mistake_alone() {
 }
 
 #[test]
-fn every_rule_without_reads_has_a_row() {
+fn every_offline_code_has_a_test() {
     let elsewhere = [1002, 1008, 1012, 1069, 1076, 1116, 1117, 1119, 1127];
     for code in starburst_schema::codes::input::CODES.iter().filter(|code| code.number < 1130) {
         let by_preflight = matches!(code.number, 1090 | 1091 | 1101 | 1102 | 1103);
@@ -150,7 +150,7 @@ fn the_valid_program_and_every_example_pass() {
 }
 
 #[test]
-fn a_type_that_was_lost_on_the_way_is_found_again() {
+fn coerces_and_trims_input_values() {
     let inputs = program(
         r#"{
             "ec2": { "workerCount": " 3 ", "workerInstanceType": "R5.4XLarge ", "keyName": 7, "imageId": "" },
@@ -176,7 +176,7 @@ fn a_type_that_was_lost_on_the_way_is_found_again() {
 }
 
 #[test]
-fn what_aws_counts_in_bytes_is_counted_so() {
+fn parameter_length_is_counted_in_bytes() {
     for (value, refused) in [("a".repeat(4096), false), ("a".repeat(4097), true), ("ä".repeat(2049), true)] {
         let mut inputs = program("{}");
         let template = json!({ "body": "Resources: {}", "parameters": { "Word": value } });
@@ -188,7 +188,7 @@ fn what_aws_counts_in_bytes_is_counted_so() {
 }
 
 #[test]
-fn ten_mistakes_are_told_at_once_in_the_order_of_the_table() {
+fn reports_all_errors_in_field_order() {
     let inputs = program(
         r#"{
             "network": { "vpcId": "x", "securityGroupIds": [] },
@@ -215,7 +215,7 @@ fn ten_mistakes_are_told_at_once_in_the_order_of_the_table() {
 }
 
 #[test]
-fn an_empty_program_names_everything_that_is_required_and_a_prior_keeps_it() {
+fn required_inputs_are_reported_unless_in_state() {
     let empty = Value::Map([].into());
     let required: Vec<_> = FIELDS
         .iter()
@@ -231,7 +231,7 @@ fn an_empty_program_names_everything_that_is_required_and_a_prior_keeps_it() {
 }
 
 #[test]
-fn the_normal_form_is_sorted_wrapped_and_without_empty_values() {
+fn normalization_sorts_marks_secrets_and_drops_empties() {
     let checked = run(
         &program(
             r#"{
@@ -259,7 +259,7 @@ fn the_normal_form_is_sorted_wrapped_and_without_empty_values() {
 }
 
 #[test]
-fn all_mistakes_in_catalogs_are_told_at_once_and_right_ones_stay_as_written() {
+fn reports_all_catalog_errors_at_once() {
     let wrong =
         r#"{"catalogs":{"crm":{"postgresql":{"hst":"db","port":0}},"My":{"tpch":{},"memory":{}},"lake":{"delta":{}}}}"#;
     let expected = [
@@ -297,7 +297,7 @@ fn more_catalogs_than_the_limit_are_refused() {
 }
 
 #[test]
-fn a_wrapper_on_a_plain_value_stays() {
+fn secret_marker_on_plain_input_is_kept() {
     let mut inputs = program("{}");
     inputs.put(&Path::field("ec2.keyName"), Value::text("k").secret());
     assert!(run(&inputs, None).inputs.at(&Path::field("ec2.keyName")).is_secret());
@@ -335,7 +335,7 @@ fn an_imported_password_is_kept_until_the_type_changes() {
 }
 
 #[test]
-fn files_of_the_client_need_a_bucket_and_their_own_kind() {
+fn assets_need_a_bucket_and_matching_kind() {
     let file = |archive| {
         let source = Some(FileSource::Path("conf".into()));
         Value::File(FileValue { archive, hash: "00".into(), source })
@@ -440,7 +440,7 @@ fn an_unknown_value_anywhere_in_the_corpus_makes_no_new_error() {
 /// Regression found by the property test below: the bundled template's defaults were validated while it was still
 /// unknown whether a custom template is used.
 #[test]
-fn a_template_that_may_be_the_users_has_no_defaults_of_ours() {
+fn unknown_template_skips_bundled_defaults() {
     let row = r#"{"ec2":{"imageId":"ami-12345678","workerInstanceType":"r6g.4xlarge"},"stack":{"template":{"current":true}}}"#;
     let mut inputs = program(row);
     assert_eq!(errors(&run(&inputs, None)), []);
@@ -488,7 +488,7 @@ proptest! {
 }
 
 #[test]
-fn what_the_template_has_no_room_for_is_refused_before_aws_does() {
+fn values_over_template_limits_are_refused() {
     let errors_for = |patch: Json| errors(&run(&program(&patch.to_string()), None));
     // `k=` and the value: one byte too many, then as many as fit.
     for (bytes, code) in [(2049, Some(1061)), (2048, None)] {

@@ -52,7 +52,7 @@ mod tests {
     use crate::failure::Client;
 
     #[test]
-    fn a_proposed_zone_has_the_time_that_was_meant() {
+    fn suggests_the_intended_time_zone() {
         for (written, proposed) in [
             ("GMT+1", Some("Etc/GMT-1")),
             ("gmt-5", Some("Etc/GMT+5")),

@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn a_time_keeps_its_place() {
+    fn schedule_entries_keep_their_slots() {
         let first = places(&inputs(&Json::Null, &[("0 7 * * *", 4), ("0 12 * * *", 6), ("0 20 * * *", 1)]), &[]);
         assert_eq!(first[..4], ["0 7 * * *|Etc/UTC|4", "0 12 * * *|Etc/UTC|6", "0 20 * * *|Etc/UTC|1", ""]);
         let before: Vec<&str> = first.iter().map(String::as_str).collect();
@@ -272,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn the_newest_time_since_the_cluster_was_made_is_in_force() {
+    fn latest_entry_since_creation_applies() {
         let schedule = [("0 7 * * *", 4), ("0 20 * * *", 1)];
         let at = |hour: u64| Timestamp(hour * 3_600_000);
         let now = |created: u64, now: u64| in_force(&inputs(&Json::Null, &schedule), at(created), at(now));
@@ -284,7 +284,7 @@ mod tests {
     }
 
     #[test]
-    fn the_largest_number_of_the_next_hours_is_known() {
+    fn finds_largest_upcoming_worker_count() {
         let schedule = [("0 7 * * *", 4), ("0 8 * * *", 6), ("0 20 * * *", 1)];
         let next = |now: u64, hours: u64| {
             let hour = |hours: u64| hours * 3_600_000;
@@ -297,7 +297,7 @@ mod tests {
     }
 
     #[test]
-    fn the_usual_number_lets_an_idle_cluster_stop() {
+    fn idle_stop_lowers_default_minimum_to_zero() {
         let schedule = [("0 7 * * *", 4), ("0 20 * * *", 1)];
         assert_eq!(floors(&inputs(&json!("30m"), &schedule)), [0, 4].into());
         assert_eq!(floors(&inputs(&Json::Null, &schedule)), [1, 4].into());

@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_being_done_comes_first() {
+    fn summary_starts_with_the_failed_operation() {
         let failure = from_call_while(&error(CallErrorKind::Denied), "stack a could not be created");
         assert!(failure.summary.render(Client::Pulumi).starts_with("stack a could not be created: the caller may not"));
     }

@@ -148,7 +148,7 @@ fn the_first_true_cause_is_named() {
 }
 
 #[test]
-fn signals_that_are_missing_are_in_the_words() {
+fn reason_includes_missing_signals() {
     let diagnosis = diagnosed(&[
         ("Workers", GROUP, "UPDATE_IN_PROGRESS", "Failed to receive 1 resource signal(s) for the current batch."),
         ("Workers", GROUP, "CREATE_FAILED", "Received 0 SUCCESS signal(s) out of 1."),
@@ -174,7 +174,7 @@ fn independent_failures_stand_beside_each_other() {
 }
 
 #[test]
-fn a_deletion_that_aws_takes_back_says_why() {
+fn cancelled_delete_reports_its_reason() {
     let diagnosis = diagnosed(&[
         ("@", "", "DELETE_IN_PROGRESS", "User Initiated"),
         ("@", "", "CREATE_COMPLETE", "Delete canceled. Cannot delete export net as it is in use by web."),
@@ -184,7 +184,7 @@ fn a_deletion_that_aws_takes_back_says_why() {
 }
 
 #[test]
-fn early_validation_is_asked_for_what_the_stack_only_counts() {
+fn early_validation_failure_fetches_findings() {
     let words = "Validation failed with 1 error(s). Call DescribeEvents to retrieve the full list of issues with resource and property details, resolve each error, then retry the operation.";
     let events = events(&[
         ("@", "", "CREATE_IN_PROGRESS", "User Initiated"),
@@ -215,7 +215,7 @@ fn early_validation_is_asked_for_what_the_stack_only_counts() {
 }
 
 #[test]
-fn wrapping_is_taken_off() {
+fn unwraps_resource_handler_messages() {
     for (wrapped, plain) in [
         (
             "Resource handler returned message: \"The thing is busy (Service: Ec2, Status Code: 400, Request ID: a-b)\" (RequestToken: t, HandlerErrorCode: ResourceConflict)",
@@ -252,7 +252,7 @@ fn the_input_of_that_very_resource_is_named() {
 }
 
 #[test]
-fn a_nested_cause_is_asked_for_and_then_unfolded() {
+fn nested_cause_comes_from_nested_events() {
     let arn = "arn:aws:cloudformation:us-east-1:1:stack/inner/1";
     let stream: Stream<'_> = &[
         ("Big", "AWS::CloudFormation::Stack", "CREATE_FAILED", "Resource creation cancelled"),
@@ -279,7 +279,7 @@ fn a_nested_cause_is_asked_for_and_then_unfolded() {
 }
 
 #[test]
-fn what_a_delete_and_a_rollback_left_is_listed() {
+fn lists_resources_not_deleted_or_rolled_back() {
     let left = events(&[
         ("A", "T", "DELETE_FAILED", "x"),
         ("B", "T", "DELETE_FAILED", "x"),
@@ -298,7 +298,7 @@ fn what_a_delete_and_a_rollback_left_is_listed() {
 }
 
 #[test]
-fn the_activity_of_a_group_is_the_cause_behind_missing_signals() {
+fn scaling_activity_explains_missing_signals() {
     let stream: Stream<'_> = &[(
         "Workers",
         GROUP,

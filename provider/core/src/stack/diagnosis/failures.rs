@@ -436,7 +436,7 @@ mod tests {
     }
 
     #[test]
-    fn an_operation_that_goes_on_is_joined_by_the_command_that_began_it() {
+    fn resume_hint_names_the_original_command() {
         let [update, delete] = [Goal::Update, Goal::Delete].map(|goal| Operation::new(goal, "analytics"));
         assert_eq!(hints(&interrupted(&update, true, false)), ["to join it, run `terraform apply`"]);
         assert_eq!(hints(&interrupted(&delete, true, false)), ["to join it, run the same command again"]);

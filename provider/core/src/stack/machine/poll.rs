@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn the_end_of_a_roll_is_looked_at_every_two_seconds_as_long_as_the_budget_lasts() {
+    fn fast_polling_stays_within_the_call_budget() {
         let mut pace = Pace::new(Timestamp(0), "a");
         let mut now = Timestamp(0);
         while now.0 < 600_000 {
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn trouble_slows_down_and_an_answer_ends_it() {
+    fn backoff_grows_and_resets() {
         let mut pace = Pace::new(Timestamp(0), "a");
         let now = Timestamp(100_000);
         for _ in 0..9 {

@@ -168,7 +168,7 @@ fn failure(outcome: &Outcome) -> &crate::failure::Failure {
 }
 
 #[test]
-fn what_was_previewed_is_executed_and_nothing_stays() {
+fn executes_the_previewed_change_set() {
     let (world, id) = ready();
     let set = made(preview(&world, &id, true));
     let changed_ids: Vec<_> = set.changes.iter().map(|change| change.logical_id.as_str()).collect();
@@ -182,7 +182,7 @@ fn what_was_previewed_is_executed_and_nothing_stays() {
 }
 
 #[test]
-fn a_second_preview_finds_the_first_and_leaves_one() {
+fn repeated_previews_leave_one_change_set() {
     let (world, id) = ready();
     let first = made(preview(&world, &id, true));
     assert_eq!(made(preview(&world, &id, true)).name, first.name);
@@ -223,7 +223,7 @@ fn a_stack_that_moved_in_between_is_a_conflict_without_any_change() {
 }
 
 #[test]
-fn one_that_is_gone_is_made_anew_unless_it_does_more_than_was_shown() {
+fn missing_change_set_is_recreated_only_as_previewed() {
     let (world, id) = ready();
     assert!(matches!(execute(&world, &id), Outcome::Succeeded { .. }));
     let (world, id) = ready();
@@ -236,7 +236,7 @@ fn one_that_is_gone_is_made_anew_unless_it_does_more_than_was_shown() {
 }
 
 #[test]
-fn a_change_set_without_changes_goes_and_nothing_is_done() {
+fn empty_change_set_is_deleted() {
     let (world, id) = ready();
     world.state().set_fails = "The submitted information didn't contain changes. Submit different information.";
     assert!(made(preview(&world, &id, true)).changes.is_empty());
@@ -258,7 +258,7 @@ fn the_name_of_a_change_set_that_is_being_deleted_is_waited_for() {
 }
 
 #[test]
-fn early_validation_is_told_with_what_it_found() {
+fn reports_early_validation_findings() {
     let (world, id) = ready();
     world.state().set_fails =
         "The following hook(s)/validation failed: [AWS::EarlyValidation::ResourceExistenceCheck]. To troubleshoot…";
@@ -269,7 +269,7 @@ fn early_validation_is_told_with_what_it_found() {
 }
 
 #[test]
-fn a_stack_that_is_not_ready_is_only_told() {
+fn unready_stack_gets_no_change_set() {
     let world = World::new(vec![]);
     let id = world.with_stack(true, &[("@", "CREATE_COMPLETE"), ("@", "UPDATE_ROLLBACK_FAILED")]);
     assert_eq!(preview(&world, &id, true), Prepared::NotReady("UPDATE_ROLLBACK_FAILED".into()));

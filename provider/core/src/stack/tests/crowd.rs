@@ -68,7 +68,7 @@ fn throttled(step: &Step) -> Reply {
 }
 
 #[test]
-fn none_of_fifty_fails() {
+fn fifty_throttled_creates_all_succeed() {
     let mut crowd: Vec<_> = (0..STACKS)
         // Starts are spread over ten seconds, as with a client that limits its parallelism.
         .map(|number| {

@@ -48,7 +48,7 @@ fn reads_only(world: &World) {
 }
 
 #[test]
-fn a_follower_shows_the_lines_of_the_one_who_acts() {
+fn follow_prints_the_same_lines_as_apply() {
     let acting = World::new(vec![created()]);
     acting.run(operation(Goal::Create)).unwrap();
     let world = creating(created());
@@ -59,7 +59,7 @@ fn a_follower_shows_the_lines_of_the_one_who_acts() {
 }
 
 #[test]
-fn every_end_is_judged_by_what_began() {
+fn follow_outcome_depends_on_the_operation() {
     type Row = (&'static str, Script, StackStatus);
     let well: [Row; 4] = [
         ("update", updated(), StackStatus::UpdateComplete),
@@ -98,7 +98,7 @@ fn every_end_is_judged_by_what_began() {
 }
 
 #[test]
-fn a_stack_at_rest_and_none_at_all_are_told_at_once() {
+fn idle_or_absent_stack_returns_immediately() {
     let world = World::new(vec![]);
     assert_eq!(followed(&world), Followed::Absent);
     world.with_stack(false, &[("@", "UPDATE_IN_PROGRESS"), ("@", "UPDATE_COMPLETE")]);
@@ -109,7 +109,7 @@ fn a_stack_at_rest_and_none_at_all_are_told_at_once() {
 }
 
 #[test]
-fn the_next_operation_is_found_even_when_it_is_over_between_two_looks() {
+fn detects_an_operation_between_two_polls() {
     let mut script = updated();
     script.extend([
         (1_001, "@", "UPDATE_IN_PROGRESS", "User Initiated"),
@@ -129,7 +129,7 @@ fn the_next_operation_is_found_even_when_it_is_over_between_two_looks() {
 }
 
 #[test]
-fn the_lines_of_the_next_operation_are_its_own() {
+fn next_operation_shows_only_its_own_events() {
     let mut script = updated();
     script.extend(deleted().into_iter().map(|(after, id, status, reason)| (after + 500, id, status, reason)));
     let world = changing(script);
@@ -156,7 +156,7 @@ fn a_stack_that_comes_later_is_found_by_its_name() {
 }
 
 #[test]
-fn time_that_is_over_ends_it_and_says_that_aws_goes_on() {
+fn timeout_reports_that_cloudformation_continues() {
     let world = creating(created());
     let end = world.drive(follower(&world, Some(30)).follow(world.ports())).unwrap();
     let failure = end.expect_err("out of time");
@@ -168,7 +168,7 @@ fn time_that_is_over_ends_it_and_says_that_aws_goes_on() {
 }
 
 #[test]
-fn a_long_operation_stays_in_the_budget_and_is_told_once_a_minute() {
+fn long_operation_limits_calls_and_progress_lines() {
     let world = creating(vec![
         (0, "@", "CREATE_IN_PROGRESS", "User Initiated"),
         (1, "A", "CREATE_IN_PROGRESS", ""),
@@ -184,7 +184,7 @@ fn a_long_operation_stays_in_the_budget_and_is_told_once_a_minute() {
 }
 
 #[test]
-fn without_the_right_to_read_events_the_end_is_told_all_the_same() {
+fn follow_completes_without_event_permission() {
     let world = creating(created());
     let denied = Fault::Answer(CallErrorKind::Denied, "not authorized");
     world.state().faulty.insert("DescribeStackEvents", (denied, usize::MAX));
@@ -193,7 +193,7 @@ fn without_the_right_to_read_events_the_end_is_told_all_the_same() {
 }
 
 #[test]
-fn a_look_that_aws_refuses_is_told() {
+fn follow_reports_access_denied() {
     let world = creating(created());
     let fault = Fault::Answer(CallErrorKind::Denied, "not authorized to perform: cloudformation:DescribeStacks");
     world.state().faulty.insert("DescribeStacks", (fault, 1));

@@ -103,7 +103,7 @@ fn a_delete_that_is_killed_anywhere_happens_once() {
 }
 
 #[test]
-fn a_lost_reply_is_found_out() {
+fn lost_reply_does_not_repeat_the_operation() {
     for repeat in [Repeat::SameId, Repeat::AlreadyExists, Repeat::TokenReused] {
         for fault in [Fault::LostReply, Fault::Answer(CallErrorKind::Throttled, "Rate exceeded")] {
             let world = World::new(vec![created(), updated(), deleted()]);

@@ -79,7 +79,7 @@ fn somebody_elses_stack_is_refused_before_anything_is_changed() {
 }
 
 #[test]
-fn a_create_that_has_ended_is_not_joined() {
+fn finished_create_is_not_resumed() {
     let world = World::new(vec![created()]);
     assert!(matches!(world.run(operation(Goal::Create)).unwrap(), Outcome::Succeeded { .. }));
     let (_, number, text) = failure(&world.run(operation(Goal::Create)).unwrap());
@@ -89,7 +89,7 @@ fn a_create_that_has_ended_is_not_joined() {
 }
 
 #[test]
-fn a_create_that_runs_for_another_state_is_not_joined() {
+fn create_of_another_state_is_not_resumed() {
     let world = World::new(vec![created()]);
     let mut first = operation(Goal::Create);
     first.instance = "workspace default".into();
@@ -127,7 +127,7 @@ fn an_update_without_a_change_costs_three_calls() {
 }
 
 #[test]
-fn an_update_that_rolled_back_is_a_new_one_when_run_again() {
+fn rolled_back_update_can_be_retried() {
     let world = World::new(vec![update_rolled_back(), updated()]);
     let id = world.with_stack(true, &[("@", "CREATE_COMPLETE")]);
     let mut update = operation(Goal::Update);
@@ -142,7 +142,7 @@ fn an_update_that_rolled_back_is_a_new_one_when_run_again() {
 }
 
 #[test]
-fn a_delete_ends_with_nothing_there_and_so_does_a_second_one() {
+fn delete_is_idempotent() {
     let world = World::new(vec![deleted()]);
     let id = world.with_stack(true, &[("@", "CREATE_COMPLETE")]);
     let mut delete = operation(Goal::Delete);
@@ -200,7 +200,7 @@ fn another_operation_is_refused_or_waited_for() {
 }
 
 #[test]
-fn ones_own_interrupted_operation_is_waited_for_even_with_another_request() {
+fn new_request_waits_for_own_interrupted_operation() {
     let world = World::new(vec![updated(), updated()]);
     let id = world.with_stack(true, &[("@", "CREATE_COMPLETE")]);
     let mut first = operation(Goal::Update);
@@ -256,7 +256,7 @@ fn a_role_that_was_made_just_now_is_waited_for() {
 }
 
 #[test]
-fn a_refused_create_says_what_to_correct() {
+fn refused_create_shows_the_aws_message() {
     let world = World::new(vec![]);
     let words = "Parameter validation failed: parameter value ami-1 for parameter name Image does not exist";
     world.state().faulty.insert("CreateStack", (Fault::Answer(CallErrorKind::Refused, words), 9));

@@ -204,7 +204,7 @@ static ROLLING: &[Node] = &[
 ];
 
 #[test]
-fn every_change_of_a_node_is_told_once_and_in_order() {
+fn node_changes_are_reported_once_in_order() {
     let fleet = Fleet::new(roll(), 3, ROLLING);
     assert!(matches!(fleet.update(), Outcome::Succeeded { .. }));
     assert_eq!(
@@ -248,7 +248,7 @@ static QUICK: &[Node] = &[
 ];
 
 #[test]
-fn nodes_that_go_before_the_first_look_are_counted() {
+fn counts_nodes_gone_before_the_first_poll() {
     let script = vec![
         (0, "@", "UPDATE_IN_PROGRESS", "User Initiated"),
         (0, "Workers", "UPDATE_IN_PROGRESS", ""),
@@ -293,7 +293,7 @@ fn nodes_cost_a_tenth_of_a_call_a_second_and_delay_nothing() {
 }
 
 #[test]
-fn a_scale_in_counts_those_that_leave() {
+fn scale_in_counts_leaving_nodes() {
     let script = vec![
         (0, "@", "UPDATE_IN_PROGRESS", "User Initiated"),
         (1, "Workers", "UPDATE_IN_PROGRESS", ""),
@@ -331,7 +331,7 @@ fn a_scale_in_counts_those_that_leave() {
 }
 
 #[test]
-fn a_refused_read_is_said_once_and_ends_the_reading() {
+fn refused_read_warns_once_and_stops_polling() {
     for (kind, ends) in [
         (CallErrorKind::Denied, true),
         (CallErrorKind::Throttled, true),
@@ -348,7 +348,7 @@ fn a_refused_read_is_said_once_and_ends_the_reading() {
 }
 
 #[test]
-fn without_the_right_to_read_tags_the_lifecycle_is_told() {
+fn shows_lifecycle_state_without_tag_permission() {
     let mut fleet = Fleet::new(roll(), 3, ROLLING);
     fleet.refuses = Some(("DescribeTags", 0, CallErrorKind::Denied));
     fleet.update();
@@ -401,7 +401,7 @@ fn a_new_group_shows_its_total_only_after_the_first_poll() {
 }
 
 #[test]
-fn one_who_follows_sees_the_same_nodes() {
+fn follow_shows_the_same_node_progress() {
     let acting = Fleet::new(roll(), 3, ROLLING);
     acting.update();
     let fleet = Fleet::new(roll(), 3, ROLLING);

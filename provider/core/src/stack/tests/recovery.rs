@@ -79,7 +79,7 @@ fn an_update_in_express_mode_is_not_rolled_back() {
 }
 
 #[test]
-fn a_protected_stack_that_no_update_reaches_is_told_with_the_command() {
+fn stuck_protected_stack_gets_an_unprotect_command() {
     for (status, command) in [("ROLLBACK_FAILED", true), ("DELETE_FAILED", true), ("UPDATE_COMPLETE", false)] {
         let world = World::new(vec![]);
         let mut delete = operation(Goal::Delete);
@@ -108,7 +108,7 @@ fn a_paused_create_goes_on_only_where_failures_are_kept() {
 }
 
 #[test]
-fn whatever_cannot_be_updated_names_a_command() {
+fn stuck_stacks_report_a_recovery_command() {
     for status in ["ROLLBACK_COMPLETE", "ROLLBACK_FAILED", "DELETE_FAILED", "IMPORT_ROLLBACK_FAILED", "NEW_STATUS"] {
         let world = World::new(vec![]);
         let (outcome, id) = update_of(&world, status);
@@ -121,7 +121,7 @@ fn whatever_cannot_be_updated_names_a_command() {
 }
 
 #[test]
-fn a_delete_that_failed_names_what_is_left_and_the_second_retains_it() {
+fn failed_delete_lists_resources_to_retain() {
     let failing = vec![
         (0, "@", "DELETE_IN_PROGRESS", "User Initiated"),
         (5, "B", "DELETE_COMPLETE", ""),
@@ -151,7 +151,7 @@ fn a_delete_that_failed_names_what_is_left_and_the_second_retains_it() {
 }
 
 #[test]
-fn stacks_of_ours_that_may_hold_resources_stay() {
+fn create_keeps_failed_stacks_with_resources() {
     for status in ["CREATE_FAILED", "ROLLBACK_FAILED", "DELETE_FAILED"] {
         let world = World::new(vec![]);
         world.with_stack(true, &[("@", status)]);
@@ -162,7 +162,7 @@ fn stacks_of_ours_that_may_hold_resources_stay() {
 }
 
 #[test]
-fn leftovers_of_ours_make_way_for_a_create() {
+fn create_deletes_own_empty_leftover_stacks() {
     for status in ["REVIEW_IN_PROGRESS", "ROLLBACK_COMPLETE"] {
         let world = World::new(vec![deleted(), created()]);
         world.with_stack(true, &[("@", status)]);
@@ -209,7 +209,7 @@ fn the_cause_inside_a_nested_stack_is_found() {
 }
 
 #[test]
-fn why_nodes_did_not_launch_is_asked_while_the_group_is_there() {
+fn launch_failure_is_read_from_scaling_activities() {
     let script = || {
         vec![
             (0, "@", "CREATE_IN_PROGRESS", "User Initiated"),
@@ -236,7 +236,7 @@ fn why_nodes_did_not_launch_is_asked_while_the_group_is_there() {
 }
 
 #[test]
-fn only_what_failed_can_be_left_out() {
+fn only_failed_resources_can_be_retained_or_skipped() {
     let world = World::new(vec![]);
     let history =
         [("@", "DELETE_IN_PROGRESS"), ("A", "DELETE_FAILED"), ("B", "DELETE_COMPLETE"), ("@", "DELETE_FAILED")];

@@ -42,7 +42,7 @@ fn the_same_secret_is_compared_and_nothing_is_changed() {
 }
 
 #[test]
-fn another_secret_reaches_the_stack_and_then_its_nodes() {
+fn changed_secret_updates_stack_then_nodes() {
     let world = killed(vec![updated(), updated()]);
     let outcome = world.run(with_password(Goal::Create, "second")).unwrap();
     assert!(matches!(outcome, Outcome::Succeeded { .. }), "{outcome:?}");
@@ -79,7 +79,7 @@ fn a_comparison_that_is_killed_while_it_runs_is_taken_up_again() {
 }
 
 #[test]
-fn a_lost_reply_of_a_comparison_is_found_out() {
+fn secret_comparison_survives_a_lost_reply() {
     let world = killed(vec![updated(), updated()]);
     world.state().faulty.insert("UpdateStack", (Fault::LostReply, 2));
     let outcome = world.run(with_password(Goal::Create, "second")).unwrap();
@@ -88,7 +88,7 @@ fn a_lost_reply_of_a_comparison_is_found_out() {
 }
 
 #[test]
-fn what_this_very_run_sent_is_not_compared() {
+fn secrets_sent_by_this_run_are_not_compared() {
     let world = World::new(vec![created()]);
     world.state().faulty.insert("CreateStack", (Fault::LostReply, 1));
     let outcome = world.run(with_password(Goal::Create, "first")).unwrap();
@@ -110,7 +110,7 @@ fn an_update_that_was_killed_is_compared_too() {
 }
 
 #[test]
-fn a_comparison_that_is_rolled_back_or_interrupted_is_left_to_the_next_run() {
+fn failed_comparison_is_retried_by_the_next_run() {
     let world = killed(vec![update_rolled_back()]);
     let outcome = world.run(with_password(Goal::Create, "second")).unwrap();
     assert!(outcome.remaining_id().is_some(), "{outcome:?}");

@@ -256,7 +256,7 @@ mod tests {
     use crate::cluster::observe::drift::groups::matches_template;
 
     #[test]
-    fn a_script_fits_whatever_aws_put_into_it() {
+    fn script_placeholders_match_any_value() {
         for (wanted, live, same) in [
             ("a", "a", true),
             ("a", "ab", false),

@@ -74,7 +74,7 @@ fn every_parameter_of_the_template_belongs_to_inputs() {
 }
 
 #[test]
-fn a_choice_is_taken_as_the_parameters_say() {
+fn conditions_are_evaluated_from_parameters() {
     let closed = stack(&[("PrestoHttpPort", "9000")]);
     let expected = Expected::new(crate::template::VERSION, &closed, "us-east-1");
     let rules = expected.properties("SecurityGroup");
@@ -85,7 +85,7 @@ fn a_choice_is_taken_as_the_parameters_say() {
 }
 
 #[test]
-fn differences_land_on_their_inputs() {
+fn differences_map_to_inputs() {
     let stack = stack(&[("AlarmTopic", "arn:aws:sns:us-east-1:123456789012:alarms"), ("WorkersCount", "3")]);
     let expected = Expected::new(crate::template::VERSION, &stack, "us-east-1");
     let shown =

@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn words_of_aws_find_their_entry() {
+fn aws_messages_match_their_hints() {
     for (id, reason) in [
         (
             "F1",
