@@ -174,17 +174,17 @@ mod tests {
 
     #[test]
     fn tls_is_left_out_where_every_call_goes_to_this_machine_over_http() {
-        let model = AwsConfig {
+        let simulator = AwsConfig {
             endpoint_url: Some("http://127.0.0.1:4566".into()),
             static_keys: Some(StaticKeys::default()),
             ..AwsConfig::default()
         };
-        assert!(is_plain(&model));
+        assert!(is_plain(&simulator));
         let elsewhere = [("ec2".to_owned(), "https://ec2.example.com".to_owned())].into();
-        assert!(!is_plain(&AwsConfig { endpoints: elsewhere, ..model.clone() }));
-        assert!(!is_plain(&AwsConfig { endpoint_url: Some("https://localhost:4566".into()), ..model.clone() }));
-        assert!(!is_plain(&AwsConfig { assume_role: Some(AssumeRole::default()), ..model.clone() }));
-        assert!(!is_plain(&AwsConfig { static_keys: None, ..model }));
+        assert!(!is_plain(&AwsConfig { endpoints: elsewhere, ..simulator.clone() }));
+        assert!(!is_plain(&AwsConfig { endpoint_url: Some("https://localhost:4566".into()), ..simulator.clone() }));
+        assert!(!is_plain(&AwsConfig { assume_role: Some(AssumeRole::default()), ..simulator.clone() }));
+        assert!(!is_plain(&AwsConfig { static_keys: None, ..simulator }));
     }
 
     #[test]

@@ -56,8 +56,8 @@ fn launched() -> (Arc<World>, Arc<Recorder>, String) {
     for _ in 0..200 {
         w.advance_to(w.now().plus_ms(1000));
     }
-    let told = recorder.0.lock().unwrap().clone();
-    let id = told[0].split(' ').nth(1).unwrap().to_owned();
+    let calls = recorder.0.lock().unwrap().clone();
+    let id = calls[0].split(' ').nth(1).unwrap().to_owned();
     (w, recorder, id)
 }
 
@@ -78,9 +78,9 @@ fn free_volume(w: &World) -> String {
 #[test]
 fn a_machine_is_launched_with_its_user_data_and_signals_by_itself() {
     let (w, recorder, id) = launched();
-    let told = recorder.0.lock().unwrap().clone();
-    assert_eq!(told.len(), 1, "{told:?}");
-    assert!(told[0].ends_with(" 32768 IyE="), "{told:?}");
+    let calls = recorder.0.lock().unwrap().clone();
+    assert_eq!(calls.len(), 1, "{calls:?}");
+    assert!(calls[0].ends_with(" 32768 IyE="), "{calls:?}");
     assert_eq!(status(&w), "CREATE_IN_PROGRESS", "nobody signals for it");
     let signal = json!({ "StackName": "s", "LogicalResourceId": "Group", "UniqueId": id, "Status": "SUCCESS" });
     w.call("cloudformation", "SignalResource", signal).unwrap();
@@ -105,9 +105,9 @@ fn termination_releases_attachments() {
     w.advance_to(w.now().plus_ms(61_000));
     let shown = w.call("ec2", "DescribeNetworkInterfaces", json!({ "NetworkInterfaceId": [slot] })).unwrap();
     assert_eq!(shown.pointer("/networkInterfaceSet/0/status"), Some(&json!("available")));
-    let told = recorder.0.lock().unwrap().clone();
-    assert!(told[1].starts_with(&format!("attach {slot} 10.0.")), "{told:?}");
-    assert_eq!(told[2..4], [format!("attach {volume} {id} /dev/sdj"), format!("terminate {id}")]);
+    let calls = recorder.0.lock().unwrap().clone();
+    assert!(calls[1].starts_with(&format!("attach {slot} 10.0.")), "{calls:?}");
+    assert_eq!(calls[2..4], [format!("attach {volume} {id} /dev/sdj"), format!("terminate {id}")]);
 }
 
 #[test]

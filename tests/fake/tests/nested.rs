@@ -57,7 +57,7 @@ fn a_nested_stack_is_made_changed_and_removed_with_its_parent() {
 }
 
 /// Returns statuses that the parent gave its nested stack in the newest operation, oldest first.
-fn told(w: &World, known: usize) -> Vec<String> {
+fn inner_statuses(w: &World, known: usize) -> Vec<String> {
     let events = w.events("us-east-1", "s").split_off(known);
     events.into_iter().filter(|event| event.0 == "Inner").map(|event| event.1).collect()
 }
@@ -71,7 +71,7 @@ fn a_nested_stack_without_changes_is_updated_all_the_same() {
     update(&w, &outer(), &[]).unwrap();
     w.settle(100_000);
     assert_eq!(status(&w), "UPDATE_COMPLETE");
-    assert_eq!(told(&w, known), ["UPDATE_IN_PROGRESS", "UPDATE_COMPLETE"]);
+    assert_eq!(inner_statuses(&w, known), ["UPDATE_IN_PROGRESS", "UPDATE_COMPLETE"]);
     assert_eq!(w.events("us-east-1", &inner(&w)), before, "nothing happened inside");
 }
 

@@ -38,7 +38,7 @@ fn instances(w: &World, logical: &str) -> Vec<String> {
     })
 }
 
-fn told(w: &World, id: &str) -> String {
+fn status_tag(w: &World, id: &str) -> String {
     let answer = w
         .call(
             "ec2",
@@ -66,9 +66,9 @@ fn r80_a_worker_waits_for_a_coordinator_before_it_signals() {
     shrink(&w, 4);
     pass(&w, 110);
     let newest = instances(&w, "Workers")[3].clone();
-    assert_eq!(told(&w, &newest), "booting");
+    assert_eq!(status_tag(&w, &newest), "booting");
     pass(&w, 300);
-    assert_eq!(told(&w, &newest), "ready", "the coordinator was replaced");
+    assert_eq!(status_tag(&w, &newest), "ready", "the coordinator was replaced");
 }
 
 #[test]
@@ -81,9 +81,13 @@ fn r76_a_worker_drains_its_queries_then_alluxio_then_answers_its_hook() {
     shrink(&w, 2);
     let order = w.observed("us-east-1", "s").orders[0].clone();
     assert_eq!((order.role, order.all), (Role::Worker, 13));
-    assert_eq!(told(&w, &order.id), format!("draining, {} queries left", order.own));
+    assert_eq!(status_tag(&w, &order.id), format!("draining, {} queries left", order.own));
     pass(&w, 102);
-    assert!(told(&w, &order.id).starts_with("draining") || told(&w, &order.id) == "drained", "{}", told(&w, &order.id));
+    assert!(
+        status_tag(&w, &order.id).starts_with("draining") || status_tag(&w, &order.id) == "drained",
+        "{}",
+        status_tag(&w, &order.id)
+    );
     pass(&w, 90);
     let report = w.observed("us-east-1", "s");
     assert_eq!((report.failed.len(), report.cut_off.len(), report.decommissioned), (0, 0, 1));
@@ -100,9 +104,9 @@ fn r76_drain_timeout_cuts_off_remaining_queries() {
     w.observe("us-east-1", "s");
     shrink(&w, 2);
     pass(&w, 115);
-    assert_eq!(told(&w, &victim), "draining, 1 query left");
+    assert_eq!(status_tag(&w, &victim), "draining, 1 query left");
     pass(&w, 6);
-    assert_eq!(told(&w, &victim), "not drained within 120 seconds");
+    assert_eq!(status_tag(&w, &victim), "not drained within 120 seconds");
     pass(&w, 90);
     assert_eq!(w.observed("us-east-1", "s").cut_off, [victim]);
     let hooks = w
@@ -149,10 +153,10 @@ fn r82_stale_reads_miss_a_new_instance() {
     pass(&w, 2);
     shrink(&w, 5);
     let fresh = instances(&w, "Workers")[4].clone();
-    let look = || w.call("ec2", "DescribeInstances", json!({ "InstanceId": [fresh] }));
-    assert_eq!(look().unwrap_err().code, "InvalidInstanceID.NotFound");
+    let describe = || w.call("ec2", "DescribeInstances", json!({ "InstanceId": [fresh] }));
+    assert_eq!(describe().unwrap_err().code, "InvalidInstanceID.NotFound");
     pass(&w, 30);
-    assert!(look().is_ok());
+    assert!(describe().is_ok());
 }
 
 #[test]

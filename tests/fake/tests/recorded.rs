@@ -28,7 +28,7 @@ fn tags(count: usize) -> Value {
 }
 
 /// A stack event in the format that facts use.
-struct Seen {
+struct Observation {
     logical: String,
     head: String,
     reason: String,
@@ -193,12 +193,12 @@ impl Situation<'_> {
     }
 
     /// Returns events of that stack, oldest first.
-    fn events(&self) -> Vec<Seen> {
+    fn events(&self) -> Vec<Observation> {
         self.w.with(|state| {
             let all = state.places.values().find_map(|region| region.stacks.get(&self.stack));
             let events = all.into_iter().flat_map(|stack| stack.events.iter());
             let kind = |logical: &str| if logical == "s" { "stack" } else { "resource" };
-            let seen = events.map(|event| Seen {
+            let seen = events.map(|event| Observation {
                 logical: event.logical.clone(),
                 head: format!("{} {}", kind(&event.logical), event.status),
                 reason: event.reason.clone(),
@@ -232,7 +232,7 @@ impl Situation<'_> {
 struct Ended {
     answer: Result<Value, ApiError>,
     before: Value,
-    events: Vec<Seen>,
+    events: Vec<Observation>,
     in_service: (usize, usize),
     /// Mismatches in the follow-up checks (`then`).
     later: Vec<String>,
@@ -250,9 +250,9 @@ fn run(fact: &Value, templates: &Value) -> Result<Ended, String> {
     let events = situation.events().split_off(situation.known.min(situation.events().len()));
     let before = std::mem::take(&mut situation.before);
     let mut later = Vec::new();
-    for look in fact["then"].as_array().into_iter().flatten() {
-        situation.play(look["steps"].as_array().unwrap())?;
-        let shown = look["shown"].as_object().unwrap().iter();
+    for check in fact["then"].as_array().into_iter().flatten() {
+        situation.play(check["steps"].as_array().unwrap())?;
+        let shown = check["shown"].as_object().unwrap().iter();
         let wrong = shown.filter(|(path, value)| !stands(&situation.before, path, value));
         later.extend(wrong.map(|(path, value)| format!("{path} is not {value}: {}", situation.before)));
     }
@@ -297,7 +297,7 @@ fn stands(answer: &Value, path: &str, wanted: &Value) -> bool {
 
 /// Returns whether the events contain this sequence. Entries read `resource CREATE_FAILED "reason" (remark)`; `of` is
 /// the default for the first word.
-fn in_order(wanted: &[Value], events: &[Seen], of: &str) -> bool {
+fn in_order(wanted: &[Value], events: &[Observation], of: &str) -> bool {
     let mut left = events.iter();
     wanted.iter().all(|one| {
         let one = one.as_str().unwrap().trim_start_matches("in the clean-up: ");
@@ -354,10 +354,10 @@ fn agrees(key: &str, value: &Value, fact: &Value, ended: &Ended) -> bool {
             let shown = good.and_then(|answer| answer["Stacks"][0].get("StackStatus").or(answer.get("Status")));
             let is_apart = fact["told"].as_array().is_some_and(|told| told.contains(&json!("reason")));
             let reason = recorded["reason"].as_str().filter(|_| !is_apart).unwrap_or_default();
-            let told = |event: &Seen| {
+            let is_match = |event: &Observation| {
                 event.head == format!("{of} {text}") && (reason.is_empty() || says(reason, &event.reason))
             };
-            shown == Some(value) || ended.events.iter().any(told)
+            shown == Some(value) || ended.events.iter().any(is_match)
         }
         "reason" => recorded.get("status").is_some(),
         "reason_contains" | "group_event_reason_contains" => {

@@ -36,8 +36,8 @@ fn r29_metadata_change_updates_only_that_resource() {
     w.settle(1_000_000);
     assert_eq!(status(&w), "UPDATE_COMPLETE");
     let events = w.events("us-east-1", "s");
-    let told = format!("{:?}", &events[..events.len() - before]);
-    assert!(told.contains("Role") && !told.contains("Group") && !told.contains("DELETE"), "{told}");
+    let listed = format!("{:?}", &events[..events.len() - before]);
+    assert!(listed.contains("Role") && !listed.contains("Group") && !listed.contains("DELETE"), "{listed}");
     assert_eq!(update(&w, &template, &[]).unwrap_err().message, "No updates are to be performed.");
 }
 

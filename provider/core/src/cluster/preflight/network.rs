@@ -24,7 +24,7 @@ pub fn rules(case: &Case<'_>, scope: Scope, found: &mut Violations) {
         route_tables(case, found);
     }
     groups(case, found);
-    key(case, found);
+    check_key_pair(case, found);
 }
 
 fn not_read(case: &Case<'_>, field: &starburst_schema::Field) -> bool {
@@ -149,7 +149,7 @@ fn groups(case: &Case<'_>, found: &mut Violations) {
     }
 }
 
-fn key(case: &Case<'_>, found: &mut Violations) {
+fn check_key_pair(case: &Case<'_>, found: &mut Violations) {
     if case.read.key_exists == Some(false) {
         let name = case.inputs.text(&ec2::KEY_NAME).unwrap_or_default();
         let message = Message::new(format!("key pair `{name}` does not exist in {}", case.region));
