@@ -85,7 +85,7 @@ mod tests {
     use crate::demo::backend::REGION;
 
     #[test]
-    fn the_stack_of_the_peer_can_be_created() -> Result<()> {
+    fn aws_provider_stack_can_be_created() -> Result<()> {
         let backend = Backend::start(Aws::Model, 600.0)?;
         let model = World::new(WorldConfig::simulated(&SimClock::new()));
         let RequestText { body, parameters, .. } = request(&backend);

@@ -90,7 +90,7 @@ fn with_launched(template: &str, more: &[(&str, &str)], test: impl Fn(&mut Clust
 }
 
 #[test]
-fn a_switch_keeps_secrets_and_names_new_defaults() -> Result<()> {
+fn template_switch_keeps_secrets_and_shows_new_defaults() -> Result<()> {
     with_launched(OWN_TEMPLATE, &[DATABASE, (PASSWORD_PARAMETER, PASSWORD)], |cluster| {
         cluster.stops(&with_database().with("ec2", json!({})), "the bundled template needs this input")?;
         cluster.apply(&with_database())?.shows("changes from `r5.8xlarge`")?;
@@ -103,7 +103,7 @@ fn a_switch_keeps_secrets_and_names_new_defaults() -> Result<()> {
 }
 
 #[test]
-fn a_switch_asks_for_a_secret_of_another_name() -> Result<()> {
+fn template_switch_requires_a_renamed_secret() -> Result<()> {
     with_launched(
         &OWN_TEMPLATE.replace(PASSWORD_PARAMETER, "DbPassword"),
         &[DATABASE, ("DbPassword", PASSWORD)],

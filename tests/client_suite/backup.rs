@@ -43,7 +43,7 @@ fn documented(start: &str) -> Result<&'static str> {
 }
 
 #[test]
-fn a_destroy_checks_rules_and_prints_what_restores_the_data() -> Result<()> {
+fn destroy_checks_rules_and_prints_snapshot_ids() -> Result<()> {
     let program = Program::default().with("hiveMetastore.type", "standalone").with("superset.enabled", true);
     with_cluster(&[Tool::Pulumi, Tool::Terraform], &program.with("stack.templateVersion", "5"), |cluster| {
         let world = cluster.client.simulator();

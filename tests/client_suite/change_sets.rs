@@ -71,7 +71,7 @@ fn terraform(aws: Aws) -> Result<()> {
 }
 
 #[test]
-fn pulumi_on_the_model_of_aws() -> Result<()> {
+fn pulumi_on_the_simulator() -> Result<()> {
     or_skip(pulumi(Aws::Model))
 }
 
@@ -81,7 +81,7 @@ fn pulumi_on_ministack() -> Result<()> {
 }
 
 #[test]
-fn opentofu_on_the_model_of_aws() -> Result<()> {
+fn opentofu_on_the_simulator() -> Result<()> {
     or_skip(terraform(Aws::Model))
 }
 

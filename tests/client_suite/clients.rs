@@ -61,7 +61,7 @@ fn schema() -> std::path::PathBuf {
 
 /// Runs the same steps as `cargo demo`.
 #[test]
-fn a_typescript_program_on_the_model_of_aws() -> Result<()> {
+fn a_typescript_program_on_the_simulator() -> Result<()> {
     or_skip(demo::run(&Arguments::parse_from(["cargo demo"])))
 }
 
@@ -71,7 +71,7 @@ fn a_typescript_program_on_ministack() -> Result<()> {
 }
 
 #[test]
-fn a_yaml_program_on_the_model_of_aws() -> Result<()> {
+fn a_yaml_program_on_the_simulator() -> Result<()> {
     or_skip(whole_life(Aws::Model, Program::yaml_example()))
 }
 
@@ -81,7 +81,7 @@ fn a_yaml_program_on_ministack() -> Result<()> {
 }
 
 #[test]
-fn a_python_program_on_the_model_of_aws() -> Result<()> {
+fn a_python_program_on_the_simulator() -> Result<()> {
     or_skip(Program::python_example(&schema()).and_then(|program| whole_life(Aws::Model, program)))
 }
 
@@ -96,7 +96,7 @@ fn pulumi_accepts_the_schema() -> Result<()> {
 }
 
 #[test]
-fn ctrl_c_in_the_middle_keeps_what_is_needed_to_go_on() -> Result<()> {
+fn create_resumes_after_ctrl_c() -> Result<()> {
     or_skip((|| {
         // Slow enough that the create is still running when the signal comes.
         let backend = Backend::start(Aws::Model, 4.0)?;

@@ -98,7 +98,7 @@ async fn the_doctor_names_each_right_that_is_missing() -> Result<()> {
 }
 
 #[test(flavor = "multi_thread")]
-async fn the_doctor_stops_where_nobody_is_known() -> Result<()> {
+async fn doctor_stops_on_invalid_credentials() -> Result<()> {
     let aws = Aws::start().await?;
     let program = tokio::task::spawn_blocking(plugin::pulumi).await??;
     let mut command = Command::new(program);
@@ -172,7 +172,7 @@ async fn a_mirror_is_filled_checked_and_not_filled_twice() -> Result<()> {
 }
 
 #[test(flavor = "multi_thread")]
-async fn another_checksum_stores_nothing_and_a_damaged_mirror_is_told() -> Result<()> {
+async fn mirror_reports_bad_checksums_and_missing_files() -> Result<()> {
     let aws = Aws::start().await?;
     let (host, _) = publisher().await?;
     let wrong = format!("{host}/p-1.tar.gz#sha256={}", sha256("something else"));
@@ -204,7 +204,7 @@ async fn another_checksum_stores_nothing_and_a_damaged_mirror_is_told() -> Resul
 }
 
 #[test(flavor = "multi_thread")]
-async fn wrong_arguments_of_a_mirror_are_told_before_anything_is_fetched() -> Result<()> {
+async fn mirror_rejects_bad_arguments_before_downloading() -> Result<()> {
     let aws = Aws::start().await?;
     let (host, asked) = publisher().await?;
     let elsewhere = aws.run(&["packages", "mirror", "https://bucket/prefix"]).await?.failure()?;

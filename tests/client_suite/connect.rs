@@ -100,7 +100,7 @@ fn fails_with(run: Run, words: &[&str]) -> Result<()> {
 const SMALL: &str = "user | n\n-----+---\nada  | 25\n(1 row)";
 
 #[test]
-fn over_the_network_it_prints_the_url_or_the_result() -> Result<()> {
+fn prints_the_url_or_the_query_result() -> Result<()> {
     or_skip(Cluster::new(None, "no").and_then(|cluster| {
         assert_eq!(cluster.connect(&[STACK])?.success()?.stdout.trim(), format!("http://127.0.0.1:{}", cluster.port));
         assert_eq!(cluster.connect(&[STACK, "small;"])?.success()?.stdout.trim(), SMALL);
@@ -130,7 +130,7 @@ fn another_trino_at_the_same_address_gets_no_statement() -> Result<()> {
 }
 
 #[test]
-fn where_the_network_is_closed_it_goes_through_session_manager_and_leaves_no_session() -> Result<()> {
+fn falls_back_to_session_manager() -> Result<()> {
     or_skip(Cluster::new(Some(CLOSED), "yes").and_then(|cluster| {
         assert_eq!(cluster.connect(&[STACK, "small"])?.success()?.stdout.trim(), SMALL);
         let mut running = Running::spawn(&mut cluster.command(&[STACK])?, LIMIT)?;
@@ -144,7 +144,7 @@ fn where_the_network_is_closed_it_goes_through_session_manager_and_leaves_no_ses
 }
 
 #[test]
-fn without_a_way_it_names_the_inputs_that_open_one() -> Result<()> {
+fn unreachable_cluster_suggests_inputs() -> Result<()> {
     or_skip(Cluster::new(Some(CLOSED), "no").and_then(|cluster| {
         let inputs = ["presto.allowExternalAccessOnHttp", "presto.externalAccessCidrs", "ec2.sessionManager"];
         fails_with(cluster.connect(&[STACK])?, &inputs)
@@ -152,7 +152,7 @@ fn without_a_way_it_names_the_inputs_that_open_one() -> Result<()> {
 }
 
 #[test]
-fn a_session_that_cannot_start_says_why() -> Result<()> {
+fn reports_why_a_session_cannot_start() -> Result<()> {
     or_skip(Cluster::new(Some(CLOSED), "yes").and_then(|cluster| {
         let with_path = |path: &Path| command::run(cluster.command(&[STACK])?.env("PATH", path), LIMIT);
         fails_with(with_path(cluster.folder.path())?, &["install the AWS CLI"])?;

@@ -100,7 +100,7 @@ fn a_network_of_ones_own() -> Result<()> {
 }
 
 #[test]
-fn a_subnet_without_a_way_out() -> Result<()> {
+fn private_subnet_example() -> Result<()> {
     let config = [("subnetId", seed::ISOLATED_SUBNET), ("mirrorUri", "s3://analytics-data/packages")];
     or_skip(runs("private-subnet", &config, &[]))
 }
@@ -204,7 +204,7 @@ fn secure_config() -> Vec<(&'static str, &'static str)> {
 }
 
 #[test]
-fn a_name_a_login_and_grants() -> Result<()> {
+fn secure_example() -> Result<()> {
     or_skip(runs("secure", &secure_config(), &[]))
 }
 
@@ -214,12 +214,12 @@ fn secure(client: Client) -> Result<()> {
 }
 
 #[test]
-fn a_name_a_login_and_grants_by_opentofu() -> Result<()> {
+fn secure_example_with_opentofu() -> Result<()> {
     or_skip(secure(Client::Tofu))
 }
 
 #[test]
-fn a_name_a_login_and_grants_by_terraform() -> Result<()> {
+fn secure_example_with_terraform() -> Result<()> {
     or_skip(secure(Client::Terraform115))
 }
 
@@ -244,7 +244,7 @@ fn of_the_vendor() -> Result<()> {
 }
 
 #[test]
-fn a_template_of_the_vendors() -> Result<()> {
+fn vendor_template_example() -> Result<()> {
     or_skip(of_the_vendor())
 }
 

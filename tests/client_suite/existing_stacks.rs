@@ -46,7 +46,7 @@ fn parameter(bench: &Bench, stack: &str, name: &str) -> Result<String> {
 }
 
 #[test]
-async fn a_cluster_of_an_own_template_lives() -> Result<()> {
+async fn custom_template_lifecycle() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &vendor()).await?;
     for (name, value) in [
@@ -240,7 +240,7 @@ async fn a_change_set_holds_the_template_that_was_previewed() -> Result<()> {
 
 /// Snapshots the output of `template check`.
 #[test]
-fn a_template_is_looked_at_without_aws() -> Result<()> {
+fn template_check_works_offline() -> Result<()> {
     let folder = tempfile::TempDir::with_prefix("templates-")?;
     let check = |name: &str, text: &str| -> Result<Run> {
         let file = folder.path().join(name);
@@ -295,7 +295,7 @@ async fn a_stack_without_a_cluster_is_not_imported() -> Result<()> {
 
 /// An import recognizes the bundled template, and does not treat it as a custom one.
 #[test]
-async fn the_bundled_template_is_no_template_of_the_users() -> Result<()> {
+async fn import_recognizes_the_bundled_template() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &starburst_tests::support::pulumi::three_workers()).await?;
     let imported = bench.import(&stored.id).await?.context("it is there")?;

@@ -137,7 +137,7 @@ fn prevent_replacement() -> Result<()> {
 }
 
 #[test]
-fn a_tainted_cluster() -> Result<()> {
+fn tainted_cluster_is_checked_before_replacement() -> Result<()> {
     let program = Program::default();
     with_cluster(&Tool::ALL, &program, |cluster| {
         let protected = program.with(PREVENT, true);
@@ -336,7 +336,7 @@ fn a_retained_cluster_is_managed_again() -> Result<()> {
 }
 
 #[test]
-fn a_trigger_cannot_create_first() -> Result<()> {
+fn replacement_trigger_refuses_to_create_first() -> Result<()> {
     let program = |trigger| Program {
         options: json!({ "replacementTrigger": trigger }),
         creates_first: true,

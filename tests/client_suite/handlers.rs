@@ -8,7 +8,7 @@ use serde_json::json;
 use starburst_schema::permissions::{CLOUD_FORMATION, TYPES};
 
 #[test]
-fn the_model_knows_what_the_registrys_schemas_list() -> Result<()> {
+fn simulator_handlers_match_the_registry_schemas() -> Result<()> {
     let check = || {
         let types: Vec<&str> = TYPES.iter().map(|need| need.kind).collect();
         assert_eq!(json!(*HANDLERS), linters::handlers(&types)?);

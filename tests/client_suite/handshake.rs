@@ -139,7 +139,7 @@ async fn the_line_names_version_socket_and_certificate() -> Result<()> {
 }
 
 #[test]
-async fn its_client_is_answered_in_either_version_of_tls() -> Result<()> {
+async fn accepts_tls_1_2_and_1_3() -> Result<()> {
     let identity = Identity::of_terraforms_kind()?;
     let plugin = Started::with(&[("PLUGIN_CLIENT_CERT", &identity.pem)]).await?;
     for version in [&TLS13, &TLS12] {
@@ -152,7 +152,7 @@ async fn its_client_is_answered_in_either_version_of_tls() -> Result<()> {
 }
 
 #[test]
-async fn whoever_is_not_its_client_is_refused_and_the_client_is_still_answered() -> Result<()> {
+async fn refuses_other_clients_and_keeps_serving() -> Result<()> {
     let identity = Identity::of_terraforms_kind()?;
     let stranger = Identity::of_terraforms_kind()?;
     let thief = identity.stolen_by(&stranger);
@@ -197,7 +197,7 @@ async fn a_client_without_certificate_gets_a_plain_connection() -> Result<()> {
 }
 
 #[test]
-async fn the_clients_folder_and_its_question_about_multiplexing_are_honoured() -> Result<()> {
+async fn honours_socket_dir_and_multiplex_variables() -> Result<()> {
     let folder = tempfile::tempdir()?;
     let path = folder.path().to_str().context("path")?;
     let plugin = Started::with(&[("PLUGIN_UNIX_SOCKET_DIR", path), ("PLUGIN_MULTIPLEX_GRPC", "true")]).await?;
@@ -210,7 +210,7 @@ async fn the_clients_folder_and_its_question_about_multiplexing_are_honoured() -
 }
 
 #[test]
-async fn a_client_of_another_version_reads_which_one_is_served() -> Result<()> {
+async fn reports_an_unsupported_protocol_version() -> Result<()> {
     let plugin = Started::of(vec![COOKIE, ("PLUGIN_PROTOCOL_VERSIONS", "5"), ("TF_LOG", "ERROR")], &[]).await?;
     assert_eq!(plugin.field(1)?, "6");
     plugin.signal("-TERM")?;
@@ -220,7 +220,7 @@ async fn a_client_of_another_version_reads_which_one_is_served() -> Result<()> {
 }
 
 #[test]
-async fn without_the_cookie_it_tells_a_person_what_it_is() -> Result<()> {
+async fn prints_a_hint_without_the_magic_cookie() -> Result<()> {
     tokio::task::spawn_blocking(|| {
         let folder = tempfile::tempdir()?;
         for variables in [&[][..], &[(COOKIE.0, "another")]] {
@@ -238,7 +238,7 @@ async fn without_the_cookie_it_tells_a_person_what_it_is() -> Result<()> {
 }
 
 #[test]
-async fn open_streams_do_not_hold_up_its_end() -> Result<()> {
+async fn open_streams_do_not_delay_shutdown() -> Result<()> {
     let identity = Identity::of_terraforms_kind()?;
     let plugin = Started::with(&[("PLUGIN_CLIENT_CERT", &identity.pem)]).await?;
     let channel = plugin.connect(Some(&identity)).await?;
@@ -258,7 +258,7 @@ async fn open_streams_do_not_hold_up_its_end() -> Result<()> {
 }
 
 #[test]
-async fn a_stream_that_never_ends_does_not_hold_up_its_end() -> Result<()> {
+async fn health_stream_does_not_delay_shutdown() -> Result<()> {
     let plugin = Started::with(&[]).await?;
     let channel = client::plain(&plugin.socket()?).await?;
     let mut health = client::health(&channel, "plugin").await?;
@@ -269,7 +269,7 @@ async fn a_stream_that_never_ends_does_not_hold_up_its_end() -> Result<()> {
 }
 
 #[test]
-async fn an_interrupt_is_the_clients_to_judge_and_a_termination_is_not() -> Result<()> {
+async fn ignores_sigint_and_exits_on_sigterm() -> Result<()> {
     let plugin = Started::with(&[]).await?;
     let channel = client::plain(&plugin.socket()?).await?;
     for _ in 0..3 {
@@ -287,7 +287,7 @@ async fn an_interrupt_is_the_clients_to_judge_and_a_termination_is_not() -> Resu
 }
 
 #[test]
-async fn it_ends_when_its_client_is_gone() -> Result<()> {
+async fn exits_with_its_client() -> Result<()> {
     let folder = tempfile::tempdir()?;
     let path = folder.path().to_path_buf();
     // The shell acts as the client: it starts the plugin, reads the handshake and exits without a shutdown call.
@@ -324,7 +324,7 @@ async fn a_message_of_several_mebibytes_is_taken() -> Result<()> {
 }
 
 #[test]
-async fn clients_come_and_go_while_a_person_debugs_it() -> Result<()> {
+async fn debug_mode_serves_several_clients() -> Result<()> {
     let plugin = Started::of(vec![], &["--debug"]).await?;
     let json = plugin.line.strip_prefix("TF_REATTACH_PROVIDERS='").and_then(|rest| rest.strip_suffix('\''));
     let plugins: serde_json::Value = serde_json::from_str(json.context("a line for a shell")?)?;

@@ -59,12 +59,12 @@ fn the_script_for_slow_tests_passes_its_tests_and_mypy() -> Result<()> {
 }
 
 #[test]
-fn its_tests_pass_on_the_python_of_the_nodes() -> Result<()> {
+fn unit_tests_pass_on_the_nodes_python() -> Result<()> {
     or_skip(conda::environment("node-python").and_then(|bin| unit_tests(&bin.join("python3"))))
 }
 
 #[test]
-fn its_tests_pass_on_the_newest_python() -> Result<()> {
+fn unit_tests_pass_on_the_newest_python() -> Result<()> {
     if place::on_path("micromamba").is_none() {
         return unit_tests(Path::new("python3"));
     }

@@ -93,7 +93,7 @@ fn place() -> AccountRegion {
 }
 
 #[test]
-fn the_story_is_told_the_assumptions_hold_and_nothing_is_left() -> Result<()> {
+fn demo_confirms_assumptions_and_cleans_up() -> Result<()> {
     or_skip((|| {
         let caller = Caller::new()?;
         let run = caller.run("yes", &[])?.success()?;
@@ -124,7 +124,7 @@ fn without_a_yes_nothing_is_made() -> Result<()> {
 }
 
 #[test]
-fn a_failure_is_reported_and_what_cannot_be_removed_is_listed() -> Result<()> {
+fn reports_failure_and_leftover_resources() -> Result<()> {
     or_skip((|| {
         let caller = Caller::new()?;
         caller.world()?.no_capacity("t3.micro");
@@ -193,7 +193,7 @@ fn turn_round(name: &str, settings: &mut Settings) {
 }
 
 #[test]
-fn each_assumption_that_is_turned_round_is_found_not_to_hold() -> Result<()> {
+fn detects_each_inverted_assumption() -> Result<()> {
     let callers = ASSUMPTIONS.iter().map(|_| Caller::new()).collect::<Result<Vec<_>>>()?;
     let trials = ASSUMPTIONS.iter().zip(&callers).map(|(assumption, caller)| async move {
         caller.world()?.settings(|settings| turn_round(assumption.name, settings));

@@ -133,7 +133,7 @@ fn an_image_refresh_replaces_nodes_only_for_a_newer_image() -> Result<()> {
 }
 
 #[test]
-fn workers_follow_bounds_that_exclude_their_first_count() -> Result<()> {
+fn new_scaling_bounds_resize_the_workers() -> Result<()> {
     let bounded = |least: usize, most: usize| {
         Program::default().with("ec2.autoScaling", json!({ "minWorkers": least, "maxWorkers": most }))
     };

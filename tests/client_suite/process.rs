@@ -121,7 +121,7 @@ async fn call<A: prost::Message + Default>(
 }
 
 #[test]
-async fn the_first_line_is_the_port_and_an_interrupt_ends_it_well() -> Result<()> {
+async fn prints_its_port_and_exits_on_sigint() -> Result<()> {
     let serving = Serving::start().await?;
     ensure!(serving.port > 0, "a port");
     serving.answers().await?;
@@ -201,7 +201,7 @@ async fn two_hundred_clusters_at_once_need_fewer_than_a_thousand_open_files() ->
 }
 
 #[test]
-async fn an_idle_connection_holds_up_no_end() -> Result<()> {
+async fn idle_connection_does_not_delay_shutdown() -> Result<()> {
     let serving = Serving::start().await?;
     let _client = serving.connect().await?;
     let mut half = serving.stranger()?;
@@ -211,7 +211,7 @@ async fn an_idle_connection_holds_up_no_end() -> Result<()> {
 }
 
 #[test]
-async fn what_strangers_send_does_not_end_it() -> Result<()> {
+async fn survives_garbage_on_its_port() -> Result<()> {
     let serving = Serving::start().await?;
     let noise: Vec<u8> = (0..100_000_u32).map(|n| n.wrapping_mul(2_654_435_761).to_le_bytes()[3]).collect();
     // A truncated frame of each type, and an oversized frame.
@@ -367,7 +367,7 @@ fn with(arguments: &[&str]) -> Result<Run> {
 }
 
 #[test]
-fn commands_for_people_print_and_end_well() -> Result<()> {
+fn version_help_explain_and_template_work() -> Result<()> {
     let version = with(&["--version"])?.success()?;
     ensure!(version.stdout.starts_with("pulumi-resource-starburst "), "{}", version.stdout);
     ensure!(version.stdout.trim().ends_with(env!("CARGO_PKG_VERSION")), "{}", version.stdout);
@@ -409,7 +409,7 @@ with os.fdopen(screen) as lines:
 ";
 
 #[test]
-fn a_person_who_starts_it_without_arguments_is_told_why_it_waits() -> Result<()> {
+fn prints_a_hint_when_started_in_a_terminal() -> Result<()> {
     let said = command::run(Command::new("python3").args(["-c", AT_A_TERMINAL]).arg(plugin::pulumi()?), LIMIT)?;
     let said = said.success()?.stdout;
     let (hint, port) = said.trim().split_once('\n').with_context(|| format!("one line: {said}"))?;

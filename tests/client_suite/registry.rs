@@ -37,7 +37,7 @@ fn copied() -> Result<TempDir> {
 }
 
 #[test]
-fn a_registry_accepts_the_pages_and_misses_each_that_is_taken_away() -> Result<()> {
+fn registry_lint_passes_and_detects_missing_pages() -> Result<()> {
     or_skip(judged())
 }
 
@@ -96,7 +96,7 @@ fn the_program_that_imports_by_name_is_valid_for_every_client() -> Result<()> {
 }
 
 #[test]
-fn the_module_and_the_programs_that_use_the_provider_of_aws_are_valid_and_the_modules_own_tests_pass() -> Result<()> {
+fn module_and_aws_examples_validate_and_pass_tests() -> Result<()> {
     or_skip(beside_the_provider_of_aws())
 }
 

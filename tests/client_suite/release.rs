@@ -245,7 +245,7 @@ fn missing_programs_are_named_with_the_way_to_get_them() -> Result<()> {
 }
 
 #[test]
-fn a_signable_list_covers_what_a_registry_serves() -> Result<()> {
+fn checksum_list_covers_the_registry_files() -> Result<()> {
     or_skip((|| {
         let all = sums(files()?)?;
         let list = fs::read_to_string(files()?.join(format!("terraform-provider-starburst_{VERSION}_SHA256SUMS")))?;

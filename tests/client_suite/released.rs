@@ -46,12 +46,12 @@ fn install(executable: &Path, folder: &Path) -> Result<()> {
 }
 
 #[test]
-fn a_released_state_of_pulumi_goes_on() -> Result<()> {
+fn a_released_state_works_in_pulumi() -> Result<()> {
     or_skip(released().map(Origin::Plugin).and_then(by_pulumi))
 }
 
 #[test]
-fn recorded_states_and_stacks_of_pulumi_go_on() -> Result<()> {
+fn recorded_states_work_in_pulumi() -> Result<()> {
     or_skip(recorded::VERSIONS.map(Origin::Recording).into_iter().try_for_each(by_pulumi))
 }
 
@@ -122,12 +122,12 @@ fn with_a_newer_sdk() -> Result<()> {
 }
 
 #[test]
-fn a_released_state_of_terraform_goes_on() -> Result<()> {
+fn a_released_state_works_in_terraform() -> Result<()> {
     or_skip(released().map(Origin::Plugin).and_then(by_terraform))
 }
 
 #[test]
-fn recorded_states_and_stacks_of_terraform_go_on() -> Result<()> {
+fn recorded_states_work_in_terraform() -> Result<()> {
     or_skip(recorded::VERSIONS.map(Origin::Recording).into_iter().try_for_each(by_terraform))
 }
 

@@ -91,8 +91,8 @@ struct Excuse {
 }
 
 #[test]
-fn what_checkov_finds_is_excused_and_every_excuse_is_used() -> Result<()> {
-    lint_if_due("what_checkov_finds_is_excused_and_every_excuse_is_used", scan)
+fn checkov_findings_match_the_exceptions() -> Result<()> {
+    lint_if_due("checkov_findings_match_the_exceptions", scan)
 }
 
 fn scan() -> Result<()> {
@@ -128,7 +128,7 @@ fn weigh(excuses: &[Excuse], findings: &[linters::Finding]) -> Result<()> {
 }
 
 #[test]
-fn an_excuse_too_many_or_too_few_is_a_failure() {
+fn missing_or_unused_exception_fails() {
     let finding = |place: &str| linters::Finding {
         file: String::new(),
         rule: "CKV_1".to_owned(),
@@ -188,7 +188,7 @@ fn by_hand(vpc: &str, subnet: &str, workers: u32) -> BTreeMap<String, String> {
 }
 
 #[test]
-fn what_is_filled_in_by_hand_is_what_has_no_default() {
+fn manual_launch_sets_only_required_parameters() {
     let template = template();
     let parameters = template["Parameters"].as_object().expect("parameters");
     let open: BTreeSet<&String> =
@@ -237,7 +237,7 @@ fn the_template_launches_by_hand_with_the_required_parameters_alone() -> Result<
 }
 
 #[test]
-fn the_template_launches_by_hand_with_all_that_it_offers() -> Result<()> {
+fn launches_manually_with_optional_features() -> Result<()> {
     let mut parameters = by_hand(seed::VPC, seed::PUBLIC_SUBNET, 4);
     let choices = [
         ("SecurityGroups", format!("{},{}", seed::SECURITY_GROUP, seed::SECOND_SECURITY_GROUP)),
@@ -335,7 +335,7 @@ async fn rested(clients: &Clients, stack_id: &str) -> Result<Option<Stack>> {
 }
 
 #[test]
-async fn the_template_is_told_with_its_types_and_the_policy_of_its_nodes() -> Result<()> {
+async fn get_joint_template_returns_types_and_policy() -> Result<()> {
     let bench = Bench::new().await?;
     let (told, failures) = bench.invoke("starburst:index:getJointTemplate", &json!({})).await?;
     ensure!(failures.is_empty(), "{failures:?}");
@@ -376,7 +376,7 @@ async fn the_template_is_told_with_its_types_and_the_policy_of_its_nodes() -> Re
 }
 
 #[test]
-async fn a_cluster_is_told_as_it_is_now() -> Result<()> {
+async fn get_cluster_returns_live_values() -> Result<()> {
     let bench = Bench::new().await?;
     let stored =
         bench.create(&three_workers()).await?.map_err(|apply_failure| anyhow!("create: {}", apply_failure.text))?;
@@ -412,7 +412,7 @@ async fn a_cluster_that_is_not_there_is_named() -> Result<()> {
 }
 
 #[test]
-fn mistakes_of_a_launch_by_hand_are_told_before_anything_is_made() {
+fn manual_launch_rejects_invalid_parameters() {
     for (name, value, told) in [
         ("AllowExternalAccessOnHttp", "yes", "ExternalAccessCidrs"),
         ("AutoScalingMaximum", "8", "both AutoScalingMinimum"),

@@ -76,7 +76,7 @@ fn whole_life(client: Client, aws: Aws) -> Result<()> {
 
 /// Runs the same steps as `cargo demo --terraform`.
 #[test]
-fn opentofu_on_the_model_of_aws() -> Result<()> {
+fn opentofu_on_the_simulator() -> Result<()> {
     or_skip(demo::run(&Arguments::parse_from(["cargo demo", "--terraform"])))
 }
 
@@ -86,7 +86,7 @@ fn opentofu_on_ministack() -> Result<()> {
 }
 
 #[test]
-fn an_old_terraform_on_the_model_of_aws() -> Result<()> {
+fn an_old_terraform_on_the_simulator() -> Result<()> {
     or_skip(whole_life(Client::Terraform15, Aws::Model))
 }
 
@@ -96,7 +96,7 @@ fn an_old_terraform_on_ministack() -> Result<()> {
 }
 
 #[test]
-fn a_recent_terraform_on_the_model_of_aws() -> Result<()> {
+fn a_recent_terraform_on_the_simulator() -> Result<()> {
     or_skip(whole_life(Client::Terraform115, Aws::Model))
 }
 
@@ -236,7 +236,7 @@ fn project_of(client: Client, backend: &Backend, text: &str) -> Result<Terraform
 }
 
 #[test]
-fn every_mistake_is_told_at_its_line_before_anything_is_called() -> Result<()> {
+fn validate_reports_every_invalid_argument() -> Result<()> {
     for client in Client::ALL {
         let run = || {
             let backend = Backend::start(Aws::Model, SPEED)?;
@@ -255,7 +255,7 @@ fn every_mistake_is_told_at_its_line_before_anything_is_called() -> Result<()> {
 }
 
 #[test]
-fn a_write_only_secret_is_in_no_state_plan_log_or_call_and_old_clients_say_why() -> Result<()> {
+fn write_only_secret_never_leaks() -> Result<()> {
     let metastore = |version: u32| {
         format!(
             "  ec2 = {{ worker_count = 2 }}\n  hive_metastore = {{\n    type = \"postgresql\"\n    host = \"db.example.com\"\n    user_name = \"hive\"\n    database_name = \"hive\"\n    password_wo = \"{CANARY}-{version}\"\n    password_wo_version = {version}\n  }}"
@@ -408,11 +408,11 @@ fn misspelt_arguments_are_told(client: Client) -> Result<()> {
 }
 
 #[test]
-fn misspelt_arguments_are_told_by_tofu() -> Result<()> {
+fn opentofu_reports_misspelled_arguments() -> Result<()> {
     or_skip(misspelt_arguments_are_told(Client::Tofu))
 }
 
 #[test]
-fn misspelt_arguments_are_told_by_terraform() -> Result<()> {
+fn terraform_reports_misspelled_arguments() -> Result<()> {
     or_skip(misspelt_arguments_are_told(Client::Terraform115))
 }

@@ -119,7 +119,7 @@ async fn a_running_create_is_shown_to_its_end() -> Result<()> {
 }
 
 #[test(flavor = "multi_thread")]
-async fn a_failure_is_told_with_its_cause_in_the_words_of_the_programs_name() -> Result<()> {
+async fn reports_failure_cause_and_client_command() -> Result<()> {
     let program = executable().await?;
     let folder = tempfile::tempdir()?;
     let terraform = folder.path().join("terraform-provider-starburst_v0.1.0");
@@ -142,7 +142,7 @@ async fn a_failure_is_told_with_its_cause_in_the_words_of_the_programs_name() ->
 }
 
 #[test(flavor = "multi_thread")]
-async fn where_nothing_is_under_way_it_ends_at_once() -> Result<()> {
+async fn exits_when_no_operation_is_running() -> Result<()> {
     let aws = Aws::start().await?;
     let absent = aws.watched(&[STACK, "--region", REGION]).await?;
     ended(&absent, 1)?;
@@ -159,7 +159,7 @@ async fn where_nothing_is_under_way_it_ends_at_once() -> Result<()> {
 }
 
 #[test(flavor = "multi_thread")]
-async fn following_waits_for_each_operation_until_it_is_interrupted() -> Result<()> {
+async fn follow_runs_until_interrupted() -> Result<()> {
     let program = executable().await?;
     let aws = Aws::start().await?;
     let mut command = aws.watch(&program, &[STACK, "--region", REGION, "--follow"]);
@@ -176,7 +176,7 @@ async fn following_waits_for_each_operation_until_it_is_interrupted() -> Result<
 }
 
 #[test(flavor = "multi_thread")]
-async fn time_that_is_over_is_told_and_aws_goes_on() -> Result<()> {
+async fn timeout_leaves_the_operation_running() -> Result<()> {
     let aws = Aws::start().await?;
     executable().await?;
     aws.create()?;

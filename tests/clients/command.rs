@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn an_endless_program_is_ended_and_its_output_told() {
+    fn timeout_error_includes_the_output() {
         let error = run(&mut shell("echo begun; exec sleep 60"), Duration::from_millis(200)).unwrap_err();
         assert!(error.to_string().contains("begun"), "{error}");
     }

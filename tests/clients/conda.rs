@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_build_that_nobody_has_is_had_another_way() -> Result<()> {
+    fn unavailable_build_installs_nothing() -> Result<()> {
         let folder = tempfile::tempdir()?;
         let nobodys = Build { name: "terraform", version: "0.0.1=none_0", sha256: "" };
         assert!(!nobodys.put_into(folder.path())?);

@@ -47,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_small_machine_is_told_before_its_first_build_only() -> Result<()> {
+    fn memory_check_applies_only_to_the_first_build() -> Result<()> {
         let target = tempfile::tempdir()?;
         check_for(target.path(), 16 * GIB)?;
         let printed = check_for(target.path(), 8 * GIB).expect_err("too little").to_string();

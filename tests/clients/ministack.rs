@@ -152,7 +152,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_answers_and_ends_with_its_value() -> Result<()> {
+    fn responds_and_stops_on_drop() -> Result<()> {
         let ministack = MiniStack::start()?;
         let address = ministack.address;
         ministack.reset()?;

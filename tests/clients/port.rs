@@ -28,7 +28,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_other_listener_gets_it() -> Result<()> {
+    fn reserved_port_is_not_reassigned() -> Result<()> {
         let reserved = (0..50).map(|_| ReservedPort::new()).collect::<Result<Vec<_>>>()?;
         for _ in 0..5000 {
             let assigned = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;

@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn settings_of_stacks_and_installed_packages_stay_behind() -> Result<()> {
+    fn copy_skips_stack_settings_and_node_modules() -> Result<()> {
         let (from, to) = (tempfile::tempdir()?, tempfile::tempdir()?);
         for name in ["Pulumi.yaml", "Pulumi.prod.yaml", "index.ts"] {
             fs::write(from.path().join(name), "")?;

@@ -40,7 +40,7 @@ fn version_6_rolls_in_four_batches() -> Result<()> {
 }
 
 #[test]
-fn the_vcpus_count_the_type_and_the_size() -> Result<()> {
+fn vcpu_estimate_includes_type_and_count() -> Result<()> {
     on_both(|client| {
         let program = Program::default().with("ec2.workerCount", 8).with(TYPE, "r5.xlarge");
         client.apply(&program)?.success()?;

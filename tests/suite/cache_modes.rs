@@ -13,7 +13,7 @@ fn embedded(program: Json) -> Json {
 }
 
 #[tokio::test]
-async fn a_switch_says_what_is_replaced_and_what_is_lost() -> Result<()> {
+async fn mode_switch_previews_restart_and_losses() -> Result<()> {
     let mut both = Both::instant().await?;
     both.apply(&named_cluster()).await?;
     for (program, has_masters, words) in [
@@ -30,7 +30,7 @@ async fn a_switch_says_what_is_replaced_and_what_is_lost() -> Result<()> {
 }
 
 #[tokio::test]
-async fn each_input_of_the_servers_is_refused_at_once() -> Result<()> {
+async fn embedded_mode_refuses_alluxio_server_inputs() -> Result<()> {
     let mut program = embedded(named_cluster());
     program["alluxio"]["properties"] = json!({ "alluxio.user.file.readtype.default": "CACHE" });
     program["alluxio"]["externalAccessCidrs"] = json!(["203.0.113.0/24"]);
@@ -53,7 +53,7 @@ async fn an_engine_without_the_cache_is_known_by_its_package() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_folder_that_reads_through_the_servers_keeps_them() -> Result<()> {
+async fn embedded_mode_refuses_a_folder_using_alluxio() -> Result<()> {
     let catalog = "connector.name=iceberg\ns3.endpoint=http://127.0.0.1:39999/api/v1/s3\n";
     let (_folder, program) = with_folder(&[("catalog/lake.properties", catalog)])?;
     let mut both = Both::instant().await?;
@@ -63,7 +63,7 @@ async fn a_folder_that_reads_through_the_servers_keeps_them() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_new_catalog_names_those_whose_share_shrinks() -> Result<()> {
+async fn new_catalog_warns_of_smaller_cache_shares() -> Result<()> {
     for (release, times) in [(483, 1), (484, 0)] {
         let mut program = with(embedded(named_cluster()), "/presto", json!({ "version": release }));
         program["hiveMetastore"] = json!({ "type": "glue" });
@@ -129,7 +129,7 @@ async fn a_cluster_keeps_its_mode_without_the_input() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_older_engine_or_template_ends_the_tiers_and_the_preview_says_so() -> Result<()> {
+async fn downgrade_falls_back_to_cluster_mode() -> Result<()> {
     for (next, code) in [(with_package("trino-server-463"), "1180"), (on_template("4"), "1161")] {
         let mut both = Both::instant().await?;
         both.apply(&named_cluster()).await?;

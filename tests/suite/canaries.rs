@@ -95,7 +95,7 @@ fn alike(first: &[String], second: &[String]) -> Result<()> {
 }
 
 #[tokio::test]
-async fn nothing_that_others_read_follows_from_a_secret_under_pulumi() -> Result<()> {
+async fn secrets_do_not_affect_visible_data_in_pulumi() -> Result<()> {
     let mut runs = Vec::new();
     for word in ["summer", "winter"] {
         let bench = Bench::new().await?;
@@ -112,7 +112,7 @@ async fn nothing_that_others_read_follows_from_a_secret_under_pulumi() -> Result
 }
 
 #[tokio::test]
-async fn nothing_that_others_read_follows_from_a_secret_under_terraform() -> Result<()> {
+async fn secrets_do_not_affect_visible_data_in_terraform() -> Result<()> {
     let mut runs = Vec::new();
     for word in ["summer", "winter"] {
         let mut bench = TerraformBench::new().await?;

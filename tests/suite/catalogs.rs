@@ -42,7 +42,7 @@ async fn a_change_of_catalogs_replaces_no_node() -> Result<()> {
 }
 
 #[tokio::test]
-async fn catalogs_that_do_not_answer_are_told_and_the_cluster_is_as_asked() -> Result<()> {
+async fn unreachable_catalog_is_reported() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     let mut program = json!({
         "network": {
@@ -65,7 +65,7 @@ async fn catalogs_that_do_not_answer_are_told_and_the_cluster_is_as_asked() -> R
 }
 
 #[tokio::test]
-async fn what_a_running_trino_cannot_take_replaces_nodes_as_the_preview_says() -> Result<()> {
+async fn catalog_changes_needing_a_restart_replace_nodes() -> Result<()> {
     let bench = Bench::new().await?;
     let secret =
         json!({ "cache": { "connector": { "name": "redis", "secretProperties": { "redis.password": ARN } } } });

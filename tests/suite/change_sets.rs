@@ -312,7 +312,7 @@ async fn trouble_on_the_way_leaves_one_update(score: &mut Score) -> Result<()> {
 }
 
 #[tokio::test]
-async fn what_is_previewed_by_change_set_is_what_is_done() -> Result<()> {
+async fn apply_executes_the_previewed_change_set() -> Result<()> {
     let mut score = Score::default();
     a_create_makes_no_change_set(&mut score).await.context("create")?;
     what_was_previewed_is_executed(&mut score).await.context("executed")?;
@@ -330,7 +330,7 @@ async fn what_is_previewed_by_change_set_is_what_is_done() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_new_stack_policy_judges_the_change_set_that_it_comes_with() -> Result<()> {
+async fn new_stack_policy_applies_before_the_change_set() -> Result<()> {
     let bench = Bench::new().await?;
     let policy = |effect: &str| {
         let statement = json!({ "Effect": effect, "Action": "Update:*", "Principal": "*", "Resource": "*" });

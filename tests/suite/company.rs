@@ -91,7 +91,7 @@ fn managed_policies_join_those_of_long_lists() -> Result<()> {
 }
 
 #[test]
-fn an_unseen_policy_gets_a_hint() -> Result<()> {
+fn external_role_policy_blocks_destroy_with_a_hint() -> Result<()> {
     on_both(|client| {
         client.apply(&Program::default())?.success()?;
         let outside = Outside { model: &client.simulator() };

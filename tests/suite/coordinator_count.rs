@@ -17,7 +17,7 @@ fn cluster(version: &str, mode: &str, count: u32) -> Json {
 }
 
 #[tokio::test]
-async fn raising_it_has_no_outage() -> Result<()> {
+async fn adding_coordinators_causes_no_outage() -> Result<()> {
     for mode in ["tiered", "embedded"] {
         let of = |count| with(cluster("6", mode, count), "/ec2/rollingUpdate/strategy", json!("blueGreen"));
         let shown = preview(&of(1), &of(3)).await?;

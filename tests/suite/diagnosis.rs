@@ -108,7 +108,7 @@ fn diagnosis_names_the_first_true_cause_of_every_stream() -> Result<()> {
 }
 
 #[test]
-fn each_failure_of_the_catalogue_that_ends_in_one_has_a_stream() -> Result<()> {
+fn every_catalogued_failure_has_a_stream() -> Result<()> {
     // F22 is rejected before an operation starts. F24 is a failure of the caller, while the stack continues.
     let streams = corpus::read()?;
     for number in (1..=35).filter(|number| ![22, 24].contains(number)) {

@@ -218,7 +218,7 @@ async fn edits_outside_are_shown_on_their_inputs_and_brought_back() -> Result<()
 }
 
 #[tokio::test]
-async fn other_tags_never_bring_a_launch_template_version_of_somebody_else_into_the_cluster() -> Result<()> {
+async fn tag_change_refuses_an_external_launch_template_version() -> Result<()> {
     let mut bench = Drifting::start().await?;
     let by_name = EDITS.iter().find(|edit| edit.name == "type of workers in a launch template version");
     let (edit, mut tagged) = (by_name.context("no such edit")?, program());
@@ -244,7 +244,7 @@ async fn other_tags_never_bring_a_launch_template_version_of_somebody_else_into_
 }
 
 #[tokio::test]
-async fn an_update_that_fails_leaves_no_launch_template_version_that_other_tags_would_bring_in() -> Result<()> {
+async fn failed_update_leaves_no_launch_template_version() -> Result<()> {
     let bench = Bench::instant().await?;
     let stored = bench.create(&three_workers()).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
     let mut other = three_workers();
@@ -274,7 +274,7 @@ async fn a_launch_template_version_that_ec2_did_not_delete_is_named_with_the_rea
 }
 
 #[tokio::test]
-async fn reverting_drift_takes_no_longer_than_the_update_may_and_the_next_run_goes_on() -> Result<()> {
+async fn drift_repair_times_out_and_resumes() -> Result<()> {
     let mut bench = Drifting::with(fake::durations::Durations::default()).await?;
     let by_name = EDITS.iter().find(|edit| edit.name == "type of workers in a launch template version");
     (by_name.context("no such edit")?.make)(&Outside { model: &bench.started.model })?;
@@ -295,7 +295,7 @@ async fn reverting_drift_takes_no_longer_than_the_update_may_and_the_next_run_go
 }
 
 #[tokio::test]
-async fn a_launch_template_version_that_was_deleted_is_told_and_the_next_apply_mends_it() -> Result<()> {
+async fn deleted_launch_template_version_is_repaired() -> Result<()> {
     let mut bench = Drifting::start().await?;
     let by_name = EDITS.iter().find(|edit| edit.name == "type of workers in a launch template version");
     (by_name.context("no such edit")?.make)(&Outside { model: &bench.started.model })?;
@@ -373,7 +373,7 @@ async fn a_full_detection_counts_what_it_did_not_compare() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_detection_that_failed_is_told_and_what_it_found_is_used() -> Result<()> {
+async fn failed_detection_warns_and_uses_partial_results() -> Result<()> {
     let mut bench = Drifting::start().await?;
     bench
         .started
@@ -392,7 +392,7 @@ async fn a_detection_that_failed_is_told_and_what_it_found_is_used() -> Result<(
 }
 
 #[tokio::test]
-async fn drift_that_cloudformation_leaves_as_it_is_gets_named_and_is_not_tried_again() -> Result<()> {
+async fn unrevertable_drift_is_reported_and_not_retried() -> Result<()> {
     let mut bench = Drifting::start().await?;
     let mut program = program();
     program["stack"]["driftDetection"] = json!("full");
@@ -414,7 +414,7 @@ async fn drift_that_cloudformation_leaves_as_it_is_gets_named_and_is_not_tried_a
 }
 
 #[tokio::test]
-async fn switched_off_it_reads_the_stack_alone_and_says_nothing() -> Result<()> {
+async fn disabled_detection_reports_nothing() -> Result<()> {
     let mut bench = Drifting::start().await?;
     let outside = Outside { model: &bench.started.model };
     (EDITS.first().context("no edits")?.make)(&outside)?;
@@ -426,7 +426,7 @@ async fn switched_off_it_reads_the_stack_alone_and_says_nothing() -> Result<()> 
 }
 
 #[tokio::test]
-async fn a_status_without_detection_gets_the_quick_comparison_and_a_word() -> Result<()> {
+async fn warns_when_the_status_prevents_full_detection() -> Result<()> {
     let mut bench = Drifting::start().await?;
     bench.set_status("UPDATE_FAILED")?;
     let told = bench.diagnostics("full").await?;
@@ -435,7 +435,7 @@ async fn a_status_without_detection_gets_the_quick_comparison_and_a_word() -> Re
 }
 
 #[tokio::test]
-async fn a_half_deleted_stack_is_said_with_what_is_missing() -> Result<()> {
+async fn half_deleted_stack_reports_missing_resources() -> Result<()> {
     let mut bench = Drifting::start().await?;
     let group = Outside { model: &bench.started.model }.physical("Metastore")?;
     bench.started.model.with(|state| {

@@ -55,7 +55,7 @@ async fn endpoints_stay_for_as_long_as_another_cluster_needs_them() -> Result<()
 }
 
 #[tokio::test]
-async fn a_cluster_with_a_way_out_holds_nothing_back() -> Result<()> {
+async fn public_cluster_does_not_block_endpoint_deletion() -> Result<()> {
     let bench = Bench::new().await?;
     let first = created(&bench, &isolated("first")).await?;
     created(&bench, &named_cluster()).await?;

@@ -202,7 +202,7 @@ async fn one_life_with(effect: &Effect, action: &str, times: u32, tokens: Repeat
 }
 
 #[tokio::test]
-async fn a_call_without_an_answer_is_made_good_and_never_twice() -> Result<()> {
+async fn lost_calls_are_retried_without_duplicates() -> Result<()> {
     use RepeatedTokens::{AlreadyExists, SameAnswer, TokenAlreadyExists};
     let server = Effect::Error(ApiError::new(500, "InternalFailure", "An internal error occurred."));
     let busy = Effect::Error(ApiError::new(503, "ServiceUnavailable", "Try again."));
@@ -230,7 +230,7 @@ async fn a_call_without_an_answer_is_made_good_and_never_twice() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_endpoint_that_nobody_answers_is_told_and_nothing_is_made() -> Result<()> {
+async fn unreachable_endpoint_fails_before_create() -> Result<()> {
     let closed = ReservedPort::new()?;
     let bench = Bench::with_config(json!({ "endpointUrl": format!("http://{}", closed.address) })).await?;
     let inputs = bench.checked(None, &three_workers()).await?;

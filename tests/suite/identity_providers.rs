@@ -12,7 +12,7 @@ const COGNITO: &str = "https://cognito-idp.us-east-1.amazonaws.com/us-east-1_AbC
 const GOOGLE: &str = "https://accounts.google.com";
 
 #[tokio::test]
-async fn the_preview_names_them() -> Result<()> {
+async fn preview_warns_of_identity_provider_mistakes() -> Result<()> {
     let secret = "arn:aws:secretsmanager:us-east-1:123456789012:secret:any-AbCdEf";
     let mut both = Both::instant().await?;
     for (issuer, claim, userinfo, scopes, words) in [

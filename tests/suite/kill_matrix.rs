@@ -61,7 +61,7 @@ async fn one_point(before: &Before, act: Act, (call, moment): (u32, Effect), lik
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_plugin_that_is_killed_at_any_call_is_followed_by_one_that_goes_on() -> Result<()> {
+async fn pulumi_recovers_from_a_kill_at_any_call() -> Result<()> {
     let (nothing, cluster) = (Before::nothing().await?, Before::a_cluster().await?);
     let mut told = Vec::new();
     let (mut passed, mut beside) = (0, 0);
@@ -80,7 +80,7 @@ async fn a_plugin_that_is_killed_at_any_call_is_followed_by_one_that_goes_on() -
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_same_holds_for_a_client_of_terraforms_protocol() -> Result<()> {
+async fn terraform_recovers_from_a_kill() -> Result<()> {
     use over_terraform::Standing;
     let (nothing, cluster) = (Standing::nothing().await?, Standing::a_cluster().await?);
     let (mut points, mut unmet) = (0, 0);
@@ -94,7 +94,7 @@ async fn the_same_holds_for_a_client_of_terraforms_protocol() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_same_holds_for_a_blue_green_update() -> Result<()> {
+async fn blue_green_update_recovers_from_a_kill() -> Result<()> {
     let (points, missed) = all_points(&Before::a_cluster().await?, Act::BlueGreen).await?;
     let (sampled, unmet) =
         over_terraform::sample(&over_terraform::Standing::a_cluster().await?, Act::BlueGreen).await?;
@@ -106,7 +106,7 @@ async fn the_same_holds_for_a_blue_green_update() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_same_holds_for_a_prepared_rollback() -> Result<()> {
+async fn prepared_rollback_recovers_from_a_kill() -> Result<()> {
     let (points, missed) = all_points(&Before::a_cluster().await?, Act::PreparedRoll).await?;
     let (sampled, unmet) =
         over_terraform::sample(&over_terraform::Standing::a_cluster().await?, Act::PreparedRoll).await?;

@@ -254,7 +254,7 @@ async fn a_forced_replacement_is_refused_while_the_old_cluster_is_there() -> Res
 }
 
 #[tokio::test]
-async fn a_cluster_that_the_state_has_twice_is_kept_by_its_other_entry() -> Result<()> {
+async fn deleting_a_duplicate_entry_keeps_the_cluster() -> Result<()> {
     // Version 0.1.0 left such a state when a resource failed in the run of a forced replacement: the next `pulumi up` finds
     // the program's cluster unchanged, then deletes the "old" one.
     let bench = Bench::new().await?;

@@ -44,7 +44,7 @@ async fn a_new_cluster_takes_the_newest_release_that_its_mirror_holds_and_keeps_
 }
 
 #[tokio::test]
-async fn a_mirror_without_its_list_or_without_the_release_is_told() -> Result<()> {
+async fn incomplete_mirror_is_reported() -> Result<()> {
     let mut both = Both::instant().await?;
     says(&both.previewed(&program()).await?, &["SB1190", "packages mirror s3://analytics-data/mirror"])?;
     fill(&both, &published(476));

@@ -57,7 +57,7 @@ fn lay(base: &mut Json, patch: &Json) {
 }
 
 #[tokio::test]
-async fn a_life_is_the_same_under_both_clients() -> Result<()> {
+async fn create_update_and_destroy_match() -> Result<()> {
     let mut both = Both::new().await?;
     assert_eq!(both.apply(&three_workers()).await?, Outcome::Done(Action::Create));
     assert_eq!(both.changes(), ["CreateStack", "SetStackPolicy"]);
@@ -131,7 +131,7 @@ async fn an_import_is_the_same_under_both_clients_and_followed_by_no_change() ->
 }
 
 #[tokio::test]
-async fn a_program_with_the_template_that_an_import_found_touches_nothing_under_both_clients() -> Result<()> {
+async fn imported_custom_template_changes_nothing() -> Result<()> {
     let mut both = Both::new().await?;
     let own = over(&three_workers(), &serde_json::from_str(rows::OWN_TEMPLATE)?);
     both.apply(&own).await?;
@@ -167,7 +167,7 @@ async fn a_protected_stack_is_kept_by_both_clients() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_protected_cluster_whose_creation_failed_makes_way_under_both_clients() -> Result<()> {
+async fn failed_protected_stack_is_recreated() -> Result<()> {
     let mut both = Both::new().await?;
     for model in both.models() {
         model.fail_resource("AWS::Logs::LogGroup", fake::Phase::Create, "quota", 1);
@@ -190,7 +190,7 @@ async fn guarded() -> Result<(Both, Json, Json)> {
 }
 
 #[tokio::test]
-async fn a_stack_policy_that_leaves_the_program_forbids_nothing_more_under_both_clients() -> Result<()> {
+async fn removed_stack_policy_no_longer_applies() -> Result<()> {
     let (mut both, guarded, larger) = guarded().await?;
     ensure!(matches!(both.apply(&over(&guarded, &larger)).await?, Outcome::Failed(_)), "the policy holds");
     ensure!(both.refresh().await?, "it is there");
@@ -199,7 +199,7 @@ async fn a_stack_policy_that_leaves_the_program_forbids_nothing_more_under_both_
 }
 
 #[tokio::test]
-async fn a_stack_policy_holds_on_when_aws_refuses_the_update_that_takes_it_away_under_both_clients() -> Result<()> {
+async fn denied_update_keeps_the_stack_policy() -> Result<()> {
     let (mut both, guarded, larger) = guarded().await?;
     for model in both.models() {
         let denied =

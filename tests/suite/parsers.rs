@@ -127,7 +127,7 @@ async fn values_of_terraform() -> anyhow::Result<()> {
 }
 
 #[test]
-fn the_record() -> anyhow::Result<()> {
+fn private_state_record() -> anyhow::Result<()> {
     holds_for_seeds("record", checks::record)
 }
 

@@ -116,7 +116,7 @@ async fn made_by_a_role(rights: Vec<String>) -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_roles_policy_makes_everything_and_what_it_lacks_is_named() -> Result<()> {
+async fn role_policy_suffices_and_missing_actions_are_reported() -> Result<()> {
     made_by_a_role(of_role()).await.context("the published policy")?;
     for kind in TYPES {
         // Find the permission that is required to create this resource type.
@@ -142,7 +142,7 @@ fn used(bench: &Bench) -> BTreeSet<String> {
 }
 
 #[tokio::test]
-async fn a_whole_life_needs_no_more_than_the_callers_policy_and_uses_what_it_has() -> Result<()> {
+async fn caller_policy_matches_the_calls() -> Result<()> {
     let bench = Bench::new().await?;
     bench.model.settings(|settings| settings.allowed = Some(policy()));
     life(&bench).await.context("a life under the policy")?;
@@ -156,7 +156,7 @@ async fn a_whole_life_needs_no_more_than_the_callers_policy_and_uses_what_it_has
 }
 
 #[tokio::test]
-async fn each_right_that_is_taken_away_is_named_or_done_without() -> Result<()> {
+async fn each_missing_permission_is_reported_or_optional() -> Result<()> {
     let bench = Bench::new().await?;
     life(&bench).await?;
     let (mut named, mut without) = (Vec::new(), Vec::new());

@@ -215,7 +215,7 @@ async fn stopped_at(before: &Standing, act: Act, call: u32) -> Result<bool> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_stopped_run_of_terraform_waits_for_no_answer_of_aws() -> Result<()> {
+async fn terraform_stop_does_not_wait_for_aws() -> Result<()> {
     let (nothing, cluster) = (Standing::nothing().await?, Standing::a_cluster().await?);
     let (mut steps, mut unmet) = (0, 0);
     for act in [Act::Create, Act::Roll, Act::Delete] {

@@ -60,7 +60,7 @@ async fn a_change_of_the_distribution_is_a_restart_in_both_directions() -> Resul
 }
 
 #[tokio::test]
-async fn a_change_of_the_distribution_names_what_no_longer_fits() -> Result<()> {
+async fn distribution_change_reports_incompatible_settings() -> Result<()> {
     let (_folder, program) =
         with_folder(&[("catalog/old.properties", "connector.name=hive\nfs.native-s3.enabled=true\n")])?;
     let lake = json!({ "iceberg": { "metastore": "glue", "properties": { "s3.max-connections": "9" } } });
@@ -92,7 +92,7 @@ async fn a_change_of_catalogs_replaces_the_nodes() -> Result<()> {
 }
 
 #[tokio::test]
-async fn all_that_an_engine_lacks_is_refused_at_once() -> Result<()> {
+async fn unsupported_features_are_refused_together() -> Result<()> {
     let mut program = with(prestodb(), "/alluxio/mode", json!("tiered"));
     program["presto"]["exchangeUri"] = json!("s3://analytics-data/exchange");
     program["presto"]["version"] = json!(483);

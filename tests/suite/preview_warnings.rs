@@ -92,7 +92,7 @@ async fn a_download_without_a_checksum_names_the_input_for_it() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_older_template_is_told_once_until_it_is_upgraded() -> Result<()> {
+async fn older_template_warns_until_upgraded() -> Result<()> {
     for version in ["1", "2", "3", "4"] {
         let mut both = Both::instant().await?;
         let program = with(named_cluster(), "/stack/templateVersion", json!(version));
@@ -160,7 +160,7 @@ fn is_refused_by_iam(model: &fake::World, program: &Json) -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_apply_says_that_old_nodes_still_drain() -> Result<()> {
+async fn apply_reports_draining_nodes() -> Result<()> {
     let mut both = Both::new().await?;
     let (three, one) =
         (both.config(&named_cluster()), both.config(&with(named_cluster(), "/ec2/workerCount", json!(1))));
@@ -169,7 +169,7 @@ async fn an_apply_says_that_old_nodes_still_drain() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_drain_that_outlasts_cloudformation_is_told_where_a_coordinator_is_replaced() -> Result<()> {
+async fn long_drain_timeout_warns_on_coordinator_replacement() -> Result<()> {
     let program = with(named_cluster(), "/ec2/rollingUpdate", json!({ "drainTimeout": "4h" }));
     let mut both = Both::instant().await?;
     both.apply(&program).await?;
@@ -184,7 +184,7 @@ async fn a_drain_that_outlasts_cloudformation_is_told_where_a_coordinator_is_rep
 }
 
 #[tokio::test]
-async fn a_known_fault_of_trino_is_told_once_where_a_catalog_meets_it() -> Result<()> {
+async fn known_trino_bugs_are_reported_once() -> Result<()> {
     let of = |connector: &str, release: u32| {
         let program = with(named_cluster(), "/catalogs", json!({ "lake": { connector: { "metastore": "glue" } } }));
         with(program, "/presto", json!({ "version": release }))
@@ -204,7 +204,7 @@ async fn a_known_fault_of_trino_is_told_once_where_a_catalog_meets_it() -> Resul
 }
 
 #[tokio::test]
-async fn an_object_that_nodes_need_and_s3_lacks_is_told() -> Result<()> {
+async fn missing_s3_object_gets_a_warning() -> Result<()> {
     let program = with(named_cluster(), "/presto", json!({ "bootstrapScript": "s3://analytics-data/boot.sh" }));
     let mut both = Both::instant().await?;
     says(&both.previewed(&program).await?, &["SB1190", "boot.sh does not exist"])?;

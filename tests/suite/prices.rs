@@ -24,7 +24,7 @@ fn with_workers(workers: u32) -> Json {
 
 /// A node costs 1.064 for the instance, 0.005 for its address, and 50 * 0.08 / 730 for its volume: 1.07448 an hour.
 #[tokio::test]
-async fn a_plan_says_what_a_cluster_and_a_change_cost() -> Result<()> {
+async fn plan_shows_total_and_change_cost() -> Result<()> {
     let mut both = Both::instant().await?;
     let whole =
         "4 nodes: about $4.30 an hour, $3,138 a month (On-Demand prices of instances, volumes and public addresses)";
@@ -75,7 +75,7 @@ async fn a_change_that_costs_nothing_asks_for_no_price() -> Result<()> {
 }
 
 #[tokio::test]
-async fn without_the_permission_or_without_one_price_it_counts_node_hours() -> Result<()> {
+async fn missing_prices_fall_back_to_node_hours() -> Result<()> {
     let mut both = Both::instant().await?;
     let unlisted = with(named_cluster(), "/ec2/workerInstanceType", json!("r5.2xlarge"));
     says(&both.previewed(&unlisted).await?, "4 nodes, 96 node-hours a day")?;
@@ -103,7 +103,7 @@ async fn a_price_list_that_never_answers_is_given_up() -> Result<()> {
 }
 
 #[tokio::test]
-async fn only_a_new_cluster_without_any_catalog_is_told_so() -> Result<()> {
+async fn new_cluster_without_catalogs_gets_a_warning() -> Result<()> {
     let mut both = Both::instant().await?;
     says(&both.previewed(&named_cluster()).await?, "no query can read a table: add one in catalogs")?;
     for (place, value) in

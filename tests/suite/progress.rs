@@ -160,7 +160,7 @@ async fn every_event_reaches_the_engine_once_and_in_order() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_run_that_joins_tells_the_whole_operation_once() -> Result<()> {
+async fn resumed_run_reports_each_event_once() -> Result<()> {
     let (bench, engine) = (Bench::new().await?, Diagnostic::default());
     let greeting = wire::ProviderHandshakeRequest { engine_address: engine.listen().await?, ..Default::default() };
     bench.provider().handshake(Request::new(greeting)).await.map_err(|status| anyhow!("{status}"))?;
@@ -238,7 +238,7 @@ async fn every_event_is_in_the_progress_file_once_and_in_order() -> Result<()> {
 
 /// The figures themselves are tested in `prices`, through Terraform.
 #[tokio::test]
-async fn a_preview_of_pulumi_says_what_a_plan_of_terraform_says_about_cost_and_catalogs() -> Result<()> {
+async fn both_clients_preview_cost_and_catalog_notes() -> Result<()> {
     let mut both = Both::instant().await?;
     let engine = Diagnostic::default();
     let greeting = wire::ProviderHandshakeRequest { engine_address: engine.listen().await?, ..Default::default() };

@@ -8,7 +8,7 @@ use crate::parity::both::{Both, named_cluster};
 use crate::preview_warnings::{says, with_folder};
 
 #[tokio::test]
-async fn the_old_coordinators_decide_what_happens_to_new_queries() -> Result<()> {
+async fn query_handover_depends_on_the_old_version() -> Result<()> {
     for (before, after, effect) in [("4", "4", "fail"), ("4", "5", "fail"), ("5", "5", "go to a standby")] {
         let three = with(named_cluster(), "/ec2/haCoordinatorCount", json!(3));
         let of = |version| with(three.clone(), "/stack/templateVersion", json!(version));
@@ -44,7 +44,7 @@ async fn a_folder_that_bypasses_the_proxy_is_named_whenever_coordinators_are_rep
 }
 
 #[tokio::test]
-async fn its_ports_are_refused_only_where_it_runs() -> Result<()> {
+async fn proxy_ports_are_reserved_from_version_5() -> Result<()> {
     for version in ["4", "5"] {
         let program = with(named_cluster(), "/stack/templateVersion", json!(version));
         let preview = Both::instant().await?.previewed(&with(program, "/presto/httpPort", json!(39_993))).await?;

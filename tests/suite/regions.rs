@@ -81,7 +81,7 @@ async fn clusters_of_one_name_in_two_regions_do_not_meet() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_state_whose_region_is_not_the_ids_touches_nothing() -> Result<()> {
+async fn mismatched_state_region_is_refused() -> Result<()> {
     let bench = Bench::new().await?;
     let mut stored = created(&bench, &three_workers()).await?;
     stored.inputs["region"] = json!(ELSEWHERE);

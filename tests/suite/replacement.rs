@@ -62,7 +62,7 @@ async fn the_old_cluster_goes_first_where_both_would_collide() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_default_in_terraforms_state_does_not_turn_a_template_switch_into_a_replacement() -> Result<()> {
+async fn template_switch_is_not_a_replacement() -> Result<()> {
     let mut both = Both::instant().await?;
     both.apply(&named_cluster()).await?;
     let template = json!({ "current": true, "capabilities": ["CAPABILITY_IAM"] });

@@ -53,7 +53,7 @@ async fn a_catalog_gets_its_role_and_glue_of_its_region_without_a_new_node() -> 
 }
 
 #[tokio::test]
-async fn a_role_or_a_region_that_the_nodes_cannot_use_is_told() -> Result<()> {
+async fn unusable_catalog_role_or_region_is_reported() -> Result<()> {
     let mut both = Both::instant().await?;
     let older = |program| with(program, "/stack/templateVersion", json!("3"));
     for (name, value, denied, unreachable) in [

@@ -178,7 +178,7 @@ fn announced(model: &fake::World, plan: &cluster::Plan, lines: &[String]) -> Res
 }
 
 #[tokio::test]
-async fn a_roll_goes_as_the_preview_says() -> Result<()> {
+async fn roll_matches_the_preview() -> Result<()> {
     for batch in ["1", "2"] {
         let settings = json!({ "rollingUpdate": { "maxBatchSize": batch } });
         let mut roll = Roll::of(settings.clone()).await?;
@@ -191,7 +191,7 @@ async fn a_roll_goes_as_the_preview_says() -> Result<()> {
 }
 
 #[tokio::test]
-async fn each_node_of_a_roll_is_told_and_costs_little() -> Result<()> {
+async fn roll_reports_each_node_with_few_calls() -> Result<()> {
     let mut roll = Roll::of(json!({})).await?;
     let tag = json!([{ "Key": "starburst:status", "Value": "draining, 2 queries left" }]);
     let tagged = json!({ "ResourceId": roll.ids()?, "Tag": tag });
@@ -244,7 +244,7 @@ async fn of_operators((min, desired, max): (usize, usize, usize), changed: &str)
 }
 
 #[tokio::test]
-async fn a_size_that_is_the_operators_is_rolled_and_kept() -> Result<()> {
+async fn roll_keeps_an_external_size() -> Result<()> {
     let (mut roll, after) = of_operators((2, 5, 20), "ec2.workerInstanceType").await?;
     let (plan, lines) = roll.update(&after).await?;
     assert_eq!(plan.rolls.first().map(|roll| (roll.nodes, roll.floor, roll.largest)), Some((5, 5, 7)));
@@ -285,7 +285,7 @@ async fn another_host_of_the_database_replaces_the_nodes_that_the_preview_names(
 }
 
 #[tokio::test]
-async fn the_run_after_a_timeout_joins_the_roll_and_gives_operators_their_size_back() -> Result<()> {
+async fn resumed_roll_restores_an_external_size() -> Result<()> {
     let (mut roll, after) = of_operators((2, 5, 20), "ec2.workerInstanceType").await?;
     let told = roll.update_within(&after, Some(Millis::from_seconds(300))).await.err().context("it waited")?;
     ensure!(told.to_string().contains("SB5004"), "{told}");
@@ -298,7 +298,7 @@ async fn the_run_after_a_timeout_joins_the_roll_and_gives_operators_their_size_b
 }
 
 #[tokio::test]
-async fn sizes_that_operators_set_after_a_timeout_are_the_newer_ones() -> Result<()> {
+async fn external_resize_after_a_timeout_is_kept() -> Result<()> {
     let (mut roll, mut after) = of_operators((2, 5, 20), "ec2.coordinatorInstanceType").await?;
     roll.update_within(&after, Some(Millis::from_seconds(60))).await.err().context("it waited")?;
     // The coordinator is still being replaced, and another program replaces the workers too.
@@ -311,7 +311,7 @@ async fn sizes_that_operators_set_after_a_timeout_are_the_newer_ones() -> Result
 }
 
 #[tokio::test]
-async fn operators_keep_their_size_when_the_program_fails_to_take_it_over() -> Result<()> {
+async fn failed_switch_to_fixed_keeps_the_external_size() -> Result<()> {
     let mut roll = Roll::of(json!({ "workerScaling": "external" })).await?;
     roll.scaled_to(2, 5, 20)?;
     let mut after = inputs(json!({}));
@@ -324,7 +324,7 @@ async fn operators_keep_their_size_when_the_program_fails_to_take_it_over() -> R
 }
 
 #[tokio::test]
-async fn a_newer_image_is_a_word_at_a_refresh_and_replaces_no_node_until_it_is_asked_for() -> Result<()> {
+async fn newer_image_is_reported_but_not_applied() -> Result<()> {
     const NEWER: &str = "ami-0fffffffffffffff1";
     let mut roll = Roll::of(json!({})).await?;
     let (notes, calls) = roll.refresh().await?;

@@ -199,7 +199,7 @@ fn spread(hours: &[Hour], figure: impl Fn(&Hour) -> f64) -> [f64; 3] {
 }
 
 #[tokio::test]
-async fn an_hour_from_one_to_eight_queries_and_back_fails_none_and_costs_little() -> Result<()> {
+async fn scaling_follows_load_without_failed_queries() -> Result<()> {
     let (mut on_demand, mut spot, mut cpu) = (Vec::new(), Vec::new(), Vec::new());
     for seed in 1..=HOURS {
         for (hours, program) in [(&mut on_demand, elastic()), (&mut spot, on_spot())] {
@@ -301,7 +301,7 @@ async fn a_coordinator_that_is_lost_while_workers_come_changes_nothing_for_them(
 }
 
 #[tokio::test]
-async fn without_capacity_the_cluster_keeps_its_workers_and_says_why() -> Result<()> {
+async fn missing_capacity_keeps_workers_and_is_reported() -> Result<()> {
     let (bench, stored) = created(&elastic()).await?;
     bench.model.no_capacity("r4.4xlarge");
     ask(&bench.model, 5)?;
@@ -315,7 +315,7 @@ async fn without_capacity_the_cluster_keeps_its_workers_and_says_why() -> Result
 }
 
 #[tokio::test]
-async fn a_cluster_starts_and_ends_to_scale_without_another_node() -> Result<()> {
+async fn toggling_auto_scaling_replaces_no_node() -> Result<()> {
     let (bench, stored) = created(&three_workers()).await?;
     let before = workers(&bench.model)?;
     let scaling = with(three_workers(), "/ec2/autoScaling", json!({ "minWorkers": 2, "maxWorkers": 6 }));
@@ -385,7 +385,7 @@ async fn without_queries_all_workers_leave_and_the_next_query_waits_for_one() ->
 }
 
 #[tokio::test]
-async fn the_clock_sets_the_least_number_of_workers_and_no_update_takes_it_back() -> Result<()> {
+async fn scheduled_minimum_survives_updates() -> Result<()> {
     let (bench, stored) = created(&by_the_clock()).await?;
     let model = &bench.model;
     // Virtual time begins at 09:00 UTC. The next morning has 07:30 in Berlin at 06:30 UTC.
@@ -407,7 +407,7 @@ async fn the_clock_sets_the_least_number_of_workers_and_no_update_takes_it_back(
 }
 
 #[tokio::test]
-async fn a_time_that_comes_during_an_update_and_another_number_for_it_take_effect() -> Result<()> {
+async fn schedule_applies_during_and_after_updates() -> Result<()> {
     let (bench, stored) = created(&by_the_clock()).await?;
     // The coordinator's replacement starts at 06:28 UTC, and the schedule fires at 06:30.
     pass(&bench.model, until(&bench.model, 6, 28));
@@ -423,7 +423,7 @@ async fn a_time_that_comes_during_an_update_and_another_number_for_it_take_effec
 }
 
 #[tokio::test]
-async fn workers_that_are_replaced_after_a_time_of_the_schedule_are_as_many_as_it_wants() -> Result<()> {
+async fn roll_keeps_the_scheduled_minimum() -> Result<()> {
     let (bench, stored) = created(&by_the_clock()).await?;
     // As above, but two workers were started manually, and their replacement starts after 06:30.
     pass(&bench.model, until(&bench.model, 6, 27));
@@ -463,7 +463,7 @@ async fn a_restart_of_the_cluster_keeps_the_size_that_scaling_chose() -> Result<
 }
 
 #[tokio::test]
-async fn a_rollback_that_touches_no_worker_keeps_what_scaling_did_meanwhile() -> Result<()> {
+async fn coordinator_rollback_keeps_the_scaled_size() -> Result<()> {
     let two = with(elastic(), "/ec2/haCoordinatorCount", json!(2));
     let (bench, stored) = created(&two).await?;
     bench.model.no_capacity("r5.8xlarge");
@@ -477,7 +477,7 @@ async fn a_rollback_that_touches_no_worker_keeps_what_scaling_did_meanwhile() ->
 }
 
 #[tokio::test]
-async fn scaling_ends_although_the_clock_wants_more_workers_than_the_program() -> Result<()> {
+async fn disabling_auto_scaling_overrides_the_schedule() -> Result<()> {
     let by_day = json!([{ "recurrence": "30 7 * * *", "timeZone": "Europe/Berlin", "minWorkers": 4 }]);
     let two = with(elastic(), "/ec2/workerCount", json!(2));
     let (bench, stored) = created(&with(two, "/ec2/autoScaling/schedule", by_day)).await?;
@@ -501,7 +501,7 @@ async fn rolls_back(bench: &Bench, stored: &Stored, program: Json) -> Result<()>
 }
 
 #[tokio::test]
-async fn an_update_can_be_rolled_back_after_its_bounds_left_the_first_size_behind() -> Result<()> {
+async fn rollback_works_after_raising_the_minimum() -> Result<()> {
     let (bench, stored, size) = grown().await?;
     let program = with(with(elastic(), "/ec2/autoScaling/minWorkers", json!(3)), "/ec2/workerCount", json!(3));
     let stored = bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
@@ -529,7 +529,7 @@ async fn a_rollback_sets_the_sizes_of_the_workers_once() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_update_without_workers_can_be_rolled_back_after_its_bounds_left_the_first_size_behind() -> Result<()> {
+async fn idle_cluster_rolls_back_after_lowering_the_maximum() -> Result<()> {
     let program = with(with(elastic(), "/ec2/autoScaling/idleStop", json!("30m")), "/ec2/workerCount", json!(4));
     let (bench, stored) = created(&program).await?;
     pass(&bench.model, 2 * 3600);
@@ -541,7 +541,7 @@ async fn an_update_without_workers_can_be_rolled_back_after_its_bounds_left_the_
 }
 
 #[tokio::test]
-async fn a_new_coordinator_starts_no_workers_for_nobody() -> Result<()> {
+async fn new_coordinator_starts_no_workers_when_idle() -> Result<()> {
     let (bench, _) = created(&with(elastic(), "/ec2/autoScaling/idleStop", json!("30m"))).await?;
     pass(&bench.model, 3600);
     assert_eq!(desired(&bench.model)?, 0);

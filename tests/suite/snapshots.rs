@@ -83,7 +83,7 @@ fn an_unusable_snapshot_stops_a_replacement() -> Result<()> {
 }
 
 #[test]
-fn a_replacement_says_what_the_new_cluster_starts_with() -> Result<()> {
+fn replacement_preview_shows_the_data_source() -> Result<()> {
     with_cluster(&with_superset(), |client, outside| {
         let moved = with_superset().with("network.subnetId", seed::PRIVATE_SUBNET);
         client.preview(&moved)?.success()?.shows("Superset starts empty; to keep the current data, destroy")?;
@@ -108,7 +108,7 @@ fn a_lost_volume_comes_back_from_its_last_snapshot() -> Result<()> {
 }
 
 #[test]
-fn a_destroy_without_the_permission_says_how_to_find_the_snapshot() -> Result<()> {
+fn denied_snapshot_lookup_prints_a_command() -> Result<()> {
     with_cluster(&with_superset(), |client, outside| {
         outside.model.settings(|settings| settings.denied.push("ec2:DescribeSnapshots".to_owned()));
         client.destroy(&with_superset())?.success()?.shows("aws ec2 describe-snapshots").map(drop)

@@ -153,7 +153,7 @@ async fn cell(row: &Row, goal: Goal, decision: Decision) -> Result<()> {
 }
 
 #[tokio::test]
-async fn every_status_and_goal_is_decided_and_carried_out_so() -> Result<()> {
+async fn every_status_and_goal_follows_the_table() -> Result<()> {
     let (mut decided, mut done, mut wrong) = (0, 0, Vec::new());
     for row in rows() {
         for (goal, decision) in Goal::ALL.into_iter().zip(row.decisions) {

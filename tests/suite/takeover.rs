@@ -37,7 +37,7 @@ async fn is_refused(bench: &Bench, program: &Json) -> Result<()> {
 }
 
 #[tokio::test]
-async fn both_clients_take_it_over_and_only_once() -> Result<()> {
+async fn killed_create_is_adopted_only_once() -> Result<()> {
     let keys = json!({ "accessKey": "AKIAAAAAAAAAAAAAAAAA", "secretKey": "made-up" });
     for program in
         [named_cluster(), with(named_cluster(), "/stack/policyBody", json!(POLICY)), with(named_cluster(), "/s3", keys)]
@@ -64,7 +64,7 @@ async fn both_clients_take_it_over_and_only_once() -> Result<()> {
 }
 
 #[tokio::test]
-async fn other_inputs_do_not_get_it_and_a_newer_image_does_not_matter() -> Result<()> {
+async fn takeover_needs_the_same_inputs_but_not_image() -> Result<()> {
     let mut bench = Bench::new().await?;
     killed_after(&mut bench, "CreateStack", &named_cluster()).await?;
     is_refused(&bench, &with(named_cluster(), "/ec2/workerCount", json!(4))).await?;
@@ -95,7 +95,7 @@ async fn a_forced_replacement_does_not_delete_the_stack_that_it_took_over() -> R
 }
 
 #[tokio::test]
-async fn the_same_program_with_another_state_does_not_get_it() -> Result<()> {
+async fn another_state_cannot_take_over() -> Result<()> {
     let mut bench = Bench::new().await?;
     killed_after(&mut bench, "CreateStack", &named_cluster()).await?;
     // Only a simulator without pending timers can be copied.

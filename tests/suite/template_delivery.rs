@@ -171,7 +171,7 @@ fn make_whole(model: &fake::World) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_stack_with_the_whole_text_changes_its_form_and_keeps_its_nodes() -> Result<()> {
+async fn full_template_shrinks_without_replacing_nodes() -> Result<()> {
     let bench = Bench::new().await?;
     let program = with(named_cluster(), "/stack", json!({ "templateVersion": "3", "preview": "changeSet" }));
     let stored = created(&bench, &program).await?;
@@ -185,7 +185,7 @@ async fn a_stack_with_the_whole_text_changes_its_form_and_keeps_its_nodes() -> R
 }
 
 #[tokio::test]
-async fn under_a_stack_policy_the_whole_text_stays_and_a_changed_one_is_refused() -> Result<()> {
+async fn stack_policy_keeps_full_template_and_detects_tampering() -> Result<()> {
     let bench = Bench::new().await?;
     let theirs = format!("starburst/{STACK}/orders.csv");
     ensure!(bench.model.put_object(REGION, seed::BUCKET, &theirs, "1,2"), "there is a bucket");
@@ -275,7 +275,7 @@ async fn an_object_that_changes_after_its_checksum_was_compared_is_refused() -> 
 /// The client address moves between the coordinator slots. An update that touches the first slot rereads its
 /// attributes.
 #[tokio::test]
-async fn clients_keep_their_address_when_it_is_on_another_slot() -> Result<()> {
+async fn coordinator_url_survives_a_slot_change() -> Result<()> {
     let bench = Bench::new().await?;
     let three = with(named_cluster(), "/ec2/haCoordinatorCount", json!(3));
     let stored = created(&bench, &three).await?;

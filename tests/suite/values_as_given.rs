@@ -65,7 +65,7 @@ async fn the_endpoint_of_a_database_has_its_port() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_bucket_is_taken_by_its_arn_and_as_a_whole() -> Result<()> {
+async fn accepts_bucket_arns_and_bucket_roots() -> Result<()> {
     let of = |bucket: &str, mount: &str| {
         with(with(named_cluster(), "/s3", json!({ "dataBuckets": [bucket] })), "/alluxio/s3RootMount", json!(mount))
     };
@@ -73,7 +73,7 @@ async fn a_bucket_is_taken_by_its_arn_and_as_a_whole() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_property_of_alluxio_is_a_list() -> Result<()> {
+async fn alluxio_property_can_contain_commas() -> Result<()> {
     let tiers = json!({ "alluxio.locality.order": "node,rack", "alluxio.user.file.replication.max": "2" });
     let both = made(&with(named_cluster(), "/alluxio/properties", tiers.clone())).await?;
     assert_eq!(both.state()?["alluxio"]["properties"], tiers);
@@ -83,7 +83,7 @@ async fn a_property_of_alluxio_is_a_list() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_property_with_a_password_is_a_list() -> Result<()> {
+async fn password_property_can_contain_commas() -> Result<()> {
     let mut both = Both::instant().await?;
     both.apply(&with(named_cluster(), "/alluxio/properties", json!({ "x.url": "db://ada:word@a:1,b:1/db" }))).await?;
     assert_eq!(both.parameter("AlluxioPasswords"), "x.url=db://ada:word@a:1\\u002cb:1/db");

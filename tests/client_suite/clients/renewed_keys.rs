@@ -34,7 +34,7 @@ resources:
 const KEYS: [&str; 3] = ["AKIAFIRST00000000001", "ASIAEXPIRED000000001", "AKIASECOND0000000002"];
 
 #[test]
-fn renewed_keys_reach_a_refresh_and_a_destroy_by_what_the_hint_says() -> Result<()> {
+fn renewed_keys_work_with_run_program() -> Result<()> {
     or_skip(renewed())
 }
 

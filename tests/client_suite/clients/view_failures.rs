@@ -34,7 +34,7 @@ fn status(project: &PulumiProject, name: &str) -> Result<String> {
 }
 
 #[test]
-fn a_kept_failure_is_seen_in_the_views_and_destroyed_with_them() -> Result<()> {
+fn views_show_a_kept_failed_stack() -> Result<()> {
     or_skip(kept_failure())
 }
 
@@ -52,7 +52,7 @@ fn kept_failure() -> Result<()> {
 }
 
 #[test]
-fn what_a_cleanup_leaves_behind_fails_no_update() -> Result<()> {
+fn failed_cleanup_does_not_fail_the_update() -> Result<()> {
     or_skip(cleanup())
 }
 
@@ -91,7 +91,7 @@ fn urns_of_views(project: &PulumiProject) -> Result<Vec<String>> {
 }
 
 #[test]
-fn an_alias_does_not_end_the_engine_and_its_views_can_be_taken_out() -> Result<()> {
+fn old_views_can_be_deleted_after_an_alias() -> Result<()> {
     or_skip(aliased())
 }
 

@@ -74,7 +74,7 @@ fn life_with_views() -> Result<()> {
 }
 
 #[test]
-fn views_go_with_a_cluster_that_is_found_gone() -> Result<()> {
+fn views_are_removed_with_a_missing_cluster() -> Result<()> {
     or_skip(gone_with_views())
 }
 

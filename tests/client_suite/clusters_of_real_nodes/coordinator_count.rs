@@ -16,17 +16,17 @@ const TIMERS: &[&str] = &["watch.leaving.LAST_SLOW_REQUEST=10"];
 const TABLE: &str = "files.web.visits";
 
 #[test(slow)]
-fn it_changes_in_a_tiered_cache() -> Result<()> {
+fn changes_in_tiered_mode() -> Result<()> {
     changes(Mode::Tiered)
 }
 
 #[test(slow)]
-fn it_changes_in_the_alluxio_cluster() -> Result<()> {
+fn changes_in_cluster_mode() -> Result<()> {
     changes(Mode::Cluster)
 }
 
 #[test(slow)]
-fn it_changes_without_alluxio() -> Result<()> {
+fn changes_in_embedded_mode() -> Result<()> {
     changes(Mode::Embedded)
 }
 

@@ -20,7 +20,7 @@ const LIMIT: Duration = Duration::from_secs(120);
 const LONG: &str = "SELECT count(*) FROM bench.sf100000.lineitem WHERE comment LIKE '%none%'";
 
 #[test(slow)]
-fn limits_hold_and_the_commands_show_it() -> Result<()> {
+fn query_limits_and_daily_commands_work() -> Result<()> {
     super::on_real_nodes(MEMORY, |base| {
         let mut secured = Secured::new(base, Program::readme()?.mode(Mode::Embedded))?;
         let requests = add_table_bucket(&mut secured)?;

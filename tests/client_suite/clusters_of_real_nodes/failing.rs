@@ -101,6 +101,6 @@ fn a_metastore_that_does_not_answer_is_named_with_its_address() -> Result<()> {
 }
 
 #[test(slow)]
-fn a_machine_with_too_little_memory_is_told_before_or_at_its_boot() -> Result<()> {
+fn reports_too_little_memory() -> Result<()> {
     fails_with_input("ec2.coordinatorInstanceType", "t3.small", &["ec2.coordinatorInstanceType"])
 }

@@ -14,7 +14,7 @@ const PASSWORDS: &str = "alice:1000:5b4240333032306164:3e6c289e6bd8152a92a71e79d
                          208f4b6da75ce8ccffd85973a1e56c6a83d96315f81d054cdcb38224e\n";
 
 #[test(slow)]
-fn clients_come_in_by_password_over_tls_and_the_coordinator_is_not_taken_for_dead() -> Result<()> {
+fn password_login_over_tls_passes_health_checks() -> Result<()> {
     super::on_real_nodes(MEMORY, |base| {
         let authenticator =
             "password-authenticator.name=file\nfile.password-file=/opt/starburst/presto/etc/password.db\n";

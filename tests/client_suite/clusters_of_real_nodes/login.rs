@@ -84,7 +84,7 @@ fn on_483_with_acm_and_tls_between_nodes() -> Result<()> {
 }
 
 #[test(slow)]
-fn a_folder_limits_the_login_to_one_domain_and_lost_records_are_counted() -> Result<()> {
+fn domain_restriction_and_lost_record_count_work() -> Result<()> {
     super::on_real_nodes_with(MEMORY, needs, |base| {
         let mut secured = Secured::new(base, Program::readme()?.mode(Mode::Embedded))?;
         let pattern = "http-server.authentication.oauth2.user-mapping.pattern=(.*)@corp\\\\.example\n";

@@ -205,8 +205,8 @@ fn no_more_than_the_documented_metrics(model: &World) -> Result<()> {
 }
 
 #[test]
-fn every_widget_shows_what_nodes_publish_and_every_log_arrives() -> Result<()> {
-    let name = "every_widget_shows_what_nodes_publish_and_every_log_arrives";
+fn metrics_and_logs_reach_cloudwatch() -> Result<()> {
+    let name = "metrics_and_logs_reach_cloudwatch";
     let run = || {
         // The namespace has no network, so download everything first.
         real::image::find()?;

@@ -93,7 +93,7 @@ pub fn gone(world: &RealWorld) -> Result<()> {
 }
 
 #[test]
-fn a_node_finds_its_metadata_and_nothing_else_opens_s3() -> Result<()> {
+fn node_reads_metadata_and_s3_requires_its_credentials() -> Result<()> {
     super::on_real_nodes(1, |base| {
         let checks = "
 plain() { curl -s -o /dev/null -w '%{http_code}' \"$@\"; }

@@ -101,7 +101,7 @@ fn a_killed_sandbox_leaves_nothing() -> Result<()> {
 }
 
 #[test]
-fn a_cluster_that_cannot_fit_fails_in_terraform() -> Result<()> {
+fn terraform_reports_too_little_sandbox_memory() -> Result<()> {
     const SCRIPT: &str = "tofu init -no-color && tofu apply -auto-approve -no-color \
                           -var subnet_id=subnet-0a0a0a0a0a0a0a0a0 -var s3_root_mount=s3://analytics-data/warehouse";
     or_skip(sandbox::prepare().and_then(|_| {

@@ -77,7 +77,7 @@ fn no_accepted_query_fails_in_an_upgrade_or_its_rollback() -> Result<()> {
 }
 
 #[test(slow)]
-fn the_same_holds_from_version_3() -> Result<()> {
+fn no_accepted_query_fails_from_version_3() -> Result<()> {
     no_accepted_query_fails("3", HaProxy::Current)
 }
 

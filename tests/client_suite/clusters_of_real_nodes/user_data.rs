@@ -114,7 +114,7 @@ fn no_resource_has_more_than_32_kb_of_metadata() -> Result<()> {
 }
 
 #[test]
-fn user_data_lays_out_the_configuration_and_the_program_that_it_was_made_with() -> Result<()> {
+fn user_data_writes_configuration_and_node_program() -> Result<()> {
     for form in both_forms()? {
         let node = Node::new(&form)?;
         let run = node.run()?;
@@ -160,7 +160,7 @@ fn pieces_that_are_created_late_are_found() -> Result<()> {
 }
 
 #[test]
-fn a_script_of_another_version_is_not_run_and_the_node_says_so() -> Result<()> {
+fn script_of_another_version_fails_the_boot() -> Result<()> {
     let [mut plain, _] = both_forms()?;
     plain.insert(format!("NodeScript{VERSION}A"), serde_json::json!({ "Node": "exit 0\n" }));
     let node = Node::new(&plain)?;

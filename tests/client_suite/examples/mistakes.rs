@@ -44,7 +44,7 @@ fn pulumi(example: &str, config: &[(&str, &str)], secrets: &[(&str, &str)]) -> R
 }
 
 #[test]
-fn of_the_network_example() -> Result<()> {
+fn in_the_network_example() -> Result<()> {
     // The CIDR block is invalid, and the security group is in another VPC.
     let config = [
         ("vpcId", seed::VPC),
@@ -57,20 +57,20 @@ fn of_the_network_example() -> Result<()> {
 }
 
 #[test]
-fn of_the_private_subnet() -> Result<()> {
+fn in_the_private_subnet_example() -> Result<()> {
     let config = [("subnetId", seed::ISOLATED_SUBNET), ("mirrorUri", "https://mirror.example.com/packages")];
     or_skip(pulumi("private-subnet", &config, &[]))
 }
 
 #[test]
-fn of_the_store() -> Result<()> {
+fn in_the_s3_compatible_example() -> Result<()> {
     let config = [("subnetId", seed::PUBLIC_SUBNET), ("endpoint", "store.example.com:9000")];
     let secrets = [("accessKey", "AKIAEXAMPLEOFASTORE0"), ("secretKey", "never-shown")];
     or_skip(pulumi("s3-compatible", &config, &secrets))
 }
 
 #[test]
-fn of_the_catalogs() -> Result<()> {
+fn in_the_catalogs_example() -> Result<()> {
     let config = [
         ("subnetId", seed::PUBLIC_SUBNET),
         ("databaseHost", "postgresql://db.example.com:5432"),
@@ -80,13 +80,13 @@ fn of_the_catalogs() -> Result<()> {
 }
 
 #[test]
-fn of_the_highly_available() -> Result<()> {
+fn in_the_high_availability_example() -> Result<()> {
     let config = [("subnetId", seed::OTHER_SUBNET), ("alarmTopicArn", "analytics")];
     or_skip(pulumi("high-availability", &config, &[]))
 }
 
 #[test]
-fn of_the_secure() -> Result<()> {
+fn in_the_secure_example() -> Result<()> {
     let wrong = [("issuer", "http://login.corp.example"), ("name", "https://trino.corp.example")];
     let mut config = super::secure_config();
     config.retain(|(name, _)| wrong.iter().all(|(other, _)| name != other));
@@ -94,14 +94,14 @@ fn of_the_secure() -> Result<()> {
 }
 
 #[test]
-fn of_the_elastic() -> Result<()> {
+fn in_the_elastic_example() -> Result<()> {
     // The cluster starts with two workers, and in the morning it has four.
     let config = [("subnetId", seed::PUBLIC_SUBNET), ("exchangeUri", EXCHANGE), ("maxWorkers", "1")];
     or_skip(pulumi("elastic", &config, &[]))
 }
 
 #[test]
-fn of_an_environment() -> Result<()> {
+fn in_the_multi_environment_example() -> Result<()> {
     let config = [
         ("subnetId", seed::PUBLIC_SUBNET),
         ("region", "us-east-1"),
@@ -126,6 +126,6 @@ fn postgresql() -> Result<()> {
 }
 
 #[test]
-fn of_the_metastore() -> Result<()> {
+fn in_the_postgresql_example() -> Result<()> {
     or_skip(postgresql())
 }

@@ -202,7 +202,7 @@ fn assert_same_names(known: &Json, attribute: &Json) {
 }
 
 #[test]
-fn it_knows_the_providers_arguments() -> Result<()> {
+fn known_arguments_match_the_provider_schema() -> Result<()> {
     or_skip((|| {
         let variables =
             ["catalogs", "grants", "oidc"].map(|name| format!("variable \"{name}\" {{ default = null }}\n"));

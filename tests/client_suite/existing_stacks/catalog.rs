@@ -67,7 +67,7 @@ async fn by_pulumi() -> Result<()> {
 }
 
 #[test]
-async fn a_product_of_the_bundled_template_is_made_by_pulumi_and_its_cluster_taken_over() -> Result<()> {
+async fn pulumi_creates_a_product_and_imports_its_cluster() -> Result<()> {
     or_skip(by_pulumi().await)
 }
 

@@ -147,7 +147,7 @@ pub fn with_plugin(project: &PulumiProject, mut program: serde_json::Value) -> R
 }
 
 #[test]
-fn pulumi_imports_every_shape_and_the_program_of_its_inputs_changes_nothing() -> Result<()> {
+fn pulumi_imports_with_an_empty_preview() -> Result<()> {
     or_skip(by_pulumi())
 }
 

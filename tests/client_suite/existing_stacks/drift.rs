@@ -51,7 +51,7 @@ async fn a_group_that_was_scaled_by_hand_is_shown_on_its_input_and_taken_back() 
 }
 
 #[test]
-async fn the_size_of_a_parameter_that_only_the_template_knows_is_taken_back_too() -> Result<()> {
+async fn custom_size_parameter_drift_is_reverted() -> Result<()> {
     let bench = Bench::new().await?;
     let parameters = SHAPES.iter().find(|(shape, _)| *shape == PLAIN).context("the shape")?.1;
     launch(&bench.model, PLAIN, parameters)?;
@@ -66,7 +66,7 @@ async fn the_size_of_a_parameter_that_only_the_template_knows_is_taken_back_too(
 }
 
 #[test]
-async fn a_size_of_operators_stays_through_an_update() -> Result<()> {
+async fn external_size_survives_an_update() -> Result<()> {
     let bench = Bench::new().await?;
     let mut wanted = vendor();
     wanted["ec2"]["workerScaling"] = json!("external");
@@ -83,7 +83,7 @@ async fn a_size_of_operators_stays_through_an_update() -> Result<()> {
 
 /// Many of these templates have their own scaling policies. Their size changes are not drift.
 #[test]
-async fn a_group_with_scaling_of_its_own_is_left_to_it() -> Result<()> {
+async fn template_scaling_policy_causes_no_drift() -> Result<()> {
     let bench = Bench::new().await?;
     let policy = "  More:\n    Type: AWS::AutoScaling::ScalingPolicy\n    Properties: { AutoScalingGroupName: !Ref Workers, AdjustmentType: ChangeInCapacity, ScalingAdjustment: 1 }\nOutputs:";
     let mut wanted = vendor();
@@ -106,7 +106,7 @@ async fn a_group_with_scaling_of_its_own_is_left_to_it() -> Result<()> {
 
 /// CloudFormation's drift detection works with any template.
 #[test]
-async fn a_full_detection_tells_what_no_input_says() -> Result<()> {
+async fn full_detection_works_with_custom_templates() -> Result<()> {
     let bench = Bench::new().await?;
     let mut wanted = vendor();
     wanted["stack"]["driftDetection"] = json!("full");
@@ -122,7 +122,7 @@ async fn a_full_detection_tells_what_no_input_says() -> Result<()> {
 
 /// If a template has only one group, that is the worker group, whatever its name.
 #[test]
-async fn a_size_of_operators_stays_where_the_only_group_has_another_name() -> Result<()> {
+async fn external_size_survives_with_any_group_name() -> Result<()> {
     let bench = Bench::new().await?;
     let parameters = SHAPES.iter().find(|(shape, _)| *shape == PLAIN).context("the shape")?.1;
     launch_text(&bench.model, super::NAME, &template(PLAIN).replace("WorkerNodes", "Fleet"), parameters)?;

@@ -59,7 +59,7 @@ async fn a_template_that_cannot_be_used_is_refused_before_anything_is_made() -> 
 }
 
 #[test]
-async fn a_template_without_permission_says_which_is_missing() -> Result<()> {
+async fn unreadable_template_reports_the_missing_permission() -> Result<()> {
     let bench = Bench::new().await?;
     store(&bench.model, "joint.yaml", &template(VENDOR_BEFORE));
     bench.model.settings(|settings| settings.denied.push("s3:GetObject".to_owned()));

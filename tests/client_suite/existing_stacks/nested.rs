@@ -52,7 +52,7 @@ async fn bench() -> Result<Bench> {
 }
 
 #[test]
-async fn a_cluster_in_a_nested_stack_lives() -> Result<()> {
+async fn nested_stack_lifecycle() -> Result<()> {
     let bench = bench().await?;
     let stored = created(&bench, &wanted()).await?;
     let url = stored.outputs["coordinatorUrl"].as_str().unwrap_or_default();
@@ -71,7 +71,7 @@ async fn a_cluster_in_a_nested_stack_lives() -> Result<()> {
 }
 
 #[test]
-async fn a_failure_inside_is_told_with_its_first_cause_and_its_input() -> Result<()> {
+async fn nested_failure_reports_cause_and_input() -> Result<()> {
     let bench = bench().await?;
     let mut wrong = wanted();
     wrong["ec2"]["workerInstanceType"] = json!("r9.enormous");

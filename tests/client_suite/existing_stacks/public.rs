@@ -137,7 +137,7 @@ fn is_looked_at() -> Result<()> {
 }
 
 #[test]
-async fn a_cluster_of_the_public_template_lives() -> Result<()> {
+async fn public_template_lifecycle() -> Result<()> {
     or_skip(lives().await)
 }
 
@@ -147,6 +147,6 @@ async fn a_stack_of_the_public_template_is_taken_over() -> Result<()> {
 }
 
 #[test]
-fn the_public_template_is_looked_at_without_aws() -> Result<()> {
+fn template_check_reads_the_public_template() -> Result<()> {
     or_skip(is_looked_at())
 }

@@ -26,7 +26,7 @@ fn vendor() -> Json {
 }
 
 #[test]
-async fn a_cluster_of_an_own_template_lives() -> Result<()> {
+async fn custom_template_lifecycle() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     let made = bench.apply(&vendor()).await?;
     assert_eq!(made.state["coordinator_url"], format!("http://coordinator.{STACK}:8080"));
@@ -41,7 +41,7 @@ async fn a_cluster_of_an_own_template_lives() -> Result<()> {
 }
 
 #[test]
-async fn what_the_template_lacks_is_told_with_the_path_of_hcl() -> Result<()> {
+async fn unsupported_inputs_are_reported_with_hcl_paths() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     let mut wanted = vendor();
     wanted["monitoring"] = json!({ "log_retention_days": 7 });
@@ -61,7 +61,7 @@ async fn what_the_template_lacks_is_told_with_the_path_of_hcl() -> Result<()> {
 }
 
 #[test]
-async fn a_running_stack_of_every_shape_is_imported_and_nothing_is_to_do() -> Result<()> {
+async fn every_template_can_be_imported() -> Result<()> {
     for (shape, parameters) in SHAPES {
         let mut bench = TerraformBench::new().await?;
         let id = launch(&bench.model, shape, parameters)?;
@@ -78,7 +78,7 @@ async fn a_running_stack_of_every_shape_is_imported_and_nothing_is_to_do() -> Re
 }
 
 #[test]
-async fn a_stack_of_every_shape_moves_from_the_provider_of_aws_and_nothing_is_to_do() -> Result<()> {
+async fn move_from_aws_provider_gives_an_empty_plan() -> Result<()> {
     for (shape, parameters) in SHAPES {
         let mut bench = TerraformBench::new().await?;
         let id = launch(&bench.model, shape, parameters)?;

@@ -35,7 +35,7 @@ fn stops_until_refresh(
 }
 
 #[test]
-fn another_instance_type() -> Result<()> {
+fn changed_instance_type_requires_a_refresh() -> Result<()> {
     let program = Program::default().with("ec2.workerInstanceType", "r5.4xlarge");
     with_cluster(&Tool::ALL, &program, |cluster| {
         let texts = ["Workers (InstanceType r5.8xlarge → r5.4xlarge)", "workers are replaced"];
@@ -44,7 +44,7 @@ fn another_instance_type() -> Result<()> {
 }
 
 #[test]
-fn a_tag_asks_for_a_refresh() -> Result<()> {
+fn tag_change_after_drift_requires_a_refresh() -> Result<()> {
     with_cluster(&[Tool::PulumiBench], &Program::default(), |cluster| {
         Outside { model: &cluster.client.simulator() }.stack(&LARGER, json!({}))?;
         let tagged = cluster.program.with("stack.tags.team", "bi");
@@ -55,7 +55,7 @@ fn a_tag_asks_for_a_refresh() -> Result<()> {
 }
 
 #[test]
-fn more_workers() -> Result<()> {
+fn changed_worker_count_requires_a_refresh() -> Result<()> {
     with_cluster(&Tool::BENCHES, &Program::default(), |cluster| {
         let grow = |outside: &Outside| outside.stack(&[("WorkersCount", "3")], json!({}));
         stops_until_refresh(
@@ -68,7 +68,7 @@ fn more_workers() -> Result<()> {
 }
 
 #[test]
-fn a_planned_roll_does_not_cover_another_release() -> Result<()> {
+fn changed_release_or_port_requires_a_refresh() -> Result<()> {
     with_cluster(&Tool::BENCHES, &Program::default(), |cluster| {
         let change = |outside: &Outside| outside.stack(&[("PrestoVersion", "476")], json!({}));
         let texts = ["the running ones in presto.version", "workers are replaced"];
@@ -80,7 +80,7 @@ fn a_planned_roll_does_not_cover_another_release() -> Result<()> {
 }
 
 #[test]
-fn workers_that_were_added_to_the_group() -> Result<()> {
+fn preview_counts_manually_added_workers() -> Result<()> {
     with_cluster(&Tool::BENCHES, &Program::default(), |cluster| {
         let simulator = cluster.client.simulator();
         ensure!(simulator.set_group_size(REGION, "Workers", 2, 6, 8));
@@ -89,7 +89,7 @@ fn workers_that_were_added_to_the_group() -> Result<()> {
 }
 
 #[test]
-fn an_added_resource() -> Result<()> {
+fn added_resource_requires_a_refresh() -> Result<()> {
     with_cluster(&Tool::ALL, &Program::default(), |cluster| {
         let add = |outside: &Outside| outside.edit_template(with_audit_log);
         stops_until_refresh(cluster, &cluster.program.with(RETENTION, 90), add, ["delete or replace AuditLog"; 2])
@@ -97,7 +97,7 @@ fn an_added_resource() -> Result<()> {
 }
 
 #[test]
-fn a_parameter_of_a_custom_template() -> Result<()> {
+fn changed_custom_parameter_requires_a_refresh() -> Result<()> {
     let program =
         Program::default().with("stack.template.body", OWN_TEMPLATE).with("ec2.workerInstanceType", "r5.xlarge");
     with_cluster(&Tool::BENCHES, &program, |cluster| {
@@ -107,7 +107,7 @@ fn a_parameter_of_a_custom_template() -> Result<()> {
 }
 
 #[test]
-fn another_template_at_the_same_url() -> Result<()> {
+fn changed_template_at_a_url_requires_its_digest() -> Result<()> {
     with_cluster(&Tool::BENCHES, &Program::default(), |cluster| {
         let simulator = cluster.client.simulator();
         let url = simulator.host_template(REGION, &with_audit_log(OWN_TEMPLATE));
@@ -136,7 +136,7 @@ fn a_kept_value_is_not_drift() -> Result<()> {
 }
 
 #[test]
-fn it_repeats_after_another_operation() -> Result<()> {
+fn guard_runs_again_after_a_concurrent_update() -> Result<()> {
     let program = Program::default().with("stack.onConflict", "wait");
     with_cluster(&Tool::BENCHES, &program, |cluster| {
         let (next, simulator) = (program.with(RETENTION, 90), cluster.client.simulator());
@@ -150,7 +150,7 @@ fn it_repeats_after_another_operation() -> Result<()> {
 }
 
 #[test]
-fn drift_that_the_request_leaves_alone() -> Result<()> {
+fn unaffected_drift_does_not_block_an_update() -> Result<()> {
     with_cluster(&Tool::BENCHES, &Program::default(), |cluster| {
         let outside = Outside { model: &cluster.client.simulator() };
         outside.tag("ticket", "4711")?;
@@ -170,7 +170,7 @@ fn an_unreadable_template_is_reported() -> Result<()> {
 }
 
 #[test]
-fn only_a_request_reads_the_template() -> Result<()> {
+fn only_a_change_reads_the_template() -> Result<()> {
     with_cluster(&Tool::BENCHES, &Program::default(), |cluster| {
         let simulator = cluster.client.simulator();
         for (program, reads) in [(Program::default(), 0), (cluster.program.with(RETENTION, 90), 1)] {

@@ -32,7 +32,7 @@ fn a_suspended_process() -> Result<()> {
 }
 
 #[test]
-fn a_roll_for_a_hidden_parameter() -> Result<()> {
+fn roll_for_a_secret_parameter_is_guarded() -> Result<()> {
     let user_data = "{ UserData: { 'Fn::Base64': !Ref ExternalRdbmsMetastorePassword }, ImageId";
     let program = Program::default().with("stack.template.body", OWN_TEMPLATE.replace("{ ImageId", user_data));
     with_cluster(&Tool::BENCHES, &program, |cluster| {
@@ -54,7 +54,7 @@ fn a_deregistered_image() -> Result<()> {
 }
 
 #[test]
-fn no_image_takes_the_place_of_a_missing_one() -> Result<()> {
+fn missing_arm_image_blocks_a_roll() -> Result<()> {
     with_cluster(&Tool::BENCHES, &Program::default(), |cluster| {
         cluster.client.simulator().with(|state| {
             let regions = state.places.values_mut();
@@ -76,7 +76,7 @@ fn another_architecture_in_a_custom_template() -> Result<()> {
 }
 
 #[test]
-fn an_external_group_at_its_maximum() -> Result<()> {
+fn external_group_rolls_at_its_maximum() -> Result<()> {
     let program = Program::default().with("ec2.workerScaling", "external");
     with_cluster(&Tool::BENCHES, &program, |cluster| {
         let simulator = cluster.client.simulator();
@@ -117,7 +117,7 @@ fn fewest_in_rollback(cluster: &mut Cluster, program: &Program) -> Result<(usize
 }
 
 #[test]
-fn a_rollback_after_a_restart() -> Result<()> {
+fn rollback_after_a_restart_keeps_nodes_serving() -> Result<()> {
     let program = Program::default().with("ec2", json!({ "workerCount": 4, "haCoordinatorCount": 3 }));
     with_cluster(&Tool::ALL, &program.with("presto.version", 476), |cluster| {
         let restarted = program.with("presto.version", 483);
@@ -128,7 +128,7 @@ fn a_rollback_after_a_restart() -> Result<()> {
 }
 
 #[test]
-fn a_rollback_after_scaling() -> Result<()> {
+fn rollback_after_scaling_keeps_workers_serving() -> Result<()> {
     let program = Program::default().with("ec2.autoScaling", json!({ "minWorkers": 1, "maxWorkers": 9 }));
     with_cluster(&Tool::BENCHES, &program, |cluster| {
         let simulator = cluster.client.simulator();
@@ -140,7 +140,7 @@ fn a_rollback_after_scaling() -> Result<()> {
 }
 
 #[test]
-fn a_conflict_after_a_prepared_rollback() -> Result<()> {
+fn conflict_after_a_prepared_rollback_fails_immediately() -> Result<()> {
     with_cluster(&Tool::BENCHES, &Program::default().with("presto.version", 476), |cluster| {
         let (simulator, restarted) = (cluster.client.simulator(), Program::default().with("presto.version", 483));
         cluster.apply(&restarted)?;

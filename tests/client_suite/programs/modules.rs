@@ -59,12 +59,12 @@ fn life(client: Client) -> Result<()> {
 }
 
 #[test]
-fn a_module_lives_in_opentofu() -> Result<()> {
+fn module_lifecycle_in_opentofu() -> Result<()> {
     or_skip(life(Client::Tofu))
 }
 
 #[test]
-fn a_module_lives_in_terraform() -> Result<()> {
+fn module_lifecycle_in_terraform() -> Result<()> {
     or_skip(life(Client::Terraform115))
 }
 

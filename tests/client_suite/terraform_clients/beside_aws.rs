@@ -44,7 +44,7 @@ fn a_stack_of_the_aws_provider_moves_into_a_cluster() -> Result<()> {
 }
 
 #[test]
-fn the_program_of_the_benchmarks_peer_can_be_applied() -> Result<()> {
+fn benchmark_program_for_the_aws_provider_applies() -> Result<()> {
     let run = || {
         let mirror = plugin::aws_provider_mirror()?;
         let backend = Backend::start(Aws::Model, SPEED)?;
@@ -113,7 +113,7 @@ resource "aws_security_group" "it" {
 
 /// Network look-up, buckets, cluster and outputs of `examples/terraform/root`, with both providers in one program.
 #[test]
-fn the_module_of_a_team_lives_on_ministack() -> Result<()> {
+fn root_module_lifecycle_on_ministack() -> Result<()> {
     let run = || {
         let mirror = plugin::aws_provider_mirror()?;
         let backend = Backend::start(Aws::Ministack, SPEED)?;

@@ -44,7 +44,7 @@ fn the_provider_service_is_the_one_that_opentofu_calls() -> Result<()> {
 }
 
 #[test]
-fn the_services_beside_it_are_those_of_go_plugin() -> Result<()> {
+fn other_services_match_go_plugin() -> Result<()> {
     let mut all = BTreeSet::new();
     for file in descriptors::terraform()?.go_plugin {
         all.append(&mut official(&file)?);

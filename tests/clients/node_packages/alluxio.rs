@@ -117,7 +117,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_parts_have_all_that_nodes_run() -> Result<()> {
+    fn parts_include_every_required_jar() -> Result<()> {
         let parts = parts()?;
         for module in ["core-server-master", "core-server-worker", "core-server-proxy", "shell", "underfs-s3a"] {
             let file = format!("alluxio-{module}-2.9.4.jar");

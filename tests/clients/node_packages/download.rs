@@ -95,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_users_mirror_of_central_is_taken_and_others_are_not() {
+    fn uses_only_a_mirror_of_maven_central() {
         let settings = |of: &str| {
             format!("<settings><mirror><mirrorOf>{of}</mirrorOf><url>https://m.example/c/</url></mirror></settings>")
         };

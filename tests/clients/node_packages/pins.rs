@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_pin_file_reads_and_names_what_nodes_run() -> Result<()> {
+    fn pins_include_the_required_packages() -> Result<()> {
         let published = published()?;
         for part in ["trino-server-", "hive-standalone-metastore-", "hadoop-aws-", "postgresql-", "mysql-connector-j-"]
         {

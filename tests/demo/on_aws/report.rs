@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failure_of_a_client_is_told_from_the_providers_error_on() {
+    fn cause_starts_at_the_provider_error() {
         assert_eq!(cause("`pulumi up` ended\nwarning: SB1191: a\nerror: SB4001: no capacity"), "SB4001: no capacity");
         assert_eq!(cause("interrupted\nmore"), "interrupted");
     }

@@ -73,7 +73,7 @@ async fn the_preview_of_an_upgrade_names_each_setting_that_can_lock_users_out() 
 }
 
 #[tokio::test]
-async fn alluxios_ports_close_for_the_login_of_a_folder_or_the_preview_warns() -> Result<()> {
+async fn folder_login_closes_alluxio_ports_or_warns() -> Result<()> {
     let mut program = with(named_cluster(), "/catalogs", secured()["catalogs"].clone());
     program["presto"] = json!({ "https": secured()["presto"]["https"], "dns": secured()["presto"]["dns"] });
     let (_folder, program) = with_local(program, &[("config.properties", "http-server.authentication.type=JWT")])?;

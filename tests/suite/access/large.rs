@@ -101,7 +101,7 @@ async fn is_settled(both: &mut Both, program: &Json) -> Result<()> {
 }
 
 #[tokio::test]
-async fn it_is_created_changed_imported_and_shrunk_without_a_new_node() -> Result<()> {
+async fn long_lists_change_without_replacing_nodes() -> Result<()> {
     let (mut both, mut program) =
         (with_buckets().await?, with(organisation(100), "/ec2/secretPrefixes", json!(["trino/job"])));
     let preview = both.previewed(&program).await?;
@@ -191,7 +191,7 @@ async fn lists_grow_past_their_parameters_and_roll_back_in_both_directions() -> 
 }
 
 #[tokio::test]
-async fn lists_follow_the_asset_bucket_and_a_new_network_keeps_the_subnet() -> Result<()> {
+async fn lists_move_with_the_asset_bucket() -> Result<()> {
     let (mut both, program) = (with_buckets().await?, organisation(15));
     both.apply(&program).await?;
     let (before, moved) = (nodes(&both.pulumi.model), with(program, "/stack/assetBucket", json!("corp-team-200")));

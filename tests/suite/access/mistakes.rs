@@ -11,7 +11,7 @@ use crate::parity::both::{Both, Outcome, named_cluster};
 use crate::preview_warnings::{says, with_folder};
 
 #[tokio::test]
-async fn mistakes_of_the_program_are_told_at_once() -> Result<()> {
+async fn all_errors_are_reported_together() -> Result<()> {
     let mut program = secured();
     let presto = &mut program["presto"];
     presto["https"] = Json::Null;
@@ -56,7 +56,7 @@ async fn the_last_grant_or_user_is_not_removed_by_accident() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_folder_that_sets_the_same_is_refused() -> Result<()> {
+async fn conflicting_folder_settings_are_refused() -> Result<()> {
     let (_folder, by_folder) = with_folder(&[
         ("config.properties", "http-server.authentication.type=PASSWORD\n"),
         ("access-control.properties", "access-control.name=read-only\n"),
@@ -80,7 +80,7 @@ async fn tls_between_nodes_needs_a_release_that_has_it() -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_preview_refuses_each_input_that_the_nodes_of_another_engine_would() -> Result<()> {
+async fn inputs_unsupported_by_the_engine_are_refused() -> Result<()> {
     let https = secured()["presto"]["https"].clone();
     for (input, value, release, refused) in [
         ("https", &https, "0.287", None),
@@ -101,7 +101,7 @@ async fn the_preview_refuses_each_input_that_the_nodes_of_another_engine_would()
 }
 
 #[tokio::test]
-async fn an_isolated_subnet_is_told_what_it_cannot_reach() -> Result<()> {
+async fn isolated_subnet_reports_unreachable_services() -> Result<()> {
     let mut program = with(secured(), "/network/subnetId", json!(seed::ISOLATED_SUBNET));
     program["packages"] = json!({ "mirrorUri": "s3://analytics-data/packages" });
     program["ec2"] =

@@ -88,7 +88,7 @@ async fn removing_a_refused_catalog_has_no_warning() -> Result<()> {
 }
 
 #[tokio::test]
-async fn without_a_refresh_an_update_finds_a_refusal_and_its_end() -> Result<()> {
+async fn update_detects_a_refusal_without_a_refresh() -> Result<()> {
     for (access, catalogs, code) in [(RULES, "", "SB4007"), ("", CATALOG, "SB4008")] {
         let both = made(&secured()).await?;
         let bench = &both.pulumi;
@@ -124,7 +124,7 @@ async fn the_old_program_revokes_the_grant_of_a_failed_update() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_refresh_finds_a_refusal_and_its_end() -> Result<()> {
+async fn refresh_detects_and_clears_a_refusal() -> Result<()> {
     let mut both = made(&secured()).await?;
     report(&both, RULES, "");
     both.refresh().await?;
@@ -203,7 +203,7 @@ async fn an_edited_list_is_drift_and_the_next_update_restores_it() -> Result<()>
 }
 
 #[tokio::test]
-async fn the_list_says_explicitly_that_a_program_without_grants_is_open() -> Result<()> {
+async fn no_grants_writes_an_explicit_unrestricted_flag() -> Result<()> {
     let mut both = made(&secured()).await?;
     let open = with(secured(), "/presto/accessControl/grants", Json::Null);
     for (program, line) in [(open, "unrestricted=yes"), (secured(), "unrestricted=no")] {

@@ -24,7 +24,7 @@ async fn it_shows_nodes_cost_duration_and_losses() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_outage_names_the_strategy_only_if_that_avoids_it() -> Result<()> {
+async fn suggests_blue_green_only_when_it_helps() -> Result<()> {
     for (pointer, value, helps) in [
         ("/presto/version", json!(483), true),
         ("/ec2/coordinatorInstanceType", json!("r5.4xlarge"), true),
@@ -38,7 +38,7 @@ async fn an_outage_names_the_strategy_only_if_that_avoids_it() -> Result<()> {
 }
 
 #[tokio::test]
-async fn changes_that_still_restart_say_why() -> Result<()> {
+async fn explains_why_a_change_still_restarts() -> Result<()> {
     let new = upgraded(&old(), 483);
     let of_cluster_mode = with(old(), "/alluxio/mode", json!("cluster"));
     for (before, after, why) in [

@@ -97,7 +97,7 @@ fn hides(stored: &Stored) -> Result<()> {
 }
 
 #[tokio::test]
-async fn what_the_program_calls_secret_stays_secret_under_pulumi() -> Result<()> {
+async fn secret_parameters_stay_hidden_in_pulumi() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &pulumi("summer")).await?;
     hides(&stored).context("create")?;
@@ -137,7 +137,7 @@ fn outside_the_secrets(state: &Json) -> bool {
 }
 
 #[tokio::test]
-async fn what_the_program_calls_secret_stays_secret_under_terraform() -> Result<()> {
+async fn secret_parameters_stay_hidden_in_terraform() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     bench.apply(&terraform("summer", None)).await?;
     let read = bench.refresh().await?;
@@ -180,7 +180,7 @@ fn garble(model: &World) {
 }
 
 #[tokio::test]
-async fn an_import_shows_nothing_of_a_template_that_cannot_be_read() -> Result<()> {
+async fn import_hides_outputs_of_an_unreadable_template() -> Result<()> {
     let bench = Bench::new().await?;
     created(&bench, &pulumi("summer")).await?;
     garble(&bench.model);

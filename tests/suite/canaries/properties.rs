@@ -74,7 +74,7 @@ async fn passwords_in_properties_go_through_secrets_manager_under_both_clients()
 }
 
 #[tokio::test]
-async fn an_upgrade_hides_them_and_an_import_keeps_them() -> Result<()> {
+async fn upgrade_hides_passwords_and_import_keeps_them() -> Result<()> {
     let bench = Bench::new().await?;
     let of_version = |version: &str| with(program("canary"), "/stack/templateVersion", json!(version));
     let stored = created(&bench, &of_version("3")).await?;
@@ -93,7 +93,7 @@ async fn an_upgrade_hides_them_and_an_import_keeps_them() -> Result<()> {
 }
 
 #[tokio::test]
-async fn marked_values_stay_encrypted_with_all_that_follows_from_them() -> Result<()> {
+async fn secret_and_derived_values_stay_encrypted() -> Result<()> {
     let secret = |value: Json| json!({ SIGNATURE.0: SIGNATURE.1, "value": value });
     let catalog = json!({ "a": { "mysql": { "host": "db", "userName": secret(json!("canary-user")) } } });
     let metastore = secret(json!({ "type": "external", "host": "canary.example.com" }));
@@ -117,7 +117,7 @@ async fn marked_values_stay_encrypted_with_all_that_follows_from_them() -> Resul
 }
 
 #[tokio::test]
-async fn alluxios_web_ports_close_only_for_a_secret_that_they_would_show() -> Result<()> {
+async fn alluxio_web_ports_close_for_unmasked_secrets() -> Result<()> {
     let mut both = Both::instant().await?;
     for (name, is_open) in [("s3a.secretKey", true), ("my.own.key", false), ("fs.gcs.secretAccessKey", true)] {
         let program = with(named_cluster(), "/alluxio/secretProperties", json!({ name: "canary" }));

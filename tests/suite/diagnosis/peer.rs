@@ -48,7 +48,7 @@ fn reasons(stream: &Stream) -> Vec<&str> {
 }
 
 #[test]
-fn the_replica_joins_all_reasons_and_drops_the_ids() -> anyhow::Result<()> {
+fn aws_provider_replica_lists_all_reasons() -> anyhow::Result<()> {
     let streams = super::corpus::read()?;
     let stream = streams.iter().find(|stream| stream.name == "public-f5-52");
     let stream = stream.ok_or_else(|| anyhow::anyhow!("the stream is gone"))?;

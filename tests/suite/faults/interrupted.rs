@@ -91,7 +91,7 @@ async fn a_create_that_is_cancelled_while_aws_is_read_makes_nothing() -> Result<
 }
 
 #[tokio::test]
-async fn another_program_after_a_cancelled_create_waits_for_it_and_updates() -> Result<()> {
+async fn changed_program_updates_after_a_cancelled_create() -> Result<()> {
     let bench = Bench::new().await?;
     let (creating, inputs) = held_create(&bench, &three_workers()).await?;
     bench.provider().cancel();
@@ -117,7 +117,7 @@ async fn a_cancelled_create_can_be_destroyed() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_cancelled_update_goes_on_and_is_joined() -> Result<()> {
+async fn cancelled_update_can_be_resumed() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
     let inputs = bench.checked(Some(&stored.inputs), &five_workers()).await?;
@@ -145,7 +145,7 @@ async fn a_cancelled_update_goes_on_and_is_joined() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_killed_create_is_joined_by_one_that_knows_nothing_of_it() -> Result<()> {
+async fn killed_create_is_resumed_without_state() -> Result<()> {
     for program in [three_workers(), isolated()] {
         for tokens in [RepeatedTokens::SameAnswer, RepeatedTokens::AlreadyExists] {
             let bench = Bench::new().await?;
@@ -184,7 +184,7 @@ async fn a_killed_create_that_has_ended_since_is_taken_over_by_an_import() -> Re
 }
 
 #[tokio::test]
-async fn a_timeout_of_the_users_ends_the_wait_and_the_next_run_joins() -> Result<()> {
+async fn timed_out_create_can_be_resumed() -> Result<()> {
     let bench = Bench::new().await?;
     let apply_failure = create_within(&bench, &three_workers(), 45.0).await?;
     assert_eq!(apply_failure.code, Code::DeadlineExceeded, "{}", apply_failure.text);

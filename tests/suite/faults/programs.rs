@@ -12,7 +12,7 @@ use starburst_tests::support::pulumi::{Bench, three_workers};
 const UNKNOWN: &str = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
 #[tokio::test]
-async fn all_mistakes_are_told_at_once_each_with_its_place() -> Result<()> {
+async fn check_reports_all_errors_with_their_paths() -> Result<()> {
     let bench = Bench::new().await?;
     let program = json!({
         "network": { "vpcId": "vpc-nonsense", "subnetId": "subnet-0b0b0b0b", "securityGroupIds": [] },
@@ -33,7 +33,7 @@ async fn all_mistakes_are_told_at_once_each_with_its_place() -> Result<()> {
 }
 
 #[tokio::test]
-async fn mistakes_that_only_aws_knows_are_told_at_once_before_anything_is_made() -> Result<()> {
+async fn preflight_reports_all_errors_before_create() -> Result<()> {
     let bench = Bench::new().await?;
     let mut program = three_workers();
     program["network"]["securityGroupIds"] = json!(["sg-0123456789abcdef0"]);

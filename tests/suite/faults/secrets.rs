@@ -100,7 +100,7 @@ fn words() -> [String; 3] {
 }
 
 #[tokio::test]
-async fn a_failed_resource_that_quotes_a_secret_is_told_without_it() -> Result<()> {
+async fn resource_failure_redacts_secrets() -> Result<()> {
     for reason in words() {
         let bench = Bench::new().await?;
         bench.model.fail_resource("AWS::Logs::LogGroup", Phase::Create, &reason, 1);
@@ -110,7 +110,7 @@ async fn a_failed_resource_that_quotes_a_secret_is_told_without_it() -> Result<(
 }
 
 #[tokio::test]
-async fn a_failed_launch_that_quotes_a_secret_is_told_without_it() -> Result<()> {
+async fn launch_failure_redacts_secrets() -> Result<()> {
     for reason in words() {
         let bench = Bench::new().await?;
         bench.model.fail_launches("Workers", &reason, 100);
@@ -120,7 +120,7 @@ async fn a_failed_launch_that_quotes_a_secret_is_told_without_it() -> Result<()>
 }
 
 #[tokio::test]
-async fn a_refused_call_that_quotes_a_secret_is_told_without_it() -> Result<()> {
+async fn create_error_redacts_secrets() -> Result<()> {
     for reason in words() {
         let bench = Bench::new().await?;
         bench.model.fault("cloudformation", "CreateStack", 0, 1, Effect::Error(ApiError::validation(reason.as_str())));
@@ -130,7 +130,7 @@ async fn a_refused_call_that_quotes_a_secret_is_told_without_it() -> Result<()> 
 }
 
 #[tokio::test]
-async fn a_refused_read_that_quotes_a_secret_is_told_without_it() -> Result<()> {
+async fn read_error_redacts_secrets() -> Result<()> {
     for reason in words() {
         let bench = Bench::new().await?;
         let stored = created(&bench, &careless()).await?;

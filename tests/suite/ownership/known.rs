@@ -60,7 +60,7 @@ async fn a_forced_replacement_that_deletes_first_makes_another_cluster() -> Resu
 }
 
 #[tokio::test]
-async fn the_old_half_of_a_replacement_is_deleted_by_a_later_process_and_the_new_one_lives() -> Result<()> {
+async fn delayed_delete_keeps_the_new_cluster() -> Result<()> {
     both(&[up(HERE), replaced(Order::CreateFirst, true), up(HERE)]).await
 }
 
@@ -85,7 +85,7 @@ async fn workers_that_others_added_stay_where_the_program_ignores_their_number()
 }
 
 #[tokio::test]
-async fn a_plugin_that_outlives_a_run_deletes_what_it_joined() -> Result<()> {
+async fn reused_plugin_deletes_a_resumed_cluster() -> Result<()> {
     // The engine was killed, not the plugin: one process sees the create of both runs, then the deletion.
     let (bench, program) = (Bench::new().await?, three_workers());
     bench.model.fault("cloudformation", "CreateStack", 0, 1, Effect::HoldAfter);
@@ -117,7 +117,7 @@ async fn a_killed_create_is_joined_while_it_runs() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_killed_create_that_has_ended_is_joined_or_named() -> Result<()> {
+async fn finished_killed_create_is_adopted_or_reported() -> Result<()> {
     both(&[killed_up(HERE, Cut::Request), Command::Pause, up(HERE)]).await
 }
 

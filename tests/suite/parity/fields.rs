@@ -153,7 +153,7 @@ async fn lives(sections: &[&str]) -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_section_that_is_taken_away_goes_alike_under_both_clients() -> Result<()> {
+async fn removing_a_section_matches() -> Result<()> {
     let mut wrong = Vec::new();
     for section in SECTIONS {
         let mut below = FIELDS.iter().filter(|field| field.path.starts_with(&format!("{}.", section.path)));
@@ -177,7 +177,7 @@ async fn a_section_that_is_taken_away_goes_alike_under_both_clients() -> Result<
 /// A parameter used only under a false condition affects no resource, so AWS reports no update unless something else
 /// changes too.
 #[tokio::test]
-async fn a_field_that_reaches_no_resource_settles_too() -> Result<()> {
+async fn unused_fields_leave_an_empty_plan() -> Result<()> {
     let mut wrong = Vec::new();
     let mut changed = 0;
     for row in ROWS.iter().filter(|row| row.with != "{}") {
@@ -196,26 +196,26 @@ async fn a_field_that_reaches_no_resource_settles_too() -> Result<()> {
 }
 
 #[tokio::test]
-async fn fields_of_the_network_live_alike_under_both_clients() -> Result<()> {
+async fn network_fields_match() -> Result<()> {
     lives(&["network"]).await
 }
 
 #[tokio::test]
-async fn fields_of_the_nodes_live_alike_under_both_clients() -> Result<()> {
+async fn ec2_fields_match() -> Result<()> {
     lives(&["ec2"]).await
 }
 
 #[tokio::test]
-async fn fields_of_the_software_live_alike_under_both_clients() -> Result<()> {
+async fn software_fields_match() -> Result<()> {
     lives(&["presto", "alluxio", "packages"]).await
 }
 
 #[tokio::test]
-async fn fields_of_the_services_live_alike_under_both_clients() -> Result<()> {
+async fn service_fields_match() -> Result<()> {
     lives(&["hiveMetastore", "s3", "catalogs", "monitoring", "superset"]).await
 }
 
 #[tokio::test]
-async fn fields_of_the_stack_live_alike_under_both_clients() -> Result<()> {
+async fn stack_fields_match() -> Result<()> {
     lives(&["stack"]).await
 }

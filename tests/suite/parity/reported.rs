@@ -51,7 +51,7 @@ async fn lists_numbers_and_booleans_are_no_drift_of_parameters() -> Result<()> {
 
 /// CloudFormation accepts both, and so does the plugin, with a warning for the duplicate key.
 #[tokio::test]
-async fn a_template_that_windows_saved_and_one_with_a_key_twice_are_templates() -> Result<()> {
+async fn accepts_windows_templates_and_duplicate_keys() -> Result<()> {
     for body in [
         format!("\u{feff}{}", TOPIC.replace('\n', "\r\n")),
         TOPIC.replace("    Type: AWS::SNS::Topic\n", "    Type: AWS::SNS::Topic\n    Type: AWS::SNS::Topic\n"),
@@ -63,7 +63,7 @@ async fn a_template_that_windows_saved_and_one_with_a_key_twice_are_templates() 
 
 /// Modules often pass unset optional variables as empty strings.
 #[tokio::test]
-async fn variables_without_a_value_are_absent() -> Result<()> {
+async fn empty_strings_count_as_unset() -> Result<()> {
     let mut both = Both::instant().await?;
     let empty = json!({
         "ec2": { "permissionsBoundaryArn": "", "keyName": "" }, "presto": { "bootstrapScript": "" },

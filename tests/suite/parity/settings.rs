@@ -30,7 +30,7 @@ async fn configured(bench: &Bench, settings: Json) -> Result<()> {
 }
 
 #[tokio::test]
-async fn other_default_tags_alone_are_a_change_that_settles() -> Result<()> {
+async fn changed_default_tags_cause_one_update() -> Result<()> {
     let bench = Bench::with_config(json!({ "defaultTags": { "team": "data", "stage": "dev" } })).await?;
     let inputs = bench.checked(None, &three_workers()).await?;
     let Ok(stored) = bench.create_with(&inputs, false).await? else { anyhow::bail!("the create fails") };

@@ -52,7 +52,7 @@ async fn under_terraform(both: &Both, program: &Json, placed: bool) -> Result<Op
 }
 
 #[tokio::test]
-async fn wrong_programs_are_told_alike_by_both_clients() -> Result<()> {
+async fn both_clients_report_the_same_errors() -> Result<()> {
     let both = Both::instant().await?;
     let (mut compared, mut wrong) = (0, Vec::new());
     let is_type = |told: &Diagnostic| told.iter().any(|(code, _)| TYPES.contains(&code.as_str()));

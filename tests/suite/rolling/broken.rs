@@ -99,7 +99,7 @@ async fn a_worker_that_is_killed_costs_queries_and_is_replaced() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_life_goes_well_while_reads_lie_behind() -> Result<()> {
+async fn operations_tolerate_stale_reads() -> Result<()> {
     let bench = Bench::new().await?;
     bench.model.settings(|settings| settings.lag = 20_000);
     let stored = created(&bench, &workers(3)).await?;

@@ -59,7 +59,7 @@ async fn a_drain_that_cannot_end_is_cut_off_and_the_roll_goes_on() -> Result<()>
 }
 
 #[tokio::test]
-async fn a_drain_that_cannot_end_rolls_back_where_the_program_says_fail() -> Result<()> {
+async fn drain_timeout_rolls_back_when_set_to_fail() -> Result<()> {
     for waits in [true, false] {
         let (rolled, victim, said) = stuck("fail", waits, true).await?;
         // The rollback starts while the lost node is being replaced. CloudFormation waits only until the new node is in
@@ -74,7 +74,7 @@ async fn a_drain_that_cannot_end_rolls_back_where_the_program_says_fail() -> Res
 }
 
 #[tokio::test]
-async fn where_cloudformation_does_not_hear_a_leaving_node_fail_means_terminate() -> Result<()> {
+async fn ignored_failure_signal_lets_the_roll_continue() -> Result<()> {
     let (rolled, victim, said) = stuck("fail", true, false).await?;
     only_that_one(&rolled, &victim, &said, 3)?;
     ensure!(rolled.status == "UPDATE_COMPLETE", "{}", rolled.status);
@@ -82,7 +82,7 @@ async fn where_cloudformation_does_not_hear_a_leaving_node_fail_means_terminate(
 }
 
 #[tokio::test]
-async fn a_coordinator_ends_what_still_runs_at_its_limit() -> Result<()> {
+async fn coordinator_ends_queries_at_the_drain_timeout() -> Result<()> {
     for waits in [true, false] {
         let (bench, stored) = loaded(&workers(3), waits).await?;
         let worker = instances(&bench.model, "Workers")[0].id.clone();

@@ -17,7 +17,7 @@ fn number(text: &str, pattern: &str) -> Result<usize> {
 }
 
 #[tokio::test]
-async fn a_roll_of_a_plan_costs_no_query_and_keeps_what_the_plan_stated() -> Result<()> {
+async fn roll_matches_the_plan_and_fails_no_query() -> Result<()> {
     for waits in [true, false] {
         let mut bench = TerraformBench::new().await?;
         bench.model.settings(|settings| settings.roll_waits_for_hook = waits);

@@ -24,7 +24,7 @@ fn task_memory(client: &dyn Deployment) -> Result<Value> {
 }
 
 #[test]
-fn scaling_knows_the_threads() -> Result<()> {
+fn scaling_uses_the_configured_thread_count() -> Result<()> {
     let folder = tempfile::tempdir()?;
     std::fs::create_dir(folder.path().join("etc"))?;
     std::fs::write(folder.path().join("etc/config.properties"), "task.max-worker-threads = 1C\r\n")?;

@@ -47,7 +47,7 @@ async fn with_a_minimum_of_zero_the_workers_leave_and_a_query_starts_one() -> Re
 }
 
 #[tokio::test]
-async fn workers_that_came_after_a_start_without_any_are_replaced_with_notice() -> Result<()> {
+async fn preview_warns_of_replacing_workers_scaled_from_zero() -> Result<()> {
     let ec2 = json!({ "workerCount": 0, "autoScaling": { "minWorkers": 0, "maxWorkers": 8 } });
     let mut both = Both::instant().await?;
     both.apply(&with(named_cluster(), "/ec2", ec2)).await?;

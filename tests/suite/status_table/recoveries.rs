@@ -187,7 +187,7 @@ async fn a_failed_delete_retains_exactly_what_failed() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_plan_says_what_the_apply_will_do_about_a_stack_that_is_not_ready() -> Result<()> {
+async fn plan_explains_recovery_of_a_stuck_stack() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     bench.apply(&three_workers()).await?;
     let arn = bench.attributes()?["id"].as_str().context("no id")?.to_owned();
@@ -213,7 +213,7 @@ async fn a_plan_says_what_the_apply_will_do_about_a_stack_that_is_not_ready() ->
 }
 
 #[tokio::test]
-async fn stuck_stacks_are_led_on() -> Result<()> {
+async fn stuck_stacks_recover() -> Result<()> {
     a_dead_create_makes_way().await.context("ROLLBACK_COMPLETE")?;
     a_leftover_of_a_change_set_makes_way().await.context("REVIEW_IN_PROGRESS")?;
     a_paused_create_goes_on_where_failures_are_kept().await.context("CREATE_FAILED")?;

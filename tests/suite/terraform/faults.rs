@@ -199,7 +199,7 @@ async fn private_bytes_of_somebody_else_are_an_error_and_nothing_is_done() -> Re
 }
 
 #[tokio::test]
-async fn bytes_that_are_no_value_are_told_and_no_call_breaks() -> Result<()> {
+async fn malformed_msgpack_returns_diagnostics() -> Result<()> {
     let bench = TerraformBench::new().await?;
     let wrong: [&[u8]; 4] = [b"\xc7", b"\x81\xa1x", b"\x93\x01\x02\x03", b"\x81\xa7network\xa1x"];
     for msgpack in wrong {

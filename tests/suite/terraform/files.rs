@@ -27,7 +27,7 @@ fn configured(folder: &tempfile::TempDir) -> Json {
 }
 
 #[tokio::test]
-async fn other_content_of_a_local_folder_is_a_change_and_the_same_is_none() -> Result<()> {
+async fn changed_folder_content_is_an_update() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     let folder = folder("query.max-memory=10GB")?;
     let config = configured(&folder);
@@ -49,7 +49,7 @@ async fn other_content_of_a_local_folder_is_a_change_and_the_same_is_none() -> R
 
 /// Stray files, line endings and byte order marks do not change the configuration.
 #[tokio::test]
-async fn what_systems_and_editors_leave_in_a_folder_is_no_change() -> Result<()> {
+async fn stray_files_and_line_endings_are_ignored() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     let folder = folder("query.max-memory=10GB\nquery.client.timeout=5m\n")?;
     let config = configured(&folder);

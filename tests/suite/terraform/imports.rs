@@ -46,7 +46,7 @@ async fn an_import_by_name_arn_or_identity_is_followed_by_an_empty_plan() -> Res
 }
 
 #[tokio::test]
-async fn what_is_not_there_is_not_imported() -> Result<()> {
+async fn import_of_a_missing_stack_fails() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     for id in ["no-such-stack", ""] {
         let refused = bench.try_import(id, &Json::Null).await?;
@@ -128,7 +128,7 @@ async fn a_generated_configuration_keeps_the_cache_mode() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_state_of_an_older_shape_is_read_with_what_is_known_of_it() -> Result<()> {
+async fn state_with_an_older_schema_is_readable() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     bench.apply(&three_workers()).await?;
     let stored = bench.stored().context("it is stored")?;

@@ -106,7 +106,7 @@ async fn a_plan_changes_nothing_in_aws() -> Result<()> {
 }
 
 #[tokio::test]
-async fn every_violation_is_told_at_validate_with_its_attribute() -> Result<()> {
+async fn validate_reports_every_invalid_attribute() -> Result<()> {
     let bench = TerraformBench::new().await?;
     let config = with(three_workers(), "/ec2/worker_count", json!(-1));
     let config = with(config, "/presto/http_port", json!(99_999));

@@ -75,7 +75,7 @@ async fn every_call_of_the_protocol_is_answered_or_refused_for_a_reason() -> Res
 }
 
 #[tokio::test]
-async fn metadata_and_schemas_name_the_same() -> Result<()> {
+async fn metadata_matches_the_schemas() -> Result<()> {
     let bench = TerraformBench::new().await?;
     let metadata = into_response(bench.provider().get_metadata(Request::new(Default::default())).await)?;
     let schemas = into_response(bench.provider().get_provider_schema(Request::new(Default::default())).await)?;
@@ -107,7 +107,7 @@ async fn metadata_and_schemas_name_the_same() -> Result<()> {
 }
 
 #[tokio::test]
-async fn types_that_there_are_not_are_errors_and_no_plugin_faults() -> Result<()> {
+async fn unknown_type_names_return_diagnostics() -> Result<()> {
     let bench = TerraformBench::new().await?;
     let provider = bench.provider();
     let type_name = "starburst_nothing".to_owned();

@@ -72,7 +72,7 @@ async fn a_write_only_secret_stays_when_something_else_changes() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_old_client_is_told_what_a_write_only_secret_needs() -> Result<()> {
+async fn write_only_secret_is_refused_on_old_clients() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     bench.capabilities.write_only_attributes_allowed = false;
     bench.restart().await?;

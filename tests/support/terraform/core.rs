@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn a_proposal_keeps_what_the_provider_gave() {
+    fn proposal_keeps_computed_values() {
         let prior = json!({ "section": { "written": null, "either": "a" }, "given": "g" });
         let config = json!({ "section": null, "given": null });
         assert_eq!(proposed(&section(), &prior, &config), prior);

@@ -22,7 +22,7 @@ const TIMERS: &[&str] = &[
 const JOURNAL: &str = "/var/lib/starburst/journal";
 
 #[test(slow)]
-fn alluxio_stops_no_query() -> Result<()> {
+fn queries_survive_alluxio_failures() -> Result<()> {
     on_real_nodes(MEMORY, |base| {
         // Without Trino's cache, every read shows its route.
         let program = Program::readme()?

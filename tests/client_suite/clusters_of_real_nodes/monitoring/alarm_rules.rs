@@ -49,7 +49,7 @@ fn lose(model: &World, group: &str) -> Vec<Instance> {
 }
 
 #[test]
-fn a_missing_worker_is_told_to_the_topic_once_and_after_a_quarter_of_an_hour() -> Result<()> {
+fn missing_worker_alerts_once_after_15_minutes() -> Result<()> {
     let model = simulated(OWN_PROFILE)?;
     let alarm = physical(&model, "WorkersMissing")?;
     assert_eq!(minutes(&model, 20)?, Vec::<String>::new(), "nothing is wrong");
@@ -78,7 +78,7 @@ fn workers_that_scaling_took_away_are_not_missing() -> Result<()> {
 }
 
 #[test]
-fn a_missing_coordinator_is_told_to_the_topic_after_five_minutes() -> Result<()> {
+fn missing_coordinator_alerts_after_5_minutes() -> Result<()> {
     let model = simulated(OWN_PROFILE)?;
     assert_eq!(minutes(&model, 6)?, Vec::<String>::new(), "nothing is wrong");
     lose(&model, &physical(&model, COORDINATORS)?);

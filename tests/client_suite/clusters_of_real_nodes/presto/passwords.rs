@@ -28,7 +28,7 @@ for _ in range(100):
 print(page)";
 
 #[test(slow)]
-fn nothing_gets_around_them() -> Result<()> {
+fn login_cannot_be_bypassed() -> Result<()> {
     let needs = || {
         browser::find()?;
         node_packages::superset()?;

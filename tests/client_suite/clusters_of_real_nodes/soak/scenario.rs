@@ -96,7 +96,7 @@ impl fmt::Display for Scenario {
 }
 
 #[test]
-fn a_seed_can_be_replayed_by_its_names() -> Result<()> {
+fn scenarios_round_trip_through_step_names() -> Result<()> {
     let mut drawn = Vec::new();
     for seed in 0..100 {
         let scenario = Scenario::parse(&seed.to_string())?;
