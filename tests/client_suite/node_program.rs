@@ -33,9 +33,9 @@ fn ruff(arguments: &[&str]) -> Result<()> {
 }
 
 fn unit_tests(python: &Path) -> Result<()> {
-    let said = run(python, &["-B", "-m", "unittest"])?.stderr;
-    let summary = said.lines().find(|line| line.starts_with("Ran ")).unwrap_or("Ran 0 tests");
-    ensure!(!summary.starts_with("Ran 0 "), "{said}");
+    let output = run(python, &["-B", "-m", "unittest"])?.stderr;
+    let summary = output.lines().find(|line| line.starts_with("Ran ")).unwrap_or("Ran 0 tests");
+    ensure!(!summary.starts_with("Ran 0 "), "{output}");
     println!("{summary}");
     Ok(())
 }

@@ -410,9 +410,9 @@ with os.fdopen(screen) as lines:
 
 #[test]
 fn prints_a_hint_when_started_in_a_terminal() -> Result<()> {
-    let said = command::run(Command::new("python3").args(["-c", AT_A_TERMINAL]).arg(plugin::pulumi()?), LIMIT)?;
-    let said = said.success()?.stdout;
-    let (hint, port) = said.trim().split_once('\n').with_context(|| format!("one line: {said}"))?;
-    ensure!(hint.contains("--help") && port.parse::<u16>().is_ok(), "{said}");
+    let output = command::run(Command::new("python3").args(["-c", AT_A_TERMINAL]).arg(plugin::pulumi()?), LIMIT)?;
+    let output = output.success()?.stdout;
+    let (hint, port) = output.trim().split_once('\n').with_context(|| format!("one line: {output}"))?;
+    ensure!(hint.contains("--help") && port.parse::<u16>().is_ok(), "{output}");
     Ok(())
 }

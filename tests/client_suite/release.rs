@@ -52,8 +52,8 @@ fn platforms() -> Result<Vec<String>> {
 /// Previews a quick start on the simulator.
 fn previews_a_cluster(project: &PulumiProject, backend: &Backend) -> Result<()> {
     backend.configure(project)?;
-    let said = project.preview(&[])?.success()?.text();
-    ensure!(said.contains("PrestoAlluxioCluster analytics create"), "{said}");
+    let output = project.preview(&[])?.success()?.text();
+    ensure!(output.contains("PrestoAlluxioCluster analytics create"), "{output}");
     Ok(())
 }
 

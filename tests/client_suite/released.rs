@@ -73,10 +73,10 @@ fn by_pulumi(origin: Origin) -> Result<()> {
     let made = backend.stack(&name)?.context("there is no stack")?.id;
 
     install(&plugin::pulumi()?, folder.path())?;
-    let said = project.preview(&["--expect-no-changes"])?.success()?.text();
+    let output = project.preview(&["--expect-no-changes"])?.success()?.text();
     ensure!(
-        said.contains("SB1173") && (said.contains("Alluxio's jars") || said.contains("HAProxy")),
-        "the bugs of its template are not listed:\n{said}"
+        output.contains("SB1173") && (output.contains("Alluxio's jars") || output.contains("HAProxy")),
+        "the bugs of its template are not listed:\n{output}"
     );
     project.refresh()?.success()?;
     project.preview(&["--expect-no-changes"])?.success()?;

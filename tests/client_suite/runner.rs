@@ -92,8 +92,8 @@ fn trial(test: &'static Test) -> Trial {
 fn complete(name: &str, run: fn() -> Result<()>) -> Result<Completion> {
     let shows = std::env::args().any(|word| word == "--nocapture" || word == "--show-output");
     let body = move || {
-        let (result, said) = if shows { (run(), String::new()) } else { output::kept(run) };
-        result.map_err(|error| anyhow!("{said}\n{error:?}"))?;
+        let (result, output) = if shows { (run(), String::new()) } else { output::kept(run) };
+        result.map_err(|error| anyhow!("{output}\n{error:?}"))?;
         Ok(missing::take_skipped().map_or(Completion::Completed, Completion::ignored_with))
     };
     let thread = std::thread::Builder::new().name(name.to_owned()).spawn(body)?;

@@ -43,7 +43,7 @@ fn template() -> Json {
     serde_json::from_str(JSON).expect("generated JSON")
 }
 
-fn said(finding: &linters::Finding) -> String {
+fn describe(finding: &linters::Finding) -> String {
     format!("{} {}: {}", finding.rule, finding.place, finding.message)
 }
 
@@ -61,7 +61,7 @@ fn lint() -> Result<()> {
     let findings = linters::cfn_lint(&[place::workspace().join("schema/generated/joint-template.yaml")])?;
     let (errors, rest): (Vec<_>, Vec<_>) = findings.iter().partition(|finding| finding.level == "Error");
     println!("cfn-lint: {} warnings and hints, {} errors", rest.len(), errors.len());
-    let errors: Vec<String> = errors.into_iter().map(said).collect();
+    let errors: Vec<String> = errors.into_iter().map(describe).collect();
     ensure!(errors.is_empty(), "cfn-lint finds errors:\n{}", errors.join("\n"));
     Ok(())
 }
@@ -119,7 +119,7 @@ fn weigh(excuses: &[Excuse], findings: &[linters::Finding]) -> Result<()> {
         }
     }
     let unexcused = |finding: &linters::Finding| !excused.contains(&(finding.rule.as_str(), finding.place.as_str()));
-    let new: Vec<String> = findings.iter().filter(|finding| unexcused(finding)).map(said).collect();
+    let new: Vec<String> = findings.iter().filter(|finding| unexcused(finding)).map(describe).collect();
     ensure!(new.is_empty(), "checkov finds what nothing excuses:\n{}", new.join("\n"));
     let found: BTreeSet<_> = findings.iter().map(|found| (found.rule.as_str(), found.place.as_str())).collect();
     let stale: Vec<_> = excused.difference(&found).collect();
@@ -167,8 +167,8 @@ fn shellcheck_finds_nothing_in_the_script_of_the_nodes() -> Result<()> {
 
 fn check_script() -> Result<()> {
     let script = place::workspace().join("provider/node/user-data.sh");
-    let said = linters::shellcheck(&script)?;
-    ensure!(said.is_empty(), "{said}");
+    let output = linters::shellcheck(&script)?;
+    ensure!(output.is_empty(), "{output}");
     let folder = tempfile::tempdir()?;
     let broken = folder.path().join("broken.sh");
     std::fs::write(&broken, "#!/bin/bash\nrm -rf $1/*\n")?;

@@ -394,14 +394,14 @@ fn misspelt_arguments_are_told(client: Client) -> Result<()> {
     project.write("team.tf", "module \"team\" {\n  source = \"./team\"\n}\n")?;
     project.run(&["get"])?.success()?;
     for run in [project.validate()?, project.plan(&[])?] {
-        let said = run.success()?.unwrapped();
+        let output = run.success()?.unwrapped();
         for words in [
             "Warning: SB1003: ec2.sesion_manager is not an argument",
             "use ec2.session_manager.",
             "starburst_presto_alluxio_cluster.b sets it in team/main.tf line",
             "use stack.termination_protection.",
         ] {
-            ensure!(said.contains(words), "`{words}` is not in:\n{said}");
+            ensure!(output.contains(words), "`{words}` is not in:\n{output}");
         }
     }
     Ok(())

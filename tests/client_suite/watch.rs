@@ -192,7 +192,7 @@ async fn timeout_leaves_the_operation_running() -> Result<()> {
 async fn wrong_arguments_are_refused_before_anything_is_asked() -> Result<()> {
     let aws = Aws::start().await?;
     let arn = format!("arn:aws:cloudformation:eu-west-1:123456789012:stack/{STACK}/0a1b");
-    for (arguments, code, said) in [
+    for (arguments, code, expected) in [
         (&[][..], 2, "<STACK>"),
         (&[STACK, "--timeout", "soon"], 2, "15m"),
         (&[STACK], 1, "region"),
@@ -200,7 +200,7 @@ async fn wrong_arguments_are_refused_before_anything_is_asked() -> Result<()> {
     ] {
         let run = aws.watched(arguments).await?;
         ended(&run, code).with_context(|| format!("{arguments:?}"))?;
-        ensure!(run.stderr.contains(said), "{said} is missing: {run}");
+        ensure!(run.stderr.contains(expected), "{expected} is missing: {run}");
     }
     assert_eq!(aws.world.calls().len(), 0);
     let help = aws.watched(&["--help"]).await?;

@@ -115,7 +115,7 @@ impl Load {
     }
 
     /// Sends queries until `change` has ended.
-    pub fn during(&self, change: impl FnOnce() -> Result<()>) -> Result<Seen> {
+    pub fn during(&self, change: impl FnOnce() -> Result<()>) -> Result<Observation> {
         let running = self.start()?;
         change()?;
         let seen = running.stop()?;
@@ -150,7 +150,7 @@ pub struct Running {
 
 impl Running {
     /// Lets the current queries finish, without further pauses.
-    pub fn stop(mut self) -> Result<Seen> {
+    pub fn stop(mut self) -> Result<Observation> {
         for input in self.clients.iter_mut().filter_map(|(_, client, _)| client.stdin.as_mut()) {
             // The client may have finished.
             let _ = input.write_all(b"stop");
@@ -159,8 +159,8 @@ impl Running {
     }
 
     /// Waits for all repeats.
-    pub fn wait(mut self) -> Result<Seen> {
-        let mut seen = Seen::default();
+    pub fn wait(mut self) -> Result<Observation> {
+        let mut seen = Observation::default();
         for (driver, client, output) in &mut self.clients {
             // `wait` would close it, which stops the Python client.
             let _input = client.stdin.take();
@@ -207,7 +207,7 @@ impl Drop for Running {
 
 /// What the clients saw.
 #[derive(Debug, Clone, Default)]
-pub struct Seen {
+pub struct Observation {
     /// The sorted durations of the queries with the right result.
     pub answered: Vec<Duration>,
     /// Errors of queries that no coordinator accepted.
@@ -218,7 +218,7 @@ pub struct Seen {
     pub longest_gap: Duration,
 }
 
-impl Seen {
+impl Observation {
     /// Returns the median duration of an answered query.
     #[must_use]
     pub fn median(&self) -> Duration {
@@ -239,7 +239,7 @@ impl Seen {
     }
 }
 
-impl fmt::Display for Seen {
+impl fmt::Display for Observation {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (answered, refused, failed) = (self.answered.len(), self.refused.len(), self.failed.len());
         let wait =

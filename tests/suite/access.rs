@@ -66,7 +66,7 @@ fn parameter(model: &fake::World, name: &str) -> Result<Json> {
 
 #[tokio::test]
 async fn the_first_preview_names_all_rights_and_open_connections() -> Result<()> {
-    let said = Both::instant().await?.previewed(&secured()).await?;
+    let output = Both::instant().await?.previewed(&secured()).await?;
     let rights = [
         "analysts: + read lake.sales.*",
         "analysts: + member ada",
@@ -74,12 +74,12 @@ async fn the_first_preview_names_all_rights_and_open_connections() -> Result<()>
         "user dbt: + write lake.*.*",
         "users of https://login.corp.example: + login by OpenID Connect",
     ];
-    says(&said, &rights)?;
-    says(&said, &["not encrypted: Trino between nodes; Alluxio between nodes"])?;
+    says(&output, &rights)?;
+    says(&output, &["not encrypted: Trino between nodes; Alluxio between nodes"])?;
     let encrypted = with(with(secured(), "/presto/internalTls", json!(true)), "/alluxio/mode", json!("embedded"));
     let encrypted = with(encrypted, "/hiveMetastore", json!({ "type": "glue" }));
-    let said = Both::instant().await?.previewed(&encrypted).await?;
-    ensure!(!said.contains("not encrypted"), "{said}");
+    let output = Both::instant().await?.previewed(&encrypted).await?;
+    ensure!(!output.contains("not encrypted"), "{output}");
     Ok(())
 }
 
@@ -92,10 +92,10 @@ async fn users_grants_and_the_certificate_change_without_a_new_node() -> Result<
     next["presto"]["accessControl"]["groups"]["analysts"] = json!(["ada", "o'neil+x@corp.example"]);
     next["presto"]["accessControl"]["grants"][0]["tables"] = json!("lake.hr.*");
     next["monitoring"]["queryLog"]["retentionDays"] = json!(30);
-    let said = both.previewed(&next).await?;
-    says(&said, &["analysts: - read lake.sales.*", "analysts: + read lake.hr.*", "analysts: - member ben"])?;
-    says(&said, &["analysts: + member o'neil+x@corp.example", "user airflow: + login by password"])?;
-    ensure!(!said.contains("user dbt") && !said.contains("not encrypted"), "what stays is told:\n{said}");
+    let output = both.previewed(&next).await?;
+    says(&output, &["analysts: - read lake.sales.*", "analysts: + read lake.hr.*", "analysts: - member ben"])?;
+    says(&output, &["analysts: + member o'neil+x@corp.example", "user airflow: + login by password"])?;
+    ensure!(!output.contains("user dbt") && !output.contains("not encrypted"), "what stays is told:\n{output}");
     assert_eq!(both.apply(&next).await?, UPDATED);
 
     next["presto"]["https"] =

@@ -33,10 +33,10 @@ async fn a_topic_brings_its_permission_and_endpoint() -> Result<()> {
     let program = with(isolated(named_cluster()), "/hiveMetastore/type", json!("standalone"));
     let program = with(program, "/superset/enabled", json!(true));
     both.apply(&program).await?;
-    let said = both.previewed(&with_topic(program.clone())).await?;
-    ensure!(!said.contains(NOTE) && !said.contains("replaced"), "{said}");
+    let output = both.previewed(&with_topic(program.clone())).await?;
+    ensure!(!output.contains(NOTE) && !output.contains("replaced"), "{output}");
     // Four metrics, four alarms and an endpoint: 1.20 + 0.40 + 7.30.
-    ensure!(said.contains("+$9 a month") && said.contains("VPC endpoints, metrics and alarms)"), "{said}");
+    ensure!(output.contains("+$9 a month") && output.contains("VPC endpoints, metrics and alarms)"), "{output}");
     both.apply(&with_topic(program.clone())).await?;
     assert_eq!((alarms(&both), has_endpoint(&both), roles_that_publish(&both)), ([4, 0], true, 3));
     both.apply(&program).await?;
@@ -53,15 +53,15 @@ async fn alarms_count_instances_if_nodes_may_not_publish() -> Result<()> {
     ] {
         let mut both = Both::instant().await?;
         let program = with(with_topic(named_cluster()), input, json!(value));
-        let said = both.previewed(&program).await?;
-        ensure!(said.contains(NOTE), "{input}: {said}");
+        let output = both.previewed(&program).await?;
+        ensure!(output.contains(NOTE), "{input}: {output}");
         both.apply(&program).await?;
         assert_eq!(alarms(&both), [0, 2], "{input}");
 
         let program = with(program, "/monitoring/cloudWatchMetrics", json!(true));
-        let said = both.previewed(&program).await?;
+        let output = both.previewed(&program).await?;
         // 32 metrics at 0.30, and at most 0.50 for other alarms.
-        ensure!(!said.contains(NOTE) && said.contains("+$10 a month"), "{input}: {said}");
+        ensure!(!output.contains(NOTE) && output.contains("+$10 a month"), "{input}: {output}");
         both.apply(&program).await?;
         assert_eq!(alarms(&both), with_metrics, "{input}");
     }
@@ -72,8 +72,8 @@ async fn alarms_count_instances_if_nodes_may_not_publish() -> Result<()> {
 async fn a_small_cost_is_shown_in_cents() -> Result<()> {
     let mut both = Both::instant().await?;
     both.apply(&named_cluster()).await?;
-    let said = both.previewed(&with_topic(named_cluster())).await?;
-    ensure!(said.contains("this change: about +$0.80 a month"), "{said}");
+    let output = both.previewed(&with_topic(named_cluster())).await?;
+    ensure!(output.contains("this change: about +$0.80 a month"), "{output}");
     Ok(())
 }
 

@@ -20,9 +20,9 @@ async fn mode_switch_previews_restart_and_losses() -> Result<()> {
         (embedded(named_cluster()), false, ["without Alluxio's servers", "mounts, pins", "alluxio://"]),
         (named_cluster(), true, ["nodes with its servers", "lost: the cached data", "Delta Lake"]),
     ] {
-        let said = both.previewed(&program).await?;
-        says(&said, &words)?;
-        says(&said, &["the whole cluster restarts because of alluxio.mode"])?;
+        let output = both.previewed(&program).await?;
+        says(&output, &words)?;
+        says(&output, &["the whole cluster restarts because of alluxio.mode"])?;
         assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Update));
         assert_eq!(both.state()?["alluxio_ui_url"].is_string(), has_masters);
     }
@@ -69,14 +69,14 @@ async fn new_catalog_warns_of_smaller_cache_shares() -> Result<()> {
         program["hiveMetastore"] = json!({ "type": "glue" });
         let mut both = Both::instant().await?;
         both.apply(&program).await?;
-        let said = both.previewed(&with(program.clone(), "/catalogs", json!({ "lake": { "iceberg": {} } }))).await?;
+        let output = both.previewed(&with(program.clone(), "/catalogs", json!({ "lake": { "iceberg": {} } }))).await?;
         assert_eq!(
-            said.matches("from 1/1 to 1/2: for a few seconds, new queries cannot use hive").count(),
+            output.matches("from 1/1 to 1/2: for a few seconds, new queries cannot use hive").count(),
             times,
-            "{said}"
+            "{output}"
         );
-        let said = both.previewed(&with(program, "/catalogs", json!({ "bench": { "tpch": {} } }))).await?;
-        ensure!(!said.contains("share of the cache"), "{said}");
+        let output = both.previewed(&with(program, "/catalogs", json!({ "bench": { "tpch": {} } }))).await?;
+        ensure!(!output.contains("share of the cache"), "{output}");
     }
     Ok(())
 }

@@ -54,12 +54,12 @@ async fn unreachable_catalog_is_reported() -> Result<()> {
     });
     bench.apply(&program).await?;
     let before = nodes(&bench.model);
-    let said = "catalogs.orders: FATAL: password authentication failed for user trino";
-    bench.model.settings(|settings| said.clone_into(&mut settings.catalog_problem));
+    let problem = "catalogs.orders: FATAL: password authentication failed for user trino";
+    bench.model.settings(|settings| problem.clone_into(&mut settings.catalog_problem));
     program["catalogs"] = json!({ "orders": { "mysql": { "host": "db", "user_name": "trino" } } });
     let told = bench.try_apply(&program).await?;
     let words: String = told.diagnostics.iter().map(|told| told.text()).collect();
-    ensure!(words.contains(said), "{words}");
+    ensure!(words.contains(problem), "{words}");
     assert_eq!(nodes(&bench.model), before);
     Ok(())
 }

@@ -40,7 +40,7 @@ struct Drifting {
     started: Started,
     connection: Arc<dyn Connection>,
     requester: Requester,
-    said: RecordedProgress,
+    progress: RecordedProgress,
     prior: Prior,
     /// Notes from the last refresh.
     notes: Vec<String>,
@@ -72,9 +72,9 @@ impl Drifting {
         let requester = Requester::new(Client::Pulumi, starburst_tests::support::pulumi::URN);
         let prior = Prior::new(String::new(), Value::Null, Value::Null).expect("a known form");
         let mut made =
-            Self { started, connection, requester, said: RecordedProgress::default(), prior, notes: Vec::new() };
+            Self { started, connection, requester, progress: RecordedProgress::default(), prior, notes: Vec::new() };
         let inputs = made.checked(&program())?;
-        let ports = made.connection.ports(&Never, &made.said);
+        let ports = made.connection.ports(&Never, &made.progress);
         let applied =
             cluster::create(cluster::Context::new(ports, &made.requester, made.connection.settings()), &inputs).await;
         let applied = applied.map_err(|failed| anyhow!("create: {:?}", failed.failure))?;
@@ -94,7 +94,7 @@ impl Drifting {
 
     /// Refreshes, and returns the paths that a plan would then change and the drift notes.
     async fn refresh(&mut self, program: &Inputs) -> Result<(Vec<String>, Vec<String>)> {
-        let ports = self.connection.ports(&Never, &self.said);
+        let ports = self.connection.ports(&Never, &self.progress);
         let read = cluster::read(ports, self.connection.settings(), &self.prior.id, Some(&self.prior)).await;
         let read = read.map_err(|failure| anyhow!("read: {failure:?}"))?.context("it is gone")?;
         self.notes = read.notes.iter().map(|note| note.render(Client::Pulumi)).collect();
@@ -130,7 +130,7 @@ impl Drifting {
     }
 
     async fn apply_within(&mut self, program: &Inputs, limit: Option<Millis>) -> Result<()> {
-        let ports = self.connection.ports(&Never, &self.said);
+        let ports = self.connection.ports(&Never, &self.progress);
         let context = cluster::Context::new(ports, &self.requester, self.connection.settings()).within(limit);
         let done = cluster::update(context, &self.prior, program).await;
         let done = done.map_err(|failed| {
@@ -268,8 +268,8 @@ async fn a_launch_template_version_that_ec2_did_not_delete_is_named_with_the_rea
     config["ec2"]["worker_instance_type"] = json!("r5.4xlarge");
     bench.model.fail_resource("Workers", fake::Phase::Update, "Action denied by stack policy", 1);
     bench.model.settings(|settings| settings.keeps_launch_versions = true);
-    let said = format!("{:?}", bench.failing_apply(&config).await?.diagnostics);
-    ensure!(said.contains("version 2 of launch template") && said.contains("unexpectedError"), "{said}");
+    let output = format!("{:?}", bench.failing_apply(&config).await?.diagnostics);
+    ensure!(output.contains("version 2 of launch template") && output.contains("unexpectedError"), "{output}");
     Ok(())
 }
 
@@ -403,8 +403,8 @@ async fn unrevertable_drift_is_reported_and_not_retried() -> Result<()> {
     bench.started.model.with(|state| state.settings.not_reverted.push("/Properties/RetentionInDays".to_owned()));
     bench.refresh(&inputs).await?;
     bench.apply(&inputs).await?;
-    let said = bench.said.0.lock().unwrap_or_else(PoisonError::into_inner).join("\n");
-    ensure!(said.contains("does not revert LogGroup/RetentionInDays (MANAGED_BY_AWS)"), "{said}");
+    let output = bench.progress.0.lock().unwrap_or_else(PoisonError::into_inner).join("\n");
+    ensure!(output.contains("does not revert LogGroup/RetentionInDays (MANAGED_BY_AWS)"), "{output}");
     for _ in 0..2 {
         let (paths, notes) = bench.refresh(&inputs).await?;
         assert_eq!(paths, Vec::<String>::new());

@@ -69,8 +69,8 @@ async fn endpoints_of_a_stack_that_is_being_deleted_do_not_count() -> Result<()>
     begin_deletion(&bench.model, "first")?;
     // Reads of CloudFormation lag behind a change.
     bench.model.advance_to(bench.model.now().plus_ms(5000));
-    let said = failed(bench.create(&isolated("second")).await?)?.text;
-    ensure!(said.contains("SB1175"), "{said}");
+    let output = failed(bench.create(&isolated("second")).await?)?.text;
+    ensure!(output.contains("SB1175"), "{output}");
     bench.model.settle(100_000);
     created(&bench, &isolated("second")).await?;
     ensure!(own_endpoints(&bench, "second")?.contains("yes,yes,yes"), "it has its own");
@@ -96,8 +96,8 @@ fn only_endpoints_that_work_count() -> Result<()> {
             let endpoints = world.places.values_mut().flat_map(|region| region.kind("vpc-endpoint").values_mut());
             endpoints.for_each(|endpoint| endpoint["state"] = json!(state));
         });
-        let said = second.preview(&program)?.success()?.text;
-        assert_eq!(said.contains("has no endpoints for"), !counts, "{state}: {said}");
+        let output = second.preview(&program)?.success()?.text;
+        assert_eq!(output.contains("has no endpoints for"), !counts, "{state}: {output}");
     }
     Ok(())
 }

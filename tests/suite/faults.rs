@@ -211,7 +211,7 @@ async fn lost_calls_are_retried_without_duplicates() -> Result<()> {
     let mut cases = vec![(busy, 1, SameAnswer), (server, 4, SameAnswer)];
     for times in [1, 4] {
         cases.push((Effect::ResetBefore, times, SameAnswer));
-        cases.extend([SameAnswer, AlreadyExists, TokenAlreadyExists].map(|said| (Effect::LostReply, times, said)));
+        cases.extend([SameAnswer, AlreadyExists, TokenAlreadyExists].map(|answer| (Effect::LostReply, times, answer)));
     }
     // The SDK backs off in real time, so run all cases concurrently.
     let mut lives = tokio::task::JoinSet::new();

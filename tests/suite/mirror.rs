@@ -33,8 +33,8 @@ async fn a_new_cluster_takes_the_newest_release_that_its_mirror_holds_and_keeps_
     {
         let mut both = Both::instant().await?;
         fill(&both, &list);
-        let said = both.previewed(&program()).await?;
-        ensure!(!said.contains("SB1190"), "{said}");
+        let output = both.previewed(&program()).await?;
+        ensure!(!output.contains("SB1190"), "{output}");
         both.apply(&program()).await?;
         assert_eq!(both.state()?["presto"]["version"], release, "{list}");
         fill(&both, &published(483));

@@ -11,8 +11,8 @@ use starburst_tests::support::{terraform, with};
 const RECORDS: [&str; 2] = [r#"{"version":2}"#, r#"{"version":2,"derived":[1]}"#];
 
 fn refused(call: &str, answer: impl std::fmt::Debug) -> Result<()> {
-    let said = format!("{answer:?}");
-    ensure!(said.contains("the state was written in format 2"), "{call}: {said}");
+    let output = format!("{answer:?}");
+    ensure!(output.contains("the state was written in format 2"), "{call}: {output}");
     Ok(())
 }
 

@@ -9,9 +9,9 @@ use starburst_tests::support::with;
 
 use crate::parity::both::{Both, Outcome, named_cluster};
 
-pub fn says(said: &str, words: &[&str]) -> Result<()> {
-    let missing: Vec<_> = words.iter().filter(|word| !said.contains(**word)).collect();
-    ensure!(missing.is_empty(), "{missing:?} is not in:\n{said}");
+pub fn says(output: &str, words: &[&str]) -> Result<()> {
+    let missing: Vec<_> = words.iter().filter(|word| !output.contains(**word)).collect();
+    ensure!(missing.is_empty(), "{missing:?} is not in:\n{output}");
     Ok(())
 }
 
@@ -56,12 +56,12 @@ async fn settings_of_an_older_trino_are_refused_all_at_once() -> Result<()> {
     let mut both = Both::instant().await?;
     for release in [476, 483] {
         program["presto"]["version"] = json!(release);
-        let said = both.previewed(&program).await?;
+        let output = both.previewed(&program).await?;
         says(
-            &said,
+            &output,
             &["hive-hadoop2", "glue-v1", " s3.aws-secret-key, and fs.native-s3", " s3.max-connections", "GCLocker"],
         )?;
-        ensure!(!said.contains("canary") && !said.contains("storage-class-filter"), "{said}");
+        ensure!(!output.contains("canary") && !output.contains("storage-class-filter"), "{output}");
         assert_eq!(both.apply(&program).await?, Outcome::failed("SB1167"));
     }
     Ok(())
@@ -102,8 +102,8 @@ async fn older_template_warns_until_upgraded() -> Result<()> {
             ("/ec2/workerCount", json!(4), 1),
             ("/stack/templateVersion", json!("6"), 0),
         ] {
-            let said = both.previewed(&with(program.clone(), pointer, value)).await?;
-            assert_eq!(said.matches("that version 6 fixes").count(), times, "{said}");
+            let output = both.previewed(&with(program.clone(), pointer, value)).await?;
+            assert_eq!(output.matches("that version 6 fixes").count(), times, "{output}");
         }
     }
     Ok(())
@@ -177,8 +177,8 @@ async fn long_drain_timeout_warns_on_coordinator_replacement() -> Result<()> {
     says(&both.previewed(&coordinator).await?, &["SB1177", "no long query"])?;
     let short = with(coordinator, "/ec2/rollingUpdate/drainTimeout", json!("45m"));
     for quiet in [short, with(program, "/ec2/workerInstanceType", json!("r5.4xlarge"))] {
-        let said = both.previewed(&quiet).await?;
-        ensure!(!said.contains("SB1177"), "{said}");
+        let output = both.previewed(&quiet).await?;
+        ensure!(!output.contains("SB1177"), "{output}");
     }
     Ok(())
 }
@@ -194,12 +194,12 @@ async fn known_trino_bugs_are_reported_once() -> Result<()> {
     says(&both.previewed(&of("delta", 476)).await?, &["SB1191", "#28885", "#29361"])?;
     says(&both.previewed(&retrying(of("iceberg", 483))).await?, &["SB1191", "#31246", "484 or later"])?;
     for quiet in [of("iceberg", 483), retrying(of("hive", 483)), retrying(of("iceberg", 484))] {
-        let said = both.previewed(&quiet).await?;
-        ensure!(!said.contains("SB1191"), "{said}");
+        let output = both.previewed(&quiet).await?;
+        ensure!(!output.contains("SB1191"), "{output}");
     }
     both.apply(&of("delta", 476)).await?;
-    let said = both.previewed(&with(of("delta", 476), "/ec2/workerCount", json!(4))).await?;
-    ensure!(!said.contains("SB1191"), "{said}");
+    let output = both.previewed(&with(of("delta", 476), "/ec2/workerCount", json!(4))).await?;
+    ensure!(!output.contains("SB1191"), "{output}");
     Ok(())
 }
 
@@ -209,8 +209,8 @@ async fn missing_s3_object_gets_a_warning() -> Result<()> {
     let mut both = Both::instant().await?;
     says(&both.previewed(&program).await?, &["SB1190", "boot.sh does not exist"])?;
     both.terraform.model.put_object(REGION, seed::BUCKET, "boot.sh", "true");
-    let said = both.previewed(&program).await?;
-    ensure!(!said.contains("SB1190"), "{said}");
+    let output = both.previewed(&program).await?;
+    ensure!(!output.contains("SB1190"), "{output}");
     Ok(())
 }
 
@@ -239,8 +239,8 @@ async fn hundreds_of_workers_get_advice_for_their_boot() -> Result<()> {
     let large = with(named_cluster(), "/ec2/workerCount", json!(500));
     says(&both.previewed(&large).await?, &["SB1210", "500 workers boot at once", "30 min", "mirror"])?;
     let patient = with(large, "/ec2/rollingUpdate", json!({ "bootTimeout": "30m" }));
-    let said = both.previewed(&patient).await?;
-    ensure!(said.contains("SB1210") && !said.contains("throttles"), "{said}");
+    let output = both.previewed(&patient).await?;
+    ensure!(output.contains("SB1210") && !output.contains("throttles"), "{output}");
     ensure!(!both.previewed(&named_cluster()).await?.contains("SB1210"));
     Ok(())
 }
@@ -250,7 +250,10 @@ async fn version_5_warns_of_a_current_image() -> Result<()> {
     let mut both = Both::instant().await?;
     let old = with(named_cluster(), "/stack/templateVersion", json!("5"));
     both.apply(&old).await?;
-    let said = both.previewed(&with(old, "/ec2/workerCount", json!(4))).await?;
-    says(&said, &["fail every query", "its old database", "encryption", "number of coordinators", "Alluxio journal"])?;
-    says(&said, &["SB1173", "current image", "reset every connection", "use `6` to upgrade"])
+    let output = both.previewed(&with(old, "/ec2/workerCount", json!(4))).await?;
+    says(
+        &output,
+        &["fail every query", "its old database", "encryption", "number of coordinators", "Alluxio journal"],
+    )?;
+    says(&output, &["SB1173", "current image", "reset every connection", "use `6` to upgrade"])
 }

@@ -9,8 +9,8 @@ use starburst_tests::support::with;
 
 use crate::parity::both::{Both, named_cluster};
 
-fn says(said: &str, line: &str) -> Result<()> {
-    ensure!(said.contains(line), "`{line}` is not in:\n{said}");
+fn says(output: &str, line: &str) -> Result<()> {
+    ensure!(output.contains(line), "`{line}` is not in:\n{output}");
     Ok(())
 }
 
@@ -30,9 +30,9 @@ async fn plan_shows_total_and_change_cost() -> Result<()> {
         "4 nodes: about $4.30 an hour, $3,138 a month (On-Demand prices of instances, volumes and public addresses)";
     says(&both.previewed(&with_workers(3)).await?, whole)?;
     both.apply(&with_workers(3)).await?;
-    let said = both.previewed(&with_workers(5)).await?;
-    says(&said, "+2 workers: about +$2.15 an hour, +$1,569 a month")?;
-    says(&said, "6 nodes: about $6.45 an hour, $4,707 a month")?;
+    let output = both.previewed(&with_workers(5)).await?;
+    says(&output, "+2 workers: about +$2.15 an hour, +$1,569 a month")?;
+    says(&output, "6 nodes: about $6.45 an hour, $4,707 a month")?;
     let smaller = with(with_workers(3), "/ec2/workerInstanceType", json!("r5.large"));
     says(&both.previewed(&smaller).await?, "this change: about -$2.81 an hour, -$2,054 a month")?;
     both.apply(&with_workers(5)).await.map(drop)
@@ -51,9 +51,9 @@ async fn every_node_volume_and_endpoint_of_the_stack_counts() -> Result<()> {
     program["packages"] = json!({ "mirrorUri": format!("s3://{}/packages", seed::BUCKET) });
     program["hiveMetastore"] = json!({ "type": "standalone" });
     program["superset"] = json!({ "enabled": true });
-    let said = Both::instant().await?.previewed(&program).await?;
+    let output = Both::instant().await?.previewed(&program).await?;
     says(
-        &said,
+        &output,
         "6 nodes: about $2.72 an hour, $1,988 a month (On-Demand prices of instances, volumes and VPC endpoints)",
     )
 }
@@ -64,11 +64,11 @@ async fn a_change_that_costs_nothing_asks_for_no_price() -> Result<()> {
     both.apply(&named_cluster()).await?;
     let of_tags = "Tags of the nodes (suite-dev-joint, us-east-1, 123456789012)\n\
                    - the nodes' root volumes and interfaces get the new tags at their next rolling update, not before";
-    for (program, said) in
+    for (program, expected) in
         [(named_cluster(), ""), (with(named_cluster(), "/stack/tags", json!({ "team": "data" })), of_tags)]
     {
         both.terraform.clear_calls();
-        assert_eq!(both.previewed(&program).await?, said);
+        assert_eq!(both.previewed(&program).await?, expected);
         assert!(both.terraform.calls().iter().all(|(_, call)| call.service != "pricing"));
     }
     Ok(())
@@ -109,8 +109,8 @@ async fn new_cluster_without_catalogs_gets_a_warning() -> Result<()> {
     for (place, value) in
         [("/hiveMetastore", json!({ "type": "glue" })), ("/catalogs", json!({ "bench": { "tpch": {} } }))]
     {
-        let said = both.previewed(&with(named_cluster(), place, value)).await?;
-        ensure!(!said.contains("no catalog"), "{said}");
+        let output = both.previewed(&with(named_cluster(), place, value)).await?;
+        ensure!(!output.contains("no catalog"), "{output}");
     }
     Ok(())
 }

@@ -33,9 +33,9 @@ async fn order(before: &Json, after: &Json) -> Result<(bool, String)> {
 
 #[tokio::test]
 async fn under_another_name_the_new_cluster_can_come_first() -> Result<()> {
-    let (deletes_first, said) = order(&named_cluster(), &renamed(&named_cluster())).await?;
+    let (deletes_first, output) = order(&named_cluster(), &renamed(&named_cluster())).await?;
     ensure!(!deletes_first, "both can exist together");
-    says(&said, &["both can exist together", "create_before_destroy"])
+    says(&output, &["both can exist together", "create_before_destroy"])
 }
 
 #[tokio::test]
@@ -54,9 +54,9 @@ async fn the_old_cluster_goes_first_where_both_would_collide() -> Result<()> {
         (isolated.clone(), renamed(&isolated), "its VPC endpoints"),
         (own.clone(), renamed(&own), "fixed names"),
     ] {
-        let (deletes_first, said) = order(&before, &after).await?;
+        let (deletes_first, output) = order(&before, &after).await?;
         ensure!(deletes_first, "{reason}");
-        says(&said, &["the old one is deleted first", reason])?;
+        says(&output, &["the old one is deleted first", reason])?;
     }
     Ok(())
 }

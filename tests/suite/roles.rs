@@ -38,8 +38,8 @@ async fn a_catalog_gets_its_role_and_glue_of_its_region_without_a_new_node() -> 
     both.apply(&lake(&json!({ "hive.metastore.glue.region": REGION }))).await?;
     let before = nodes(&both.pulumi.model);
     let abroad = lake(&json!({ "hive.metastore.glue.iam-role": READERS, "hive.metastore.glue.region": "eu-west-3" }));
-    let said = both.previewed(&abroad).await?;
-    ensure!(!said.contains("SB1178"), "{said}");
+    let output = both.previewed(&abroad).await?;
+    ensure!(!output.contains("SB1178"), "{output}");
     both.apply(&abroad).await?;
     let roles: Vec<String> = both.objects("AWS::IAM::Role").iter().map(Json::to_string).collect();
     ensure!(roles.iter().all(|role| role.contains(READERS)), "{roles:?}");
@@ -71,8 +71,8 @@ async fn unusable_catalog_role_or_region_is_reported() -> Result<()> {
     let own_profile = with(lake(&json!({ "s3.iam-role": READERS })), "/ec2/instanceProfile", json!("analytics"));
     let own_keys = lake(&json!({ "s3.iam-role": READERS, "s3.aws-access-key": "${ENV:KEY}" }));
     for quiet in [lake(&json!({ "hive.metastore.glue.region": REGION })), own_profile, own_keys] {
-        let said = both.previewed(&older(quiet)).await?;
-        ensure!(!said.contains("SB1178"), "{said}");
+        let output = both.previewed(&older(quiet)).await?;
+        ensure!(!output.contains("SB1178"), "{output}");
     }
     Ok(())
 }

@@ -201,12 +201,12 @@ async fn roll_reports_each_node_with_few_calls() -> Result<()> {
     let began = roll.started.model.now().0;
     let (_, lines) = roll.update(&after).await?;
     for number in 1..=3 {
-        for (begin, said) in [
+        for (begin, expected) in [
             (format!("{} of 3 old workers done; i-", number - 1), "draining"),
             (format!("{number} of 3 new workers ready; i-"), "ready"),
         ] {
-            let told = lines.iter().any(|line| line.starts_with(&begin) && line.contains(said));
-            ensure!(told, "`{begin}…{said}` is not among {lines:#?}");
+            let told = lines.iter().any(|line| line.starts_with(&begin) && line.contains(expected));
+            ensure!(told, "`{begin}…{expected}` is not among {lines:#?}");
         }
     }
     let took = (roll.started.model.now().0 - began) / 1000;

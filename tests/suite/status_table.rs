@@ -16,7 +16,7 @@ mod recoveries;
 const MOVES_ON: i64 = 90_000;
 
 /// The observed behavior of an operation.
-struct Seen {
+struct Observation {
     /// Mutating calls of CloudFormation that were tried, in order.
     calls: Vec<String>,
     /// The error message shown to the user.
@@ -84,18 +84,18 @@ fn tried(bench: &Bench) -> Vec<String> {
 }
 
 /// Runs the operation for a goal. A create uses the same name and owner but different inputs, so that it cannot join.
-async fn carried_out(bench: &Bench, stored: &Stored, goal: Goal) -> Result<Seen> {
+async fn carried_out(bench: &Bench, stored: &Stored, goal: Goal) -> Result<Observation> {
     let error = match goal {
         Goal::Create => bench.create(&workers(4)).await?.err().map(|apply_failure| apply_failure.text),
         Goal::Update => bench.update(stored, &workers(5)).await?.err().map(|apply_failure| apply_failure.text),
         Goal::Delete => bench.delete(stored).await.err().map(|status| status.message().to_owned()),
         Goal::Observe => bench.refresh(stored).await.err().map(|error| error.to_string()),
     };
-    Ok(Seen { calls: tried(bench), error })
+    Ok(Observation { calls: tried(bench), error })
 }
 
 /// Checks that the observed behavior matches the decision.
-fn is_as_decided(decision: Decision, seen: &Seen) -> Result<()> {
+fn is_as_decided(decision: Decision, seen: &Observation) -> Result<()> {
     let first = seen.calls.first().map(String::as_str);
     let error = seen.error.as_deref().unwrap_or_default();
     let none = |code: &str| {

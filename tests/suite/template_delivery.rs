@@ -196,8 +196,11 @@ async fn stack_policy_keeps_full_template_and_detects_tampering() -> Result<()> 
     let stored = updated(&bench, &stored, &with(program.clone(), "/ec2/workerCount", json!(4))).await?;
     ensure!(template(&bench)?.len() > MAX_BODY_BYTES, "it comes from the bucket");
     plant(&bench.model);
-    let said = failed(bench.update(&stored, &with(program, "/ec2/workerCount", json!(5))).await?)?.text;
-    ensure!(said.contains("SB3016") && said.contains("joint-template-3-") && !has_planted(&bench.model), "{said}");
+    let output = failed(bench.update(&stored, &with(program, "/ec2/workerCount", json!(5))).await?)?.text;
+    ensure!(
+        output.contains("SB3016") && output.contains("joint-template-3-") && !has_planted(&bench.model),
+        "{output}"
+    );
     bench.delete(&stored).await?;
     assert_eq!(keys(&bench), before, "what others put beside it stays");
     Ok(())
@@ -212,8 +215,8 @@ async fn a_bucket_that_refuses_the_template_is_named_with_its_reason() -> Result
     make_whole(&both.terraform.model)?;
     both.terraform.model.settings(|settings| settings.denied = vec!["s3:PutObject".to_owned()]);
     let config = both.config(&with(program, "/ec2/workerCount", json!(4)));
-    let said = format!("{:?}", both.terraform.apply(&config).await?.diagnostics);
-    ensure!(said.contains("could not upload the template") && said.contains("s3:PutObject"), "{said}");
+    let output = format!("{:?}", both.terraform.apply(&config).await?.diagnostics);
+    ensure!(output.contains("could not upload the template") && output.contains("s3:PutObject"), "{output}");
     Ok(())
 }
 
@@ -267,8 +270,8 @@ async fn an_object_that_changes_after_its_checksum_was_compared_is_refused() -> 
         }
         creating.as_mut().poll(context)
     });
-    let said = failed(made.await?)?.text;
-    ensure!(said.contains("SB3016") && said.contains(&url), "{said}");
+    let output = failed(made.await?)?.text;
+    ensure!(output.contains("SB3016") && output.contains(&url), "{output}");
     Ok(())
 }
 

@@ -63,9 +63,9 @@ fn renamed() -> Result<()> {
     let file = project.folder().join("Pulumi.yaml");
     let program = std::fs::read_to_string(&file)?;
     std::fs::write(&file, program.replace("      stack:\n", "      stack:\n        name: next\n"))?;
-    let said = project.up()?.success()?.text();
-    let order = said.find("created replacement").zip(said.find("deleting original"));
-    ensure!(order.is_some_and(|(created, deleting)| created < deleting), "{said}");
-    ensure!(cluster(&project)?.1.contains(":stack/next/"), "{said}");
+    let output = project.up()?.success()?.text();
+    let order = output.find("created replacement").zip(output.find("deleting original"));
+    ensure!(order.is_some_and(|(created, deleting)| created < deleting), "{output}");
+    ensure!(cluster(&project)?.1.contains(":stack/next/"), "{output}");
     Ok(())
 }

@@ -155,19 +155,19 @@ fn the_dashboard_has_its_numbers(cluster: &Cluster, mode: Mode) -> Result<()> {
         wait.pause("the metrics of the cache do not come")?;
     }
     let (hit, fetched, used) = (sum("CacheHitBytes"), sum("CacheFetchedBytes"), sum("CacheUsedBytes"));
-    let said = format!("metrics: {hit} bytes hit, {fetched} fetched, {used} used; a file has {file}");
-    cluster.say(&said);
-    ensure!((least_hit..=4.0 * file).contains(&hit) && fetched == 5.0 * file && used >= 3.0 * file, "{said}");
+    let summary = format!("metrics: {hit} bytes hit, {fetched} fetched, {used} used; a file has {file}");
+    cluster.say(&summary);
+    ensure!((least_hit..=4.0 * file).contains(&hit) && fetched == 5.0 * file && used >= 3.0 * file, "{summary}");
     Ok(())
 }
 
 fn catalogs_come(cluster: &Cluster, mode: Mode) -> Result<()> {
     let nodes = cluster.nodes("");
     cluster.set_program(with_iceberg_and_delta(cluster.program()))?;
-    let said = cluster.command(UP, &mut |_| {})?.text();
+    let output = cluster.command(UP, &mut |_| {})?.text();
     ensure!(
-        said.contains("all catalogs are available") && cluster.nodes("") == nodes,
-        "{said}\n{}",
+        output.contains("all catalogs are available") && cluster.nodes("") == nodes,
+        "{output}\n{}",
         cluster.world.logs()
     );
     let rows = "SELECT x AS id, CAST(uuid() AS VARCHAR) AS note FROM UNNEST(sequence(1, 10000)) AS t(x)";

@@ -136,7 +136,7 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
             json!({ "mysql": { "host": HOST_ADDRESS.to_string(), "userName": "trino", "passwordSecretArn": by_key } });
         let count = "SELECT count(*) FROM crm.public.customers";
 
-        let (said, begun) = change(
+        let (output, begun) = change(
             &cluster,
             &json!({
                 "crm": database(&right), "shop": shop, "bench": { "tpch": {} },
@@ -146,7 +146,7 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
         )?;
         let rows = cluster.query(count)?;
         cluster.say(&format!("the first answer of a new catalog came after {} s", begun.elapsed().as_secs()));
-        ensure!(rows == [json!([700])], "{rows:?}\n{said}");
+        ensure!(rows == [json!([700])], "{rows:?}\n{output}");
         ensure!(cluster.query("SELECT count(*) FROM shop.shop.orders")? == [json!([2])], "MariaDB's table");
         ensure!(
             cluster.query("SELECT count(*) FROM bench.tiny.nation")? == [json!([25])],
@@ -161,15 +161,15 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
         let refused = json!({ "memory": { "properties": { "memory.nonsense": "1" } } });
         let all = json!({ "crm": database(&right), "old": database(&wrong), "away": nowhere, "odd": refused });
         write(&cluster, &all)?;
-        let said = safety::watched(&cluster, || cluster.try_up())?.failure()?.text();
+        let output = safety::watched(&cluster, || cluster.try_up())?.failure()?.text();
         let warnings = ["catalogs.old: ", "password authentication failed", "catalogs.away: "];
         for words in warnings.into_iter().chain(["SB4008", "catalogs.odd is left out: ", "nonsense"]) {
-            ensure!(said.contains(words), "{words} is not said:\n{said}\n{}", cluster.world.logs());
+            ensure!(output.contains(words), "{words} is not said:\n{output}\n{}", cluster.world.logs());
         }
         ensure!(cluster.query(count)? == [json!([700])], "the others go on");
-        let (said, _) = change(&cluster, &json!({ "crm": database(&right), "old": database(&right) }))?;
+        let (output, _) = change(&cluster, &json!({ "crm": database(&right), "old": database(&right) }))?;
         let rows = cluster.query("SELECT count(*) FROM old.public.customers")?;
-        ensure!(rows == [json!([700])], "another secret is not taken: {rows:?}\n{said}");
+        ensure!(rows == [json!([700])], "another secret is not taken: {rows:?}\n{output}");
         let catalogs = cluster.query("SHOW CATALOGS")?;
         ensure!(!catalogs.contains(&json!(["away"])) && catalogs.contains(&json!(["crm"])), "{catalogs:?}");
 

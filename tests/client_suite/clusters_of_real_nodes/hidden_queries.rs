@@ -55,11 +55,11 @@ fn until_missing(cluster: &Cluster, is_right: impl Fn(f64) -> bool) -> Result<()
         let value = |call: fake_aws::CallRecord| {
             call.params["MetricData"][0]["Value"].to_string().trim_matches('"').parse().ok()
         };
-        let said: Vec<f64> = calls.filter_map(value).collect();
-        if said.iter().copied().any(&is_right) {
+        let values: Vec<f64> = calls.filter_map(value).collect();
+        if values.iter().copied().any(&is_right) {
             return Ok(());
         }
-        ensure!(said.len() < 12, "the coordinator keeps saying {said:?}\n{}", cluster.world.logs());
+        ensure!(values.len() < 12, "the coordinator keeps saying {values:?}\n{}", cluster.world.logs());
         wait.pause("the coordinator does not measure")?;
     }
 }

@@ -52,8 +52,8 @@ fn boots_logs_and_large_tables() -> Result<()> {
 
 /// Runs a command on each node of a role, and parses each output as a number.
 fn on_each(cluster: &Cluster, role: &str, command: &str) -> Result<Vec<u64>> {
-    let said = cluster.nodes(role).into_iter().map(|id| cluster.world.on(&id, "bash", &["-c", command]));
-    said.map(|said| said?.trim().parse().context("a number")).collect()
+    let output = cluster.nodes(role).into_iter().map(|id| cluster.world.on(&id, "bash", &["-c", command]));
+    output.map(|output| output?.trim().parse().context("a number")).collect()
 }
 
 fn logs(cluster: &Cluster) -> Result<()> {

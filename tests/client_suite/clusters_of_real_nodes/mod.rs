@@ -141,8 +141,8 @@ fn shellcheck_finds_nothing_in_the_stand_ins_of_the_image() -> Result<()> {
         ];
         let files = std::fs::read_dir(&folder)?.flatten().map(|entry| entry.path()).filter(|path| path.is_file());
         for file in files.chain(others.map(|path| place::workspace().join(path))) {
-            let said = linters::shellcheck(&file)?;
-            ensure!(said.is_empty(), "{said}");
+            let output = linters::shellcheck(&file)?;
+            ensure!(output.is_empty(), "{output}");
         }
         Ok(())
     };

@@ -54,11 +54,11 @@ fn on_the_same_nodes(cluster: &Cluster, changes: fn(&Cluster) -> Result<()>) -> 
 
 /// Adds the first catalogs, and checks that they work and that both coordinators confirm them.
 fn takes(cluster: &Cluster, catalogs: &serde_json::Value, sql: &str, count: u32) -> Result<()> {
-    let (said, begun) = change(cluster, catalogs)?;
+    let (output, begun) = change(cluster, catalogs)?;
     let rows = cluster.query(sql)?;
     cluster.say(&format!("the first answer of a new catalog came after {} s", begun.elapsed().as_secs()));
-    ensure!(rows == [json!([count])], "{rows:?}\n{said}");
-    ensure!(said.contains("all catalogs are available"), "{said}\n{}", cluster.world.logs());
+    ensure!(rows == [json!([count])], "{rows:?}\n{output}");
+    ensure!(output.contains("all catalogs are available"), "{output}\n{}", cluster.world.logs());
     Ok(())
 }
 

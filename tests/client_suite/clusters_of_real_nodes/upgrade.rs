@@ -27,10 +27,10 @@ fn are_new(cluster: &Cluster) -> Vec<bool> {
 fn roll_back_then_upgrade(cluster: &Cluster) -> Result<()> {
     let workers = cluster.nodes("worker");
     cluster.set("stack.templateVersion", VERSION.to_string())?;
-    let said = cluster.try_up()?.text();
-    ensure!(said.contains("presto.bootstrapScript ended with status 1"), "{said}\n{}", cluster.world.logs());
+    let output = cluster.try_up()?.text();
+    ensure!(output.contains("presto.bootstrapScript ended with status 1"), "{output}\n{}", cluster.world.logs());
     cluster.until_drained()?;
-    ensure!(are_new(cluster) == [false; 2], "a node of the new version is left\n{said}");
+    ensure!(are_new(cluster) == [false; 2], "a node of the new version is left\n{output}");
     cluster.query("SELECT count(*) FROM tpch.tiny.nation")?;
     cluster
         .say(&format!("the upgrade is rolled back; workers before: {workers:?}, now: {:?}", cluster.nodes("worker")));

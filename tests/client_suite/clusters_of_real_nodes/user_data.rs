@@ -118,8 +118,8 @@ fn user_data_writes_configuration_and_node_program() -> Result<()> {
     for form in both_forms()? {
         let node = Node::new(&form)?;
         let run = node.run()?;
-        let said = String::from_utf8_lossy(&run.stderr);
-        ensure!(run.status.success() && said.is_empty(), "{said}");
+        let output = String::from_utf8_lossy(&run.stderr);
+        ensure!(run.status.success() && output.is_empty(), "{output}");
         assert_eq!(fs::read_to_string(format!("{}/node.conf", node.home))?, CONFIGURATION);
         let mut compare = Command::new("python3");
         compare.arg(place::pins().join("python/compare_program.py")).arg(format!("{}/starburst_node", node.home));

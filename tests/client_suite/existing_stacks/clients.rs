@@ -131,9 +131,9 @@ fn written_programs(state: &serde_json::Value) -> Result<()> {
     mypy.arg("--python-executable").arg(Environment::Clients.bin()?.join("python")).arg("__main__.py");
     mypy.args(["--follow-imports", "silent"]).env("MYPYPATH", sdk::python(&schema)?).current_dir(&python);
     command::run(&mut mypy, LIMIT)?.success()?;
-    for (file, said) in [(typescript.join("index.ts"), "stack"), (python.join("__main__.py"), "stack")] {
+    for (file, expected) in [(typescript.join("index.ts"), "stack"), (python.join("__main__.py"), "stack")] {
         let text = std::fs::read_to_string(&file)?;
-        ensure!(text.contains(said) && text.contains("current"), "{}: {text}", file.display());
+        ensure!(text.contains(expected) && text.contains("current"), "{}: {text}", file.display());
     }
     Ok(())
 }

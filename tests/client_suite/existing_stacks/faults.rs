@@ -50,8 +50,8 @@ async fn a_template_that_cannot_be_used_is_refused_before_anything_is_made() -> 
         ("malformed body", json!({ "body": "{" }), &["SB1158", "stack.template.body"]),
         ("nothing to keep", json!({ "current": true }), &["SB1158", "stack.template.current"]),
     ];
-    for (name, source, said) in rows {
-        says(&refused(&bench, &from(source)).await?, said).with_context(|| (*name).to_owned())?;
+    for (name, source, expected) in rows {
+        says(&refused(&bench, &from(source)).await?, expected).with_context(|| (*name).to_owned())?;
     }
     let mut wanted = vendor();
     wanted["stack"]["template"] = json!({ "body": template(VENDOR_BEFORE) });

@@ -110,10 +110,10 @@ fn by_pip() -> Result<()> {
     let mut import = at_home(&python, home.path());
     let program = "import pulumi_starburst as it; print(it.HiveMetastoreType.POSTGRESQL.value, it.__file__); \
                    import importlib.metadata as m; print(m.version('pulumi_starburst'))";
-    let said = command::run(import.args(["-c", program]).env("PYTHONPATH", &site), LIMIT)?.success()?;
-    ensure!(said.stdout.starts_with("postgresql "), "{said}");
-    ensure!(said.stdout.contains(&site.display().to_string()), "another one was imported: {said}");
-    ensure!(said.stdout.trim().ends_with(VERSION), "{said}");
+    let output = command::run(import.args(["-c", program]).env("PYTHONPATH", &site), LIMIT)?.success()?;
+    ensure!(output.stdout.starts_with("postgresql "), "{output}");
+    ensure!(output.stdout.contains(&site.display().to_string()), "another one was imported: {output}");
+    ensure!(output.stdout.trim().ends_with(VERSION), "{output}");
     ensure!(site.join("pulumi_starburst/py.typed").is_file(), "the wheel has no types");
     ensure!(site.join(format!("pulumi_starburst-{VERSION}.dist-info")).is_dir(), "the wheel has another version");
     let folder = place::workspace().join("examples/python");
@@ -131,8 +131,8 @@ fn by_terraform(client: Client, registries: Pages) -> Result<()> {
     let mut options = ProjectOptions::of_folder(client, &place::workspace().join("examples/terraform/quickstart"))?;
     options.env = [backend.env(), hosts.env()].concat();
     let project = TerraformProject::without_plugin(options)?;
-    let said = project.run(&["init", "-input=false", "-no-color"])?.success()?.text();
-    ensure!(said.contains("signed, key ID"), "the signature was not checked: {said}");
+    let output = project.run(&["init", "-input=false", "-no-color"])?.success()?.text();
+    ensure!(output.contains("signed, key ID"), "the signature was not checked: {output}");
     ensure!(hosts.served(&format!("{PLATFORM}.zip")), "the plugin came from elsewhere");
     plans_a_cluster(&project, &backend)?;
 

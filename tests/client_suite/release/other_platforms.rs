@@ -47,8 +47,8 @@ fn each_is_of_its_platform() -> Result<()> {
         let folder = TempDir::with_prefix("release-")?;
         let plugin = unpacked(platform, ending, folder.path())?;
         let file = place::on_path("file").ok_or_else(|| Missing::new("file", "it tells the kind of a program"))?;
-        let said = command::run(Command::new(file).arg("--brief").arg(plugin), LIMIT)?.success()?.stdout;
-        ensure!(words.iter().all(|word| said.contains(word)), "{platform}: {said}");
+        let output = command::run(Command::new(file).arg("--brief").arg(plugin), LIMIT)?.success()?.stdout;
+        ensure!(words.iter().all(|word| output.contains(word)), "{platform}: {output}");
     }
     assert_eq!(platforms()?, PROGRAMS.map(|(platform, ..)| platform));
     Ok(())

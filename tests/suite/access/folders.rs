@@ -49,9 +49,9 @@ async fn scopes_in_a_local_folder_are_named_and_a_mapping_is_accepted() -> Resul
     let mut both = Both::instant().await?;
     let config = format!("http-server.authentication.oauth2.scopes=openid\n{PATTERN}=(.*)@corp[.]example\n");
     let (_folder, program) = with_local(secured(), &[("config.properties", &config)])?;
-    let said = both.previewed(&program).await?;
-    says(&said, &["SB1194", "oauth2.scopes", "presto.authentication.oidc.scopes"])?;
-    ensure!(!said.contains("user-mapping"), "{said}");
+    let output = both.previewed(&program).await?;
+    says(&output, &["SB1194", "oauth2.scopes", "presto.authentication.oidc.scopes"])?;
+    ensure!(!output.contains("user-mapping"), "{output}");
 
     let file = "http-server.authentication.oauth2.user-mapping.file=etc/users.json";
     let (_folder, program) = with_local(secured(), &[("config.properties", file)])?;
@@ -65,9 +65,9 @@ async fn the_preview_of_an_upgrade_names_each_setting_that_can_lock_users_out() 
     says(&Both::instant().await?.previewed(&old).await?, &["version 4 of the template overrides", PATTERN])?;
     let mut both = made(&old).await?;
     says(&both.previewed(&old).await?, &["SB1173", "tokens of other applications log in"])?;
-    let said = both.previewed(&pinned(program, "5")).await?;
+    let output = both.previewed(&pinned(program, "5")).await?;
     says(
-        &said,
+        &output,
         &["presto.authentication.oidc.additional_audiences", "`orders$archive`", "from now on it decides", PATTERN],
     )
 }

@@ -125,9 +125,9 @@ async fn ways_around_the_login_and_a_superset_without_tables_are_warned_of() -> 
     both.terraform.model.call("ec2", "AuthorizeSecurityGroupIngress", request).map_err(|error| anyhow!("{error}"))?;
     let mut program = with(secured(), "/superset", json!({ "enabled": true }));
     program["alluxio"]["externalAccessCidrs"] = json!(["203.0.113.0/24"]);
-    let said = both.previewed(&program).await?;
+    let output = both.previewed(&program).await?;
     says(
-        &said,
+        &output,
         &["lets 10.0.0.0/8 reach Alluxio", "names of all cached files", "SB1189", "Superset will not see any tables"],
     )
 }

@@ -190,9 +190,9 @@ async fn an_edited_list_is_drift_and_the_next_update_restores_it() -> Result<()>
         let right = content(&both, id)?;
         edit(&both, id, change)?;
         both.refresh().await?;
-        let said = both.previewed(&secured()).await?;
-        says(&said, &["SB1193", id])?;
-        says(&said, if at == 0 { &["analysts: - read *.*.*"] } else { &[] })?;
+        let output = both.previewed(&secured()).await?;
+        says(&output, &["SB1193", id])?;
+        says(&output, if at == 0 { &["analysts: - read *.*.*"] } else { &[] })?;
         assert_eq!(both.apply(&secured()).await?, UPDATED);
         assert_eq!(content(&both, id)?, right);
         both.refresh().await?;

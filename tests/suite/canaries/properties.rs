@@ -54,8 +54,8 @@ fn in_the_open(value: &Json) -> String {
 #[tokio::test]
 async fn passwords_in_properties_go_through_secrets_manager_under_both_clients() -> Result<()> {
     let mut both = Both::new().await?;
-    let said = both.previewed(&program("canary-1")).await?;
-    ensure!(said.contains("SB1168") && said.contains("secret_properties") && !sings(&said), "{said}");
+    let output = both.previewed(&program("canary-1")).await?;
+    ensure!(output.contains("SB1168") && output.contains("secret_properties") && !sings(&output), "{output}");
     let [model, _] = both.models();
     let more = with(program("canary-1"), "/catalogs/bench", json!({ "tpch": {} }));
     for (program, password, keeps_nodes) in

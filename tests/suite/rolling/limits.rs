@@ -28,17 +28,17 @@ async fn stuck(policy: &str, waits: bool, hears: bool) -> Result<(Rolled, String
     let victim = instances(&bench.model, "Workers")[0].id.clone();
     ensure!(bench.model.endless_query(REGION, STACK, &victim), "{victim} takes no splits");
     let rolled = roll(&bench, &stored, &with(inputs, "/ec2/workerInstanceType", json!(BIGGER))).await?;
-    let said = told(&bench, &victim)?;
-    Ok((rolled, victim, said))
+    let output = told(&bench, &victim)?;
+    Ok((rolled, victim, output))
 }
 
 /// Checks that only the endless query was lost, and that its node reported the timeout.
-fn only_that_one(rolled: &Rolled, victim: &str, said: &str, floor: usize) -> Result<()> {
+fn only_that_one(rolled: &Rolled, victim: &str, output: &str, floor: usize) -> Result<()> {
     ensure!(rolled.report.failed.is_empty(), "{:?}", rolled.report.failed);
     ensure!(rolled.report.cut_off == [victim.to_owned()], "{:?}, not {victim}", rolled.report.cut_off);
     let order = rolled.report.orders.iter().find(|order| order.id == victim).context("it was never told to go")?;
     ensure!(order.cut_off == 1 && order.own > 0, "{order:?}");
-    ensure!(said == "not drained within 300 seconds", "{said}");
+    ensure!(output == "not drained within 300 seconds", "{output}");
     ensure!(rolled.report.workers >= floor, "only {} workers in service", rolled.report.workers);
     Ok(())
 }
@@ -46,8 +46,8 @@ fn only_that_one(rolled: &Rolled, victim: &str, said: &str, floor: usize) -> Res
 #[tokio::test]
 async fn a_drain_that_cannot_end_is_cut_off_and_the_roll_goes_on() -> Result<()> {
     for waits in [true, false] {
-        let (rolled, victim, said) = stuck("terminate", waits, true).await?;
-        only_that_one(&rolled, &victim, &said, 3)?;
+        let (rolled, victim, output) = stuck("terminate", waits, true).await?;
+        only_that_one(&rolled, &victim, &output, 3)?;
         ensure!(rolled.result.is_ok() && rolled.status == "UPDATE_COMPLETE", "{}", rolled.status);
         ensure!(
             rolled.after.len() == 3 && rolled.after.iter().all(|worker| worker.kind == BIGGER),
@@ -61,10 +61,10 @@ async fn a_drain_that_cannot_end_is_cut_off_and_the_roll_goes_on() -> Result<()>
 #[tokio::test]
 async fn drain_timeout_rolls_back_when_set_to_fail() -> Result<()> {
     for waits in [true, false] {
-        let (rolled, victim, said) = stuck("fail", waits, true).await?;
+        let (rolled, victim, output) = stuck("fail", waits, true).await?;
         // The rollback starts while the lost node is being replaced. CloudFormation waits only until the new node is in
         // service, which happens before it joins Trino and Alluxio.
-        only_that_one(&rolled, &victim, &said, 2)?;
+        only_that_one(&rolled, &victim, &output, 2)?;
         let apply_failure = rolled.result.as_ref().err().context("the update goes well")?;
         ensure!(rolled.status == "UPDATE_ROLLBACK_COMPLETE", "{}: {}", rolled.status, apply_failure.text);
         let kind = &rolled.before[0].kind;
@@ -75,8 +75,8 @@ async fn drain_timeout_rolls_back_when_set_to_fail() -> Result<()> {
 
 #[tokio::test]
 async fn ignored_failure_signal_lets_the_roll_continue() -> Result<()> {
-    let (rolled, victim, said) = stuck("fail", true, false).await?;
-    only_that_one(&rolled, &victim, &said, 3)?;
+    let (rolled, victim, output) = stuck("fail", true, false).await?;
+    only_that_one(&rolled, &victim, &output, 3)?;
     ensure!(rolled.status == "UPDATE_COMPLETE", "{}", rolled.status);
     Ok(())
 }

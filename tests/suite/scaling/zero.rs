@@ -84,8 +84,8 @@ async fn a_schedule_has_no_workers_at_night_and_no_update_brings_them_back() -> 
 async fn a_spot_share_of_zero_has_no_spot_instance_and_no_warning() -> Result<()> {
     let program = with(named_cluster(), "/ec2/spot", json!({ "percentage": 0, "instanceTypes": ["r5.4xlarge"] }));
     let mut both = Both::instant().await?;
-    let said = both.previewed(&program).await?;
-    ensure!(!said.contains("Spot") && !said.contains("exchange_uri"), "{said}");
+    let output = both.previewed(&program).await?;
+    ensure!(!output.contains("Spot") && !output.contains("exchange_uri"), "{output}");
     assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
     ensure!(!reclaim(&both.pulumi.model)?, "EC2 takes a worker back");
     Ok(())

@@ -122,13 +122,13 @@ pub fn abandoned_parts_go(cluster: &Cluster) -> Result<()> {
     );
     let part = format!("alluxio/lake/abandoned_{}/1", on("worker", &begin)?.trim());
     for (age, stays) in [(86_400, true), (0, false)] {
-        let said = on(
+        let output = on(
             "coordinator",
             &format!(
                 "cd /opt/starburst; python3 -c 'from starburst_node.system import alluxio\nalluxio.abort_uploads(\"{bucket}\", {age})'"
             ),
         )?;
-        ensure!(cluster.world.s3.store().get(bucket, &part).is_some() == stays, "after {age} seconds: {said}");
+        ensure!(cluster.world.s3.store().get(bucket, &part).is_some() == stays, "after {age} seconds: {output}");
     }
     Ok(())
 }

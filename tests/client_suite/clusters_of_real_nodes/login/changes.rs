@@ -32,9 +32,9 @@ pub fn of_program(secured: &mut Secured) -> Result<()> {
         control["grants"].as_array_mut().context("grants")?.push(grant);
         secured.sections["catalogs"]["more"] = json!({ "tpch": {} });
         let began = std::time::Instant::now();
-        let said = secured.up()?.success()?.text();
+        let output = secured.up()?.success()?.text();
         secured.cluster.say(&format!("pulumi up took {} s", began.elapsed().as_secs()));
-        ensure!(said.contains("all catalogs are available"), "{said}");
+        ensure!(output.contains("all catalogs are available"), "{output}");
         ensure!(secured.serves_certificate()?, "clients get the old certificate");
         ensure!(secured.ask("leaver", "SELECT 1").is_err(), "a removed user logs in");
         ensure!(allows(secured, "joiner", "SELECT * FROM more.tiny.region")?, "the new grant does not hold");

@@ -82,8 +82,8 @@ pub fn log_in(secured: &mut Secured) -> Result<()> {
     let mut java = Command::new(image::find()?.java_25.join("bin/java"));
     java.arg("-cp").arg(node_packages::jdbc_driver()?).arg(place::pins().join("java/jdbc/CurrentUser.java"));
     java.arg(format!("jdbc:trino://{NAME}:8443?SSL=true&SSLTrustStorePath={}", authority.display())).arg("ben");
-    let said = run(java.env("PASSWORD", password("ben")), LIMIT)?.success()?.stdout;
-    ensure!(said == "ben\nlake\nsystem\n", "JDBC shows {said}");
+    let output = run(java.env("PASSWORD", password("ben")), LIMIT)?.success()?.stdout;
+    ensure!(output == "ben\nlake\nsystem\n", "JDBC shows {output}");
 
     connect_logs_in(secured)
 }
@@ -98,13 +98,13 @@ fn connect_logs_in(secured: &Secured) -> Result<()> {
     ensure!(run(&mut connect, LIMIT)?.success()?.stdout.contains("a.b"));
 
     let mut waiting = connect.env_remove("TRINO_PASSWORD").stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
-    let mut said = BufReader::new(waiting.stderr.take().context("a pipe")?).lines().map_while(Result::ok);
-    let page = said.find_map(|line| line.strip_prefix("Log in at ").map(str::to_owned));
+    let mut output = BufReader::new(waiting.stderr.take().context("a pipe")?).lines().map_while(Result::ok);
+    let page = output.find_map(|line| line.strip_prefix("Log in at ").map(str::to_owned));
     let followed = page.context("no page is named").and_then(|page| as_user(secured, PERSON, &["follow", &page]));
     if followed.is_err() {
         waiting.kill()?;
     }
     let shown = String::from_utf8(waiting.wait_with_output()?.stdout)?;
-    ensure!(shown.contains(PERSON), "{followed:?}: {shown}{}", said.collect::<String>());
+    ensure!(shown.contains(PERSON), "{followed:?}: {shown}{}", output.collect::<String>());
     Ok(())
 }

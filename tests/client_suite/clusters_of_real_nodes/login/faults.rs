@@ -36,13 +36,13 @@ pub fn of_rules(secured: &mut Secured) -> Result<()> {
     // This pattern is valid in Python, but not in Java.
     std::fs::write(&file, json!({ "tables": [{ "user": "(?P<name>ben)", "privileges": ["SELECT"] }] }).to_string())?;
     let refused = secured.up()?;
-    let said = refused.text();
+    let output = refused.text();
     ensure!(
-        !refused.status.success() && said.contains("presto.accessControl.rules: Trino refuses the rules: "),
-        "{said}"
+        !refused.status.success() && output.contains("presto.accessControl.rules: Trino refuses the rules: "),
+        "{output}"
     );
     ensure!(secured.up()?.text().contains("SB4007"), "the same update again is green");
-    secured.cluster.say(said.lines().find(|line| line.contains("Trino refuses")).unwrap_or_default());
+    secured.cluster.say(output.lines().find(|line| line.contains("Trino refuses")).unwrap_or_default());
     ensure!(
         allows(secured, "dbt", "SELECT * FROM lake.hr.pay")? && !allows(secured, "axb", "SELECT * FROM lake.hr.pay")?
     );

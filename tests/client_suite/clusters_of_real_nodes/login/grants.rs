@@ -60,11 +60,11 @@ pub fn agree_with_preview(secured: &mut Secured) -> Result<()> {
             for (action, sql) in
                 [("read", format!("SELECT n FROM {name}")), ("write", format!("INSERT INTO {name} VALUES 1"))]
             {
-                let (said, done) = (
+                let (output, done) = (
                     preview_allows(&secured.preview, user, action, ["lake", schema, table]),
                     allows(secured, user, &sql)?,
                 );
-                ensure!(said == done, "{user}: {sql}: the preview says {said}, and Trino {done}");
+                ensure!(output == done, "{user}: {sql}: the preview says {output}, and Trino {done}");
                 (cases, allowed) = (cases + 1, allowed + u32::from(done));
             }
         }

@@ -78,8 +78,8 @@ fn superset_logs_in_and_databases_are_verified() -> Result<()> {
         let reads = |user: &str, tables: &str| json!({ "user": user, "tables": tables, "allow": "read" });
         secured.presto["accessControl"] =
             json!({ "grants": [reads("dbt", "*.*.*"), reads("superset", "bench.tiny.*")] });
-        let said = secured.up()?.success().map_err(|error| secured.cluster.with_logs(&error))?.text();
-        ensure!(said.contains("catalogs.shop: ") && !said.contains("catalogs.crm: "), "{said}");
+        let output = secured.up()?.success().map_err(|error| secured.cluster.with_logs(&error))?.text();
+        ensure!(output.contains("catalogs.shop: ") && !output.contains("catalogs.crm: "), "{output}");
         secured.resolve_name()?;
         step("databases", || of_databases(&mut secured));
         step("superset", || of_superset(&mut secured));

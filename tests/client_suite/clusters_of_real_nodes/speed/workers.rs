@@ -12,7 +12,7 @@ use fake_aws::{SimClock, World, WorldConfig};
 use real_clients::HaProxy;
 use real_clients::pulumi::{DESTROY, UP};
 use starburst_core::template::{DRAIN_NOTICE_SECONDS, VERSION};
-use starburst_tests::real::load::{Driver, Load, Seen};
+use starburst_tests::real::load::{Driver, Load, Observation};
 use starburst_tests::real::program::{CACHE_PERCENT, WORKERS};
 use starburst_tests::real::query::query;
 use starburst_tests::real::{Cluster, Options, Program, Wait};
@@ -39,8 +39,8 @@ struct Figures {
     joining_worker: Duration,
     /// From the launch of that worker to its signal.
     boot: Duration,
-    joining: Seen,
-    replacing: Seen,
+    joining: Observation,
+    replacing: Observation,
 }
 
 pub fn benchmark(base: &Path) -> Result<()> {
@@ -65,7 +65,7 @@ fn measure(cluster: &Cluster, base: &Path, program: &Program, version: u32) -> R
     // A second client would keep the two cores busy, and raise the median.
     let worker = join(cluster, base, &Load { drivers: vec![Driver::Python], ..load.clone() }, &mut figures)?;
     // The old version's failed queries only appear in the table.
-    let check = |seen: &Seen| if version == VERSION { seen.clone().all_answered().map(drop) } else { Ok(()) };
+    let check = |seen: &Observation| if version == VERSION { seen.clone().all_answered().map(drop) } else { Ok(()) };
     if version == VERSION {
         step("join", || check(&figures.joining).and_then(|()| warmed_up(cluster, &worker)));
     }
