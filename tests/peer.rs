@@ -87,14 +87,14 @@ mod tests {
     #[test]
     fn aws_provider_stack_can_be_created() -> Result<()> {
         let backend = Backend::start(Aws::Model, 600.0)?;
-        let model = World::new(WorldConfig::simulated(&SimClock::new()));
+        let simulator = World::new(WorldConfig::simulated(&SimClock::new()));
         let RequestText { body, parameters, .. } = request(&backend);
         let parameters: Vec<Json> =
             parameters.iter().map(|(name, value)| json!({ "ParameterKey": name, "ParameterValue": value })).collect();
         let create = json!({ "StackName": STACK, "TemplateBody": body, "Parameters": parameters, "Capabilities": capabilities() });
-        model.call("cloudformation", "CreateStack", create).map_err(|error| anyhow!("{error}"))?;
-        model.settle(100_000);
-        assert_eq!(model.stack_status(REGION, STACK).as_deref(), Some("CREATE_COMPLETE"));
+        simulator.call("cloudformation", "CreateStack", create).map_err(|error| anyhow!("{error}"))?;
+        simulator.settle(100_000);
+        assert_eq!(simulator.stack_status(REGION, STACK).as_deref(), Some("CREATE_COMPLETE"));
         Ok(())
     }
 }

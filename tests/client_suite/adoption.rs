@@ -81,7 +81,7 @@ fn with_launched(template: &str, more: &[(&str, &str)], test: impl Fn(&mut Clust
             "StackName": STACK, "TemplateURL": simulator.host_template(REGION, template), "Parameters": parameters,
             "Capabilities": ["CAPABILITY_IAM"],
         });
-        Outside { model: &simulator }.call("cloudformation", "CreateStack", request)?;
+        Outside { simulator: &simulator }.call("cloudformation", "CreateStack", request)?;
         simulator.settle(10_000);
         cluster.client.import(&cluster.program, STACK)?.success()?;
         test(&mut cluster)
@@ -115,7 +115,7 @@ fn template_switch_requires_a_renamed_secret() -> Result<()> {
 fn an_edited_template_counts_as_custom() -> Result<()> {
     for (tools, version) in [(&Tool::ALL[..], "latest"), (&Tool::BENCHES[..], "5")] {
         with_cluster(tools, &Program::default().with("stack.templateVersion", version), |cluster| {
-            Outside { model: &cluster.client.simulator() }.edit_template(with_audit_log)?;
+            Outside { simulator: &cluster.client.simulator() }.edit_template(with_audit_log)?;
             import(cluster, cluster.tool, &Program::default())?;
             let preview = cluster.client.preview(&Program::default().with("ec2.workerCount", 3))?;
             preview.shows("the bundled template replaces yours")?.shows("AuditLog")?;
@@ -135,10 +135,10 @@ fn a_kept_shortened_template_has_the_bundled_defaults() -> Result<()> {
     let kept =
         Program::default().with("stack.template", json!({ "current": true, "capabilities": ["CAPABILITY_IAM"] }));
     with_cluster(&Tool::BENCHES, &Program::default(), |cluster| {
-        Outside { model: &cluster.client.simulator() }.edit_template(with_audit_log)?;
+        Outside { simulator: &cluster.client.simulator() }.edit_template(with_audit_log)?;
         cluster.apply(&kept.with("ec2.workerInstanceType", "r5.8xlarge"))?;
         cluster.apply(&kept)?;
-        Outside { model: &cluster.client.simulator() }.physical("AuditLog").map(drop)
+        Outside { simulator: &cluster.client.simulator() }.physical("AuditLog").map(drop)
     })
 }
 
@@ -162,7 +162,7 @@ fn a_launch_in_the_console() -> Result<()> {
             |effect, action| json!({ "Effect": effect, "Action": action, "Principal": "*", "Resource": "*" });
         let policy = json!({ "Statement": [statement("Allow", "Update:*"), statement("Deny", "Update:Delete")] });
         let request = json!({ "StackName": STACK, "StackPolicyBody": policy.to_string() });
-        Outside { model: &cluster.client.simulator() }.call("cloudformation", "SetStackPolicy", request)?;
+        Outside { simulator: &cluster.client.simulator() }.call("cloudformation", "SetStackPolicy", request)?;
         let program = cluster.program.with("network.securityGroupIds", json!([seed::SECURITY_GROUP]));
         cluster.client.preview(&program)?.empty()?;
         let before = cluster.inventory().nodes;

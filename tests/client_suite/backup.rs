@@ -47,7 +47,7 @@ fn destroy_checks_rules_and_prints_snapshot_ids() -> Result<()> {
     let program = Program::default().with("hiveMetastore.type", "standalone").with("superset.enabled", true);
     with_cluster(&[Tool::Pulumi, Tool::Terraform], &program.with("stack.templateVersion", "5"), |cluster| {
         let world = cluster.client.simulator();
-        let (outside, before) = (Outside { model: &world }, cluster.inventory());
+        let (outside, before) = (Outside { simulator: &world }, cluster.inventory());
         for (action, group) in
             [("AuthorizeSecurityGroupIngress", "SecurityGroup"), ("AuthorizeSecurityGroupEgress", "WorkerPorts")]
         {
@@ -126,7 +126,7 @@ fn leave_a_zone(backend: &Backend) -> Result<()> {
     apply(json!({ "new": new }))?;
     new["presto"]["dns"]["hosted_zone_id"] = zone;
     apply(json!({ "new": new }))?;
-    let outside = Outside { model: world };
+    let outside = Outside { simulator: world };
     assert_eq!(
         (outside.source_of("MetastoreVolume")?, outside.source_of("SupersetVolume")?),
         (id("metastore"), id("superset"))

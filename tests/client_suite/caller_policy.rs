@@ -13,7 +13,7 @@ use starburst_tests::support::with;
 /// Returns the requests to IAM of a create, two updates, a refresh, an import and a delete.
 async fn requests_of_a_life() -> Result<Vec<Value>> {
     let bench = Bench::new().await?;
-    bench.model.with(|state| state.iam_requests = Some(BTreeMap::new()));
+    bench.simulator.with(|state| state.iam_requests = Some(BTreeMap::new()));
     let script = tempfile::NamedTempFile::new()?;
     std::fs::write(&script, "true\n")?;
     let secret = format!("arn:aws:secretsmanager:{REGION}:{ACCOUNT}:secret:one-AbCdEf");
@@ -28,12 +28,12 @@ async fn requests_of_a_life() -> Result<Vec<Value>> {
     program["stack"] = json!({ "assetBucket": seed::BUCKET, "driftDetection": "full", "preview": "changeSet" });
     let stored = updated(&bench, &stored, &program).await?;
     let group = stored.outputs["workerAutoScalingGroupName"].as_str().context("the group's name")?;
-    ensure!(bench.model.set_group_size(REGION, group, 1, 5, 9), "there is no group {group}");
+    ensure!(bench.simulator.set_group_size(REGION, group, 1, 5, 9), "there is no group {group}");
     let drifted = bench.refresh(&stored).await?.context("the cluster")?;
     let stored = updated(&bench, &drifted, &with(program, "/stack/tags", json!({ "team": "data" }))).await?;
     bench.import(STACK).await?.context("the cluster")?;
     bench.delete(&stored).await?;
-    Ok(iam::recorded(&bench.model))
+    Ok(iam::recorded(&bench.simulator))
 }
 
 #[test]

@@ -49,8 +49,9 @@ impl Cluster {
     fn new(url: Option<&str>, sessions: &str) -> Result<Self> {
         let (runtime, trino) = (Runtime::new()?, Arc::<Mutex<coordinator::State>>::default());
         let port = runtime.block_on(coordinator::serve(Arc::clone(&trino)))?;
-        let model = fake::World::new(fake::WorldConfig::simulated(&fake::SimClock::new()));
-        let call = |service, action, request| model.call(service, action, request).map_err(|error| anyhow!("{error}"));
+        let simulator = fake::World::new(fake::WorldConfig::simulated(&fake::SimClock::new()));
+        let call =
+            |service, action, request| simulator.call(service, action, request).map_err(|error| anyhow!("{error}"));
         let launch = json!({ "ImageId": seed::IMAGE_X86, "InstanceType": "m7i.large" });
         let template = json!({
             "Parameters": { "SessionManager": { "Type": "String", "Default": sessions } },
@@ -67,10 +68,10 @@ impl Cluster {
             },
         });
         call("cloudformation", "CreateStack", json!({ "StackName": STACK, "TemplateBody": template.to_string() }))?;
-        model.settle(10_000);
+        simulator.settle(10_000);
         let groups = call("autoscaling", "DescribeAutoScalingGroups", json!({}))?;
         let node = groups["AutoScalingGroups"][0]["Instances"][0]["InstanceId"].as_str().context("a coordinator")?;
-        let server = runtime.block_on(fake::serve(Arc::clone(&model)))?;
+        let server = runtime.block_on(fake::serve(Arc::clone(&simulator)))?;
         let cluster = Self { server, trino, port, folder: TempDir::new()?, _runtime: runtime };
         node.clone_into(&mut cluster.trino().node_id);
         Ok(cluster)

@@ -25,7 +25,7 @@ fn repair(cluster: &mut Cluster, program: &Program) -> Result<Output> {
 #[test]
 fn opened_ports_are_closed() -> Result<()> {
     with_cluster(&CLIENTS, &Program::default(), |cluster| {
-        let outside = Outside { model: &cluster.client.simulator() };
+        let outside = Outside { simulator: &cluster.client.simulator() };
         outside.open_all_ports("SecurityGroup")?;
         let preview = repair(cluster, &Program::default())?.shows("an added rule opens all ports to 0.0.0.0/0")?;
         preview.shows(if cluster.tool.is_pulumi() {
@@ -41,7 +41,7 @@ fn opened_ports_are_closed() -> Result<()> {
 #[test]
 fn a_deleted_group_comes_back_before_the_update() -> Result<()> {
     with_cluster(&CLIENTS, &Program::default(), |cluster| {
-        let outside = Outside { model: &cluster.client.simulator() };
+        let outside = Outside { simulator: &cluster.client.simulator() };
         let larger = Program::default().with("ec2.workerCount", 3);
         outside.delete("Workers")?;
         if cluster.tool.is_pulumi() {
@@ -83,7 +83,7 @@ fn a_deleted_upload_comes_back() -> Result<()> {
 fn the_commands_in_warnings_work() -> Result<()> {
     with_cluster(&[Tool::TerraformBench], &Program::default(), |cluster| {
         let world = cluster.client.simulator();
-        let outside = Outside { model: &world };
+        let outside = Outside { simulator: &world };
         world.settings(|settings| settings.drift_types.clear());
         outside.open_all_ports("SecurityGroup")?;
         let workers = json!({ "ToPort": 19999, "Groups": [{ "GroupId": outside.physical("WorkerPorts")? }] });

@@ -38,7 +38,7 @@ pub fn vendor() -> Json {
 }
 
 fn parameter(bench: &Bench, stack: &str, name: &str) -> Result<String> {
-    let shown = bench.model.call("cloudformation", "DescribeStacks", json!({ "StackName": stack }));
+    let shown = bench.simulator.call("cloudformation", "DescribeStacks", json!({ "StackName": stack }));
     let shown = shown.map_err(|error| anyhow::anyhow!("{error}"))?;
     let all = shown["Stacks"][0]["Parameters"].as_array().cloned().unwrap_or_default();
     let found = all.iter().find(|one| one["ParameterKey"] == name).with_context(|| format!("no {name}"))?;
@@ -72,7 +72,7 @@ async fn custom_template_lifecycle() -> Result<()> {
     let changed = updated(&bench, &stored, &wanted).await?;
     assert_eq!(parameter(&bench, STACK, "WorkersCount")?, "4");
     assert_eq!(parameter(&bench, STACK, "WorkersInstanceType")?, "r4.4xlarge", "the template's default again");
-    let update = bench.model.calls().into_iter().rfind(|call| call.action == "UpdateStack").context("an update")?;
+    let update = bench.simulator.calls().into_iter().rfind(|call| call.action == "UpdateStack").context("an update")?;
     let sent = update.params.to_string();
     ensure!(!sent.contains("a-database-password"), "an unchanged secret was sent again: {sent}");
     bench.delete(&changed).await.map_err(|status| anyhow::anyhow!("{status}"))?;
@@ -84,18 +84,18 @@ async fn custom_template_lifecycle() -> Result<()> {
 async fn a_running_stack_of_every_shape_is_adopted_with_an_empty_plan() -> Result<()> {
     for (shape, parameters) in SHAPES {
         let bench = Bench::new().await?;
-        let id = launch(&bench.model, shape, parameters)?;
-        bench.model.clear_calls();
+        let id = launch(&bench.simulator, shape, parameters)?;
+        bench.simulator.clear_calls();
         for by in [NAME, id.as_str()] {
             let imported = bench.import(by).await?.with_context(|| format!("{shape}: not found by {by}"))?;
-            ensure!(bench.model.calls().len() <= 12, "{shape}: {} calls", bench.model.calls().len());
-            bench.model.clear_calls();
+            ensure!(bench.simulator.calls().len() <= 12, "{shape}: {} calls", bench.simulator.calls().len());
+            bench.simulator.clear_calls();
             let inputs = bench.checked(Some(&imported.inputs), &imported.inputs).await?;
             let diff = bench.diff(&imported, &inputs).await?;
             assert_eq!(diff.changes(), DiffChanges::DiffNone, "{shape} by {by}: {:?}", diff.diffs);
             let again = bench.refresh(&imported).await?.context("it is there")?;
             assert_eq!(again.inputs, imported.inputs, "{shape}");
-            bench.model.clear_calls();
+            bench.simulator.clear_calls();
         }
         let imported = bench.import(NAME).await?.context("it is there")?;
         changes_and_drift(&bench, shape, imported).await?;
@@ -112,15 +112,18 @@ async fn a_stack_that_was_last_changed_in_the_console_is_adopted_with_an_empty_p
         match shape {
             Some(shape) => {
                 let parameters = SHAPES.iter().find(|(one, _)| *one == shape).context("a shape")?.1;
-                launch(&bench.model, shape, parameters)?;
-                launched::change_in_the_console(&bench.model, shape)?;
+                launch(&bench.simulator, shape, parameters)?;
+                launched::change_in_the_console(&bench.simulator, shape)?;
             }
             None => {
-                launched::launch_bundled(&bench.model, NAME)?;
-                launched::update_in_the_console(&bench.model, &[("WorkersCount", "5"), ("PrestoHttpPort", "8088")])?;
+                launched::launch_bundled(&bench.simulator, NAME)?;
+                launched::update_in_the_console(
+                    &bench.simulator,
+                    &[("WorkersCount", "5"), ("PrestoHttpPort", "8088")],
+                )?;
             }
         }
-        bench.model.clear_calls();
+        bench.simulator.clear_calls();
         let imported = bench.import(NAME).await?.with_context(|| told.to_owned())?;
         let inputs = bench.checked(Some(&imported.inputs), &imported.inputs).await?;
         let diff = bench.diff(&imported, &inputs).await?;
@@ -144,10 +147,10 @@ async fn a_stack_with_two_hundred_resources_is_imported_with_few_calls() -> Resu
     let topics: String = (0..190).map(|at| format!("  Topic{at}: {{ Type: 'AWS::SNS::Topic' }}\n")).collect();
     let text = template(VENDOR_BEFORE).replace("Outputs:", &format!("{topics}Outputs:"));
     let parameters = SHAPES.iter().find(|(shape, _)| *shape == VENDOR_BEFORE).context("the shape")?.1;
-    launched::launch_text(&bench.model, NAME, &text, parameters)?;
-    bench.model.clear_calls();
+    launched::launch_text(&bench.simulator, NAME, &text, parameters)?;
+    bench.simulator.clear_calls();
     bench.import(NAME).await?.context("it is there")?;
-    let calls: Vec<String> = bench.model.calls().into_iter().map(|call| call.action).collect();
+    let calls: Vec<String> = bench.simulator.calls().into_iter().map(|call| call.action).collect();
     ensure!(calls.len() <= 12, "{} calls: {calls:?}", calls.len());
     println!("import of 200 resources: {} calls: {}", calls.len(), calls.join(", "));
     Ok(())
@@ -157,17 +160,17 @@ async fn a_stack_with_two_hundred_resources_is_imported_with_few_calls() -> Resu
 async fn changes_and_drift(bench: &Bench, shape: &str, imported: Stored) -> Result<()> {
     let mut wanted = imported.inputs.clone();
     wanted["stack"]["tags"] = json!({ "team": "analytics" });
-    let before = launched::parameters(&bench.model)?;
+    let before = launched::parameters(&bench.simulator)?;
     let stored = updated(bench, &imported, &wanted).await.with_context(|| shape.to_owned())?;
-    assert_eq!(launched::parameters(&bench.model)?, before, "{shape}: other parameters than the program's");
-    launched::change_in_the_console(&bench.model, shape)?;
+    assert_eq!(launched::parameters(&bench.simulator)?, before, "{shape}: other parameters than the program's");
+    launched::change_in_the_console(&bench.simulator, shape)?;
     let drifted = bench.refresh(&stored).await?.context("it is there")?;
     let inputs = bench.checked(Some(&drifted.inputs), &wanted).await?;
     let diff = bench.diff(&drifted, &inputs).await?;
     assert_eq!(diff.changes(), DiffChanges::DiffSome, "{shape}: drift is shown");
     let back = bench.update_with(&drifted, &inputs, false).await?;
     back.map_err(|apply_failure| anyhow::anyhow!("{shape}: {}", apply_failure.text))?;
-    assert_eq!(launched::parameters(&bench.model)?, before, "{shape}: what the console changed is back");
+    assert_eq!(launched::parameters(&bench.simulator)?, before, "{shape}: what the console changed is back");
     Ok(())
 }
 
@@ -175,7 +178,7 @@ async fn changes_and_drift(bench: &Bench, shape: &str, imported: Stored) -> Resu
 async fn a_template_in_a_bucket_is_used_and_a_large_body_goes_through_one() -> Result<()> {
     let bench = Bench::new().await?;
     let text = template(VENDOR_BEFORE);
-    launched::store(&bench.model, "joint.yaml", &text);
+    launched::store(&bench.simulator, "joint.yaml", &text);
     let mut wanted = vendor();
     wanted["stack"]["template"] = json!({
         "url": "https://analytics-data.s3.amazonaws.com/joint.yaml", "capabilities": ["CAPABILITY_IAM"],
@@ -216,7 +219,7 @@ async fn a_cluster_can_leave_its_own_template_for_the_bundled_one() -> Result<()
 #[test]
 async fn a_change_set_holds_the_template_that_was_previewed() -> Result<()> {
     let bench = Bench::new().await?;
-    launched::store(&bench.model, "joint.yaml", &template(VENDOR_BEFORE));
+    launched::store(&bench.simulator, "joint.yaml", &template(VENDOR_BEFORE));
     let mut wanted = vendor();
     wanted["stack"]["preview"] = json!("changeSet");
     wanted["stack"]["template"] = json!({
@@ -228,11 +231,11 @@ async fn a_change_set_holds_the_template_that_was_previewed() -> Result<()> {
     let previewed = bench.update_with(&stored, &inputs, true).await?;
     previewed.map_err(|apply_failure| anyhow::anyhow!("preview: {}", apply_failure.text))?;
     let other = template(VENDOR_BEFORE).replace("Outputs:", "  Topic: { Type: 'AWS::SNS::Topic' }\nOutputs:");
-    launched::store(&bench.model, "joint.yaml", &other);
+    launched::store(&bench.simulator, "joint.yaml", &other);
     let applied = bench.update_with(&stored, &inputs, false).await?;
     applied.map_err(|apply_failure| anyhow::anyhow!("apply: {}", apply_failure.text))?;
     assert_eq!(parameter(&bench, STACK, "WorkersCount")?, "3");
-    let resources = bench.model.call("cloudformation", "ListStackResources", json!({ "StackName": STACK }));
+    let resources = bench.simulator.call("cloudformation", "ListStackResources", json!({ "StackName": STACK }));
     let resources = resources.map_err(|error| anyhow::anyhow!("{error}"))?.to_string();
     ensure!(resources.contains("WorkerTemplate") && !resources.contains("Topic"), "{resources}");
     Ok(())
@@ -266,11 +269,11 @@ fn template_check_works_offline() -> Result<()> {
 async fn a_provisioned_product_is_imported_and_left_to_service_catalog() -> Result<()> {
     const PRODUCT: &str = "SC-123456789012-pp-4u2wj6rtdb3hm";
     let bench = Bench::new().await?;
-    launched::launch_bundled(&bench.model, PRODUCT)?;
+    launched::launch_bundled(&bench.simulator, PRODUCT)?;
     let imported = bench.import(PRODUCT).await?.context("it is there")?;
     let inputs = bench.checked(Some(&imported.inputs), &imported.inputs).await?;
     assert_eq!(bench.diff(&imported, &inputs).await?.changes(), DiffChanges::DiffNone);
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let mut wanted = imported.inputs.clone();
     wanted["ec2"]["workerCount"] = json!(9);
     let apply_failure = failed(bench.update(&imported, &wanted).await?)?;
@@ -280,14 +283,14 @@ async fn a_provisioned_product_is_imported_and_left_to_service_catalog() -> Resu
     let refused = bench.delete(&imported).await.err().context("it was deleted")?;
     ensure!(refused.message().contains("terminate-provisioned-product"), "{refused}");
     let touching = |action: &str| ["UpdateStack", "DeleteStack", "CreateChangeSet"].contains(&action);
-    ensure!(!bench.model.calls().iter().any(|call| touching(&call.action)), "the stack was touched");
+    ensure!(!bench.simulator.calls().iter().any(|call| touching(&call.action)), "the stack was touched");
     Ok(())
 }
 
 #[test]
 async fn a_stack_without_a_cluster_is_not_imported() -> Result<()> {
     let bench = Bench::new().await?;
-    launched::launch_text(&bench.model, "buckets", "Resources: { Topic: { Type: 'AWS::SNS::Topic' } }", &[])?;
+    launched::launch_text(&bench.simulator, "buckets", "Resources: { Topic: { Type: 'AWS::SNS::Topic' } }", &[])?;
     let refused = bench.import("buckets").await.err().context("it was imported")?;
     ensure!(refused.to_string().contains("SB3008"), "{refused}");
     Ok(())

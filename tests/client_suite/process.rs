@@ -138,13 +138,13 @@ fn open_files(pid: u32) -> usize {
 #[cfg(target_os = "linux")]
 #[test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_hundred_clusters_at_once_need_fewer_than_a_thousand_open_files() -> Result<()> {
-    let model = fake::World::new(fake::WorldConfig::real(600.0));
+    let simulator = fake::World::new(fake::WorldConfig::real(600.0));
     let place = fake::state::AccountRegion { account: fake::ACCOUNT.to_owned(), region: "us-east-1".to_owned() };
-    model.with(|state| {
+    simulator.with(|state| {
         let subnet = state.region(&place).kind("subnet").get_mut(seed::PUBLIC_SUBNET);
         subnet.context("the seeded subnet").map(|subnet| subnet["cidrBlock"] = json!("10.0.0.0/16"))
     })?;
-    let server = fake::serve(model.clone()).await?;
+    let server = fake::serve(simulator.clone()).await?;
     let serving = Serving::start_with(|plugin| {
         let mut limited = Command::new("sh");
         limited.args(["-c", "ulimit -n 1024 && exec \"$0\""]).arg(plugin);

@@ -371,7 +371,7 @@ async fn get_joint_template_returns_types_and_policy() -> Result<()> {
     ] {
         ensure!(text.contains(part), "{part} is not told: {text}");
     }
-    assert_eq!(bench.model.calls().len(), 0, "nothing is asked of AWS");
+    assert_eq!(bench.simulator.calls().len(), 0, "nothing is asked of AWS");
     Ok(())
 }
 

@@ -106,7 +106,7 @@ fn a_recent_terraform_on_ministack() -> Result<()> {
 }
 
 /// Runs a test with the quick start on the simulator.
-fn on_model(client: Client, body: impl FnOnce(&Backend, &TerraformProject) -> Result<()>) -> Result<()> {
+fn on_simulator(client: Client, body: impl FnOnce(&Backend, &TerraformProject) -> Result<()>) -> Result<()> {
     let run = || {
         let backend = Backend::start(Aws::Model, SPEED)?;
         let project = quickstart(client, &backend)?;
@@ -117,7 +117,7 @@ fn on_model(client: Client, body: impl FnOnce(&Backend, &TerraformProject) -> Re
 
 #[test]
 fn a_cluster_that_was_taken_away_is_made_anew() -> Result<()> {
-    on_model(Client::Tofu, |backend, project| {
+    on_simulator(Client::Tofu, |backend, project| {
         project.apply(&[])?.success()?;
         let world = backend.world().context("the model")?;
         world.remove_stack(starburst_tests::demo::backend::REGION, STACK);
@@ -132,7 +132,7 @@ fn a_cluster_that_was_taken_away_is_made_anew() -> Result<()> {
 
 #[test]
 fn a_change_of_the_subnet_replaces_the_old_cluster_first() -> Result<()> {
-    on_model(Client::Terraform115, |backend, project| {
+    on_simulator(Client::Terraform115, |backend, project| {
         project.apply(&[])?.success()?;
         let other = fake_aws::seed::PRIVATE_SUBNET;
         project.set_variables(&with(backend, json!({ "subnet_id": other })))?;
@@ -148,7 +148,7 @@ fn a_change_of_the_subnet_replaces_the_old_cluster_first() -> Result<()> {
 #[test]
 fn an_import_with_generated_configuration_changes_nothing() -> Result<()> {
     for client in Client::ALL {
-        on_model(client, |backend, made| {
+        on_simulator(client, |backend, made| {
             made.apply(&[])?.success()?;
             let id = backend.stack(STACK)?.context("there is no stack")?.id;
             let mut ids = vec![format!("id = \"{STACK}\""), format!("id = \"{id}\"")];
@@ -293,7 +293,7 @@ fn write_only_secret_never_leaks() -> Result<()> {
 #[test]
 fn functions_data_sources_and_the_schema_are_there() -> Result<()> {
     for client in Client::ALL {
-        on_model(client, |backend, made| {
+        on_simulator(client, |backend, made| {
             made.apply(&[])?.success()?;
             let functions = if client.can(Feature::Functions) {
                 "output \"parsed\" { value = provider::starburst::parse_alluxio_properties(\"a.b=1\\nc=2\") }\noutput \"named\" { value = provider::starburst::stack_name_from_arn(data.starburst_presto_alluxio_cluster.it.stack_id) }\n"
@@ -321,7 +321,7 @@ fn functions_data_sources_and_the_schema_are_there() -> Result<()> {
 
 #[test]
 fn clusters_are_listed_where_the_client_can() -> Result<()> {
-    on_model(Client::Terraform115, |_, project| {
+    on_simulator(Client::Terraform115, |_, project| {
         project.apply(&[])?.success()?;
         let query = "list \"starburst_presto_alluxio_cluster\" \"all\" {\n  provider = starburst\n}\n";
         project.write("all.tfquery.hcl", query)?;
@@ -334,7 +334,7 @@ fn clusters_are_listed_where_the_client_can() -> Result<()> {
 #[test]
 fn the_clients_own_tests_run_against_the_plugin() -> Result<()> {
     for client in Client::ALL.into_iter().filter(|client| client.can(Feature::Tests)) {
-        on_model(client, |backend, project| {
+        on_simulator(client, |backend, project| {
             let test = "run \"creates\" {\n  assert {\n    condition     = output.stack_name == \"analytics-hcl\"\n    error_message = \"another name\"\n  }\n}\nrun \"scales\" {\n  variables { worker_count = 4 }\n  assert {\n    condition     = starburst_presto_alluxio_cluster.analytics.ec2.worker_count == 4\n    error_message = \"another count\"\n  }\n}\n";
             project.write("cluster.tftest.hcl", test)?;
             let run = project.run(&["test", "-no-color"])?.success()?;

@@ -56,7 +56,7 @@ impl Backend {
     pub fn start(aws: Aws, speed: f64) -> Result<Self> {
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
         match aws {
-            Aws::Model => Self::model(runtime, speed),
+            Aws::Model => Self::simulator(runtime, speed),
             Aws::Ministack => Self::ministack(runtime),
             Aws::Real => bail!("a real AWS account cannot be started as a local backend"),
         }
@@ -99,7 +99,7 @@ impl Backend {
         }
     }
 
-    fn model(runtime: tokio::runtime::Runtime, speed: f64) -> Result<Self> {
+    fn simulator(runtime: tokio::runtime::Runtime, speed: f64) -> Result<Self> {
         let world = fake::World::new(fake::WorldConfig::real(speed));
         let server = runtime.block_on(fake::serve(Arc::clone(&world)))?;
         let ids = [

@@ -96,7 +96,7 @@ impl Cluster {
     /// Has a node's group replace it, as one batch of a rolling update does.
     pub fn replace(&self, node: &str) -> Result<()> {
         let request = serde_json::json!({ "InstanceId": node, "ShouldDecrementDesiredCapacity": false });
-        let response = self.world.model.call("autoscaling", "TerminateInstanceInAutoScalingGroup", request);
+        let response = self.world.simulator.call("autoscaling", "TerminateInstanceInAutoScalingGroup", request);
         response.map(drop).map_err(|error| anyhow::anyhow!("{error}"))
     }
 
@@ -115,7 +115,7 @@ impl Cluster {
     /// Waits until no node is draining. An update finishes before its old nodes have terminated.
     pub fn until_drained(&self) -> Result<()> {
         let is_draining = || {
-            self.world.model.with(|state| {
+            self.world.simulator.with(|state| {
                 let groups = state.places.values().flat_map(|region| region.groups.values());
                 groups.flat_map(|group| &group.instances).any(|instance| instance.state.starts_with("Terminating"))
             })
@@ -247,7 +247,7 @@ impl Cluster {
 
     /// Deletes the lifecycle hooks and completes their open actions, so that nodes terminate at once.
     pub fn delete_hooks(&self) {
-        self.world.model.with(|state| {
+        self.world.simulator.with(|state| {
             let groups = state.places.values_mut().flat_map(|region| region.groups.values_mut());
             groups.for_each(|group| group.hooks.clear());
         });
@@ -256,7 +256,7 @@ impl Cluster {
 
     /// Completes the open lifecycle actions. That of a lost node would otherwise take ten minutes.
     pub fn complete_hooks(&self) {
-        self.world.model.with(|state| {
+        self.world.simulator.with(|state| {
             let mut actions = Vec::new();
             for (place, region) in &state.places {
                 for (name, group) in &region.groups {

@@ -27,7 +27,7 @@ pub fn url() -> String {
 /// The services behind the endpoint.
 #[derive(Clone)]
 pub struct Services {
-    pub model: Arc<World>,
+    pub simulator: Arc<World>,
     pub s3: Arc<S3>,
     pub glue: Option<Arc<Glue>>,
 }
@@ -49,7 +49,7 @@ impl Services {
                 Some(self.s3.answer(peer, request).await)
             }
             _ => {
-                let response = fake_aws::wire::server::handle(self.model, peer, request).await.ok()?;
+                let response = fake_aws::wire::server::handle(self.simulator, peer, request).await.ok()?;
                 Some(response.map(|body| body.map_err(|never| match never {}).boxed_unsync()))
             }
         }

@@ -33,27 +33,27 @@ const JSON: &str = "application/x-amz-json-1.1";
 pub struct Glue {
     moto: Child,
     vault: Arc<Vault>,
-    model: Arc<World>,
+    simulator: Arc<World>,
     place: AccountRegion,
 }
 
 impl Glue {
     /// Starts moto, with its log in `base`.
-    pub fn start(base: &Path, vault: Arc<Vault>, model: Arc<World>, place: AccountRegion) -> Result<Self> {
+    pub fn start(base: &Path, vault: Arc<Vault>, simulator: Arc<World>, place: AccountRegion) -> Result<Self> {
         let log = File::create(base.join("moto.log"))?;
         let mut moto = Command::new(Environment::Moto.bin()?.join("moto_server"));
         moto.args(["-H", "127.0.0.1", "-p", &PORT.to_string()]).stdout(log.try_clone()?).stderr(log);
         Ok(Self {
             moto: moto.stdin(std::process::Stdio::null()).spawn().context("starting moto")?,
             vault,
-            model,
+            simulator,
             place,
         })
     }
 
     /// Returns `None` if the client has disconnected.
     pub async fn answer(&self, peer: IpAddr, request: Request<Incoming>) -> Option<Answer> {
-        if !self.model.reached_from(peer, &self.place.region, "glue") {
+        if !self.simulator.reached_from(peer, &self.place.region, "glue") {
             std::future::pending::<()>().await;
         }
         let (mut parts, body) = request.into_parts();
@@ -66,7 +66,7 @@ impl Glue {
             ));
         };
         let mut params: Value = serde_json::from_slice(&body).unwrap_or_default();
-        let is_allowed = self.model.with(|w| {
+        let is_allowed = self.simulator.with(|w| {
             let asked = AuthorizationRequest::of(w.region(&self.place), &self.place, "glue", &action, &params);
             authorization::check(w, &self.place, keys.instance.as_deref(), &asked)
         });

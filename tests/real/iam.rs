@@ -18,13 +18,13 @@ const LIMIT: Duration = Duration::from_secs(600);
 
 /// Returns the requests that a simulator has recorded.
 #[must_use]
-pub fn recorded(model: &World) -> Vec<Value> {
-    model.with(|w| w.iam_requests.iter().flat_map(|all| all.values().cloned()).collect())
+pub fn recorded(simulator: &World) -> Vec<Value> {
+    simulator.with(|w| w.iam_requests.iter().flat_map(|all| all.values().cloned()).collect())
 }
 
 /// Saves them for [`refused_of_nodes`].
-pub fn save(base: &Path, model: &World) -> Result<()> {
-    fs::write(base.join(FILE), json!(recorded(model)).to_string()).context("saving the requests to IAM")
+pub fn save(base: &Path, simulator: &World) -> Result<()> {
+    fs::write(base.join(FILE), json!(recorded(simulator)).to_string()).context("saving the requests to IAM")
 }
 
 /// Returns a line for each saved node request that the evaluator denies.

@@ -47,7 +47,7 @@ struct Supervisor {
     base: PathBuf,
     image: Image,
     place: AccountRegion,
-    model: Weak<World>,
+    simulator: Weak<World>,
     running: BTreeMap<String, Machine>,
 }
 
@@ -58,12 +58,12 @@ impl Nodes {
         base: PathBuf,
         image: Image,
         objects: Arc<Store>,
-        model: &Arc<World>,
+        simulator: &Arc<World>,
         place: AccountRegion,
     ) -> Arc<Self> {
         let (orders, taken) = mpsc::channel();
-        let (model, memory) = (Arc::downgrade(model), image.options.memory);
-        let mut supervisor = Supervisor { base, image, place: place.clone(), model, running: BTreeMap::new() };
+        let (simulator, memory) = (Arc::downgrade(simulator), image.options.memory);
+        let mut supervisor = Supervisor { base, image, place: place.clone(), simulator, running: BTreeMap::new() };
         let thread = std::thread::spawn(move || {
             loop {
                 match taken.recv_timeout(POLL_INTERVAL) {
@@ -126,8 +126,8 @@ impl Supervisor {
     }
 
     fn follow_security_groups(&mut self) {
-        let Some(model) = self.model.upgrade() else { return };
-        let openings = |address: &str| model.with(|w| ingress::openings(w.region(&self.place), address));
+        let Some(simulator) = self.simulator.upgrade() else { return };
+        let openings = |address: &str| simulator.with(|w| ingress::openings(w.region(&self.place), address));
         for machine in self.running.values_mut() {
             if let Err(error) = machine.follow_security_groups(&self.image.nft, openings) {
                 eprintln!("real nodes: {error:#}");
@@ -136,15 +136,15 @@ impl Supervisor {
     }
 
     fn poll(&mut self) {
-        let Some(model) = self.model.upgrade() else { return };
-        model.advance();
-        model.evaluate_alarms();
+        let Some(simulator) = self.simulator.upgrade() else { return };
+        simulator.advance();
+        simulator.evaluate_alarms();
         let ended: Vec<String> =
             self.running.iter_mut().filter_map(|(id, machine)| (!machine.runs()).then(|| id.clone())).collect();
         for id in ended {
             eprintln!("real nodes: {id} exited unexpectedly");
             self.running.remove(&id);
-            model.with(|w| machines::lost(w, &self.place, &id));
+            simulator.with(|w| machines::lost(w, &self.place, &id));
         }
     }
 }

@@ -27,7 +27,7 @@ const MAX_TOKEN_TTL: u64 = 21_600;
 const LAG: Duration = Duration::from_secs(10);
 
 struct Service {
-    model: Arc<World>,
+    simulator: Arc<World>,
     place: AccountRegion,
     vault: Arc<Vault>,
     /// Issued tokens, each with its owner's address and its expiry.
@@ -37,8 +37,8 @@ struct Service {
 }
 
 /// Starts the service on its address.
-pub async fn start(model: Arc<World>, place: AccountRegion, vault: Arc<Vault>) -> Result<Web> {
-    let service = Arc::new(Service { model, place, vault, tokens: Mutex::default(), shown: Mutex::default() });
+pub async fn start(simulator: Arc<World>, place: AccountRegion, vault: Arc<Vault>) -> Result<Web> {
+    let service = Arc::new(Service { simulator, place, vault, tokens: Mutex::default(), shown: Mutex::default() });
     serve(SocketAddr::from((METADATA, 80)), None, move |peer, request| {
         let service = Arc::clone(&service);
         async move { service.answer(peer, &request) }
@@ -85,7 +85,7 @@ impl Service {
     /// Returns the instance with this primary address, unless it is terminated.
     fn instance(&self, peer: IpAddr) -> Option<Value> {
         let address = peer.to_string();
-        self.model.with(|w| {
+        self.simulator.with(|w| {
             let instances = w.region(&self.place).kind("instance").values();
             let state = |i: &&Value| i.pointer("/instanceState/name") != Some(&json!("terminated"));
             instances.filter(state).find(|i| i["privateIpAddress"] == address.as_str()).cloned()
@@ -95,7 +95,7 @@ impl Service {
     /// The private addresses of an interface of the instance, one per line: `…/macs/MAC/local-ipv4s`.
     fn addresses(&self, instance: &str, path: &str) -> Option<String> {
         let hardware = path.strip_prefix("meta-data/network/interfaces/macs/")?.strip_suffix("/local-ipv4s")?;
-        let present = self.model.with(|w| {
+        let present = self.simulator.with(|w| {
             let mut all = w.region(&self.place).kind("network-interface").iter();
             let own = |(id, interface): &(&String, &Value)| {
                 network::hardware(id) == hardware && machines::holder(interface) == instance
@@ -127,7 +127,7 @@ impl Service {
             "meta-data/placement/region" => self.place.region.clone(),
             "meta-data/placement/availability-zone" => zone.to_owned(),
             "meta-data/autoscaling/target-lifecycle-state" => {
-                self.model.with(|w| machines::target_state(w, &self.place, &id))?.to_owned()
+                self.simulator.with(|w| machines::target_state(w, &self.place, &id))?.to_owned()
             }
             "dynamic/instance-identity/document" => json!({
                 "accountId": self.place.account, "region": self.place.region, "availabilityZone": zone,
@@ -142,10 +142,10 @@ impl Service {
             path if path == credentials => ROLE.to_owned(),
             path if path.strip_prefix(credentials) == Some("/nodes") => {
                 let keys = self.vault.of(&id);
-                self.model.with(|w| w.sessions.insert(keys.id.clone(), id.clone()));
+                self.simulator.with(|w| w.sessions.insert(keys.id.clone(), id.clone()));
                 let end = keys.expires.duration_since(std::time::UNIX_EPOCH).unwrap_or_default().as_millis();
                 json!({
-                    "Code": "Success", "Type": "AWS-HMAC", "LastUpdated": self.model.now().iso_seconds(),
+                    "Code": "Success", "Type": "AWS-HMAC", "LastUpdated": self.simulator.now().iso_seconds(),
                     "AccessKeyId": keys.id, "SecretAccessKey": keys.secret, "Token": keys.token,
                     "Expiration": Timestamp(i64::try_from(end).unwrap_or_default()).iso_seconds(),
                 })

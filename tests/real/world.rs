@@ -36,7 +36,7 @@ const MIRROR: &str = "mirror";
 /// A running environment. Dropping it stops its nodes.
 pub struct RealWorld {
     /// The AWS simulator.
-    pub model: Arc<World>,
+    pub simulator: Arc<World>,
     /// The S3 of the nodes and the plugin.
     pub s3: Arc<S3>,
     nodes: Arc<Nodes>,
@@ -59,9 +59,9 @@ impl RealWorld {
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
         let mut config = WorldConfig::real(1.0);
         quick(&mut config.durations);
-        let model = World::new(config);
+        let simulator = World::new(config);
         let place = AccountRegion { account: ACCOUNT.to_owned(), region: REGION.to_owned() };
-        model.with(|w| {
+        simulator.with(|w| {
             let created = w.now;
             let bucket = fake::state::Bucket { created, ..fake::state::Bucket::default() };
             w.region(&place).buckets.insert(PACKAGES.to_owned(), bucket.clone());
@@ -70,23 +70,23 @@ impl RealWorld {
             w.iam_requests = Some(BTreeMap::new());
         });
         let vault = Arc::new(Vault::new(options.keys));
-        let s3 = S3::new(base.join("objects"), Arc::clone(&vault), Arc::clone(&model), place.clone());
+        let s3 = S3::new(base.join("objects"), Arc::clone(&vault), Arc::clone(&simulator), place.clone());
         if let Some(packages) = packages {
             s3.store().of_folder(PACKAGES, MIRROR, &packages)?;
         }
         let buckets = FAR_BUCKETS.into_iter().chain([PACKAGES, fake::seed::BUCKET, fake::seed::OTHER_BUCKET]);
         buckets.for_each(|bucket| s3.store().make(bucket));
         let tls = hosts::prepare(base, &image.java_17)?;
-        let glue = options.glue.then(|| Glue::start(base, Arc::clone(&vault), Arc::clone(&model), place.clone()));
+        let glue = options.glue.then(|| Glue::start(base, Arc::clone(&vault), Arc::clone(&simulator), place.clone()));
         let services =
-            Services { model: Arc::clone(&model), s3: Arc::clone(&s3), glue: glue.transpose()?.map(Arc::new) };
+            Services { simulator: Arc::clone(&simulator), s3: Arc::clone(&s3), glue: glue.transpose()?.map(Arc::new) };
         let servers = runtime.block_on(async {
-            let metadata = metadata::start(Arc::clone(&model), place.clone(), vault).await?;
+            let metadata = metadata::start(Arc::clone(&simulator), place.clone(), vault).await?;
             anyhow::Ok([metadata, s3.start().await?, services.start(None).await?, services.start(Some(tls)).await?])
         })?;
-        let nodes = Nodes::start(base.to_path_buf(), image, Arc::clone(&s3.store), &model, place);
-        model.use_machines(Arc::clone(&nodes) as Arc<dyn fake::machines::Machines>);
-        Ok(Self { model, s3, nodes, base: base.to_path_buf(), _servers: servers, runtime })
+        let nodes = Nodes::start(base.to_path_buf(), image, Arc::clone(&s3.store), &simulator, place);
+        simulator.use_machines(Arc::clone(&nodes) as Arc<dyn fake::machines::Machines>);
+        Ok(Self { simulator, s3, nodes, base: base.to_path_buf(), _servers: servers, runtime })
     }
 
     /// URI of the package mirror.
@@ -124,13 +124,14 @@ impl RealWorld {
 
     /// Reads or changes the simulator's state in [`REGION`].
     pub fn in_region<T>(&self, work: impl FnOnce(&mut fake::state::Region) -> T) -> T {
-        self.model.with(|w| work(w.region(&AccountRegion { account: ACCOUNT.to_owned(), region: REGION.to_owned() })))
+        self.simulator
+            .with(|w| work(w.region(&AccountRegion { account: ACCOUNT.to_owned(), region: REGION.to_owned() })))
     }
 
     /// Returns the running instances as EC2 describes them.
     #[must_use]
     pub fn instances(&self) -> Vec<Value> {
-        self.model.with(|w| {
+        self.simulator.with(|w| {
             let place = AccountRegion { account: ACCOUNT.to_owned(), region: REGION.to_owned() };
             let all = w.region(&place).kind("instance").values();
             all.filter(|i| i.pointer("/instanceState/name") == Some(&Value::from("running"))).cloned().collect()
@@ -140,7 +141,7 @@ impl RealWorld {
     /// Returns the primary addresses of the network interfaces that stacks created.
     #[must_use]
     pub fn interfaces(&self) -> Vec<String> {
-        self.model.with(|w| {
+        self.simulator.with(|w| {
             let place = AccountRegion { account: ACCOUNT.to_owned(), region: REGION.to_owned() };
             let all = w.region(&place).kind("network-interface").values();
             all.filter_map(|interface| interface["privateIpAddress"].as_str().map(str::to_owned)).collect()
@@ -150,7 +151,7 @@ impl RealWorld {
     /// Returns the instance that EC2 routes a private address to, or an empty string.
     #[must_use]
     pub fn holder(&self, address: &str) -> String {
-        self.model.with(|w| {
+        self.simulator.with(|w| {
             let place = AccountRegion { account: ACCOUNT.to_owned(), region: REGION.to_owned() };
             let mut all = w.region(&place).kind("network-interface").values();
             let found = all.find(|interface| addresses(interface).iter().any(|one| one == address));
@@ -174,7 +175,10 @@ impl RealWorld {
     /// Terminates an instance outside CloudFormation.
     pub fn terminate(&self, id: &str) -> Result<()> {
         let parameters = serde_json::json!({ "InstanceId": [id] });
-        self.model.call("ec2", "TerminateInstances", parameters).map(drop).map_err(|error| anyhow::anyhow!("{error}"))
+        self.simulator
+            .call("ec2", "TerminateInstances", parameters)
+            .map(drop)
+            .map_err(|error| anyhow::anyhow!("{error}"))
     }
 
     /// Runs a command on a node as root and returns its stdout. On failure the error contains its output.
@@ -233,7 +237,7 @@ impl RealWorld {
 impl Drop for RealWorld {
     fn drop(&mut self) {
         self.nodes.end();
-        if let Err(error) = iam::save(&self.base, &self.model) {
+        if let Err(error) = iam::save(&self.base, &self.simulator) {
             eprintln!("real nodes: {error:#}");
         }
     }

@@ -91,7 +91,7 @@ fn run_inside(arguments: &Arguments, folder: &Path) -> Result<ExitStatus> {
     if arguments.superset {
         world.add_superset()?;
     }
-    let _web_ui = web_ui::forward(folder, world.model.clone())?;
+    let _web_ui = web_ui::forward(folder, world.simulator.clone())?;
     let mut command = shell::command(folder, world.env(), &arguments.command)?;
     let status = command.status().with_context(|| format!("starting {}", command.get_program().display()))?;
     drop(world);

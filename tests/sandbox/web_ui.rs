@@ -44,12 +44,12 @@ pub fn listen(port: Option<u16>, folder: &Path) -> Result<Listening> {
 }
 
 /// Passes connections on to the first cluster, until the result is dropped.
-pub fn forward(folder: &Path, model: Arc<World>) -> Result<Runtime> {
+pub fn forward(folder: &Path, simulator: Arc<World>) -> Result<Runtime> {
     let (runtime, folder) = (runtime()?, File::open(folder)?);
     let listener = runtime.block_on(async { UnixListener::bind(socket(&folder)) })?;
     runtime.spawn(async move {
         while let Ok((mut browser, _)) = listener.accept().await {
-            let address = coordinator(&model).unwrap_or_default();
+            let address = coordinator(&simulator).unwrap_or_default();
             tokio::spawn(async move {
                 match TcpStream::connect(address).await {
                     Ok(mut coordinator) => copy_bidirectional(&mut browser, &mut coordinator).await.map(drop),
@@ -71,8 +71,8 @@ fn socket(folder: &File) -> String {
 }
 
 /// Returns the address and port of a cluster's clients.
-fn coordinator(model: &World) -> Option<String> {
-    let stacks = model.call("cloudformation", "DescribeStacks", json!({})).ok()?;
+fn coordinator(simulator: &World) -> Option<String> {
+    let stacks = simulator.call("cloudformation", "DescribeStacks", json!({})).ok()?;
     stacks["Stacks"].as_array()?.iter().find_map(|stack| {
         let output =
             |key| stack["Outputs"].as_array()?.iter().find(|one| one["OutputKey"] == key)?["OutputValue"].as_str();

@@ -52,13 +52,13 @@ async fn made(program: &Json) -> Result<Both> {
 }
 
 /// Returns the names in the hosted zone with their addresses.
-fn records(model: &fake::World) -> Json {
-    let records = model.with(|state| state.zones[seed::HOSTED_ZONE].records.clone());
+fn records(simulator: &fake::World) -> Json {
+    let records = simulator.with(|state| state.zones[seed::HOSTED_ZONE].records.clone());
     records.into_iter().map(|((name, _), addresses)| (name, json!(addresses))).collect()
 }
 
-fn parameter(model: &fake::World, name: &str) -> Result<Json> {
-    let stacks = model.call("cloudformation", "DescribeStacks", json!({ "StackName": STACK }));
+fn parameter(simulator: &fake::World, name: &str) -> Result<Json> {
+    let stacks = simulator.call("cloudformation", "DescribeStacks", json!({ "StackName": STACK }));
     let stacks = stacks.map_err(|error| anyhow!("{error}"))?;
     let mut parameters = stacks["Stacks"][0]["Parameters"].as_array().into_iter().flatten();
     Ok(parameters.find(|one| one["ParameterKey"] == name).context("the parameter")?["ParameterValue"].clone())
@@ -86,7 +86,7 @@ async fn the_first_preview_names_all_rights_and_open_connections() -> Result<()>
 #[tokio::test]
 async fn users_grants_and_the_certificate_change_without_a_new_node() -> Result<()> {
     let mut both = made(&secured()).await?;
-    let before = both.models().map(|model| nodes(&model));
+    let before = both.simulators().map(|simulator| nodes(&simulator));
     let mut next = with(secured(), "/presto/https/certificateSecretArn", secret("next"));
     next["presto"]["authentication"]["passwords"]["airflow"] = json!({ "passwordSecretArn": secret("airflow") });
     next["presto"]["accessControl"]["groups"]["analysts"] = json!(["ada", "o'neil+x@corp.example"]);
@@ -101,7 +101,7 @@ async fn users_grants_and_the_certificate_change_without_a_new_node() -> Result<
     next["presto"]["https"] =
         json!({ "certificateArn": format!("arn:aws:acm:{REGION}:{}:certificate/1", fake::ACCOUNT) });
     assert_eq!(both.apply(&next).await?, UPDATED);
-    assert_eq!(both.models().map(|model| nodes(&model)), before);
+    assert_eq!(both.simulators().map(|simulator| nodes(&simulator)), before);
     Ok(())
 }
 
@@ -109,37 +109,37 @@ async fn users_grants_and_the_certificate_change_without_a_new_node() -> Result<
 async fn the_first_login_replaces_only_coordinators_and_closes_alluxios_ports() -> Result<()> {
     let open = with(named_cluster(), "/catalogs", secured()["catalogs"].clone());
     let mut both = made(&open).await?;
-    let [model, _] = both.models();
-    let before = nodes(&model);
+    let [simulator, _] = both.simulators();
+    let before = nodes(&simulator);
     says(&both.previewed(&secured()).await?, &["everybody: - access without a login", "every user: - write *.*.*"])?;
     assert_eq!(both.apply(&secured()).await?, UPDATED);
-    assert_eq!(nodes(&model).intersection(&before).count(), 3, "the workers stay");
-    assert_eq!(parameter(&model, "AlluxioWebPorts")?, "closed");
+    assert_eq!(nodes(&simulator).intersection(&before).count(), 3, "the workers stay");
+    assert_eq!(parameter(&simulator, "AlluxioWebPorts")?, "closed");
 
     says(&both.previewed(&open).await?, &["everybody: + access without a login", "analysts: - read lake.sales.*"])?;
     assert_eq!(both.apply(&open).await?, UPDATED);
-    assert_eq!(parameter(&model, "AlluxioWebPorts")?, "open");
+    assert_eq!(parameter(&simulator, "AlluxioWebPorts")?, "open");
     Ok(())
 }
 
 #[tokio::test]
 async fn the_name_leads_to_the_coordinator_and_the_query_log_outlives_the_stack() -> Result<()> {
     let mut both = made(&secured()).await?;
-    let ([_, model], state) = (both.models(), both.state()?);
+    let ([_, simulator], state) = (both.simulators(), both.state()?);
     assert_eq!(state["coordinator_url"], "https://trino.corp.example:8443");
-    assert_eq!(records(&model), json!({ "trino.corp.example.": [state["coordinator_address"]] }));
+    assert_eq!(records(&simulator), json!({ "trino.corp.example.": [state["coordinator_address"]] }));
 
     let renamed = with(secured(), "/presto/dns/name", json!("sql.corp.example"));
     assert_eq!(both.apply(&renamed).await?, UPDATED);
     assert_eq!(both.state()?["coordinator_url"], "https://sql.corp.example:8443");
-    assert_eq!(records(&model), json!({ "sql.corp.example.": [state["coordinator_address"]] }));
+    assert_eq!(records(&simulator), json!({ "sql.corp.example.": [state["coordinator_address"]] }));
 
     both.destroy().await?;
-    assert_eq!(records(&model), json!({}));
+    assert_eq!(records(&simulator), json!({}));
     let group =
         ("AWS::Logs::LogGroup".to_owned(), state["query_log_group_name"].as_str().context("a name")?.to_owned());
     let place = fake::state::AccountRegion { account: fake::ACCOUNT.to_owned(), region: REGION.to_owned() };
-    assert!(model.with(|state| state.region(&place).objects.contains_key(&group)));
+    assert!(simulator.with(|state| state.region(&place).objects.contains_key(&group)));
     Ok(())
 }
 
@@ -147,8 +147,8 @@ async fn the_name_leads_to_the_coordinator_and_the_query_log_outlives_the_stack(
 async fn a_value_that_coordinators_refuse_fails_the_update_and_names_its_input() -> Result<()> {
     let mut both = made(&secured()).await?;
     let problem = "presto.https.certificateSecretArn: the certificate expired on 2020-01-01";
-    for model in both.models() {
-        model.settings(|settings| settings.access_problem = problem.to_owned());
+    for simulator in both.simulators() {
+        simulator.settings(|settings| settings.access_problem = problem.to_owned());
     }
     let next = with(secured(), "/presto/https/certificateSecretArn", secret("expired"));
     assert_eq!(both.apply(&next).await?, Outcome::failed("SB4007"));

@@ -74,7 +74,7 @@ fn a_full_subnet_gets_a_batch_that_fits() -> Result<()> {
     on_both(|client| {
         let program = Program::default().with("ec2.workerScaling", "external");
         client.apply(&program)?.success()?;
-        Outside { model: &client.simulator() }.group("Workers", json!({ "DesiredCapacity": 20, "MaxSize": 20 }))?;
+        Outside { simulator: &client.simulator() }.group("Workers", json!({ "DesiredCapacity": 20, "MaxSize": 20 }))?;
         let program = program.with(TYPE, "r5.xlarge");
         set_free_addresses(&client.simulator(), 3);
         client.preview(&program)?.refused("needs 5 more")?.shows("ize to `3`")?;

@@ -29,20 +29,20 @@ fn upgraded(program: &Json, release: u32) -> Json {
 }
 
 /// Returns the generations of all groups.
-fn generations(model: &World) -> Vec<u32> {
+fn generations(simulator: &World) -> Vec<u32> {
     let generation = |name: &String| fake_aws::cluster::blue_green::generation(name);
-    model.with(|state| state.places.values().flat_map(|region| region.groups.keys()).map(generation).collect())
+    simulator.with(|state| state.places.values().flat_map(|region| region.groups.keys()).map(generation).collect())
 }
 
-fn start_load(model: &World) {
-    model.load(REGION, STACK, Some(Load::default()));
-    pass(model, 2 * MINUTE);
-    model.observe(REGION, STACK);
+fn start_load(simulator: &World) {
+    simulator.load(REGION, STACK, Some(Load::default()));
+    pass(simulator, 2 * MINUTE);
+    simulator.observe(REGION, STACK);
 }
 
-fn no_query_was_lost(model: &World) -> Result<()> {
-    pass(model, 5 * MINUTE);
-    let seen = model.observed(REGION, STACK);
+fn no_query_was_lost(simulator: &World) -> Result<()> {
+    pass(simulator, 5 * MINUTE);
+    let seen = simulator.observed(REGION, STACK);
     ensure!(seen.finished > 20 && seen.refused == 0 && seen.failed.is_empty() && seen.cut_off.is_empty(), "{seen:?}");
     Ok(())
 }
@@ -56,7 +56,7 @@ async fn succeeds(both: &mut Both, program: &Json) -> Result<()> {
 /// Only the plugin deletes groups here. Otherwise timing would decide who does, and the clients' calls would differ.
 async fn created(program: &Json) -> Result<Both> {
     let mut both = Both::new().await?;
-    both.models().iter().for_each(|model| model.settings(|settings| settings.nodes_delete_groups = false));
+    both.simulators().iter().for_each(|simulator| simulator.settings(|settings| settings.nodes_delete_groups = false));
     succeeds(&mut both, program).await?;
     Ok(both)
 }
@@ -66,9 +66,9 @@ async fn no_query_fails_whether_or_not_hooks_hold_in_a_deletion() -> Result<()> 
     for hooks_hold in [true, false] {
         let mut both = created(&old()).await?;
         let url = both.state()?["coordinator_url"].take();
-        for model in both.models() {
-            model.settings(|settings| settings.deletion_waits_for_hook = hooks_hold);
-            start_load(&model);
+        for simulator in both.simulators() {
+            simulator.settings(|settings| settings.deletion_waits_for_hook = hooks_hold);
+            start_load(&simulator);
         }
         let release = upgraded(&old(), 483);
         let larger = with(release.clone(), "/ec2/coordinatorInstanceType", json!("r5.4xlarge"));
@@ -76,9 +76,9 @@ async fn no_query_fails_whether_or_not_hooks_hold_in_a_deletion() -> Result<()> 
         let plain = with(larger.clone(), "/ec2/rollingUpdate/strategy", json!("rolling"));
         for (program, generation) in [(&release, 1), (&larger, 2), (&plain, 2)] {
             succeeds(&mut both, program).await?;
-            for model in both.models() {
-                assert_eq!(generations(&model), [generation; 2]);
-                no_query_was_lost(&model)?;
+            for simulator in both.simulators() {
+                assert_eq!(generations(&simulator), [generation; 2]);
+                no_query_was_lost(&simulator)?;
             }
             both.refresh().await?;
             succeeds(&mut both, program).await?;
@@ -93,19 +93,20 @@ async fn no_query_fails_whether_or_not_hooks_hold_in_a_deletion() -> Result<()> 
 async fn a_failure_leaves_the_old_nodes_and_the_next_attempt_succeeds() -> Result<()> {
     for (rollback_retains, hooks_hold) in [(true, true), (false, true), (false, false)] {
         let (mut both, program) = (created(&old()).await?, upgraded(&old(), 483));
-        for model in both.models() {
-            model.settings(|all| (all.rollback_retains, all.deletion_waits_for_hook) = (rollback_retains, hooks_hold));
-            start_load(&model);
+        for simulator in both.simulators() {
+            simulator
+                .settings(|all| (all.rollback_retains, all.deletion_waits_for_hook) = (rollback_retains, hooks_hold));
+            start_load(&simulator);
         }
-        let before = both.models().map(|model| nodes(&model));
+        let before = both.simulators().map(|simulator| nodes(&simulator));
         for group in ["Coordinators", "Workers"] {
-            both.models().iter().for_each(|model| model.node_fate(group, NodeFate::Fails, 1));
+            both.simulators().iter().for_each(|simulator| simulator.node_fate(group, NodeFate::Fails, 1));
             assert_eq!(both.apply(&program).await?, Outcome::failed("SB4001"));
-            assert_eq!(both.models().map(|model| nodes(&model)), before);
+            assert_eq!(both.simulators().map(|simulator| nodes(&simulator)), before);
             both.refresh().await?;
         }
         succeeds(&mut both, &program).await?;
-        both.models().iter().try_for_each(|model| no_query_was_lost(model))?;
+        both.simulators().iter().try_for_each(|simulator| no_query_was_lost(simulator))?;
     }
     Ok(())
 }
@@ -113,7 +114,7 @@ async fn a_failure_leaves_the_old_nodes_and_the_next_attempt_succeeds() -> Resul
 #[tokio::test]
 async fn a_failed_check_is_named_with_its_error() -> Result<()> {
     let mut both = created(&old()).await?;
-    both.terraform.model.settings(|settings| settings.check_problem = "Table 'a.b.c' does not exist".into());
+    both.terraform.simulator.settings(|settings| settings.check_problem = "Table 'a.b.c' does not exist".into());
     let applied = both.terraform.failing_apply(&both.config(&upgraded(&old(), 483))).await?;
     let errors: String = applied.diagnostics.iter().filter(|one| one.is_error).map(|one| one.text()).collect();
     says(&errors, &["presto.checks[0]: Table 'a.b.c' does not exist"])
@@ -122,18 +123,18 @@ async fn a_failed_check_is_named_with_its_error() -> Result<()> {
 #[tokio::test]
 async fn unchecked_nodes_get_no_query_even_if_cloudformation_does_not_wait_for_them() -> Result<()> {
     let mut both = created(&old()).await?;
-    for model in both.models() {
-        model.settings(|all| {
+    for simulator in both.simulators() {
+        simulator.settings(|all| {
             (all.opposites, all.check_problem) = (vec![Opposite::ReplacementSkipsSignals], "no".into())
         });
-        start_load(&model);
+        start_load(&simulator);
     }
     let program = upgraded(&old(), 483);
     assert_eq!(both.apply(&program).await?, Outcome::failed("SB4009"));
-    both.models().iter().try_for_each(|model| no_query_was_lost(model))?;
+    both.simulators().iter().try_for_each(|simulator| no_query_was_lost(simulator))?;
     says(&both.previewed(&program).await?, &["two sets of nodes are running"])?;
     both.destroy().await?;
-    assert_eq!(generations(&both.pulumi.model), [0; 0]);
+    assert_eq!(generations(&both.pulumi.simulator), [0; 0]);
     Ok(())
 }
 
@@ -147,14 +148,14 @@ async fn the_new_group_keeps_the_size_that_scaling_or_operators_chose() -> Resul
         [(&elastic, 7, 7), (&elastic, 0, 1), (&external, 7, 7), (&external, 0, 0), (&empty, 0, 0)]
     {
         let mut both = created(&upgraded(program, 476)).await?;
-        for model in both.models().iter().filter(|_| program != &empty) {
-            model.set_group_size(REGION, "Workers", 0, live, 9);
+        for simulator in both.simulators().iter().filter(|_| program != &empty) {
+            simulator.set_group_size(REGION, "Workers", 0, live, 9);
             // After five minutes, scaling would remove the idle workers.
-            pass(model, 3 * MINUTE);
+            pass(simulator, 3 * MINUTE);
         }
         succeeds(&mut both, &upgraded(program, 483)).await?;
-        let workers = instances(&both.pulumi.model, "Workers").iter().filter(|node| node.counts()).count();
-        assert_eq!((generations(&both.pulumi.model), workers), (vec![1, 1], after), "{live} of {program}");
+        let workers = instances(&both.pulumi.simulator, "Workers").iter().filter(|node| node.counts()).count();
+        assert_eq!((generations(&both.pulumi.simulator), workers), (vec![1, 1], after), "{live} of {program}");
     }
     Ok(())
 }
@@ -170,12 +171,12 @@ async fn change_sets_hosted_templates_secrets_and_standbys_work_too() -> Result<
     ] {
         let program = with(old(), pointer, value);
         let mut both = created(&program).await?;
-        both.models().iter().for_each(|model| start_load(model));
+        both.simulators().iter().for_each(|simulator| start_load(simulator));
         for release in [483, 476] {
             succeeds(&mut both, &upgraded(&program, release)).await.map_err(|error| error.context(pointer))?;
         }
-        assert_eq!(generations(&both.pulumi.model), [2, 2]);
-        both.models().iter().try_for_each(|model| no_query_was_lost(model))?;
+        assert_eq!(generations(&both.pulumi.simulator), [2, 2]);
+        both.simulators().iter().try_for_each(|simulator| no_query_was_lost(simulator))?;
     }
     Ok(())
 }
@@ -186,21 +187,21 @@ async fn an_imported_cluster_continues_with_the_next_generation() -> Result<()> 
     succeeds(&mut both, &upgraded(&old(), 483)).await?;
     both.import(STACK).await?;
     succeeds(&mut both, &upgraded(&old(), 476)).await?;
-    assert_eq!(generations(&both.pulumi.model), [2, 2]);
+    assert_eq!(generations(&both.pulumi.simulator), [2, 2]);
     Ok(())
 }
 
 #[tokio::test]
 async fn the_drain_timeout_ends_the_handover() -> Result<()> {
     let mut both = created(&old()).await?;
-    for model in both.models() {
-        model.observe(REGION, STACK);
-        ensure!(model.endless_query(REGION, STACK, &instances(&model, "Workers")[0].id));
+    for simulator in both.simulators() {
+        simulator.observe(REGION, STACK);
+        ensure!(simulator.endless_query(REGION, STACK, &instances(&simulator, "Workers")[0].id));
     }
-    let began = both.pulumi.model.now();
+    let began = both.pulumi.simulator.now();
     succeeds(&mut both, &upgraded(&old(), 483)).await?;
-    ensure!(both.pulumi.model.now().0 - began.0 > 30 * MINUTE, "the query got less than the drain timeout");
-    assert_eq!(both.pulumi.model.observed(REGION, STACK).running, 0);
+    ensure!(both.pulumi.simulator.now().0 - began.0 > 30 * MINUTE, "the query got less than the drain timeout");
+    assert_eq!(both.pulumi.simulator.observed(REGION, STACK).running, 0);
     Ok(())
 }
 
@@ -212,7 +213,7 @@ async fn a_public_address_starts_at_the_serving_slot_and_is_never_associated_aga
     succeeds(&mut both, &upgraded(&old(), 483)).await?;
     for release in [483, 476] {
         succeeds(&mut both, &upgraded(&open, release)).await?;
-        both.pulumi.model.with(|state| {
+        both.pulumi.simulator.with(|state| {
             let stack = state.places.values().flat_map(|region| region.stacks.values()).next().expect("a stack");
             let association = &stack.resources["PublicAddressAssociation"];
             assert_eq!(association.properties["NetworkInterfaceId"], stack.resources["GreenSlot1"].physical);

@@ -29,15 +29,15 @@ async fn cluster() -> Result<(Bench, String, Aws)> {
 async fn a_worker_that_still_drains_does_not_hide_a_later_activity() -> Result<()> {
     let (bench, group, adapter) = cluster().await?;
     let call =
-        |action, params: Json| bench.model.call("autoscaling", action, params).map_err(|error| anyhow!("{error}"));
+        |action, params: Json| bench.simulator.call("autoscaling", action, params).map_err(|error| anyhow!("{error}"));
     for desired in [2, 3] {
         call(
             "UpdateAutoScalingGroup",
             json!({ "AutoScalingGroupName": group, "MinSize": 1, "DesiredCapacity": desired }),
         )?;
-        bench.model.advance_to(bench.model.now().plus_ms(15_000));
+        bench.simulator.advance_to(bench.simulator.now().plus_ms(15_000));
     }
-    bench.model.settings(|settings| settings.page_size = 1);
+    bench.simulator.settings(|settings| settings.page_size = 1);
     let listed = call("DescribeScalingActivities", json!({ "AutoScalingGroupName": group, "MaxRecords": 100 }))?;
     assert_eq!(listed["Activities"].as_array().map(Vec::len), Some(1));
     assert_eq!(listed["Activities"][0]["StatusCode"], "InProgress");
@@ -54,11 +54,20 @@ async fn a_change_that_a_busy_group_refuses_is_sent_again() -> Result<()> {
     for (action, code) in
         [("UpdateAutoScalingGroup", "ScalingActivityInProgress"), ("CreateOrUpdateTags", "ResourceInUse")]
     {
-        bench.model.fault("autoscaling", action, 0, 1, Effect::Error(ApiError::new(400, code, "The group is busy.")));
+        bench.simulator.fault(
+            "autoscaling",
+            action,
+            0,
+            1,
+            Effect::Error(ApiError::new(400, code, "The group is busy.")),
+        );
     }
     let groups = &adapter.auto_scaling;
     groups.set_sizes(&group, Sizes { min: 1, desired: 2, max: 4 }).await.map_err(|error| anyhow!("{error:?}"))?;
     groups.set_tags(&group, &[("team".into(), "data".into(), false)]).await.map_err(|error| anyhow!("{error:?}"))?;
-    ensure!(bench.model.with(|state| state.faults.calls.iter().all(|fault| fault.times == 0)), "a refusal was not met");
+    ensure!(
+        bench.simulator.with(|state| state.faults.calls.iter().all(|fault| fault.times == 0)),
+        "a refusal was not met"
+    );
     Ok(())
 }

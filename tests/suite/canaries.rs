@@ -57,15 +57,15 @@ fn access_key(word: &str, number: u32) -> String {
     format!("CANARY{:A<10}{number:04}", word.to_uppercase())
 }
 
-fn ask(model: &fake::World, action: &str) -> Result<Json> {
-    let answer = model.call("cloudformation", action, json!({ "StackName": STACK }));
+fn ask(simulator: &fake::World, action: &str) -> Result<Json> {
+    let answer = simulator.call("cloudformation", action, json!({ "StackName": STACK }));
     answer.map_err(|error| anyhow::anyhow!("{action}: {error}"))
 }
 
 /// Returns the data visible to a reader of stacks, events, templates and the call log, without its random parts.
-fn seen(model: &fake::World) -> Result<Vec<String>> {
+fn seen(simulator: &fake::World) -> Result<Vec<String>> {
     let mut seen = Vec::new();
-    for call in model.calls() {
+    for call in simulator.calls() {
         // The last part of a token is derived from an event ID.
         for name in ["ClientRequestToken", "ChangeSetName"] {
             let token = call.params[name].as_str().and_then(|token| token.rsplit_once('-'));
@@ -73,10 +73,10 @@ fn seen(model: &fake::World) -> Result<Vec<String>> {
         }
         ensure!(!sings(&call.params.to_string()), "{}: {}", call.action, call.params);
     }
-    let stack = ask(model, "DescribeStacks")?["Stacks"][0].take();
+    let stack = ask(simulator, "DescribeStacks")?["Stacks"][0].take();
     seen.extend(["Parameters", "Tags", "StackName"].map(|part| format!("{part} {}", stack[part])));
-    let events = ask(model, "DescribeStackEvents")?;
-    let template = ask(model, "GetTemplate")?;
+    let events = ask(simulator, "DescribeStackEvents")?;
+    let template = ask(simulator, "GetTemplate")?;
     for (name, text) in [("stack", &stack), ("events", &events), ("template", &template)] {
         ensure!(!sings(&text.to_string()), "{name}: {text}");
     }
@@ -106,7 +106,7 @@ async fn secrets_do_not_affect_visible_data_in_pulumi() -> Result<()> {
         let previewed = bench.update_with(&stored, &inputs, true).await?;
         previewed.map_err(|apply_failure| anyhow::anyhow!("preview: {}", apply_failure.text))?;
         updated(&bench, &stored, &changed).await?;
-        runs.push(seen(&bench.model)?);
+        runs.push(seen(&bench.simulator)?);
     }
     alike(&runs[0], &runs[1])
 }
@@ -125,7 +125,7 @@ async fn secrets_do_not_affect_visible_data_in_terraform() -> Result<()> {
             ensure!(!sings(&private), "{private}");
             runs.push(vec![private]);
         }
-        runs.push(seen(&bench.model)?);
+        runs.push(seen(&bench.simulator)?);
     }
     // The private states may differ only in a random value that each apply generates.
     let record = |private: &str| serde_json::from_str::<Json>(private).map(|json| json["record"].clone());

@@ -20,23 +20,23 @@ fn with_catalogs(catalogs: Json) -> Json {
 async fn a_change_of_catalogs_replaces_no_node() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
-    let before = nodes(&bench.model);
+    let before = nodes(&bench.simulator);
     let endpoints = |state: &mut fake_aws::state::State| {
         state.places.values_mut().map(|region| region.kind("vpc-endpoint").len()).sum::<usize>()
     };
-    let had = bench.model.with(endpoints);
+    let had = bench.simulator.with(endpoints);
     let orders =
         json!({ "postgresql": { "host": "db", "database": "crm", "userName": "trino", "passwordSecretArn": ARN } });
     let mut stored = stored;
     for catalogs in
         [json!({ "bench": { "tpch": {} } }), json!({ "bench": { "tpch": {} }, "orders": orders }), json!({})]
     {
-        let began = bench.model.now();
+        let began = bench.simulator.now();
         stored = updated(&bench, &stored, &with_catalogs(catalogs.clone())).await?;
-        let took = bench.model.now().0 - began.0;
-        assert_eq!(nodes(&bench.model), before, "{catalogs}");
+        let took = bench.simulator.now().0 - began.0;
+        assert_eq!(nodes(&bench.simulator), before, "{catalogs}");
         ensure!(took < 60_000, "{catalogs} takes {took} ms");
-        assert_eq!(bench.model.with(endpoints), had, "the nodes have a way out: {catalogs}");
+        assert_eq!(bench.simulator.with(endpoints), had, "the nodes have a way out: {catalogs}");
     }
     Ok(())
 }
@@ -53,14 +53,14 @@ async fn unreachable_catalog_is_reported() -> Result<()> {
         "stack": { "name": "catalogs" },
     });
     bench.apply(&program).await?;
-    let before = nodes(&bench.model);
+    let before = nodes(&bench.simulator);
     let problem = "catalogs.orders: FATAL: password authentication failed for user trino";
-    bench.model.settings(|settings| problem.clone_into(&mut settings.catalog_problem));
+    bench.simulator.settings(|settings| problem.clone_into(&mut settings.catalog_problem));
     program["catalogs"] = json!({ "orders": { "mysql": { "host": "db", "user_name": "trino" } } });
     let told = bench.try_apply(&program).await?;
     let words: String = told.diagnostics.iter().map(|told| told.text()).collect();
     ensure!(words.contains(problem), "{words}");
-    assert_eq!(nodes(&bench.model), before);
+    assert_eq!(nodes(&bench.simulator), before);
     Ok(())
 }
 
@@ -88,6 +88,6 @@ async fn catalog_changes_needing_a_restart_replace_nodes() -> Result<()> {
     own["presto"] = json!({ "coordinatorConfiguration": "s3://analytics-data/etc.zip" });
     let inputs = bench.checked(Some(&stored.inputs), &own).await?;
     assert_eq!(plan(&inputs), [starburst_schema::Role::Coordinator], "the user's own rules may forbid it");
-    bench.model.stack_status("us-east-1", "suite-dev-joint").context("a stack")?;
+    bench.simulator.stack_status("us-east-1", "suite-dev-joint").context("a stack")?;
     Ok(())
 }

@@ -75,8 +75,8 @@ fn hcl(count: u32, name: &str) -> Json {
 }
 
 /// Returns names of the change sets of a stack that can be executed.
-fn sets(model: &fake_aws::World, stack: &str) -> Result<Vec<String>> {
-    let answer = model.call("cloudformation", "ListChangeSets", json!({ "StackName": stack }));
+fn sets(simulator: &fake_aws::World, stack: &str) -> Result<Vec<String>> {
+    let answer = simulator.call("cloudformation", "ListChangeSets", json!({ "StackName": stack }));
     let answer = answer.map_err(|error| anyhow::anyhow!("{}", error.message))?;
     let all = answer["Summaries"].as_array().cloned().unwrap_or_default();
     let ready = all.iter().filter(|set| set["ExecutionStatus"] == "AVAILABLE");
@@ -85,10 +85,10 @@ fn sets(model: &fake_aws::World, stack: &str) -> Result<Vec<String>> {
 
 /// Returns accepted mutating calls of CloudFormation since the log was cleared, with the change set's name where one is
 /// given.
-fn accepted(model: &fake_aws::World) -> Vec<(String, String)> {
+fn accepted(simulator: &fake_aws::World) -> Vec<(String, String)> {
     let verbs = ["Create", "Update", "Delete", "Execute", "Cancel", "Continue", "Rollback"];
     let mutating = |action: &str| verbs.iter().any(|verb| action.starts_with(verb));
-    let calls = model.calls().into_iter();
+    let calls = simulator.calls().into_iter();
     let calls = calls.filter(|call| call.service == "cloudformation" && call.outcome == "ok" && mutating(&call.action));
     calls
         .map(|call| {
@@ -103,16 +103,16 @@ fn actions(calls: &[(String, String)]) -> Vec<&str> {
 }
 
 /// Counts the stacks in REVIEW_IN_PROGRESS.
-fn in_review(model: &fake_aws::World) -> usize {
-    model.with(|state| {
+fn in_review(simulator: &fake_aws::World) -> usize {
+    simulator.with(|state| {
         let stacks = state.places.values().flat_map(|region| region.stacks.values());
         stacks.filter(|stack| stack.status == "REVIEW_IN_PROGRESS").count()
     })
 }
 
 /// Adds a tag to the stack outside the provider.
-fn foreign_update(model: &fake_aws::World, stack: &str) -> Result<()> {
-    let described = model.call("cloudformation", "DescribeStacks", json!({ "StackName": stack }));
+fn foreign_update(simulator: &fake_aws::World, stack: &str) -> Result<()> {
+    let described = simulator.call("cloudformation", "DescribeStacks", json!({ "StackName": stack }));
     let described = described.map_err(|error| anyhow::anyhow!("{}", error.message))?;
     let kept = described["Stacks"][0]["Parameters"].as_array().cloned().unwrap_or_default();
     let kept: Vec<Json> =
@@ -123,8 +123,8 @@ fn foreign_update(model: &fake_aws::World, stack: &str) -> Result<()> {
         "StackName": stack, "UsePreviousTemplate": "true", "Parameters": kept, "Tags": tags,
         "Capabilities": ["CAPABILITY_IAM"],
     });
-    model.call("cloudformation", "UpdateStack", update).map_err(|error| anyhow::anyhow!("{}", error.message))?;
-    model.settle(10_000);
+    simulator.call("cloudformation", "UpdateStack", update).map_err(|error| anyhow::anyhow!("{}", error.message))?;
+    simulator.settle(10_000);
     Ok(())
 }
 
@@ -146,34 +146,34 @@ async fn a_create_makes_no_change_set(score: &mut Score) -> Result<()> {
     let checked = bench.checked(None, &workers(3)).await?;
     ensure!(bench.create_with(&checked, true).await?.is_ok(), "the preview of a create");
     score.previews += 1;
-    assert_eq!(actions(&accepted(&bench.model)), Vec::<&str>::new());
+    assert_eq!(actions(&accepted(&bench.simulator)), Vec::<&str>::new());
     created(&bench, &workers(3)).await?;
-    assert_eq!(actions(&accepted(&bench.model)), ["CreateStack"]);
-    assert_eq!(in_review(&bench.model), 0);
+    assert_eq!(actions(&accepted(&bench.simulator)), ["CreateStack"]);
+    assert_eq!(in_review(&bench.simulator), 0);
     Ok(())
 }
 
 async fn what_was_previewed_is_executed(score: &mut Score) -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &workers(3)).await?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     well(preview(&bench, &stored, &workers(5)).await?)?;
     well(preview(&bench, &stored, &workers(5)).await?)?;
     score.previews += 2;
-    let made = accepted(&bench.model);
+    let made = accepted(&bench.simulator);
     assert_eq!(actions(&made), ["CreateChangeSet"], "a second preview uses the first one's");
-    assert_eq!(sets(&bench.model, STACK)?, [made[0].1.as_str()]);
-    bench.model.clear_calls();
+    assert_eq!(sets(&bench.simulator, STACK)?, [made[0].1.as_str()]);
+    bench.simulator.clear_calls();
     let stored = well(apply(&bench, &stored, &workers(5)).await?)?;
-    let done = accepted(&bench.model);
+    let done = accepted(&bench.simulator);
     assert_eq!(done, [("ExecuteChangeSet".to_owned(), made[0].1.clone())]);
     score.executed += 1;
-    assert_eq!(sets(&bench.model, STACK)?, Vec::<String>::new());
+    assert_eq!(sets(&bench.simulator, STACK)?, Vec::<String>::new());
     // A different change replaces the change set, and a pending one does not block a destroy.
     well(preview(&bench, &stored, &workers(4)).await?)?;
     well(preview(&bench, &stored, &workers(6)).await?)?;
     score.previews += 2;
-    assert_eq!(sets(&bench.model, STACK)?.len(), 1, "an earlier preview's goes");
+    assert_eq!(sets(&bench.simulator, STACK)?.len(), 1, "an earlier preview's goes");
     bench.delete(&stored).await.map_err(|status| anyhow::anyhow!("{status}"))?;
     Ok(())
 }
@@ -183,25 +183,25 @@ async fn a_plan_shows_it_and_its_apply_executes_it(score: &mut Score) -> Result<
     bench.apply(&hcl(3, "joint-plan")).await?;
     bench.clear_calls();
     // AWS omits one resource when property values are requested; the plan must still show it.
-    bench.model.settings(|settings| settings.left_out_with_values = vec!["Workers".into()]);
+    bench.simulator.settings(|settings| settings.left_out_with_values = vec!["Workers".into()]);
     let planned = bench.plan(&hcl(5, "joint-plan")).await?;
     score.previews += 1;
     let told = planned.diagnostics.iter().map(Diagnostic::text).collect::<Vec<_>>().join("\n");
     ensure!(planned.diagnostics.iter().any(|told| told.summary.starts_with("What CloudFormation will do")), "{told}");
     ensure!(told.contains("Workers (AWS::AutoScaling::AutoScalingGroup) changes in place"), "{told}");
     ensure!(told.contains("ec2.worker_count"), "the input behind it is named: {told}");
-    let made = accepted(&bench.model);
+    let made = accepted(&bench.simulator);
     assert_eq!(actions(&made), ["CreateChangeSet"]);
     bench.clear_calls();
     bench.restart().await?;
     let applied = bench.apply_planned(planned, &hcl(5, "joint-plan")).await?;
     ensure!(errors(&applied.diagnostics).is_empty(), "{:?}", applied.diagnostics);
-    assert_eq!(accepted(&bench.model), [("ExecuteChangeSet".to_owned(), made[0].1.clone())]);
+    assert_eq!(accepted(&bench.simulator), [("ExecuteChangeSet".to_owned(), made[0].1.clone())]);
     score.executed += 1;
-    assert_eq!(sets(&bench.model, "joint-plan")?, Vec::<String>::new());
+    assert_eq!(sets(&bench.simulator, "joint-plan")?, Vec::<String>::new());
     bench.clear_calls();
     bench.plan(&hcl(5, "joint-plan")).await?;
-    assert_eq!(actions(&accepted(&bench.model)), Vec::<&str>::new(), "a plan without change makes nothing");
+    assert_eq!(actions(&accepted(&bench.simulator)), Vec::<&str>::new(), "a plan without change makes nothing");
     Ok(())
 }
 
@@ -209,11 +209,11 @@ async fn a_stack_that_moved_is_a_conflict(score: &mut Score) -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &workers(3)).await?;
     well(preview(&bench, &stored, &workers(5)).await?)?;
-    foreign_update(&bench.model, STACK)?;
-    bench.model.clear_calls();
+    foreign_update(&bench.simulator, STACK)?;
+    bench.simulator.clear_calls();
     let apply_failure = failed(bench.update(&stored, &workers(5)).await?)?;
     ensure!(apply_failure.text.contains("SB3010"), "{}", apply_failure.text);
-    assert_eq!(accepted(&bench.model), Vec::new());
+    assert_eq!(accepted(&bench.simulator), Vec::new());
     let again = well(preview(&bench, &stored, &workers(5)).await?);
     ensure!(again.is_ok(), "a fresh preview is allowed");
     well(apply(&bench, &stored, &workers(5)).await?)?;
@@ -221,13 +221,13 @@ async fn a_stack_that_moved_is_a_conflict(score: &mut Score) -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     bench.apply(&hcl(3, "joint-moved")).await?;
     let planned = bench.plan(&hcl(5, "joint-moved")).await?;
-    foreign_update(&bench.model, "joint-moved")?;
+    foreign_update(&bench.simulator, "joint-moved")?;
     bench.clear_calls();
     bench.restart().await?;
     let applied = bench.apply_planned(planned, &hcl(5, "joint-moved")).await?;
     let told = errors(&applied.diagnostics).iter().map(|told| told.text()).collect::<Vec<_>>().join("\n");
     ensure!(told.contains("SB3010"), "{told}");
-    assert_eq!(accepted(&bench.model), Vec::new());
+    assert_eq!(accepted(&bench.simulator), Vec::new());
     bench.apply(&hcl(5, "joint-moved")).await?;
     score.previews += 4;
     score.executed += 2;
@@ -239,18 +239,18 @@ async fn one_that_is_gone_is_made_anew(score: &mut Score) -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &workers(3)).await?;
     well(preview(&bench, &stored, &workers(5)).await?)?;
-    let name = sets(&bench.model, STACK)?.pop().context("no change set")?;
+    let name = sets(&bench.simulator, STACK)?.pop().context("no change set")?;
     let gone = json!({ "StackName": STACK, "ChangeSetName": name });
     bench
-        .model
+        .simulator
         .call("cloudformation", "DeleteChangeSet", gone)
         .map_err(|error| anyhow::anyhow!("{}", error.message))?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     well(apply(&bench, &stored, &workers(5)).await?)?;
-    let done = accepted(&bench.model);
+    let done = accepted(&bench.simulator);
     assert_eq!(actions(&done), ["CreateChangeSet", "ExecuteChangeSet"]);
     assert_eq!(done[1].1, name, "the same request of the same state has the same name");
-    assert_eq!(sets(&bench.model, STACK)?, Vec::<String>::new());
+    assert_eq!(sets(&bench.simulator, STACK)?, Vec::<String>::new());
     score.previews += 1;
     score.executed += 1;
     Ok(())
@@ -266,23 +266,23 @@ async fn early_validation_names_the_input(score: &mut Score) -> Result<()> {
         path: "/Resources/Workers/Properties/LaunchTemplate".into(),
         fails: true,
     };
-    bench.model.settings(|settings| settings.validations = vec![finding.clone()]);
-    bench.model.clear_calls();
+    bench.simulator.settings(|settings| settings.validations = vec![finding.clone()]);
+    bench.simulator.clear_calls();
     let text = preview(&bench, &stored, &workers(5)).await?.err().context("the preview went well")?;
     ensure!(text.contains("SB3013") && text.contains("ec2.workerInstanceType") && text.contains("r9.huge"), "{text}");
-    assert_eq!(sets(&bench.model, STACK)?, Vec::<String>::new(), "the failed change set is gone");
+    assert_eq!(sets(&bench.simulator, STACK)?, Vec::<String>::new(), "the failed change set is gone");
     // Without a change set, CloudFormation accepts the update, rolls it back at once, and reports the reason
     // separately.
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
-    bench.model.settings(|settings| settings.validations = vec![finding.clone()]);
+    bench.simulator.settings(|settings| settings.validations = vec![finding.clone()]);
     let more = with(three_workers(), "/ec2/workerCount", json!(5));
     let text = format!("{:#}", updated(&bench, &stored, &more).await.err().context("the update went well")?);
     ensure!(text.contains("ec2.workerInstanceType") && text.contains("r9.huge"), "{text}");
     // A warning is reported, but does not fail the plan.
     let mut bench = TerraformBench::new().await?;
     bench.apply(&hcl(3, "joint-warned")).await?;
-    bench.model.settings(|settings| settings.validations = vec![Finding { fails: false, ..finding }]);
+    bench.simulator.settings(|settings| settings.validations = vec![Finding { fails: false, ..finding }]);
     let planned = bench.plan(&hcl(5, "joint-warned")).await?;
     let told = planned.diagnostics.iter().map(Diagnostic::text).collect::<Vec<_>>().join("\n");
     ensure!(told.contains("r9.huge") && told.contains("ec2.worker_instance_type"), "{told}");
@@ -295,15 +295,15 @@ async fn trouble_on_the_way_leaves_one_update(score: &mut Score) -> Result<()> {
         for effect in [Effect::Throttle, Effect::LostReply] {
             let bench = Bench::new().await?;
             let stored = created(&bench, &workers(3)).await?;
-            bench.model.clear_calls();
-            bench.model.fault("cloudformation", action, 0, 1, effect.clone());
+            bench.simulator.clear_calls();
+            bench.simulator.fault("cloudformation", action, 0, 1, effect.clone());
             well(preview(&bench, &stored, &workers(5)).await?)?;
-            bench.model.fault("cloudformation", action, 0, 1, effect.clone());
+            bench.simulator.fault("cloudformation", action, 0, 1, effect.clone());
             well(apply(&bench, &stored, &workers(5)).await?).with_context(|| format!("{action} {effect:?}"))?;
-            let events = bench.model.events(REGION, STACK);
+            let events = bench.simulator.events(REGION, STACK);
             let updates = events.iter().filter(|(id, status, _)| id == STACK && status == "UPDATE_IN_PROGRESS").count();
             assert_eq!(updates, 1, "{action} {effect:?}");
-            assert_eq!(sets(&bench.model, STACK)?, Vec::<String>::new());
+            assert_eq!(sets(&bench.simulator, STACK)?, Vec::<String>::new());
             score.previews += 1;
             score.executed += 1;
         }
@@ -343,6 +343,6 @@ async fn new_stack_policy_applies_before_the_change_set() -> Result<()> {
     freed["stack"]["policyBody"] = json!(policy("Allow"));
     well(preview(&bench, &stored, &freed).await?)?;
     well(apply(&bench, &stored, &freed).await?)?;
-    assert_eq!(actions(&accepted(&bench.model)).last(), Some(&"ExecuteChangeSet"));
+    assert_eq!(actions(&accepted(&bench.simulator)).last(), Some(&"ExecuteChangeSet"));
     Ok(())
 }

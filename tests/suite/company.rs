@@ -94,11 +94,11 @@ fn managed_policies_join_those_of_long_lists() -> Result<()> {
 fn external_role_policy_blocks_destroy_with_a_hint() -> Result<()> {
     on_both(|client| {
         client.apply(&Program::default())?.success()?;
-        let outside = Outside { model: &client.simulator() };
+        let outside = Outside { simulator: &client.simulator() };
         let request = json!({ "RoleName": outside.physical("Role")?, "PolicyName": "audit" });
         outside.call("iam", "PutRolePolicy", request.clone())?;
         client.destroy(&Program::default())?.refused("SB3021")?.shows("--policy-name 'audit'")?;
-        outside.model.settings(|settings| settings.denied.push("iam:ListRolePolicies".into()));
+        outside.simulator.settings(|settings| settings.denied.push("iam:ListRolePolicies".into()));
         client.destroy(&Program::default())?.refused("something outside the stack gave the role a policy")?;
         outside.call("iam", "DeleteRolePolicy", request)?;
         client.destroy(&Program::default())?.success().map(drop)

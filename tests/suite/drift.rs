@@ -119,7 +119,7 @@ impl Drifting {
     fn set_status(&self, status: &str) -> Result<()> {
         let found = self
             .started
-            .model
+            .simulator
             .with(|state| state.stack(&self.prior.id).map(|stack| stack.status = status.to_owned()).is_some());
         ensure!(found, "there is a stack");
         Ok(())
@@ -158,7 +158,7 @@ async fn one(bench: &mut Drifting, edit: &Edit) -> Result<Score> {
     program["stack"]["driftDetection"] = json!(if edit.full { "full" } else { "quick" });
     let inputs = bench.checked(&program)?;
     bench.apply(&inputs).await?;
-    (edit.make)(&Outside { model: &bench.started.model })?;
+    (edit.make)(&Outside { simulator: &bench.started.simulator })?;
     let (paths, notes) = bench.refresh(&inputs).await?;
     let right = match edit.shown {
         Shown::On(wanted) => paths == wanted,
@@ -168,9 +168,9 @@ async fn one(bench: &mut Drifting, edit: &Edit) -> Result<Score> {
     let right = right && plan.is_empty() != edit.reverted;
     let moves =
         !plan.rolls.is_empty() || !plan.repair_rolls.is_empty() || !plan.restart.is_empty() || !plan.replace.is_empty();
-    let before = model_world::nodes(&bench.started.model);
+    let before = model_world::nodes(&bench.started.simulator);
     bench.apply(&inputs).await?;
-    let after = model_world::nodes(&bench.started.model);
+    let after = model_world::nodes(&bench.started.simulator);
     let foreseen = if moves { edit.nodes == Nodes::May } else { after.is_subset(&before) || before.is_subset(&after) };
     let (left, left_notes) = bench.refresh(&inputs).await?;
     let reverted = left.is_empty() && left_notes.is_empty();
@@ -180,7 +180,7 @@ async fn one(bench: &mut Drifting, edit: &Edit) -> Result<Score> {
          {before:?} and after {after:?}",
         edit.name
     );
-    Outside { model: &bench.started.model }.delete_versions()?;
+    Outside { simulator: &bench.started.simulator }.delete_versions()?;
     Ok(Score { right, reverted, foreseen, story })
 }
 
@@ -201,12 +201,12 @@ async fn edits_outside_are_shown_on_their_inputs_and_brought_back() -> Result<()
             wrong.push(score.story);
         }
     }
-    bench.started.model.clear_calls();
+    bench.started.simulator.clear_calls();
     let quick = bench.checked(&program())?;
     bench.prior.inputs = quick.clone();
-    let before = bench.started.model.calls().len();
+    let before = bench.started.simulator.calls().len();
     bench.refresh(&quick).await?;
-    let calls = bench.started.model.calls().len() - before;
+    let calls = bench.started.simulator.calls().len() - before;
     println!(
         "drift: {right} of {fields} on the right field, {named} of {notes} named in a note, {reverted} reverted, \
          {foreseen} with no node replaced that the preview did not name, refresh without change {calls} calls"
@@ -224,22 +224,22 @@ async fn tag_change_refuses_an_external_launch_template_version() -> Result<()> 
     let (edit, mut tagged) = (by_name.context("no such edit")?, program());
     tagged["stack"]["tags"]["team"] = json!("finance");
     let (inputs, tagged) = (bench.checked(&program())?, bench.checked(&tagged)?);
-    (edit.make)(&Outside { model: &bench.started.model })?;
+    (edit.make)(&Outside { simulator: &bench.started.simulator })?;
     bench.refresh(&inputs).await?;
-    let nodes = model_world::nodes(&bench.started.model);
-    bench.started.model.clear_calls();
+    let nodes = model_world::nodes(&bench.started.simulator);
+    bench.started.simulator.clear_calls();
     let refused = bench.apply(&tagged).await.err().context("it rolled under the foreign version")?.to_string();
     ensure!(refused.contains("1150") && refused.contains("apply once without the tag change"), "{refused}");
-    let changed = bench.started.model.calls().into_iter().any(|call| call.action.contains("Update"));
-    ensure!(!changed && model_world::nodes(&bench.started.model) == nodes, "something was called");
+    let changed = bench.started.simulator.calls().into_iter().any(|call| call.action.contains("Update"));
+    ensure!(!changed && model_world::nodes(&bench.started.simulator) == nodes, "something was called");
 
     bench.apply(&inputs).await?;
-    let nodes = model_world::nodes(&bench.started.model);
+    let nodes = model_world::nodes(&bench.started.simulator);
     let refused = bench.apply(&tagged).await.err().context("it rolled over")?.to_string();
     ensure!(refused.contains("aws ec2 delete-launch-template-versions --launch-template-id lt-"), "{refused}");
-    Outside { model: &bench.started.model }.delete_versions()?;
+    Outside { simulator: &bench.started.simulator }.delete_versions()?;
     bench.apply(&tagged).await?;
-    assert_eq!(model_world::nodes(&bench.started.model), nodes, "tags replace no node");
+    assert_eq!(model_world::nodes(&bench.started.simulator), nodes, "tags replace no node");
     Ok(())
 }
 
@@ -249,14 +249,14 @@ async fn failed_update_leaves_no_launch_template_version() -> Result<()> {
     let stored = bench.create(&three_workers()).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
     let mut other = three_workers();
     other["ec2"]["workerInstanceType"] = json!("r5.4xlarge");
-    bench.model.fail_resource("Workers", fake::Phase::Update, "Action denied by stack policy", 1);
+    bench.simulator.fail_resource("Workers", fake::Phase::Update, "Action denied by stack policy", 1);
     let failed = bench.update(&stored, &other).await?.err().context("it was to fail")?;
     ensure!(failed.partial.is_none(), "{}", failed.text);
-    let before = model_world::nodes(&bench.model);
+    let before = model_world::nodes(&bench.simulator);
     let mut tagged = three_workers();
     tagged["stack"]["tags"] = json!({ "team": "finance" });
     bench.update(&stored, &tagged).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    assert_eq!(model_world::nodes(&bench.model), before, "tags replace no node");
+    assert_eq!(model_world::nodes(&bench.simulator), before, "tags replace no node");
     Ok(())
 }
 
@@ -266,8 +266,8 @@ async fn a_launch_template_version_that_ec2_did_not_delete_is_named_with_the_rea
     let mut config = terraform::three_workers();
     bench.apply(&config).await?;
     config["ec2"]["worker_instance_type"] = json!("r5.4xlarge");
-    bench.model.fail_resource("Workers", fake::Phase::Update, "Action denied by stack policy", 1);
-    bench.model.settings(|settings| settings.keeps_launch_versions = true);
+    bench.simulator.fail_resource("Workers", fake::Phase::Update, "Action denied by stack policy", 1);
+    bench.simulator.settings(|settings| settings.keeps_launch_versions = true);
     let output = format!("{:?}", bench.failing_apply(&config).await?.diagnostics);
     ensure!(output.contains("version 2 of launch template") && output.contains("unexpectedError"), "{output}");
     Ok(())
@@ -277,16 +277,16 @@ async fn a_launch_template_version_that_ec2_did_not_delete_is_named_with_the_rea
 async fn drift_repair_times_out_and_resumes() -> Result<()> {
     let mut bench = Drifting::with(fake::durations::Durations::default()).await?;
     let by_name = EDITS.iter().find(|edit| edit.name == "type of workers in a launch template version");
-    (by_name.context("no such edit")?.make)(&Outside { model: &bench.started.model })?;
+    (by_name.context("no such edit")?.make)(&Outside { simulator: &bench.started.simulator })?;
     // The new workers launch with the edited type, so reverting has to replace them.
-    Outside { model: &bench.started.model }.lose_nodes("Workers")?;
+    Outside { simulator: &bench.started.simulator }.lose_nodes("Workers")?;
     let mut program = program();
     program["monitoring"]["logRetentionDays"] = json!(90);
     let inputs = bench.checked(&program)?;
     bench.refresh(&inputs).await?;
-    let begun = bench.started.model.now().0;
+    let begun = bench.started.simulator.now().0;
     let failed = bench.apply_within(&inputs, Some(Millis::from_seconds(300))).await.err().context("it waited")?;
-    let took = (bench.started.model.now().0 - begun) / 1000;
+    let took = (bench.started.simulator.now().0 - begun) / 1000;
     ensure!(failed.to_string().contains("the operation on stack") && took < 360, "{took} s: {failed}");
     bench.apply(&inputs).await?;
     let (paths, notes) = bench.refresh(&inputs).await?;
@@ -298,8 +298,8 @@ async fn drift_repair_times_out_and_resumes() -> Result<()> {
 async fn deleted_launch_template_version_is_repaired() -> Result<()> {
     let mut bench = Drifting::start().await?;
     let by_name = EDITS.iter().find(|edit| edit.name == "type of workers in a launch template version");
-    (by_name.context("no such edit")?.make)(&Outside { model: &bench.started.model })?;
-    Outside { model: &bench.started.model }.delete_used_version()?;
+    (by_name.context("no such edit")?.make)(&Outside { simulator: &bench.started.simulator })?;
+    Outside { simulator: &bench.started.simulator }.delete_used_version()?;
     let inputs = bench.checked(&program())?;
     let (_, notes) = bench.refresh(&inputs).await?;
     ensure!(notes.iter().any(|note| note.contains("was deleted, and no node can start")), "{notes:?}");
@@ -314,18 +314,18 @@ async fn deleted_launch_template_version_is_repaired() -> Result<()> {
 
 #[tokio::test]
 async fn both_clients_show_and_revert_the_same_edit_within_six_calls() -> Result<()> {
-    let edit = |model: &fake::World| {
-        let outside = Outside { model };
+    let edit = |simulator: &fake::World| {
+        let outside = Outside { simulator };
         let by_name = EDITS.iter().find(|edit| edit.name == "type of workers in a launch template version");
         (by_name.context("no such edit")?.make)(&outside)
     };
     let bench = Bench::instant().await?;
     let stored = bench.create(&three_workers()).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     bench.refresh(&stored).await?.context("it is gone")?;
-    let calls = bench.model.calls().len();
+    let calls = bench.simulator.calls().len();
     ensure!(calls <= 6, "a refresh without change makes {calls} calls");
-    edit(&bench.model)?;
+    edit(&bench.simulator)?;
     let fresh = bench.refresh(&stored).await?.context("it is gone")?;
     let checked = bench.checked(Some(&fresh.inputs), &three_workers()).await?;
     let diff = bench.diff(&fresh, &checked).await?;
@@ -344,7 +344,7 @@ async fn both_clients_show_and_revert_the_same_edit_within_six_calls() -> Result
     terraform.refresh().await?;
     let calls = terraform.calls().len();
     ensure!(calls <= 6, "a refresh without change makes {calls} calls");
-    edit(&terraform.model)?;
+    edit(&terraform.simulator)?;
     let planned = terraform.plan(&config).await?;
     ensure!(
         planned.changes.iter().any(|change| change.starts_with("ec2.worker_instance_type")),
@@ -362,10 +362,10 @@ async fn a_full_detection_counts_what_it_did_not_compare() -> Result<()> {
     let told = bench.diagnostics("full").await?;
     let count = told.iter().find(|note| note.contains("resources compared")).context("no count")?;
     let stack = json!({ "StackName": STACK });
-    let all = bench.started.model.call("cloudformation", "DescribeStackResources", stack);
+    let all = bench.started.simulator.call("cloudformation", "DescribeStackResources", stack);
     let all = all.map_err(|error| anyhow!("{error}"))?;
     let all = all.pointer("/StackResources").and_then(Json::as_array).context("no resources")?.clone();
-    let types = bench.started.model.with(|state| state.settings.drift_types.clone());
+    let types = bench.started.simulator.with(|state| state.settings.drift_types.clone());
     let compared = all.iter().filter(|one| types.iter().any(|kind| one["ResourceType"] == kind.as_str())).count();
     let wanted = format!("drift: {compared} of {} resources compared, {} not (AWS::", all.len(), all.len() - compared);
     ensure!(count.starts_with(&wanted), "{count} instead of {wanted}");
@@ -377,14 +377,14 @@ async fn failed_detection_warns_and_uses_partial_results() -> Result<()> {
     let mut bench = Drifting::start().await?;
     bench
         .started
-        .model
+        .simulator
         .with(|state| state.settings.drift_failure = Some("Access to one resource was denied".to_owned()));
     let mut program = program();
     program["stack"]["driftDetection"] = json!("full");
     let inputs = bench.checked(&program)?;
     bench.apply(&inputs).await?;
     let edit = EDITS.iter().find(|edit| edit.name == "retention of the logs").context("no such edit")?;
-    (edit.make)(&Outside { model: &bench.started.model })?;
+    (edit.make)(&Outside { simulator: &bench.started.simulator })?;
     let (paths, notes) = bench.refresh(&inputs).await?;
     assert_eq!(paths, ["monitoring.logRetentionDays"]);
     ensure!(notes.iter().any(|note| note.contains("partial") && note.contains("was denied")), "{notes:?}");
@@ -399,8 +399,8 @@ async fn unrevertable_drift_is_reported_and_not_retried() -> Result<()> {
     let inputs = bench.checked(&program)?;
     bench.apply(&inputs).await?;
     let edit = EDITS.iter().find(|edit| edit.name == "retention of the logs").context("no such edit")?;
-    (edit.make)(&Outside { model: &bench.started.model })?;
-    bench.started.model.with(|state| state.settings.not_reverted.push("/Properties/RetentionInDays".to_owned()));
+    (edit.make)(&Outside { simulator: &bench.started.simulator })?;
+    bench.started.simulator.with(|state| state.settings.not_reverted.push("/Properties/RetentionInDays".to_owned()));
     bench.refresh(&inputs).await?;
     bench.apply(&inputs).await?;
     let output = bench.progress.0.lock().unwrap_or_else(PoisonError::into_inner).join("\n");
@@ -416,11 +416,11 @@ async fn unrevertable_drift_is_reported_and_not_retried() -> Result<()> {
 #[tokio::test]
 async fn disabled_detection_reports_nothing() -> Result<()> {
     let mut bench = Drifting::start().await?;
-    let outside = Outside { model: &bench.started.model };
+    let outside = Outside { simulator: &bench.started.simulator };
     (EDITS.first().context("no edits")?.make)(&outside)?;
-    bench.started.model.clear_calls();
+    bench.started.simulator.clear_calls();
     assert_eq!(bench.diagnostics("off").await?, Vec::<String>::new());
-    let calls: Vec<String> = bench.started.model.calls().into_iter().map(|call| call.action).collect();
+    let calls: Vec<String> = bench.started.simulator.calls().into_iter().map(|call| call.action).collect();
     assert_eq!(calls, ["DescribeStacks", "GetSecretValue"]);
     Ok(())
 }
@@ -437,8 +437,8 @@ async fn warns_when_the_status_prevents_full_detection() -> Result<()> {
 #[tokio::test]
 async fn half_deleted_stack_reports_missing_resources() -> Result<()> {
     let mut bench = Drifting::start().await?;
-    let group = Outside { model: &bench.started.model }.physical("Metastore")?;
-    bench.started.model.with(|state| {
+    let group = Outside { simulator: &bench.started.simulator }.physical("Metastore")?;
+    bench.started.simulator.with(|state| {
         state.places.values_mut().for_each(|region| drop(region.groups.remove(&group)));
     });
     bench.set_status("DELETE_FAILED")?;
@@ -452,7 +452,7 @@ async fn half_deleted_stack_reports_missing_resources() -> Result<()> {
 async fn a_refresh_names_a_secret_that_was_rotated_until_nodes_read_it_again() -> Result<()> {
     let mut bench = Drifting::start().await?;
     let call = |bench: &Drifting, action: &str, params: Json| {
-        bench.started.model.call("secretsmanager", action, params).map_err(|error| anyhow!("{action}: {error}"))
+        bench.started.simulator.call("secretsmanager", action, params).map_err(|error| anyhow!("{action}: {error}"))
     };
     let secret = json!({ "Name": "alluxio", "SecretString": "{\"alluxio.a\": \"one\"}" });
     let arn = call(&bench, "CreateSecret", secret)?["ARN"].clone();
@@ -488,10 +488,10 @@ async fn a_rule_that_comes_back_during_its_repair_stays_a_change() -> Result<()>
         }
     }
     let mut bench = Drifting::start().await?;
-    let (inputs, model) = (bench.checked(&program())?, &bench.started.model.clone());
-    Outside { model }.open_all_ports("SecurityGroup")?;
+    let (inputs, simulator) = (bench.checked(&program())?, &bench.started.simulator.clone());
+    Outside { simulator }.open_all_ports("SecurityGroup")?;
     bench.refresh(&inputs).await?;
-    let reopens = Reopens(Outside { model });
+    let reopens = Reopens(Outside { simulator });
     let context =
         cluster::Context::new(bench.connection.ports(&Never, &reopens), &bench.requester, bench.connection.settings());
     let done =
@@ -524,12 +524,12 @@ async fn drift_does_not_show_a_value_marked_as_secret() -> Result<()> {
 async fn an_apply_after_a_killed_repair_returns_the_new_group() -> Result<()> {
     let (mut bench, config) = (TerraformBench::new().await?, terraform::three_workers());
     bench.apply(&config).await?;
-    let outside = Outside { model: &bench.model.clone() };
+    let outside = Outside { simulator: &bench.simulator.clone() };
     outside.delete("Workers")?;
     let stored = bench.stored();
-    outside.model.fault("cloudformation", "ExecuteChangeSet", 0, 1, fake::Effect::HoldAfter);
+    outside.simulator.fault("cloudformation", "ExecuteChangeSet", 0, 1, fake::Effect::HoldAfter);
     tokio::select! {
-        () = outside.model.until_held(1) => {}
+        () = outside.simulator.until_held(1) => {}
         _ = bench.try_apply(&config) => anyhow::bail!("the apply ended"),
     }
     bench.store(stored);

@@ -19,15 +19,17 @@ fn isolated(name: &str) -> Json {
     with(program, "/stack/name", json!(name))
 }
 
-fn begin_deletion(model: &fake::World, name: &str) -> Result<()> {
-    model.call("cloudformation", "DeleteStack", json!({ "StackName": name })).map_err(|error| anyhow!("{error}"))?;
-    assert_eq!(model.stack_status(REGION, name).as_deref(), Some("DELETE_IN_PROGRESS"));
+fn begin_deletion(simulator: &fake::World, name: &str) -> Result<()> {
+    simulator
+        .call("cloudformation", "DeleteStack", json!({ "StackName": name }))
+        .map_err(|error| anyhow!("{error}"))?;
+    assert_eq!(simulator.stack_status(REGION, name).as_deref(), Some("DELETE_IN_PROGRESS"));
     Ok(())
 }
 
 fn own_endpoints(bench: &Bench, name: &str) -> Result<String> {
     let stacks = bench
-        .model
+        .simulator
         .call("cloudformation", "DescribeStacks", json!({ "StackName": name }))
         .map_err(|error| anyhow!("{error}"))?;
     let mut parameters = stacks["Stacks"][0]["Parameters"].as_array().into_iter().flatten();
@@ -50,7 +52,7 @@ async fn endpoints_stay_for_as_long_as_another_cluster_needs_them() -> Result<()
     ensure!(both.previewed(&fewer).await?.contains("the nodes of second cannot reach AWS"), "the other one is named");
     assert_eq!(both.apply(&fewer).await?, Outcome::failed("SB1176"));
     // A client destroys both at once.
-    both.models().iter().try_for_each(|model| begin_deletion(model, "second"))?;
+    both.simulators().iter().try_for_each(|simulator| begin_deletion(simulator, "second"))?;
     both.destroy().await
 }
 
@@ -66,12 +68,12 @@ async fn public_cluster_does_not_block_endpoint_deletion() -> Result<()> {
 async fn endpoints_of_a_stack_that_is_being_deleted_do_not_count() -> Result<()> {
     let bench = Bench::new().await?;
     created(&bench, &isolated("first")).await?;
-    begin_deletion(&bench.model, "first")?;
+    begin_deletion(&bench.simulator, "first")?;
     // Reads of CloudFormation lag behind a change.
-    bench.model.advance_to(bench.model.now().plus_ms(5000));
+    bench.simulator.advance_to(bench.simulator.now().plus_ms(5000));
     let output = failed(bench.create(&isolated("second")).await?)?.text;
     ensure!(output.contains("SB1175"), "{output}");
-    bench.model.settle(100_000);
+    bench.simulator.settle(100_000);
     created(&bench, &isolated("second")).await?;
     ensure!(own_endpoints(&bench, "second")?.contains("yes,yes,yes"), "it has its own");
     Ok(())

@@ -31,7 +31,7 @@ fn five_workers() -> Json {
 /// Counts the started operations of a kind (`CREATE`, `UPDATE`, `DELETE`) on all stacks, including deleted ones.
 fn started(bench: &Bench, kind: &str) -> usize {
     let status = format!("{kind}_IN_PROGRESS");
-    bench.model.with(|state| {
+    bench.simulator.with(|state| {
         let stacks = state.places.values().flat_map(|region| region.stacks.values());
         stacks
             .flat_map(|stack| stack.events.iter().filter(|event| event.logical == stack.name))
@@ -42,13 +42,13 @@ fn started(bench: &Bench, kind: &str) -> usize {
 
 /// Counts the calls of an action, including failed ones.
 fn calls(bench: &Bench, action: &str) -> usize {
-    bench.model.calls().iter().filter(|call| call.action == action).count()
+    bench.simulator.calls().iter().filter(|call| call.action == action).count()
 }
 
 /// Returns the mutating calls, including failed ones.
 fn mutating(bench: &Bench) -> Vec<String> {
     let reads = ["Describe", "Get", "List", "Head"];
-    let calls = bench.model.calls().into_iter();
+    let calls = bench.simulator.calls().into_iter();
     calls.filter(|call| !reads.iter().any(|verb| call.action.starts_with(verb))).map(|call| call.action).collect()
 }
 
@@ -67,15 +67,15 @@ fn create_request(name: &str, inputs: &Json, seconds: f64) -> wire::CreateReques
 fn hold_events(bench: &Bench) {
     let day = Duration::from_secs(86_400).as_millis();
     let hold = Effect::Delay(u64::try_from(day).unwrap_or(u64::MAX));
-    bench.model.fault("cloudformation", "DescribeStackEvents", 0, 100, hold);
+    bench.simulator.fault("cloudformation", "DescribeStackEvents", 0, 100, hold);
 }
 
 fn clear_faults(bench: &Bench) {
-    bench.model.with(|state| state.faults.calls.clear());
+    bench.simulator.with(|state| state.faults.calls.clear());
 }
 
 fn held(bench: &Bench) -> bool {
-    bench.model.with(|state| state.faults.calls.iter().any(|fault| fault.times < 100))
+    bench.simulator.with(|state| state.faults.calls.iter().any(|fault| fault.times < 100))
 }
 
 async fn until(what: &str, mut there: impl FnMut() -> bool) -> Result<()> {
@@ -105,7 +105,7 @@ async fn credentials_that_aws_does_not_take_are_named_and_nothing_is_made() -> R
 async fn expired_credentials_lose_no_cluster() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
-    bench.model.fault("", "", 0, 1_000, Effect::ExpiredToken);
+    bench.simulator.fault("", "", 0, 1_000, Effect::ExpiredToken);
     ensure!(bench.refresh(&stored).await.is_err(), "a refresh without credentials knows nothing");
     let status = bench.delete(&stored).await.err().context("a delete without credentials")?;
     ensure!(status.message().contains("SB2002"), "{}", status.message());
@@ -117,7 +117,7 @@ async fn expired_credentials_lose_no_cluster() -> Result<()> {
 #[tokio::test]
 async fn a_forbidden_create_names_the_action() -> Result<()> {
     let bench = Bench::new().await?;
-    bench.model.settings(|settings| settings.denied.push("cloudformation:CreateStack".to_owned()));
+    bench.simulator.settings(|settings| settings.denied.push("cloudformation:CreateStack".to_owned()));
     let apply_failure = failed(bench.create(&three_workers()).await?)?;
     assert_eq!(apply_failure.code, Code::PermissionDenied, "{}", apply_failure.text);
     ensure!(apply_failure.text.contains("SB2001"), "{}", apply_failure.text);
@@ -131,7 +131,7 @@ async fn a_forbidden_create_names_the_action() -> Result<()> {
 async fn forbidden_updates_and_deletes_keep_the_state() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
-    bench.model.settings(|settings| {
+    bench.simulator.settings(|settings| {
         settings.denied = vec!["cloudformation:UpdateStack".to_owned(), "cloudformation:DeleteStack".to_owned()];
     });
     let apply_failure = failed(bench.update(&stored, &five_workers()).await?)?;
@@ -163,7 +163,7 @@ async fn reads_that_are_forbidden_stop_no_create() -> Result<()> {
     ];
     for read in reads {
         let bench = Bench::new().await?;
-        bench.model.settings(|settings| settings.denied.push(read.to_owned()));
+        bench.simulator.settings(|settings| settings.denied.push(read.to_owned()));
         created(&bench, &three_workers()).await.with_context(|| read.to_owned())?;
         assert_eq!(started(&bench, "CREATE"), 1, "{read}");
     }
@@ -175,8 +175,8 @@ async fn throttling_fails_no_operation() -> Result<()> {
     for action in ["CreateStack", "UpdateStack", "DeleteStack", "DescribeStacks", "DescribeStackEvents"] {
         let bench = Bench::new().await?;
         // More consecutive failures than the SDK retries.
-        bench.model.fault("cloudformation", action, 1, 5, Effect::Throttle);
-        bench.model.fault("cloudformation", action, 0, 4, Effect::Throttle);
+        bench.simulator.fault("cloudformation", action, 1, 5, Effect::Throttle);
+        bench.simulator.fault("cloudformation", action, 0, 4, Effect::Throttle);
         let stored = created(&bench, &three_workers()).await.with_context(|| action.to_owned())?;
         let stored = updated(&bench, &stored, &five_workers()).await.with_context(|| action.to_owned())?;
         bench.delete(&stored).await.with_context(|| action.to_owned())?;
@@ -189,15 +189,18 @@ async fn throttling_fails_no_operation() -> Result<()> {
 /// Runs a create, update and delete in which `times` consecutive calls of `action` fail with `effect`.
 async fn one_life_with(effect: &Effect, action: &str, times: u32, tokens: RepeatedTokens) -> Result<()> {
     let bench = Bench::new().await?;
-    bench.model.settings(|settings| settings.repeated_tokens = tokens);
-    bench.model.fault("cloudformation", action, 0, times, effect.clone());
+    bench.simulator.settings(|settings| settings.repeated_tokens = tokens);
+    bench.simulator.fault("cloudformation", action, 0, times, effect.clone());
     let stored = created(&bench, &three_workers()).await?;
     let stored = updated(&bench, &stored, &five_workers()).await?;
     bench.delete(&stored).await?;
     let operations = (started(&bench, "CREATE"), started(&bench, "UPDATE"), started(&bench, "DELETE"));
     ensure!(operations == (1, 1, 1), "creates, updates, deletes: {operations:?}");
     // The provider can detect that a call took effect before all the injected faults are used up.
-    ensure!(bench.model.with(|state| state.faults.calls.iter().all(|fault| fault.times < times)), "the fault was met");
+    ensure!(
+        bench.simulator.with(|state| state.faults.calls.iter().all(|fault| fault.times < times)),
+        "the fault was met"
+    );
     Ok(())
 }
 
@@ -239,14 +242,14 @@ async fn unreachable_endpoint_fails_before_create() -> Result<()> {
     assert_eq!(apply_failure.code, Code::Unavailable, "{}", apply_failure.text);
     ensure!(apply_failure.text.contains("SB5001"), "{}", apply_failure.text);
     ensure!(apply_failure.partial.is_none(), "nothing was made");
-    assert_eq!(bench.model.calls().len(), 0);
+    assert_eq!(bench.simulator.calls().len(), 0);
     Ok(())
 }
 
 #[tokio::test]
 async fn five_clusters_at_once_share_the_rates_of_an_account() -> Result<()> {
     let bench = Bench::new().await?;
-    bench.model.settings(|settings| {
+    bench.simulator.settings(|settings| {
         settings.pause_after_throttling = 500;
         let rates = [("CreateStack", 0.5, 1.0), ("DescribeStacks", 1.0, 10.0), ("DescribeStackEvents", 2.0, 4.0)];
         settings.rates = rates
@@ -266,7 +269,7 @@ async fn five_clusters_at_once_share_the_rates_of_an_account() -> Result<()> {
         made?.map_err(|status| anyhow::anyhow!("{}", status.message()))?;
     }
     assert_eq!(started(&bench, "CREATE"), 5);
-    ensure!(bench.model.calls().iter().any(|call| call.outcome.contains("Throttling")), "the rates were felt");
+    ensure!(bench.simulator.calls().iter().any(|call| call.outcome.contains("Throttling")), "the rates were felt");
     Ok(())
 }
 

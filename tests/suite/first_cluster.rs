@@ -62,7 +62,7 @@ async fn the_preview_names_what_does_not_exist() -> Result<()> {
     let certificate = |name: &str| format!("arn:aws:acm:us-east-1:123456789012:certificate/{name}");
     let mut both = Both::instant().await?;
     both.previewed(&named_cluster()).await?;
-    both.terraform.model.with(|state| {
+    both.terraform.simulator.with(|state| {
         state
             .places
             .values_mut()
@@ -103,8 +103,8 @@ async fn a_failed_create_leaves_no_stack() -> Result<()> {
     let mut both = Both::new().await?;
     let program = with(with_subnet_only(), "/presto/dns", json!({ "name": "a.corp.example", "hostedZoneId": "Z404" }));
     assert_eq!(both.apply(&program).await?, Outcome::failed("SB4001"));
-    for model in both.models() {
-        assert!(model.with(|state| {
+    for simulator in both.simulators() {
+        assert!(simulator.with(|state| {
             state.places.values().flat_map(|region| region.stacks.values()).all(|stack| stack.deleted.is_some())
         }));
     }

@@ -90,7 +90,7 @@ async fn a_value_for_a_hidden_parameter_is_sent_after_an_import() -> Result<()> 
 #[tokio::test]
 async fn aliases_after_an_import_replace_nothing_with_a_template_at_a_url() -> Result<()> {
     let mut both = Both::instant().await?;
-    let [url, _] = both.models().map(|model| model.host_template(REGION, WITHOUT_SIGNS));
+    let [url, _] = both.simulators().map(|simulator| simulator.host_template(REGION, WITHOUT_SIGNS));
     let program = with(with(own(), "/stack/template/body", Json::Null), "/stack/template/url", json!(url));
     both.apply(&program).await?;
     let made = both.stack()["parameters"].take();
@@ -104,14 +104,14 @@ async fn aliases_after_an_import_replace_nothing_with_a_template_at_a_url() -> R
 async fn an_edited_copy_of_the_bundled_template_is_imported_as_a_custom_one() -> Result<()> {
     let mut both = Both::instant().await?;
     let edited = BODY.replace("HeartbeatTimeout: 600", "HeartbeatTimeout: 900");
-    let [url, _] = both.models().map(|model| model.host_template(REGION, &edited));
+    let [url, _] = both.simulators().map(|simulator| simulator.host_template(REGION, &edited));
     let program = with(named_cluster(), "/stack/template", json!({ "url": url, "capabilities": ["CAPABILITY_IAM"] }));
     assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
     both.import(STACK).await?;
     assert_eq!(both.state()?["stack"]["template"]["current"], true);
-    let before = nodes(&both.pulumi.model);
+    let before = nodes(&both.pulumi.simulator);
     both.apply(&program).await?;
-    assert_eq!((both.stack()["status"].take(), nodes(&both.pulumi.model)), (json!("CREATE_COMPLETE"), before));
+    assert_eq!((both.stack()["status"].take(), nodes(&both.pulumi.simulator)), (json!("CREATE_COMPLETE"), before));
     Ok(())
 }
 

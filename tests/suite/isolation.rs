@@ -32,14 +32,14 @@ fn with_groups(count: usize) -> Json {
     with(all_roles(), "/network/securityGroupIds", json!(groups[..count]))
 }
 
-fn node(model: &World, group: &str) -> Result<String> {
-    let serving = instances(model, group).into_iter().find(|node| node.state == "InService");
+fn node(simulator: &World, group: &str) -> Result<String> {
+    let serving = instances(simulator, group).into_iter().find(|node| node.state == "InService");
     Ok(serving.with_context(|| format!("a node of {group}"))?.id)
 }
 
 /// Returns the id of a resource of the stack.
-fn physical(model: &World, logical_id: &str) -> Result<String> {
-    let found = model.with(|w| {
+fn physical(simulator: &World, logical_id: &str) -> Result<String> {
+    let found = simulator.with(|w| {
         let stack = w.region(&place()).stacks.values().find(|stack| stack.deleted.is_none())?;
         Some(stack.resources.get(logical_id)?.physical.clone())
     });
@@ -47,8 +47,8 @@ fn physical(model: &World, logical_id: &str) -> Result<String> {
 }
 
 /// Returns whether an instance or `NEIGHBOUR` may connect to a port of an instance or of an interface.
-fn reaches(model: &World, from: &str, to: &str, port: u16) -> bool {
-    model.with(|w| {
+fn reaches(simulator: &World, from: &str, to: &str, port: u16) -> bool {
+    simulator.with(|w| {
         let region = w.region(&place());
         let address = |id: &str| {
             let found = region.ec2.values().find_map(|all| all.get(id)?["privateIpAddress"].as_str());
@@ -59,10 +59,10 @@ fn reaches(model: &World, from: &str, to: &str, port: u16) -> bool {
 }
 
 /// Returns whether Superset's node reaches the metastore, after checking what must always work.
-fn is_open(model: &World) -> Result<bool> {
-    let [coordinator, worker, superset] = ["Coordinators", "Workers", "Superset"].map(|group| node(model, group));
+fn is_open(simulator: &World) -> Result<bool> {
+    let [coordinator, worker, superset] = ["Coordinators", "Workers", "Superset"].map(|group| node(simulator, group));
     let (coordinator, worker, superset) = (coordinator?, worker?, superset?);
-    let (slot, metastore) = (physical(model, "Slot1")?, physical(model, "MetastoreSlot")?);
+    let (slot, metastore) = (physical(simulator, "Slot1")?, physical(simulator, "MetastoreSlot")?);
     for (from, to, port) in [
         (NEIGHBOUR, &slot, 8080),
         (&superset, &slot, 8080),
@@ -70,16 +70,16 @@ fn is_open(model: &World) -> Result<bool> {
         (&coordinator, &worker, 8080),
         (&worker, &metastore, 9083),
     ] {
-        ensure!(reaches(model, from, to, port), "{from} does not reach port {port} of {to}");
+        ensure!(reaches(simulator, from, to, port), "{from} does not reach port {port} of {to}");
     }
     let closed = [(&*superset, &metastore, 9083), (&superset, &slot, 19_998), (NEIGHBOUR, &worker, 8080)];
-    let open = closed.map(|(from, to, port)| reaches(model, from, to, port));
+    let open = closed.map(|(from, to, port)| reaches(simulator, from, to, port));
     ensure!(open == [open[0]; 3], "{open:?}");
     Ok(open[0])
 }
 
 fn are_open(both: &Both) -> Result<[bool; 2]> {
-    let [one, other] = both.models();
+    let [one, other] = both.simulators();
     Ok([is_open(&one)?, is_open(&other)?])
 }
 
@@ -96,11 +96,11 @@ async fn an_upgrade_isolates_the_nodes_and_keeps_the_security_group() -> Result<
     assert_eq!((are_open(&both)?, &both.state()?["security_group_id"]), ([false; 2], &group));
     assert_eq!(both.apply(&upgraded).await?, Outcome::Done(Action::NoOp));
 
-    let model = &both.pulumi.model;
+    let simulator = &both.pulumi.simulator;
     for role in ["Coordinators", "Workers", "Metastore", "Superset"] {
-        let id = node(model, role)?;
-        let groups = model.with(|w| w.region(&place()).ec2["instance"][&id]["groupSet"].to_string());
-        ensure!(groups.contains(&physical(model, "SecurityGroup")?), "{role}: {groups}");
+        let id = node(simulator, role)?;
+        let groups = simulator.with(|w| w.region(&place()).ec2["instance"][&id]["groupSet"].to_string());
+        ensure!(groups.contains(&physical(simulator, "SecurityGroup")?), "{role}: {groups}");
     }
     Ok(())
 }
@@ -121,24 +121,24 @@ async fn four_groups_of_the_user_are_accepted_with_a_warning() -> Result<()> {
 #[tokio::test]
 async fn the_ports_stay_open_while_old_nodes_drain_and_an_interrupted_upgrade_stays_pending() -> Result<()> {
     let bench = Bench::new().await?;
-    let model = &bench.model;
-    model.settings(|settings| settings.roll_waits_for_hook = false);
+    let simulator = &bench.simulator;
+    simulator.settings(|settings| settings.roll_waits_for_hook = false);
     let stored = created(&bench, &with(all_roles(), "/stack/templateVersion", json!("4"))).await?;
-    model.load(REGION, STACK, Some(Load::default()));
-    pass(model, 300_000);
+    simulator.load(REGION, STACK, Some(Load::default()));
+    pass(simulator, 300_000);
 
     // The second update is refused, as if the credentials had expired.
-    model.fault("cloudformation", "UpdateStack", 1, 1, fake_aws::Effect::denied());
+    simulator.fault("cloudformation", "UpdateStack", 1, 1, fake_aws::Effect::denied());
     let upgraded = with(all_roles(), "/stack/templateVersion", json!("5"));
     let apply_failure = bench.update(&stored, &upgraded).await?.err().context("the second update fails")?;
     let halfway = apply_failure.partial.context("the first update is in the state")?;
-    let workers = instances(model, "Workers");
+    let workers = instances(simulator, "Workers");
     ensure!(workers.iter().all(|worker| worker.template == workers[0].template), "an old worker is left: {workers:?}");
-    ensure!(is_open(model)?, "the ports are closed already");
+    ensure!(is_open(simulator)?, "the ports are closed already");
 
     let finished = updated(&bench, &halfway, &upgraded).await?;
-    ensure!(!is_open(model)?, "the ports are still open");
-    assert_eq!(instances(model, "Workers").len(), workers.len());
+    ensure!(!is_open(simulator)?, "the ports are still open");
+    assert_eq!(instances(simulator, "Workers").len(), workers.len());
     ensure!(crate::rolling::world::planned(&finished, &finished.inputs).is_empty(), "something is still pending");
     Ok(())
 }
@@ -147,7 +147,7 @@ async fn the_ports_stay_open_while_old_nodes_drain_and_an_interrupted_upgrade_st
 async fn a_node_changes_only_its_own_group_and_takes_only_its_own_slots() -> Result<()> {
     let bench = Bench::instant().await?;
     created(&bench, &all_roles()).await?;
-    let model = &bench.model;
+    let simulator = &bench.simulator;
     let roles = [
         ("Coordinators", Some("Slot1"), Some("Journal1")),
         ("Workers", None, None),
@@ -155,28 +155,28 @@ async fn a_node_changes_only_its_own_group_and_takes_only_its_own_slots() -> Res
         ("Superset", Some("SupersetSlot"), Some("SupersetVolume")),
     ];
     let may = |caller: &str, service: &str, action: &str, params: Json| {
-        model.with(|w| {
+        simulator.with(|w| {
             let asked = AuthorizationRequest::of(w.region(&place()), &place(), service, action, &params);
             check(w, &place(), Some(caller), &asked)
         })
     };
     for (group, ..) in roles {
-        let caller = node(model, group)?;
+        let caller = node(simulator, group)?;
         for (other, interface, volume) in roles {
-            let target = node(model, other)?;
+            let target = node(simulator, other)?;
             let tag = json!({ "ResourceId": [target], "Tag": [{ "Key": "starburst:status", "Value": "ready" }] });
             let mut calls =
                 vec![("autoscaling", "SetInstanceHealth", json!({ "InstanceId": target })), ("ec2", "CreateTags", tag)];
             for (action, resource) in [("AttachNetworkInterface", interface), ("AttachVolume", volume)] {
                 if let Some(resource) = resource {
-                    calls.push(("ec2", action, json!({ "InstanceId": caller, "Id": physical(model, resource)? })));
+                    calls.push(("ec2", action, json!({ "InstanceId": caller, "Id": physical(simulator, resource)? })));
                 }
             }
             for (service, action, params) in calls {
                 assert_eq!(may(&caller, service, action, params), group == other, "{action} of {group} on {other}");
             }
         }
-        let secret = json!({ "SecretId": physical(model, "SharedSecret")? });
+        let secret = json!({ "SecretId": physical(simulator, "SharedSecret")? });
         let runs_trino = ["Coordinators", "Workers"].contains(&group);
         assert_eq!(may(&caller, "secretsmanager", "GetSecretValue", secret), runs_trino, "{group}");
     }

@@ -26,17 +26,17 @@ fn with_all_roles(program: Json) -> Json {
 
 async fn demanding() -> Result<Both> {
     let both = Both::instant().await?;
-    for model in both.models() {
-        model.settings(|settings| settings.required_tags = vec![KEY.to_owned()]);
+    for simulator in both.simulators() {
+        simulator.settings(|settings| settings.required_tags = vec![KEY.to_owned()]);
     }
     Ok(both)
 }
 
 /// Returns the values of the tag on the root volumes of the nodes in service.
-fn on_volumes(model: &fake::World) -> BTreeSet<String> {
-    model.settle(100_000);
-    let nodes = nodes(model);
-    model.with(|state| {
+fn on_volumes(simulator: &fake::World) -> BTreeSet<String> {
+    simulator.settle(100_000);
+    let nodes = nodes(simulator);
+    simulator.with(|state| {
         let volumes = state.places.values().filter_map(|region| region.ec2.get("volume")).flat_map(|all| all.values());
         let is_of_node = |volume: &&Json| nodes.iter().any(|id| volume["attachmentSet"][0]["instanceId"] == **id);
         let tags = volumes.filter(is_of_node).filter_map(|volume| volume["tagSet"].as_array()).flatten();
@@ -66,24 +66,24 @@ async fn a_role_that_comes_later_launches_with_the_tags() -> Result<()> {
 async fn a_change_of_tags_replaces_no_node_and_catches_up_at_the_next_rolling_update() -> Result<()> {
     let mut both = Both::instant().await?;
     both.apply(&tagged(named_cluster(), "old")).await?;
-    let [model, _] = both.models();
-    let before = nodes(&model);
+    let [simulator, _] = both.simulators();
+    let before = nodes(&simulator);
     let retagged = tagged(named_cluster(), "new");
     says(&both.previewed(&retagged).await?, &["at their next rolling update"])?;
     both.apply(&retagged).await?;
     let later = with(retagged, "/monitoring", json!({ "logRetentionDays": 7 }));
     both.apply(&later).await?;
-    assert_eq!((nodes(&model), on_volumes(&model)), (before.clone(), ["old".to_owned()].into()));
+    assert_eq!((nodes(&simulator), on_volumes(&simulator)), (before.clone(), ["old".to_owned()].into()));
 
     // An import adopts the tags of the launch templates.
     both.import(STACK).await?;
     assert_eq!(both.apply(&later).await?, Outcome::Done(Action::NoOp));
     let workers = with(later, "/ec2/workerInstanceType", json!("r5.4xlarge"));
     both.apply(&workers).await?;
-    assert_eq!(on_volumes(&model), ["new".to_owned(), "old".to_owned()].into());
-    assert_eq!(nodes(&model).intersection(&before).count(), 1, "the coordinator stays");
+    assert_eq!(on_volumes(&simulator), ["new".to_owned(), "old".to_owned()].into());
+    assert_eq!(nodes(&simulator).intersection(&before).count(), 1, "the coordinator stays");
     both.apply(&with(workers, "/ec2/imageRefresh", json!("now"))).await?;
-    assert_eq!(on_volumes(&model), ["new".to_owned()].into());
+    assert_eq!(on_volumes(&simulator), ["new".to_owned()].into());
     Ok(())
 }
 
@@ -121,9 +121,9 @@ async fn an_upgrade_of_the_template_brings_the_tags() -> Result<()> {
     let mut both = Both::instant().await?;
     let of_version = |version: &str| with(tagged(named_cluster(), "0420"), "/stack/templateVersion", json!(version));
     both.apply(&of_version("3")).await?;
-    assert_eq!(on_volumes(&both.pulumi.model), BTreeSet::new());
+    assert_eq!(on_volumes(&both.pulumi.simulator), BTreeSet::new());
     both.apply(&of_version("4")).await?;
-    assert_eq!(on_volumes(&both.pulumi.model), ["0420".to_owned()].into());
+    assert_eq!(on_volumes(&both.pulumi.simulator), ["0420".to_owned()].into());
     Ok(())
 }
 

@@ -15,7 +15,7 @@ use starburst_tests::support::pulumi::{
 use starburst_tests::support::with;
 
 fn stack_status(bench: &Bench) -> Option<String> {
-    let answer = bench.model.call("cloudformation", "DescribeStacks", json!({ "StackName": STACK })).ok()?;
+    let answer = bench.simulator.call("cloudformation", "DescribeStacks", json!({ "StackName": STACK })).ok()?;
     let text = answer.to_string();
     text.split("StackStatus\":\"").nth(1)?.split('"').next().map(str::to_owned)
 }
@@ -27,7 +27,7 @@ fn accepted(bench: &Bench) -> Vec<String> {
             .iter()
             .any(|verb| action.starts_with(verb))
     };
-    let calls = bench.model.calls();
+    let calls = bench.simulator.calls();
     calls
         .into_iter()
         .filter(|call| call.outcome == "ok" && call.service != "s3" && mutating(&call.action))
@@ -61,9 +61,13 @@ async fn a_cluster_is_made_scaled_and_removed() -> Result<()> {
 async fn nothing_changes_after_a_create_and_a_refresh() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let fresh = bench.refresh(&stored).await?.context("it is gone")?;
-    ensure!(bench.model.calls().len() <= 6, "a refresh without change makes {} calls", bench.model.calls().len());
+    ensure!(
+        bench.simulator.calls().len() <= 6,
+        "a refresh without change makes {} calls",
+        bench.simulator.calls().len()
+    );
     assert_eq!(fresh.inputs, stored.inputs);
     let checked = bench.checked(Some(&fresh.inputs), &three_workers()).await?;
     let diff = bench.diff(&fresh, &checked).await?;
@@ -78,7 +82,7 @@ async fn another_instance_type_rolls_the_workers() -> Result<()> {
     let bigger = with(three_workers(), "/ec2/workerInstanceType", json!("r5.4xlarge"));
     let stored = updated(&bench, &stored, &bigger).await?;
     let group = stored.outputs["workerAutoScalingGroupName"].as_str().context("no group")?.to_owned();
-    let types = bench.model.with(|state| {
+    let types = bench.simulator.with(|state| {
         let groups = state.places.values().flat_map(|region| region.groups.values());
         let workers = groups.filter(|found| found.name == group).flat_map(|found| found.instances.clone());
         // Exclude draining instances.
@@ -103,7 +107,7 @@ async fn changed_tags_reach_the_stack_and_replace_no_node() -> Result<()> {
 async fn a_create_that_fails_leaves_no_resource_and_names_the_cause() -> Result<()> {
     let bench = Bench::new().await?;
     let reason = "The AMI ID ami-0a0a0a0a0a0a0a0a0 does not exist. Launching EC2 instance failed.";
-    bench.model.fail_launches("Workers", reason, 100);
+    bench.simulator.fail_launches("Workers", reason, 100);
     let apply_failure = failed(bench.create(&three_workers()).await?)?;
     ensure!(apply_failure.partial.is_none(), "nothing is left for the state");
     assert_eq!(apply_failure.code, Code::Aborted, "{}", apply_failure.text);
@@ -116,7 +120,7 @@ async fn a_create_that_fails_leaves_no_resource_and_names_the_cause() -> Result<
 #[tokio::test]
 async fn a_failed_create_is_followed_by_a_good_one_of_the_same_name() -> Result<()> {
     let bench = Bench::new().await?;
-    bench.model.fail_resource("AWS::Logs::LogGroup", fake::Phase::Create, "quota", 1);
+    bench.simulator.fail_resource("AWS::Logs::LogGroup", fake::Phase::Create, "quota", 1);
     failed(bench.create(&three_workers()).await?)?;
     let stored = created(&bench, &three_workers()).await?;
     ensure!(bench.refresh(&stored).await?.is_some(), "the second create made it");
@@ -128,7 +132,7 @@ async fn a_failed_create_is_followed_by_a_good_one_of_the_same_name() -> Result<
 async fn an_update_that_fails_is_rolled_back_and_keeps_the_old_values() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
-    bench.model.no_capacity("r5.4xlarge");
+    bench.simulator.no_capacity("r5.4xlarge");
     let bigger = with(three_workers(), "/ec2/workerInstanceType", json!("r5.4xlarge"));
     let apply_failure = failed(bench.update(&stored, &bigger).await?)?;
     assert_eq!(apply_failure.code, Code::Aborted, "{}", apply_failure.text);
@@ -144,7 +148,7 @@ async fn an_update_that_fails_is_rolled_back_and_keeps_the_old_values() -> Resul
 async fn a_count_changed_outside_is_shown_and_reverted() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
-    ensure!(bench.model.set_group_size(REGION, "Workers", 3, 4, 4), "there is a group of workers");
+    ensure!(bench.simulator.set_group_size(REGION, "Workers", 3, 4, 4), "there is a group of workers");
     let fresh = bench.refresh(&stored).await?.context("it is gone")?;
     assert_eq!(fresh.inputs["ec2"]["workerCount"], 4);
     let checked = bench.checked(Some(&fresh.inputs), &three_workers()).await?;
@@ -160,7 +164,7 @@ async fn a_count_changed_outside_is_shown_and_reverted() -> Result<()> {
 async fn a_stack_removed_outside_is_gone() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
-    ensure!(bench.model.remove_stack(REGION, STACK), "there is a stack");
+    ensure!(bench.simulator.remove_stack(REGION, STACK), "there is a stack");
     ensure!(bench.refresh(&stored).await?.is_none(), "a refresh answers that it is gone");
     bench.delete(&stored).await?;
     Ok(())
@@ -187,10 +191,10 @@ async fn an_import_by_name_or_arn_is_followed_by_no_change() -> Result<()> {
 async fn operational_settings_call_nothing() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let other = with(three_workers(), "/stack", json!({ "onConflict": "wait", "onInterrupt": "cancelUpdate" }));
     updated(&bench, &stored, &other).await?;
-    assert_eq!(bench.model.calls().len(), 0);
+    assert_eq!(bench.simulator.calls().len(), 0);
     Ok(())
 }
 
@@ -198,10 +202,11 @@ async fn operational_settings_call_nothing() -> Result<()> {
 async fn a_name_taken_by_a_foreign_stack_is_refused_before_anything_is_made() -> Result<()> {
     let bench = Bench::new().await?;
     let body = json!({ "Resources": { "Topic": { "Type": "AWS::SNS::Topic" } } }).to_string();
-    let made = bench.model.call("cloudformation", "CreateStack", json!({ "StackName": STACK, "TemplateBody": body }));
+    let made =
+        bench.simulator.call("cloudformation", "CreateStack", json!({ "StackName": STACK, "TemplateBody": body }));
     made.map_err(|error| anyhow::anyhow!("{error}"))?;
-    bench.model.settle(100);
-    bench.model.clear_calls();
+    bench.simulator.settle(100);
+    bench.simulator.clear_calls();
     let apply_failure = failed(bench.create(&three_workers()).await?)?;
     ensure!(apply_failure.text.contains(STACK), "{}", apply_failure.text);
     assert_eq!(accepted(&bench), Vec::<String>::new());
@@ -222,7 +227,7 @@ async fn a_protected_stack_is_not_dropped_from_the_state() -> Result<()> {
 async fn a_provider_of_another_region_or_account_touches_nothing() -> Result<()> {
     let bench = Bench::new().await?;
     let mut stored = created(&bench, &three_workers()).await?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let there = stored.id.replace("us-east-1", "eu-west-1");
     let ours = std::mem::replace(&mut stored.id, there);
     let status = bench.delete(&stored).await.err().context("another region must be refused")?;
@@ -272,7 +277,7 @@ async fn deleting_a_duplicate_entry_keeps_the_cluster() -> Result<()> {
 async fn a_refresh_leaves_ignored_drift_alone() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
-    ensure!(bench.model.set_group_size(REGION, "Workers", 5, 5, 6), "there is a group of workers");
+    ensure!(bench.simulator.set_group_size(REGION, "Workers", 5, 5, 6), "there is a group of workers");
     let fresh = bench.refresh(&stored).await?.context("it is gone")?;
     // The engine diffs the refreshed state against the old inputs, and passes the paths that the program ignores.
     let ignored = |paths: &[&str]| wire::DiffRequest {

@@ -20,8 +20,8 @@ pub fn published(release: u32) -> String {
 }
 
 fn fill(both: &Both, list: &str) {
-    for model in both.models() {
-        model.put_object(REGION, seed::BUCKET, "mirror/SHA256SUMS", list);
+    for simulator in both.simulators() {
+        simulator.put_object(REGION, seed::BUCKET, "mirror/SHA256SUMS", list);
     }
 }
 

@@ -21,7 +21,7 @@ async fn pulumi_refuses_it_in_every_call() -> Result<()> {
     let bench = Bench::instant().await?;
     let mut stored = created(&bench, &pulumi::three_workers()).await?;
     let inputs = with(stored.inputs.clone(), "/ec2/workerCount", json!(4));
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     for record in RECORDS {
         stored.outputs[STATE_KEY] = json!(record);
         refused("diff", bench.diff(&stored, &inputs).await)?;
@@ -30,7 +30,7 @@ async fn pulumi_refuses_it_in_every_call() -> Result<()> {
         refused("refresh", bench.refresh(&stored).await)?;
         refused("delete", bench.delete(&stored).await)?;
     }
-    assert_eq!(bench.model.calls().len(), 0);
+    assert_eq!(bench.simulator.calls().len(), 0);
     Ok(())
 }
 
@@ -40,7 +40,7 @@ async fn terraform_refuses_it_in_every_command() -> Result<()> {
     let config = terraform::three_workers();
     bench.apply(&config).await?;
     let mut stored = bench.stored().context("a state")?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     for record in RECORDS {
         let private: Json = serde_json::from_slice(&stored.private)?;
         stored.private = serde_json::to_vec(&with(private, "/record", json!(record)))?;
@@ -50,6 +50,6 @@ async fn terraform_refuses_it_in_every_command() -> Result<()> {
         refused("refresh", bench.try_refresh().await?.diagnostics)?;
         refused("destroy", bench.try_destroy().await?.diagnostics)?;
     }
-    assert_eq!(bench.model.calls().len(), 0);
+    assert_eq!(bench.simulator.calls().len(), 0);
     Ok(())
 }

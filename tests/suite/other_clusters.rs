@@ -48,7 +48,7 @@ async fn an_overlapping_root_mount_is_a_warning() -> Result<()> {
 async fn uploads_to_another_region_are_refused() -> Result<()> {
     let mut both = Both::instant().await?;
     let home = fake_aws::state::AccountRegion { account: fake_aws::ACCOUNT.into(), region: REGION.into() };
-    for simulator in both.models() {
+    for simulator in both.simulators() {
         simulator.with(|state| state.region(&home).buckets.insert("team-uploads".into(), Default::default()));
     }
     let (_folder, program) = with_folder(&[("config.properties", "task.concurrency=8")])?;

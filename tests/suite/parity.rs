@@ -68,23 +68,26 @@ async fn create_update_and_destroy_match() -> Result<()> {
     assert_eq!(both.changes(), ["UpdateStack"]);
     let bigger = over(&five, &json!({ "ec2": { "workerInstanceType": "r5.4xlarge" } }));
     assert_eq!(both.apply(&bigger).await?, Outcome::Done(Action::Update));
-    for model in both.models() {
-        ensure!(model.set_group_size(REGION, "Workers", 5, 6, 6), "there is a group of workers");
+    for simulator in both.simulators() {
+        ensure!(simulator.set_group_size(REGION, "Workers", 5, 6, 6), "there is a group of workers");
     }
     ensure!(both.refresh().await?, "it is there");
     assert_eq!(both.state()?["ec2"]["worker_count"], 6);
     assert_eq!(both.apply(&bigger).await?, Outcome::Done(Action::Update));
     assert_eq!(both.state()?["ec2"]["worker_count"], 5);
     both.destroy().await?;
-    ensure!(both.models().iter().all(|model| model.stack_status(REGION, STACK).is_none()), "nothing is left");
+    ensure!(
+        both.simulators().iter().all(|simulator| simulator.stack_status(REGION, STACK).is_none()),
+        "nothing is left"
+    );
     Ok(())
 }
 
 #[tokio::test]
 async fn a_create_that_is_rolled_back_is_the_same_under_both_clients() -> Result<()> {
     let mut both = Both::new().await?;
-    for model in both.models() {
-        model.fail_resource("AWS::Logs::LogGroup", fake::Phase::Create, "quota", 1);
+    for simulator in both.simulators() {
+        simulator.fail_resource("AWS::Logs::LogGroup", fake::Phase::Create, "quota", 1);
     }
     ensure!(matches!(both.apply(&three_workers()).await?, Outcome::Failed(_)), "it fails");
     ensure!(both.state()?.is_null(), "nothing is in the state");
@@ -96,8 +99,8 @@ async fn a_create_that_is_rolled_back_is_the_same_under_both_clients() -> Result
 async fn an_update_that_is_rolled_back_is_the_same_under_both_clients() -> Result<()> {
     let mut both = Both::new().await?;
     both.apply(&three_workers()).await?;
-    for model in both.models() {
-        model.no_capacity("r5.4xlarge");
+    for simulator in both.simulators() {
+        simulator.no_capacity("r5.4xlarge");
     }
     let bigger = over(&three_workers(), &json!({ "ec2": { "workerInstanceType": "r5.4xlarge" } }));
     ensure!(matches!(both.apply(&bigger).await?, Outcome::Failed(_)), "it fails");
@@ -148,8 +151,8 @@ async fn imported_custom_template_changes_nothing() -> Result<()> {
 async fn a_stack_that_was_taken_away_is_gone_for_both_clients() -> Result<()> {
     let mut both = Both::new().await?;
     both.apply(&three_workers()).await?;
-    for model in both.models() {
-        ensure!(model.remove_stack(REGION, STACK), "there is a stack");
+    for simulator in both.simulators() {
+        ensure!(simulator.remove_stack(REGION, STACK), "there is a stack");
     }
     ensure!(!both.refresh().await?, "it is gone");
     assert_eq!(both.apply(&three_workers()).await?, Outcome::Done(Action::Create));
@@ -169,8 +172,8 @@ async fn a_protected_stack_is_kept_by_both_clients() -> Result<()> {
 #[tokio::test]
 async fn failed_protected_stack_is_recreated() -> Result<()> {
     let mut both = Both::new().await?;
-    for model in both.models() {
-        model.fail_resource("AWS::Logs::LogGroup", fake::Phase::Create, "quota", 1);
+    for simulator in both.simulators() {
+        simulator.fail_resource("AWS::Logs::LogGroup", fake::Phase::Create, "quota", 1);
     }
     let protected = over(&three_workers(), &json!({ "stack": { "terminationProtection": true } }));
     ensure!(matches!(both.apply(&protected).await?, Outcome::Failed(_)), "it fails");
@@ -201,10 +204,10 @@ async fn removed_stack_policy_no_longer_applies() -> Result<()> {
 #[tokio::test]
 async fn denied_update_keeps_the_stack_policy() -> Result<()> {
     let (mut both, guarded, larger) = guarded().await?;
-    for model in both.models() {
+    for simulator in both.simulators() {
         let denied =
             ApiError::new(403, "AccessDenied", "User: x is not authorized to perform: cloudformation:UpdateStack");
-        model.fault("cloudformation", "UpdateStack", 0, 1, Effect::Error(denied));
+        simulator.fault("cloudformation", "UpdateStack", 0, 1, Effect::Error(denied));
     }
     ensure!(matches!(both.apply(&over(&three_workers(), &larger)).await?, Outcome::Failed(_)), "it is denied");
     ensure!(matches!(both.apply(&over(&guarded, &larger)).await?, Outcome::Failed(_)), "the policy holds");

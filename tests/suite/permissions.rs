@@ -75,11 +75,11 @@ async fn life(bench: &Bench) -> Result<()> {
     done(bench.update_with(&stored, &checked, true).await?)?;
     let stored = done(bench.update(&stored, &next).await?)?;
     let group = stored.outputs["workerAutoScalingGroupName"].as_str().context("the group's name")?.to_owned();
-    ensure!(bench.model.set_group_size(REGION, &group, 1, 5, 9), "there is no group {group}");
+    ensure!(bench.simulator.set_group_size(REGION, &group, 1, 5, 9), "there is no group {group}");
     let drifted = bench.refresh(&stored).await?.context("a cluster")?;
     next["stack"] = json!({ "terminationProtection": false });
     let stored = done(bench.update(&drifted, &next).await?)?;
-    bench.model.settings(|settings| settings.nodes_delete_groups = false);
+    bench.simulator.settings(|settings| settings.nodes_delete_groups = false);
     next["ec2"]["rollingUpdate"] = json!({ "strategy": "blueGreen" });
     next["ec2"]["coordinatorInstanceType"] = json!("r5.4xlarge");
     let stored = done(bench.update(&stored, &next).await?)?;
@@ -101,7 +101,7 @@ fn of_role() -> Vec<String> {
 /// Creates a cluster with the optional components, using a service role with these permissions.
 async fn made_by_a_role(rights: Vec<String>) -> Result<()> {
     let bench = Bench::new().await?;
-    bench.model.settings(|settings| settings.role_allowed = Some(rights));
+    bench.simulator.settings(|settings| settings.role_allowed = Some(rights));
     let mut wanted = inputs();
     wanted["stack"] = json!({ "roleArn": "arn:aws:iam::123456789012:role/deployer" });
     wanted["hiveMetastore"] = json!({ "type": "standalone" });
@@ -138,13 +138,13 @@ async fn role_policy_suffices_and_missing_actions_are_reported() -> Result<()> {
 
 /// Returns the IAM actions of the recorded calls.
 fn used(bench: &Bench) -> BTreeSet<String> {
-    bench.model.calls().iter().map(|call| action_of(&call.service, &call.action)).collect()
+    bench.simulator.calls().iter().map(|call| action_of(&call.service, &call.action)).collect()
 }
 
 #[tokio::test]
 async fn caller_policy_matches_the_calls() -> Result<()> {
     let bench = Bench::new().await?;
-    bench.model.settings(|settings| settings.allowed = Some(policy()));
+    bench.simulator.settings(|settings| settings.allowed = Some(policy()));
     life(&bench).await.context("a life under the policy")?;
     let (used, policy) = (used(&bench), policy());
     let missing: Vec<_> = used.iter().filter(|action| !policy.contains(action)).collect();
@@ -165,7 +165,7 @@ async fn each_missing_permission_is_reported_or_optional() -> Result<()> {
             continue;
         }
         let bench = Bench::new().await?;
-        bench.model.settings(|settings| {
+        bench.simulator.settings(|settings| {
             settings.allowed = Some(policy().into_iter().filter(|allowed| *allowed != action).collect());
         });
         match life(&bench).await {

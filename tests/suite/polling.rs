@@ -111,13 +111,13 @@ async fn waits_stay_in_the_budget_and_their_ends_are_noticed_in_time() -> Result
 async fn a_refresh_without_change_costs_six_calls_at_most() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     bench.refresh(&stored).await?.context("it is gone")?;
     let mut terraform = TerraformBench::new().await?;
     terraform.apply(&three_workers_of_terraform()).await?;
     terraform.clear_calls();
     terraform.refresh().await?;
-    let calls = (bench.model.calls().len(), terraform.model.calls().len());
+    let calls = (bench.simulator.calls().len(), terraform.simulator.calls().len());
     ensure!(calls.0 <= 6 && calls.1 <= 6, "Pulumi {} calls, Terraform {} calls", calls.0, calls.1);
     Ok(())
 }
@@ -126,21 +126,21 @@ async fn a_refresh_without_change_costs_six_calls_at_most() -> Result<()> {
 /// Returns `None` if it succeeded first: the number of background node reads depends on real response times.
 async fn cancelled_at(before: &Before, act: Act, call: u32) -> Result<Option<i64>> {
     let bench = before.bench().await?;
-    bench.model.fault("", "", call, 1, Effect::HoldBefore);
+    bench.simulator.fault("", "", call, 1, Effect::HoldBefore);
     let running = async {
         let mut run = std::pin::pin!(run(&bench, before.stored.as_ref(), act));
         tokio::select! {
             biased;
-            () = bench.model.until_held(1) => {}
+            () = bench.simulator.until_held(1) => {}
             ended = &mut run => return ended.context("it ended before").map(|()| None),
         }
-        let asked = bench.model.now();
+        let asked = bench.simulator.now();
         bench.provider().cancel();
         // Ignore the result: the operation can still succeed if only its outputs were missing.
         let _ = run.await;
         // Call timeouts use real time, which the virtual clock does not show. A retry reveals that one expired.
-        ensure!(bench.model.repeated() == 0, "the cancelled operation waited until the call timed out");
-        Ok(Some(bench.model.now().0 - asked.0))
+        ensure!(bench.simulator.repeated() == 0, "the cancelled operation waited until the call timed out");
+        Ok(Some(bench.simulator.now().0 - asked.0))
     };
     tokio::time::timeout(FAR_TOO_LONG, running).await.context("it never answers")?
 }
@@ -163,7 +163,7 @@ async fn cancelled_at_every_step(before: Arc<Before>, act: Act) -> Result<Cancel
     let mut all = Cancelled { steps: 0, unmet: 0, slowest: 0 };
     let bench = before.bench().await?;
     run(&bench, before.stored.as_ref(), act).await?;
-    for call in 0..u32::try_from(bench.model.calls().len())? {
+    for call in 0..u32::try_from(bench.simulator.calls().len())? {
         let took = cancelled_at(&before, act, call).await.with_context(|| format!("{} {call}", act.name()))?;
         let Some(took) = took else {
             all.unmet += 1;
@@ -196,19 +196,19 @@ async fn a_cancelled_operation_answers_in_under_a_second_at_every_step() -> Resu
 /// Calls StopProvider while call number `call` is pending. Returns whether the run reached that call.
 async fn stopped_at(before: &Standing, act: Act, call: u32) -> Result<bool> {
     let mut bench = before.bench().await?;
-    let (model, present) = (bench.model.clone(), bench.present());
-    model.fault("", "", call, 1, Effect::HoldBefore);
+    let (simulator, present) = (bench.simulator.clone(), bench.present());
+    simulator.fault("", "", call, 1, Effect::HoldBefore);
     let running = async {
         let mut run = std::pin::pin!(over_terraform::run(&mut bench, act));
         tokio::select! {
             biased;
-            () = model.until_held(1) => {}
+            () = simulator.until_held(1) => {}
             ended = &mut run => return ended.context("it ended before").map(|()| false),
         }
         let provider = present.lock().unwrap_or_else(PoisonError::into_inner).clone();
         into_response(provider.stop_provider(Request::new(wire::stop_provider::Request {})).await)?;
         let _ = run.await;
-        ensure!(model.repeated() == 0, "the stopped run waited until the call timed out");
+        ensure!(simulator.repeated() == 0, "the stopped run waited until the call timed out");
         Ok(true)
     };
     tokio::time::timeout(FAR_TOO_LONG, running).await.context("it never answers")?
@@ -222,7 +222,7 @@ async fn terraform_stop_does_not_wait_for_aws() -> Result<()> {
         let before = if act == Act::Create { &nothing } else { &cluster };
         let mut bench = before.bench().await?;
         over_terraform::run(&mut bench, act).await?;
-        for call in 0..u32::try_from(bench.model.calls().len())? {
+        for call in 0..u32::try_from(bench.simulator.calls().len())? {
             let met = stopped_at(before, act, call).await.with_context(|| format!("{} {call}", act.name()))?;
             if met { steps += 1 } else { unmet += 1 }
         }

@@ -28,12 +28,12 @@ async fn only_a_change_of_alluxios_share_replaces_workers() -> Result<()> {
         let mut both = Both::new().await?;
         both.apply(&with(named_cluster(), input, value.clone())).await?;
         for (folders, is_first_or_last) in [(&["a"][..], true), (&["b", "c"], false), (&[], true)] {
-            let (program, before) = (with(preloading(folders), input, value.clone()), nodes(&both.pulumi.model));
+            let (program, before) = (with(preloading(folders), input, value.clone()), nodes(&both.pulumi.simulator));
             let (preview, rolls) = (both.previewed(&program).await?, has_default_share && is_first_or_last);
             assert_eq!(preview.contains("share of the cache goes from"), rolls, "{preview}");
             assert_eq!(preview.contains("batch"), rolls, "{preview}");
             assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Update));
-            let has_new_node = nodes(&both.pulumi.model).iter().any(|node| !before.contains(node));
+            let has_new_node = nodes(&both.pulumi.simulator).iter().any(|node| !before.contains(node));
             assert_eq!(has_new_node, rolls, "{program}");
         }
     }
@@ -43,9 +43,9 @@ async fn only_a_change_of_alluxios_share_replaces_workers() -> Result<()> {
 #[tokio::test]
 async fn the_preview_names_folders_that_are_absent_or_do_not_fit() -> Result<()> {
     let mut both = Both::instant().await?;
-    for model in both.models() {
+    for simulator in both.simulators() {
         for (folder, mib) in [("sales2", 1), ("first", 6), ("second", 6), ("third", 1)] {
-            model.put_object(REGION, seed::BUCKET, &format!("alluxio/{folder}/file"), vec![0; mib << 20]);
+            simulator.put_object(REGION, seed::BUCKET, &format!("alluxio/{folder}/file"), vec![0; mib << 20]);
         }
     }
     let mut program = with(preloading(&["sales", "/first/", "second", "third"]), "/ec2/workerCount", json!(1));
@@ -87,11 +87,11 @@ async fn the_apply_reports_the_load_and_waits_five_minutes_at_most() -> Result<(
         (["c", "d"], 200_000, ["50% of the data is loaded so far", "continues in the background"]),
     ] {
         engine.take();
-        both.pulumi.model.settings(|settings| settings.preload_millis = millis);
+        both.pulumi.simulator.settings(|settings| settings.preload_millis = millis);
         stored = updated(&both.pulumi, &stored, &preloading(&folders)).await?;
         says(&engine.take().join("\n"), &words)?;
     }
-    both.terraform.model.settings(|settings| settings.preload_problems = ";b is not loaded: no space".to_owned());
+    both.terraform.simulator.settings(|settings| settings.preload_problems = ";b is not loaded: no space".to_owned());
     let applied = both.terraform.try_apply(&both.config(&preloading(&["b"]))).await?;
     says(&applied.diagnostics.iter().map(|one| one.text()).collect::<String>(), &["b is not loaded: no space"])
 }

@@ -119,8 +119,8 @@ async fn inline_policies_that_iam_would_refuse_become_managed_ones_or_an_error()
         with(program, "/hiveMetastore", json!({ "type": "glue", "glueDatabases": databases }))
     };
     let mut both = Both::instant().await?;
-    for model in both.models() {
-        model.with(|state| {
+    for simulator in both.simulators() {
+        simulator.with(|state| {
             let place =
                 fake::state::AccountRegion { account: fake::world::ACCOUNT.to_owned(), region: REGION.to_owned() };
             state.region(&place).buckets.extend(buckets.iter().map(|name| (name.clone(), Default::default())));
@@ -134,15 +134,15 @@ async fn inline_policies_that_iam_would_refuse_become_managed_ones_or_an_error()
         if !both.objects("AWS::IAM::ManagedPolicy").is_empty() {
             both.destroy().await?;
             both.apply(&of_length(length - 1)).await?;
-            return is_refused_by_iam(&both.pulumi.model, &of_length(length));
+            return is_refused_by_iam(&both.pulumi.simulator, &of_length(length));
         }
     }
     anyhow::bail!("no length needs managed policies")
 }
 
 /// Sets the program's Glue databases directly on the stack, to show that the preview does not overestimate either.
-fn is_refused_by_iam(model: &fake::World, program: &Json) -> Result<()> {
-    let call = |action, request| model.call("cloudformation", action, request).map_err(|error| anyhow!("{error}"));
+fn is_refused_by_iam(simulator: &fake::World, program: &Json) -> Result<()> {
+    let call = |action, request| simulator.call("cloudformation", action, request).map_err(|error| anyhow!("{error}"));
     let names: Vec<String> = serde_json::from_value(program["hiveMetastore"]["glueDatabases"].clone())?;
     let stack = call("DescribeStacks", json!({ "StackName": STACK }))?;
     let parameters =
@@ -155,8 +155,8 @@ fn is_refused_by_iam(model: &fake::World, program: &Json) -> Result<()> {
         "UpdateStack",
         json!({ "StackName": STACK, "UsePreviousTemplate": true, "Parameters": parameters, "Capabilities": ["CAPABILITY_IAM"] }),
     )?;
-    model.settle(100_000);
-    says(&format!("{:?}", model.events(REGION, STACK)), &["Maximum policy size"])
+    simulator.settle(100_000);
+    says(&format!("{:?}", simulator.events(REGION, STACK)), &["Maximum policy size"])
 }
 
 #[tokio::test]
@@ -208,7 +208,7 @@ async fn missing_s3_object_gets_a_warning() -> Result<()> {
     let program = with(named_cluster(), "/presto", json!({ "bootstrapScript": "s3://analytics-data/boot.sh" }));
     let mut both = Both::instant().await?;
     says(&both.previewed(&program).await?, &["SB1190", "boot.sh does not exist"])?;
-    both.terraform.model.put_object(REGION, seed::BUCKET, "boot.sh", "true");
+    both.terraform.simulator.put_object(REGION, seed::BUCKET, "boot.sh", "true");
     let output = both.previewed(&program).await?;
     ensure!(!output.contains("SB1190"), "{output}");
     Ok(())
@@ -217,7 +217,7 @@ async fn missing_s3_object_gets_a_warning() -> Result<()> {
 #[tokio::test]
 async fn a_bucket_of_another_region_is_refused_only_where_no_node_could_boot() -> Result<()> {
     let mut both = Both::instant().await?;
-    let created = both.terraform.model.with(|state| {
+    let created = both.terraform.simulator.with(|state| {
         let place = fake::state::AccountRegion { account: fake::ACCOUNT.into(), region: "eu-west-3".into() };
         let buckets = &mut state.region(&place).buckets;
         buckets.get(seed::BUCKET).cloned().map(|bucket| buckets.insert("far-data".into(), bucket))

@@ -14,8 +14,8 @@ fn says(output: &str, line: &str) -> Result<()> {
     Ok(())
 }
 
-fn price_calls(model: &fake::World) -> usize {
-    model.calls().iter().filter(|call| call.service == "pricing").count()
+fn price_calls(simulator: &fake::World) -> usize {
+    simulator.calls().iter().filter(|call| call.service == "pricing").count()
 }
 
 fn with_workers(workers: u32) -> Json {
@@ -79,15 +79,15 @@ async fn missing_prices_fall_back_to_node_hours() -> Result<()> {
     let mut both = Both::instant().await?;
     let unlisted = with(named_cluster(), "/ec2/workerInstanceType", json!("r5.2xlarge"));
     says(&both.previewed(&unlisted).await?, "4 nodes, 96 node-hours a day")?;
-    both.terraform.model.settings(|settings| settings.denied.push("pricing:GetProducts".to_owned()));
+    both.terraform.simulator.settings(|settings| settings.denied.push("pricing:GetProducts".to_owned()));
     says(&both.previewed(&named_cluster()).await?, "4 nodes, 96 node-hours a day")
 }
 
 #[tokio::test]
 async fn a_price_list_that_never_answers_is_given_up() -> Result<()> {
-    let model = fake::World::new(fake::WorldConfig::simulated(&fake::SimClock::new()));
-    let server = fake::serve(model.clone()).await?;
-    model.fault("pricing", "GetProducts", 0, 1, Effect::HoldBefore);
+    let simulator = fake::World::new(fake::WorldConfig::simulated(&fake::SimClock::new()));
+    let server = fake::serve(simulator.clone()).await?;
+    simulator.fault("pricing", "GetProducts", 0, 1, Effect::HoldBefore);
     let keys = StaticKeys { access_key: "AKIAMODELOFAWS000001".into(), secret_key: "a-key".into(), token: None };
     let config = AwsConfig {
         region: Some("eu-west-1".into()),
@@ -98,7 +98,7 @@ async fn a_price_list_that_never_answers_is_given_up() -> Result<()> {
     let aws = aws::clients(&config).await.map_err(anyhow::Error::msg)?;
     // The SDK's own limit would end the first attempt, and the second one would get a price.
     assert_eq!(aws.prices.price(&Product::Address).await, Ok(None));
-    assert!(price_calls(&model) <= 1);
+    assert!(price_calls(&simulator) <= 1);
     Ok(())
 }
 

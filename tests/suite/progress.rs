@@ -55,11 +55,11 @@ impl Diagnostic {
 type Event = (String, String);
 
 /// Returns the events that changed the status of a resource, oldest first.
-fn events(model: &fake::World, stack: &str) -> Result<Vec<Event>> {
+fn events(simulator: &fake::World, stack: &str) -> Result<Vec<Event>> {
     let (mut all, mut next) = (Vec::new(), Json::Null);
     loop {
         let params = json!({ "StackName": stack, "NextToken": next });
-        let page = model.call("cloudformation", "DescribeStackEvents", params).map_err(|why| anyhow!("{why}"))?;
+        let page = simulator.call("cloudformation", "DescribeStackEvents", params).map_err(|why| anyhow!("{why}"))?;
         for event in page["StackEvents"].as_array().context("no events")? {
             let text = |name: &str| event[name].as_str().unwrap_or_default().to_owned();
             all.push((text("LogicalResourceId"), text("ResourceStatus")));
@@ -114,10 +114,10 @@ fn program(extra: &[(&str, &str, Json)]) -> Json {
 }
 
 /// Paginates events in threes, and throttles some of the reads.
-fn make_it_hard(model: &fake::World) {
-    model.settings(|settings| settings.event_page_size = 3);
+fn make_it_hard(simulator: &fake::World) {
+    simulator.settings(|settings| settings.event_page_size = 3);
     for skip in [2, 9, 17, 30] {
-        model.fault("cloudformation", "DescribeStackEvents", skip, 1, Effect::Throttle);
+        simulator.fault("cloudformation", "DescribeStackEvents", skip, 1, Effect::Throttle);
     }
 }
 
@@ -131,13 +131,13 @@ fn changes() -> [Json; 2] {
 #[tokio::test]
 async fn every_event_reaches_the_engine_once_and_in_order() -> Result<()> {
     let (bench, engine) = (Bench::new().await?, Diagnostic::default());
-    make_it_hard(&bench.model);
+    make_it_hard(&bench.simulator);
     let greeting = wire::ProviderHandshakeRequest { engine_address: engine.listen().await?, ..Default::default() };
     bench.provider().handshake(Request::new(greeting)).await.map_err(|status| anyhow!("{status}"))?;
     let [roll, fails] = changes();
 
     let stored = bench.create(&three_workers()).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    let made = events(&bench.model, &stored.id)?;
+    let made = events(&bench.simulator, &stored.id)?;
     let lines = engine.take();
     same("create", &lines, &made)?;
     let resources: BTreeSet<&str> = made.iter().map(|(id, ..)| id.as_str()).filter(|id| *id != STACK).collect();
@@ -147,16 +147,16 @@ async fn every_event_reaches_the_engine_once_and_in_order() -> Result<()> {
     ensure!(lines.iter().any(|line| line.ends_with(&next)), "no line says {next}: {lines:#?}");
 
     let stored = bench.update(&stored, &roll).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    let rolled = events(&bench.model, &stored.id)?;
+    let rolled = events(&bench.simulator, &stored.id)?;
     same("roll", &engine.take(), &rolled[made.len()..])?;
 
-    bench.model.fail_resource("AWS::Logs::LogGroup", Phase::Update, "quota", 1);
+    bench.simulator.fail_resource("AWS::Logs::LogGroup", Phase::Update, "quota", 1);
     bench.update(&stored, &fails).await?.err().context("the update went well")?;
-    let failed = events(&bench.model, &stored.id)?;
+    let failed = events(&bench.simulator, &stored.id)?;
     same("failed update", &engine.take(), &failed[rolled.len()..])?;
 
     bench.delete(&stored).await.map_err(|status| anyhow!("{status}"))?;
-    same("delete", &engine.take(), &events(&bench.model, &stored.id)?[failed.len()..])
+    same("delete", &engine.take(), &events(&bench.simulator, &stored.id)?[failed.len()..])
 }
 
 #[tokio::test]
@@ -164,11 +164,11 @@ async fn resumed_run_reports_each_event_once() -> Result<()> {
     let (bench, engine) = (Bench::new().await?, Diagnostic::default());
     let greeting = wire::ProviderHandshakeRequest { engine_address: engine.listen().await?, ..Default::default() };
     bench.provider().handshake(Request::new(greeting)).await.map_err(|status| anyhow!("{status}"))?;
-    bench.model.fault("cloudformation", "DescribeStackEvents", 12, 1, Effect::HoldBefore);
+    bench.simulator.fault("cloudformation", "DescribeStackEvents", 12, 1, Effect::HoldBefore);
     let program = three_workers();
     tokio::select! {
         biased;
-        () = bench.model.until_held(1) => {}
+        () = bench.simulator.until_held(1) => {}
         made = bench.create(&program) => anyhow::bail!("the first run went to its end: {made:?}"),
     }
     let before = told(&engine.take())?;
@@ -178,7 +178,7 @@ async fn resumed_run_reports_each_event_once() -> Result<()> {
     let greeting = wire::ProviderHandshakeRequest { engine_address: engine.listen().await?, ..Default::default() };
     bench.provider().handshake(Request::new(greeting)).await.map_err(|status| anyhow!("{status}"))?;
     let stored = bench.create(&program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    let all = events(&bench.model, &stored.id)?;
+    let all = events(&bench.simulator, &stored.id)?;
     ensure!(!before.is_empty() && before.len() < all.len(), "{before:?}");
     for (at, (id, ..)) in before.iter().enumerate() {
         ensure!(*id == all[at].0, "the first run told {id} where AWS has {:?}", all[at]);
@@ -191,7 +191,7 @@ async fn resumed_run_reports_each_event_once() -> Result<()> {
 #[tokio::test]
 async fn every_event_is_in_the_progress_file_once_and_in_order() -> Result<()> {
     let started = model_world::start(Durations::default()).await?;
-    make_it_hard(&started.model);
+    make_it_hard(&started.simulator);
     let folder = tempfile::tempdir()?;
     let path = folder.path().join("progress.log");
     let config = Value::from(&json!({ "region": REGION }));
@@ -214,7 +214,7 @@ async fn every_event_is_in_the_progress_file_once_and_in_order() -> Result<()> {
     let made =
         cluster::create(cluster::Context::new(connection.ports(&Never, &sink), &requester, settings), &inputs).await;
     let made = made.map_err(|failed| anyhow!("{:?}", failed.failure))?;
-    let created = events(&started.model, &made.id)?;
+    let created = events(&started.simulator, &made.id)?;
     same("create", &new_lines()?, &created)?;
 
     let prior = Prior::new(made.id, inputs, made.outputs).expect("a known form");
@@ -223,17 +223,17 @@ async fn every_event_is_in_the_progress_file_once_and_in_order() -> Result<()> {
         cluster::update(cluster::Context::new(connection.ports(&Never, &sink), &requester, settings), &prior, &inputs)
             .await;
     let changed = changed.map_err(|failed| anyhow!("{:?}", failed.failure))?;
-    let rolled = events(&started.model, &prior.id)?;
+    let rolled = events(&started.simulator, &prior.id)?;
     same("roll", &new_lines()?, &rolled[created.len()..])?;
 
-    started.model.fail_resource("AWS::Logs::LogGroup", Phase::Update, "quota", 1);
+    started.simulator.fail_resource("AWS::Logs::LogGroup", Phase::Update, "quota", 1);
     let prior = Prior::new(changed.id, inputs, changed.outputs).expect("a known form");
     let (inputs, sink) = (checked(&fails), file());
     let failed =
         cluster::update(cluster::Context::new(connection.ports(&Never, &sink), &requester, settings), &prior, &inputs)
             .await;
     ensure!(failed.is_err(), "the update went well");
-    same("failed update", &new_lines()?, &events(&started.model, &prior.id)?[rolled.len()..])
+    same("failed update", &new_lines()?, &events(&started.simulator, &prior.id)?[rolled.len()..])
 }
 
 /// The figures themselves are tested in `prices`, through Terraform.

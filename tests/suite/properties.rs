@@ -51,9 +51,9 @@ async fn share(first: usize) -> Result<()> {
         let mut runner = TestRunner::new_with_rng(Config::default(), rng);
         let tree = programs.new_tree(&mut runner).map_err(|why| anyhow::anyhow!("{why}"))?;
         // Reset all accounts and regions to their seed data.
-        bench.model.with(|state| state.places.clear());
-        bench.model.with(|state| state.zones = fake_aws::seed::zones());
-        bench.model.clear_calls();
+        bench.simulator.with(|state| state.places.clear());
+        bench.simulator.with(|state| state.zones = fake_aws::seed::zones());
+        bench.simulator.clear_calls();
         // Within one run, the next create would count as a replacement of the previous cluster.
         bench.configure().await?;
         one(&bench, &tree.current()).await.with_context(|| format!("program {number}: {:?}", tree.current()))?;

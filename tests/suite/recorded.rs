@@ -40,7 +40,7 @@ fn program(operation: &str, workers: u32) -> Json {
 /// Runs an operation with the error injected once. Returns `well`, `gone` or the error code.
 async fn ends(operation: &str, call: &str, answer: ApiError) -> Result<String> {
     let bench = Bench::instant().await?;
-    let prime = || bench.model.fault("", call, 0, 1, Effect::Error(answer.clone()));
+    let prime = || bench.simulator.fault("", call, 0, 1, Effect::Error(answer.clone()));
     if operation == "create" {
         prime();
         return Ok(of(
@@ -70,14 +70,14 @@ async fn ends(operation: &str, call: &str, answer: ApiError) -> Result<String> {
 async fn left_in(bench: &Bench, stored: Stored, status: &str) -> Result<Stored> {
     let mut other = program("", 3);
     other["ec2"]["workerInstanceType"] = json!("r5.4xlarge");
-    bench.model.fail_resource("Workers", Phase::Update, "It was told to fail.", 1);
+    bench.simulator.fail_resource("Workers", Phase::Update, "It was told to fail.", 1);
     if status == "UPDATE_FAILED" {
         other["stack"]["onFailure"] = json!("keep");
     } else {
-        bench.model.fail_resource("WorkerNode", Phase::Restore, "It was told to fail.", 1);
+        bench.simulator.fail_resource("WorkerNode", Phase::Restore, "It was told to fail.", 1);
     }
     let apply_failure = failed(bench.update(&stored, &other).await?)?;
-    ensure!(bench.model.stack_status(REGION, STACK).as_deref() == Some(status), "{}", apply_failure.text);
+    ensure!(bench.simulator.stack_status(REGION, STACK).as_deref() == Some(status), "{}", apply_failure.text);
     Ok(apply_failure.partial.unwrap_or(stored))
 }
 
@@ -93,7 +93,7 @@ async fn update(bench: &Bench, stored: &Stored, program: &Json) -> Result<Result
 }
 
 fn of(bench: &Bench, ended: Result<(), String>) -> String {
-    let met = bench.model.with(|state| state.faults.calls.iter().all(|fault| fault.times == 0));
+    let met = bench.simulator.with(|state| state.faults.calls.iter().all(|fault| fault.times == 0));
     match ended {
         _ if !met => "without the call".to_owned(),
         Ok(()) => "well".to_owned(),

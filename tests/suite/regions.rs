@@ -15,7 +15,7 @@ async fn created(bench: &Bench, inputs: &Json) -> Result<Stored> {
 }
 
 fn stack_in(bench: &Bench, region: &str) -> bool {
-    bench.model.call_in(region, "cloudformation", "DescribeStacks", json!({ "StackName": STACK })).is_ok()
+    bench.simulator.call_in(region, "cloudformation", "DescribeStacks", json!({ "StackName": STACK })).is_ok()
 }
 
 #[tokio::test]
@@ -99,8 +99,8 @@ async fn an_update_leaves_the_size_that_operators_chose() -> Result<()> {
     let stored = created(&bench, &inputs).await?;
     let group = stored.outputs["workerAutoScalingGroupName"].as_str().context("no group")?.to_owned();
     let scale = json!({ "AutoScalingGroupName": group, "MinSize": 1, "MaxSize": 9, "DesiredCapacity": 5 });
-    bench.model.call("autoscaling", "UpdateAutoScalingGroup", scale).map_err(|error| anyhow!("{error}"))?;
-    bench.model.settle(100);
+    bench.simulator.call("autoscaling", "UpdateAutoScalingGroup", scale).map_err(|error| anyhow!("{error}"))?;
+    bench.simulator.settle(100);
 
     inputs["stack"] = json!({ "tags": { "team": "data" } });
     let stored =
@@ -114,7 +114,7 @@ async fn an_update_leaves_the_size_that_operators_chose() -> Result<()> {
 }
 
 fn desired(bench: &Bench, name: &str) -> Option<usize> {
-    bench.model.with(|state| {
+    bench.simulator.with(|state| {
         let mut groups = state.places.values().flat_map(|place| place.groups.values());
         groups.find(|group| group.name == name).map(|group| group.desired)
     })

@@ -17,8 +17,8 @@ fn renamed(program: &Json) -> Json {
 /// Returns whether Pulumi must delete first, and the diagnostics of Terraform's plan.
 async fn order(before: &Json, after: &Json) -> Result<(bool, String)> {
     let (bench, mut both) = (Bench::instant().await?, Both::instant().await?);
-    for model in both.models().iter().chain([&bench.model]) {
-        model.put_object(REGION, seed::BUCKET, "mirror/SHA256SUMS", crate::mirror::published(483));
+    for simulator in both.simulators().iter().chain([&bench.simulator]) {
+        simulator.put_object(REGION, seed::BUCKET, "mirror/SHA256SUMS", crate::mirror::published(483));
     }
     let stored = created(&bench, before).await?;
     let diff = bench.diff(&stored, &bench.checked(Some(&stored.inputs), after).await?).await?;

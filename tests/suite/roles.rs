@@ -36,7 +36,7 @@ async fn all_roles_and_profiles_lie_under_the_path() -> Result<()> {
 async fn a_catalog_gets_its_role_and_glue_of_its_region_without_a_new_node() -> Result<()> {
     let mut both = Both::instant().await?;
     both.apply(&lake(&json!({ "hive.metastore.glue.region": REGION }))).await?;
-    let before = nodes(&both.pulumi.model);
+    let before = nodes(&both.pulumi.simulator);
     let abroad = lake(&json!({ "hive.metastore.glue.iam-role": READERS, "hive.metastore.glue.region": "eu-west-3" }));
     let output = both.previewed(&abroad).await?;
     ensure!(!output.contains("SB1178"), "{output}");
@@ -44,7 +44,7 @@ async fn a_catalog_gets_its_role_and_glue_of_its_region_without_a_new_node() -> 
     let roles: Vec<String> = both.objects("AWS::IAM::Role").iter().map(Json::to_string).collect();
     ensure!(roles.iter().all(|role| role.contains(READERS)), "{roles:?}");
     ensure!(roles.concat().contains(&json!([REGION, "eu-west-3"]).to_string()), "{roles:?}");
-    assert_eq!(nodes(&both.pulumi.model), before);
+    assert_eq!(nodes(&both.pulumi.simulator), before);
 
     both.apply(&lake(&json!({ "hive.metastore.glue.region": REGION }))).await?;
     let roles = json!(both.objects("AWS::IAM::Role")).to_string();

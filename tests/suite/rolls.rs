@@ -81,18 +81,18 @@ impl Roll {
     async fn refresh(&self) -> Result<(Vec<String>, usize)> {
         let lines = Lines::default();
         let ports = self.connection.ports(&lines, &lines);
-        self.started.model.clear_calls();
+        self.started.simulator.clear_calls();
         let read = cluster::read(ports, self.connection.settings(), &self.prior.id, Some(&self.prior)).await;
         let read = read.map_err(|failure| anyhow!("{}", failure.render(Client::Pulumi)))?.context("it is gone")?;
         ensure!(read.inputs == self.prior.inputs, "a refresh shows a difference: {:?}", read.inputs);
         let notes = read.notes.iter().map(|note| note.render(Client::Pulumi)).collect();
-        Ok((notes, self.started.model.calls().len()))
+        Ok((notes, self.started.simulator.calls().len()))
     }
 
     /// Returns the images of the workers.
     fn images(&self) -> Result<Vec<String>> {
         let ids = self.ids()?;
-        Ok(self.started.model.with(|state| {
+        Ok(self.started.simulator.with(|state| {
             let regions = state.places.values();
             let instances = regions.flat_map(|region| ids.iter().filter_map(|id| region.ec2("instance", id)));
             instances.filter_map(|instance| instance["imageId"].as_str().map(str::to_owned)).collect()
@@ -111,7 +111,7 @@ impl Roll {
         let context = cluster::Context::new(ports, &requester, settings).within(limit);
         let previewed = cluster::preview(context, Some(&self.prior), after, PreviewUse::Shown).await;
         let previewed = previewed.map_err(|failure| anyhow!("{}", failure.render(Client::Pulumi)))?;
-        self.started.model.clear_calls();
+        self.started.simulator.clear_calls();
         let updated = cluster::update(context, &self.prior, after).await;
         let updated = updated.map_err(|failed| {
             if let Some(partial) = failed.partial {
@@ -129,7 +129,7 @@ impl Roll {
         let sizes = json!({
             "AutoScalingGroupName": self.workers()?, "MinSize": min, "DesiredCapacity": desired, "MaxSize": max,
         });
-        let scaled = self.started.model.call("autoscaling", "UpdateAutoScalingGroup", sizes);
+        let scaled = self.started.simulator.call("autoscaling", "UpdateAutoScalingGroup", sizes);
         scaled.map(drop).map_err(|error| anyhow!("{error:?}"))
     }
 
@@ -141,7 +141,7 @@ impl Roll {
     /// Returns the minimum, desired and maximum size.
     fn sizes(&self) -> Result<(usize, usize, usize)> {
         let name = self.workers()?;
-        self.started.model.with(|state| {
+        self.started.simulator.with(|state| {
             let mut groups = state.places.values().flat_map(|region| region.groups.values());
             let found = groups.find(|group| group.name == name).context("the group is gone")?;
             Ok((found.min, found.desired, found.max))
@@ -151,7 +151,7 @@ impl Roll {
     /// Returns the workers that count towards the size of their group.
     fn ids(&self) -> Result<Vec<String>> {
         let name = self.workers()?;
-        self.started.model.with(|state| {
+        self.started.simulator.with(|state| {
             let mut groups = state.places.values().flat_map(|region| region.groups.values());
             let found = groups.find(|group| group.name == name).context("the group is gone")?;
             Ok(found
@@ -165,9 +165,9 @@ impl Roll {
 }
 
 /// Checks that CloudFormation's events match the preview.
-fn announced(model: &fake::World, plan: &cluster::Plan, lines: &[String]) -> Result<()> {
+fn announced(simulator: &fake::World, plan: &cluster::Plan, lines: &[String]) -> Result<()> {
     let roll = plan.rolls.first().context("no roll in the preview")?;
-    let reasons = Vec::from_iter(model.events(REGION, "rolls").into_iter().map(|(.., reason)| reason));
+    let reasons = Vec::from_iter(simulator.events(REGION, "rolls").into_iter().map(|(.., reason)| reason));
     let start = format!("Terminating {} obsolete instance(s) in batches of {}", roll.nodes, roll.batch_size);
     ensure!(reasons.iter().any(|line| line.contains(&start)), "`{start}` is not among {reasons:#?}");
     let size = format!("setting autoscaling group MinSize and DesiredCapacity to {}.", roll.largest);
@@ -185,7 +185,7 @@ async fn roll_matches_the_preview() -> Result<()> {
         let mut after = inputs(settings);
         after.put(&Path::field("ec2.workerInstanceType"), Value::text("r5.4xlarge"));
         let (plan, lines) = roll.update(&after).await?;
-        announced(&roll.started.model, &plan, &lines)?;
+        announced(&roll.started.simulator, &plan, &lines)?;
     }
     Ok(())
 }
@@ -195,10 +195,10 @@ async fn roll_reports_each_node_with_few_calls() -> Result<()> {
     let mut roll = Roll::of(json!({})).await?;
     let tag = json!([{ "Key": "starburst:status", "Value": "draining, 2 queries left" }]);
     let tagged = json!({ "ResourceId": roll.ids()?, "Tag": tag });
-    roll.started.model.call("ec2", "CreateTags", tagged).map_err(|error| anyhow!("{error:?}"))?;
+    roll.started.simulator.call("ec2", "CreateTags", tagged).map_err(|error| anyhow!("{error:?}"))?;
     let mut after = inputs(json!({}));
     after.put(&Path::field("ec2.workerInstanceType"), Value::text("r5.4xlarge"));
-    let began = roll.started.model.now().0;
+    let began = roll.started.simulator.now().0;
     let (_, lines) = roll.update(&after).await?;
     for number in 1..=3 {
         for (begin, expected) in [
@@ -209,8 +209,8 @@ async fn roll_reports_each_node_with_few_calls() -> Result<()> {
             ensure!(told, "`{begin}…{expected}` is not among {lines:#?}");
         }
     }
-    let took = (roll.started.model.now().0 - began) / 1000;
-    let calls = roll.started.model.calls().len();
+    let took = (roll.started.simulator.now().0 - began) / 1000;
+    let calls = roll.started.simulator.calls().len();
     println!("a roll of 3 workers: {took} s, {calls} calls");
     ensure!(took > 300, "it took {took} s");
     ensure!(calls as f64 <= 0.4 * took as f64, "{calls} calls in {took} s");
@@ -221,7 +221,7 @@ async fn roll_reports_each_node_with_few_calls() -> Result<()> {
 async fn progress_counts_the_workers_that_will_exist() -> Result<()> {
     for (waits, count, batch) in [(true, 1, "1"), (false, 1, "1"), (true, 3, "2")] {
         let mut roll = Roll::of(json!({})).await?;
-        roll.started.model.settings(|settings| settings.roll_waits_for_hook = waits);
+        roll.started.simulator.settings(|settings| settings.roll_waits_for_hook = waits);
         let mut after = inputs(json!({ "workerInstanceType": "r5.4xlarge" }));
         after.put(&Path::field("ec2.workerCount"), Value::integer(count));
         after.put(&Path::field("ec2.rollingUpdate.maxBatchSize"), Value::text(batch));
@@ -248,7 +248,7 @@ async fn roll_keeps_an_external_size() -> Result<()> {
     let (mut roll, after) = of_operators((2, 5, 20), "ec2.workerInstanceType").await?;
     let (plan, lines) = roll.update(&after).await?;
     assert_eq!(plan.rolls.first().map(|roll| (roll.nodes, roll.floor, roll.largest)), Some((5, 5, 7)));
-    announced(&roll.started.model, &plan, &lines)?;
+    announced(&roll.started.simulator, &plan, &lines)?;
     assert_eq!(roll.sizes()?, (2, 5, 20), "smallest, desired and largest size as operators set them");
     Ok(())
 }
@@ -257,7 +257,7 @@ async fn roll_keeps_an_external_size() -> Result<()> {
 async fn a_roll_that_is_rolled_back_gives_operators_their_size_back() -> Result<()> {
     for (min, desired, max) in [(2, 5, 20), (1, 2, 20)] {
         let (mut roll, after) = of_operators((min, desired, max), "ec2.workerInstanceType").await?;
-        roll.started.model.no_capacity("r5.4xlarge");
+        roll.started.simulator.no_capacity("r5.4xlarge");
         let told = roll.update(&after).await.err().context("it went well")?.to_string();
         ensure!(told.contains("back in its former state"), "{told}");
         assert_eq!(roll.sizes()?, (min, desired, max), "smallest, desired and largest size as operators set them");
@@ -291,7 +291,7 @@ async fn resumed_roll_restores_an_external_size() -> Result<()> {
     ensure!(told.to_string().contains("SB5004"), "{told}");
     ensure!(roll.sizes()?.0 > 5, "CloudFormation has not raised the size yet");
     roll.update(&after).await?;
-    let calls = roll.started.model.calls();
+    let calls = roll.started.simulator.calls();
     ensure!(calls.iter().all(|call| call.action != "UpdateStack"), "another update was asked for");
     assert_eq!(roll.sizes()?, (2, 5, 20), "smallest, desired and largest size as operators set them");
     Ok(())
@@ -316,7 +316,7 @@ async fn failed_switch_to_fixed_keeps_the_external_size() -> Result<()> {
     roll.scaled_to(2, 5, 20)?;
     let mut after = inputs(json!({}));
     after.put(&Path::field("ec2.workerCount"), Value::integer(12));
-    roll.started.model.fail_launches("Workers", "There is no room for r4.4xlarge.", 1_000);
+    roll.started.simulator.fail_launches("Workers", "There is no room for r4.4xlarge.", 1_000);
     let told = roll.update(&after).await.err().context("it went well")?.to_string();
     ensure!(told.contains("back in its former state"), "{told}");
     assert_eq!(roll.sizes()?, (2, 5, 20), "smallest, desired and largest size as operators set them");
@@ -329,7 +329,7 @@ async fn newer_image_is_reported_but_not_applied() -> Result<()> {
     let mut roll = Roll::of(json!({})).await?;
     let (notes, calls) = roll.refresh().await?;
     ensure!(notes.is_empty() && calls <= 6, "{calls} calls, {notes:?}");
-    model_world::publish_image(&roll.started.model, NEWER);
+    model_world::publish_image(&roll.started.simulator, NEWER);
     let (notes, calls) = roll.refresh().await?;
     ensure!(notes.len() == 1 && notes[0].contains(NEWER) && notes[0].contains("ec2.imageRefresh"), "{notes:?}");
     ensure!(calls <= 6, "{calls} calls");

@@ -43,26 +43,26 @@ fn on_spot() -> Json {
 
 async fn created(inputs: &Json) -> Result<(Bench, Stored)> {
     let bench = Bench::new().await?;
-    bench.model.with(|w| w.durations.instance_boot = BOOT * 1000);
+    bench.simulator.with(|w| w.durations.instance_boot = BOOT * 1000);
     let stored = bench.create(inputs).await?.map_err(|apply_failure| anyhow!("create: {}", apply_failure.text))?;
     Ok((bench, stored))
 }
 
-fn pass(model: &World, seconds: i64) {
-    model.advance_to(model.now().plus_ms(seconds * 1000));
+fn pass(simulator: &World, seconds: i64) {
+    simulator.advance_to(simulator.now().plus_ms(seconds * 1000));
 }
 
 /// Runs `count` concurrent queries, each of which keeps three quarters of a worker busy for about two minutes.
-fn ask(model: &World, count: usize) -> Result<()> {
+fn ask(simulator: &World, count: usize) -> Result<()> {
     let work = Load { every: 0, splits: 28, waves: 4, split: (20_000, 30_000) };
-    ensure!(model.clients(REGION, STACK, Some(Clients { count, threads: THREADS, work })), "there is a stack");
+    ensure!(simulator.clients(REGION, STACK, Some(Clients { count, threads: THREADS, work })), "there is a stack");
     Ok(())
 }
 
 /// Returns the worker group's minimum, desired and maximum size, and its instances, including terminating ones.
-fn workers(model: &World) -> Result<((usize, usize, usize), BTreeSet<String>)> {
+fn workers(simulator: &World) -> Result<((usize, usize, usize), BTreeSet<String>)> {
     let place = AccountRegion { account: ACCOUNT.into(), region: REGION.into() };
-    model.with(|w| {
+    simulator.with(|w| {
         let group = w.region(&place).groups.values().find(|group| group.logical == "Workers").context("no group")?;
         let ids = group.instances.iter().map(|instance| instance.id.clone()).collect();
         Ok(((group.min, group.desired, group.max), ids))
@@ -70,26 +70,26 @@ fn workers(model: &World) -> Result<((usize, usize, usize), BTreeSet<String>)> {
 }
 
 /// Returns seconds until it is this time of the day, in UTC.
-fn until(model: &World, hour: i64, minute: i64) -> i64 {
-    (hour * 3600 + minute * 60 - model.now().0 / 1000).rem_euclid(24 * 3600)
+fn until(simulator: &World, hour: i64, minute: i64) -> i64 {
+    (hour * 3600 + minute * 60 - simulator.now().0 / 1000).rem_euclid(24 * 3600)
 }
 
 /// Returns instances of the coordinators' group.
-fn coordinators(model: &World) -> Vec<String> {
-    instances(model, "Coordinators")
+fn coordinators(simulator: &World) -> Vec<String> {
+    instances(simulator, "Coordinators")
 }
 
 /// Returns instances of a group, the oldest first.
-fn instances(model: &World, logical: &str) -> Vec<String> {
+fn instances(simulator: &World, logical: &str) -> Vec<String> {
     let place = AccountRegion { account: ACCOUNT.into(), region: REGION.into() };
-    model.with(|w| {
+    simulator.with(|w| {
         let groups = w.region(&place).groups.values().filter(|group| group.logical == logical);
         groups.flat_map(|group| group.instances.iter().map(|instance| instance.id.clone())).collect()
     })
 }
 
-fn desired(model: &World) -> Result<usize> {
-    workers(model).map(|((_, desired, _), _)| desired)
+fn desired(simulator: &World) -> Result<usize> {
+    workers(simulator).map(|((_, desired, _), _)| desired)
 }
 
 /// Returns the number of concurrent queries in a given minute: from one up to eight and back.
@@ -125,8 +125,8 @@ impl Hour {
 }
 
 /// Returns the number of active workers, and whether splits outnumber their threads.
-fn served(model: &World, stack: &str) -> (usize, bool) {
-    model.with(|w| {
+fn served(simulator: &World, stack: &str) -> (usize, bool) {
+    simulator.with(|w| {
         let cluster = nodes::of(w, stack);
         let all = cluster.workers();
         let found: Vec<_> = all.iter().filter_map(|id| cluster.nodes.get(id)).collect();
@@ -136,35 +136,35 @@ fn served(model: &World, stack: &str) -> (usize, bool) {
 }
 
 /// Interrupts the oldest Spot Instance. Returns whether there was one.
-fn reclaim(model: &World) -> Result<bool> {
-    let ids = instances(model, "Workers");
+fn reclaim(simulator: &World) -> Result<bool> {
+    let ids = instances(simulator, "Workers");
     ensure!(!ids.is_empty(), "no workers");
-    Ok(ids.iter().any(|id| model.interrupt(REGION, id)))
+    Ok(ids.iter().any(|id| simulator.interrupt(REGION, id)))
 }
 
 fn hour(bench: &Bench, stack: &str, seed: u64) -> Result<Hour> {
-    let model = &bench.model;
-    model.with(|w| nodes::of(w, stack).seed(seed));
+    let simulator = &bench.simulator;
+    simulator.with(|w| nodes::of(w, stack).seed(seed));
     let mut hour = Hour::default();
-    let (mut serving, mut waited, mut before, mut grows) = (0, 0, desired(model)?, true);
-    model.observe(REGION, STACK);
+    let (mut serving, mut waited, mut before, mut grows) = (0, 0, desired(simulator)?, true);
+    simulator.observe(REGION, STACK);
     for second in (0..3600).step_by(usize::try_from(LOOK)?) {
-        ask(model, load(second / 60))?;
-        pass(model, LOOK);
-        let (now, full) = served(model, stack);
-        let size = desired(model)?;
+        ask(simulator, load(second / 60))?;
+        pass(simulator, LOOK);
+        let (now, full) = served(simulator, stack);
+        let size = desired(simulator)?;
         waited = if full && now <= serving && size < 8 { waited + LOOK } else { 0 };
         hour.longest_wait = hour.longest_wait.max(waited);
         hour.turns += usize::from(size != before && (size > before) != grows);
         grows = if size == before { grows } else { size > before };
         (serving, before) = (now, size);
         if second > 0 && second % RECLAIMED == 0 {
-            hour.reclaimed += usize::from(reclaim(model)?);
+            hour.reclaimed += usize::from(reclaim(simulator)?);
         }
-        hour.worker_seconds += LOOK * i64::try_from(workers(model)?.1.len())?;
+        hour.worker_seconds += LOOK * i64::try_from(workers(simulator)?.1.len())?;
         hour.largest = hour.largest.max(size);
     }
-    let report = model.observed(REGION, STACK);
+    let report = simulator.observed(REGION, STACK);
     (hour.finished, hour.failed) = (report.finished, report.failed.len() + report.cut_off.len());
     Ok(hour)
 }
@@ -175,7 +175,7 @@ async fn by_cpu(seed: u64) -> Result<Hour> {
         created(&with(three_workers(), "/ec2", json!({ "workerCount": 1, "workerScaling": "external" }))).await?;
     let group = stored.outputs["workerAutoScalingGroupName"].clone();
     let call = |action: &str, params: Json| {
-        bench.model.call("autoscaling", action, params).map(drop).map_err(|error| anyhow!("{action}: {error:?}"))
+        bench.simulator.call("autoscaling", action, params).map(drop).map_err(|error| anyhow!("{action}: {error:?}"))
     };
     call("UpdateAutoScalingGroup", json!({ "AutoScalingGroupName": group, "MinSize": 1, "MaxSize": 8 }))?;
     let target = json!({
@@ -242,9 +242,9 @@ async fn scaling_follows_load_without_failed_queries() -> Result<()> {
 /// Returns a cluster that has scaled out for five concurrent queries.
 async fn grown() -> Result<(Bench, Stored, usize)> {
     let (bench, stored) = created(&elastic()).await?;
-    ask(&bench.model, 5)?;
-    pass(&bench.model, 900);
-    let size = desired(&bench.model)?;
+    ask(&bench.simulator, 5)?;
+    pass(&bench.simulator, 900);
+    let size = desired(&bench.simulator)?;
     ensure!((4..8).contains(&size), "{size} workers for five queries");
     Ok((bench, stored, size))
 }
@@ -260,11 +260,11 @@ async fn a_size_that_scaling_chose_is_no_drift_and_outlives_updates_and_rolls() 
         [("/stack", json!({ "tags": { "team": "analytics" } })), ("/ec2/workerInstanceType", json!("r5.4xlarge"))]
     {
         program = with(program, change.0, change.1);
-        bench.model.observe(REGION, STACK);
+        bench.simulator.observe(REGION, STACK);
         stored = bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-        let ((least, now, most), _) = workers(&bench.model)?;
+        let ((least, now, most), _) = workers(&bench.simulator)?;
         ensure!((least, most) == (1, 8) && now >= size.min(5), "{least} {now} {most}, and {size} before");
-        ensure!(bench.model.observed(REGION, STACK).failed.is_empty(), "a query fails");
+        ensure!(bench.simulator.observed(REGION, STACK).failed.is_empty(), "a query fails");
     }
     Ok(())
 }
@@ -272,27 +272,28 @@ async fn a_size_that_scaling_chose_is_no_drift_and_outlives_updates_and_rolls() 
 #[tokio::test]
 async fn without_metrics_the_cluster_keeps_its_size() -> Result<()> {
     let (bench, _, size) = grown().await?;
-    bench.model.no_capacity("r4.4xlarge");
-    let gone = bench.model.call("ec2", "TerminateInstances", json!({ "InstanceId": coordinators(&bench.model) }));
+    bench.simulator.no_capacity("r4.4xlarge");
+    let gone =
+        bench.simulator.call("ec2", "TerminateInstances", json!({ "InstanceId": coordinators(&bench.simulator) }));
     gone.map_err(|error| anyhow!("{error:?}"))?;
-    pass(&bench.model, 3600);
-    assert_eq!(desired(&bench.model)?, size);
+    pass(&bench.simulator, 3600);
+    assert_eq!(desired(&bench.simulator)?, size);
     Ok(())
 }
 
 #[tokio::test]
 async fn a_coordinator_that_is_lost_while_workers_come_changes_nothing_for_them() -> Result<()> {
     let (bench, _) = created(&with(elastic(), "/ec2/haCoordinatorCount", json!(2))).await?;
-    ask(&bench.model, 5)?;
-    pass(&bench.model, 90);
-    let began = desired(&bench.model)?;
-    let first = &coordinators(&bench.model)[..1];
-    let gone = bench.model.call("ec2", "TerminateInstances", json!({ "InstanceId": first }));
+    ask(&bench.simulator, 5)?;
+    pass(&bench.simulator, 90);
+    let began = desired(&bench.simulator)?;
+    let first = &coordinators(&bench.simulator)[..1];
+    let gone = bench.simulator.call("ec2", "TerminateInstances", json!({ "InstanceId": first }));
     gone.map_err(|error| anyhow!("{error:?}"))?;
     let mut size = began;
     for _ in 0..60 {
-        pass(&bench.model, 15);
-        let now = desired(&bench.model)?;
+        pass(&bench.simulator, 15);
+        let now = desired(&bench.simulator)?;
         ensure!(now >= size, "{size} workers become {now} while five queries at a time come");
         size = now;
     }
@@ -303,10 +304,10 @@ async fn a_coordinator_that_is_lost_while_workers_come_changes_nothing_for_them(
 #[tokio::test]
 async fn missing_capacity_keeps_workers_and_is_reported() -> Result<()> {
     let (bench, stored) = created(&elastic()).await?;
-    bench.model.no_capacity("r4.4xlarge");
-    ask(&bench.model, 5)?;
-    pass(&bench.model, 600);
-    assert_eq!(workers(&bench.model)?.1.len(), 1);
+    bench.simulator.no_capacity("r4.4xlarge");
+    ask(&bench.simulator, 5)?;
+    pass(&bench.simulator, 600);
+    assert_eq!(workers(&bench.simulator)?.1.len(), 1);
     let (found, _) = bench.invoke("starburst:index:getCluster", &json!({ "stackName": stored.id })).await?;
     let reason = found["workersDesiredReason"].as_str().context("a reason")?;
     let why = "queries wait, but EC2 cannot launch workers: We currently do not have sufficient r4.4xlarge capacity";
@@ -317,13 +318,13 @@ async fn missing_capacity_keeps_workers_and_is_reported() -> Result<()> {
 #[tokio::test]
 async fn toggling_auto_scaling_replaces_no_node() -> Result<()> {
     let (bench, stored) = created(&three_workers()).await?;
-    let before = workers(&bench.model)?;
+    let before = workers(&bench.simulator)?;
     let scaling = with(three_workers(), "/ec2/autoScaling", json!({ "minWorkers": 2, "maxWorkers": 6 }));
     let stored = bench.update(&stored, &scaling).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    assert_eq!(workers(&bench.model)?, ((2, 3, 6), before.1.clone()));
+    assert_eq!(workers(&bench.simulator)?, ((2, 3, 6), before.1.clone()));
     let stored =
         bench.update(&stored, &three_workers()).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    assert_eq!(workers(&bench.model)?, before);
+    assert_eq!(workers(&bench.simulator)?, before);
     let checked = bench.checked(Some(&stored.inputs), &three_workers()).await?;
     ensure!(bench.diff(&stored, &checked).await?.changes != DiffChanges::DiffSome as i32, "nothing is left to change");
     Ok(())
@@ -332,11 +333,11 @@ async fn toggling_auto_scaling_replaces_no_node() -> Result<()> {
 #[tokio::test]
 async fn bounds_that_somebody_changed_are_drift_and_are_set_back() -> Result<()> {
     let (bench, stored) = created(&elastic()).await?;
-    ensure!(bench.model.set_group_size(REGION, "Workers", 1, 1, 30), "there is a group");
+    ensure!(bench.simulator.set_group_size(REGION, "Workers", 1, 1, 30), "there is a group");
     let drifted = bench.refresh(&stored).await?.context("it is there")?;
     assert_eq!(drifted.inputs["ec2"]["autoScaling"]["maxWorkers"], 30);
     bench.update(&drifted, &elastic()).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    assert_eq!(workers(&bench.model)?.0, (1, 1, 8));
+    assert_eq!(workers(&bench.simulator)?.0, (1, 1, 8));
     Ok(())
 }
 
@@ -352,14 +353,14 @@ fn by_the_clock() -> Json {
 #[tokio::test]
 async fn without_queries_all_workers_leave_and_the_next_query_waits_for_one() -> Result<()> {
     let (bench, stored) = created(&with(elastic(), "/ec2/autoScaling/idleStop", json!("30m"))).await?;
-    let model = &bench.model;
-    ask(model, 1)?;
-    pass(model, 300);
-    model.clients(REGION, STACK, None);
-    pass(model, 1500);
-    assert_eq!(desired(model)?, 1, "25 minutes without a query");
-    pass(model, 900);
-    assert_eq!(workers(model)?, ((0, 0, 8), BTreeSet::new()));
+    let simulator = &bench.simulator;
+    ask(simulator, 1)?;
+    pass(simulator, 300);
+    simulator.clients(REGION, STACK, None);
+    pass(simulator, 1500);
+    assert_eq!(desired(simulator)?, 1, "25 minutes without a query");
+    pass(simulator, 900);
+    assert_eq!(workers(simulator)?, ((0, 0, 8), BTreeSet::new()));
     // Neither a refresh nor an update restarts the workers.
     let stored = bench.refresh(&stored).await?.context("it is there")?;
     assert_eq!(stored.inputs["ec2"]["autoScaling"]["minWorkers"], 1);
@@ -367,42 +368,42 @@ async fn without_queries_all_workers_leave_and_the_next_query_waits_for_one() ->
     let program = with(program, "/stack", json!({ "tags": { "team": "analytics" } }));
     let stored = bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
     // Trino loads a catalog only while it has a worker, so the update must not wait for it.
-    let (program, begun) = (with(program, "/catalogs", json!({ "bench": { "tpch": {} } })), model.now());
+    let (program, begun) = (with(program, "/catalogs", json!({ "bench": { "tpch": {} } })), simulator.now());
     bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    ensure!(model.now().0 - begun.0 < 60_000, "the update waits for coordinators that cannot take the change");
-    assert_eq!(desired(model)?, 0);
-    model.observe(REGION, STACK);
-    let (begun, work) = (model.now(), Load { every: 0, splits: 1, waves: 1, split: (1_000, 1_000) });
-    ensure!(model.clients(REGION, STACK, Some(Clients { count: 1, threads: THREADS, work })), "there is a stack");
-    while model.observed(REGION, STACK).finished == 0 {
-        pass(model, 1);
-        ensure!(model.now().0 - begun.0 < 180_000, "no answer after three minutes");
+    ensure!(simulator.now().0 - begun.0 < 60_000, "the update waits for coordinators that cannot take the change");
+    assert_eq!(desired(simulator)?, 0);
+    simulator.observe(REGION, STACK);
+    let (begun, work) = (simulator.now(), Load { every: 0, splits: 1, waves: 1, split: (1_000, 1_000) });
+    ensure!(simulator.clients(REGION, STACK, Some(Clients { count: 1, threads: THREADS, work })), "there is a stack");
+    while simulator.observed(REGION, STACK).finished == 0 {
+        pass(simulator, 1);
+        ensure!(simulator.now().0 - begun.0 < 180_000, "no answer after three minutes");
     }
-    println!("the first answer after {} s", (model.now().0 - begun.0) / 1000);
-    assert_eq!(desired(model)?, 1, "one query needs one worker");
-    ensure!(model.observed(REGION, STACK).failed.is_empty(), "a query fails");
+    println!("the first answer after {} s", (simulator.now().0 - begun.0) / 1000);
+    assert_eq!(desired(simulator)?, 1, "one query needs one worker");
+    ensure!(simulator.observed(REGION, STACK).failed.is_empty(), "a query fails");
     Ok(())
 }
 
 #[tokio::test]
 async fn scheduled_minimum_survives_updates() -> Result<()> {
     let (bench, stored) = created(&by_the_clock()).await?;
-    let model = &bench.model;
+    let simulator = &bench.simulator;
     // Virtual time begins at 09:00 UTC. The next morning has 07:30 in Berlin at 06:30 UTC.
-    pass(model, 22 * 3600);
-    assert_eq!(workers(model)?.0, (4, 4, 8));
+    pass(simulator, 22 * 3600);
+    assert_eq!(workers(simulator)?.0, (4, 4, 8));
     let refreshed = bench.refresh(&stored).await?.context("it is there")?;
     assert_eq!(refreshed.inputs, stored.inputs, "the clock is no drift");
     let program = with(by_the_clock(), "/ec2/autoScaling/maxWorkers", json!(9));
     let stored =
         bench.update(&refreshed, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    assert_eq!(workers(model)?.0, (4, 4, 9));
+    assert_eq!(workers(simulator)?.0, (4, 4, 9));
     // Reordered schedule entries keep their positions in the stack.
     let mut program = program;
     program["ec2"]["autoScaling"]["schedule"].as_array_mut().context("a schedule")?.reverse();
     bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    pass(model, 16 * 3600);
-    assert_eq!(workers(model)?.0, (0, 0, 9), "after 20:00 nobody asks");
+    pass(simulator, 16 * 3600);
+    assert_eq!(workers(simulator)?.0, (0, 0, 9), "after 20:00 nobody asks");
     Ok(())
 }
 
@@ -410,15 +411,15 @@ async fn scheduled_minimum_survives_updates() -> Result<()> {
 async fn schedule_applies_during_and_after_updates() -> Result<()> {
     let (bench, stored) = created(&by_the_clock()).await?;
     // The coordinator's replacement starts at 06:28 UTC, and the schedule fires at 06:30.
-    pass(&bench.model, until(&bench.model, 6, 28));
+    pass(&bench.simulator, until(&bench.simulator, 6, 28));
     let program = with(by_the_clock(), "/ec2/coordinatorInstanceType", json!("r5.4xlarge"));
     let stored = bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    assert_eq!(workers(&bench.model)?.0, (4, 4, 8));
+    assert_eq!(workers(&bench.simulator)?.0, (4, 4, 8));
     // Lower the maximum below the minimum that the schedule had set.
     let mut program = with(program, "/ec2/autoScaling/maxWorkers", json!(3));
     program["ec2"]["autoScaling"]["schedule"][0]["minWorkers"] = json!(3);
     bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    assert_eq!(workers(&bench.model)?.0, (3, 3, 3));
+    assert_eq!(workers(&bench.simulator)?.0, (3, 3, 3));
     Ok(())
 }
 
@@ -426,29 +427,29 @@ async fn schedule_applies_during_and_after_updates() -> Result<()> {
 async fn roll_keeps_the_scheduled_minimum() -> Result<()> {
     let (bench, stored) = created(&by_the_clock()).await?;
     // As above, but two workers were started manually, and their replacement starts after 06:30.
-    pass(&bench.model, until(&bench.model, 6, 27));
+    pass(&bench.simulator, until(&bench.simulator, 6, 27));
     let group = stored.outputs["workerAutoScalingGroupName"].clone();
     let two = json!({ "AutoScalingGroupName": group, "DesiredCapacity": "2" });
-    bench.model.call("autoscaling", "SetDesiredCapacity", two).map_err(|error| anyhow!("{error:?}"))?;
-    pass(&bench.model, 60);
-    assert_eq!(workers(&bench.model)?.0, (0, 2, 8));
+    bench.simulator.call("autoscaling", "SetDesiredCapacity", two).map_err(|error| anyhow!("{error:?}"))?;
+    pass(&bench.simulator, 60);
+    assert_eq!(workers(&bench.simulator)?.0, (0, 2, 8));
     let program = with(by_the_clock(), "/ec2/coordinatorInstanceType", json!("r5.4xlarge"));
     let program = with(program, "/ec2/workerInstanceType", json!("r5.8xlarge"));
     bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    assert_eq!(workers(&bench.model)?.0, (4, 4, 8));
+    assert_eq!(workers(&bench.simulator)?.0, (4, 4, 8));
     Ok(())
 }
 
 #[tokio::test]
 async fn an_update_that_fails_after_a_time_of_the_schedule_is_rolled_back() -> Result<()> {
     let (bench, stored) = created(&by_the_clock()).await?;
-    pass(&bench.model, until(&bench.model, 6, 28));
-    bench.model.no_capacity("r5.8xlarge");
+    pass(&bench.simulator, until(&bench.simulator, 6, 28));
+    bench.simulator.no_capacity("r5.8xlarge");
     let program = with(by_the_clock(), "/ec2/coordinatorInstanceType", json!("r5.4xlarge"));
     let program = with(program, "/ec2/workerInstanceType", json!("r5.8xlarge"));
     let apply_failure = failed(bench.update(&stored, &program).await?)?;
     ensure!(apply_failure.text.contains("is back in its former state"), "{}", apply_failure.text);
-    assert_eq!(workers(&bench.model)?.0, (4, 4, 8));
+    assert_eq!(workers(&bench.simulator)?.0, (4, 4, 8));
     Ok(())
 }
 
@@ -457,7 +458,7 @@ async fn a_restart_of_the_cluster_keeps_the_size_that_scaling_chose() -> Result<
     let (bench, stored, size) = grown().await?;
     let program = with(elastic(), "/presto", json!({ "httpPort": 8090 }));
     bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    let now = desired(&bench.model)?;
+    let now = desired(&bench.simulator)?;
     ensure!(now >= size, "{now} workers, and {size} before");
     Ok(())
 }
@@ -466,12 +467,12 @@ async fn a_restart_of_the_cluster_keeps_the_size_that_scaling_chose() -> Result<
 async fn coordinator_rollback_keeps_the_scaled_size() -> Result<()> {
     let two = with(elastic(), "/ec2/haCoordinatorCount", json!(2));
     let (bench, stored) = created(&two).await?;
-    bench.model.no_capacity("r5.8xlarge");
-    ask(&bench.model, 5)?;
+    bench.simulator.no_capacity("r5.8xlarge");
+    ask(&bench.simulator, 5)?;
     let program = with(two, "/ec2/coordinatorInstanceType", json!("r5.8xlarge"));
     let apply_failure = failed(bench.update(&stored, &program).await?)?;
     ensure!(apply_failure.text.contains("is back in its former state"), "{}", apply_failure.text);
-    let now = desired(&bench.model)?;
+    let now = desired(&bench.simulator)?;
     ensure!(now >= 4, "{now} workers for five queries");
     Ok(())
 }
@@ -481,22 +482,22 @@ async fn disabling_auto_scaling_overrides_the_schedule() -> Result<()> {
     let by_day = json!([{ "recurrence": "30 7 * * *", "timeZone": "Europe/Berlin", "minWorkers": 4 }]);
     let two = with(elastic(), "/ec2/workerCount", json!(2));
     let (bench, stored) = created(&with(two, "/ec2/autoScaling/schedule", by_day)).await?;
-    pass(&bench.model, until(&bench.model, 7, 0));
-    assert_eq!(workers(&bench.model)?.0, (4, 4, 8));
+    pass(&bench.simulator, until(&bench.simulator, 7, 0));
+    assert_eq!(workers(&bench.simulator)?.0, (4, 4, 8));
     let program = with(three_workers(), "/ec2", json!({ "workerCount": 1 }));
     bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    assert_eq!(workers(&bench.model)?.0, (1, 1, 2));
+    assert_eq!(workers(&bench.simulator)?.0, (1, 1, 2));
     Ok(())
 }
 
 /// Fails a rolling update of the workers, whose rollback sends the size stored in the stack.
 async fn rolls_back(bench: &Bench, stored: &Stored, program: Json) -> Result<()> {
-    bench.model.no_capacity("r5.8xlarge");
-    let before = workers(&bench.model)?.0;
+    bench.simulator.no_capacity("r5.8xlarge");
+    let before = workers(&bench.simulator)?.0;
     let program = with(program, "/ec2/workerInstanceType", json!("r5.8xlarge"));
     let apply_failure = failed(bench.update(stored, &program).await?)?;
     ensure!(apply_failure.text.contains("is back in its former state"), "{}", apply_failure.text);
-    assert_eq!(workers(&bench.model)?.0, before);
+    assert_eq!(workers(&bench.simulator)?.0, before);
     Ok(())
 }
 
@@ -505,7 +506,7 @@ async fn rollback_works_after_raising_the_minimum() -> Result<()> {
     let (bench, stored, size) = grown().await?;
     let program = with(with(elastic(), "/ec2/autoScaling/minWorkers", json!(3)), "/ec2/workerCount", json!(3));
     let stored = bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    assert_eq!(workers(&bench.model)?.0, (3, size, 8));
+    assert_eq!(workers(&bench.simulator)?.0, (3, size, 8));
     rolls_back(&bench, &stored, program).await
 }
 
@@ -518,12 +519,12 @@ async fn a_rollback_sets_the_sizes_of_the_workers_once() -> Result<()> {
     ] {
         let (bench, stored, size) = grown().await?;
         let group = stored.outputs["workerAutoScalingGroupName"].as_str().context("the group")?;
-        ensure!(bench.model.set_group_size(REGION, group, 2, size, 12), "an operator changes the bounds");
-        bench.model.no_capacity("r5.8xlarge");
-        bench.model.clear_calls();
+        ensure!(bench.simulator.set_group_size(REGION, group, 2, size, 12), "an operator changes the bounds");
+        bench.simulator.no_capacity("r5.8xlarge");
+        bench.simulator.clear_calls();
         failed(bench.update(&stored, &with(program, "/ec2/workerInstanceType", json!("r5.8xlarge"))).await?)?;
-        let resized = bench.model.calls().iter().filter(|call| call.action == "UpdateAutoScalingGroup").count();
-        assert_eq!((resized, workers(&bench.model)?.0), (calls, (1, size, 8)));
+        let resized = bench.simulator.calls().iter().filter(|call| call.action == "UpdateAutoScalingGroup").count();
+        assert_eq!((resized, workers(&bench.simulator)?.0), (calls, (1, size, 8)));
     }
     Ok(())
 }
@@ -532,27 +533,27 @@ async fn a_rollback_sets_the_sizes_of_the_workers_once() -> Result<()> {
 async fn idle_cluster_rolls_back_after_lowering_the_maximum() -> Result<()> {
     let program = with(with(elastic(), "/ec2/autoScaling/idleStop", json!("30m")), "/ec2/workerCount", json!(4));
     let (bench, stored) = created(&program).await?;
-    pass(&bench.model, 2 * 3600);
-    assert_eq!(workers(&bench.model)?.0, (0, 0, 8));
+    pass(&bench.simulator, 2 * 3600);
+    assert_eq!(workers(&bench.simulator)?.0, (0, 0, 8));
     let program = with(with(program, "/ec2/autoScaling/maxWorkers", json!(3)), "/ec2/workerCount", json!(1));
     let stored = bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    assert_eq!(workers(&bench.model)?.0, (0, 1, 3));
+    assert_eq!(workers(&bench.simulator)?.0, (0, 1, 3));
     rolls_back(&bench, &stored, program).await
 }
 
 #[tokio::test]
 async fn new_coordinator_starts_no_workers_when_idle() -> Result<()> {
     let (bench, _) = created(&with(elastic(), "/ec2/autoScaling/idleStop", json!("30m"))).await?;
-    pass(&bench.model, 3600);
-    assert_eq!(desired(&bench.model)?, 0);
-    let before = coordinators(&bench.model);
-    let gone = bench.model.call("ec2", "TerminateInstances", json!({ "InstanceId": before }));
+    pass(&bench.simulator, 3600);
+    assert_eq!(desired(&bench.simulator)?, 0);
+    let before = coordinators(&bench.simulator);
+    let gone = bench.simulator.call("ec2", "TerminateInstances", json!({ "InstanceId": before }));
     gone.map_err(|error| anyhow!("{error:?}"))?;
     for _ in 0..40 {
-        pass(&bench.model, 30);
-        assert_eq!(desired(&bench.model)?, 0);
+        pass(&bench.simulator, 30);
+        assert_eq!(desired(&bench.simulator)?, 0);
     }
-    ensure!(coordinators(&bench.model) != before, "there is a new coordinator");
+    ensure!(coordinators(&bench.simulator) != before, "there is a new coordinator");
     Ok(())
 }
 
@@ -560,11 +561,15 @@ async fn new_coordinator_starts_no_workers_when_idle() -> Result<()> {
 async fn a_type_without_capacity_is_replaced_by_another_one() -> Result<()> {
     let (bench, _) = created(&on_spot()).await?;
     for kind in ["r4.4xlarge", "r5.4xlarge"] {
-        bench.model.no_capacity(kind);
+        bench.simulator.no_capacity(kind);
     }
-    ask(&bench.model, 4)?;
-    pass(&bench.model, 600);
-    ensure!(desired(&bench.model)? > 2 && workers(&bench.model)?.1.len() > 2, "{:?}", workers(&bench.model)?);
+    ask(&bench.simulator, 4)?;
+    pass(&bench.simulator, 600);
+    ensure!(
+        desired(&bench.simulator)? > 2 && workers(&bench.simulator)?.1.len() > 2,
+        "{:?}",
+        workers(&bench.simulator)?
+    );
     Ok(())
 }
 
@@ -574,8 +579,8 @@ async fn a_hundred_idle_workers_leave_in_few_rounds() -> Result<()> {
     let (bench, _) = created(&with(three_workers(), "/ec2", ec2)).await?;
     let mut sizes = vec![100];
     for _ in 0..3600 / LOOK {
-        pass(&bench.model, LOOK);
-        sizes.push(desired(&bench.model)?);
+        pass(&bench.simulator, LOOK);
+        sizes.push(desired(&bench.simulator)?);
         sizes.dedup();
     }
     ensure!(sizes.len() <= 4 && sizes.last() == Some(&1), "{sizes:?}");
@@ -585,10 +590,10 @@ async fn a_hundred_idle_workers_leave_in_few_rounds() -> Result<()> {
 #[tokio::test]
 async fn new_bounds_keep_the_workers_also_if_cloudformation_then_sets_all_sizes() -> Result<()> {
     let (bench, stored, size) = grown().await?;
-    bench.model.settings(|settings| settings.opposites = vec![Opposite::OneSizeSetsAll]);
-    let before = workers(&bench.model)?.1;
+    bench.simulator.settings(|settings| settings.opposites = vec![Opposite::OneSizeSetsAll]);
+    let before = workers(&bench.simulator)?.1;
     let program = with(elastic(), "/ec2/autoScaling/maxWorkers", json!(12));
     bench.update(&stored, &program).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
-    assert_eq!(workers(&bench.model)?, ((1, size, 12), before));
+    assert_eq!(workers(&bench.simulator)?, ((1, size, 12), before));
     Ok(())
 }

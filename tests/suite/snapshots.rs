@@ -19,7 +19,7 @@ fn with_superset() -> Program {
 fn snapshot(outside: &Outside<'_>, fields: &Json) -> Result<String> {
     let taken = outside.call("ec2", "CreateSnapshot", json!({ "VolumeId": outside.physical("SupersetVolume")? }))?;
     let id = taken["snapshotId"].as_str().context("an ID")?;
-    outside.model.with(|state| {
+    outside.simulator.with(|state| {
         for stored in state.places.values_mut().filter_map(|region| region.kind("snapshot").get_mut(id)) {
             fields.as_object().into_iter().flatten().for_each(|(name, value)| stored[name] = value.clone());
         }
@@ -40,9 +40,9 @@ fn each_volume_turns_off_and_on_with_its_snapshot() -> Result<()> {
             let preview = apply_as_previewed(client, &program.with(input, id.as_str()))?.success()?;
             preview.shows(&format!("restored from snapshot {id} of cluster suite-dev-joint"))?;
 
-            let before = Inventory::of(outside.model);
+            let before = Inventory::of(outside.simulator);
             client.apply(&program)?.success()?;
-            ensure!(Inventory::of(outside.model) == before, "removing the input changed the stack");
+            ensure!(Inventory::of(outside.simulator) == before, "removing the input changed the stack");
             apply_as_previewed(client, &program.with("stack.tags.after", volume))?.success()?;
             client.apply(&program.with(input, id.as_str()))?.success()?;
             assert_eq!(outside.source_of(volume)?, *id);
@@ -59,7 +59,7 @@ fn each_volume_turns_off_and_on_with_its_snapshot() -> Result<()> {
 fn an_unusable_snapshot_stops_a_replacement() -> Result<()> {
     with_cluster(&with_superset(), |client, outside| {
         let (moved, before) =
-            (with_superset().with("network.subnetId", seed::PRIVATE_SUBNET), Inventory::of(outside.model));
+            (with_superset().with("network.subnetId", seed::PRIVATE_SUBNET), Inventory::of(outside.simulator));
         let tag = |key: &str| json!([{ "key": key, "value": "metastore" }]);
         for (fields, error) in [
             (json!({ "status": "pending" }), "aws ec2 wait snapshot-completed"),
@@ -77,7 +77,7 @@ fn an_unusable_snapshot_stops_a_replacement() -> Result<()> {
             .apply(&moved.with(SUPERSET, usable.as_str()).with("stack.templateVersion", "5"))?
             .refused("needs version 6")?;
         client.apply(&with_superset().with(SUPERSET, usable))?.refused("SB1216")?;
-        ensure!(Inventory::of(outside.model) == before);
+        ensure!(Inventory::of(outside.simulator) == before);
         Ok(())
     })
 }
@@ -110,7 +110,7 @@ fn a_lost_volume_comes_back_from_its_last_snapshot() -> Result<()> {
 #[test]
 fn denied_snapshot_lookup_prints_a_command() -> Result<()> {
     with_cluster(&with_superset(), |client, outside| {
-        outside.model.settings(|settings| settings.denied.push("ec2:DescribeSnapshots".to_owned()));
+        outside.simulator.settings(|settings| settings.denied.push("ec2:DescribeSnapshots".to_owned()));
         client.destroy(&with_superset())?.success()?.shows("aws ec2 describe-snapshots").map(drop)
     })
 }

@@ -57,7 +57,7 @@ async fn standing(row: &Row) -> Result<(Bench, Stored)> {
     let stored = created(&bench, &workers(3)).await?;
     let arn = stored.id.clone();
     match row.status.as_str() {
-        "(no stack)" => ensure!(bench.model.remove_stack(REGION, STACK), "there is no stack to remove"),
+        "(no stack)" => ensure!(bench.simulator.remove_stack(REGION, STACK), "there is no stack to remove"),
         shown => {
             let status = match shown {
                 "…_IN_PROGRESS (unknown)" => "NEW_IN_PROGRESS",
@@ -65,7 +65,7 @@ async fn standing(row: &Row) -> Result<(Bench, Stored)> {
                 known => known,
             };
             let next = row.of.is_busy().then(|| leads_to(status));
-            bench.model.with(|state| {
+            bench.simulator.with(|state| {
                 put(state, &arn, status);
                 if let Some(next) = next {
                     state.after(MOVES_ON, move |state| put(state, &arn, next));
@@ -73,13 +73,13 @@ async fn standing(row: &Row) -> Result<(Bench, Stored)> {
             });
         }
     }
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     Ok((bench, stored))
 }
 
 fn tried(bench: &Bench) -> Vec<String> {
     let verbs = ["Create", "Update", "Delete", "Execute", "Cancel", "Continue", "Rollback"];
-    let calls = bench.model.calls().into_iter().filter(|call| call.service == "cloudformation");
+    let calls = bench.simulator.calls().into_iter().filter(|call| call.service == "cloudformation");
     calls.map(|call| call.action).filter(|action| verbs.iter().any(|verb| action.starts_with(verb))).collect()
 }
 
@@ -136,10 +136,10 @@ fn after_waiting(row: &Row, goal: Goal) -> Decision {
 
 async fn cell(row: &Row, goal: Goal, decision: Decision) -> Result<()> {
     let (bench, stored) = standing(row).await?;
-    let before = bench.model.now();
+    let before = bench.simulator.now();
     let seen = carried_out(&bench, &stored, goal).await?;
     if decision == Decision::AwaitThenDecide {
-        ensure!(bench.model.now().0 - before.0 >= MOVES_ON, "it did not wait");
+        ensure!(bench.simulator.now().0 - before.0 >= MOVES_ON, "it did not wait");
         return is_as_decided(after_waiting(row, goal), &seen);
     }
     // A refresh reports a deleted stack as missing, which is not an error.
@@ -175,5 +175,5 @@ async fn every_status_and_goal_follows_the_table() -> Result<()> {
 
 /// Returns the status of the cluster's stack.
 fn status(bench: &Bench) -> Result<String> {
-    bench.model.stack_status(REGION, STACK).context("there is no stack")
+    bench.simulator.stack_status(REGION, STACK).context("there is no stack")
 }

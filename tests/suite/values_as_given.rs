@@ -29,12 +29,15 @@ async fn is_the_same(given: &Json, usual: &Json) -> Result<()> {
     created(&spelled.pulumi, given).await?;
     spelled.terraform.apply(&spelled.config(given)).await?;
     plain.apply(usual).await?;
-    assert_eq!(spelled.models().map(|model| stacks(&model)), plain.models().map(|model| stacks(&model)));
+    assert_eq!(
+        spelled.simulators().map(|simulator| stacks(&simulator)),
+        plain.simulators().map(|simulator| stacks(&simulator))
+    );
     assert_eq!(spelled.terraform.apply(&spelled.config(given)).await?.action, Action::NoOp);
     let larger = |program: &Json| with(program.clone(), "/ec2/workerCount", json!(4));
     spelled.terraform.apply(&spelled.config(&larger(given))).await?;
     plain.apply(&larger(usual)).await?;
-    assert_eq!(stacks(&spelled.terraform.model), stacks(&plain.terraform.model));
+    assert_eq!(stacks(&spelled.terraform.simulator), stacks(&plain.terraform.simulator));
     Ok(())
 }
 

@@ -16,8 +16,8 @@ use starburst_provider::environment::{Connection, Environment};
 use starburst_provider::files::ProgramFiles;
 
 /// Publishes a newer image of Amazon Linux.
-pub fn publish_image(model: &fake::World, id: &str) {
-    model.with(|state| {
+pub fn publish_image(simulator: &fake::World, id: &str) {
+    simulator.with(|state| {
         for region in state.places.values_mut() {
             let images = region.kind("image");
             if let Some(mut image) = images.get(fake::seed::IMAGE_X86).cloned() {
@@ -30,16 +30,16 @@ pub fn publish_image(model: &fake::World, id: &str) {
 }
 
 /// Sets the number of free addresses in every subnet.
-pub fn set_free_addresses(model: &fake::World, free: u32) {
-    model.with(|state| {
+pub fn set_free_addresses(simulator: &fake::World, free: u32) {
+    simulator.with(|state| {
         let subnets = state.places.values_mut().flat_map(|region| region.kind("subnet").values_mut());
         subnets.for_each(|subnet| subnet["availableIpAddressCount"] = free.into());
     });
 }
 
 /// Returns the IDs of all group instances that are not terminating.
-pub fn nodes(model: &fake::World) -> BTreeSet<String> {
-    model.with(|state| {
+pub fn nodes(simulator: &fake::World) -> BTreeSet<String> {
+    simulator.with(|state| {
         let groups = state.places.values().flat_map(|region| region.groups.values());
         let instances = groups.flat_map(|group| group.instances.iter());
         instances.filter(|one| !one.state.starts_with("Terminat")).map(|one| one.id.clone()).collect()
@@ -49,7 +49,7 @@ pub fn nodes(model: &fake::World) -> BTreeSet<String> {
 /// A running simulator and its provider environment. The server stops on drop.
 pub struct Started {
     /// The AWS simulator.
-    pub model: Arc<fake::World>,
+    pub simulator: Arc<fake::World>,
     /// Its server.
     pub server: fake::Server,
     /// The environment to create a provider with.
@@ -72,27 +72,27 @@ impl Started {
 /// Starts a seeded simulator in virtual time.
 pub async fn start(durations: fake::durations::Durations) -> Result<Started> {
     let clock = fake::SimClock::new();
-    let model = fake::World::new(fake::WorldConfig { durations, ..fake::WorldConfig::simulated(&clock) });
-    serve(model).await
+    let simulator = fake::World::new(fake::WorldConfig { durations, ..fake::WorldConfig::simulated(&clock) });
+    serve(simulator).await
 }
 
 /// Starts an independent copy of an idle simulator.
 pub async fn start_from(quiet: &fake::World) -> Result<Started> {
-    let (model, _) = quiet.copied().context("the simulator still has pending events")?;
-    serve(model).await
+    let (simulator, _) = quiet.copied().context("the simulator still has pending events")?;
+    serve(simulator).await
 }
 
 /// Serves an existing simulator on another port.
-pub async fn serve(model: Arc<fake::World>) -> Result<Started> {
-    let clock = model.virtual_clock().context("the simulator runs in real time")?;
-    let server = fake::serve(model.clone()).await?;
+pub async fn serve(simulator: Arc<fake::World>) -> Result<Started> {
+    let clock = simulator.virtual_clock().context("the simulator runs in real time")?;
+    let server = fake::serve(simulator.clone()).await?;
     let world = ModelWorld {
         clock: clock.clone(),
         endpoint: server.endpoint.clone(),
         files: ProgramFiles::here(),
         state_location: "one".to_owned(),
     };
-    Ok(Started { model, server, world: Arc::new(world), clock })
+    Ok(Started { simulator, server, world: Arc::new(world), clock })
 }
 
 /// Returns durations that make every simulated operation finish almost instantly.

@@ -8,17 +8,17 @@ use super::pulumi::STACK;
 
 /// Changes resources directly, as a user of the console would.
 pub struct Outside<'a> {
-    pub model: &'a fake::World,
+    pub simulator: &'a fake::World,
 }
 
 impl Outside<'_> {
     pub fn call(&self, service: &str, action: &str, params: Json) -> Result<Json> {
-        self.model.call(service, action, params).map_err(|error| anyhow!("{service} {action}: {error}"))
+        self.simulator.call(service, action, params).map_err(|error| anyhow!("{service} {action}: {error}"))
     }
 
     /// Returns the name of the only stack, or the usual one.
     pub fn stack_name(&self) -> String {
-        self.model.with(|state| {
+        self.simulator.with(|state| {
             let stacks = state.places.values().flat_map(|region| region.stacks.values());
             match Vec::from_iter(stacks.filter(|stack| stack.deleted.is_none()))[..] {
                 [only] => only.name.clone(),
@@ -46,9 +46,9 @@ impl Outside<'_> {
         let id = self.physical(logical)?;
         let request = json!({ "AutoScalingGroupName": id, "ForceDelete": true });
         if self.call("autoscaling", "DeleteAutoScalingGroup", request).is_ok() {
-            self.model.advance_to(self.model.now().plus_ms(30 * 60_000));
+            self.simulator.advance_to(self.simulator.now().plus_ms(30 * 60_000));
         }
-        self.model.with(|state| {
+        self.simulator.with(|state| {
             for region in state.places.values_mut() {
                 // Scaling policies and scheduled actions are deleted with their group.
                 region.objects.retain(|_, object| object.properties["AutoScalingGroupName"] != id);
@@ -110,7 +110,7 @@ impl Outside<'_> {
         let nodes = all.pointer("/AutoScalingGroups/0/Instances").and_then(Json::as_array).context("no nodes")?;
         let ids: Vec<&Json> = nodes.iter().map(|node| &node["InstanceId"]).collect();
         self.call("ec2", "TerminateInstances", json!({ "InstanceId": ids }))?;
-        self.model.advance_to(self.model.now().plus_ms(30 * 60_000));
+        self.simulator.advance_to(self.simulator.now().plus_ms(30 * 60_000));
         Ok(())
     }
 
@@ -168,7 +168,7 @@ impl Outside<'_> {
     /// Calls UpdateStack with these parameters, keeping the previous values of the others.
     pub fn stack(&self, changes: &[(&str, &str)], more: Json) -> Result<()> {
         self.start_update(changes, more)?;
-        self.model.settle(10_000);
+        self.simulator.settle(10_000);
         Ok(())
     }
 

@@ -31,7 +31,7 @@ pub const REGION: &str = "us-east-1";
 /// A simulator and a provider that share a clock.
 pub struct Bench {
     /// The AWS simulator.
-    pub model: Arc<fake::World>,
+    pub simulator: Arc<fake::World>,
     provider: Provider,
     world: Arc<dyn Environment>,
     args: Json,
@@ -86,13 +86,13 @@ impl Bench {
     }
 
     /// Uses a running simulator, with extra provider settings.
-    pub async fn on(extra: Json, Started { model, server, world, .. }: Started) -> Result<Self> {
+    pub async fn on(extra: Json, Started { simulator, server, world, .. }: Started) -> Result<Self> {
         let mut args = json!({ "region": REGION });
         for (key, value) in extra.as_object().into_iter().flatten() {
             args[key] = value.clone();
         }
         let provider = Provider::new(world.clone(), None);
-        let mut bench = Self { model, provider, world, args, engine: None, _server: server };
+        let mut bench = Self { simulator, provider, world, args, engine: None, _server: server };
         bench.restart().await?;
         Ok(bench)
     }

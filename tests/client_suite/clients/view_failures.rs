@@ -40,8 +40,8 @@ fn views_show_a_kept_failed_stack() -> Result<()> {
 
 fn kept_failure() -> Result<()> {
     let (backend, project) = started(&[("      stack:\n", "      stack:\n        onFailure: keep\n")])?;
-    let model = backend.world().context("the model")?;
-    model.fail_resource("LogGroup", Phase::Create, "a quota", 1);
+    let simulator = backend.world().context("the model")?;
+    simulator.fail_resource("LogGroup", Phase::Create, "a quota", 1);
     let failed = project.up()?.failure()?;
     ensure!(failed.text().contains("a quota"), "{}", failed.text());
     assert_eq!(status(&project, "analytics-LogGroup")?, "CREATE_FAILED");
@@ -61,8 +61,8 @@ fn cleanup() -> Result<()> {
     let (backend, project) = started(&[(off, on)])?;
     project.up()?.success()?;
     assert_eq!(status(&project, "analytics-Dashboard")?, "CREATE_COMPLETE");
-    let model = backend.world().context("the model")?;
-    model.fail_resource("Dashboard", Phase::Delete, "it is in use", 3);
+    let simulator = backend.world().context("the model")?;
+    simulator.fail_resource("Dashboard", Phase::Delete, "it is in use", 3);
     let file = project.folder().join("Pulumi.yaml");
     std::fs::write(&file, std::fs::read_to_string(&file)?.replace(on, off))?;
     project.up()?.success()?;

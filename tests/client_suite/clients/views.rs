@@ -89,8 +89,8 @@ fn gone_with_views() -> Result<()> {
     assert_eq!(names(&project)?, ["analytics-Workers"], "those that the operation touched");
 
     let name = project.outputs()?["stackName"].as_str().context("no output stackName")?.to_owned();
-    let model = backend.world().context("the model")?;
-    model
+    let simulator = backend.world().context("the model")?;
+    simulator
         .call("cloudformation", "DeleteStack", serde_json::json!({ "StackName": name }))
         .map_err(|why| anyhow::anyhow!("{why}"))?;
     super::wait_for("the stack's end", || backend.stack(&name).is_ok_and(|stack| stack.is_none()))?;

@@ -181,7 +181,7 @@ fn an_idle_cluster_with_a_standby_returns_to_an_older_release() -> Result<()> {
             .with("ec2.spot.percentage", 100);
         let cluster = Cluster::new(base, blue_green(program, &["SELECT 1"]))?;
         cluster.act(UP)?;
-        cluster.world.model.set_group_size(starburst_tests::real::world::REGION, "Workers", 0, 0, 1);
+        cluster.world.simulator.set_group_size(starburst_tests::real::world::REGION, "Workers", 0, 0, 1);
         cluster.until_drained()?;
         cluster.set_program(cluster.program().release(OLD))?;
         replace_all(&cluster)?;

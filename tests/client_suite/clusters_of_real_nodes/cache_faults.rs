@@ -141,7 +141,7 @@ fn changes_of_others_are_seen(cluster: &Cluster, mode: Mode) -> Result<()> {
 fn the_dashboard_has_its_numbers(cluster: &Cluster, mode: Mode) -> Result<()> {
     let place = AccountRegion { account: fake_aws::ACCOUNT.to_owned(), region: real::world::REGION.to_owned() };
     let sum = |name: &str| -> f64 {
-        cluster.world.model.with(|state| {
+        cluster.world.simulator.with(|state| {
             let all = state.region(&place).metrics.data.iter().filter(|(metric, _)| metric.name == name);
             all.flat_map(|(_, data)| data).map(|datum| datum.value).sum()
         })
@@ -149,7 +149,7 @@ fn the_dashboard_has_its_numbers(cluster: &Cluster, mode: Mode) -> Result<()> {
     // Nine reads were of five different files. Of a text file that Trino finds in its cache, it counts only a part.
     let file = files::bytes_of(20_000) as f64;
     let least_hit = if mode == Mode::Cluster { 4.0 * file } else { 1.0 };
-    let minutes = || cluster.world.model.now().0 / 60_000;
+    let minutes = || cluster.world.simulator.now().0 / 60_000;
     let (begun, mut wait) = (minutes(), Wait::new(&cluster.world));
     while (sum("CacheHitBytes") < least_hit || sum("CacheFetchedBytes") < 5.0 * file) && minutes() < begun + 3 {
         wait.pause("the metrics of the cache do not come")?;

@@ -24,7 +24,7 @@ const PASSWORD: &str = r#"it's a "\u0041" & $HOME ü"#;
 
 pub fn secret(cluster: &Cluster, name: &str, text: &str) -> Result<String> {
     let request = json!({ "Name": name, "SecretString": text });
-    let made = cluster.world.model.call("secretsmanager", "CreateSecret", request);
+    let made = cluster.world.simulator.call("secretsmanager", "CreateSecret", request);
     let made = made.map_err(|error| anyhow::anyhow!("CreateSecret: {error}"))?;
     Ok(made["ARN"].as_str().context("an ARN")?.to_owned())
 }

@@ -45,7 +45,7 @@ fn query_limits_and_daily_commands_work() -> Result<()> {
         ensure!(first.contains("warehouse=arn") && first.contains("/eu-west-1/s3tables/aws4_request"), "{first}");
         let is_assumed =
             |call: &fake_aws::CallRecord| call.action == "AssumeRole" && call.params.to_string().contains("TablesRole");
-        ensure!(secured.cluster.world.model.calls().iter().any(is_assumed));
+        ensure!(secured.cluster.world.simulator.calls().iter().any(is_assumed));
         secured.cluster.world.end().map(drop)
     })
 }

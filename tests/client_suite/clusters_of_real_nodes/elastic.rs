@@ -53,7 +53,7 @@ fn under_load(cluster: &Cluster) -> Result<()> {
     until(cluster, "a second worker serves", || workers(cluster).len() >= 2)?;
     until(cluster, "a third worker serves", || workers(cluster).len() >= 3)?;
     let taken = workers(cluster).pop().context("a worker")?;
-    ensure!(cluster.world.model.interrupt(REGION, &taken), "{taken} is no Spot Instance");
+    ensure!(cluster.world.simulator.interrupt(REGION, &taken), "{taken} is no Spot Instance");
     cluster.say("EC2 takes a worker back");
     let is_replaced = || workers(cluster).iter().filter(|worker| **worker != taken).count() >= 3;
     until(cluster, "another one serves in its place", is_replaced)?;

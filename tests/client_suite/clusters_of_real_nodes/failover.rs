@@ -83,12 +83,12 @@ fn takeovers(cluster: &Cluster, url: &str, address: &str) -> Result<()> {
 
 /// Suspends or resumes the launches of all groups.
 pub fn set_launches(cluster: &Cluster, action: &str) -> Result<()> {
-    let model = &cluster.world.model;
+    let simulator = &cluster.world.simulator;
     let groups: Vec<String> =
-        model.with(|state| state.places.values().flat_map(|region| region.groups.keys().cloned()).collect());
+        simulator.with(|state| state.places.values().flat_map(|region| region.groups.keys().cloned()).collect());
     for group in groups {
         let request = serde_json::json!({ "AutoScalingGroupName": group, "ScalingProcesses": ["Launch"] });
-        model.call("autoscaling", action, request).map_err(|error| anyhow::anyhow!("{action}: {error}"))?;
+        simulator.call("autoscaling", action, request).map_err(|error| anyhow::anyhow!("{action}: {error}"))?;
     }
     Ok(())
 }

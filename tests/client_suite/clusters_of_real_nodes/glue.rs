@@ -51,7 +51,7 @@ fn hive_delta_and_iceberg_tables_are_written() -> Result<()> {
         let denied =
             cluster.query("CREATE SCHEMA lake.other").err().context("a database outside the list is created")?;
         ensure!(denied.to_string().contains("not authorized to perform: glue:"), "{denied}");
-        cluster.world.model.with(|w| {
+        cluster.world.simulator.with(|w| {
             w.iam_requests
                 .iter_mut()
                 .for_each(|all| all.retain(|_, call| !call["resource"].to_string().contains("/other")));

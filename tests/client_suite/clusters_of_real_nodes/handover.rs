@@ -36,7 +36,7 @@ fn prepared(base: &Path, options: Options, coordinators: u32, mode: Mode) -> Res
     secured
         .cluster
         .world
-        .model
+        .simulator
         .call("ec2", "AuthorizeSecurityGroupIngress", request)
         .map_err(|error| anyhow!("{error}"))?;
     Ok(secured)

@@ -43,15 +43,15 @@ fn crowd(world: &RealWorld) -> Result<()> {
         } });
     }
     let request = json!({ "StackName": "a", "TemplateBody": json!({ "Resources": resources }).to_string() });
-    world.model.call("cloudformation", "CreateStack", request).map(drop).map_err(|error| anyhow!("{error}"))
+    world.simulator.call("cloudformation", "CreateStack", request).map(drop).map_err(|error| anyhow!("{error}"))
 }
 
 /// Waits until the coordinator's missing-workers metric satisfies `is_right`.
 fn until_missing(cluster: &Cluster, is_right: impl Fn(f64) -> bool) -> Result<()> {
-    cluster.world.model.clear_calls();
+    cluster.world.simulator.clear_calls();
     let mut wait = Wait::new(&cluster.world);
     loop {
-        let calls = cluster.world.model.calls().into_iter().filter(|call| call.action == "PutMetricData");
+        let calls = cluster.world.simulator.calls().into_iter().filter(|call| call.action == "PutMetricData");
         let value = |call: fake_aws::CallRecord| {
             call.params["MetricData"][0]["Value"].to_string().trim_matches('"').parse().ok()
         };
@@ -81,7 +81,7 @@ fn scaling_and_draining_see_queries_that_rules_hide() -> Result<()> {
         crowd(&cluster.world)?;
         cluster.act(UP)?;
         ensure!(
-            cluster.world.model.stack_status(real::world::REGION, "a").as_deref() == Some("CREATE_COMPLETE"),
+            cluster.world.simulator.stack_status(real::world::REGION, "a").as_deref() == Some("CREATE_COMPLETE"),
             "the other groups"
         );
         let url = cluster.coordinator()?;

@@ -106,10 +106,10 @@ fn print_calls_per_minute(secured: &Secured) {
     if !super::is_measuring() {
         return;
     }
-    let model = &secured.cluster.world.model;
-    model.clear_calls();
+    let simulator = &secured.cluster.world.simulator;
+    simulator.clear_calls();
     std::thread::sleep(Duration::from_secs(60));
-    let calls = model.calls().iter().filter(|call| call.action.contains("Secret")).count();
+    let calls = simulator.calls().iter().filter(|call| call.action.contains("Secret")).count();
     println!("measured: {calls} calls to Secrets Manager per minute");
 }
 

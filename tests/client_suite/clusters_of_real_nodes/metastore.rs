@@ -40,7 +40,7 @@ fn template() -> Result<String> {
 }
 
 fn call(world: &RealWorld, service: &str, action: &str, parameters: Value) -> Result<Value> {
-    world.model.call(service, action, parameters).map_err(|error| anyhow::anyhow!("{action}: {error}"))
+    world.simulator.call(service, action, parameters).map_err(|error| anyhow::anyhow!("{action}: {error}"))
 }
 
 /// Starts to create a stack that has only a metastore.
@@ -65,7 +65,7 @@ fn create(world: &RealWorld, stack: &str, own: &[(&str, &str)]) -> Result<()> {
     parameters.extend_from_slice(own);
     let named = |(name, value): &(&str, &str)| json!({ "ParameterKey": name, "ParameterValue": value });
     let parameters: Vec<Value> = parameters.iter().map(named).collect();
-    let template = world.model.host_template(real::world::REGION, &template()?);
+    let template = world.simulator.host_template(real::world::REGION, &template()?);
     // The plugin sets this tag on every stack, and the printed boundary requires it.
     let tags = json!([{ "Key": "starburst:cluster", "Value": stack }]);
     let request = json!({ "StackName": stack, "TemplateURL": template, "OnFailure": "DO_NOTHING", "Tags": tags,
@@ -75,7 +75,7 @@ fn create(world: &RealWorld, stack: &str, own: &[(&str, &str)]) -> Result<()> {
 
 /// Waits for the result of [`create`].
 fn is_created(world: &RealWorld, stack: &str) -> Result<bool> {
-    let status = || world.model.stack_status(real::world::REGION, stack).unwrap_or_default();
+    let status = || world.simulator.stack_status(real::world::REGION, stack).unwrap_or_default();
     let mut wait = Wait::new(world);
     while status().ends_with("IN_PROGRESS") {
         wait.pause("the stack is not complete")?;

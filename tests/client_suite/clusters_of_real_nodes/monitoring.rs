@@ -40,7 +40,7 @@ fn place() -> AccountRegion {
 }
 
 /// Starts creating a stack with one coordinator, one worker, a preloaded folder, metrics and an alarm topic.
-fn create(model: &World, body: &str, more: &[(&str, &str)]) -> Result<()> {
+fn create(simulator: &World, body: &str, more: &[(&str, &str)]) -> Result<()> {
     let values = [
         ("VPC", seed::VPC),
         ("Subnet", seed::PUBLIC_SUBNET),
@@ -54,14 +54,14 @@ fn create(model: &World, body: &str, more: &[(&str, &str)]) -> Result<()> {
     let given = Vec::from_iter(
         values.iter().chain(more).map(|(name, value)| json!({ "ParameterKey": name, "ParameterValue": value })),
     );
-    let request = json!({ "StackName": STACK, "TemplateURL": model.host_template(REGION, body), "Parameters": given,
+    let request = json!({ "StackName": STACK, "TemplateURL": simulator.host_template(REGION, body), "Parameters": given,
         "Capabilities": ["CAPABILITY_IAM"], "OnFailure": "DO_NOTHING" });
-    model.call("cloudformation", "CreateStack", request).map_err(|error| anyhow!("{error}")).map(drop)
+    simulator.call("cloudformation", "CreateStack", request).map_err(|error| anyhow!("{error}")).map(drop)
 }
 
 /// Returns the physical ID of a stack resource.
-fn physical(model: &World, logical: &str) -> Result<String> {
-    let found = model.with(|w| {
+fn physical(simulator: &World, logical: &str) -> Result<String> {
+    let found = simulator.with(|w| {
         let stack = w.region(&place()).stacks.values().next();
         stack.and_then(|stack| Some(stack.resources.get(logical)?.physical.clone()))
     });
@@ -69,9 +69,9 @@ fn physical(model: &World, logical: &str) -> Result<String> {
 }
 
 /// Returns every metric on the deployed dashboard.
-fn shown(model: &World) -> Result<Vec<Metric>> {
-    let key = ("AWS::CloudWatch::Dashboard".to_owned(), physical(model, "Dashboard")?);
-    let body = model.with(|w| Some(w.region(&place()).objects.get(&key)?.properties["DashboardBody"].clone()));
+fn shown(simulator: &World) -> Result<Vec<Metric>> {
+    let key = ("AWS::CloudWatch::Dashboard".to_owned(), physical(simulator, "Dashboard")?);
+    let body = simulator.with(|w| Some(w.region(&place()).objects.get(&key)?.properties["DashboardBody"].clone()));
     let body: Value = serde_json::from_str(body.as_ref().and_then(Value::as_str).context("the dashboard has a body")?)?;
     let widgets = body["widgets"].as_array().context("the dashboard has widgets")?;
     let mut all = Vec::new();
@@ -105,8 +105,8 @@ fn written_out(line: &Value, before: &[String]) -> Result<Vec<String>> {
 }
 
 /// Returns the lines of the log streams whose names start with `stream`.
-fn logged(model: &World, stream: &str) -> Vec<String> {
-    model.with(|w| {
+fn logged(simulator: &World, stream: &str) -> Vec<String> {
+    simulator.with(|w| {
         let objects = &w.region(&place()).objects;
         let streams = objects.iter().filter(|((kind, id), _)| {
             kind == LOG_STREAM && id.split_once(':').is_some_and(|(_, name)| name.starts_with(stream))
@@ -130,29 +130,29 @@ fn until_none<T: std::fmt::Debug>(world: &RealWorld, what: &str, left: impl Fn()
 
 fn watched(base: &Path) -> Result<()> {
     let world = RealWorld::start(base, &real::Options { packages: false, ..real::Options::default() })?;
-    let model = &world.model;
+    let simulator = &world.simulator;
     world.put(seed::BUCKET, "alluxio/stand_ins.py", include_bytes!("monitoring/stand_ins.py"))?;
     for (name, text) in RECORDED {
         world.put(seed::BUCKET, &format!("alluxio/recorded/{name}.txt"), text.as_bytes())?;
     }
     ensure!(BODY.contains(BOOT), "user data starts the script");
-    create(model, &BODY.replace(BOOT, BOOT_WITH_STAND_INS), &[])?;
+    create(simulator, &BODY.replace(BOOT, BOOT_WITH_STAND_INS), &[])?;
     until_none(&world, "the stack is not complete", || {
-        let status = model.stack_status(REGION, STACK).unwrap_or_default();
+        let status = simulator.stack_status(REGION, STACK).unwrap_or_default();
         ensure!(!status.contains("FAILED"), "{status}\n{}", world.logs());
         Ok(Some(status).filter(|status| status != "CREATE_COMPLETE").into_iter().collect())
     })?;
-    let widgets = shown(model)?;
+    let widgets = shown(simulator)?;
     ensure!(widgets.len() > 10, "the dashboard shows little: {widgets:?}");
     let mut own = widgets.iter().filter(|metric| metric.namespace == "Starburst").flat_map(|metric| &metric.dimensions);
     ensure!(own.all(|(name, _)| name != "AutoScalingGroupName"), "a blue/green update would empty a widget");
     until_none(&world, "a widget shows what nobody publishes", || {
-        let published: BTreeSet<Metric> = model.with(|w| w.region(&place()).metrics.data.keys().cloned().collect());
+        let published: BTreeSet<Metric> = simulator.with(|w| w.region(&place()).metrics.data.keys().cloned().collect());
         let of_ec2 = |metric: &Metric| (metric.namespace.as_str(), metric.name.as_str()) == OF_EC2;
         Ok(widgets.iter().filter(|metric| !published.contains(metric) && !of_ec2(metric)).cloned().collect())
     })?;
-    values_are_those_of_the_servers(model)?;
-    no_more_than_the_documented_metrics(model)?;
+    values_are_those_of_the_servers(simulator)?;
+    no_more_than_the_documented_metrics(simulator)?;
     until_none(&world, "a log did not arrive", || {
         let streams = [
             "node-coordinator-i-",
@@ -163,19 +163,19 @@ fn watched(base: &Path) -> Result<()> {
             "metrics-coordinator-i-",
             "metrics-worker-i-",
         ];
-        Ok(streams.into_iter().filter(|stream| logged(model, stream).is_empty()).collect())
+        Ok(streams.into_iter().filter(|stream| logged(simulator, stream).is_empty()).collect())
     })?;
     // The agent sends a log in parts.
     until_none(&world, "the node's log does not reach its end", || {
-        let steps = logged(model, "node-worker-i-");
+        let steps = logged(simulator, "node-worker-i-");
         Ok(if steps.iter().any(|line| line.contains("status: ready")) { Vec::new() } else { steps })
     })
 }
 
 /// Checks that each metric's last value matches the recording.
-fn values_are_those_of_the_servers(model: &World) -> Result<()> {
+fn values_are_those_of_the_servers(simulator: &World) -> Result<()> {
     let group =
-        |logical: &str| Ok::<_, anyhow::Error>(vec![("AutoScalingGroupName".into(), physical(model, logical)?)]);
+        |logical: &str| Ok::<_, anyhow::Error>(vec![("AutoScalingGroupName".into(), physical(simulator, logical)?)]);
     let expected = [
         ("Coordinators", "trino_execution_name_QueryManager_RunningQueries", 1.0),
         ("Coordinators", "trino_execution_name_QueryManager_FailedQueries", 0.0),
@@ -187,19 +187,20 @@ fn values_are_those_of_the_servers(model: &World) -> Result<()> {
     ];
     for (logical, name, value) in expected {
         let metric = Metric::new("Starburst", name, group(logical)?);
-        let last = model.with(|w| w.region(&place()).metrics.data.get(&metric).and_then(|data| data.last().cloned()));
+        let last =
+            simulator.with(|w| w.region(&place()).metrics.data.get(&metric).and_then(|data| data.last().cloned()));
         let last = last.with_context(|| format!("{name} has no value"))?;
         ensure!((last.value - value).abs() < 0.5, "{name} is {value} in the recording, and {last:?} here");
     }
     let memory = Metric::new("Starburst", "mem_used_percent", group("Workers")?);
-    let data = model.with(|w| w.region(&place()).metrics.data.get(&memory).cloned()).context("no memory")?;
+    let data = simulator.with(|w| w.region(&place()).metrics.data.get(&memory).cloned()).context("no memory")?;
     ensure!(data.iter().all(|one| one.unit == "Percent" && one.value > 0.0 && one.value < 100.0), "{data:?}");
     Ok(())
 }
 
 /// CloudWatch charges per metric, so each group publishes a fixed number, however many nodes it has.
-fn no_more_than_the_documented_metrics(model: &World) -> Result<()> {
-    let own = model.with(|w| w.region(&place()).metrics.data.keys().filter(|m| m.namespace == "Starburst").count());
+fn no_more_than_the_documented_metrics(simulator: &World) -> Result<()> {
+    let own = simulator.with(|w| w.region(&place()).metrics.data.keys().filter(|m| m.namespace == "Starburst").count());
     ensure!(own == 34, "coordinators publish 11 metrics and workers 6, each by group and by role, and these are {own}");
     Ok(())
 }

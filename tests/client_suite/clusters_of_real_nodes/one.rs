@@ -68,14 +68,14 @@ pub fn boots_in(world: RealWorld, kind: &str, checks: &str) -> Result<RealWorld>
 }
 
 fn call(world: &RealWorld, action: &str, parameters: Value) -> Result<Value> {
-    world.model.call("cloudformation", action, parameters).map_err(|error| anyhow::anyhow!("{action}: {error}"))
+    world.simulator.call("cloudformation", action, parameters).map_err(|error| anyhow::anyhow!("{action}: {error}"))
 }
 
 /// Waits until the stack is idle, and returns its status.
 fn rest(world: &RealWorld) -> Result<String> {
     let mut wait = Wait::new(world);
     loop {
-        let status = world.model.stack_status(real::world::REGION, STACK).unwrap_or_default();
+        let status = world.simulator.stack_status(real::world::REGION, STACK).unwrap_or_default();
         if !status.ends_with("IN_PROGRESS") {
             return Ok(status);
         }

@@ -16,7 +16,7 @@ fn a_cluster_without_a_way_out_boots_through_the_endpoints_that_its_stack_makes(
         let program = Program::readme()?.with("network.subnetId", seed::ISOLATED_SUBNET);
         let cluster = Cluster::with(base, Options { downloads: true, ..Options::default() }, program)?;
         cluster.up_and_query(1)?;
-        let endpoints = cluster.world.model.with(|w| {
+        let endpoints = cluster.world.simulator.with(|w| {
             let place = AccountRegion { account: ACCOUNT.to_owned(), region: REGION.to_owned() };
             let all = w.region(&place).kind("vpc-endpoint").values();
             all.map(|endpoint| endpoint["serviceName"].to_string()).collect::<Vec<_>>()
@@ -54,7 +54,7 @@ fn cut_off(cluster: &Cluster) -> Result<()> {
     while cluster.world.instances().is_empty() {
         wait.pause("no node is launched")?;
     }
-    cluster.world.model.with(|w| {
+    cluster.world.simulator.with(|w| {
         let place = AccountRegion { account: ACCOUNT.to_owned(), region: REGION.to_owned() };
         for table in w.region(&place).kind("route-table").values_mut() {
             table["routeSet"] = json!([]);

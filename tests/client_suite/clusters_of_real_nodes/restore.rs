@@ -73,7 +73,7 @@ fn deleted_groups_come_back() -> Result<()> {
             [(&["Workers"][..], "worker 0/1"), (&["Coordinators", "Metastore"], "coordinator 0/1, metastore 0/1")]
         {
             let names = || {
-                cluster.world.model.with(|state| {
+                cluster.world.simulator.with(|state| {
                     let groups = state.places.values().flat_map(|region| region.groups.values());
                     Vec::from_iter(
                         groups.filter(|one| deleted.contains(&one.logical.as_str())).map(|one| one.name.clone()),
@@ -84,7 +84,7 @@ fn deleted_groups_come_back() -> Result<()> {
                 let request = json!({ "AutoScalingGroupName": name, "ForceDelete": true });
                 cluster
                     .world
-                    .model
+                    .simulator
                     .call("autoscaling", "DeleteAutoScalingGroup", request)
                     .map_err(|error| anyhow!("{error}"))?;
             }

@@ -17,7 +17,7 @@ pub const MEMORY: u64 = 11;
 
 fn connect_reads_the_table(base: &Path, cluster: &Cluster) -> Result<()> {
     let (_, endpoint) = cluster.world.env().into_iter().find(|(name, _)| name == "AWS_ENDPOINT_URL").context("AWS")?;
-    let stack = cluster.world.model.with(|state| {
+    let stack = cluster.world.simulator.with(|state| {
         state.places.values().flat_map(|region| region.stacks.values()).map(|stack| stack.name.clone()).next()
     });
     let (stack, sql) = (stack.context("the stack")?, format!("SELECT count(*) AS orders FROM {TABLE};"));

@@ -22,14 +22,17 @@ fn start(base: &Path, program: Program, encryption: &str) -> Result<Cluster> {
     let program = program.metastore().with("network.subnetId", seed::ISOLATED_SUBNET);
     let program = strict_inputs().into_iter().fold(program, |program, (path, value)| program.with(path, value));
     let cluster = Cluster::new(base, program.with(ENCRYPTION, encryption))?;
-    cluster.world.model.with(company::make_strict);
+    cluster.world.simulator.with(company::make_strict);
     demand(&cluster, encryption);
     cluster.act(UP)?;
     nothing_was_denied(&cluster).map(|()| cluster)
 }
 
 fn demand(cluster: &Cluster, encryption: &str) {
-    cluster.world.model.settings(|settings| settings.bucket_encryption = [(BUCKET.into(), encryption.into())].into());
+    cluster
+        .world
+        .simulator
+        .settings(|settings| settings.bucket_encryption = [(BUCKET.into(), encryption.into())].into());
 }
 
 #[test(slow)]
@@ -55,7 +58,7 @@ fn trino() -> Result<()> {
         });
         step("through-alluxio", || {
             // The old nodes still write with the key.
-            cluster.world.model.settings(|settings| settings.bucket_encryption.clear());
+            cluster.world.simulator.settings(|settings| settings.bucket_encryption.clear());
             switch(
                 &cluster,
                 cluster
@@ -71,7 +74,7 @@ fn trino() -> Result<()> {
             write_tables(&cluster, "aes")
         });
         step("off", || {
-            cluster.world.model.settings(|settings| settings.bucket_encryption.clear());
+            cluster.world.simulator.settings(|settings| settings.bucket_encryption.clear());
             switch(&cluster, cluster.program().without(ENCRYPTION))?;
             let before = cluster.world.s3.store().counted(BUCKET).encrypted;
             write_tables(&cluster, "plain")?;

@@ -74,7 +74,7 @@ fn with_tls_on_476() -> Result<()> {
         step("join", || add_worker(&mut secured).and_then(|worker| check(&secured.cluster, &worker)));
         step("denied-writes", || {
             let demanded = [(BUCKET.into(), "AES256".into())];
-            secured.cluster.world.model.settings(|settings| settings.bucket_encryption = demanded.into());
+            secured.cluster.world.simulator.settings(|settings| settings.bucket_encryption = demanded.into());
             let worker = add_worker(&mut secured)?;
             let log = secured.cluster.world.log(&worker);
             ensure!(log.contains(FAILED), "{log}");

@@ -13,12 +13,16 @@ use super::Aws;
 async fn cluster(program: &Program) -> Result<Aws> {
     let bench = Bench::new().await?;
     created(&bench, &program.inputs).await?;
-    Ok(Aws { server: fake_aws::serve(bench.model.clone()).await?, world: bench.model.clone(), folder: TempDir::new()? })
+    Ok(Aws {
+        server: fake_aws::serve(bench.simulator.clone()).await?,
+        world: bench.simulator.clone(),
+        folder: TempDir::new()?,
+    })
 }
 
 impl Aws {
     fn outside(&self) -> Outside<'_> {
-        Outside { model: &self.world }
+        Outside { simulator: &self.world }
     }
 
     fn pass(&self, seconds: i64) {

@@ -58,7 +58,7 @@ async fn by_pulumi() -> Result<()> {
         ("WorkersCount", "3"),
         ("AlluxioS3RootMount", "s3://analytics-data/alluxio"),
     ];
-    launch_text(&bench.model, PRODUCT, object["content"].as_str().context("a text")?, &given)?;
+    launch_text(&bench.simulator, PRODUCT, object["content"].as_str().context("a text")?, &given)?;
     let imported = bench.import(PRODUCT).await?.context("it is there")?;
     ensure!(imported.inputs["stack"]["template"].is_null(), "the bundled template is recognised: {}", imported.inputs);
     let inputs = bench.checked(Some(&imported.inputs), &imported.inputs).await?;

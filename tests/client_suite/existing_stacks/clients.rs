@@ -25,9 +25,9 @@ pub const ADDRESS: &str = "starburst_presto_alluxio_cluster.analytics";
 /// Returns a simulator with a completed stack of the given template.
 pub fn with_stack(shape: &str, parameters: &[(&str, &str)]) -> Result<Backend> {
     let backend = Backend::start(Aws::Model, SPEED)?;
-    begin(model(&backend)?, shape, parameters)?;
+    begin(simulator(&backend)?, shape, parameters)?;
     for _ in 0..600 {
-        match status(model(&backend)?)?.as_str() {
+        match status(simulator(&backend)?)?.as_str() {
             "CREATE_COMPLETE" => return Ok(backend),
             "CREATE_IN_PROGRESS" => std::thread::sleep(Duration::from_millis(100)),
             other => bail!("{shape}: {other}"),
@@ -36,13 +36,13 @@ pub fn with_stack(shape: &str, parameters: &[(&str, &str)]) -> Result<Backend> {
     bail!("{shape} does not come to rest")
 }
 
-fn model(backend: &Backend) -> Result<&fake::World> {
+fn simulator(backend: &Backend) -> Result<&fake::World> {
     backend.world().map(|world| &**world).context("the model")
 }
 
 /// Checks that the stack has not been modified since its launch.
 pub fn only_read(backend: &Backend) -> Result<()> {
-    let calls = model(backend)?.calls();
+    let calls = simulator(backend)?.calls();
     let changing = |action: &str| ["UpdateStack", "DeleteStack", "CreateChangeSet"].contains(&action);
     ensure!(!calls.iter().any(|call| changing(&call.action)), "the stack was changed");
     Ok(())

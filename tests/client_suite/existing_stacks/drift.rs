@@ -13,7 +13,7 @@ use starburst_tests::support::pulumi::{Bench, STACK, Stored, created, updated};
 type Sizes = (i64, i64, i64);
 
 fn call(bench: &Bench, service: &str, action: &str, request: Json) -> Result<Json> {
-    bench.model.call(service, action, request).map_err(|error| anyhow!("{action}: {error}"))
+    bench.simulator.call(service, action, request).map_err(|error| anyhow!("{action}: {error}"))
 }
 
 fn group(stored: &Stored) -> Result<String> {
@@ -29,7 +29,7 @@ fn sizes(bench: &Bench, group: &str) -> Result<Sizes> {
 fn scale(bench: &Bench, group: &str, desired: i64) -> Result<()> {
     let set = json!({ "AutoScalingGroupName": group, "DesiredCapacity": desired });
     call(bench, "autoscaling", "UpdateAutoScalingGroup", set)?;
-    bench.model.settle(100_000);
+    bench.simulator.settle(100_000);
     Ok(())
 }
 
@@ -40,9 +40,9 @@ async fn a_group_that_was_scaled_by_hand_is_shown_on_its_input_and_taken_back() 
     let group = group(&stored)?;
     assert_eq!(sizes(&bench, &group)?, (0, 2, 100), "as the template has it");
     scale(&bench, &group, 5)?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let refreshed = bench.refresh(&stored).await?.context("it is there")?;
-    let calls = bench.model.calls().len();
+    let calls = bench.simulator.calls().len();
     ensure!(calls <= 5, "{calls} calls for a refresh");
     assert_eq!(refreshed.inputs["ec2"]["workerCount"], 5);
     updated(&bench, &refreshed, &vendor()).await?;
@@ -54,7 +54,7 @@ async fn a_group_that_was_scaled_by_hand_is_shown_on_its_input_and_taken_back() 
 async fn custom_size_parameter_drift_is_reverted() -> Result<()> {
     let bench = Bench::new().await?;
     let parameters = SHAPES.iter().find(|(shape, _)| *shape == PLAIN).context("the shape")?.1;
-    launch(&bench.model, PLAIN, parameters)?;
+    launch(&bench.simulator, PLAIN, parameters)?;
     let imported = bench.import(super::NAME).await?.context("it is there")?;
     let group = group(&imported)?;
     scale(&bench, &group, 6)?;
@@ -115,7 +115,7 @@ async fn full_detection_works_with_custom_templates() -> Result<()> {
     let inputs = bench.checked(Some(&refreshed.inputs), &wanted).await?;
     let diff = bench.diff(&refreshed, &inputs).await?;
     assert_eq!(diff.changes(), DiffChanges::DiffNone, "{:?}: {}", diff.diffs, refreshed.inputs);
-    let asked = bench.model.calls().iter().filter(|call| call.action == "DetectStackDrift").count();
+    let asked = bench.simulator.calls().iter().filter(|call| call.action == "DetectStackDrift").count();
     assert_eq!(asked, 1);
     Ok(())
 }
@@ -125,7 +125,7 @@ async fn full_detection_works_with_custom_templates() -> Result<()> {
 async fn external_size_survives_with_any_group_name() -> Result<()> {
     let bench = Bench::new().await?;
     let parameters = SHAPES.iter().find(|(shape, _)| *shape == PLAIN).context("the shape")?.1;
-    launch_text(&bench.model, super::NAME, &template(PLAIN).replace("WorkerNodes", "Fleet"), parameters)?;
+    launch_text(&bench.simulator, super::NAME, &template(PLAIN).replace("WorkerNodes", "Fleet"), parameters)?;
     let imported = bench.import(super::NAME).await?.context("it is there")?;
     let mut wanted = imported.inputs.clone();
     wanted["ec2"]["workerScaling"] = json!("external");

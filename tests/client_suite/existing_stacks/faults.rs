@@ -22,7 +22,7 @@ fn from(source: &Json) -> Json {
 /// Returns the error of a rejected create, and checks that nothing was created.
 async fn refused(bench: &Bench, wanted: &Json) -> Result<String> {
     let apply_failure = failed(bench.create(wanted).await?)?;
-    let made = bench.model.calls().into_iter().filter(|call| call.action.starts_with("Create")).count();
+    let made = bench.simulator.calls().into_iter().filter(|call| call.action.starts_with("Create")).count();
     ensure!(made == 0, "something was made: {}", apply_failure.text);
     ensure!(!apply_failure.text.contains("a-database-password"), "a secret is told: {}", apply_failure.text);
     Ok(apply_failure.text)
@@ -39,9 +39,9 @@ fn says(text: &str, parts: &[&str]) -> Result<()> {
 async fn a_template_that_cannot_be_used_is_refused_before_anything_is_made() -> Result<()> {
     let bench = Bench::new().await?;
     let url = |key: &str| json!({ "url": format!("https://analytics-data.s3.amazonaws.com/{key}") });
-    store(&bench.model, "broken.yaml", "Resources: [");
-    store(&bench.model, "other.yaml", "Resources: { Topic: { Type: 'AWS::SNS::Topic' } }");
-    store(&bench.model, "large.yaml", &format!("{}# {}", template(VENDOR_BEFORE), "x".repeat(1_048_576)));
+    store(&bench.simulator, "broken.yaml", "Resources: [");
+    store(&bench.simulator, "other.yaml", "Resources: { Topic: { Type: 'AWS::SNS::Topic' } }");
+    store(&bench.simulator, "large.yaml", &format!("{}# {}", template(VENDOR_BEFORE), "x".repeat(1_048_576)));
     let rows: &[(&str, Json, &[&str])] = &[
         ("absent", url("nowhere.yaml"), &["SB1158", "stack.template.url", "does not exist"]),
         ("malformed", url("broken.yaml"), &["SB1158", "stack.template.url"]),
@@ -61,8 +61,8 @@ async fn a_template_that_cannot_be_used_is_refused_before_anything_is_made() -> 
 #[test]
 async fn unreadable_template_reports_the_missing_permission() -> Result<()> {
     let bench = Bench::new().await?;
-    store(&bench.model, "joint.yaml", &template(VENDOR_BEFORE));
-    bench.model.settings(|settings| settings.denied.push("s3:GetObject".to_owned()));
+    store(&bench.simulator, "joint.yaml", &template(VENDOR_BEFORE));
+    bench.simulator.settings(|settings| settings.denied.push("s3:GetObject".to_owned()));
     let told = refused(&bench, &from(&json!({ "url": URL }))).await?;
     says(&told, &["SB1158", "Access Denied", "allow s3:GetObject on arn:aws:s3:::analytics-data/joint.yaml"])
 }
@@ -72,8 +72,8 @@ async fn unreadable_template_reports_the_missing_permission() -> Result<()> {
 async fn a_template_in_another_regions_bucket_is_used_by_its_right_name() -> Result<()> {
     let bench = Bench::new().await?;
     let there = AccountRegion { account: ACCOUNT.into(), region: "eu-central-1".into() };
-    bench.model.with(|world| world.region(&there).buckets.insert("templates".into(), Bucket::default()));
-    ensure!(bench.model.put_object("eu-central-1", "templates", "joint.yaml", template(VENDOR_BEFORE)));
+    bench.simulator.with(|world| world.region(&there).buckets.insert("templates".into(), Bucket::default()));
+    ensure!(bench.simulator.put_object("eu-central-1", "templates", "joint.yaml", template(VENDOR_BEFORE)));
     let url = |host: &str| json!({ "url": format!("https://templates.{host}.amazonaws.com/joint.yaml") });
     let told = refused(&bench, &from(&url("s3.us-east-1"))).await?;
     let right = "use https://templates.s3.eu-central-1.amazonaws.com/joint.yaml";
@@ -102,10 +102,10 @@ async fn content_that_changed_behind_a_url_is_refused_until_its_digest_is_writte
         "  Topic: { Type: 'AWS::SNS::Topic' }
 Outputs:",
     );
-    store(&bench.model, "joint.yaml", &old);
+    store(&bench.simulator, "joint.yaml", &old);
     let pinned = |text: &str| from(&json!({ "url": URL, "sha256": digest(text.as_bytes()) }));
     let stored = created(&bench, &pinned(&old)).await?;
-    store(&bench.model, "joint.yaml", &new);
+    store(&bench.simulator, "joint.yaml", &new);
     let mut wanted = pinned(&old);
     wanted["ec2"]["workerCount"] = json!(3);
     let apply_failure = failed(bench.update(&stored, &wanted).await?)?;
@@ -113,7 +113,7 @@ Outputs:",
     assert_eq!(parameter(&bench, STACK, "WorkersCount")?, "2", "nothing was changed");
     // The content alone changed, and the digest with it.
     updated(&bench, &stored, &pinned(&new)).await?;
-    let resources = bench.model.call("cloudformation", "ListStackResources", json!({ "StackName": STACK }));
+    let resources = bench.simulator.call("cloudformation", "ListStackResources", json!({ "StackName": STACK }));
     let resources = resources.map_err(|error| anyhow::anyhow!("{error}"))?.to_string();
     ensure!(resources.contains("Topic"), "{resources}");
     let mut wanted = from(&json!({ "body": old, "sha256": digest(old.as_bytes()) }));

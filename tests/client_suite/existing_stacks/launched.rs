@@ -77,8 +77,8 @@ pub fn template(shape: &str) -> String {
     .to_owned()
 }
 
-fn call(model: &fake::World, action: &str, request: Json) -> Result<Json> {
-    model.call("cloudformation", action, request).map_err(|error| anyhow!("{action}: {error}"))
+fn call(simulator: &fake::World, action: &str, request: Json) -> Result<Json> {
+    simulator.call("cloudformation", action, request).map_err(|error| anyhow!("{action}: {error}"))
 }
 
 fn list(parameters: &BTreeMap<String, Option<String>>) -> Json {
@@ -90,19 +90,19 @@ fn list(parameters: &BTreeMap<String, Option<String>>) -> Json {
 }
 
 /// Launches a template, waits until the stack is complete, and returns its ARN.
-pub fn launch(model: &fake::World, shape: &str, parameters: &[(&str, &str)]) -> Result<String> {
-    begin(model, shape, parameters)?;
-    settled(model)
+pub fn launch(simulator: &fake::World, shape: &str, parameters: &[(&str, &str)]) -> Result<String> {
+    begin(simulator, shape, parameters)?;
+    settled(simulator)
 }
 
 /// Returns status of the stack.
-pub fn status(model: &fake::World) -> Result<String> {
-    let shown = call(model, "DescribeStacks", json!({ "StackName": NAME }))?;
+pub fn status(simulator: &fake::World) -> Result<String> {
+    let shown = call(simulator, "DescribeStacks", json!({ "StackName": NAME }))?;
     Ok(shown["Stacks"][0]["StackStatus"].as_str().unwrap_or_default().to_owned())
 }
 
 /// Launches the bundled template with only its required parameters, and waits for the stack.
-pub fn launch_bundled(model: &fake::World, name: &str) -> Result<()> {
+pub fn launch_bundled(simulator: &fake::World, name: &str) -> Result<()> {
     let parameters = [
         ("VPC", seed::VPC),
         ("Subnet", seed::PUBLIC_SUBNET),
@@ -110,34 +110,35 @@ pub fn launch_bundled(model: &fake::World, name: &str) -> Result<()> {
         ("WorkersCount", "3"),
         ("AlluxioS3RootMount", "s3://analytics-data/alluxio"),
     ];
-    launch_text(model, name, starburst_core::template::BODY, &parameters)
+    launch_text(simulator, name, starburst_core::template::BODY, &parameters)
 }
 
 /// Launches any template body, and waits for the stack.
-pub fn launch_text(model: &fake::World, name: &str, text: &str, parameters: &[(&str, &str)]) -> Result<()> {
+pub fn launch_text(simulator: &fake::World, name: &str, text: &str, parameters: &[(&str, &str)]) -> Result<()> {
     let given = parameters.iter().map(|(name, text)| ((*name).to_owned(), Some((*text).to_owned()))).collect();
     let request = json!({
-        "StackName": name, "TemplateURL": model.host_template(starburst_tests::support::pulumi::REGION, text), "Parameters": list(&given),
+        "StackName": name, "TemplateURL": simulator.host_template(starburst_tests::support::pulumi::REGION, text),
+        "Parameters": list(&given),
         "Capabilities": ["CAPABILITY_NAMED_IAM"],
     });
-    call(model, "CreateStack", request)?;
-    model.settle(EVENTS);
+    call(simulator, "CreateStack", request)?;
+    simulator.settle(EVENTS);
     Ok(())
 }
 
 /// Launches a template without waiting.
-pub fn begin(model: &fake::World, shape: &str, parameters: &[(&str, &str)]) -> Result<()> {
+pub fn begin(simulator: &fake::World, shape: &str, parameters: &[(&str, &str)]) -> Result<()> {
     let given = parameters.iter().map(|(name, text)| ((*name).to_owned(), Some((*text).to_owned()))).collect();
     let request = json!({
         "StackName": NAME, "TemplateBody": template(shape), "Parameters": list(&given),
         "Capabilities": ["CAPABILITY_IAM"], "Tags": [{ "Key": "cost-centre", "Value": "42" }],
     });
-    call(model, "CreateStack", request).map(drop)
+    call(simulator, "CreateStack", request).map(drop)
 }
 
-fn settled(model: &fake::World) -> Result<String> {
-    model.settle(EVENTS);
-    let shown = call(model, "DescribeStacks", json!({ "StackName": NAME }))?;
+fn settled(simulator: &fake::World) -> Result<String> {
+    simulator.settle(EVENTS);
+    let shown = call(simulator, "DescribeStacks", json!({ "StackName": NAME }))?;
     let stack = &shown["Stacks"][0];
     let status = stack["StackStatus"].as_str().unwrap_or_default();
     ensure!(status == "CREATE_COMPLETE" || status == "UPDATE_COMPLETE", "{stack}");
@@ -145,39 +146,40 @@ fn settled(model: &fake::World) -> Result<String> {
 }
 
 /// Returns the parameters of the stack as AWS shows them.
-pub fn parameters(model: &fake::World) -> Result<BTreeMap<String, String>> {
-    let shown = call(model, "DescribeStacks", json!({ "StackName": NAME }))?;
+pub fn parameters(simulator: &fake::World) -> Result<BTreeMap<String, String>> {
+    let shown = call(simulator, "DescribeStacks", json!({ "StackName": NAME }))?;
     let all = shown["Stacks"][0]["Parameters"].as_array().cloned().unwrap_or_default();
     let text = |value: &Json| value.as_str().unwrap_or_default().to_owned();
     Ok(all.iter().map(|one| (text(&one["ParameterKey"]), text(&one["ParameterValue"]))).collect())
 }
 
 /// Changes the node count and one template-specific parameter.
-pub fn change_in_the_console(model: &fake::World, shape: &str) -> Result<()> {
+pub fn change_in_the_console(simulator: &fake::World, shape: &str) -> Result<()> {
     let changed = match shape {
         VENDOR_BEFORE => [("WorkersCount", "5"), ("KeepCoordinatorNode", "no")],
         VENDOR_AFTER => [("WorkersCount", "5"), ("EnableFips", "false")],
         _ => [("NodeCount", "5"), ("Team", "platform")],
     };
-    update_in_the_console(model, &changed)
+    update_in_the_console(simulator, &changed)
 }
 
 /// Changes these parameters and keeps the rest.
-pub fn update_in_the_console(model: &fake::World, changed: &[(&str, &str)]) -> Result<()> {
-    let mut given: BTreeMap<String, Option<String>> = parameters(model)?.into_keys().map(|name| (name, None)).collect();
+pub fn update_in_the_console(simulator: &fake::World, changed: &[(&str, &str)]) -> Result<()> {
+    let mut given: BTreeMap<String, Option<String>> =
+        parameters(simulator)?.into_keys().map(|name| (name, None)).collect();
     given.extend(changed.iter().map(|(name, text)| ((*name).to_owned(), Some((*text).to_owned()))));
     let request = json!({
         "StackName": NAME, "UsePreviousTemplate": "true", "Parameters": list(&given),
         "Capabilities": ["CAPABILITY_IAM"],
     });
-    call(model, "UpdateStack", request)?;
-    settled(model).map(drop)
+    call(simulator, "UpdateStack", request)?;
+    settled(simulator).map(drop)
 }
 
 /// Stores an object in the seeded bucket.
-pub fn store(model: &fake::World, key: &str, text: &str) {
+pub fn store(simulator: &fake::World, key: &str, text: &str) {
     assert!(
-        model.put_object(starburst_tests::support::pulumi::REGION, seed::BUCKET, key, text),
+        simulator.put_object(starburst_tests::support::pulumi::REGION, seed::BUCKET, key, text),
         "there is no bucket {}",
         seed::BUCKET
     );

@@ -47,7 +47,7 @@ fn wanted() -> Json {
 
 async fn bench() -> Result<Bench> {
     let bench = Bench::new().await?;
-    store(&bench.model, "inner.yaml", &template(VENDOR_BEFORE));
+    store(&bench.simulator, "inner.yaml", &template(VENDOR_BEFORE));
     Ok(bench)
 }
 
@@ -63,7 +63,7 @@ async fn nested_stack_lifecycle() -> Result<()> {
     let stored = updated(&bench, &stored, &larger).await?;
     let named = json!({ "AutoScalingGroupNames": [group] });
     let found =
-        bench.model.call("autoscaling", "DescribeAutoScalingGroups", named).map_err(|error| anyhow!("{error}"))?;
+        bench.simulator.call("autoscaling", "DescribeAutoScalingGroups", named).map_err(|error| anyhow!("{error}"))?;
     assert_eq!(found["AutoScalingGroups"][0]["DesiredCapacity"], 4);
     let refreshed = bench.refresh(&stored).await?.context("it is there")?;
     assert_eq!(refreshed.inputs, stored.inputs);
@@ -79,7 +79,7 @@ async fn nested_failure_reports_cause_and_input() -> Result<()> {
     for part in ["Workers", "r9.enormous", "ec2.workerInstanceType"] {
         ensure!(told.contains(part), "no {part:?} in {told}");
     }
-    bench.model.fail_resource("Nodes", Phase::Create, "The maximum number of security groups has been reached.", 1);
+    bench.simulator.fail_resource("Nodes", Phase::Create, "The maximum number of security groups has been reached.", 1);
     let told = failed(bench.create(&wanted()).await?)?.text;
     ensure!(told.contains("maximum number of security groups"), "{told}");
     Ok(())

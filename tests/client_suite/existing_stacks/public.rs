@@ -50,7 +50,7 @@ async fn bench(text: &str) -> Result<Bench> {
     let image =
         text.lines().skip_while(|line| !line.contains(REGION)).find_map(|line| line.split("PRESTOIMAGE: ").nth(1));
     let image = image.context("an image of the region")?.trim().to_owned();
-    bench.model.with(|world| {
+    bench.simulator.with(|world| {
         let images = world.region(&AccountRegion { account: ACCOUNT.into(), region: REGION.into() }).kind("image");
         let mut own = images.get(seed::IMAGE_X86).cloned().unwrap_or_default();
         own["imageId"] = json!(image);
@@ -104,7 +104,7 @@ async fn is_taken_over() -> Result<()> {
         ("WorkersCount", "3"),
         ("AdditionalConfigsUri", "https://analytics-data.s3.amazonaws.com/config.zip"),
     ];
-    launched::launch_text(&bench.model, "atlan-presto", &text, &given)?;
+    launched::launch_text(&bench.simulator, "atlan-presto", &text, &given)?;
     let imported = bench.import("atlan-presto").await?.context("it is there")?;
     assert_eq!(imported.inputs["ec2"]["workerCount"], 3);
     let inputs = bench.checked(Some(&imported.inputs), &imported.inputs).await?;

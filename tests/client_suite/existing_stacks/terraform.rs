@@ -64,7 +64,7 @@ async fn unsupported_inputs_are_reported_with_hcl_paths() -> Result<()> {
 async fn every_template_can_be_imported() -> Result<()> {
     for (shape, parameters) in SHAPES {
         let mut bench = TerraformBench::new().await?;
-        let id = launch(&bench.model, shape, parameters)?;
+        let id = launch(&bench.simulator, shape, parameters)?;
         for by in [NAME, id.as_str()] {
             bench.store(None);
             let imported = bench.try_import(by, &Json::Null).await?;
@@ -81,7 +81,7 @@ async fn every_template_can_be_imported() -> Result<()> {
 async fn move_from_aws_provider_gives_an_empty_plan() -> Result<()> {
     for (shape, parameters) in SHAPES {
         let mut bench = TerraformBench::new().await?;
-        let id = launch(&bench.model, shape, parameters)?;
+        let id = launch(&bench.simulator, shape, parameters)?;
         let imported = bench.import(NAME).await?.state;
         let config = generated(&bench, &imported).await?;
         let old = json!({ "id": id, "name": NAME, "parameters": {}, "outputs": {} });
@@ -90,11 +90,11 @@ async fn move_from_aws_provider_gives_an_empty_plan() -> Result<()> {
         let attributes = decode(answer.target_state.as_ref(), &bench.client().cluster)?.to_string();
         let identity = "null".to_owned();
         bench.store(Some(Stored { attributes, version: 0, private: answer.target_private, identity, tainted: false }));
-        bench.model.clear_calls();
+        bench.simulator.clear_calls();
         let planned = bench.plan(&config).await?;
         assert_eq!(planned.action, Action::NoOp, "{shape}: {:?}", planned.changes);
         let touching = |action: &str| ["UpdateStack", "DeleteStack"].contains(&action);
-        ensure!(!bench.model.calls().iter().any(|call| touching(&call.action)), "{shape} was touched");
+        ensure!(!bench.simulator.calls().iter().any(|call| touching(&call.action)), "{shape} was touched");
     }
     Ok(())
 }

@@ -68,26 +68,26 @@ async fn a_stack_keeps_its_version_byte_for_byte_until_another_is_written() -> R
     let bench = Bench::new().await?;
     let stored = created(&bench, &at(Some("1"))).await?;
     assert_eq!(stored.outputs["templateVersion"], 1);
-    assert_eq!(definitions(&bench.model, STACK)?, version(1)?);
+    assert_eq!(definitions(&bench.simulator, STACK)?, version(1)?);
 
     // Most programs set no version. The stack must keep its own, although the plugin has a newer one.
     let stored = updated(&bench, &stored, &at(None)).await?;
-    assert_eq!(updates(&bench.model), 0, "another word for the same version reached the stack");
+    assert_eq!(updates(&bench.simulator), 0, "another word for the same version reached the stack");
     is_settled(&bench, &stored, &at(None)).await?;
     let mut wanted = at(None);
     wanted["ec2"]["workerCount"] = json!(4);
     let stored = updated(&bench, &stored, &wanted).await?;
-    assert_eq!((&stored.outputs["templateVersion"], definitions(&bench.model, STACK)?), (&json!(1), version(1)?));
+    assert_eq!((&stored.outputs["templateVersion"], definitions(&bench.simulator, STACK)?), (&json!(1), version(1)?));
 
     wanted["stack"] = json!({ "templateVersion": "latest" });
     let stored = updated(&bench, &stored, &wanted).await?;
     assert_eq!(stored.outputs["templateVersion"], VERSION);
-    has_newest(&bench.model, STACK)?;
+    has_newest(&bench.simulator, STACK)?;
     is_settled(&bench, &stored, &wanted).await?;
 
     wanted["stack"] = json!({ "templateVersion": "1" });
     let stored = updated(&bench, &stored, &wanted).await?;
-    assert_eq!((&stored.outputs["templateVersion"], definitions(&bench.model, STACK)?), (&json!(1), version(1)?));
+    assert_eq!((&stored.outputs["templateVersion"], definitions(&bench.simulator, STACK)?), (&json!(1), version(1)?));
     is_settled(&bench, &stored, &wanted).await
 }
 
@@ -97,7 +97,7 @@ async fn drift_of_an_older_version_is_seen_against_that_version() -> Result<()> 
     let stored = created(&bench, &at(Some("1"))).await?;
     let group = stored.outputs["workerAutoScalingGroupName"].as_str().context("a group")?;
     let set = json!({ "AutoScalingGroupName": group, "MinSize": 1, "MaxSize": 9, "DesiredCapacity": 5 });
-    bench.model.call("autoscaling", "UpdateAutoScalingGroup", set).map_err(|error| anyhow::anyhow!("{error}"))?;
+    bench.simulator.call("autoscaling", "UpdateAutoScalingGroup", set).map_err(|error| anyhow::anyhow!("{error}"))?;
     let refreshed = bench.refresh(&stored).await?.context("it is there")?;
     assert_eq!(refreshed.inputs["ec2"]["workerCount"], 5);
     Ok(())
@@ -113,7 +113,7 @@ async fn a_stack_of_an_older_version_is_imported_and_stays() -> Result<()> {
     wanted["ec2"]["workerCount"] = json!(5);
     wanted["stack"]["templateVersion"] = Json::Null;
     updated(&bench, &imported, &wanted).await?;
-    assert_eq!(definitions(&bench.model, STACK)?, version(1)?);
+    assert_eq!(definitions(&bench.simulator, STACK)?, version(1)?);
     Ok(())
 }
 
@@ -134,13 +134,13 @@ async fn a_version_that_this_plugin_does_not_know_is_kept_with_its_parameters() 
         ("AlluxioS3RootMount", "s3://analytics-data/alluxio"),
         ("Invented", "by a newer plugin"),
     ];
-    launch_text(&bench.model, STACK, &newer, &given)?;
+    launch_text(&bench.simulator, STACK, &newer, &given)?;
     let imported = bench.import(STACK).await?.context("it is there")?;
     assert_eq!(imported.outputs["templateVersion"], 99);
     let mut wanted = imported.inputs.clone();
     wanted["ec2"]["workerCount"] = json!(4);
     let stored = updated(&bench, &imported, &wanted).await?;
-    assert_eq!(definitions(&bench.model, STACK)?, without_record(&newer));
+    assert_eq!(definitions(&bench.simulator, STACK)?, without_record(&newer));
     assert_eq!(super::parameter(&bench, STACK, "Invented")?, "by a newer plugin");
     assert_eq!(super::parameter(&bench, STACK, "WorkersCount")?, "4");
 
@@ -148,7 +148,7 @@ async fn a_version_that_this_plugin_does_not_know_is_kept_with_its_parameters() 
     wanted["stack"]["templateVersion"] = json!(VERSION.to_string());
     let stored = updated(&bench, &stored, &wanted).await?;
     assert_eq!(stored.outputs["templateVersion"], VERSION);
-    has_newest(&bench.model, STACK)?;
+    has_newest(&bench.simulator, STACK)?;
     Ok(())
 }
 

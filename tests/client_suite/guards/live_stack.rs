@@ -22,7 +22,7 @@ fn stops_until_refresh(
     [effect, announcement]: [&str; 2],
 ) -> Result<()> {
     cluster.client.preview(next)?.success()?;
-    change(&Outside { model: &cluster.client.simulator() })?;
+    change(&Outside { simulator: &cluster.client.simulator() })?;
     let before = cluster.inventory();
     cluster.client.apply(next)?.refused("SB3019")?.shows(effect)?.shows("refresh")?;
     // Terraform's plan refreshes.
@@ -46,7 +46,7 @@ fn changed_instance_type_requires_a_refresh() -> Result<()> {
 #[test]
 fn tag_change_after_drift_requires_a_refresh() -> Result<()> {
     with_cluster(&[Tool::PulumiBench], &Program::default(), |cluster| {
-        Outside { model: &cluster.client.simulator() }.stack(&LARGER, json!({}))?;
+        Outside { simulator: &cluster.client.simulator() }.stack(&LARGER, json!({}))?;
         let tagged = cluster.program.with("stack.tags.team", "bi");
         cluster.stops(&tagged, "pulumi refresh")?.lacks("delete-launch-template-versions")?;
         cluster.client.refresh(&cluster.program)?.success()?;
@@ -141,7 +141,7 @@ fn guard_runs_again_after_a_concurrent_update() -> Result<()> {
     with_cluster(&Tool::BENCHES, &program, |cluster| {
         let (next, simulator) = (program.with(RETENTION, 90), cluster.client.simulator());
         cluster.client.preview(&next)?.success()?;
-        Outside { model: &simulator }.start_update(&LARGER, json!({}))?;
+        Outside { simulator: &simulator }.start_update(&LARGER, json!({}))?;
         simulator.clear_calls();
         cluster.client.apply(&next)?.refused("SB3019")?;
         ensure!(simulator.calls().iter().all(|call| call.action != "UpdateStack" || call.outcome != "ok"));
@@ -152,7 +152,7 @@ fn guard_runs_again_after_a_concurrent_update() -> Result<()> {
 #[test]
 fn unaffected_drift_does_not_block_an_update() -> Result<()> {
     with_cluster(&Tool::BENCHES, &Program::default(), |cluster| {
-        let outside = Outside { model: &cluster.client.simulator() };
+        let outside = Outside { simulator: &cluster.client.simulator() };
         outside.tag("ticket", "4711")?;
         outside.processes("SuspendProcesses", "Workers", "Launch")?;
         apply_and_compare(cluster.client.as_mut(), &cluster.program.with(RETENTION, 90))?.success().map(drop)

@@ -19,7 +19,7 @@ fn larger(program: &Program) -> Program {
 #[test]
 fn a_suspended_process() -> Result<()> {
     with_cluster(&Tool::ALL, &Program::default(), |cluster| {
-        let (outside, next) = (Outside { model: &cluster.client.simulator() }, larger(&cluster.program));
+        let (outside, next) = (Outside { simulator: &cluster.client.simulator() }, larger(&cluster.program));
         let suspended = [("Coordinators", "Launch"), ("Workers", "Terminate")];
         suspended.iter().try_for_each(|(group, process)| outside.processes("SuspendProcesses", group, process))?;
         cluster
@@ -36,7 +36,7 @@ fn roll_for_a_secret_parameter_is_guarded() -> Result<()> {
     let user_data = "{ UserData: { 'Fn::Base64': !Ref ExternalRdbmsMetastorePassword }, ImageId";
     let program = Program::default().with("stack.template.body", OWN_TEMPLATE.replace("{ ImageId", user_data));
     with_cluster(&Tool::BENCHES, &program, |cluster| {
-        Outside { model: &cluster.client.simulator() }.processes("SuspendProcesses", "Workers", "Launch")?;
+        Outside { simulator: &cluster.client.simulator() }.processes("SuspendProcesses", "Workers", "Launch")?;
         let next = program.with("stack.template.secretParameters.ExternalRdbmsMetastorePassword", "made-up");
         cluster.stops(&next, "SB3020")?.lacks("invalid inputs").map(drop)
     })
@@ -148,7 +148,7 @@ fn conflict_after_a_prepared_rollback_fails_immediately() -> Result<()> {
         simulator.node_fate("Workers", NodeFate::Fails, 1);
         cluster.client.apply(&larger(&restarted))?.refused("is back in its former state")?;
         cluster.client.preview(&larger(&restarted))?.success()?;
-        Outside { model: &simulator }.start_update(&[("WorkerInstanceType", "r5.xlarge")], json!({}))?;
+        Outside { simulator: &simulator }.start_update(&[("WorkerInstanceType", "r5.xlarge")], json!({}))?;
         cluster.client.apply(&larger(&restarted))?.refused("UPDATE_IN_PROGRESS")?.lacks("waiting until").map(drop)
     })
 }

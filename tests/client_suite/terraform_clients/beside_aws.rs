@@ -10,12 +10,12 @@ use starburst_tests::demo::Aws;
 use starburst_tests::demo::backend::Backend;
 use starburst_tests::peer;
 
-use super::{ADDRESS, SPEED, STACK, cluster_lines, module, on_model};
+use super::{ADDRESS, SPEED, STACK, cluster_lines, module, on_simulator};
 
 #[test]
 fn a_stack_of_the_aws_provider_moves_into_a_cluster() -> Result<()> {
     for client in Client::ALL.into_iter().filter(|client| client.can(Feature::MoveAcrossTypes)) {
-        on_model(client, |backend, made| {
+        on_simulator(client, |backend, made| {
             made.apply(&[])?.success()?;
             let id = backend.stack(STACK)?.context("there is no stack")?.id;
             let moved = format!(

@@ -44,7 +44,7 @@ type Refusal = (u16, &'static str);
 pub struct S3 {
     pub(super) store: Arc<Store>,
     vault: Arc<Vault>,
-    model: Arc<World>,
+    simulator: Arc<World>,
     place: AccountRegion,
 }
 
@@ -100,8 +100,8 @@ pub fn endpoint() -> String {
 impl S3 {
     /// Creates a server that stores objects in `folder`.
     #[must_use]
-    pub fn new(folder: PathBuf, vault: Arc<Vault>, model: Arc<World>, place: AccountRegion) -> Arc<Self> {
-        Arc::new(Self { store: Arc::new(Store::new(folder)), vault, model, place })
+    pub fn new(folder: PathBuf, vault: Arc<Vault>, simulator: Arc<World>, place: AccountRegion) -> Arc<Self> {
+        Arc::new(Self { store: Arc::new(Store::new(folder)), vault, simulator, place })
     }
 
     /// The buckets.
@@ -119,7 +119,7 @@ impl S3 {
 
     /// Answers a request from this address.
     pub async fn answer(self: Arc<Self>, peer: IpAddr, request: Request<Incoming>) -> Answer {
-        if !self.model.reached_from(peer, &self.place.region, "s3") {
+        if !self.simulator.reached_from(peer, &self.place.region, "s3") {
             // As in the simulator, a request without a network route never gets a response.
             std::future::pending::<()>().await;
         }
@@ -234,7 +234,7 @@ impl S3 {
         }
         let starts_object = call.action(&parts.method) == Some("s3:PutObject") && !call.has("uploadId");
         let encryption = company::ENCRYPTION_HEADERS.map(header);
-        if starts_object && !self.model.with(|w| company::accepts_write(&w.settings, &call.bucket, encryption)) {
+        if starts_object && !self.simulator.with(|w| company::accepts_write(&w.settings, &call.bucket, encryption)) {
             eprintln!("S3: the bucket's policy denies {}/{} with {encryption:?}", call.bucket, call.key);
             return Err((403, "AccessDenied"));
         }
@@ -249,7 +249,7 @@ impl S3 {
     fn may(&self, instance: Option<&str>, action: &str, bucket: &str, key: &str) -> Result<(), Refusal> {
         let Some(instance) = instance else { return Ok(()) };
         let asked = AuthorizationRequest::of_s3(action, &self.place, bucket, key);
-        if self.model.with(|w| authorization::check(w, &self.place, Some(instance), &[asked])) {
+        if self.simulator.with(|w| authorization::check(w, &self.place, Some(instance), &[asked])) {
             return Ok(());
         }
         eprintln!("S3: the role of {instance} may not {action} {bucket}/{key}");
@@ -318,7 +318,7 @@ impl S3 {
             "GET" if call.has("location") => xml(text::location(self.region_of(&call.bucket))),
             "GET" if call.has("versioning") => xml(text::versioning()),
             "GET" if call.has("policy") => {
-                let policy = self.model.with(|w| company::bucket_policy(&w.settings, &call.bucket));
+                let policy = self.simulator.with(|w| company::bucket_policy(&w.settings, &call.bucket));
                 Ok(answer(200, "application/json", policy.ok_or((404, "NoSuchBucketPolicy"))?))
             }
             "GET" if call.has("acl") => xml(text::acl()),

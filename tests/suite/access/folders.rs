@@ -36,7 +36,7 @@ async fn each_reserved_line_and_file_is_named_in_a_folder_at_s3() -> Result<()> 
     let files = files.into_iter().map(String::as_str).chain(["etc/config.properties"]);
     let entries: Vec<_> = files.map(|name| LocalEntry { name: name.into(), content: config.clone().into() }).collect();
     let archive = ProgramFiles::here().pack(&entries).map_err(|why| anyhow!(why))?;
-    both.terraform.model.put_object(REGION, seed::BUCKET, "etc.zip", archive);
+    both.terraform.simulator.put_object(REGION, seed::BUCKET, "etc.zip", archive);
 
     let at =
         |key: &str| with(secured(), "/presto/coordinatorConfiguration", json!(format!("s3://{}/{key}", seed::BUCKET)));

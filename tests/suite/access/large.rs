@@ -52,16 +52,16 @@ fn organisation(percent: usize) -> Json {
     program
 }
 
-fn in_region<T>(model: &fake::World, work: impl FnOnce(&mut fake::state::Region) -> T) -> T {
-    model.with(|state| {
+fn in_region<T>(simulator: &fake::World, work: impl FnOnce(&mut fake::state::Region) -> T) -> T {
+    simulator.with(|state| {
         work(state.region(&fake::state::AccountRegion { account: fake::ACCOUNT.into(), region: REGION.into() }))
     })
 }
 
 async fn with_buckets() -> Result<Both> {
     let both = Both::instant().await?;
-    for model in both.models() {
-        in_region(&model, |region| {
+    for simulator in both.simulators() {
+        in_region(&simulator, |region| {
             region.buckets.extend((0..300).map(|n| (format!("corp-team-{n}"), Default::default())))
         });
     }
@@ -71,7 +71,7 @@ async fn with_buckets() -> Result<Both> {
 /// Returns the managed policies that name each resource.
 fn policies(both: &Both) -> BTreeMap<String, BTreeSet<String>> {
     let mut all: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
-    let objects = in_region(&both.pulumi.model, |region| region.objects.clone());
+    let objects = in_region(&both.pulumi.simulator, |region| region.objects.clone());
     for ((_, id), policy) in objects.iter().filter(|((kind, _), _)| kind == POLICY) {
         let statements = policy.properties["PolicyDocument"]["Statement"].as_array().into_iter().flatten();
         for resource in statements.filter_map(|statement| statement["Resource"].as_array()).flatten() {
@@ -83,7 +83,7 @@ fn policies(both: &Both) -> BTreeMap<String, BTreeSet<String>> {
 
 fn admits(both: &Both, client: &str) -> Result<bool> {
     let address = both.state()?["coordinator_address"].take();
-    Ok(in_region(&both.pulumi.model, |region| {
+    Ok(in_region(&both.pulumi.simulator, |region| {
         fake::ingress::admits(region, client, address.as_str().unwrap_or_default(), 8443)
     }))
 }
@@ -94,7 +94,7 @@ async fn is_settled(both: &mut Both, program: &Json) -> Result<()> {
     let refresh = both.terraform.calls().len();
     assert_eq!((both.apply(program).await?, both.last.clone()), (UNCHANGED, Some(UNCHANGED)));
     ensure!(
-        both.pulumi.model.calls().is_empty() && both.terraform.calls().len() <= refresh && refresh < 30,
+        both.pulumi.simulator.calls().is_empty() && both.terraform.calls().len() <= refresh && refresh < 30,
         "{refresh} calls"
     );
     Ok(())
@@ -108,7 +108,7 @@ async fn long_lists_change_without_replacing_nodes() -> Result<()> {
     says(&preview, &["+ 4950 members in 99 groups", "+ 1999 grants to read", "more secrets"])?;
     ensure!(!preview.contains("SB1205") && preview.lines().count() < 60, "{preview}");
     assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
-    let (first_nodes, first_policies) = (nodes(&both.pulumi.model), policies(&both));
+    let (first_nodes, first_policies) = (nodes(&both.pulumi.simulator), policies(&both));
     for n in 0..=40 {
         assert_eq!(admits(&both, &format!("172.16.{n}.1"))?, n < 40);
     }
@@ -160,9 +160,9 @@ async fn long_lists_change_without_replacing_nodes() -> Result<()> {
     is_settled(&mut both, &organisation(1)).await?;
     ensure!(!both.stack().to_string().contains(".txt") && !admits(&both, "172.16.30.1")?);
     // Seven secrets, a bucket and its objects, two databases, and Glue's catalog, tables and functions.
-    assert_eq!((nodes(&both.pulumi.model), policies(&both).len()), (first_nodes, 14));
+    assert_eq!((nodes(&both.pulumi.simulator), policies(&both).len()), (first_nodes, 14));
     both.destroy().await?;
-    ensure!(in_region(&both.pulumi.model, |region| region.buckets[seed::BUCKET]
+    ensure!(in_region(&both.pulumi.simulator, |region| region.buckets[seed::BUCKET]
         .objects
         .keys()
         .all(|key| !key.starts_with("starburst/"))));
@@ -174,11 +174,11 @@ async fn lists_grow_past_their_parameters_and_roll_back_in_both_directions() -> 
     let (mut both, small, large) = (with_buckets().await?, organisation(1), organisation(30));
     both.apply(&small).await?;
     assert_eq!(both.changes(), ["CreateStack", "SetStackPolicy"]);
-    let before = nodes(&both.pulumi.model);
+    let before = nodes(&both.pulumi.simulator);
     for (from, to) in [(&small, &large), (&large, &small)] {
-        both.models()
+        both.simulators()
             .iter()
-            .for_each(|model| model.fail_resource("CatalogList", fake::Phase::Update, "Internal failure", 1));
+            .for_each(|simulator| simulator.fail_resource("CatalogList", fake::Phase::Update, "Internal failure", 1));
         ensure!(matches!(both.apply(to).await?, Outcome::Failed(_)));
         both.refresh().await?;
         both.apply(from).await?;
@@ -186,7 +186,7 @@ async fn lists_grow_past_their_parameters_and_roll_back_in_both_directions() -> 
         assert_eq!(both.apply(to).await?, UPDATED);
         is_settled(&mut both, to).await?;
     }
-    assert_eq!(nodes(&both.pulumi.model), before);
+    assert_eq!(nodes(&both.pulumi.simulator), before);
     Ok(())
 }
 
@@ -194,14 +194,14 @@ async fn lists_grow_past_their_parameters_and_roll_back_in_both_directions() -> 
 async fn lists_move_with_the_asset_bucket() -> Result<()> {
     let (mut both, program) = (with_buckets().await?, organisation(15));
     both.apply(&program).await?;
-    let (before, moved) = (nodes(&both.pulumi.model), with(program, "/stack/assetBucket", json!("corp-team-200")));
+    let (before, moved) = (nodes(&both.pulumi.simulator), with(program, "/stack/assetBucket", json!("corp-team-200")));
     assert_eq!(both.apply(&moved).await?, UPDATED);
     for name in ["CatalogFiles", "Grants", "WorkerReads"] {
         says(&both.parameter(name).to_string(), &["corp-team-200/"])?;
     }
     is_settled(&mut both, &moved).await?;
     both.apply(&with(moved, "/presto/externalAccessCidrs", networks(2))).await?;
-    assert_eq!(nodes(&both.pulumi.model), before);
+    assert_eq!(nodes(&both.pulumi.simulator), before);
     says(&both.parameter("AccessCidrs").to_string(), &["10.0."])
 }
 
@@ -210,8 +210,8 @@ async fn a_changed_object_is_drift_and_the_next_update_restores_it() -> Result<(
     let (mut both, program) = (with_buckets().await?, organisation(15));
     both.apply(&program).await?;
     for name in ["/access-", "/catalogs-", "/input-"] {
-        for model in both.models() {
-            in_region(&model, |region| {
+        for simulator in both.simulators() {
+            in_region(&simulator, |region| {
                 let objects = region.buckets.values_mut().flat_map(|bucket| &mut bucket.objects);
                 objects.filter(|(key, _)| key.contains(name)).for_each(|(_, object)| object.0.push(b' '));
             });

@@ -122,7 +122,10 @@ async fn ways_around_the_login_and_a_superset_without_tables_are_warned_of() -> 
     let all_ports =
         json!([{ "IpProtocol": "tcp", "FromPort": 0, "ToPort": 65535, "IpRanges": [{ "CidrIp": "10.0.0.0/8" }] }]);
     let request = json!({ "GroupId": seed::SECURITY_GROUP, "IpPermissions": all_ports });
-    both.terraform.model.call("ec2", "AuthorizeSecurityGroupIngress", request).map_err(|error| anyhow!("{error}"))?;
+    both.terraform
+        .simulator
+        .call("ec2", "AuthorizeSecurityGroupIngress", request)
+        .map_err(|error| anyhow!("{error}"))?;
     let mut program = with(secured(), "/superset", json!({ "enabled": true }));
     program["alluxio"]["externalAccessCidrs"] = json!(["203.0.113.0/24"]);
     let output = both.previewed(&program).await?;

@@ -20,33 +20,38 @@ const CATALOG: &str = "catalogs.lake is left out: Configuration property 'x' was
 
 /// Makes all coordinators report these access and catalog problems from now on.
 fn report(both: &Both, access: &str, catalogs: &str) {
-    for model in both.models() {
-        model.settings(|settings| {
+    for simulator in both.simulators() {
+        simulator.settings(|settings| {
             (settings.access_problem, settings.catalog_problem) = (access.into(), catalogs.into())
         });
-        model.let_coordinators_report(REGION, STACK);
+        simulator.let_coordinators_report(REGION, STACK);
     }
 }
 
-fn call(model: &World, service: &str, action: &str, params: Json) -> Result<Json> {
-    model.call(service, action, params).map_err(|error| anyhow!("{error}"))
+fn call(simulator: &World, service: &str, action: &str, params: Json) -> Result<Json> {
+    simulator.call(service, action, params).map_err(|error| anyhow!("{error}"))
 }
 
 /// Returns the ARN and the value of one of the stack's secrets.
-fn list(model: &World, logical_id: &str) -> Result<(Json, String)> {
+fn list(simulator: &World, logical_id: &str) -> Result<(Json, String)> {
     let resource = json!({ "StackName": STACK, "LogicalResourceId": logical_id });
     let arn =
-        call(model, "cloudformation", "DescribeStackResource", resource)?["StackResourceDetail"]["PhysicalResourceId"]
+        call(simulator, "cloudformation", "DescribeStackResource", resource)?["StackResourceDetail"]["PhysicalResourceId"]
             .take();
-    let value = call(model, "secretsmanager", "GetSecretValue", json!({ "SecretId": arn }))?;
+    let value = call(simulator, "secretsmanager", "GetSecretValue", json!({ "SecretId": arn }))?;
     Ok((arn, value["SecretString"].as_str().context("a text")?.to_owned()))
 }
 
 fn edit(both: &Both, logical_id: &str, change: impl Fn(&str) -> String) -> Result<()> {
-    for model in both.models() {
-        let (arn, text) = list(&model, logical_id)?;
-        call(&model, "secretsmanager", "PutSecretValue", json!({ "SecretId": arn, "SecretString": change(&text) }))?;
-        model.let_coordinators_report(REGION, STACK);
+    for simulator in both.simulators() {
+        let (arn, text) = list(&simulator, logical_id)?;
+        call(
+            &simulator,
+            "secretsmanager",
+            "PutSecretValue",
+            json!({ "SecretId": arn, "SecretString": change(&text) }),
+        )?;
+        simulator.let_coordinators_report(REGION, STACK);
     }
     Ok(())
 }
@@ -56,7 +61,7 @@ async fn every_update_fails_until_a_refusal_is_resolved() -> Result<()> {
     let pending = "catalogs.lake is pending: no answer within a minute";
     for (access, catalogs, code) in [(RULES, "", "SB4007"), ("", CATALOG, "SB4008"), ("", pending, "SB4008")] {
         let mut both = made(&secured()).await?;
-        let before = nodes(&both.pulumi.model);
+        let before = nodes(&both.pulumi.simulator);
         report(&both, access, catalogs);
         // Terraform refreshes before each plan, so refresh both clients to keep them in step.
         both.refresh().await?;
@@ -71,7 +76,7 @@ async fn every_update_fails_until_a_refusal_is_resolved() -> Result<()> {
         both.refresh().await?;
         ensure!(matches!(both.apply(&operational).await?, Outcome::Done(_)), "{:?}", both.last);
         assert_eq!(both.apply(&operational).await?, UNCHANGED);
-        assert_eq!(nodes(&both.pulumi.model), before);
+        assert_eq!(nodes(&both.pulumi.simulator), before);
     }
     Ok(())
 }
@@ -116,10 +121,10 @@ async fn the_old_program_revokes_the_grant_of_a_failed_update() -> Result<()> {
     report(&both, "", CATALOG);
     both.refresh().await?;
     assert_eq!(both.apply(&generous).await?, Outcome::failed("SB4008"));
-    ensure!(list(&both.pulumi.model, ACCESS_LIST)?.1.contains("salaries"));
+    ensure!(list(&both.pulumi.simulator, ACCESS_LIST)?.1.contains("salaries"));
     report(&both, "", "");
     assert_eq!(both.apply(&secured()).await?, UPDATED);
-    ensure!(!list(&both.pulumi.model, ACCESS_LIST)?.1.contains("salaries"));
+    ensure!(!list(&both.pulumi.simulator, ACCESS_LIST)?.1.contains("salaries"));
     Ok(())
 }
 
@@ -152,7 +157,8 @@ async fn a_create_only_warns_of_a_refusal_and_the_next_update_fails() -> Result<
 #[tokio::test]
 async fn tags_that_cannot_be_read_are_a_warning_and_clear_no_refusal() -> Result<()> {
     let mut both = made(&secured()).await?;
-    let deny = |both: &Both, times| both.terraform.model.fault("ec2", "DescribeTags", 0, times, fake::Effect::denied());
+    let deny =
+        |both: &Both, times| both.terraform.simulator.fault("ec2", "DescribeTags", 0, times, fake::Effect::denied());
     let next = |days: u32| with(secured(), "/monitoring/logRetentionDays", json!(days));
     deny(&both, 4);
     let applied = both.terraform.try_apply(&both.config(&next(7))).await?;
@@ -181,9 +187,9 @@ async fn an_edited_list_is_drift_and_the_next_update_restores_it() -> Result<()>
         ("CatalogList", |text| format!("{text}[more]|connector.name=tpch|")),
     ];
     let mut both = made(&secured()).await?;
-    let before = nodes(&both.pulumi.model);
+    let before = nodes(&both.pulumi.simulator);
     let content = |both: &Both, id| -> Result<String> {
-        let (_, text) = list(&both.pulumi.model, id)?;
+        let (_, text) = list(&both.pulumi.simulator, id)?;
         Ok(text.trim_end_matches('|').lines().filter(|line| !line.starts_with("revision=")).collect())
     };
     for (at, (id, change)) in edits.into_iter().chain([edits[3]]).enumerate() {
@@ -198,7 +204,7 @@ async fn an_edited_list_is_drift_and_the_next_update_restores_it() -> Result<()>
         both.refresh().await?;
         assert_eq!(both.apply(&secured()).await?, UNCHANGED);
     }
-    assert_eq!(nodes(&both.pulumi.model), before);
+    assert_eq!(nodes(&both.pulumi.simulator), before);
     Ok(())
 }
 
@@ -208,7 +214,7 @@ async fn no_grants_writes_an_explicit_unrestricted_flag() -> Result<()> {
     let open = with(secured(), "/presto/accessControl/grants", Json::Null);
     for (program, line) in [(open, "unrestricted=yes"), (secured(), "unrestricted=no")] {
         assert_eq!(both.apply(&program).await?, UPDATED);
-        says(&list(&both.pulumi.model, "AccessList")?.1, &[line])?;
+        says(&list(&both.pulumi.simulator, "AccessList")?.1, &[line])?;
     }
     Ok(())
 }
@@ -219,7 +225,7 @@ async fn the_list_changes_with_inline_properties() -> Result<()> {
     let mut both = made(&secured()).await?;
     for (input, value) in [("/presto/properties", "12301"), ("/presto/coordinatorProperties", "12302")] {
         assert_eq!(both.apply(&with(secured(), input, json!({ "query.max-history": value }))).await?, UPDATED);
-        let text = list(&both.pulumi.model, "AccessList")?.1;
+        let text = list(&both.pulumi.simulator, "AccessList")?.1;
         ensure!(text.lines().any(|line| line.starts_with("configuration=") && line.contains(value)), "{text}");
     }
     Ok(())

@@ -13,15 +13,17 @@ use crate::rolling::world::pass;
 /// A step of the update, and a test for the simulator's state once it has begun.
 type Step = (&'static str, fn(&World) -> bool);
 
-const BOOT: Step = ("workers boot", |model| generations(model).len() == 4);
-const HANDOVER: Step = ("handover", |model| model.with(|state| state.clusters.values().any(|one| one.serving == 1)));
+const BOOT: Step = ("workers boot", |simulator| generations(simulator).len() == 4);
+const HANDOVER: Step =
+    ("handover", |simulator| simulator.with(|state| state.clusters.values().any(|one| one.serving == 1)));
 const STEPS: [Step; 5] = [
-    ("slots", |model| model.stack_status(REGION, STACK).as_deref() == Some("UPDATE_IN_PROGRESS")),
-    ("coordinators boot", |model| generations(model).len() == 3),
+    ("slots", |simulator| simulator.stack_status(REGION, STACK).as_deref() == Some("UPDATE_IN_PROGRESS")),
+    ("coordinators boot", |simulator| generations(simulator).len() == 3),
     BOOT,
     HANDOVER,
-    ("deletion", |model| {
-        model.with(|state| state.places.values().flat_map(|region| region.groups.values()).any(|group| group.deleting))
+    ("deletion", |simulator| {
+        simulator
+            .with(|state| state.places.values().flat_map(|region| region.groups.values()).any(|group| group.deleting))
     }),
 ];
 
@@ -44,20 +46,20 @@ fn program(how: Interruption) -> Json {
 async fn interrupted((_, has_begun): Step, how: Interruption, hooks_hold: bool) -> Result<(Bench, Stored)> {
     let mut bench = Bench::new().await?;
     let mut stored = created(&bench, &old()).await?;
-    let (model, program, before) = (bench.model.clone(), program(how), stored.clone());
-    settled(&model)?;
-    model.settings(|settings| settings.deletion_waits_for_hook = hooks_hold);
-    start_load(&model);
+    let (simulator, program, before) = (bench.simulator.clone(), program(how), stored.clone());
+    settled(&simulator)?;
+    simulator.settings(|settings| settings.deletion_waits_for_hook = hooks_hold);
+    start_load(&simulator);
     // The delay lets this task look at the simulator during each call.
-    model.fault("", "", 0, u32::MAX, Effect::Delay(1));
+    simulator.fault("", "", 0, u32::MAX, Effect::Delay(1));
     let mut update = Box::pin(bench.update(&before, &program));
-    while !has_begun(&model) {
+    while !has_begun(&simulator) {
         tokio::select! {
             _ = &mut update => anyhow::bail!("the update ended first"),
             () = tokio::task::yield_now() => {}
         }
     }
-    model.with(|state| state.faults.calls.clear());
+    simulator.with(|state| state.faults.calls.clear());
     if matches!(how, Interruption::CtrlC | Interruption::Cancel) {
         bench.provider().cancel();
         stored = failed((&mut update).await?)?.partial.unwrap_or(stored);
@@ -66,8 +68,8 @@ async fn interrupted((_, has_begun): Step, how: Interruption, hooks_hold: bool) 
     bench.restart().await?;
     if how == Interruption::Rollback {
         // AWS refuses this once the update is final.
-        model.call("cloudformation", "CancelUpdateStack", json!({ "StackName": STACK })).ok();
-        pass(&model, 5_000);
+        simulator.call("cloudformation", "CancelUpdateStack", json!({ "StackName": STACK })).ok();
+        pass(&simulator, 5_000);
     }
     Ok((bench, stored))
 }
@@ -77,12 +79,12 @@ async fn at_each_step(how: Interruption) -> Result<()> {
         let run = async {
             let (bench, stored) = interrupted(step, how, waits).await?;
             if waits {
-                pass(&bench.model, 30 * MINUTE);
-                ensure!(generations(&bench.model).len() == 2, "the nodes did not finish by themselves");
+                pass(&bench.simulator, 30 * MINUTE);
+                ensure!(generations(&bench.simulator).len() == 2, "the nodes did not finish by themselves");
             }
             updated(&bench, &stored, &program(how)).await?;
-            ensure!(generations(&bench.model) == [1, 1], "{:?}", generations(&bench.model));
-            no_query_was_lost(&bench.model)
+            ensure!(generations(&bench.simulator) == [1, 1], "{:?}", generations(&bench.simulator));
+            no_query_was_lost(&bench.simulator)
         };
         run.await.with_context(|| format!("at {}, the next run waits: {waits}", step.0))?;
     }
@@ -115,8 +117,8 @@ async fn another_program_after_a_kill_needs_a_refresh() -> Result<()> {
     }
     let refreshed = bench.refresh(&stored).await?.context("a cluster")?;
     updated(&bench, &refreshed, &upgraded(&old(), 478)).await?;
-    assert_eq!(generations(&bench.model), [2, 2]);
-    no_query_was_lost(&bench.model)
+    assert_eq!(generations(&bench.simulator), [2, 2]);
+    no_query_was_lost(&bench.simulator)
 }
 
 #[tokio::test]
@@ -125,8 +127,8 @@ async fn another_release_after_ctrl_c_gets_free_slots() -> Result<()> {
         let (bench, stored) = interrupted(BOOT, how, false).await?;
         let stored = bench.refresh(&stored).await?.context("a cluster")?;
         updated(&bench, &stored, &upgraded(&old(), 478)).await?;
-        assert_eq!(generations(&bench.model), [generation; 2]);
-        no_query_was_lost(&bench.model)?;
+        assert_eq!(generations(&bench.simulator), [generation; 2]);
+        no_query_was_lost(&bench.simulator)?;
     }
     Ok(())
 }
@@ -134,10 +136,10 @@ async fn another_release_after_ctrl_c_gets_free_slots() -> Result<()> {
 #[tokio::test]
 async fn the_old_program_after_a_kill_does_not_restart_the_new_nodes() -> Result<()> {
     let (bench, stored) = interrupted(BOOT, Interruption::Kill, false).await?;
-    pass(&bench.model, 30 * MINUTE);
+    pass(&bench.simulator, 30 * MINUTE);
     let program = with(old(), "/monitoring/logRetentionDays", json!(7));
     ensure!(failed(bench.update(&stored, &program).await?)?.text.contains("SB3017"));
-    no_query_was_lost(&bench.model)
+    no_query_was_lost(&bench.simulator)
 }
 
 #[tokio::test]
@@ -148,8 +150,8 @@ async fn the_old_release_after_ctrl_c_is_previewed_and_fails_no_query() -> Resul
         let (bench, stored) = interrupted(step, how, false).await?;
         ensure!(bench.diff(&stored, &stored.inputs).await?.detailed_diff.contains_key("presto.version"));
         updated(&bench, &stored, &upgraded(&old(), 476)).await?;
-        assert_eq!(generations(&bench.model), [generation; 2]);
-        no_query_was_lost(&bench.model)?;
+        assert_eq!(generations(&bench.simulator), [generation; 2]);
+        no_query_was_lost(&bench.simulator)?;
     }
     Ok(())
 }
@@ -158,10 +160,10 @@ async fn the_old_release_after_ctrl_c_is_previewed_and_fails_no_query() -> Resul
 async fn a_state_that_missed_the_rollback_needs_a_refresh() -> Result<()> {
     let (bench, stored) = interrupted(BOOT, Interruption::Kill, false).await?;
     let ahead = bench.refresh(&stored).await?.context("a cluster")?;
-    ensure!(bench.model.call("cloudformation", "CancelUpdateStack", json!({ "StackName": STACK })).is_ok());
-    pass(&bench.model, 10 * MINUTE);
+    ensure!(bench.simulator.call("cloudformation", "CancelUpdateStack", json!({ "StackName": STACK })).is_ok());
+    pass(&bench.simulator, 10 * MINUTE);
     ensure!(failed(bench.update(&ahead, &upgraded(&old(), 483)).await?)?.text.contains("SB3017"));
-    no_query_was_lost(&bench.model)
+    no_query_was_lost(&bench.simulator)
 }
 
 #[tokio::test]
@@ -169,7 +171,7 @@ async fn a_destroy_after_a_kill_leaves_no_group() -> Result<()> {
     for step in [BOOT, HANDOVER] {
         let (bench, stored) = interrupted(step, Interruption::Kill, true).await?;
         bench.delete(&stored).await?;
-        assert_eq!(generations(&bench.model), [0; 0]);
+        assert_eq!(generations(&bench.simulator), [0; 0]);
     }
     Ok(())
 }

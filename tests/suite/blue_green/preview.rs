@@ -58,7 +58,7 @@ async fn the_subnet_needs_room_for_a_second_set() -> Result<()> {
     succeeds(&mut both, &old()).await?;
     // Three workers, a coordinator and its slot.
     for (free, is_refused) in [(5, false), (4, true)] {
-        set_free_addresses(&both.terraform.model, free);
+        set_free_addresses(&both.terraform.simulator, free);
         assert_eq!(both.previewed(&upgraded(&old(), 483)).await?.contains("needs 5 more"), is_refused);
     }
     Ok(())

@@ -59,20 +59,20 @@ fn terraform(word: &str, write_only: Option<u32>) -> Json {
 }
 
 /// Changes the parameter `Word` outside the provider, as in the console.
-fn change_the_word(model: &World, word: &str) -> Result<()> {
+fn change_the_word(simulator: &World, word: &str) -> Result<()> {
     let kept = |name: &str| json!({ "ParameterKey": name, "UsePreviousValue": "true" });
     let request = json!({
         "StackName": STACK, "UsePreviousTemplate": "true",
         "Parameters": [kept("Subnet"), kept("Token"), { "ParameterKey": "Word", "ParameterValue": word }],
     });
-    model.call("cloudformation", "UpdateStack", request).map_err(|error| anyhow::anyhow!("{error}"))?;
-    model.settle(10_000);
+    simulator.call("cloudformation", "UpdateStack", request).map_err(|error| anyhow::anyhow!("{error}"))?;
+    simulator.settle(10_000);
     Ok(())
 }
 
 /// Returns the stack's value of `Word`, which is readable because it lacks `NoEcho`.
-fn word_of(model: &World) -> Result<String> {
-    let shown = super::ask(model, "DescribeStacks")?;
+fn word_of(simulator: &World) -> Result<String> {
+    let shown = super::ask(simulator, "DescribeStacks")?;
     let all = shown["Stacks"][0]["Parameters"].as_array().cloned().unwrap_or_default();
     let word = all.iter().find(|one| one["ParameterKey"] == "Word").context("a word")?;
     Ok(word["ParameterValue"].as_str().unwrap_or_default().to_owned())
@@ -110,17 +110,17 @@ async fn secret_parameters_stay_hidden_in_pulumi() -> Result<()> {
     let mut last = fresh;
     for word in ["autumn", "winter"] {
         last = updated(&bench, &last, &pulumi(word)).await?;
-        assert_eq!(word_of(&bench.model)?, canary(word, 1));
+        assert_eq!(word_of(&bench.simulator)?, canary(word, 1));
     }
     // An external change is reported without its value, and reverted.
-    change_the_word(&bench.model, &canary("others", 9))?;
+    change_the_word(&bench.simulator, &canary("others", 9))?;
     let drifted = bench.refresh(&last).await?.context("it is there")?;
     hides(&drifted).context("drift")?;
     let inputs = bench.checked(Some(&drifted.inputs), &pulumi("winter")).await?;
     let diff = bench.diff(&drifted, &inputs).await?;
     assert_eq!(diff.changes(), DiffChanges::DiffSome);
     updated(&bench, &drifted, &pulumi("winter")).await?;
-    assert_eq!(word_of(&bench.model)?, canary("winter", 1));
+    assert_eq!(word_of(&bench.simulator)?, canary("winter", 1));
     Ok(())
 }
 
@@ -144,7 +144,7 @@ async fn secret_parameters_stay_hidden_in_terraform() -> Result<()> {
     ensure!(!outside_the_secrets(&read.state), "{}", read.state);
     let planned = bench.plan(&terraform("summer", None)).await?;
     assert_eq!(planned.action, Action::NoOp, "{:?}", planned.changes);
-    change_the_word(&bench.model, &canary("others", 9))?;
+    change_the_word(&bench.simulator, &canary("others", 9))?;
     let read = bench.refresh().await?;
     ensure!(!outside_the_secrets(&read.state), "{}", read.state);
     ensure!(
@@ -153,7 +153,7 @@ async fn secret_parameters_stay_hidden_in_terraform() -> Result<()> {
         read.diagnostics
     );
     assert_eq!(bench.apply(&terraform("summer", None)).await?.action, Action::Update);
-    assert_eq!(word_of(&bench.model)?, canary("summer", 1));
+    assert_eq!(word_of(&bench.simulator)?, canary("summer", 1));
     Ok(())
 }
 
@@ -166,13 +166,13 @@ async fn a_write_only_parameter_comes_into_no_state_by_way_of_the_stack() -> Res
     ensure!(read.state["stack"]["template"]["secret_parameters"].is_null(), "{}", read.state["stack"]);
     assert_eq!(bench.plan(&terraform("summer", Some(1))).await?.action, Action::NoOp);
     assert_eq!(bench.apply(&terraform("winter", Some(2))).await?.action, Action::Update);
-    assert_eq!(word_of(&bench.model)?, canary("winter", 1));
+    assert_eq!(word_of(&bench.simulator)?, canary("winter", 1));
     Ok(())
 }
 
 /// Makes the stack's template unparsable, as one that uses a custom macro can be.
-fn garble(model: &World) {
-    model.with(|state| {
+fn garble(simulator: &World) {
+    simulator.with(|state| {
         for stack in state.places.values_mut().flat_map(|region| region.stacks.values_mut()) {
             stack.config.template.body = stack.config.template.body.replace("Outputs:", "Outputs: [");
         }
@@ -183,7 +183,7 @@ fn garble(model: &World) {
 async fn import_hides_outputs_of_an_unreadable_template() -> Result<()> {
     let bench = Bench::new().await?;
     created(&bench, &pulumi("summer")).await?;
-    garble(&bench.model);
+    garble(&bench.simulator);
     let imported = bench.import(STACK).await?.context("it is there")?;
     let shown = &imported.outputs["stackOutputs"];
     ensure!(!loose(shown) && shown["Nodes"].is_null(), "{shown}");
@@ -193,7 +193,7 @@ async fn import_hides_outputs_of_an_unreadable_template() -> Result<()> {
 
     let mut bench = TerraformBench::new().await?;
     bench.apply(&terraform("summer", None)).await?;
-    garble(&bench.model);
+    garble(&bench.simulator);
     bench.store(None);
     let imported = bench.import(STACK).await?;
     ensure!(!sings(&imported.state["stack_outputs"].to_string()), "{}", imported.state["stack_outputs"]);

@@ -11,34 +11,34 @@ use starburst_tests::support::pulumi::{Bench, STACK};
 use starburst_tests::support::pulumi::{created, updated};
 
 /// Reads a parameter from the simulator's state, because the API hides secret values.
-fn parameter(model: &World, name: &str) -> String {
-    model.with(|state| {
+fn parameter(simulator: &World, name: &str) -> String {
+    simulator.with(|state| {
         let stacks = state.places.values().flat_map(|region| region.stacks.values());
         let found = stacks.filter(|stack| stack.name == STACK && stack.deleted.is_none());
         found.filter_map(|stack| stack.config.parameters.get(name)).map(|value| format!("{value:?}")).collect()
     })
 }
 
-fn updates(model: &World) -> usize {
-    model.calls().iter().filter(|call| call.action == "UpdateStack" && call.outcome == "ok").count()
+fn updates(simulator: &World) -> usize {
+    simulator.calls().iter().filter(|call| call.action == "UpdateStack" && call.outcome == "ok").count()
 }
 
 #[tokio::test]
 async fn a_create_that_was_killed_ends_with_the_secret_of_its_rerun() -> Result<()> {
     for (word, changes) in [("summer", 0), ("winter", 2)] {
         let mut bench = Bench::new().await?;
-        bench.model.fault("cloudformation", "CreateStack", 0, 1, Effect::HoldAfter);
+        bench.simulator.fault("cloudformation", "CreateStack", 0, 1, Effect::HoldAfter);
         let first = with_secrets("summer", 1);
         tokio::select! {
             biased;
-            () = bench.model.until_held(1) => {}
+            () = bench.simulator.until_held(1) => {}
             ended = created(&bench, &first) => anyhow::bail!("it ended: {ended:?}"),
         }
         bench.restart().await?;
         let program = with_secrets(word, 1);
         let stored = created(&bench, &program).await?;
-        assert_eq!(updates(&bench.model), changes, "{word}");
-        let sent = parameter(&bench.model, "ExternalRdbmsMetastorePassword");
+        assert_eq!(updates(&bench.simulator), changes, "{word}");
+        let sent = parameter(&bench.simulator, "ExternalRdbmsMetastorePassword");
         ensure!(sent.contains(&canary(word, 2)), "{word}: {sent}");
         let inputs = bench.checked(Some(&stored.inputs), &program).await?;
         let fresh = bench.refresh(&stored).await?.context("it is there")?;
@@ -46,11 +46,11 @@ async fn a_create_that_was_killed_ends_with_the_secret_of_its_rerun() -> Result<
         let diff = bench.diff(&fresh, &inputs).await?;
         assert_eq!(diff.changes(), DiffChanges::DiffNone, "{word}: {:?}", diff.diffs);
         // The stored secrets revision matches the stack's, so an unrelated change does not bump it and replace nodes.
-        let counted = parameter(&bench.model, "MetastoreSecretsRevision");
+        let counted = parameter(&bench.simulator, "MetastoreSecretsRevision");
         let mut tagged = program.clone();
         tagged["stack"] = json!({ "tags": { "team": "data" } });
         updated(&bench, &fresh, &tagged).await?;
-        assert_eq!(parameter(&bench.model, "MetastoreSecretsRevision"), counted, "{word}");
+        assert_eq!(parameter(&bench.simulator, "MetastoreSecretsRevision"), counted, "{word}");
     }
     Ok(())
 }
@@ -59,16 +59,16 @@ async fn a_create_that_was_killed_ends_with_the_secret_of_its_rerun() -> Result<
 async fn an_update_that_was_killed_ends_with_the_secret_of_its_rerun() -> Result<()> {
     let mut bench = Bench::new().await?;
     let stored = created(&bench, &with_secrets("summer", 1)).await?;
-    bench.model.fault("cloudformation", "UpdateStack", 0, 1, Effect::HoldAfter);
+    bench.simulator.fault("cloudformation", "UpdateStack", 0, 1, Effect::HoldAfter);
     let first = with_secrets("autumn", 1);
     tokio::select! {
         biased;
-        () = bench.model.until_held(1) => {}
+        () = bench.simulator.until_held(1) => {}
         ended = updated(&bench, &stored, &first) => anyhow::bail!("it ended: {ended:?}"),
     }
     bench.restart().await?;
     updated(&bench, &stored, &with_secrets("winter", 1)).await?;
-    let sent = parameter(&bench.model, "ExternalRdbmsMetastorePassword");
+    let sent = parameter(&bench.simulator, "ExternalRdbmsMetastorePassword");
     ensure!(sent.contains(&canary("winter", 2)), "{sent}");
     Ok(())
 }

@@ -31,8 +31,8 @@ fn program(password: &str) -> Json {
 }
 
 /// Counts occurrences of `text` in the current versions of all secrets.
-fn in_secrets(model: &fake::World, text: &str) -> usize {
-    model.with(|state| {
+fn in_secrets(simulator: &fake::World, text: &str) -> usize {
+    simulator.with(|state| {
         let secrets =
             state.places.values().flat_map(|region| region.secrets.values()).filter(|one| one.deleted.is_none());
         let current =
@@ -56,20 +56,20 @@ async fn passwords_in_properties_go_through_secrets_manager_under_both_clients()
     let mut both = Both::new().await?;
     let output = both.previewed(&program("canary-1")).await?;
     ensure!(output.contains("SB1168") && output.contains("secret_properties") && !sings(&output), "{output}");
-    let [model, _] = both.models();
+    let [simulator, _] = both.simulators();
     let more = with(program("canary-1"), "/catalogs/bench", json!({ "tpch": {} }));
     for (program, password, keeps_nodes) in
         [(program("canary-1"), "canary-1", false), (more, "canary-1", true), (program("canary-2"), "canary-2", false)]
     {
-        let before = nodes(&model);
+        let before = nodes(&simulator);
         ensure!(matches!(both.apply(&program).await?, Outcome::Done(_)), "{:?}", both.last);
-        assert_eq!((in_secrets(&model, password), nodes(&model) == before), (4, keeps_nodes));
-        both.models().iter().try_for_each(|model| seen(model).map(drop))?;
+        assert_eq!((in_secrets(&simulator, password), nodes(&simulator) == before), (4, keeps_nodes));
+        both.simulators().iter().try_for_each(|simulator| seen(simulator).map(drop))?;
         both.refresh().await?;
         assert_eq!(both.apply(&program).await?, Outcome::Done(Action::NoOp));
     }
     both.apply(&named_cluster()).await?;
-    assert_eq!(in_secrets(&model, "canary"), 0);
+    assert_eq!(in_secrets(&simulator, "canary"), 0);
     Ok(())
 }
 
@@ -78,15 +78,15 @@ async fn upgrade_hides_passwords_and_import_keeps_them() -> Result<()> {
     let bench = Bench::new().await?;
     let of_version = |version: &str| with(program("canary"), "/stack/templateVersion", json!(version));
     let stored = created(&bench, &of_version("3")).await?;
-    ensure!(sings(&ask(&bench.model, "DescribeStacks")?.to_string()), "nodes of version 3 need them in the open");
+    ensure!(sings(&ask(&bench.simulator, "DescribeStacks")?.to_string()), "nodes of version 3 need them in the open");
     ensure!(!sings(&in_the_open(&stored.outputs)), "{}", stored.outputs);
     updated(&bench, &stored, &of_version("4")).await?;
-    ensure!(!sings(&ask(&bench.model, "DescribeStacks")?.to_string()), "version 4 hides them");
+    ensure!(!sings(&ask(&bench.simulator, "DescribeStacks")?.to_string()), "version 4 hides them");
 
     let imported = bench.import(STACK).await?.context("the cluster")?;
     let stored =
         updated(&bench, &imported, &with(imported.inputs.clone(), "/catalogs/bench", json!({ "tpch": {} }))).await?;
-    assert_eq!(in_secrets(&bench.model, "canary"), 4);
+    assert_eq!(in_secrets(&bench.simulator, "canary"), 4);
     let some = with(stored.inputs.clone(), "/catalogs/docs", catalogs("other")["docs"].clone());
     ensure!(failed(bench.update(&stored, &some).await?)?.text.contains("SB1172"), "the others would be lost");
     Ok(())
@@ -105,7 +105,7 @@ async fn secret_and_derived_values_stay_encrypted() -> Result<()> {
     ] {
         let bench = Bench::with_config(settings).await?;
         let made = created(&bench, &program).await?;
-        ensure!(bench.model.set_stack_tag(REGION, STACK, "by", "hand"), "a refresh then rewrites the tags");
+        ensure!(bench.simulator.set_stack_tag(REGION, STACK, "by", "hand"), "a refresh then rewrites the tags");
         let fresh = bench.refresh(&made).await?.context("the cluster")?;
         let changed = updated(&bench, &fresh, &with(program, "/ec2/workerCount", json!(4))).await?;
         for stored in [made, fresh, changed] {
@@ -123,7 +123,7 @@ async fn alluxio_web_ports_close_for_unmasked_secrets() -> Result<()> {
         let program = with(named_cluster(), "/alluxio/secretProperties", json!({ name: "canary" }));
         assert_eq!(both.previewed(&program).await?.contains("SB1169"), !is_open, "{name}");
         both.apply(&program).await?;
-        let groups = both.pulumi.model.with(|state| {
+        let groups = both.pulumi.simulator.with(|state| {
             json!(state.places.values_mut().map(|region| region.kind("security-group").clone()).collect::<Vec<_>>())
         });
         assert_eq!(groups.to_string().contains("Alluxio master"), is_open, "{name}");

@@ -121,7 +121,7 @@ pub static EDITS: &[Edit] = &[
     beside(on("the port of Presto's rule changed", &["presto.httpPort"], |o| o.move_port(8080, 9090))),
     beside(on("a tag of the workers' group changed", &["stack.tags"], |o| o.tag("team", "finance"))),
     on("a tag of the stack changed", &["stack.tags"], |o| {
-        let done = o.model.set_stack_tag(REGION, STACK, "team", "finance");
+        let done = o.simulator.set_stack_tag(REGION, STACK, "team", "finance");
         anyhow::ensure!(done, "there is a stack");
         Ok(())
     }),

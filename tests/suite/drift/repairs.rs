@@ -12,8 +12,8 @@ pub fn with_cluster(program: &Program, test: impl Fn(&mut dyn Deployment, &Outsi
     [Tool::PulumiBench, Tool::TerraformBench].into_iter().try_for_each(|tool| {
         let mut client = tool.start()?;
         client.apply(program)?.success()?;
-        let model = &client.simulator();
-        test(client.as_mut(), &Outside { model }).with_context(|| format!("{tool:?}"))
+        let simulator = &client.simulator();
+        test(client.as_mut(), &Outside { simulator }).with_context(|| format!("{tool:?}"))
     })
 }
 
@@ -33,7 +33,7 @@ pub fn warnings(client: &mut dyn Deployment, program: &Program) -> Result<Output
 }
 
 fn workers(outside: &Outside<'_>) -> usize {
-    Inventory::of(outside.model).nodes.get("Workers").map_or(0, |nodes| nodes.len())
+    Inventory::of(outside.simulator).nodes.get("Workers").map_or(0, |nodes| nodes.len())
 }
 
 #[test]
@@ -61,7 +61,7 @@ fn an_older_template_only_warns_of_an_added_rule() -> Result<()> {
     with_cluster(&program, |client, outside| {
         outside.open_all_ports("SecurityGroup")?;
         warnings(client, &program)?.shows("opens all ports")?.shows("aws ec2 revoke-security-group-ingress")?;
-        ensure!(outside.model.calls().iter().all(|call| call.action != "DetectStackDrift"));
+        ensure!(outside.simulator.calls().iter().all(|call| call.action != "DetectStackDrift"));
         repair(client, &program.with("ec2.workerCount", 3))?.shows("even if another resource manages them")?;
         ensure!(!outside.has_open_ports("SecurityGroup")?);
         Ok(())
@@ -88,9 +88,9 @@ fn a_repair_does_no_more_than_its_preview() -> Result<()> {
             client.refresh(&program)?.success()?;
             client.preview(&program)?.success()?;
             outside.delete(second)?;
-            let before = (Inventory::of(outside.model).nodes, outside.physical(second)?);
+            let before = (Inventory::of(outside.simulator).nodes, outside.physical(second)?);
             client.apply(&program)?.refused("SB4010")?.shows(&format!("recreate {second}"))?;
-            ensure!((Inventory::of(outside.model).nodes, outside.physical(second)?) == before);
+            ensure!((Inventory::of(outside.simulator).nodes, outside.physical(second)?) == before);
             Ok(())
         })?;
     }
@@ -115,7 +115,7 @@ fn a_lost_volume_stops_the_repair_until_it_is_removed() -> Result<()> {
 fn drift_that_remains_becomes_a_warning() -> Result<()> {
     let program = Program::default();
     with_cluster(&program, |client, outside| {
-        outside.model.settings(|settings| settings.drift_types.clear());
+        outside.simulator.settings(|settings| settings.drift_types.clear());
         outside.open_all_ports("SecurityGroup")?;
         repair(client, &program)?;
         warnings(client, &program)?.shows("does not revert it; to repair it now, run `aws ec2 revoke")?;
@@ -125,7 +125,7 @@ fn drift_that_remains_becomes_a_warning() -> Result<()> {
         outside.delete("Workers")?;
         repair(client, &program)?;
         client.apply(&program.with("ec2.workerCount", 3))?.refused("SB4010")?;
-        ensure!(outside.model.stack_status(REGION, STACK).as_deref() == Some("CREATE_COMPLETE"));
+        ensure!(outside.simulator.stack_status(REGION, STACK).as_deref() == Some("CREATE_COMPLETE"));
         Ok(())
     })
 }
@@ -135,15 +135,15 @@ fn a_failed_repair_stays_pending() -> Result<()> {
     let program = Program::default();
     with_cluster(&program, |client, outside| {
         outside.delete("Workers")?;
-        outside.model.node_fate("Workers", NodeFate::Fails, 1);
+        outside.simulator.node_fate("Workers", NodeFate::Fails, 1);
         client.refresh(&program)?.success()?;
         client.apply(&program)?.refused("the drift was not repaired")?.shows("Presto does not answer")?;
         repair(client, &program)?;
         outside.open_all_ports("SecurityGroup")?;
-        outside.model.settings(|settings| settings.denied.push("cloudformation:CreateChangeSet".to_owned()));
+        outside.simulator.settings(|settings| settings.denied.push("cloudformation:CreateChangeSet".to_owned()));
         client.refresh(&program)?.success()?;
         client.apply(&program)?.refused("CreateChangeSet")?;
-        outside.model.settings(|settings| settings.denied.clear());
+        outside.simulator.settings(|settings| settings.denied.clear());
         repair(client, &program)?;
         ensure!(workers(outside) == 2 && !outside.has_open_ports("SecurityGroup")?);
         Ok(())
@@ -156,7 +156,7 @@ fn a_stack_that_failed_on_a_deleted_group_recovers() -> Result<()> {
     with_cluster(&program, |client, outside| {
         outside.delete("Workers")?;
         outside.stack(&[("WorkersCount", "1")], json!({}))?;
-        ensure!(outside.model.stack_status(REGION, STACK).as_deref() == Some("UPDATE_ROLLBACK_FAILED"));
+        ensure!(outside.simulator.stack_status(REGION, STACK).as_deref() == Some("UPDATE_ROLLBACK_FAILED"));
         client.refresh(&program)?;
         client.apply(&program.with("stack.recovery.skipResources", json!(["Workers"])))?.success()?;
         ensure!(workers(outside) == 2);
@@ -171,10 +171,10 @@ fn a_repair_after_a_restart_keeps_the_scaled_workers_serving() -> Result<()> {
         let program = program.with("presto.httpPort", 8090);
         client.apply(&program)?.success()?;
         outside.group("Workers", json!({ "DesiredCapacity": 8, "MaxSize": 9 }))?;
-        outside.model.settle(10_000);
+        outside.simulator.settle(10_000);
         outside.delete("WorkerNode")?;
         repair(client, &program)?.shows("workers are replaced: 8 nodes")?;
-        ensure!(workers(outside) == 8 && outside.model.observed(REGION, STACK).workers >= 6);
+        ensure!(workers(outside) == 8 && outside.simulator.observed(REGION, STACK).workers >= 6);
         Ok(())
     })
 }
@@ -188,7 +188,7 @@ fn groups_come_back_after_a_blue_green_update() -> Result<()> {
             repair(client, &program)?.shows("blue/green")?;
             outside.delete(group)?;
             repair(client, &program)?;
-            ensure!(Inventory::of(outside.model).nodes.values().flatten().count() == 3);
+            ensure!(Inventory::of(outside.simulator).nodes.values().flatten().count() == 3);
         }
         Ok(())
     })
@@ -214,14 +214,14 @@ fn values_that_the_program_adopts_stay() -> Result<()> {
     for is_deleted in [true, false] {
         with_cluster(&program, |client, outside| {
             outside.group("Workers", json!({ "MinSize": 7, "DesiredCapacity": 7, "MaxSize": 8 }))?;
-            outside.model.settle(10_000);
+            outside.simulator.settle(10_000);
             let logs = json!({ "logGroupName": outside.physical("LogGroup")?, "retentionInDays": 365 });
             outside.call("logs", "PutRetentionPolicy", logs)?;
             if is_deleted { outside.delete("Superset") } else { outside.open_all_ports("SecurityGroup") }?;
-            let before = Inventory::of(outside.model).nodes.remove("Workers");
+            let before = Inventory::of(outside.simulator).nodes.remove("Workers");
             repair(client, &program.with("ec2.workerCount", 7).with("monitoring.logRetentionDays", 365))?;
-            assert_eq!(Inventory::of(outside.model).nodes.remove("Workers"), before);
-            let events = outside.model.events(REGION, STACK).into_iter();
+            assert_eq!(Inventory::of(outside.simulator).nodes.remove("Workers"), before);
+            let events = outside.simulator.events(REGION, STACK).into_iter();
             let updates = events.filter(|(id, status, _)| id == "LogGroup" && status == "UPDATE_COMPLETE").count();
             ensure!(updates <= 1, "the retention was reverted in between");
             Ok(())
@@ -238,7 +238,7 @@ fn a_deleted_group_gets_the_new_type_and_stack_policy() -> Result<()> {
         Program::default().with("ec2.workerInstanceType", "r5.4xlarge").with("monitoring.cloudWatchMetrics", true);
     with_cluster(&program.with("stack.policyBody", policy.to_string()), |client, outside| {
         outside.delete("Workers")?;
-        outside.model.no_capacity("r5.4xlarge");
+        outside.simulator.no_capacity("r5.4xlarge");
         repair(client, &program.with("ec2.workerInstanceType", "m5.xlarge"))?;
         ensure!(workers(outside) == 2);
         Ok(())

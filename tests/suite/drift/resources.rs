@@ -64,7 +64,7 @@ fn documented(id: &str, kind: &str, column: usize) -> Result<String> {
 
 fn delete(outside: &Outside<'_>, id: &str, kind: &str) -> Result<()> {
     if kind == "RecordSet" {
-        outside.model.with(|state| state.zones.values_mut().for_each(|zone| zone.records.clear()));
+        outside.simulator.with(|state| state.zones.values_mut().for_each(|zone| zone.records.clear()));
     }
     outside.delete(id)
 }
@@ -86,11 +86,11 @@ fn edit(outside: &Outside<'_>, id: &str, kind: &str) -> Result<()> {
                 "PutSecretValue",
                 json!({ "SecretId": physical, "SecretString": "edited" }),
             )?;
-            outside.model.let_coordinators_report(REGION, STACK);
+            outside.simulator.let_coordinators_report(REGION, STACK);
             return Ok(());
         }
         "RecordSet" => {
-            outside.model.with(|state| {
+            outside.simulator.with(|state| {
                 state
                     .zones
                     .values_mut()
@@ -112,7 +112,7 @@ fn edit(outside: &Outside<'_>, id: &str, kind: &str) -> Result<()> {
         "ScheduledAction" => ("Recurrence", json!("0 0 2 7 *")),
         _ => bail!("add an edit for {kind}"),
     };
-    let edited = outside.model.with(|state| {
+    let edited = outside.simulator.with(|state| {
         let all = state.places.values_mut().flat_map(|region| -> Vec<&mut Json> {
             let objects =
                 region.objects.iter_mut().filter(|(key, _)| key.1 == physical).map(|(_, one)| &mut one.properties);
@@ -150,10 +150,10 @@ fn check_all(tool: Tool, column: usize, change: fn(&Outside<'_>, &str, &str) -> 
     for program in programs() {
         let mut client = tool.start()?;
         client.apply(&program)?.success()?;
-        let model = &client.simulator();
-        let own = BTreeSet::from_iter(left.extract_if(.., |id, _| Outside { model }.physical(id).is_ok()));
+        let simulator = &client.simulator();
+        let own = BTreeSet::from_iter(left.extract_if(.., |id, _| Outside { simulator }.physical(id).is_ok()));
         for (id, kind) in own {
-            change(&Outside { model: &client.simulator() }, id, kind).context(id)?;
+            change(&Outside { simulator: &client.simulator() }, id, kind).context(id)?;
             let found = outcome(client.as_mut(), &program).unwrap_or_else(|error| format!("{error:#}"));
             if found != documented(id, kind, column).context(id)? {
                 wrong.push(format!("{id}: {found}"));

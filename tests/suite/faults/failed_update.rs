@@ -34,7 +34,7 @@ fn program(folder: &TempDir, number: u32) -> Result<Json> {
 fn deployed(bench: &Bench) -> BTreeMap<&'static str, Json> {
     let fields = starburst_schema::FIELDS.iter().filter(|field| CHANGED.contains(&field.path));
     let names = fields.map(|field| field.parameter.map_or("DrainTimeout", |parameter| parameter.name));
-    bench.model.with(|state| {
+    bench.simulator.with(|state| {
         let stack = state.places.values().flat_map(|region| region.stacks.values()).next().expect("a stack");
         names.map(|name| (name, stack.config.parameters[name].value.clone())).collect()
     })
@@ -44,7 +44,7 @@ fn deployed(bench: &Bench) -> BTreeMap<&'static str, Json> {
 async fn cancel(bench: &Bench, stored: &Stored, program: &Json) -> Result<Stored> {
     let before = started(bench, "UPDATE");
     // The delay lets this task look at the simulator during each call.
-    bench.model.fault("", "", 0, u32::MAX, Effect::Delay(1));
+    bench.simulator.fault("", "", 0, u32::MAX, Effect::Delay(1));
     let mut update = Box::pin(bench.update(stored, program));
     while started(bench, "UPDATE") == before {
         tokio::select! {
@@ -61,10 +61,13 @@ async fn cancel(bench: &Bench, stored: &Stored, program: &Json) -> Result<Stored
 async fn interrupt(bench: &Bench, stored: &Stored, program: &Json, rolls_back: bool) -> Result<Stored> {
     let partial = cancel(bench, stored, program).await?;
     if rolls_back {
-        ensure!(bench.model.call("cloudformation", "CancelUpdateStack", json!({ "StackName": STACK })).is_ok());
+        ensure!(bench.simulator.call("cloudformation", "CancelUpdateStack", json!({ "StackName": STACK })).is_ok());
     }
-    settled(&bench.model)?;
-    assert_eq!(bench.model.stack_status(REGION, STACK).is_some_and(|status| status.contains("ROLLBACK")), rolls_back);
+    settled(&bench.simulator)?;
+    assert_eq!(
+        bench.simulator.stack_status(REGION, STACK).is_some_and(|status| status.contains("ROLLBACK")),
+        rolls_back
+    );
     Ok(partial)
 }
 
@@ -112,9 +115,9 @@ async fn no_node_is_replaced_for_values_that_the_stack_has() -> Result<()> {
     for (rolls_back, next) in [(false, &new), (false, &unpinned), (true, &old)] {
         let bench = Bench::new().await?;
         let stored = interrupt(&bench, &created(&bench, &old).await?, &new, rolls_back).await?;
-        let before = nodes(&bench.model);
+        let before = nodes(&bench.simulator);
         updated(&bench, &stored, next).await?;
-        assert_eq!(nodes(&bench.model), before, "{next}");
+        assert_eq!(nodes(&bench.simulator), before, "{next}");
     }
     Ok(())
 }
@@ -124,7 +127,7 @@ async fn a_rollback_during_the_next_run_loses_no_change() -> Result<()> {
     let (folder, bench, expected) = (TempDir::new()?, Bench::new().await?, Bench::instant().await?);
     let (old, new) = (program(&folder, 1)?, program(&folder, 2)?);
     let stored = created(&bench, &old).await?;
-    bench.model.node_fate("Workers", NodeFate::Fails, 1);
+    bench.simulator.node_fate("Workers", NodeFate::Fails, 1);
     let stored = cancel(&bench, &stored, &new).await?;
     let corrected = with(new, "/presto", old["presto"].clone());
     updated(&bench, &stored, &corrected).await?;

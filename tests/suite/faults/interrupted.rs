@@ -58,7 +58,7 @@ async fn a_cancelled_create_keeps_what_the_next_run_needs() -> Result<()> {
 async fn a_read_ends_after_the_time_that_the_program_gives_it() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
-    bench.model.fault("cloudformation", "DescribeStacks", 0, 100, Effect::Delay(86_400_000));
+    bench.simulator.fault("cloudformation", "DescribeStacks", 0, 100, Effect::Delay(86_400_000));
     let request = wire::ReadRequest {
         id: stored.id.clone(),
         urn: URN.to_owned(),
@@ -77,10 +77,10 @@ async fn a_read_ends_after_the_time_that_the_program_gives_it() -> Result<()> {
 async fn a_create_that_is_cancelled_while_aws_is_read_makes_nothing() -> Result<()> {
     let bench = Bench::new().await?;
     let inputs = bench.checked(None, &three_workers()).await?;
-    bench.model.fault("ec2", "DescribeSubnets", 0, 100, Effect::Delay(86_400_000));
+    bench.simulator.fault("ec2", "DescribeSubnets", 0, 100, Effect::Delay(86_400_000));
     let (provider, request) = (bench.provider().clone(), create_request("joint", &inputs, 0.0));
     let creating = tokio::spawn(async move { provider.create(Request::new(request)).await });
-    until("the create reads", || !bench.model.calls().is_empty() || creating.is_finished()).await?;
+    until("the create reads", || !bench.simulator.calls().is_empty() || creating.is_finished()).await?;
     bench.provider().cancel();
     let status = creating.await?.err().context("a cancelled create went well")?;
     clear_faults(&bench);
@@ -123,7 +123,7 @@ async fn cancelled_update_can_be_resumed() -> Result<()> {
     let inputs = bench.checked(Some(&stored.inputs), &five_workers()).await?;
     // The first page is read before the update begins.
     let hold = Effect::Delay(86_400_000);
-    bench.model.fault("cloudformation", "DescribeStackEvents", 1, 100, hold);
+    bench.simulator.fault("cloudformation", "DescribeStackEvents", 1, 100, hold);
     let request = wire::UpdateRequest {
         id: stored.id.clone(),
         urn: starburst_tests::support::pulumi::URN.to_owned(),
@@ -149,7 +149,7 @@ async fn killed_create_is_resumed_without_state() -> Result<()> {
     for program in [three_workers(), isolated()] {
         for tokens in [RepeatedTokens::SameAnswer, RepeatedTokens::AlreadyExists] {
             let bench = Bench::new().await?;
-            bench.model.settings(|settings| settings.repeated_tokens = tokens);
+            bench.simulator.settings(|settings| settings.repeated_tokens = tokens);
             let (creating, _) = held_create(&bench, &program).await?;
             creating.abort();
             ensure!(creating.await.is_err_and(|gone| gone.is_cancelled()), "the run was killed");
@@ -169,9 +169,9 @@ async fn a_killed_create_that_has_ended_since_is_taken_over_by_an_import() -> Re
     ensure!(creating.await.is_err_and(|gone| gone.is_cancelled()), "the run was killed");
     clear_faults(&bench);
     // Let the create finish, including the stack's VPC endpoints.
-    bench.model.settle(10_000);
+    bench.simulator.settle(10_000);
     // Without this permission, the provider cannot determine that no run confirmed the stack.
-    bench.model.settings(|settings| settings.denied = vec!["cloudformation:GetStackPolicy".to_owned()]);
+    bench.simulator.settings(|settings| settings.denied = vec!["cloudformation:GetStackPolicy".to_owned()]);
     let apply_failure = bench.create(&isolated()).await?.err().context("the stack may be in somebody's state")?;
     let id = apply_failure.text.split("pulumi import starburst:index:PrestoAlluxioCluster NAME ").nth(1);
     let id = id.and_then(|rest| rest.split('`').next()).with_context(|| apply_failure.text.clone())?;
@@ -198,7 +198,7 @@ async fn timed_out_create_can_be_resumed() -> Result<()> {
 #[tokio::test]
 async fn credentials_that_run_out_while_waiting_leave_a_state_to_go_on_from() -> Result<()> {
     let bench = Bench::new().await?;
-    bench.model.fault("cloudformation", "DescribeStackEvents", 2, 1_000_000, Effect::ExpiredToken);
+    bench.simulator.fault("cloudformation", "DescribeStackEvents", 2, 1_000_000, Effect::ExpiredToken);
     let apply_failure = create_within(&bench, &three_workers(), 300.0).await?;
     let partial =
         apply_failure.partial.with_context(|| format!("the state must hold the stack: {}", apply_failure.text))?;
@@ -211,7 +211,7 @@ async fn credentials_that_run_out_while_waiting_leave_a_state_to_go_on_from() ->
 #[tokio::test]
 async fn credentials_that_are_renewed_while_waiting_are_no_matter() -> Result<()> {
     let bench = Bench::new().await?;
-    bench.model.fault("cloudformation", "DescribeStackEvents", 2, 3, Effect::ExpiredToken);
+    bench.simulator.fault("cloudformation", "DescribeStackEvents", 2, 3, Effect::ExpiredToken);
     created(&bench, &three_workers()).await?;
     Ok(())
 }

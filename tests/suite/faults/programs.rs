@@ -28,7 +28,7 @@ async fn check_reports_all_errors_with_their_paths() -> Result<()> {
     assert_eq!(found.keys().copied().collect::<Vec<_>>(), expected, "{failures:#?}");
     assert_eq!(failures.len(), expected.len(), "none twice: {failures:#?}");
     ensure!(found.values().all(|why| why.starts_with("SB1")), "{failures:#?}");
-    assert_eq!(bench.model.calls().len(), 0, "a check calls nothing");
+    assert_eq!(bench.simulator.calls().len(), 0, "a check calls nothing");
     Ok(())
 }
 
@@ -91,7 +91,7 @@ async fn a_preview_of_a_create_makes_nothing_and_knows_no_output() -> Result<()>
     }
     assert_eq!(preview.outputs["ec2"]["workerCount"], 3, "inputs are echoed");
     assert_eq!(mutating(&bench), Vec::<String>::new());
-    ensure!(bench.model.with(|state| state.places.values().all(|region| region.stacks.is_empty())), "no stack");
+    ensure!(bench.simulator.with(|state| state.places.values().all(|region| region.stacks.is_empty())), "no stack");
     Ok(())
 }
 
@@ -105,10 +105,10 @@ async fn a_preview_without_change_calls_nothing() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
     let inputs = bench.checked(Some(&stored.inputs), &three_workers()).await?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let preview = bench.update_with(&stored, &inputs, true).await?;
     let preview = preview.map_err(|apply_failure| anyhow::anyhow!("{}", apply_failure.text))?;
-    assert_eq!(bench.model.calls().len(), 0);
+    assert_eq!(bench.simulator.calls().len(), 0);
     assert_eq!(preview.outputs["coordinatorUrl"], stored.outputs["coordinatorUrl"], "known outputs stay known");
     Ok(())
 }

@@ -103,7 +103,7 @@ fn words() -> [String; 3] {
 async fn resource_failure_redacts_secrets() -> Result<()> {
     for reason in words() {
         let bench = Bench::new().await?;
-        bench.model.fail_resource("AWS::Logs::LogGroup", Phase::Create, &reason, 1);
+        bench.simulator.fail_resource("AWS::Logs::LogGroup", Phase::Create, &reason, 1);
         redacted(&failed(bench.create(&careless()).await?)?)?;
     }
     Ok(())
@@ -113,7 +113,7 @@ async fn resource_failure_redacts_secrets() -> Result<()> {
 async fn launch_failure_redacts_secrets() -> Result<()> {
     for reason in words() {
         let bench = Bench::new().await?;
-        bench.model.fail_launches("Workers", &reason, 100);
+        bench.simulator.fail_launches("Workers", &reason, 100);
         redacted(&failed(bench.create(&careless()).await?)?)?;
     }
     Ok(())
@@ -123,7 +123,13 @@ async fn launch_failure_redacts_secrets() -> Result<()> {
 async fn create_error_redacts_secrets() -> Result<()> {
     for reason in words() {
         let bench = Bench::new().await?;
-        bench.model.fault("cloudformation", "CreateStack", 0, 1, Effect::Error(ApiError::validation(reason.as_str())));
+        bench.simulator.fault(
+            "cloudformation",
+            "CreateStack",
+            0,
+            1,
+            Effect::Error(ApiError::validation(reason.as_str())),
+        );
         redacted(&failed(bench.create(&careless()).await?)?)?;
     }
     Ok(())
@@ -139,7 +145,7 @@ async fn read_error_redacts_secrets() -> Result<()> {
         let configure = wire::ConfigureRequest { args, ..Default::default() };
         bench.provider().configure(Request::new(configure)).await?;
         let refusal = Effect::Error(ApiError::validation(reason.as_str()));
-        bench.model.fault("cloudformation", "DescribeStacks", 0, 100, refusal);
+        bench.simulator.fault("cloudformation", "DescribeStacks", 0, 100, refusal);
         let told = bench.refresh(&stored).await.err().context("a refused read")?.to_string();
         clear_faults(&bench);
         ensure!(told.contains("[secret]") && !quotes(&told), "{told}");

@@ -14,29 +14,29 @@ use starburst_tests::support::terraform::three_workers;
 
 /// The starting point of an operation: an idle simulator and the client's state file.
 pub struct Standing {
-    model: std::sync::Arc<World>,
+    simulator: std::sync::Arc<World>,
     stored: Option<Stored>,
 }
 
 impl Standing {
     /// Returns an empty account.
     pub async fn nothing() -> Result<Self> {
-        let Before { model, .. } = Before::nothing().await?;
-        Ok(Self { model, stored: None })
+        let Before { simulator, .. } = Before::nothing().await?;
+        Ok(Self { simulator, stored: None })
     }
 
     /// Returns a cluster of three workers.
     pub async fn a_cluster() -> Result<Self> {
         let nothing = Self::nothing().await?;
-        let mut bench = TerraformBench::from(&nothing.model).await?;
+        let mut bench = TerraformBench::from(&nothing.simulator).await?;
         bench.apply(&three_workers()).await?;
-        settled(&bench.model)?;
-        Ok(Self { model: bench.model.clone(), stored: bench.stored() })
+        settled(&bench.simulator)?;
+        Ok(Self { simulator: bench.simulator.clone(), stored: bench.stored() })
     }
 
     /// Returns a bench with an independent copy of this state.
     pub async fn bench(&self) -> Result<TerraformBench> {
-        let bench = TerraformBench::from(&self.model).await?;
+        let bench = TerraformBench::from(&self.simulator).await?;
         bench.store(self.stored.clone());
         Ok(bench)
     }
@@ -88,8 +88,8 @@ pub async fn sample(before: &Standing, act: Act) -> Result<(usize, usize)> {
     let mut bench = before.bench().await?;
     run(&mut bench, act).await.context("undisturbed")?;
     let calls = bench.calls();
-    settled(&bench.model)?;
-    let left = digest::of(&bench.model);
+    settled(&bench.simulator)?;
+    let left = digest::of(&bench.simulator);
     let applies = |phase: Phase| matches!(phase, Phase::Apply | Phase::Delete);
     let first = calls.iter().position(|(phase, _)| applies(*phase)).context("nothing is applied")?;
     let mutation = calls.iter().position(|(_, call)| call.action.ends_with("Stack")).context("nothing is changed")?;
@@ -98,11 +98,11 @@ pub async fn sample(before: &Standing, act: Act) -> Result<(usize, usize)> {
         for moment in [Effect::HoldBefore, Effect::HoldAfter] {
             let told = format!("{} killed at call {at} ({}), {moment:?}", act.name(), calls[at].1.action);
             let mut bench = before.bench().await?;
-            bench.model.fault("", "", u32::try_from(at)?, 1, moment);
-            let model = bench.model.clone();
+            bench.simulator.fault("", "", u32::try_from(at)?, 1, moment);
+            let simulator = bench.simulator.clone();
             let ended = tokio::select! {
                 biased;
-                () = model.until_held(1) => None,
+                () = simulator.until_held(1) => None,
                 ended = run(&mut bench, act) => Some(ended),
             };
             match ended {
@@ -112,8 +112,8 @@ pub async fn sample(before: &Standing, act: Act) -> Result<(usize, usize)> {
                     unmet += 1;
                 }
             }
-            settled(&bench.model)?;
-            same(&left, &digest::of(&bench.model)).context(told)?;
+            settled(&bench.simulator)?;
+            same(&left, &digest::of(&bench.simulator)).context(told)?;
             points += 1;
         }
     }

@@ -74,7 +74,7 @@ impl Act {
 #[derive(Clone)]
 pub struct Before {
     /// A simulator without pending events.
-    pub model: Arc<World>,
+    pub simulator: Arc<World>,
     /// The client's state.
     pub stored: Option<Stored>,
 }
@@ -82,26 +82,26 @@ pub struct Before {
 impl Before {
     /// Returns an empty account.
     pub async fn nothing() -> Result<Self> {
-        Ok(Self { model: quiet(&brisk().await?)?, stored: None })
+        Ok(Self { simulator: quiet(&brisk().await?)?, stored: None })
     }
 
     /// Returns a cluster of three workers.
     pub async fn a_cluster() -> Result<Self> {
         let bench = brisk().await?;
         let stored = created(&bench, &three_workers()).await?;
-        Ok(Self { model: quiet(&bench)?, stored: Some(stored) })
+        Ok(Self { simulator: quiet(&bench)?, stored: Some(stored) })
     }
 
     /// Returns a bench with an independent copy of this state.
     pub async fn bench(&self) -> Result<Bench> {
-        Bench::from(&self.model).await
+        Bench::from(&self.simulator).await
     }
 }
 
 /// Returns a bench with short but nonzero durations, because all polls of a wait are equivalent.
 async fn brisk() -> Result<Bench> {
     let bench = Bench::new().await?;
-    bench.model.with(|state| {
+    bench.simulator.with(|state| {
         state.durations = Durations {
             instance_profile: 6_000,
             vpc_endpoint: 6_000,
@@ -117,15 +117,15 @@ async fn brisk() -> Result<Bench> {
 }
 
 fn quiet(bench: &Bench) -> Result<Arc<World>> {
-    settled(&bench.model)?;
-    Ok(bench.model.clone())
+    settled(&bench.simulator)?;
+    Ok(bench.simulator.clone())
 }
 
 /// Advances the simulator until no events are pending.
-pub fn settled(model: &World) -> Result<()> {
+pub fn settled(simulator: &World) -> Result<()> {
     for _ in 0..10_000 {
-        let Some(next) = model.next_wakeup() else { return Ok(()) };
-        model.advance_to(next);
+        let Some(next) = simulator.next_wakeup() else { return Ok(()) };
+        simulator.advance_to(next);
     }
     anyhow::bail!("the model does not come to rest")
 }
@@ -157,37 +157,37 @@ pub struct Point {
 pub async fn undisturbed(before: &Before, act: Act) -> Result<Undisturbed> {
     let bench = before.bench().await?;
     run(&bench, before.stored.as_ref(), act).await?;
-    let calls = bench.model.calls().iter().map(|call| format!("{}:{}", call.service, call.action)).collect();
-    settled(&bench.model)?;
-    Ok(Undisturbed { calls, left: digest::of(&bench.model), not_killed: AtomicUsize::new(0) })
+    let calls = bench.simulator.calls().iter().map(|call| format!("{}:{}", call.service, call.action)).collect();
+    settled(&bench.simulator)?;
+    Ok(Undisturbed { calls, left: digest::of(&bench.simulator), not_killed: AtomicUsize::new(0) })
 }
 
 /// Kills the operation at `point`, reruns it, and compares the final state with the undisturbed run. Returns whether a
 /// mutating call was sent twice, in which case the response to a repeated token matters.
 pub async fn killed(before: &Before, act: Act, point: &Point, like: &Undisturbed) -> Result<bool> {
     let mut bench = before.bench().await?;
-    bench.model.settings(|settings| settings.repeated_tokens = point.tokens);
-    bench.model.fault("", "", point.call, 1, point.moment.clone());
+    bench.simulator.settings(|settings| settings.repeated_tokens = point.tokens);
+    bench.simulator.fault("", "", point.call, 1, point.moment.clone());
     let ended = tokio::select! {
         biased;
-        () = bench.model.until_held(1) => None,
+        () = bench.simulator.until_held(1) => None,
         ended = run(&bench, before.stored.as_ref(), act) => Some(ended),
     };
     if let Some(ended) = ended {
         // A rolling update reads nodes in the background. The number of reads depends on real response times, and a
         // held read blocks nothing, so the run can finish unharmed.
         ended.context("it ended before it could be killed")?;
-        settled(&bench.model)?;
-        same(&like.left, &digest::of(&bench.model))?;
+        settled(&bench.simulator)?;
+        same(&like.left, &digest::of(&bench.simulator))?;
         like.not_killed.fetch_add(1, Ordering::Relaxed);
         return Ok(false);
     }
     bench.restart().await?;
-    bench.model.advance_to(bench.model.now().plus_ms(point.pause * 1000));
+    bench.simulator.advance_to(bench.simulator.now().plus_ms(point.pause * 1000));
     again(&bench, before.stored.as_ref(), act).await.context("the run after it")?;
-    settled(&bench.model)?;
-    same(&like.left, &digest::of(&bench.model))?;
-    let mutations = bench.model.calls().into_iter().filter(|call| call.params.get("ClientRequestToken").is_some());
+    settled(&bench.simulator)?;
+    same(&like.left, &digest::of(&bench.simulator))?;
+    let mutations = bench.simulator.calls().into_iter().filter(|call| call.params.get("ClientRequestToken").is_some());
     // These consist of two updates.
     Ok(mutations.count() > 1 + usize::from(matches!(act, Act::BlueGreen | Act::PreparedRoll)))
 }

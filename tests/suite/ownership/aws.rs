@@ -92,7 +92,7 @@ pub enum Cut {
 
 /// The simulator, its server, and the environments that connect plugins to it.
 pub struct Aws {
-    pub model: Arc<fake::World>,
+    pub simulator: Arc<fake::World>,
     /// One provider environment per state.
     worlds: [Arc<dyn Environment>; 2],
     /// Index of the active state.
@@ -105,8 +105,8 @@ impl Aws {
     pub async fn new() -> Result<Self> {
         let started = model_world::start(model_world::instantly()).await?;
         let worlds = ["default", "prod"].map(|workspace| started.world_of_state(workspace));
-        let Started { model, server, .. } = started;
-        Ok(Self { model, worlds, state: AtomicUsize::new(0), _server: server })
+        let Started { simulator, server, .. } = started;
+        Ok(Self { simulator, worlds, state: AtomicUsize::new(0), _server: server })
     }
 
     /// Switches the active state.
@@ -123,10 +123,10 @@ impl Aws {
     pub fn arm(&self, cut: Option<Cut>) {
         match cut {
             None => {}
-            Some(Cut::Call(skip)) => self.model.fault("", "", skip, 1, Effect::HoldAfter),
+            Some(Cut::Call(skip)) => self.simulator.fault("", "", skip, 1, Effect::HoldAfter),
             Some(Cut::Request) => {
                 for action in ["CreateStack", "UpdateStack", "DeleteStack", "ExecuteChangeSet"] {
-                    self.model.fault("cloudformation", action, 0, 1, Effect::HoldAfter);
+                    self.simulator.fault("cloudformation", action, 0, 1, Effect::HoldAfter);
                 }
             }
         }
@@ -134,12 +134,12 @@ impl Aws {
 
     /// Cancels scheduled kills.
     pub fn disarm(&self) {
-        self.model.with(|state| state.faults.calls.clear());
+        self.simulator.with(|state| state.faults.calls.clear());
     }
 
     /// Returns the ARN and status of every existing root stack.
     pub fn living(&self) -> Vec<(String, String)> {
-        self.model.with(|state| {
+        self.simulator.with(|state| {
             let stacks = state.places.values().flat_map(|region| region.stacks.values());
             let living = stacks.filter(|stack| stack.parent.is_none() && stack.status != "DELETE_COMPLETE");
             living.map(|stack| (stack.arn.clone(), stack.status.clone())).collect()
@@ -148,7 +148,7 @@ impl Aws {
 
     /// Returns the inputs that a stack is deployed with.
     pub fn program(&self, arn: &str) -> Result<Program> {
-        self.model.with(|state| {
+        self.simulator.with(|state| {
             let stack = state.stack(arn).with_context(|| format!("no stack {arn}"))?;
             let team = stack.config.tags.get("team").cloned().unwrap_or_default();
             Ok(Program { workers: number(stack, "WorkersCount")?, days: number(stack, "LogRetentionDays")?, team })
@@ -157,7 +157,7 @@ impl Aws {
 
     /// Returns the desired capacity of the worker group.
     pub fn workers(&self) -> Option<usize> {
-        self.model.with(|state| {
+        self.simulator.with(|state| {
             let mut groups = state.places.values().flat_map(|region| region.groups.values());
             groups.find(|group| group.logical == "Workers").map(|group| group.desired)
         })
@@ -165,13 +165,13 @@ impl Aws {
 
     /// Returns how many calls were made so far.
     pub fn mark(&self) -> usize {
-        self.model.calls().len()
+        self.simulator.calls().len()
     }
 
     /// Returns the successful mutating calls since `mark`.
     pub fn changes_since(&self, mark: usize) -> Vec<String> {
         let reads = ["Describe", "Get", "List", "Head", "Validate", "Estimate", "Simulate"];
-        let calls = self.model.calls().into_iter().skip(mark).filter(|call| call.outcome == "ok");
+        let calls = self.simulator.calls().into_iter().skip(mark).filter(|call| call.outcome == "ok");
         calls.map(|call| call.action).filter(|action| !reads.iter().any(|verb| action.starts_with(verb))).collect()
     }
 }

@@ -16,7 +16,7 @@ fn replaced(order: Order, dependent_fails: bool) -> Command {
 
 /// Returns how often a cluster was created.
 fn creations(ledger: &Ledger) -> usize {
-    ledger.aws.model.calls().iter().filter(|call| call.action == "CreateStack" && call.outcome == "ok").count()
+    ledger.aws.simulator.calls().iter().filter(|call| call.action == "CreateStack" && call.outcome == "ok").count()
 }
 
 /// Runs the commands over both protocols, and fails if they break a rule.
@@ -75,7 +75,7 @@ async fn workers_that_others_added_stay_where_the_program_ignores_their_number()
     for protocol in Protocol::ALL {
         let mut ledger = Ledger::new(protocol).await?;
         ledger.run(&up(HERE)).await;
-        ensure!(ledger.aws.model.set_group_size(REGION, "Workers", 3, 3, 3), "there is a group of workers");
+        ensure!(ledger.aws.simulator.set_group_size(REGION, "Workers", 3, 3, 3), "there is a group of workers");
         ledger.run(&Command::Refresh { state: 0 }).await;
         let (turned, ignored) = (vec![Knob::Team], vec![Knob::Workers]);
         ledger.run(&Command::Up { at: HERE, turned, ignored, cut: None }).await;
@@ -88,10 +88,10 @@ async fn workers_that_others_added_stay_where_the_program_ignores_their_number()
 async fn reused_plugin_deletes_a_resumed_cluster() -> Result<()> {
     // The engine was killed, not the plugin: one process sees the create of both runs, then the deletion.
     let (bench, program) = (Bench::new().await?, three_workers());
-    bench.model.fault("cloudformation", "CreateStack", 0, 1, Effect::HoldAfter);
+    bench.simulator.fault("cloudformation", "CreateStack", 0, 1, Effect::HoldAfter);
     tokio::select! {
         biased;
-        () = bench.model.until_held(1) => {}
+        () = bench.simulator.until_held(1) => {}
         made = bench.create(&program) => anyhow::bail!("it ended before: {made:?}"),
     }
     let joined = created(&bench, &program).await?;

@@ -203,7 +203,7 @@ impl Ledger {
         self.report = Report::default();
         let (state, run) = match command {
             Command::Pause => {
-                self.aws.model.settle(100_000);
+                self.aws.simulator.settle(100_000);
                 return Ok((false, None));
             }
             Command::Rename { at } => {
@@ -231,7 +231,7 @@ impl Ledger {
             _ => None,
         };
         self.aws.turn_to(state);
-        let held = self.aws.model.held();
+        let held = self.aws.simulator.held();
         let (aws, protocol, report) = (&self.aws, self.protocol, &mut self.report);
         let state = &mut self.states[state];
         let ended = async {
@@ -246,7 +246,7 @@ impl Ledger {
         };
         let killed = tokio::select! {
             biased;
-            () = aws.model.until_held(held + 1) => true,
+            () = aws.simulator.until_held(held + 1) => true,
             ended = ended => {
                 ended?;
                 false

@@ -81,18 +81,18 @@ impl Both {
         Self { pulumi, terraform, attributes, last: None, stored: None, failed_inputs: None, pulumi_calls: Vec::new() }
     }
 
-    pub fn models(&self) -> [Arc<fake::World>; 2] {
-        [Arc::clone(&self.pulumi.model), Arc::clone(&self.terraform.model)]
+    pub fn simulators(&self) -> [Arc<fake::World>; 2] {
+        [Arc::clone(&self.pulumi.simulator), Arc::clone(&self.terraform.simulator)]
     }
 
     /// Returns the properties of the stack that `parity::compare` compares.
     pub fn stack(&self) -> Json {
-        stacks(&self.pulumi.model)[0].take()
+        stacks(&self.pulumi.simulator)[0].take()
     }
 
     /// Returns the value of one of the stack's parameters.
     pub fn parameter(&self, name: &str) -> Json {
-        self.pulumi.model.with(|state| {
+        self.pulumi.simulator.with(|state| {
             let mut all = state.places.values().flat_map(|region| region.stacks.values());
             let stack = all.find(|stack| stack.deleted.is_none());
             stack.and_then(|stack| Some(stack.config.parameters.get(name)?.value.clone())).unwrap_or_default()
@@ -101,7 +101,7 @@ impl Both {
 
     /// Returns the properties of the objects of a type that have no store of their own, such as roles.
     pub fn objects(&self, kind: &str) -> Vec<Json> {
-        self.pulumi.model.with(|state| {
+        self.pulumi.simulator.with(|state| {
             let all = state.places.values().flat_map(|region| &region.objects);
             let own = all.filter(|((other, _), object)| other == kind && !object.stack.is_empty());
             own.map(|(_, object)| object.properties.clone()).collect()
@@ -141,15 +141,15 @@ impl Both {
     }
 
     fn clear(&mut self) {
-        self.pulumi.model.clear_calls();
+        self.pulumi.simulator.clear_calls();
         self.pulumi_calls.clear();
         self.terraform.clear_calls();
     }
 
     /// Records the Pulumi side's latest calls under `phase`.
     fn book(&mut self, phase: Phase) {
-        let calls = self.pulumi.model.calls();
-        self.pulumi.model.clear_calls();
+        let calls = self.pulumi.simulator.calls();
+        self.pulumi.simulator.clear_calls();
         self.pulumi_calls.extend(calls.into_iter().map(|call| (phase, call)));
     }
 
@@ -349,7 +349,7 @@ impl Both {
                 others.difference(reads).collect::<Vec<_>>()
             );
         }
-        let [one, other] = self.models().map(|model| stacks(&model));
+        let [one, other] = self.simulators().map(|simulator| stacks(&simulator));
         ensure!(one == other, "the stacks differ: {}", difference(&one, &other, ""));
         Ok(())
     }

@@ -91,9 +91,9 @@ impl Calls {
 }
 
 /// Returns the simulator's stacks with their parameters, tags, outputs and resources.
-pub fn stacks(model: &fake::World) -> Json {
+pub fn stacks(simulator: &fake::World) -> Json {
     let place = fake::state::AccountRegion { account: fake::ACCOUNT.to_owned(), region: REGION.to_owned() };
-    model.with(|state| {
+    simulator.with(|state| {
         let stacks = state.region(&place).stacks.values().filter(|stack| stack.deleted.is_none());
         let each = stacks.map(|stack| {
             let parameters: Map<String, Json> = stack

@@ -21,12 +21,12 @@ fn parsed(text: &str) -> Result<Json> {
 }
 
 /// Creates the resources that the rows refer to and that the seed data lacks.
-pub fn furnish(model: &fake::World) {
+pub fn furnish(simulator: &fake::World) {
     let place = fake::state::AccountRegion {
         account: fake::ACCOUNT.to_owned(),
         region: starburst_tests::support::pulumi::REGION.to_owned(),
     };
-    model.with(|state| {
+    simulator.with(|state| {
         let region = state.region(&place);
         let pair = region.kind("key-pair").get(fake::seed::KEY_PAIR).cloned().unwrap_or_default();
         region.kind("key-pair").insert(
@@ -38,13 +38,13 @@ pub fn furnish(model: &fake::World) {
     for name in ["slow", "slower"] {
         let arn =
             format!("arn:aws:cloudwatch:{}:{}:alarm:{name}", starburst_tests::support::pulumi::REGION, fake::ACCOUNT);
-        model.set_alarm(starburst_tests::support::pulumi::REGION, &arn, false);
+        simulator.set_alarm(starburst_tests::support::pulumi::REGION, &arn, false);
     }
-    model.settings(|settings| settings.instance_profiles.push("presto-nodes".to_owned()));
+    simulator.settings(|settings| settings.instance_profiles.push("presto-nodes".to_owned()));
     for (key, text) in [("joint.json", BODY), ("other.json", OTHER_BODY)] {
         let text = serde_json::from_str::<String>(text).unwrap_or_default();
         assert!(
-            model.put_object(starburst_tests::support::pulumi::REGION, fake::seed::BUCKET, key, &text),
+            simulator.put_object(starburst_tests::support::pulumi::REGION, fake::seed::BUCKET, key, &text),
             "there is no bucket"
         );
     }
@@ -65,8 +65,8 @@ async fn step(both: &mut Both, program: &Json) -> Result<Outcome> {
 
 async fn furnished() -> Result<Both> {
     let both = Both::instant().await?;
-    for model in both.models() {
-        furnish(&model);
+    for simulator in both.simulators() {
+        furnish(&simulator);
     }
     Ok(both)
 }

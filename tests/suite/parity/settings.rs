@@ -38,9 +38,9 @@ async fn changed_default_tags_cause_one_update() -> Result<()> {
     ensure!(bench.diff(&stored, &inputs).await?.changes == none, "nothing changed");
 
     configured(&bench, json!({ "defaultTags": { "team": "platform", "stage": "dev" } })).await?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let diff = bench.diff(&stored, &inputs).await?;
-    ensure!(bench.model.calls().is_empty(), "a diff calls nothing");
+    ensure!(bench.simulator.calls().is_empty(), "a diff calls nothing");
     ensure!(diff.changes == DiffChanges::DiffSome as i32 && diff.replaces.is_empty(), "{diff:?}");
     ensure!(diff.detailed_diff.keys().eq(["stack.tags"]), "{diff:?}");
     let Ok(updated) = bench.update_with(&stored, &inputs, false).await? else { anyhow::bail!("the update fails") };
@@ -54,14 +54,14 @@ async fn changed_default_tags_cause_one_update() -> Result<()> {
     Ok(())
 }
 
-fn tags(model: &fake::World) -> Vec<BTreeMap<String, String>> {
+fn tags(simulator: &fake::World) -> Vec<BTreeMap<String, String>> {
     let place = fake::state::AccountRegion { account: fake::ACCOUNT.to_owned(), region: REGION.to_owned() };
-    model.with(|state| state.region(&place).stacks.values().map(|stack| stack.config.tags.clone()).collect())
+    simulator.with(|state| state.region(&place).stacks.values().map(|stack| stack.config.tags.clone()).collect())
 }
 
-fn add_tag(model: &fake::World) {
+fn add_tag(simulator: &fake::World) {
     let place = fake::state::AccountRegion { account: fake::ACCOUNT.to_owned(), region: REGION.to_owned() };
-    model.with(|state| {
+    simulator.with(|state| {
         for stack in state.region(&place).stacks.values_mut() {
             stack.config.tags.insert("finops:owner".to_owned(), "others".to_owned());
         }
@@ -73,19 +73,23 @@ async fn an_update_keeps_the_tags_that_are_ignored() -> Result<()> {
     let settings = json!({ "ignoreTags": { "keyPrefixes": ["finops:"] } });
     let bench = Bench::with_config(settings).await?;
     let stored = created(&bench, &three_workers()).await?;
-    add_tag(&bench.model);
+    add_tag(&bench.simulator);
     let five = over(&three_workers(), &json!({ "ec2": { "workerCount": 5 } }));
     updated(&bench, &stored, &five).await?;
-    ensure!(tags(&bench.model).iter().all(|tags| tags.contains_key("finops:owner")), "{:?}", tags(&bench.model));
+    ensure!(
+        tags(&bench.simulator).iter().all(|tags| tags.contains_key("finops:owner")),
+        "{:?}",
+        tags(&bench.simulator)
+    );
 
     let mut terraform = TerraformBench::with_config(json!({ "ignore_tags": { "key_prefixes": ["finops:"] } })).await?;
     let mut program = snake(&three_workers(), &resource::cluster());
     program["stack"] = json!({ "name": "suite-dev-joint" });
     ensure!(terraform.try_apply(&program).await?.action == Action::Create);
-    add_tag(&terraform.model);
+    add_tag(&terraform.simulator);
     program["ec2"]["worker_count"] = json!(5);
     ensure!(terraform.try_apply(&program).await?.action == Action::Update);
-    ensure!(tags(&terraform.model).iter().all(|tags| tags.contains_key("finops:owner")), "an apply keeps them too");
+    ensure!(tags(&terraform.simulator).iter().all(|tags| tags.contains_key("finops:owner")), "an apply keeps them too");
     Ok(())
 }
 
@@ -112,11 +116,11 @@ async fn another_region_of_the_provider_is_refused_where_nothing_else_changes() 
     let inputs = bench.checked(None, &three_workers()).await?;
     let Ok(stored) = bench.create_with(&inputs, false).await? else { anyhow::bail!("the create fails") };
     configured(&bench, json!({ "region": "eu-west-1" })).await?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let Err(refused) = bench.diff(&stored, &inputs).await else { anyhow::bail!("another region passes for no change") };
     let text = refused.to_string();
     ensure!(text.contains("SB2004") && text.contains("eu-west-1") && text.contains(REGION), "{text}");
-    ensure!(bench.model.calls().is_empty(), "a diff calls nothing");
+    ensure!(bench.simulator.calls().is_empty(), "a diff calls nothing");
 
     let mut terraform = TerraformBench::new().await?;
     let mut program = snake(&three_workers(), &resource::cluster());

@@ -11,8 +11,8 @@ use super::{furnish, over, three_workers};
 #[tokio::test]
 async fn the_same_program_in_another_spelling_touches_nothing() -> Result<()> {
     let mut both = Both::new().await?;
-    for model in both.models() {
-        furnish(&model);
+    for simulator in both.simulators() {
+        furnish(&simulator);
     }
     let digest = "abcdef0123456789".repeat(4);
     let first = over(

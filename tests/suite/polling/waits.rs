@@ -51,13 +51,13 @@ pub async fn all(variants: i64) -> Result<Samples> {
     for variant in 0..variants {
         let durations = durations(variant);
         let nothing = Bench::new().await?;
-        nothing.model.with(|state| state.durations = durations);
-        let made = Bench::from(&nothing.model).await?;
+        nothing.simulator.with(|state| state.durations = durations);
+        let made = Bench::from(&nothing.simulator).await?;
         let stored = created(&made, &three_workers()).await?;
-        settled(&made.model)?;
+        settled(&made.simulator)?;
         for act in Act::ALL {
             let (quiet, stored) =
-                if act == Act::Create { (&nothing.model, None) } else { (&made.model, Some(&stored)) };
+                if act == Act::Create { (&nothing.simulator, None) } else { (&made.simulator, Some(&stored)) };
             let context = || format!("{} with durations {variant}", act.name());
             samples.ours.push(ours(quiet, stored, act).await.with_context(context)?);
             let first = if act == Act::Create { 1 } else { 5 };
@@ -72,12 +72,12 @@ pub async fn all(variants: i64) -> Result<Samples> {
 async fn ours(quiet: &World, stored: Option<&Stored>, act: Act) -> Result<Sample> {
     let bench = Bench::from(quiet).await?;
     run(&bench, stored, act).await?;
-    let noticed = bench.model.now();
-    let calls = bench.model.calls();
+    let noticed = bench.simulator.now();
+    let calls = bench.simulator.calls();
     let from = calls.iter().position(|call| call.action == mutation(act)).context("nothing was begun")?;
     let began = calls.get(from).context("the call")?.at;
     let waited = Waited { calls: calls.len() - from, noticed };
-    sample(&bench.model, act, began, waited)
+    sample(&bench.simulator, act, began, waited)
 }
 
 /// Kills the plugin once it has started the operation, and lets a replica wait for completion.
@@ -88,18 +88,18 @@ async fn theirs(
     wait: impl Fn(&World, &str) -> Result<Waited>,
 ) -> Result<Sample> {
     let bench = Bench::from(quiet).await?;
-    bench.model.fault("cloudformation", mutation(act), 0, 1, Effect::HoldAfter);
+    bench.simulator.fault("cloudformation", mutation(act), 0, 1, Effect::HoldAfter);
     tokio::select! {
         ended = run(&bench, stored, act) => anyhow::bail!("it ended before: {ended:?}"),
-        () = bench.model.until_held(1) => {}
+        () = bench.simulator.until_held(1) => {}
     }
-    let began = bench.model.now();
-    let stack = bench.model.with(|state| {
+    let began = bench.simulator.now();
+    let stack = bench.simulator.with(|state| {
         let mut stacks = state.places.values().flat_map(|place| place.stacks.values());
         stacks.next_back().map(|stack| stack.arn.clone())
     });
-    let waited = wait(&bench.model, &stack.context("no stack")?)?;
-    sample(&bench.model, act, began, Waited { calls: waited.calls + 1, ..waited })
+    let waited = wait(&bench.simulator, &stack.context("no stack")?)?;
+    sample(&bench.simulator, act, began, Waited { calls: waited.calls + 1, ..waited })
 }
 
 /// Returns the call that begins an operation.

@@ -12,7 +12,7 @@ const BIGGER: &str = "r5.4xlarge";
 
 /// Returns a node's status tag.
 fn told(bench: &Bench, id: &str) -> Result<String> {
-    let answer = bench.model.call("ec2", "DescribeInstances", json!({ "InstanceId": [id] }));
+    let answer = bench.simulator.call("ec2", "DescribeInstances", json!({ "InstanceId": [id] }));
     let answer = answer.map_err(|error| anyhow::anyhow!("{error}"))?;
     let tags = &answer["reservationSet"][0]["instancesSet"][0]["tagSet"];
     let tag = tags.as_array().into_iter().flatten().find(|tag| tag["key"] == "starburst:status");
@@ -24,9 +24,9 @@ async fn stuck(policy: &str, waits: bool, hears: bool) -> Result<(Rolled, String
     let settings = json!({ "drainTimeout": "5m", "onDrainTimeout": policy });
     let inputs = rolling(workers(3), settings);
     let (bench, stored) = loaded(&inputs, waits).await?;
-    bench.model.settings(|settings| settings.failure_of_leaving_nodes = hears);
-    let victim = instances(&bench.model, "Workers")[0].id.clone();
-    ensure!(bench.model.endless_query(REGION, STACK, &victim), "{victim} takes no splits");
+    bench.simulator.settings(|settings| settings.failure_of_leaving_nodes = hears);
+    let victim = instances(&bench.simulator, "Workers")[0].id.clone();
+    ensure!(bench.simulator.endless_query(REGION, STACK, &victim), "{victim} takes no splits");
     let rolled = roll(&bench, &stored, &with(inputs, "/ec2/workerInstanceType", json!(BIGGER))).await?;
     let output = told(&bench, &victim)?;
     Ok((rolled, victim, output))
@@ -85,9 +85,9 @@ async fn ignored_failure_signal_lets_the_roll_continue() -> Result<()> {
 async fn coordinator_ends_queries_at_the_drain_timeout() -> Result<()> {
     for waits in [true, false] {
         let (bench, stored) = loaded(&workers(3), waits).await?;
-        let worker = instances(&bench.model, "Workers")[0].id.clone();
-        let coordinator = instances(&bench.model, "Coordinators")[0].id.clone();
-        ensure!(bench.model.endless_query(REGION, STACK, &worker), "{worker} takes no splits");
+        let worker = instances(&bench.simulator, "Workers")[0].id.clone();
+        let coordinator = instances(&bench.simulator, "Coordinators")[0].id.clone();
+        ensure!(bench.simulator.endless_query(REGION, STACK, &worker), "{worker} takes no splits");
         let bigger: Json = with(workers(3), "/ec2/coordinatorInstanceType", json!(BIGGER));
         let rolled = roll(&bench, &stored, &bigger).await?;
         let why = rolled.result.as_ref().err().map(|apply_failure| apply_failure.text.as_str()).unwrap_or_default();

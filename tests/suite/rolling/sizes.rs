@@ -12,10 +12,10 @@ use super::world::{instances, loaded, pass, roll};
 use starburst_tests::support::pulumi::{REGION, STACK};
 
 /// Publishes a newer Amazon Linux 2023 image.
-fn publish_image(model: &World) {
+fn publish_image(simulator: &World) {
     const NEWER: &str = "ami-0fedcba9876543210";
     let place = AccountRegion { account: ACCOUNT.into(), region: REGION.into() };
-    model.with(|w| {
+    simulator.with(|w| {
         let region = w.region(&place);
         let mut image = region.ec2("image", seed::IMAGE_X86).cloned().unwrap_or_default();
         image["imageId"] = json!(NEWER);
@@ -32,7 +32,7 @@ fn publish_image(model: &World) {
 async fn more_workers_replace_no_node_though_a_newer_image_is_public() -> Result<()> {
     for waits in [true, false] {
         let (bench, stored) = loaded(&workers(3), waits).await?;
-        publish_image(&bench.model);
+        publish_image(&bench.simulator);
         let rolled = roll(&bench, &stored, &workers(5)).await?;
         ensure!(rolled.result.is_ok() && rolled.after.len() == 5, "{:?}", rolled.after);
         ensure!(rolled.kept() == 3 && rolled.report.orders.is_empty(), "{} of 3 stay", rolled.kept());
@@ -47,9 +47,9 @@ async fn more_workers_replace_no_node_though_a_newer_image_is_public() -> Result
 async fn tagged(scaling: &str, change: (&str, Json)) -> Result<(usize, usize)> {
     let inputs = with(workers(5), "/ec2/workerScaling", json!(scaling));
     let (bench, stored) = loaded(&inputs, true).await?;
-    ensure!(bench.model.set_group_size(REGION, "Workers", 5, 7, 8), "there is a group of workers");
-    pass(&bench.model, 600_000);
-    ensure!(instances(&bench.model, "Workers").len() == 7, "the operator's size");
+    ensure!(bench.simulator.set_group_size(REGION, "Workers", 5, 7, 8), "there is a group of workers");
+    pass(&bench.simulator, 600_000);
+    ensure!(instances(&bench.simulator, "Workers").len() == 7, "the operator's size");
     let rolled = roll(&bench, &stored, &with(inputs, change.0, change.1)).await?;
     let why = rolled.result.as_ref().err().map(|apply_failure| apply_failure.text.as_str()).unwrap_or_default();
     ensure!(rolled.status == "UPDATE_COMPLETE" && rolled.result.is_ok(), "{}: {why}", rolled.status);

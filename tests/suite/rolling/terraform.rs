@@ -20,21 +20,21 @@ fn number(text: &str, pattern: &str) -> Result<usize> {
 async fn roll_matches_the_plan_and_fails_no_query() -> Result<()> {
     for waits in [true, false] {
         let mut bench = TerraformBench::new().await?;
-        bench.model.settings(|settings| settings.roll_waits_for_hook = waits);
+        bench.simulator.settings(|settings| settings.roll_waits_for_hook = waits);
         bench.apply(&three_workers()).await?;
-        bench.model.load(REGION, STACK, Some(Load::default()));
-        pass(&bench.model, 300_000);
+        bench.simulator.load(REGION, STACK, Some(Load::default()));
+        pass(&bench.simulator, 300_000);
         let bigger = with(three_workers(), "/ec2/worker_instance_type", json!("r5.4xlarge"));
         let told: String = bench.plan(&bigger).await?.diagnostics.iter().map(|told| told.text()).collect();
         let (stated, floor) = (number(&told, r"in (\d+) batch")?, number(&told, r"at least (\d+) workers")?);
-        let events = bench.model.events(REGION, STACK).len();
-        bench.model.observe(REGION, STACK);
+        let events = bench.simulator.events(REGION, STACK).len();
+        bench.simulator.observe(REGION, STACK);
         bench.apply(&bigger).await?;
-        pass(&bench.model, 600_000);
-        let report = bench.model.observed(REGION, STACK);
+        pass(&bench.simulator, 600_000);
+        let report = bench.simulator.observed(REGION, STACK);
         ensure!(report.failed.is_empty() && report.cut_off.is_empty(), "{:?}", report.failed);
         ensure!(report.in_flight > 20 && report.workers >= floor, "{} in service, {floor} stated", report.workers);
-        assert_eq!(batches(&bench.model, "Workers", events), vec![1; stated]);
+        assert_eq!(batches(&bench.simulator, "Workers", events), vec![1; stated]);
     }
     Ok(())
 }

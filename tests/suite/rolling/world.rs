@@ -41,27 +41,27 @@ pub struct Rolled {
 }
 
 /// Advances the simulator's clock.
-pub fn pass(model: &World, ms: i64) {
-    model.advance_to(model.now().plus_ms(ms));
+pub fn pass(simulator: &World, ms: i64) {
+    simulator.advance_to(simulator.now().plus_ms(ms));
 }
 
 /// Returns the instances of the group with this logical ID, including terminating ones.
-pub fn instances(model: &World, logical: &str) -> Vec<Instance> {
+pub fn instances(simulator: &World, logical: &str) -> Vec<Instance> {
     let place = AccountRegion { account: ACCOUNT.into(), region: REGION.into() };
-    model.with(|w| {
+    simulator.with(|w| {
         let group = w.region(&place).groups.values().find(|g| g.logical == logical);
         group.map(|g| g.instances.clone()).unwrap_or_default()
     })
 }
 
-fn any_leaves(model: &World) -> bool {
-    let leave = |logical| instances(model, logical).iter().any(|instance| !instance.counts());
+fn any_leaves(simulator: &World) -> bool {
+    let leave = |logical| instances(simulator, logical).iter().any(|instance| !instance.counts());
     leave("Workers") || leave("Coordinators")
 }
 
 /// Returns a group's batch sizes, parsed from the stack events starting at index `from`.
-pub fn batches(model: &World, logical: &str, from: usize) -> Vec<usize> {
-    let events = model.events(REGION, STACK).into_iter().skip(from).filter(|(id, _, _)| id == logical);
+pub fn batches(simulator: &World, logical: &str, from: usize) -> Vec<usize> {
+    let events = simulator.events(REGION, STACK).into_iter().skip(from).filter(|(id, _, _)| id == logical);
     let ids = events.filter_map(|(_, _, why)| {
         let (ids, _) = why.strip_prefix("Terminating instance(s) [")?.split_once(']')?;
         Some(ids.split(',').count())
@@ -79,38 +79,38 @@ pub fn planned(stored: &Stored, inputs: &Json) -> Plan {
 /// Creates a cluster and puts it under load. `waits` sets whether CloudFormation waits for termination hooks.
 pub async fn loaded(inputs: &Json, waits: bool) -> Result<(Bench, Stored)> {
     let bench = Bench::new().await?;
-    bench.model.settings(|settings| settings.roll_waits_for_hook = waits);
+    bench.simulator.settings(|settings| settings.roll_waits_for_hook = waits);
     let made = bench.create(inputs).await?;
     let stored = made.map_err(|apply_failure| anyhow!("create: {}", apply_failure.text))?;
-    ensure!(bench.model.load(REGION, STACK, Some(Load::default())), "there is a stack to put load on");
-    pass(&bench.model, WARM_UP);
+    ensure!(bench.simulator.load(REGION, STACK, Some(Load::default())), "there is a stack to put load on");
+    pass(&bench.simulator, WARM_UP);
     Ok((bench, stored))
 }
 
 /// Runs and measures an update under load, until the last old node has terminated.
 pub async fn roll(bench: &Bench, stored: &Stored, inputs: &Json) -> Result<Rolled> {
-    let model = &bench.model;
+    let simulator = &bench.simulator;
     let checked = bench.checked(Some(&stored.inputs), inputs).await?;
     let plan = planned(stored, &checked);
-    let before = instances(model, "Workers");
-    let events = model.events(REGION, STACK).len();
-    model.observe(REGION, STACK);
+    let before = instances(simulator, "Workers");
+    let events = simulator.events(REGION, STACK).len();
+    simulator.observe(REGION, STACK);
     let result = bench.update_with(stored, &checked, false).await?;
     // CloudFormation can finish while nodes are still draining.
     for _ in 0..LOOKS {
-        if !any_leaves(model) {
+        if !any_leaves(simulator) {
             break;
         }
-        pass(model, PAUSE);
+        pass(simulator, PAUSE);
     }
-    ensure!(!any_leaves(model), "a node never leaves");
-    model.load(REGION, STACK, None);
-    pass(model, WIND_DOWN);
-    let report = model.observed(REGION, STACK);
-    let status = model.stack_status(REGION, STACK).context("the stack is gone")?;
-    let worker_batches = batches(model, "Workers", events);
-    let coordinator_batches = batches(model, "Coordinators", events);
-    let after = instances(model, "Workers");
+    ensure!(!any_leaves(simulator), "a node never leaves");
+    simulator.load(REGION, STACK, None);
+    pass(simulator, WIND_DOWN);
+    let report = simulator.observed(REGION, STACK);
+    let status = simulator.stack_status(REGION, STACK).context("the stack is gone")?;
+    let worker_batches = batches(simulator, "Workers", events);
+    let coordinator_batches = batches(simulator, "Coordinators", events);
+    let after = instances(simulator, "Workers");
     Ok(Rolled { plan, report, worker_batches, coordinator_batches, result, before, after, status })
 }
 

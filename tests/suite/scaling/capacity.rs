@@ -18,7 +18,8 @@ fn threads(client: &dyn Deployment) -> Option<Value> {
 
 fn task_memory(client: &dyn Deployment) -> Result<Value> {
     let request = json!({ "StackName": STACK, "LogicalResourceId": "LogGroup" });
-    let response = Outside { model: &client.simulator() }.call("cloudformation", "DescribeStackResource", request)?;
+    let response =
+        Outside { simulator: &client.simulator() }.call("cloudformation", "DescribeStackResource", request)?;
     let metadata = response["StackResourceDetail"]["Metadata"].as_str().context("no metadata")?;
     Ok(serde_json::from_str::<Value>(metadata)?["TaskMemory"].take())
 }

@@ -16,7 +16,7 @@ async fn a_cluster_begins_without_workers_and_is_parked_again() -> Result<()> {
     let mut both = Both::new().await?;
     assert_eq!(both.apply(&of(0)).await?, Outcome::Done(Action::Create));
     both.apply(&of(2)).await?;
-    assert_eq!(desired(&both.pulumi.model)?, 2);
+    assert_eq!(desired(&both.pulumi.simulator)?, 2);
     says(&both.previewed(&of(0)).await?, &["from 2 to 0, so no query can run"])?;
     both.apply(&of(0)).await?;
     for (pointer, value) in [("/ec2/workerInstanceType", json!("r5.4xlarge")), ("/presto", json!({ "httpPort": 8090 }))]
@@ -24,7 +24,7 @@ async fn a_cluster_begins_without_workers_and_is_parked_again() -> Result<()> {
         let changed = with(of(0), pointer, value);
         assert_eq!(both.apply(&changed).await?, Outcome::Done(Action::Update));
         both.refresh().await?;
-        assert_eq!((both.apply(&changed).await?, desired(&both.pulumi.model)?), (Outcome::Done(Action::NoOp), 0));
+        assert_eq!((both.apply(&changed).await?, desired(&both.pulumi.simulator)?), (Outcome::Done(Action::NoOp), 0));
     }
     let older = with(of(0), "/stack/templateVersion", json!("3"));
     says(&Both::instant().await?.previewed(&older).await?, &["needs version 4", "use 1 or more"])
@@ -34,14 +34,14 @@ async fn a_cluster_begins_without_workers_and_is_parked_again() -> Result<()> {
 async fn with_a_minimum_of_zero_the_workers_leave_and_a_query_starts_one() -> Result<()> {
     let program = with(elastic(), "/ec2/autoScaling/minWorkers", json!(0));
     let (bench, stored) = created(&program).await?;
-    pass(&bench.model, 900);
-    assert_eq!(workers(&bench.model)?.0, (0, 0, 8));
+    pass(&bench.simulator, 900);
+    assert_eq!(workers(&bench.simulator)?.0, (0, 0, 8));
     updated(&bench, &stored, &with(program, "/ec2/workerInstanceType", json!("r5.4xlarge"))).await?;
-    assert_eq!(desired(&bench.model)?, 0);
-    bench.model.observe(REGION, STACK);
-    ask(&bench.model, 1)?;
-    pass(&bench.model, 600);
-    let report = bench.model.observed(REGION, STACK);
+    assert_eq!(desired(&bench.simulator)?, 0);
+    bench.simulator.observe(REGION, STACK);
+    ask(&bench.simulator, 1)?;
+    pass(&bench.simulator, 600);
+    let report = bench.simulator.observed(REGION, STACK);
     ensure!(report.finished > 0 && report.failed.is_empty(), "{report:?}");
     Ok(())
 }
@@ -51,7 +51,7 @@ async fn preview_warns_of_replacing_workers_scaled_from_zero() -> Result<()> {
     let ec2 = json!({ "workerCount": 0, "autoScaling": { "minWorkers": 0, "maxWorkers": 8 } });
     let mut both = Both::instant().await?;
     both.apply(&with(named_cluster(), "/ec2", ec2)).await?;
-    ensure!(both.terraform.model.set_group_size(REGION, "Workers", 0, 3, 8), "there is a group");
+    ensure!(both.terraform.simulator.set_group_size(REGION, "Workers", 0, 3, 8), "there is a group");
     let fixed = with(named_cluster(), "/ec2/workerInstanceType", json!("r5.4xlarge"));
     says(&both.previewed(&fixed).await?, &["workers are replaced"])
 }
@@ -62,8 +62,8 @@ async fn a_schedule_has_no_workers_at_night_and_no_update_brings_them_back() -> 
         json!([{ "recurrence": "0 7 * * *", "minWorkers": 2 }, { "recurrence": "0 20 * * *", "minWorkers": 0 }]);
     let mut program = with(elastic(), "/ec2/autoScaling/schedule", schedule);
     let (bench, stored) = created(&program).await?;
-    pass(&bench.model, until(&bench.model, 21, 0));
-    assert_eq!(workers(&bench.model)?.0, (0, 0, 8));
+    pass(&bench.simulator, until(&bench.simulator, 21, 0));
+    assert_eq!(workers(&bench.simulator)?.0, (0, 0, 8));
     let mut stored = bench.refresh(&stored).await?.unwrap_or(stored);
     for (pointer, value) in [
         ("/stack", json!({ "tags": { "team": "analytics" } })),
@@ -72,11 +72,11 @@ async fn a_schedule_has_no_workers_at_night_and_no_update_brings_them_back() -> 
     ] {
         program = with(program, pointer, value);
         stored = updated(&bench, &stored, &program).await?;
-        let ((least, now, _), _) = workers(&bench.model)?;
+        let ((least, now, _), _) = workers(&bench.simulator)?;
         assert_eq!((least, now), (0, 0), "{pointer}");
     }
-    pass(&bench.model, until(&bench.model, 8, 0));
-    assert_eq!(workers(&bench.model)?.0, (2, 2, 9));
+    pass(&bench.simulator, until(&bench.simulator, 8, 0));
+    assert_eq!(workers(&bench.simulator)?.0, (2, 2, 9));
     Ok(())
 }
 
@@ -87,6 +87,6 @@ async fn a_spot_share_of_zero_has_no_spot_instance_and_no_warning() -> Result<()
     let output = both.previewed(&program).await?;
     ensure!(!output.contains("Spot") && !output.contains("exchange_uri"), "{output}");
     assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
-    ensure!(!reclaim(&both.pulumi.model)?, "EC2 takes a worker back");
+    ensure!(!reclaim(&both.pulumi.simulator)?, "EC2 takes a worker back");
     Ok(())
 }

@@ -71,7 +71,7 @@ impl Event {
         program: &Program,
         next: &Program,
     ) -> Result<Output> {
-        let outside = Outside { model: &client.simulator() };
+        let outside = Outside { simulator: &client.simulator() };
         let known = &Program { unknown: None, ..next.clone() };
         match self {
             // A custom template can lack the parameter or the group.
@@ -90,12 +90,12 @@ impl Event {
             }
             Self::Failure(group) if !client.preview(known)?.text.contains(REPLACEMENT) => {
                 if group == "Workers" {
-                    outside.model.node_fate(group, NodeFate::Fails, 1);
+                    outside.simulator.node_fate(group, NodeFate::Fails, 1);
                 } else {
-                    outside.model.fail_resource(group, Phase::Update, "Internal failure", 1);
+                    outside.simulator.fail_resource(group, Phase::Update, "Internal failure", 1);
                 }
                 let attempt = client.apply(known)?;
-                outside.model.with(|state| state.faults = Faults::default());
+                outside.simulator.with(|state| state.faults = Faults::default());
                 if attempt.passed {
                     return Ok(attempt);
                 }

@@ -25,11 +25,11 @@ fn typed(count: u32, stack: Json) -> Json {
 
 async fn a_dead_create_makes_way() -> Result<()> {
     let bench = Bench::new().await?;
-    bench.model.fail_resource("LogGroup", Phase::Create, "X already exists", 1);
-    bench.model.fault("cloudformation", "DeleteStack", 0, 1, fake_aws::Effect::denied());
+    bench.simulator.fail_resource("LogGroup", Phase::Create, "X already exists", 1);
+    bench.simulator.fault("cloudformation", "DeleteStack", 0, 1, fake_aws::Effect::denied());
     failed(bench.create(&workers(3)).await?)?;
     assert_eq!(status(&bench)?, "ROLLBACK_COMPLETE");
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     created(&bench, &workers(3)).await?;
     assert_eq!(tried(&bench), ["DeleteStack", "CreateStack"]);
     Ok(())
@@ -47,11 +47,11 @@ async fn a_leftover_of_a_change_set_makes_way() -> Result<()> {
         "Tags": owner,
     });
     bench
-        .model
+        .simulator
         .call("cloudformation", "CreateChangeSet", made)
         .map_err(|error| anyhow::anyhow!("{}", error.message))?;
     assert_eq!(status(&bench)?, "REVIEW_IN_PROGRESS");
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     // The stack gets a change set's tags only on execution, so its owner is unknown and it is left alone.
     let apply_failure = bench.create(&workers(3)).await?;
     match apply_failure {
@@ -66,12 +66,12 @@ async fn a_leftover_of_a_change_set_makes_way() -> Result<()> {
 
 async fn a_paused_create_goes_on_where_failures_are_kept() -> Result<()> {
     let bench = Bench::new().await?;
-    bench.model.fail_resource("LogGroup", Phase::Create, "X already exists", 1);
+    bench.simulator.fail_resource("LogGroup", Phase::Create, "X already exists", 1);
     let keeping = with_stack(3, json!({ "onFailure": "keep" }));
     let apply_failure = failed(bench.create(&keeping).await?)?;
     assert_eq!(status(&bench)?, "CREATE_FAILED");
     let kept = apply_failure.partial.context("what was made is kept in the state")?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let mut again = keeping.clone();
     again["ec2"]["workerCount"] = json!(4);
     updated(&bench, &kept, &again).await?;
@@ -83,11 +83,11 @@ async fn a_paused_create_goes_on_where_failures_are_kept() -> Result<()> {
 async fn a_paused_update_is_rolled_back_first() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &with_stack(3, json!({ "onFailure": "keep" }))).await?;
-    bench.model.fail_resource("Workers", Phase::Update, "Group did not stabilize.", 1);
+    bench.simulator.fail_resource("Workers", Phase::Update, "Group did not stabilize.", 1);
     let apply_failure = failed(bench.update(&stored, &typed(3, json!({ "onFailure": "keep" }))).await?)?;
     assert_eq!(status(&bench)?, "UPDATE_FAILED");
     let kept = apply_failure.partial.unwrap_or(stored);
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     updated(&bench, &kept, &typed(4, json!({}))).await?;
     assert_eq!(tried(&bench), ["RollbackStack", "UpdateStack"]);
     Ok(())
@@ -97,8 +97,8 @@ async fn a_paused_update_is_rolled_back_first() -> Result<()> {
 async fn stuck() -> Result<(Bench, Stored)> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &workers(3)).await?;
-    bench.model.node_fate("Workers", NodeFate::Silent, 1);
-    bench.model.fail_resource("WorkerNode", Phase::Restore, "The security group 'sg-1' does not exist", 1);
+    bench.simulator.node_fate("Workers", NodeFate::Silent, 1);
+    bench.simulator.fail_resource("WorkerNode", Phase::Restore, "The security group 'sg-1' does not exist", 1);
     let apply_failure = failed(bench.update(&stored, &typed(3, json!({}))).await?)?;
     assert_eq!(status(&bench)?, "UPDATE_ROLLBACK_FAILED", "{}", apply_failure.text);
     let command = "aws cloudformation continue-update-rollback --stack-name arn:";
@@ -107,7 +107,7 @@ async fn stuck() -> Result<(Bench, Stored)> {
         "{}",
         apply_failure.text
     );
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let kept = apply_failure.partial.unwrap_or(stored);
     Ok((bench, kept))
 }
@@ -123,10 +123,10 @@ async fn the_same_inputs_again_go_on_from_a_paused_update() -> Result<()> {
     let bench = Bench::new().await?;
     let keeping = json!({ "onFailure": "keep" });
     let stored = created(&bench, &with_stack(3, keeping.clone())).await?;
-    bench.model.fail_resource("Workers", Phase::Update, "Group did not stabilize.", 1);
+    bench.simulator.fail_resource("Workers", Phase::Update, "Group did not stabilize.", 1);
     let apply_failure = failed(bench.update(&stored, &typed(3, keeping.clone())).await?)?;
     let kept = apply_failure.partial.context("what changed is kept in the state")?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     updated(&bench, &kept, &typed(3, keeping)).await?;
     assert_eq!(tried(&bench), ["UpdateStack"], "the state has the new values already, and the stack has not");
     assert_eq!(status(&bench)?, "UPDATE_COMPLETE");
@@ -154,7 +154,7 @@ async fn a_failed_delete_retains_exactly_what_failed() -> Result<()> {
     let stored = created(&bench, &workers(3)).await?;
     let reason =
         "resource sg-1 has a dependent object (Service: AmazonEC2; Status Code: 400; Error Code: DependencyViolation)";
-    bench.model.fail_resource("SecurityGroup", Phase::Delete, reason, 10);
+    bench.simulator.fail_resource("SecurityGroup", Phase::Delete, reason, 10);
     let error = bench.delete(&stored).await.err().context("the delete went well")?.message().to_owned();
     assert_eq!(status(&bench)?, "DELETE_FAILED");
     let command = "aws cloudformation delete-stack --stack-name arn:";
@@ -164,7 +164,7 @@ async fn a_failed_delete_retains_exactly_what_failed() -> Result<()> {
         naming.inputs["stack"]["recovery"] = json!({ "retainResources": [id] });
         naming
     };
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let error = bench.delete(&naming("LogGroup")).await.err().context("it took a wrong id")?.message().to_owned();
     ensure!(error.contains("SB3014") && error.contains("only what failed: SecurityGroup"), "{error}");
     assert_eq!(tried(&bench), Vec::<String>::new(), "no blind retry");
@@ -177,7 +177,7 @@ async fn a_failed_delete_retains_exactly_what_failed() -> Result<()> {
     ensure!(again.contains("SB4005"), "a broken stack passes for unchanged: {again}");
     // The rules of the retained group name the stack's other groups, so the manual says to remove them.
     let id = written.outputs["securityGroupId"].as_str().context("the group")?;
-    bench.model.with(|state| {
+    bench.simulator.with(|state| {
         let groups = state.places.values_mut().filter_map(|region| region.kind("security-group").get_mut(id));
         groups.for_each(|group| group["ipPermissions"] = json!([]));
     });
@@ -200,7 +200,7 @@ async fn plan_explains_recovery_of_a_stuck_stack() -> Result<()> {
         ("IMPORT_ROLLBACK_FAILED", "aws cloudformation describe-stack-events --stack-name arn:"),
     ];
     for (status, words) in cases {
-        bench.model.with(|state| put(state, &arn, status));
+        bench.simulator.with(|state| put(state, &arn, status));
         bench.clear_calls();
         let planned = bench.try_plan(&four).await?;
         let told = planned.diagnostics.iter().map(Diagnostic::text).collect::<Vec<_>>().join("\n");

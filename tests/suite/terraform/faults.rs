@@ -25,8 +25,8 @@ async fn interrupted_create(bench: &mut TerraformBench, config: &Json) -> Result
     let planned = bench.plan(config).await?;
     bench.restart().await?;
     let hold = Effect::Delay(86_400_000);
-    bench.model.fault("cloudformation", "DescribeStackEvents", 0, 100, hold);
-    let held = || bench.model.with(|state| state.faults.calls.iter().any(|fault| fault.times < 100));
+    bench.simulator.fault("cloudformation", "DescribeStackEvents", 0, 100, hold);
+    let held = || bench.simulator.with(|state| state.faults.calls.iter().any(|fault| fault.times < 100));
     let stop = async {
         while !held() {
             tokio::time::sleep(Duration::from_millis(2)).await;
@@ -37,7 +37,7 @@ async fn interrupted_create(bench: &mut TerraformBench, config: &Json) -> Result
     let both = async { tokio::join!(bench.apply_planned(planned, config), stop) };
     let (applied, stopped) = tokio::time::timeout(FAR_TOO_LONG, both).await.context("it never ends")?;
     ensure!(stopped?.error.is_empty(), "a stop answers at once and without error");
-    bench.model.with(|state| state.faults.calls.clear());
+    bench.simulator.with(|state| state.faults.calls.clear());
     applied
 }
 
@@ -66,7 +66,7 @@ async fn an_interrupted_create_can_be_destroyed() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     interrupted_create(&mut bench, &three_workers()).await?;
     bench.destroy().await?;
-    assert_eq!(bench.model.stack_status(REGION, STACK), None);
+    assert_eq!(bench.simulator.stack_status(REGION, STACK), None);
     Ok(())
 }
 
@@ -105,7 +105,7 @@ async fn a_tainted_cluster_is_destroyed_and_made_again() -> Result<()> {
 #[tokio::test]
 async fn a_create_that_was_rolled_back_leaves_no_state_and_the_next_one_removes_the_dead_stack() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
-    bench.model.fail_resource("AWS::Logs::LogGroup", Phase::Create, "quota", 1);
+    bench.simulator.fail_resource("AWS::Logs::LogGroup", Phase::Create, "quota", 1);
     let failed = bench.failing_apply(&three_workers()).await?;
     ensure!(failed.state.is_null(), "{}", failed.state);
     ensure!(errors(&failed.diagnostics).iter().any(|told| told.text().contains("quota")), "{:?}", failed.diagnostics);
@@ -118,7 +118,7 @@ async fn a_create_that_was_rolled_back_leaves_no_state_and_the_next_one_removes_
 async fn an_update_that_was_rolled_back_keeps_the_state_and_names_the_input() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     let made = bench.apply(&three_workers()).await?;
-    bench.model.no_capacity("r5.4xlarge");
+    bench.simulator.no_capacity("r5.4xlarge");
     let bigger = with(three_workers(), "/ec2/worker_instance_type", json!("r5.4xlarge"));
     let failed = bench.failing_apply(&bigger).await?;
     let told = errors(&failed.diagnostics).first().map(|told| (told.path.clone(), told.text())).unwrap_or_default();
@@ -154,7 +154,7 @@ async fn a_state_of_a_newer_plugin_is_refused_with_its_version() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     bench.apply(&three_workers()).await?;
     let stored = bench.stored().context("it is stored")?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     bench.store(Some(Stored { version: 7, ..stored.clone() }));
     let refused = bench.try_plan(&three_workers()).await?;
     let told = errors(&refused.diagnostics).first().map(|told| told.text()).unwrap_or_default();
@@ -168,7 +168,7 @@ async fn a_state_of_a_newer_plugin_is_refused_with_its_version() -> Result<()> {
     let refused = bench.try_plan(&three_workers()).await?;
     let told = errors(&refused.diagnostics).first().map(|told| told.text()).unwrap_or_default();
     ensure!(told.contains("format 2") && told.contains(env!("CARGO_PKG_VERSION")), "{told}");
-    assert_eq!(bench.model.calls().len(), 0);
+    assert_eq!(bench.simulator.calls().len(), 0);
     Ok(())
 }
 
@@ -177,7 +177,7 @@ async fn private_bytes_of_somebody_else_are_an_error_and_nothing_is_done() -> Re
     let mut bench = TerraformBench::new().await?;
     bench.apply(&three_workers()).await?;
     let stored = bench.stored().context("it is stored")?;
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let half = stored.private.get(..stored.private.len() / 2).context("private bytes")?.to_vec();
     let wrong: [&[u8]; 6] = [b"\xff\xfe\x00", b"{", b"{}", b"[1]", b"{\"version\":1,\"record\":7}", &half];
     for private in wrong {
@@ -194,7 +194,7 @@ async fn private_bytes_of_somebody_else_are_an_error_and_nothing_is_done() -> Re
         }
         assert_eq!(bench.stored(), Some(stored), "{name}");
     }
-    assert_eq!(bench.model.calls().len(), 0);
+    assert_eq!(bench.simulator.calls().len(), 0);
     Ok(())
 }
 
@@ -228,7 +228,7 @@ async fn malformed_msgpack_returns_diagnostics() -> Result<()> {
         let answer = into_response(bench.provider().read_resource(Request::new(request)).await)?;
         ensure!(!answer.diagnostics.is_empty(), "{msgpack:?} is read");
     }
-    assert_eq!(bench.model.calls().len(), 0);
+    assert_eq!(bench.simulator.calls().len(), 0);
     Ok(())
 }
 
@@ -237,7 +237,7 @@ async fn expired_credentials_lose_no_state() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     bench.apply(&three_workers()).await?;
     let stored = bench.stored();
-    bench.model.fault("", "", 0, 1_000, Effect::ExpiredToken);
+    bench.simulator.fault("", "", 0, 1_000, Effect::ExpiredToken);
     for told in [bench.try_refresh().await?.diagnostics, bench.try_destroy().await?.diagnostics] {
         ensure!(errors(&told).iter().any(|told| told.text().contains("SB2002")), "{told:?}");
     }
@@ -252,7 +252,7 @@ async fn a_provider_whose_settings_are_unknown_defers_or_plans_without_aws() -> 
     let stored = bench.stored().context("it is stored")?;
     let (value, identity) = (bench.attributes()?, serde_json::from_str(&stored.identity)?);
     let object = Object { value, private: stored.private, identity };
-    bench.model.clear_calls();
+    bench.simulator.clear_calls();
     let settings = starburst_tests::support::terraform::value::complete(
         &json!({ "region": starburst_tests::support::terraform::value::unknown() }),
         &bench.client().settings,
@@ -278,7 +278,7 @@ async fn a_provider_whose_settings_are_unknown_defers_or_plans_without_aws() -> 
         assert_eq!(deferred, deferrable.then_some(reason));
         assert_eq!(read, Some(object.clone()));
     }
-    assert_eq!(bench.model.calls().len(), 0);
+    assert_eq!(bench.simulator.calls().len(), 0);
     Ok(())
 }
 

@@ -67,7 +67,7 @@ async fn a_stack_of_the_official_provider_is_adopted_without_a_call_and_nothing_
     let stack = json!({ "id": arn, "name": STACK, "parameters": { "WorkersCount": "3" }, "outputs": {} });
     let answer = moved(&fresh.provider, AWS, "aws_cloudformation_stack", &stack).await?;
     ensure!(answer.diagnostics.is_empty(), "{:?}", answer.diagnostics);
-    assert_eq!(bench.model.calls().len(), 0);
+    assert_eq!(bench.simulator.calls().len(), 0);
     let state = decode(answer.target_state.as_ref(), &fresh.cluster)?;
     assert_eq!(state["id"], arn.as_str());
     let unread = Object { value: state.clone(), private: answer.target_private.clone(), identity: Json::Null };

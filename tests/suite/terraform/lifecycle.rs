@@ -77,7 +77,7 @@ async fn another_network_replaces_the_cluster_and_names_the_attributes() -> Resu
 async fn drift_is_shown_by_refresh_and_reverted_by_apply() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     bench.apply(&three_workers()).await?;
-    ensure!(bench.model.set_group_size(REGION, "Workers", 3, 4, 4), "there is a group of workers");
+    ensure!(bench.simulator.set_group_size(REGION, "Workers", 3, 4, 4), "there is a group of workers");
     let planned = bench.plan(&three_workers()).await?;
     assert_eq!(planned.action, Action::Update);
     assert_eq!(planned.changes.first().map(String::as_str), Some("ec2.worker_count: 4 → 3"));
@@ -90,7 +90,7 @@ async fn drift_is_shown_by_refresh_and_reverted_by_apply() -> Result<()> {
 async fn a_cluster_that_was_taken_away_is_made_again() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     bench.apply(&three_workers()).await?;
-    ensure!(bench.model.remove_stack(REGION, STACK), "there is a stack");
+    ensure!(bench.simulator.remove_stack(REGION, STACK), "there is a stack");
     assert_eq!(bench.plan(&three_workers()).await?.action, Action::Create);
     assert_eq!(bench.refresh().await?.state, Json::Null);
     Ok(())
@@ -101,7 +101,7 @@ async fn a_plan_changes_nothing_in_aws() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     bench.plan(&three_workers()).await?;
     assert_eq!(changes(&bench), Vec::<String>::new());
-    ensure!(!bench.model.calls().is_empty(), "it looks");
+    ensure!(!bench.simulator.calls().is_empty(), "it looks");
     Ok(())
 }
 
@@ -114,6 +114,6 @@ async fn validate_reports_every_invalid_attribute() -> Result<()> {
     let told = bench.try_validate(&config).await?;
     let paths: Vec<&str> = errors(&told).iter().map(|told| told.path.as_str()).collect();
     assert_eq!(paths, ["network.vpc_id", "ec2.worker_count", "presto.http_port"]);
-    assert_eq!(bench.model.calls().len(), 0);
+    assert_eq!(bench.simulator.calls().len(), 0);
     Ok(())
 }

@@ -198,7 +198,7 @@ async fn the_template_is_shown_without_a_call() -> Result<()> {
         "no template"
     );
     serde_json::from_str::<Json>(state["node_policy"].as_str().context("no policy")?)?;
-    assert_eq!(bench.model.calls().len(), 0);
+    assert_eq!(bench.simulator.calls().len(), 0);
     Ok(())
 }
 

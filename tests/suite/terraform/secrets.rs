@@ -33,7 +33,7 @@ async fn a_write_only_secret_is_in_no_plan_and_no_state_and_reaches_the_stack() 
     let stored = bench.stored().context("it is stored")?;
     ensure!(!stored.attributes.contains(SECRET), "the state holds it");
     ensure!(!String::from_utf8_lossy(&stored.private).contains(SECRET), "the private state holds it");
-    let sent = bench.model.with(|state| {
+    let sent = bench.simulator.with(|state| {
         let stacks = state.places.values().flat_map(|region| region.stacks.values());
         let found = stacks.filter(|stack| stack.name == STACK).map(|stack| format!("{:?}", stack.config.parameters));
         found.collect::<String>()

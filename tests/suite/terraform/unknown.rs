@@ -38,7 +38,7 @@ async fn an_unknown_value_of_any_field_is_no_error_and_its_apply_keeps_the_plan(
 
 async fn with_unknown(path: &str, with: &str, value: &str) -> Result<()> {
     let mut bench = TerraformBench::instant().await?;
-    crate::parity::furnish(&bench.model);
+    crate::parity::furnish(&bench.simulator);
     let open = config(path, with, &unknown())?;
     let known = config(path, with, &serde_json::from_str(value)?)?;
     ensure!(FIELDS.iter().any(|field| field.path == path), "no such field");

@@ -129,7 +129,7 @@ fn store(state: &mut Option<Stored>, result: Result<Stored, ApplyFailure>) -> Re
 
 impl Deployment for InProcess {
     fn simulator(&self) -> Arc<fake_aws::World> {
-        self.bench.model.clone()
+        self.bench.simulator.clone()
     }
 
     fn preview(&mut self, program: &Program) -> Result<Output> {

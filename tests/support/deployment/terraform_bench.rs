@@ -61,7 +61,7 @@ fn output(diagnostics: &[Diagnostic], has_changes: bool) -> Output {
 
 impl Deployment for InProcess {
     fn simulator(&self) -> Arc<fake_aws::World> {
-        self.bench.model.clone()
+        self.bench.simulator.clone()
     }
 
     fn preview(&mut self, program: &Program) -> Result<Output> {

@@ -75,7 +75,7 @@ pub enum Phase {
 /// A client with a state file, and the simulator.
 pub struct TerraformBench {
     /// The AWS simulator.
-    pub model: Arc<fake::World>,
+    pub simulator: Arc<fake::World>,
     /// Whether a replacement is created before its predecessor is destroyed.
     pub create_before_destroy: bool,
     /// Whether plans have the flag `-replace`.
@@ -116,11 +116,11 @@ impl TerraformBench {
     }
 
     /// Uses a running simulator, with extra provider settings.
-    pub async fn on(extra: Json, Started { model, server, world, .. }: Started) -> Result<Self> {
+    pub async fn on(extra: Json, Started { simulator, server, world, .. }: Started) -> Result<Self> {
         let client = Client::start(world.clone()).await?;
         let (settings, create_before_destroy) = (provider_settings(&extra, &client)?, false);
         let mut bench = Self {
-            model,
+            simulator,
             create_before_destroy,
             forces_replacement: false,
             capabilities: client.capabilities,
@@ -185,7 +185,7 @@ impl TerraformBench {
 
     /// Attributes all later AWS calls to this phase.
     pub(super) fn mark(&self, phase: Phase) {
-        let calls = self.model.calls().len();
+        let calls = self.simulator.calls().len();
         self.marks.lock().unwrap_or_else(PoisonError::into_inner).push((phase, calls));
     }
 
@@ -193,13 +193,13 @@ impl TerraformBench {
     pub fn calls(&self) -> Vec<(Phase, fake::CallRecord)> {
         let marks = self.marks.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let of = |at: usize| marks.iter().rfind(|(_, from)| *from <= at).map_or(Phase::Read, |(phase, _)| *phase);
-        self.model.calls().into_iter().enumerate().map(|(at, call)| (of(at), call)).collect()
+        self.simulator.calls().into_iter().enumerate().map(|(at, call)| (of(at), call)).collect()
     }
 
     /// Forgets the calls so far.
     pub fn clear_calls(&self) {
         self.marks.lock().unwrap_or_else(PoisonError::into_inner).clear();
-        self.model.clear_calls();
+        self.simulator.clear_calls();
     }
 
     pub(super) fn keep(&self, object: Option<&Object>, tainted: bool) {

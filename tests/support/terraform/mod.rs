@@ -42,7 +42,7 @@ pub fn three_workers() -> Json {
 /// Names of calls that changed something in AWS so far.
 pub fn changes(bench: &TerraformBench) -> Vec<String> {
     let reads = ["Describe", "Get", "List", "Head"];
-    let calls = bench.model.calls().into_iter().filter(|call| call.outcome == "ok" && call.service != "s3");
+    let calls = bench.simulator.calls().into_iter().filter(|call| call.outcome == "ok" && call.service != "s3");
     calls.map(|call| call.action).filter(|action| !reads.iter().any(|verb| action.starts_with(verb))).collect()
 }
 

@@ -38,7 +38,7 @@ fn folders_stay_loaded_and_correct() -> Result<()> {
         step("failed-master", || the_master_fails(&cluster));
         step("new-workers", || workers_are_replaced(&cluster));
         let is_published = || {
-            cluster.world.model.with(|state| {
+            cluster.world.simulator.with(|state| {
                 let mut all = state.places.values().flat_map(|region| &region.metrics.data);
                 all.any(|(metric, data)| metric.name == "PreloadedPercent" && data.iter().any(|one| one.value == 100.0))
             })

@@ -43,8 +43,11 @@ pub fn watched<T>(cluster: &Cluster, change: impl FnOnce() -> Result<T>) -> Resu
 pub fn nothing_is_shown(cluster: &Cluster) -> Result<()> {
     let queries = json!(cluster.query("SELECT query, \"user\" FROM system.runtime.queries")?).to_string();
     ensure!(queries.contains("customers") && !queries.contains("catalogs-"), "the list of queries: {queries}");
-    let stacks =
-        cluster.world.model.call("cloudformation", "DescribeStacks", json!({})).map_err(|error| anyhow!("{error}"))?;
+    let stacks = cluster
+        .world
+        .simulator
+        .call("cloudformation", "DescribeStacks", json!({}))
+        .map_err(|error| anyhow!("{error}"))?;
     let mut texts = vec![queries, stacks.to_string(), cluster.project.stack_export()?.to_string()];
     for (role, page) in [("coordinator", "19999/api/v1/master"), ("worker", "30000/api/v1/worker")] {
         let node = cluster.nodes(role).pop().context("a node")?;

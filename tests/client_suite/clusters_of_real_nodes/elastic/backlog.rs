@@ -47,7 +47,7 @@ fn drain_without_workers(cluster: &Cluster, coordinator: &str) -> Result<()> {
     until_seen(cluster, coordinator, "queries: 0,")?;
     let is_clear = |region: &mut fake_aws::state::Region| region.metrics.alarms.values().all(|state| *state != "ALARM");
     until(cluster, "the alarm is clear", || cluster.world.in_region(is_clear))?;
-    Outside { model: &cluster.world.model }.group("Workers", json!({ "DesiredCapacity": 0 }))?;
+    Outside { simulator: &cluster.world.simulator }.group("Workers", json!({ "DesiredCapacity": 0 }))?;
     until(cluster, "no worker is left", || cluster.nodes("worker").is_empty())?;
     let url = cluster.coordinator()?;
     let waiting = std::thread::spawn(move || query(&url, "SELECT count(*) FROM tpch.tiny.nation", LIMIT));

@@ -87,7 +87,7 @@ pub fn of_metrics(secured: &mut Secured) -> Result<()> {
 pub fn show_no_password(secured: &mut Secured) -> Result<()> {
     let world = &secured.cluster.world;
     let mut shown = secured.cluster.project.run(&["stack", "export", "--show-secrets"])?.success()?.stdout;
-    let calls = world.model.calls().into_iter().filter(|call| call.service != "secretsmanager");
+    let calls = world.simulator.calls().into_iter().filter(|call| call.service != "secretsmanager");
     shown.extend(calls.map(|call| call.params.to_string()));
     shown.extend(
         world

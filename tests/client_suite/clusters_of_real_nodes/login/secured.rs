@@ -128,7 +128,11 @@ impl Secured {
     }
 
     fn call(&self, action: &str, request: Value) -> Result<Value> {
-        self.cluster.world.model.call("secretsmanager", action, request).map_err(|error| anyhow!("{action}: {error}"))
+        self.cluster
+            .world
+            .simulator
+            .call("secretsmanager", action, request)
+            .map_err(|error| anyhow!("{action}: {error}"))
     }
 
     /// Switches the program to a valid certificate with a new ARN.
@@ -180,7 +184,8 @@ impl Secured {
     /// Returns the address in the stack's DNS record.
     pub fn address(&self) -> Result<String> {
         let key = (format!("{NAME}."), "A".to_owned());
-        let found = self.cluster.world.model.with(|state| state.zones[seed::HOSTED_ZONE].records.get(&key).cloned());
+        let found =
+            self.cluster.world.simulator.with(|state| state.zones[seed::HOSTED_ZONE].records.get(&key).cloned());
         found.and_then(|mut values| values.pop()).context("the zone has no record for the name")
     }
 

@@ -16,33 +16,33 @@ const ALL_ROLES: &[(&str, &str)] = &[("MetastoreType", "standalone"), ("LaunchSu
 
 /// Creates the bundled template's stack in the simulator, without real nodes.
 fn simulated(parameters: &[(&str, &str)]) -> Result<std::sync::Arc<World>> {
-    let model = World::new(fake::WorldConfig::simulated(&fake::SimClock::new()));
-    create(&model, BODY, parameters)?;
-    model.settle(100_000);
-    ensure!(model.stack_status(REGION, STACK).as_deref() == Some("CREATE_COMPLETE"), "the stack is not complete");
-    Ok(model)
+    let simulator = World::new(fake::WorldConfig::simulated(&fake::SimClock::new()));
+    create(&simulator, BODY, parameters)?;
+    simulator.settle(100_000);
+    ensure!(simulator.stack_status(REGION, STACK).as_deref() == Some("CREATE_COMPLETE"), "the stack is not complete");
+    Ok(simulator)
 }
 
 /// Advances the clock, and returns the alarms that have fired so far.
-fn minutes(model: &World, minutes: usize) -> Result<Vec<String>> {
+fn minutes(simulator: &World, minutes: usize) -> Result<Vec<String>> {
     for _ in 0..minutes {
-        model.advance_to(model.now().plus_ms(60_000));
-        model.evaluate_alarms();
+        simulator.advance_to(simulator.now().plus_ms(60_000));
+        simulator.evaluate_alarms();
     }
-    told(model, "ALARM")
+    told(simulator, "ALARM")
 }
 
 /// Returns the alarms that notified the topic of this state, in order.
-fn told(model: &World, state: &str) -> Result<Vec<String>> {
-    let told = model.with(|w| w.region(&place()).metrics.notifications.clone());
+fn told(simulator: &World, state: &str) -> Result<Vec<String>> {
+    let told = simulator.with(|w| w.region(&place()).metrics.notifications.clone());
     ensure!(told.iter().all(|one| one["TopicArn"] == TOPIC), "{told:?}");
     let of_state = told.iter().filter(|one| one["NewStateValue"] == state);
     Ok(of_state.filter_map(|one| one["AlarmName"].as_str().map(str::to_owned)).collect())
 }
 
 /// Removes all nodes from a group without triggering replacements, and returns them.
-fn lose(model: &World, group: &str) -> Vec<Instance> {
-    model.with(|w| {
+fn lose(simulator: &World, group: &str) -> Vec<Instance> {
+    simulator.with(|w| {
         let group = w.region(&place()).groups.get_mut(group);
         group.map(|group| std::mem::take(&mut group.instances)).unwrap_or_default()
     })
@@ -50,63 +50,63 @@ fn lose(model: &World, group: &str) -> Vec<Instance> {
 
 #[test]
 fn missing_worker_alerts_once_after_15_minutes() -> Result<()> {
-    let model = simulated(OWN_PROFILE)?;
-    let alarm = physical(&model, "WorkersMissing")?;
-    assert_eq!(minutes(&model, 20)?, Vec::<String>::new(), "nothing is wrong");
-    let workers = physical(&model, WORKERS)?;
-    let nodes = lose(&model, &workers);
-    assert_eq!(minutes(&model, 13)?, Vec::<String>::new(), "a roll takes as long");
-    assert_eq!(minutes(&model, 5)?, [alarm.as_str()]);
-    assert_eq!(minutes(&model, 20)?, [alarm.as_str()], "it is told once");
-    let before = told(&model, "OK")?.len();
-    model.with(|w| {
+    let simulator = simulated(OWN_PROFILE)?;
+    let alarm = physical(&simulator, "WorkersMissing")?;
+    assert_eq!(minutes(&simulator, 20)?, Vec::<String>::new(), "nothing is wrong");
+    let workers = physical(&simulator, WORKERS)?;
+    let nodes = lose(&simulator, &workers);
+    assert_eq!(minutes(&simulator, 13)?, Vec::<String>::new(), "a roll takes as long");
+    assert_eq!(minutes(&simulator, 5)?, [alarm.as_str()]);
+    assert_eq!(minutes(&simulator, 20)?, [alarm.as_str()], "it is told once");
+    let before = told(&simulator, "OK")?.len();
+    simulator.with(|w| {
         w.region(&place()).groups.get_mut(&workers).into_iter().for_each(|group| group.instances.clone_from(&nodes))
     });
-    assert_eq!(minutes(&model, 20)?, [alarm.as_str()]);
-    assert_eq!(told(&model, "OK")?[before..], [alarm.as_str()], "that it is over is told, too");
+    assert_eq!(minutes(&simulator, 20)?, [alarm.as_str()]);
+    assert_eq!(told(&simulator, "OK")?[before..], [alarm.as_str()], "that it is over is told, too");
     Ok(())
 }
 
 #[test]
 fn workers_that_scaling_took_away_are_not_missing() -> Result<()> {
-    let model = simulated(OWN_PROFILE)?;
-    let workers = physical(&model, WORKERS)?;
-    lose(&model, &workers);
-    model.with(|w| w.region(&place()).groups.get_mut(&workers).into_iter().for_each(|group| group.desired = 0));
-    assert_eq!(minutes(&model, 20)?, Vec::<String>::new());
+    let simulator = simulated(OWN_PROFILE)?;
+    let workers = physical(&simulator, WORKERS)?;
+    lose(&simulator, &workers);
+    simulator.with(|w| w.region(&place()).groups.get_mut(&workers).into_iter().for_each(|group| group.desired = 0));
+    assert_eq!(minutes(&simulator, 20)?, Vec::<String>::new());
     Ok(())
 }
 
 #[test]
 fn missing_coordinator_alerts_after_5_minutes() -> Result<()> {
-    let model = simulated(OWN_PROFILE)?;
-    assert_eq!(minutes(&model, 6)?, Vec::<String>::new(), "nothing is wrong");
-    lose(&model, &physical(&model, COORDINATORS)?);
-    assert_eq!(minutes(&model, 3)?, Vec::<String>::new(), "three minutes are no alarm");
-    assert_eq!(minutes(&model, 3)?, [physical(&model, "CoordinatorsMissing")?]);
+    let simulator = simulated(OWN_PROFILE)?;
+    assert_eq!(minutes(&simulator, 6)?, Vec::<String>::new(), "nothing is wrong");
+    lose(&simulator, &physical(&simulator, COORDINATORS)?);
+    assert_eq!(minutes(&simulator, 3)?, Vec::<String>::new(), "three minutes are no alarm");
+    assert_eq!(minutes(&simulator, 3)?, [physical(&simulator, "CoordinatorsMissing")?]);
     Ok(())
 }
 
 /// Like [`minutes`], while nodes publish `unavailable` for one role, and zero for the others.
-fn publishing(model: &World, count: usize, role: &str, unavailable: Option<f64>) -> Result<Vec<String>> {
+fn publishing(simulator: &World, count: usize, role: &str, unavailable: Option<f64>) -> Result<Vec<String>> {
     for _ in 0..count {
-        let at = model.now().plus_ms(30_000);
+        let at = simulator.now().plus_ms(30_000);
         for each in ["coordinator", "worker", "metastore", "superset"] {
             let Some(value) = (if each == role { unavailable } else { Some(0.0) }) else { continue };
             let metric = of_role("UnavailableNodes", STACK, each);
-            model.with(|w| metrics::keep(w.region(&place()), metric, at, value, ""));
+            simulator.with(|w| metrics::keep(w.region(&place()), metric, at, value, ""));
         }
-        minutes(model, 1)?;
+        minutes(simulator, 1)?;
     }
-    told(model, "ALARM")
+    told(simulator, "ALARM")
 }
 
 #[test]
 fn each_role_has_a_health_alarm() -> Result<()> {
-    let model = simulated(ALL_ROLES)?;
+    let simulator = simulated(ALL_ROLES)?;
     let mut fired = Vec::new();
-    assert_eq!(minutes(&model, 10)?, fired, "new alarms wait for the first values");
-    assert_eq!(publishing(&model, 20, "worker", None)?, fired, "no coordinator has counted the workers");
+    assert_eq!(minutes(&simulator, 10)?, fired, "new alarms wait for the first values");
+    assert_eq!(publishing(&simulator, 20, "worker", None)?, fired, "no coordinator has counted the workers");
     for (role, unavailable, alarm, after) in [
         ("coordinator", None, "CoordinatorsMissing", 5),
         ("coordinator", Some(1.0), "CoordinatorsMissing", 5),
@@ -114,19 +114,19 @@ fn each_role_has_a_health_alarm() -> Result<()> {
         ("metastore", None, "MetastoreMissing", 5),
         ("superset", None, "SupersetMissing", 15),
     ] {
-        assert_eq!(publishing(&model, after - 1, role, unavailable)?, fired, "{alarm} is early");
-        fired.push(physical(&model, alarm)?);
-        assert_eq!(publishing(&model, 1, role, unavailable)?, fired);
-        let before = told(&model, "OK")?.len();
-        publishing(&model, 1, role, Some(0.0))?;
-        assert_eq!(told(&model, "OK")?[before..], [physical(&model, alarm)?]);
+        assert_eq!(publishing(&simulator, after - 1, role, unavailable)?, fired, "{alarm} is early");
+        fired.push(physical(&simulator, alarm)?);
+        assert_eq!(publishing(&simulator, 1, role, unavailable)?, fired);
+        let before = told(&simulator, "OK")?.len();
+        publishing(&simulator, 1, role, Some(0.0))?;
+        assert_eq!(told(&simulator, "OK")?[before..], [physical(&simulator, alarm)?]);
     }
     Ok(())
 }
 
 #[test]
 fn nodes_that_never_publish_raise_the_alarm() -> Result<()> {
-    let model = simulated(&[])?;
-    assert_eq!(minutes(&model, 16)?, [physical(&model, "CoordinatorsMissing")?]);
+    let simulator = simulated(&[])?;
+    assert_eq!(minutes(&simulator, 16)?, [physical(&simulator, "CoordinatorsMissing")?]);
     Ok(())
 }

@@ -153,9 +153,9 @@ pub fn inject(fault: Fault, deployment: &Deployment) -> Result<Allowed> {
         }
         Fault::NoAwsApis => {
             let error = ApiError::new(503, "ServiceUnavailable", "Service is unavailable");
-            world.model.fault("", "", 0, u32::MAX, Effect::Error(error));
+            world.simulator.fault("", "", 0, u32::MAX, Effect::Error(error));
             sleep(MINUTE);
-            world.model.with(|state| state.faults.calls.clear());
+            world.simulator.with(|state| state.faults.calls.clear());
         }
     }
     Ok(fault.allowed(is_on_standby, deployment.setup == Setup::Prestodb))
