@@ -104,6 +104,12 @@ class LastGoodValues(OnCoordinator):
         self.assertEqual(problems, [f"presto.https.certificateSecretArn: the certificate is not for {NAME}"])
         self.assertEqual(((self.home / "KEYSTORE").read_text(), self.users()), (served, ["ada", NODE_USER]))
 
+    def test_a_first_certificate_is_served_even_for_another_name(self) -> None:
+        (self.home / "SAVED").unlink()
+        self.secrets["tls"] = wrong = certificate("other.example")
+        self.assertEqual(len(self.start().take(LISTED)), 1)
+        self.assertEqual((self.home / "KEYSTORE").read_text(), certificates.keystore(wrong))
+
     def test_a_password_outlives_an_outage_but_not_its_secret(self) -> None:
         self.secrets["ada"] = NodeError("An error occurred (ThrottlingException) when calling")
         self.secrets["ben"] = NodeError("An error occurred (ResourceNotFoundException) when calling")

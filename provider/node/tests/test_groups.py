@@ -64,6 +64,12 @@ class Members(OnCoordinator):
         self.take({"masked": ["ben", "eve"]}, "{}")
         self.assertEqual(self.take({"filtered": ["eve"]}, "rejected"), "masked:eve\n")
 
+    def test_an_invalid_or_unreadable_file_keeps_the_last_good_one(self) -> None:
+        listed = replace(LISTED, groups_file="s3://b/groups")
+        for answer, problems in [("ops:ada\n", 0), ("ops:ben\nno colon", 1), (NodeError("403"), 1)]:
+            self.download.side_effect = [answer]
+            self.assertEqual((len(self.start().take(listed)), login.GROUPS.read_text()), (problems, "ops:ada\n"))
+
     def test_rules_of_a_folder_get_members_despite_an_invalid_file(self):
         self.download.return_value = "no colon"
         listed = replace(LISTED, unrestricted="yes", groups='{"masked": ["eve"]}', groups_file="s3://b/groups")
