@@ -209,6 +209,28 @@ fn off_skips_the_repair() -> Result<()> {
 }
 
 #[test]
+fn an_added_group_tag_is_not_drift() -> Result<()> {
+    let program = Program::default();
+    with_cluster(&program, |client, outside| {
+        outside.tag("ticket", "4711")?;
+        warnings(client, &program)?.lacks("drift:").map(drop)
+    })
+}
+
+#[test]
+fn an_added_service_role_stays() -> Result<()> {
+    let program = Program::default();
+    let role = json!(format!("arn:aws:iam::{}:role/another", fake_aws::ACCOUNT));
+    with_cluster(&program, |client, outside| {
+        outside.stack(&[("LogRetentionDays", "14")], json!({ "RoleARN": role }))?;
+        repair(client, &program)?;
+        let found = outside.call("cloudformation", "DescribeStacks", json!({ "StackName": STACK }))?;
+        assert_eq!(found["Stacks"][0]["RoleARN"], role);
+        Ok(())
+    })
+}
+
+#[test]
 fn values_that_the_program_adopts_stay() -> Result<()> {
     let program = Program::default().with("superset.enabled", true).with("stack.driftDetection", "full");
     for is_deleted in [true, false] {
