@@ -1,4 +1,4 @@
-//! Local files that change after a plan, or are missing.
+//! Local files that change after a plan or in the bucket, or are missing.
 
 use anyhow::Result;
 use fake_aws::seed;
@@ -47,5 +47,31 @@ fn a_replacement_needs_the_files_and_a_destroy_does_not() -> Result<()> {
         cluster.client.destroy(&Path::Update.of(&program))?.success()?;
         assert_eq!(cluster.inventory().stacks.len(), 0);
         Ok(std::fs::write(&file, SCRIPT)?)
+    })
+}
+
+#[test]
+fn an_altered_upload_is_not_overwritten() -> Result<()> {
+    let (program, _file) = with_script()?;
+    with_cluster(&Tool::BENCHES, &program, |cluster| {
+        let simulator = cluster.client.simulator();
+        // Returns how many objects had the script's content.
+        let alter = || {
+            simulator.with(|state| {
+                let buckets = state.places.values_mut().flat_map(|region| region.buckets.values_mut());
+                let mut altered = 0;
+                for (content, ..) in buckets.flat_map(|bucket| bucket.objects.values_mut()) {
+                    if content.as_slice() == SCRIPT.as_bytes() {
+                        content.push(b'#');
+                        altered += 1;
+                    }
+                }
+                altered
+            })
+        };
+        assert_eq!(alter(), 1);
+        cluster.apply(&program.with("monitoring.logRetentionDays", 90))?;
+        assert_eq!(alter(), 0);
+        Ok(())
     })
 }
