@@ -78,6 +78,8 @@ fn managed_policies_join_those_of_long_lists() -> Result<()> {
         apply(client, &program)?;
         let own = attached(client);
         client.preview(&program.with(POLICIES, [format!("{SSM_POLICY}x")]))?.shows("SB1199")?;
+        let twenty = Vec::from_iter((0..20).map(|n| format!("{SSM_POLICY}{n}")));
+        client.preview(&program.with(POLICIES, twenty))?.refused("SB1205")?;
         let listed = program.with(POLICIES, [SSM_POLICY]);
         apply(client, &listed)?;
         assert_eq!(attached(client), [&own[..], &[json!(SSM_POLICY)]].concat());

@@ -276,6 +276,16 @@ async fn lists_past_their_limits_or_for_an_older_template_are_refused() -> Resul
     says(&both.previewed(&with(organisation(30), "/stack/templateVersion", json!("4"))).await?, &["use fewer entries"])
 }
 
+#[tokio::test]
+async fn too_many_table_buckets_are_refused() -> Result<()> {
+    let mut program = secured();
+    for n in 0..40 {
+        let arn = format!("arn:aws:s3tables:{REGION}:123456789012:bucket/sales-{n:02}");
+        program["catalogs"][format!("sales{n}")] = json!({ "iceberg": { "tableBucketArn": arn } });
+    }
+    says(&Both::instant().await?.previewed(&program).await?, &["use fewer table buckets"])
+}
+
 /// Also prints how the time grows.
 #[tokio::test]
 async fn lists_near_their_limits_pass_the_preview_with_patterns() -> Result<()> {

@@ -501,3 +501,32 @@ fn values_over_template_limits_are_refused() {
         assert_eq!(!reported.is_empty(), refused, "{bytes} bytes: {reported:?}");
     }
 }
+
+#[test]
+fn too_many_secrets_of_catalogs_are_refused() {
+    for (count, is_refused) in [(10, false), (30, true)] {
+        let arn = |n: usize| format!("arn:aws:secretsmanager:eu-central-1:123456789012:secret:catalog-{n:02}-AbCdEf");
+        let secrets: Json = (0..count).map(|n| (format!("key{n}"), json!(arn(n)))).collect();
+        let patch =
+            json!({ "catalogs": { "clicks": { "connector": { "name": "clickhouse", "secretProperties": secrets } } } });
+        let found = errors(&run(&program(&patch.to_string()), None));
+        assert_eq!(found.contains(&(1076, "catalogs".to_owned())), is_refused, "{count}: {found:?}");
+    }
+}
+
+#[test]
+fn embedded_mode_refuses_the_inputs_of_alluxio_servers() {
+    let allowed =
+        ["alluxio.mode", "alluxio.s3RootMount", "alluxio.workerStorage.medium", "alluxio.workerStorage.percent"];
+    for field in FIELDS {
+        if !field.path.starts_with("alluxio.") || !matches!(field.clients, Clients::Both) {
+            continue;
+        }
+        let mut inputs = program(r#"{"alluxio":{"mode":"embedded"}}"#);
+        let example: Json = serde_json::from_str(field.example).expect(field.path);
+        inputs.put(&Path::from(*field), Value::from(&example));
+        let found = errors(&run(&inputs, None));
+        let is_refused = found.contains(&(1179, field.path.to_owned()));
+        assert_eq!(is_refused, !allowed.contains(&field.path), "{}: {found:?}", field.path);
+    }
+}
