@@ -2,6 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde_json::{Value as Json, json};
+use starburst_tests::support::model_world::nodes;
 use starburst_tests::support::with;
 
 use crate::parity::both::{Both, isolated, named_cluster};
@@ -37,7 +38,9 @@ async fn a_topic_brings_its_permission_and_endpoint() -> Result<()> {
     ensure!(!output.contains(NOTE) && !output.contains("replaced"), "{output}");
     // Four metrics, four alarms and an endpoint: 1.20 + 0.40 + 7.30.
     ensure!(output.contains("+$9 a month") && output.contains("VPC endpoints, metrics and alarms)"), "{output}");
+    let before = nodes(&both.pulumi.simulator);
     both.apply(&with_topic(program.clone())).await?;
+    assert_eq!(nodes(&both.pulumi.simulator), before);
     assert_eq!((alarms(&both), has_endpoint(&both), roles_that_publish(&both)), ([4, 0], true, 3));
     both.apply(&program).await?;
     assert_eq!((alarms(&both), has_endpoint(&both), roles_that_publish(&both)), ([0, 0], false, 0));

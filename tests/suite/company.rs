@@ -9,6 +9,7 @@ use fake_aws::state::{AccountRegion, Region};
 use serde_json::{Value, json};
 use starburst_tests::support::deployment::outcome::apply_as_previewed;
 use starburst_tests::support::deployment::{Deployment, Output, Program, Tool, on_both};
+use starburst_tests::support::model_world::nodes;
 use starburst_tests::support::outside::Outside;
 use starburst_tests::support::pulumi::{REGION, STACK};
 
@@ -81,7 +82,9 @@ fn managed_policies_join_those_of_long_lists() -> Result<()> {
         let twenty = Vec::from_iter((0..20).map(|n| format!("{SSM_POLICY}{n}")));
         client.preview(&program.with(POLICIES, twenty))?.refused("SB1205")?;
         let listed = program.with(POLICIES, [SSM_POLICY]);
+        let before = nodes(&client.simulator());
         apply(client, &listed)?;
+        assert_eq!(nodes(&client.simulator()), before);
         assert_eq!(attached(client), [&own[..], &[json!(SSM_POLICY)]].concat());
         let mut other = Tool::PulumiBench.start_on(client.simulator())?;
         other.import(&listed, STACK)?.success()?;

@@ -14,7 +14,7 @@ use fake_aws::{ACCOUNT, World};
 use serde_json::{Value as Json, json};
 use starburst_provider::pulumi::wire::diff_response::DiffChanges;
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, Stored, failed, three_workers};
-use starburst_tests::support::with;
+use starburst_tests::support::{model_world, with};
 
 /// Trino threads on a worker of the default type, which has 16 vCPUs.
 const THREADS: usize = 32;
@@ -319,12 +319,14 @@ async fn missing_capacity_keeps_workers_and_is_reported() -> Result<()> {
 async fn toggling_auto_scaling_replaces_no_node() -> Result<()> {
     let (bench, stored) = created(&three_workers()).await?;
     let before = workers(&bench.simulator)?;
+    let all_nodes = model_world::nodes(&bench.simulator);
     let scaling = with(three_workers(), "/ec2/autoScaling", json!({ "minWorkers": 2, "maxWorkers": 6 }));
     let stored = bench.update(&stored, &scaling).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
     assert_eq!(workers(&bench.simulator)?, ((2, 3, 6), before.1.clone()));
     let stored =
         bench.update(&stored, &three_workers()).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
     assert_eq!(workers(&bench.simulator)?, before);
+    assert_eq!(model_world::nodes(&bench.simulator), all_nodes);
     let checked = bench.checked(Some(&stored.inputs), &three_workers()).await?;
     ensure!(bench.diff(&stored, &checked).await?.changes != DiffChanges::DiffSome as i32, "nothing is left to change");
     Ok(())

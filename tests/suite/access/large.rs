@@ -277,6 +277,20 @@ async fn lists_past_their_limits_or_for_an_older_template_are_refused() -> Resul
 }
 
 #[tokio::test]
+async fn external_access_replaces_no_node() -> Result<()> {
+    let mut both = Both::instant().await?;
+    both.apply(&secured()).await?;
+    let before = nodes(&both.pulumi.simulator);
+    let open = with(secured(), "/presto/allowExternalAccessOnHttp", json!(true));
+    for (program, is_open) in [(with(open, "/presto/externalAccessCidrs", networks(1)), true), (secured(), false)] {
+        assert_eq!(both.apply(&program).await?, UPDATED);
+        assert_eq!(admits(&both, "172.16.0.1")?, is_open);
+        assert_eq!(nodes(&both.pulumi.simulator), before);
+    }
+    Ok(())
+}
+
+#[tokio::test]
 async fn too_many_table_buckets_are_refused() -> Result<()> {
     let mut program = secured();
     for n in 0..40 {
