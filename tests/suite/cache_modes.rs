@@ -25,6 +25,11 @@ async fn mode_switch_previews_restart_and_losses() -> Result<()> {
         says(&output, &["the whole cluster restarts because of alluxio.mode"])?;
         assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Update));
         assert_eq!(both.state()?["alluxio_ui_url"].is_string(), has_masters);
+        let has_volume = both.pulumi.model.with(|state| {
+            let mut stacks = state.places.values().flat_map(|region| region.stacks.values());
+            stacks.any(|stack| stack.resources.contains_key("Journal1"))
+        });
+        ensure!(has_volume, "the journal's volume was deleted");
     }
     Ok(())
 }

@@ -52,6 +52,11 @@ class InsideTrino(unittest.TestCase):
         self.assertEqual(sizes, {"hive": half, "lake": half, "own": None, "bench": None})
         self.assertEqual(trino_cache.variables(releases.trino(483), 1000)["CACHE_SHARE_2"], "512000kB")
 
+    def test_delta_logs_are_not_cached(self) -> None:
+        config = files(476, "[events]|connector.name=delta_lake|!s3|")["events"]
+        self.assertEqual(config["fs.cache.enabled"], "true")
+        self.assertEqual(config["delta.fs.cache.disable-transaction-log-caching"], "true")
+
     def test_the_longest_list_of_catalogs_has_a_variable(self) -> None:
         self.assertLess(4096 // len("[a]|connector.name=hive|!s3|!metastore|"), trino_cache.MOST_SHARES)
 
