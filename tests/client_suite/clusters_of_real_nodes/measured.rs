@@ -1,5 +1,5 @@
-//! Prints the figures for `docs/sizing-and-costs.md`: boot times, the cost of writing a large table with and without
-//! the cache, and the log volume of a thousand queries. No timing is asserted.
+//! Prints the figures for `docs/contributing/measurements.md`: boot times, the cost of writing a large table with and
+//! without the cache, and the log volume of a thousand queries. No timing is asserted.
 
 use std::time::{Duration, Instant};
 
