@@ -24,5 +24,10 @@ jobs:
         with: { go-version: "1.26" }
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with: { node-version: "20" }
+      - name: Install micromamba, which installs Terraform 1.15 for the tests
+        run: |
+          "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --no-deps \
+            --prefix "$RUNNER_TEMP/micromamba" micromamba=2.9.0
+          echo "$RUNNER_TEMP/micromamba/bin" >>"$GITHUB_PATH"
       # Tests on real nodes need root, and are skipped here. The workflow `slow` runs them.
       - run: .ci/run

@@ -36,6 +36,11 @@ jobs:
           rustup target add {x86_64,aarch64}-unknown-linux-musl {x86_64,aarch64}-apple-darwin x86_64-pc-windows-gnullvm
           cargo run --locked -p sdk-gen -- release --platform all --out built/files
           cp -r target/sdks/go built/go
+      - name: Install micromamba, which installs Terraform 1.15 for the tests
+        run: |
+          "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --no-deps \
+            --prefix "$RUNNER_TEMP/micromamba" micromamba=2.9.0
+          echo "$RUNNER_TEMP/micromamba/bin" >>"$GITHUB_PATH"
       - name: Install the release from registries on loopback
         run: |
           sudo apt-get update && sudo apt-get install --yes qemu-user

@@ -4,20 +4,19 @@ use std::process::ExitCode;
 
 use anyhow::Result;
 use real_clients::python::Environment;
-use real_clients::{Tool, cargo_deny, conda, libterraform, node, node_packages, skipped, tools};
+use real_clients::{Tool, cargo_deny, conda, node, node_packages, skipped, tools};
 
 fn main() -> ExitCode {
     // Downloads are network-bound and builds are CPU-bound, so they run in parallel.
     let downloads = std::thread::spawn(|| {
-        let environments = [Environment::Clients, Environment::LibTerraform, Environment::Linters, Environment::Types];
-        for environment in environments {
+        for environment in [Environment::Clients, Environment::Linters, Environment::Types] {
             allow_missing(environment.bin())?;
         }
         for name in ["node-python", "node-aws", "node-curl", "newest-python"] {
             allow_missing(conda::environment(name))?;
         }
         allow_missing(node::modules())?;
-        allow_missing(libterraform::get())?;
+        allow_missing(tools::recent_terraform())?;
         allow_missing(Environment::Moto.bin())?;
         allow_missing(node_packages::release(node_packages::DEFAULT_RELEASE))
     });

@@ -10,7 +10,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use super::command::{Line, Run, Running};
-use super::{libterraform, plugin, tools};
+use super::{plugin, tools};
 
 /// A client of Terraform's plugin protocol.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -19,7 +19,7 @@ pub enum Client {
     Tofu,
     /// Terraform 1.5.7, which speaks protocol 6.3.
     Terraform15,
-    /// Terraform 1.15, through its library.
+    /// Terraform 1.15.5.
     Terraform115,
 }
 
@@ -68,12 +68,7 @@ impl Client {
         Ok(match self {
             Self::Tofu => Command::new(tools::tofu()?),
             Self::Terraform15 => Command::new(tools::terraform()?),
-            Self::Terraform115 => {
-                let found = libterraform::get()?;
-                let mut command = Command::new(found.program);
-                command.env(libterraform::LIBRARY, found.library);
-                command
-            }
+            Self::Terraform115 => Command::new(tools::recent_terraform()?),
         })
     }
 }

@@ -1,5 +1,5 @@
 //! Go tools: `pulumi`, its language hosts, the SDK generator, `tofu`, Terraform 1.5 and `tfplugindocs`. Each is found
-//! on `PATH`, downloaded, or built once from the pinned modules in `go/`.
+//! on `PATH`, downloaded, or built once from the pinned modules in `go/`. Terraform 1.15 is only downloaded.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -37,6 +37,12 @@ const NEVER_CALLED: [&str; 8] = [
 ];
 /// A script in the Python host's sources that must be copied next to its executable.
 const PYTHON_EXEC: &str = "pulumi-language-python-exec";
+/// This version is under the BUSL, so it is used only in tests and never redistributed.
+const RECENT_TERRAFORM: conda::Build = conda::Build {
+    name: "terraform",
+    version: "1.15.5=h76a2195_0",
+    sha256: "04860f1c428f0e9fd6003ff2d8393532051eaa3e8c5ae89e1000c7df9ca0b320",
+};
 
 /// A tool written in Go that this project pins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -231,6 +237,11 @@ pub fn tofu() -> Result<PathBuf> {
 /// Returns the executable of the pinned old Terraform.
 pub fn terraform() -> Result<PathBuf> {
     Ok(Tool::Terraform.build()?.join("terraform"))
+}
+
+/// Returns the executable of Terraform 1.15.
+pub fn recent_terraform() -> Result<PathBuf> {
+    RECENT_TERRAFORM.program()
 }
 
 /// Returns the executable of the registry documentation linter.
