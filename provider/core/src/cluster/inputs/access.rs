@@ -37,6 +37,12 @@ pub fn has_login(inputs: &Inputs) -> bool {
     any(inputs, &LOGINS)
 }
 
+/// Returns whether groups come from a file or a directory.
+#[must_use]
+pub fn has_external_groups(inputs: &Inputs) -> bool {
+    any(inputs, &EXTERNAL_GROUPS)
+}
+
 /// Returns whether Trino takes its groups and rules from the inputs. This is always so with authentication, even if
 /// there are none yet, so that adding the first grant does not replace nodes.
 #[must_use]

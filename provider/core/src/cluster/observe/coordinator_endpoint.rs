@@ -7,7 +7,7 @@ use starburst_schema::outputs::{
 };
 
 use super::lookup::serves;
-use crate::cluster::account;
+use super::read::existing_stack;
 use crate::cluster::outputs::stack_output;
 use crate::cluster::stack_groups;
 use crate::failure::{Failure, FailureKind, Message};
@@ -39,9 +39,7 @@ pub struct CoordinatorEndpoint {
 /// # Errors
 /// Fails if the stack does not exist, the ARN is in another region, or an AWS call fails.
 pub async fn coordinator_endpoint(ports: Ports<'_>, id_or_name: &str) -> Result<CoordinatorEndpoint, Failure> {
-    account::same_region(ports, id_or_name)?;
-    let described = ports.cloud_formation.describe_stack(id_or_name).await.map_err(|error| from_call(&error))?;
-    let stack = described.filter(|stack| stack.status != "DELETE_COMPLETE").ok_or_else(|| {
+    let stack = existing_stack(ports, id_or_name).await?.ok_or_else(|| {
         let absent = Message::new(format!("there is no stack {id_or_name} in {}", ports.identity.region()));
         Failure::new(FailureKind::Gone, &GONE, absent)
             .hint(Message::new("pass the name from the cluster's output `stackName`, and its region with --region"))

@@ -54,7 +54,8 @@ pub async fn stack_status(ports: Ports<'_>, id: &str) -> Result<Option<StackStat
     Ok(stack.map(|stack| StackStatus::from(stack.status.as_str())))
 }
 
-async fn describe(ports: Ports<'_>, id: &str) -> Result<Option<Stack>, Failure> {
+/// Returns the stack with this name or ARN, after checking the ARN's region. An ARN also finds a deleted stack.
+pub(crate) async fn describe(ports: Ports<'_>, id: &str) -> Result<Option<Stack>, Failure> {
     account::same_region(ports, id)?;
     ports.cloud_formation.describe_stack(id).await.map_err(|error| from_call(&error))
 }

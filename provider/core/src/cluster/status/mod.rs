@@ -17,7 +17,6 @@ pub use self::availability::Availability;
 use self::availability::Cluster;
 pub use self::nodes::Node;
 use self::nodes::Nodes;
-use crate::cluster::account;
 use crate::cluster::apply::preload::Report;
 use crate::cluster::cost;
 use crate::cluster::inputs::effective::Inputs;
@@ -25,7 +24,7 @@ use crate::cluster::inputs::engine::{installs_trino, selected};
 use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::observe::coordinators::{catalog_names, split_problems};
 use crate::cluster::observe::list_objects;
-use crate::cluster::observe::read::all_stacks;
+use crate::cluster::observe::read::{all_stacks, describe};
 pub use crate::cluster::outputs::stack_output;
 use crate::cluster::stack_groups;
 use crate::failure::{Failure, FailureKind, Message};
@@ -90,8 +89,7 @@ pub struct Status {
 /// # Errors
 /// It does not exist, or the call failed.
 pub async fn stack(ports: Ports<'_>, name: &str) -> Result<Stack, Failure> {
-    account::same_region(ports, name)?;
-    ports.cloud_formation.describe_stack(name).await.map_err(|error| from_call(&error))?.ok_or_else(|| {
+    describe(ports, name).await?.ok_or_else(|| {
         let summary = Message::new(format!("there is no stack {name} in {}", ports.identity.region()));
         Failure::new(FailureKind::Gone, &GONE, summary)
             .hint(Message::new("the command `list` shows the clusters of a region"))

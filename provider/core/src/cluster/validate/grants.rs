@@ -9,7 +9,9 @@ use starburst_schema::fields::{access, catalogs::CATALOGS, hive_metastore, prest
 use starburst_schema::format::parse_tables;
 
 use super::{Rule, View, Violations};
-use crate::cluster::inputs::access::{EXTERNAL_GROUPS, Grantee, grants, groups, has_grant, has_login, password_users};
+use crate::cluster::inputs::access::{
+    Grantee, grants, groups, has_external_groups, has_grant, has_login, password_users,
+};
 use crate::cluster::inputs::cache::preloads;
 use crate::cluster::inputs::limits::queues;
 use crate::failure::Message;
@@ -22,10 +24,6 @@ pub static RULES: &[Rule] = &[one_grantee, members, groups_exist, users_exist, c
 const MAX_MEMBERS: usize = 50_000;
 /// The number of unknown users that get a warning of their own.
 const NAMED_USERS: usize = 10;
-
-fn has_external_groups(view: &View<'_>) -> bool {
-    EXTERNAL_GROUPS.iter().any(|field| view.is_written(field))
-}
 
 fn members(view: &View<'_>, found: &mut Violations) {
     let members: usize = groups(view).values().map(BTreeSet::len).sum();
