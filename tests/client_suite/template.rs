@@ -275,19 +275,11 @@ fn on_ministack() -> Result<()> {
     parameters.insert("ResourceTypes".to_owned(), "basic".to_owned());
     let parameters = parameters.into_iter().map(|(name, value)| (name, ParameterValue::Text(value))).collect();
     let request = StackRequest {
-        template: TemplateSource::Text(NEWEST.for_request(&parameters, &Json::Null)),
         parameters,
-        tags: BTreeMap::new(),
         capabilities: vec!["CAPABILITY_IAM".to_owned()],
-        role_arn: None,
-        notification_arns: Vec::new(),
-        policy_body: None,
-        rollback_triggers: Vec::new(),
-        monitoring_minutes: None,
         on_failure: OnFailure::Keep,
-        express: false,
-        secrets_revision: 0,
         token: "by-hand-1".to_owned(),
+        ..StackRequest::new(TemplateSource::Text(NEWEST.for_request(&parameters, &Json::Null)))
     };
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
     runtime.block_on(async {

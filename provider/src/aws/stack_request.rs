@@ -108,23 +108,16 @@ mod tests {
 
     fn request(on_failure: OnFailure, express: bool) -> StackRequest {
         StackRequest {
-            template: TemplateSource::Previous,
             parameters: BTreeMap::from([
                 ("Count".to_owned(), ParameterValue::Text("3".to_owned())),
                 ("Password".to_owned(), ParameterValue::Secret("correct horse".to_owned())),
                 ("Token".to_owned(), ParameterValue::Previous),
             ]),
-            tags: BTreeMap::new(),
             capabilities: vec!["CAPABILITY_IAM".to_owned()],
-            role_arn: None,
-            notification_arns: Vec::new(),
-            policy_body: None,
-            rollback_triggers: Vec::new(),
-            monitoring_minutes: None,
             on_failure,
             express,
-            secrets_revision: 0,
             token: "t".to_owned(),
+            ..StackRequest::new(TemplateSource::Previous)
         }
     }
 

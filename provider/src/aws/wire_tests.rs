@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use starburst_core::ports::{
-    AutoScaling, CallErrorKind, ChangeSets, CloudFormation, Compute, Identity, ObjectStore, OnFailure, ParameterValue,
+    AutoScaling, CallErrorKind, ChangeSets, CloudFormation, Compute, Identity, ObjectStore, ParameterValue,
     StackRequest, TemplateSource, Updated,
 };
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -109,22 +109,12 @@ fn refusal(code: &str, message: &str) -> String {
 
 fn request() -> StackRequest {
     StackRequest {
-        template: TemplateSource::Previous,
         parameters: BTreeMap::from([
             ("Old".to_owned(), ParameterValue::Previous),
             ("Password".to_owned(), ParameterValue::Secret("correct-horse".to_owned())),
         ]),
-        tags: BTreeMap::new(),
-        capabilities: Vec::new(),
-        role_arn: None,
-        notification_arns: Vec::new(),
-        policy_body: None,
-        rollback_triggers: Vec::new(),
-        monitoring_minutes: None,
-        on_failure: OnFailure::Rollback,
-        express: false,
-        secrets_revision: 0,
         token: "token-1".to_owned(),
+        ..StackRequest::new(TemplateSource::Previous)
     }
 }
 

@@ -38,19 +38,9 @@ fn operation(stream: &Stream) -> Result<Operation> {
     operation.id = (goal != Goal::Create).then(|| ARN.to_owned());
     let deletes = goal == Goal::Create && stream.ended().starts_with("DELETE");
     operation.request = (goal != Goal::Delete).then(|| StackRequest {
-        template: TemplateSource::Body("{}".into()),
-        parameters: [].into(),
         tags: [(owner().key, owner().value)].into(),
-        capabilities: Vec::new(),
-        role_arn: None,
-        notification_arns: Vec::new(),
-        policy_body: None,
-        rollback_triggers: Vec::new(),
-        monitoring_minutes: None,
         on_failure: if deletes { OnFailure::Delete } else { OnFailure::Rollback },
-        express: false,
-        secrets_revision: 0,
-        token: String::new(),
+        ..StackRequest::new(TemplateSource::Body("{}".into()))
     });
     Ok(operation)
 }

@@ -12,9 +12,7 @@ use anyhow::{Result, ensure};
 use fake_aws::durations::Durations;
 use fake_aws::{ApiError, SimClock, World, WorldConfig};
 use serde_json::{Value as Json, json};
-use starburst_core::ports::{
-    CallError, CallErrorKind, CallResult, Clock as _, OnFailure, Ports, StackRequest, TemplateSource,
-};
+use starburst_core::ports::{CallError, CallErrorKind, CallResult, Clock as _, Ports, StackRequest, TemplateSource};
 use starburst_core::stack::{self, Goal, Operation, Outcome, OwnerTag};
 use starburst_core::time::{Millis, Timestamp};
 use starburst_provider::aws::{self, Aws, AwsConfig};
@@ -186,19 +184,9 @@ fn request(owner: &OwnerTag) -> StackRequest {
         "Four": profile(Some("Three")), "Five": profile(Some("Four")),
     });
     StackRequest {
-        template: TemplateSource::Body(json!({ "Resources": resources }).to_string()),
-        parameters: BTreeMap::new(),
         tags: BTreeMap::from([(owner.key.clone(), owner.value.clone())]),
         capabilities: vec!["CAPABILITY_IAM".to_owned()],
-        role_arn: None,
-        notification_arns: Vec::new(),
-        policy_body: None,
-        rollback_triggers: Vec::new(),
-        monitoring_minutes: None,
-        on_failure: OnFailure::Rollback,
-        express: false,
-        secrets_revision: 0,
-        token: String::new(),
+        ..StackRequest::new(TemplateSource::Body(json!({ "Resources": resources }).to_string()))
     }
 }
 

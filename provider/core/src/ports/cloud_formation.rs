@@ -93,6 +93,28 @@ pub struct StackRequest {
     pub token: String,
 }
 
+impl StackRequest {
+    /// Returns a request for this template, with no parameters, options or token.
+    #[must_use]
+    pub fn new(template: TemplateSource) -> Self {
+        Self {
+            template,
+            parameters: BTreeMap::new(),
+            tags: BTreeMap::new(),
+            capabilities: Vec::new(),
+            role_arn: None,
+            notification_arns: Vec::new(),
+            policy_body: None,
+            rollback_triggers: Vec::new(),
+            monitoring_minutes: None,
+            on_failure: OnFailure::Rollback,
+            express: false,
+            secrets_revision: 0,
+            token: String::new(),
+        }
+    }
+}
+
 /// Behavior when a stack operation fails.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum OnFailure {

@@ -183,19 +183,9 @@ mod tests {
 
     fn request(secret: &str) -> StackRequest {
         StackRequest {
-            template: TemplateSource::Body("{}".into()),
             parameters: BTreeMap::from([("Password".to_owned(), ParameterValue::Secret(secret.to_owned()))]),
-            tags: BTreeMap::new(),
             capabilities: vec!["CAPABILITY_IAM".into()],
-            role_arn: None,
-            notification_arns: vec![],
-            policy_body: None,
-            rollback_triggers: vec![],
-            monitoring_minutes: None,
-            on_failure: OnFailure::Rollback,
-            express: false,
-            secrets_revision: 0,
-            token: String::new(),
+            ..StackRequest::new(TemplateSource::Body("{}".into()))
         }
     }
 

@@ -72,7 +72,7 @@ mod tests {
 
     use super::*;
     use crate::cluster::inputs::parameters;
-    use crate::ports::{OnFailure, TemplateSource};
+    use crate::ports::TemplateSource;
     use crate::stack::token::request_bytes;
 
     /// Returns a create request with one secret and all counters.
@@ -81,21 +81,7 @@ mod tests {
         inputs.put(&Path::field(path), Value::from(secret).secret());
         let mut parameters = parameters::from_inputs(&inputs, None, &parameters::Uploaded::new());
         parameters.extend(DERIVED.iter().map(|derived| (derived.name.to_owned(), ParameterValue::Text("1".into()))));
-        StackRequest {
-            template: TemplateSource::Body("{}".into()),
-            parameters,
-            tags: [].into(),
-            capabilities: vec![],
-            role_arn: None,
-            notification_arns: vec![],
-            policy_body: None,
-            rollback_triggers: vec![],
-            monitoring_minutes: None,
-            on_failure: OnFailure::Rollback,
-            express: false,
-            secrets_revision: 0,
-            token: String::new(),
-        }
+        StackRequest { parameters, ..StackRequest::new(TemplateSource::Body("{}".into())) }
     }
 
     #[test]

@@ -109,19 +109,8 @@ pub fn owner() -> OwnerTag {
 
 pub fn request(body: &str) -> StackRequest {
     StackRequest {
-        template: TemplateSource::Body(body.into()),
-        parameters: BTreeMap::new(),
         tags: BTreeMap::from([(owner().key, owner().value)]),
-        capabilities: vec![],
-        role_arn: None,
-        notification_arns: vec![],
-        policy_body: None,
-        rollback_triggers: vec![],
-        monitoring_minutes: None,
-        on_failure: OnFailure::Rollback,
-        express: false,
-        secrets_revision: 0,
-        token: String::new(),
+        ..StackRequest::new(TemplateSource::Body(body.into()))
     }
 }
 
