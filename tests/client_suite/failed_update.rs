@@ -7,6 +7,7 @@ use serde_json::json;
 use starburst_tests::demo::backend::{Backend, REGION};
 use starburst_tests::demo::driver::{Act, Driver};
 use starburst_tests::demo::{Aws, Language};
+use starburst_tests::support::model_world::parameter;
 
 const SECRET: &str = "a-secret-key";
 
@@ -18,12 +19,7 @@ fn reverts(backend: &Backend, driver: &Driver, preview: &str, check_state: impl 
         std::fs::write(driver.folder().join("boot.sh"), format!("#!/bin/bash\necho {workers}\n"))?;
         driver.set("workerCount", &json!(workers))
     };
-    let script = || {
-        world.with(|state| {
-            let stack = state.places.values().flat_map(|region| region.stacks.values()).next().expect("a stack");
-            stack.config.parameters["BootstrapScriptURI"].value.clone()
-        })
-    };
+    let script = || parameter(world, "BootstrapScriptURI");
     write(1)?;
     run(Act::Up)?;
     let (stack, old) = (driver.output("stackName")?, script());

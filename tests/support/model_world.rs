@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, bail};
 use fake_aws as fake;
 use starburst_core::cluster::Settings;
 use starburst_core::failure::{Client, Failure};
@@ -44,6 +44,33 @@ pub fn nodes(model: &fake::World) -> BTreeSet<String> {
         let instances = groups.flat_map(|group| group.instances.iter());
         instances.filter(|one| !one.state.starts_with("Terminat")).map(|one| one.id.clone()).collect()
     })
+}
+
+/// Returns a parameter of the first stack that is not deleted, or null. Unlike DescribeStacks, it shows secrets too.
+pub fn parameter(model: &fake::World, name: &str) -> serde_json::Value {
+    model.with(|state| {
+        let mut all = state.places.values().flat_map(|region| region.stacks.values());
+        let stack = all.find(|stack| stack.deleted.is_none());
+        stack.and_then(|stack| Some(stack.config.parameters.get(name)?.value.clone())).unwrap_or_default()
+    })
+}
+
+/// Drives an operation until `has_begun` holds, so that a test can interrupt it there. Clears the faults of all calls.
+pub async fn run_until<T: std::fmt::Debug>(
+    model: &fake::World,
+    operation: &mut (impl Future<Output = T> + Unpin),
+    has_begun: impl Fn() -> bool,
+) -> Result<()> {
+    // The delay lets this task look at the simulator during each call.
+    model.fault("", "", 0, u32::MAX, fake::Effect::Delay(1));
+    while !has_begun() {
+        tokio::select! {
+            result = &mut *operation => bail!("the operation ended first: {result:?}"),
+            () = tokio::task::yield_now() => {}
+        }
+    }
+    model.with(|state| state.faults.calls.clear());
+    Ok(())
 }
 
 /// A running simulator and its provider environment. The server stops on drop.

@@ -1,8 +1,9 @@
 //! A blue/green update under load is killed, canceled or rolled back at each of its steps.
 
 use anyhow::{Context, Result, ensure};
-use fake_aws::{Effect, World};
+use fake_aws::World;
 use serde_json::{Value as Json, json};
+use starburst_tests::support::model_world::run_until;
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, Stored, created, failed, updated};
 use starburst_tests::support::with;
 
@@ -48,16 +49,8 @@ async fn interrupted((_, has_begun): Step, how: Interruption, hooks_hold: bool) 
     settled(&model)?;
     model.settings(|settings| settings.deletion_waits_for_hook = hooks_hold);
     start_load(&model);
-    // The delay lets this task look at the simulator during each call.
-    model.fault("", "", 0, u32::MAX, Effect::Delay(1));
     let mut update = Box::pin(bench.update(&before, &program));
-    while !has_begun(&model) {
-        tokio::select! {
-            _ = &mut update => anyhow::bail!("the update ended first"),
-            () = tokio::task::yield_now() => {}
-        }
-    }
-    model.with(|state| state.faults.calls.clear());
+    run_until(&model, &mut update, || has_begun(&model)).await?;
     if matches!(how, Interruption::CtrlC | Interruption::Cancel) {
         bench.provider().cancel();
         stored = failed((&mut update).await?)?.partial.unwrap_or(stored);

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use anyhow::{Context, Result, bail, ensure};
-use fake_aws::{Effect, NodeFate, seed};
+use anyhow::{Context, Result, ensure};
+use fake_aws::{NodeFate, seed};
 use serde_json::{Value as Json, json};
-use starburst_tests::support::model_world::nodes;
+use starburst_tests::support::model_world::{nodes, parameter, run_until};
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, Stored, created, failed, three_workers, updated};
 use starburst_tests::support::with;
 use tempfile::TempDir;
 
-use super::{clear_faults, started};
+use super::started;
 use crate::kill_matrix::points::settled;
 use crate::parity::over;
 
@@ -34,25 +34,16 @@ fn program(folder: &TempDir, number: u32) -> Result<Json> {
 fn deployed(bench: &Bench) -> BTreeMap<&'static str, Json> {
     let fields = starburst_schema::FIELDS.iter().filter(|field| CHANGED.contains(&field.path));
     let names = fields.map(|field| field.parameter.map_or("DrainTimeout", |parameter| parameter.name));
-    bench.model.with(|state| {
-        let stack = state.places.values().flat_map(|region| region.stacks.values()).next().expect("a stack");
-        names.map(|name| (name, stack.config.parameters[name].value.clone())).collect()
-    })
+    let values: BTreeMap<_, _> = names.map(|name| (name, parameter(&bench.model, name))).collect();
+    assert!(!values.values().any(Json::is_null), "the stack lacks a parameter: {values:?}");
+    values
 }
 
 /// Cancels the run once its update has begun, and returns the client's state.
 async fn cancel(bench: &Bench, stored: &Stored, program: &Json) -> Result<Stored> {
     let before = started(bench, "UPDATE");
-    // The delay lets this task look at the simulator during each call.
-    bench.model.fault("", "", 0, u32::MAX, Effect::Delay(1));
     let mut update = Box::pin(bench.update(stored, program));
-    while started(bench, "UPDATE") == before {
-        tokio::select! {
-            result = &mut update => bail!("the update ended first: {result:?}"),
-            () = tokio::task::yield_now() => {}
-        }
-    }
-    clear_faults(bench);
+    run_until(&bench.model, &mut update, || started(bench, "UPDATE") != before).await?;
     bench.provider().cancel();
     failed(update.await?)?.partial.context("a partial result")
 }

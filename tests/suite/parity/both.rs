@@ -12,6 +12,7 @@ use starburst_schema::terraform::{Attribute, resource};
 use super::compare::{
     Calls, camel, effective_inputs, place, plain, pulumi_outputs, snake, stacks, stored_inputs, terraform_outputs,
 };
+use starburst_tests::support::model_world;
 use starburst_tests::support::pulumi::{ApplyFailure, Bench, STACK, Stored, URN, three_workers};
 use starburst_tests::support::terraform::bench::{Phase, TerraformBench};
 use starburst_tests::support::terraform::client::{Diagnostic, errors};
@@ -92,11 +93,7 @@ impl Both {
 
     /// Returns the value of one of the stack's parameters.
     pub fn parameter(&self, name: &str) -> Json {
-        self.pulumi.model.with(|state| {
-            let mut all = state.places.values().flat_map(|region| region.stacks.values());
-            let stack = all.find(|stack| stack.deleted.is_none());
-            stack.and_then(|stack| Some(stack.config.parameters.get(name)?.value.clone())).unwrap_or_default()
-        })
+        model_world::parameter(&self.pulumi.model, name)
     }
 
     /// Returns the properties of the objects of a type that have no store of their own, such as roles.
