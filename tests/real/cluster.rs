@@ -93,6 +93,11 @@ impl Cluster {
         all.filter_map(|instance| instance["instanceId"].as_str().map(str::to_owned)).collect()
     }
 
+    /// Runs a program on each worker, and returns what it printed on each.
+    pub fn on_workers(&self, program: &str, arguments: &[&str]) -> Result<Vec<String>> {
+        self.nodes("worker").iter().map(|id| self.world.on(id, program, arguments)).collect()
+    }
+
     /// Has a node's group replace it, as one batch of a rolling update does.
     pub fn replace(&self, node: &str) -> Result<()> {
         let request = serde_json::json!({ "InstanceId": node, "ShouldDecrementDesiredCapacity": false });

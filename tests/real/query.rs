@@ -6,6 +6,11 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail, ensure};
 use serde_json::Value;
 
+/// Returns a query on a TPC-H catalog that keeps the workers busy for longer than any test runs.
+pub fn long_query(catalog: &str) -> String {
+    format!("SELECT count(*) FROM {catalog}.sf100000.lineitem WHERE comment LIKE '%none%'")
+}
+
 /// Runs a statement on `coordinator` (`http://host:port`) and returns the rows.
 ///
 /// # Errors

@@ -87,15 +87,12 @@ fn one_copy(cluster: &Cluster, bench: &Bench<'_>, way: Way) -> Result<()> {
     let files = &bench.large;
     let table = way.table("hive", &bench.tables.with(files, "hive", REMOTE)?);
     let marker = "/run/before-the-table";
-    let on_workers = |program: &str, arguments: &[&str]| -> Result<String> {
-        cluster.nodes("worker").iter().map(|id| cluster.world.on(id, program, arguments)).collect()
-    };
-    on_workers("touch", &[marker])?;
+    cluster.on_workers("touch", &[marker])?;
     for _ in 0..3 {
         bench.run(Work::Full, &rounds::read(Work::Full, &table))?;
     }
-    let sizes =
-        on_workers("find", &["/mnt/ramdisk", "/mnt/embedded", "-type", "f", "-newer", marker, "-printf", "%s\n"])?;
+    let new_files = ["/mnt/ramdisk", "/mnt/embedded", "-type", "f", "-newer", marker, "-printf", "%s\n"];
+    let sizes = cluster.on_workers("find", &new_files)?.concat();
     let copies = sizes.lines().filter_map(|size| size.parse::<f64>().ok()).sum::<f64>() / files.bytes() as f64;
     println!("measured: {way:?} has {copies:.2} copies on three workers");
     // Trino gives a split to another worker if the preferred one is busy.

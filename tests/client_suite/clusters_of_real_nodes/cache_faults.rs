@@ -194,21 +194,24 @@ fn catalogs_come(cluster: &Cluster, mode: Mode) -> Result<()> {
     Ok(())
 }
 
+/// Runs a shell script on each worker.
+fn on_workers(cluster: &Cluster, script: &str) -> Result<Vec<String>> {
+    cluster.on_workers("bash", &["-c", script])
+}
+
 fn room_runs_out(cluster: &Cluster) -> Result<()> {
     let lines = 200_000;
     Table::new(cluster, "large", 10 * CACHE_BYTES / files::bytes_of(lines) + 1, lines)?.check()?;
     cluster.say("a table of ten times the cache is read");
-    let on_workers = |steps: &str| -> Result<String> {
-        cluster.nodes("worker").iter().map(|id| cluster.world.on(id, "bash", &["-c", steps])).collect()
-    };
     // Trino's cache ignores a short write, and reports the page only when it is read.
-    let full = on_workers("grep -lE 'No space left|Data corrupted page' /var/log/starburst/*.log; true")?;
+    let full =
+        on_workers(cluster, "grep -lE 'No space left|Data corrupted page' /var/log/starburst/*.log; true")?.concat();
     ensure!(full.is_empty(), "the cache outgrew its memory: {full}");
-    on_workers("cat /dev/zero >/mnt/ramdisk/other; df --output=avail /mnt/ramdisk | grep -qx ' *0'")?;
+    on_workers(cluster, "cat /dev/zero >/mnt/ramdisk/other; df --output=avail /mnt/ramdisk | grep -qx ' *0'")?;
     let table = Table::new(cluster, "without_room", 8, lines)?;
     table.check()?;
     table.check()?;
-    on_workers("rm /mnt/ramdisk/other")?;
+    on_workers(cluster, "rm /mnt/ramdisk/other")?;
     cluster.say("a table is read while the cache's file system is full");
     Ok(())
 }

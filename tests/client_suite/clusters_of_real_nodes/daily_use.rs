@@ -10,6 +10,7 @@ use anyhow::{Context, Result, ensure};
 use real_clients::{command, plugin};
 use serde_json::{Value, json};
 use starburst_tests::real::network::HOST_ADDRESS;
+use starburst_tests::real::query::long_query;
 use starburst_tests::real::{Mode, Program};
 
 use super::login::secured::Secured;
@@ -17,7 +18,6 @@ use super::steps::{required_step, step};
 
 const MEMORY: u64 = 6;
 const LIMIT: Duration = Duration::from_secs(120);
-const LONG: &str = "SELECT count(*) FROM bench.sf100000.lineitem WHERE comment LIKE '%none%'";
 
 #[test(slow)]
 fn limits_hold_and_the_commands_show_it() -> Result<()> {
@@ -92,7 +92,7 @@ fn limits(secured: &Secured) -> Result<()> {
     secured.ask("ben", "SET SESSION join_distribution_type = 'BROADCAST'")?;
     ensure!(secured.ask("ben", "SHOW SESSION LIKE 'query_max_run_time'")?[0][1] == "40.00s");
     std::thread::scope(|threads| {
-        let stopped = threads.spawn(|| fails("ben", LONG, "exceeded maximum time limit"));
+        let stopped = threads.spawn(|| fails("ben", &long_query("bench"), "exceeded maximum time limit"));
         until_query("ben", "RUNNING")?;
         // The time in the queue counts, so this query starts well after the first.
         std::thread::sleep(Duration::from_secs(10));

@@ -8,7 +8,7 @@ use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::seed;
 use real_clients::pulumi::UP;
 use serde_json::json;
-use starburst_tests::real::query::{query, query_as};
+use starburst_tests::real::query::{long_query, query, query_as};
 use starburst_tests::real::{self, Cluster, Program, RealWorld, Wait};
 
 /// A coordinator and a worker.
@@ -16,8 +16,6 @@ const MEMORY: u64 = 6;
 const LIMIT: Duration = Duration::from_secs(600);
 const RULES: &str =
     r#"{"queries": [{"allow": ["execute"]}], "impersonation": [{"original_user": "superset", "new_user": "ada"}]}"#;
-/// Keeps the worker's threads busy for longer than the test runs.
-const LONG: &str = "SELECT count(*) FROM tpch.sf100000.lineitem WHERE comment LIKE '%none%'";
 
 fn program(base: &Path) -> Result<Program> {
     let files = [
@@ -95,7 +93,7 @@ fn scaling_and_draining_see_queries_that_rules_hide() -> Result<()> {
 
         let coordinator = cluster.nodes("coordinator").pop().context("a coordinator")?;
         // The query runs until the nodes are shut down.
-        std::thread::spawn(move || query(&url, LONG, LIMIT));
+        std::thread::spawn(move || query(&url, &long_query("tpch"), LIMIT));
         under_the_query(&cluster, &coordinator)?;
         cluster.world.end().map(drop)
     })

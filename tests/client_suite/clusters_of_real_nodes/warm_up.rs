@@ -27,7 +27,7 @@ fn check_nothing_is_left(cluster: &Cluster) -> Result<()> {
     let objects = cluster.world.s3.store().below(BUCKET, "alluxio/.starburst-");
     ensure!(objects.is_empty(), "{} objects are left", objects.len());
     let is_clean = "! test -e /opt/starburst/warm-up && ! systemctl is-active -q warm-up";
-    cluster.nodes("worker").iter().try_for_each(|id| cluster.world.on(id, "bash", &["-c", is_clean]).map(drop))
+    cluster.on_workers("bash", &["-c", is_clean]).map(drop)
 }
 
 /// Runs `change`, and returns a worker that it has launched.

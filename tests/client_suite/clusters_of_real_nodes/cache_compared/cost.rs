@@ -65,7 +65,7 @@ pub fn limit_socket_buffers(cluster: &Cluster) -> Result<()> {
     const SIZES: &str = "4096 131072 262144";
     std::fs::write("/proc/sys/net/ipv4/tcp_wmem", SIZES)?;
     let script = format!("echo {SIZES} >/proc/sys/net/ipv4/tcp_rmem");
-    cluster.nodes("worker").iter().try_for_each(|id| cluster.world.on(id, "sh", &["-c", &script]).map(drop))
+    cluster.on_workers("sh", &["-c", &script]).map(drop)
 }
 
 /// Returns the median of each figure.

@@ -11,7 +11,7 @@ use starburst_tests::real::{Cluster, Options, Wait, table};
 
 use super::super::on_real_nodes;
 use super::files::{self, Table};
-use super::{CACHE_BYTES, MEMORY, TIMERS, program, safety, with_iceberg_and_delta};
+use super::{CACHE_BYTES, MEMORY, TIMERS, on_workers, program, safety, with_iceberg_and_delta};
 use crate::clusters_of_real_nodes::steps::step;
 
 const ORDERS: &str = "sales/orders";
@@ -72,10 +72,6 @@ fn orders_need_no_s3(cluster: &Cluster) -> Result<()> {
     cluster.say(&format!("the first query fetched {bytes} bytes from S3"));
     ensure!(bytes == 0, "the first query fetched {bytes} bytes");
     Ok(())
-}
-
-fn on_workers(cluster: &Cluster, script: &str) -> Result<Vec<String>> {
-    cluster.nodes("worker").iter().map(|id| cluster.world.on(id, "bash", &["-c", script])).collect()
 }
 
 /// Waits until every worker reads a folder through Alluxio, or none does.

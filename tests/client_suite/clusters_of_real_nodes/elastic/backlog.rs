@@ -4,7 +4,7 @@ use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::seed;
 use real_clients::pulumi::UP;
 use serde_json::json;
-use starburst_tests::real::query::{query, query_as};
+use starburst_tests::real::query::{long_query, query, query_as};
 use starburst_tests::real::{Cluster, Program};
 use starburst_tests::support::outside::Outside;
 
@@ -13,7 +13,6 @@ use super::{LIMIT, until};
 
 /// A worker, and a coordinator with its replacement.
 const MEMORY: u64 = 8;
-const LONG: &str = "SELECT count(*) FROM tpch.sf100000.lineitem WHERE comment LIKE '%none%'";
 const CANCEL_ALL: &str = r#"ask() { curl -sSf -H 'X-Trino-User: dbt' "$@"; }
 for id in $(ask 127.0.0.1:8080/v1/query | grep -o '"queryId":"[^"]*' | cut -d'"' -f4); do
     ask -X DELETE "127.0.0.1:8080/v1/query/$id"
@@ -35,7 +34,7 @@ fn task_memory(cluster: &Cluster, coordinator: &str) -> Result<()> {
 
 fn backlog(cluster: &Cluster, coordinator: &str) -> Result<()> {
     for url in vec![cluster.coordinator()?; 9] {
-        std::thread::spawn(move || query_as(&["-H", "X-Trino-User: dbt"], &url, LONG, LIMIT));
+        std::thread::spawn(move || query_as(&["-H", "X-Trino-User: dbt"], &url, &long_query("tpch"), LIMIT));
     }
     let seen = until_seen(cluster, coordinator, "waits for memory: True, queued: 3, booting: 0");
     cluster.world.on(coordinator, "bash", &["-ec", CANCEL_ALL])?;

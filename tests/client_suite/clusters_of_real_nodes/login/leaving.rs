@@ -5,13 +5,12 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 use starburst_tests::real::network::HOST_ADDRESS;
-use starburst_tests::real::query::query_as;
+use starburst_tests::real::query::{long_query, query_as};
 
 use super::clients::{PERSON, as_user};
 use super::secured::{Secured, URL, password};
 
-/// It runs until it is killed.
-const LONG: &str = "SELECT count(*) FROM bench.sf100000.lineitem WHERE comment LIKE '%none%'";
+/// Finds the query of `long_query`.
 const RUNNING: &str =
     "SELECT query_id FROM system.runtime.queries WHERE state = 'RUNNING' AND query LIKE 'SELECT count%sf100000%'";
 
@@ -36,7 +35,7 @@ pub fn drain_and_fail_over(secured: &mut Secured) -> Result<()> {
     let login = secured.curl("dbt", &password("dbt"));
     let options = login.clone();
     let long = std::thread::spawn(move || {
-        query_as(&options.each_ref().map(String::as_str), URL, LONG, Duration::from_secs(600))
+        query_as(&options.each_ref().map(String::as_str), URL, &long_query("bench"), Duration::from_secs(600))
     });
     secured.until("the long query runs", || Ok(!secured.ask("dbt", RUNNING)?.is_empty()))?;
     let query = secured.ask("dbt", RUNNING)?[0][0].as_str().unwrap_or_default().to_owned();
