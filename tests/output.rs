@@ -16,9 +16,9 @@ pub fn say(line: String) {
     });
 }
 
-/// Runs a function and returns its result and captured output.
+/// Runs a function and returns its result and captured output. Calls can be nested.
 pub fn kept<T>(run: impl FnOnce() -> T) -> (T, String) {
-    KEPT.set(Some(Vec::new()));
+    let outer = KEPT.replace(Some(Vec::new()));
     let result = run();
-    (result, KEPT.take().unwrap_or_default().join("\n"))
+    (result, KEPT.replace(outer).unwrap_or_default().join("\n"))
 }

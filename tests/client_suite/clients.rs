@@ -17,6 +17,7 @@ use real_clients::pulumi::{DESTROY, PREVIEW, UP};
 use real_clients::{Options, Program, PulumiProject, place, plugin, schema_check};
 use starburst_tests::demo::backend::Backend;
 use starburst_tests::demo::{self, Arguments, Aws};
+use starburst_tests::output;
 
 /// Simulated seconds per real second. A cluster boots in a few seconds.
 const SPEED: f64 = 60.0;
@@ -59,10 +60,22 @@ fn schema() -> std::path::PathBuf {
     place::workspace().join("schema/generated/pulumi-schema.json")
 }
 
+/// Runs the demo, and checks that its destroy shows these results in a few lines.
+pub fn check_demo(arguments: &[&str], results: &[&str]) -> Result<()> {
+    let (result, shown) = output::kept(|| demo::run(&Arguments::parse_from(arguments)));
+    output::say(shown.clone());
+    result?;
+    let (_, rest) = shown.split_once(". Destroy").context("the demo has no destroy")?;
+    let (destroy, _) = rest.split_once("no stack is left").context("the destroy has no result")?;
+    ensure!(destroy.matches('│').count() <= 5, "the destroy is too long: {destroy}");
+    ensure!(results.iter().all(|line| destroy.contains(line)), "the destroy lacks one of {results:?}: {destroy}");
+    Ok(())
+}
+
 /// Runs the same steps as `cargo demo`.
 #[test]
 fn a_typescript_program_on_the_model_of_aws() -> Result<()> {
-    or_skip(demo::run(&Arguments::parse_from(["cargo demo"])))
+    or_skip(check_demo(&["cargo demo"], &["a snapshot of each", "- 2 deleted"]))
 }
 
 #[test]

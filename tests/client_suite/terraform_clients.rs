@@ -4,16 +4,15 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use clap::Parser;
 use real_clients::missing::or_skip;
 use real_clients::terraform::{APPLY, Feature, PROVIDERS, Planned, ProjectOptions};
 use real_clients::{Client, TerraformProject};
 use serde_json::{Value as Json, json};
+use starburst_tests::demo::Aws;
 use starburst_tests::demo::backend::Backend;
 use starburst_tests::demo::driver::{quickstart, quickstart_variables};
-use starburst_tests::demo::{self, Arguments, Aws};
 
-use crate::clients::wait_for;
+use crate::clients::{check_demo, wait_for};
 
 pub mod beside_aws;
 
@@ -77,7 +76,7 @@ fn whole_life(client: Client, aws: Aws) -> Result<()> {
 /// Runs the same steps as `cargo demo --terraform`.
 #[test]
 fn opentofu_on_the_model_of_aws() -> Result<()> {
-    or_skip(demo::run(&Arguments::parse_from(["cargo demo", "--terraform"])))
+    or_skip(check_demo(&["cargo demo", "--terraform"], &["1 to destroy", "Destroy complete"]))
 }
 
 #[test]

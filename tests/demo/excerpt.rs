@@ -14,7 +14,7 @@ const OF_THE_PROVIDER: [&str; 11] = [
     "blue/green update",
     "at the same URL",
     " during the update",
-    ": deleting",
+    " volumes is kept, ",
 ];
 /// Prefixes of OpenTofu's result lines.
 const RESULTS: [&str; 4] = ["Plan: ", "Apply complete", "Destroy complete", "No changes"];
@@ -41,7 +41,10 @@ impl Excerpt {
         let is_change = line.starts_with('~') && [" => ", " -> "].iter().any(|arrow| line.contains(arrow));
         let is_count = line.split(' ').nth(1).is_some_and(|word| word.parse::<u32>().is_ok())
             && COUNTS.iter().any(|count| line.ends_with(count));
+        // The old groups of a blue/green update. A destroy has a similar line for each of the stack's resources.
+        let is_old_group = line.starts_with("group ") && line.ends_with(": deleting");
         let is_relevant = self.in_list
+            || is_old_group
             || is_count
             || is_change && !line.contains("known after apply")
             || RESULTS.iter().any(|result| line.starts_with(result))
@@ -57,6 +60,17 @@ mod tests {
     fn excerpt(output: &str) -> Vec<String> {
         let mut excerpt = Excerpt::default();
         output.lines().filter_map(|line| excerpt.of(line)).collect()
+    }
+
+    #[test]
+    fn deleted_groups_are_shown_but_not_each_resource() {
+        let output =
+            " ~  starburst:index:PrestoAlluxioCluster a updating (15s) [diff: ~presto]; group a-Workers-N28: deleting
+ -  starburst:index:PrestoAlluxioCluster a deleting (1s) 7 done, 1 in progress; Workers: deleting
+ -  starburst:index:PrestoAlluxioCluster a deleting (3s) 10 done, 1 in progress; Workers: deleted
+    7 done, 1 in progress; a: deleting
+    - 2 deleted";
+        assert_eq!(excerpt(output), ["group a-Workers-N28: deleting", "- 2 deleted"]);
     }
 
     #[test]
