@@ -274,12 +274,13 @@ fn on_ministack() -> Result<()> {
     let mut parameters = by_hand(id("vpcId")?, id("subnetId")?, 3);
     parameters.insert("ResourceTypes".to_owned(), "basic".to_owned());
     let parameters = parameters.into_iter().map(|(name, value)| (name, ParameterValue::Text(value))).collect();
+    let template = TemplateSource::Text(NEWEST.for_request(&parameters, &Json::Null));
     let request = StackRequest {
         parameters,
         capabilities: vec!["CAPABILITY_IAM".to_owned()],
         on_failure: OnFailure::Keep,
         token: "by-hand-1".to_owned(),
-        ..StackRequest::new(TemplateSource::Text(NEWEST.for_request(&parameters, &Json::Null)))
+        ..StackRequest::new(template)
     };
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
     runtime.block_on(async {
