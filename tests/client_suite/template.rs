@@ -274,20 +274,13 @@ fn on_ministack() -> Result<()> {
     let mut parameters = by_hand(id("vpcId")?, id("subnetId")?, 3);
     parameters.insert("ResourceTypes".to_owned(), "basic".to_owned());
     let parameters = parameters.into_iter().map(|(name, value)| (name, ParameterValue::Text(value))).collect();
+    let template = TemplateSource::Text(NEWEST.for_request(&parameters, &Json::Null));
     let request = StackRequest {
-        template: TemplateSource::Text(NEWEST.for_request(&parameters, &Json::Null)),
         parameters,
-        tags: BTreeMap::new(),
         capabilities: vec!["CAPABILITY_IAM".to_owned()],
-        role_arn: None,
-        notification_arns: Vec::new(),
-        policy_body: None,
-        rollback_triggers: Vec::new(),
-        monitoring_minutes: None,
         on_failure: OnFailure::Keep,
-        express: false,
-        secrets_revision: 0,
         token: "by-hand-1".to_owned(),
+        ..StackRequest::new(template)
     };
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
     runtime.block_on(async {
