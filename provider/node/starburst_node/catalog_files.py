@@ -109,7 +109,7 @@ def prepare(
 
     with contextlib.suppress(NodeError):
         waiting.retry(complete_all, seconds)
-    shares = len(set(context.caches(wanted).values()))
+    shares = len(set(context.engine.caches(wanted).values()))
     return {
         name: catalogs.file(context, name, wanted[name], shares) for name in wanted if name not in unreadable
     }, unreadable

@@ -25,7 +25,7 @@ def let_manage_catalogs(user: str) -> None:
 def refuse_queries(engine: Engine) -> None:
     """Trino checks this only when a query starts, so running queries continue."""
     files.write(REFUSING, "")
-    if engine.distribution == "prestodb":
+    if engine.has_one_access_control:
         files.write(FILE, prestodb_login.rules(takes_queries=False), reader="presto")
     else:
         let_manage_catalogs(access.NOBODY)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from starburst_node import engines, tables
-from starburst_node.constants import PRESTODB_DOWNLOADS, TRINO_DOWNLOADS
+from starburst_node.constants import TRINO_DOWNLOADS
 from starburst_node.engines.base import Engine
 from starburst_node.facts import Download
 from starburst_node.settings import TrinoSettings
@@ -21,8 +21,8 @@ def _chosen(default: Download, uri: str, sha256: str) -> Download:
 
 
 def trino_package(settings: TrinoSettings) -> Download:
-    if settings.distribution == "prestodb" and not settings.presto:
-        return _prestodb_package(settings.release, settings.presto_sha256)
+    if not settings.presto and (archive := _archive_of_release(settings)):
+        return _chosen(archive, archive.uri, settings.presto_sha256)
     version = settings.version
     [default] = pinned("trino", "presto.version" if version else "presto.packageUri")
     if not version:
@@ -33,11 +33,13 @@ def trino_package(settings: TrinoSettings) -> Download:
     return _chosen(default, default.uri, settings.presto_sha256)
 
 
-def _prestodb_package(release: str, sha256: str) -> Download:
-    [default] = pinned("prestodb", "presto.release")
-    name = f"presto-server-{release}.tar.gz"
-    is_pinned = not release or name == default.name
-    return _chosen(default, default.uri if is_pinned else f"{PRESTODB_DOWNLOADS}/{release}/{name}", sha256)
+def is_trino_package_chosen(settings: TrinoSettings) -> bool:
+    """Returns whether an input selects the engine's package."""
+    return bool(settings.version or settings.presto or _archive_of_release(settings))
+
+
+def _archive_of_release(settings: TrinoSettings) -> Download | None:
+    return engines.class_of(settings.distribution).archive(settings.release)
 
 
 def alluxio_package(settings: TrinoSettings) -> Download:

@@ -199,10 +199,6 @@ class SupersetSettings(Settings):
     login_secret: str = ""
     https: str = ""
 
-    @property
-    def is_for_trino(self) -> bool:
-        return self.distribution in ("", "trino")
-
 
 ROLES: dict[str, type[Settings]] = {
     "coordinator": CoordinatorSettings,

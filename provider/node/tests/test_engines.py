@@ -1,5 +1,6 @@
 """The table of engines, and the classes behind it."""
 
+import ast
 import hashlib
 import re
 import unittest
@@ -13,6 +14,28 @@ from tests.world import COORDINATOR
 
 def key_kind(engine):
     return "sha256" if engine.token_key(b"secret") == hashlib.sha256(b"secret").digest() else "hkdf"
+
+
+def engine_comparisons(source: str) -> list[int]:
+    """Returns the lines that compare a distribution, title or engine name, or that name the class of one engine."""
+    classes = {kind.__name__ for kind in engines.CLASSES.values()}
+
+    def is_engine_name(node: ast.AST) -> bool:
+        if isinstance(node, (ast.Tuple, ast.List, ast.Set)):
+            return any(map(is_engine_name, node.elts))
+        if isinstance(node, ast.Constant):
+            return str(node.value).lower() in engines.CLASSES
+        return ast.unparse(node).endswith(("distribution", "engine.title", "engine.header"))
+
+    def compares(node: ast.AST) -> bool:
+        if isinstance(node, ast.Compare):
+            return any(map(is_engine_name, (node.left, *node.comparators)))
+        if isinstance(node, ast.Attribute):
+            # Such as `distribution.startswith`.
+            return is_engine_name(node.value) or node.attr in classes
+        return isinstance(node, ast.Name) and node.id in classes
+
+    return [node.lineno for node in ast.walk(ast.parse(source)) if compares(node)]
 
 
 class Engines(unittest.TestCase):
@@ -53,3 +76,20 @@ class Engines(unittest.TestCase):
         sources = "".join(file.read_text() for file in Path(tables.__file__).parent.rglob("*.py"))
         self.assertEqual(names("engine"), set(engines.CLASSES))
         self.assertEqual(set(re.findall(r'supports\("(.*?)"', sources)) - names("capability"), set())
+
+    def test_engine_names_are_compared_only_in_engines(self) -> None:
+        package = Path(tables.__file__).parent
+        outside = [file for file in package.rglob("*.py") if file.parent != package / "engines"]
+        found = [f"{file}:{line}" for file in outside for line in engine_comparisons(file.read_text())]
+        self.assertEqual(found, [], "add an attribute or a method to the engine classes")
+
+    def test_engine_comparisons_are_detected(self) -> None:
+        for source in [
+            "engine.distribution != OTHER",
+            'name in ("", "trino")',
+            'engine.title == "PrestoDB"',
+            'settings.distribution.startswith("presto")',
+            "isinstance(engine, TrinoEngine)",
+            "type(engine) is engines.PrestoDbEngine",
+        ]:
+            self.assertEqual(engine_comparisons(source), [1], source)

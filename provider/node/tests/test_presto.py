@@ -38,7 +38,7 @@ class Presto(unittest.TestCase):
         listed = (
             "[a]|connector.name=hive|!s3|[b]|connector.name=hive|!s3|[c]|connector.name=hive|!s3|cache.enabled=false"
         )
-        self.assertEqual(context("tiered").caches(catalogs.parse(listed)), {"a": "hive", "b": "hive"})
+        self.assertEqual(PRESTODB.caches(catalogs.parse(listed)), {"a": "hive", "b": "hive"})
 
     def test_the_users_restrictions_stay(self):
         hive = {"connector.name": "hive"}

@@ -72,7 +72,7 @@ def write(
         taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
         if settings.ldap_url:
             etc[access.GROUP_PROVIDER] = access_settings.ldap_group_provider(node, settings)
-        if cluster.engine.distribution != "prestodb":
+        if not cluster.engine.has_one_access_control:
             etc = access_settings.etc_files(settings, etc, taken, shared_secret)
         elif settings.login:
             etc |= prestodb_login.files(etc)

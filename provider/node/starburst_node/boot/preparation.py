@@ -24,7 +24,7 @@ class Preparation:
         unpack = partial(_unpack, Downloads(aws, settings.mirror))
         trino, alluxio = releases.trino_package(settings), releases.alluxio_package(settings)
         self._settings = settings
-        is_chosen = bool(settings.version or settings.presto or settings.distribution == "prestodb")
+        is_chosen = releases.is_trino_package_chosen(settings)
         self._packages: list[Future[object]] = [in_background(lambda: unpack(trino, paths.TRINO, is_chosen=is_chosen))]
 
         def unpack_alluxio() -> None:

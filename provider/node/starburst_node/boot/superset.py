@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 from secrets import token_urlsafe
 
-from starburst_node import releases, tables
+from starburst_node import engines, releases, tables
 from starburst_node.boot import storage, topology
 from starburst_node.boot.services import Services
 from starburst_node.constants import SUPERSET_ARCHIVE
@@ -50,7 +50,7 @@ def boot(node: Node, settings: SupersetSettings) -> None:
         _install(Downloads(node.aws, settings.mirror), settings)
     except process.ProcessError as error:
         raise _failed("the packages of Superset cannot be installed", error) from None
-    if not settings.is_for_trino:
+    if engines.class_of(settings.distribution).needs_pyhive:
         _install_presto_driver(Downloads(node.aws, settings.mirror))
     storage.take_only_slot(node)
     node.begin("preparing Superset")

@@ -19,6 +19,11 @@ def create(distribution: str, release: int) -> Engine:
     return CLASSES[distribution](distribution, release)
 
 
+def class_of(distribution: str) -> type[Engine]:
+    """Returns the class for `presto.distribution`, before there is a package to look at. The default is Trino."""
+    return CLASSES.get(distribution or "trino", Engine)
+
+
 def detect(libraries: Iterable[str]) -> Engine:
     """Recognizes the engine of a package by the names of the files in its `lib`."""
     names = "\n".join(sorted(libraries))

@@ -9,6 +9,7 @@ from typing import ClassVar
 
 from starburst_node import tables
 from starburst_node.errors import NodeError
+from starburst_node.facts import Download
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
 HIVE_CHANGES = ("drop-table", "rename-table", "add-column", "drop-column", "rename-column")
@@ -40,6 +41,24 @@ class Engine:
     hides_queries: ClassVar[bool] = True
     # Whether property files can refer to credential files, and to environment variables inside a value.
     resolves_secrets: ClassVar[bool] = True
+    # Whether it takes only one access control and one authenticator, so the node cannot add its own to the user's.
+    has_one_access_control: ClassVar[bool] = False
+    # Whether it reports that it has started before it has loaded its passwords.
+    loads_passwords_late: ClassVar[bool] = False
+    # Whether a request with a password must also name its user in a header.
+    needs_user_header: ClassVar[bool] = False
+    # The JMX bean with the bytes read from `Cache` or `External`. Empty if OpenMetrics has them.
+    cache_bean: ClassVar[str] = ""
+    # Whether catalogs that bypass Alluxio keep the defaults of the older S3 file system.
+    keeps_hadoop_s3_defaults: ClassVar[bool] = False
+    # The scheme of Superset's connection, and whether its driver is PyHive.
+    superset_scheme: ClassVar[str] = "presto"
+    needs_pyhive: ClassVar[bool] = True
+
+    @staticmethod
+    def archive(release: str) -> Download | None:
+        """Returns the archive that `presto.release` selects, or None if that input does not apply."""
+        return None
 
     def jvm_options(self) -> list[str]:
         """Returns the options that only this engine needs."""
@@ -68,6 +87,18 @@ class Engine:
             if mode in MYSQL_TLS:
                 translated["connection-url"] += MYSQL_TLS[mode]
         return ({"allow-drop-table": "true"} if connector in ("mysql", "postgresql") else {}) | translated
+
+    def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
+        """Returns the name of the cache that each cached catalog uses inside the engine."""
+        return {}
+
+    def catalog_cache_properties(self, name: str, lines: list[str], shares: int) -> dict[str, str]:
+        """`shares` is the number of caches inside the engine, and 0 if it caches no files."""
+        return {}
+
+    def server_cache_properties(self, role: str) -> dict[str, str]:
+        """Returns the lines of config.properties for a cache inside the engine."""
+        return {}
 
     def workers_path(self) -> str:
         """Returns the REST resource that lists a coordinator's workers."""

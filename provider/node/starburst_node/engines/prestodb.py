@@ -4,7 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from starburst_node import tables
+from starburst_node.constants import PRESTODB_DOWNLOADS
 from starburst_node.engines.base import Engine
+from starburst_node.facts import Download
+from starburst_node.render import prestodb_cache
 from starburst_node.render.java import OPENS, opens
 
 # Without it, the shared secret is not used.
@@ -24,6 +28,19 @@ class PrestoDbEngine(Engine):
     authorizes_shutdown = False
     hides_queries = False
     resolves_secrets = False
+    has_one_access_control = True
+    loads_passwords_late = True
+    needs_user_header = True
+    cache_bean = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
+
+    @staticmethod
+    def archive(release: str) -> Download:
+        """Only the default release has a known checksum."""
+        [(uri, sha256)] = tables.rows("prestodb")
+        name = f"presto-server-{release}.tar.gz"
+        if release and not uri.endswith(f"/{name}"):
+            uri, sha256 = f"{PRESTODB_DOWNLOADS}/{release}/{name}", ""
+        return Download("presto.release", uri, sha256)
 
     def jvm_options(self) -> list[str]:
         return [*OPENS, *opens(MORE_OPENS), KERBEROS] if self.java >= 17 else []
@@ -45,3 +62,9 @@ class PrestoDbEngine(Engine):
         if uri := translated.pop("iceberg.rest-catalog.uri", ""):
             translated["iceberg.rest.uri"] = uri
         return translated
+
+    def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
+        return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}
+
+    def catalog_cache_properties(self, name: str, lines: list[str], shares: int) -> dict[str, str]:
+        return prestodb_cache.of_catalog(name, lines, shares)

@@ -6,10 +6,14 @@ import hmac
 from collections.abc import Mapping
 
 from starburst_node.engines.base import Engine
+from starburst_node.render import trino_cache
 
 
 class TrinoEngine(Engine):
     header = "X-Trino"
+    keeps_hadoop_s3_defaults = True
+    superset_scheme = "trino"
+    needs_pyhive = False
 
     def jvm_options(self) -> list[str]:
         return ["--add-modules=jdk.incubator.vector"] if self.java >= 25 else []
@@ -23,6 +27,18 @@ class TrinoEngine(Engine):
 
     def catalog(self, config: Mapping[str, str]) -> dict[str, str]:
         return dict(config)
+
+    def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
+        is_shared = self.supports("shared-file-cache")
+        return {name: "" if is_shared else name for name, lines in catalogs.items() if trino_cache.is_cached(lines)}
+
+    def catalog_cache_properties(self, name: str, lines: list[str], shares: int) -> dict[str, str]:
+        if not shares or not trino_cache.is_cached(lines):
+            return {}
+        return trino_cache.of_catalog(self, name, shares, is_delta="connector.name=delta_lake" in lines)
+
+    def server_cache_properties(self, role: str) -> dict[str, str]:
+        return trino_cache.of_server(self, role)
 
     def workers_path(self) -> str:
         return "/v1/announce" if self.supports("announce") else super().workers_path()

@@ -18,7 +18,7 @@ from starburst_node.constants import CACHE_PORT, LONGEST_TAG, METASTORE_PORT, SH
 from starburst_node.engines.base import Engine
 from starburst_node.facts import Place
 from starburst_node.paths import S3_MAPPING, TRINO_ETC, TRINO_UPLOADS
-from starburst_node.render import encryption, prestodb_cache, properties, trino_cache
+from starburst_node.render import encryption, properties
 from starburst_node.settings import TrinoSettings
 
 # The local Alluxio S3 proxy, which lets tables keep their s3:// locations.
@@ -59,13 +59,6 @@ class Context:
     def divides_cache(self) -> bool:
         """Whether each catalog has a share of the cache, which depends on the number of catalogs."""
         return self.settings.has_trino_cache and not self.engine.supports("shared-file-cache")
-
-    def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
-        """Returns the name of the cache that each cached catalog uses inside the engine."""
-        if self.engine.distribution == "prestodb":
-            return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}
-        cached = [name for name, lines in catalogs.items() if trino_cache.is_cached(lines)]
-        return {name: name if self.divides_cache else "" for name in cached}
 
 
 def digest(text: str) -> str:
@@ -116,10 +109,9 @@ def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
     # Trino rejects a property set under both names.
     if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
         file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
-    if context.engine.distribution == "prestodb":
-        file_systems |= prestodb_cache.of_catalog(name, lines, shares if context.settings.has_trino_cache else 0)
-    elif context.settings.has_trino_cache and trino_cache.is_cached(lines):
-        file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
+    file_systems |= context.engine.catalog_cache_properties(
+        name, lines, shares if context.settings.has_trino_cache else 0
+    )
     filled = {
         "!s3": file_systems,
         "!glue": {
@@ -163,7 +155,7 @@ def _file_systems(context: Context, *, is_direct: bool) -> dict[str, str]:
         config |= {"s3.region": context.place.region, "s3.cross-region-access": "true"}
     elif is_native:
         config["s3.region"] = context.place.root_region or context.place.region
-    elif not (is_direct and context.engine.distribution == "trino"):
+    elif not (is_direct and context.engine.keeps_hadoop_s3_defaults):
         config |= _hadoop_s3(context.place.root_region or context.place.region, writes_to_alluxio=writes_to_alluxio)
     if context.settings.s3_endpoint:
         config[f"{prefix}.endpoint"] = context.settings.s3_endpoint

@@ -1,5 +1,6 @@
 """Superset's configuration, and its connection to the cluster."""
 
+from starburst_node import engines
 from starburst_node.constants import SUPERSET_USER
 from starburst_node.paths import DATA
 from starburst_node.render.trino import WORKER_WAIT_MINUTES
@@ -22,7 +23,7 @@ def config() -> str:
 def connection(settings: SupersetSettings, client_address: str) -> str:
     """Returns the URI as Superset stores it: the password is in a column of its own."""
     catalog = "" if settings.metastore == "none" else "/hive"
-    driver = "trino" if settings.is_for_trino else "presto"
+    driver = engines.class_of(settings.distribution).superset_scheme
     if not settings.login_secret:
         return f"{driver}://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
     name, _, port = settings.https.partition(":")

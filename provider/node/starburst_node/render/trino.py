@@ -5,7 +5,7 @@ from __future__ import annotations
 from starburst_node import partitions, paths
 from starburst_node.engines.base import Engine
 from starburst_node.facts import Place, tls_host
-from starburst_node.render import encryption, limits, login, properties, trino_cache
+from starburst_node.render import encryption, limits, login, properties
 from starburst_node.render.catalogs import key_variables
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
@@ -67,8 +67,8 @@ def config_properties(settings: TrinoSettings, engine: Engine, place: Place, sha
     )
     if settings.internal_tls:
         config |= internal_tls(discovery, settings.https_port)
-    if settings.has_trino_cache and engine.distribution == "trino":
-        config |= trino_cache.of_server(engine, settings.role)
+    if settings.has_trino_cache:
+        config |= engine.server_cache_properties(settings.role)
     if settings.exchange:
         config["retry-policy"] = "TASK"
     return properties.write(config)

@@ -5,9 +5,13 @@ Workers get their catalogs from the coordinator. So each node has the same path,
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from starburst_node import paths
-from starburst_node.engines.base import Engine
 from starburst_node.render import properties
+
+if TYPE_CHECKING:
+    from starburst_node.engines.base import Engine
 
 # MiB of a coordinator's root volume. It caches the metadata of Iceberg tables.
 OF_COORDINATOR = 1024

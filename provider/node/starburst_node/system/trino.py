@@ -34,7 +34,6 @@ WAITING_TASKS = (
     "trino_execution_scheduler_faulttolerant_name_BinPackingNodeAllocatorService"
     "_Stats_PendingStandardNotEnoughResources"
 )
-PRESTODB_CACHE_BEAN = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
 SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86400}
 SAMPLED_WORKERS = 5
 STATEMENT_SECONDS = 60
@@ -72,8 +71,7 @@ class Trino:
         return '"starting":false' in web.answer(f"http://{host}:{self.port}/v1/info", timeout)
 
     def is_ready(self) -> bool:
-        """PrestoDB answers before it has loaded its passwords."""
-        if self.has_login and self.engine.distribution == "prestodb":
+        if self.has_login and self.engine.loads_passwords_late:
             url, headers = self._client(NODE_USER, LOCAL)
             try:
                 web.request(f"{url}/v1/info", headers=headers)
@@ -202,10 +200,10 @@ class Trino:
 
     def cache_bytes(self, source: str) -> dict[str, int]:
         """Returns for each catalog how much its file system cache has read from `Cache` or `External`."""
-        if self.engine.distribution == "prestodb":
+        if self.engine.cache_bean:
             # The bean appears with the first read.
             with contextlib.suppress(NodeError):
-                return {source: self.mbean(PRESTODB_CACHE_BEAN.format(source))["Count"]}
+                return {source: self.mbean(self.engine.cache_bean.format(source))["Count"]}
             return {}
         pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
         found = re.findall(pattern, self.metrics(), re.MULTILINE)
@@ -252,12 +250,12 @@ class Trino:
             return self._url(host), {f"{self.engine.header}-User": user}
         pair = base64.b64encode(f"{NODE_USER}:{login.key(self.shared_secret, NODE_USER)}".encode()).decode()
         headers = {"Authorization": f"Basic {pair}"}
-        if self.engine.distribution == "prestodb":
+        if self.engine.needs_user_header:
             headers[f"{self.engine.header}-User"] = NODE_USER
         return f"https://{host}:{self.https_port}", headers
 
     def _counters(self, host: str) -> Counts:
-        if self.engine.distribution == "prestosql":
+        if not self.engine.supports("openmetrics"):
             bean = self.mbean(self.engine.queries_bean, host)
             submitted, completed = bean["SubmittedQueries.TotalCount"], bean["CompletedQueries.TotalCount"]
             return Counts(submitted, max(0, submitted - completed))

@@ -143,6 +143,6 @@ class Preload:
             return {}
         listed = catalog_files.Loaded.load(self._node.home).listed
         lines = catalogs.own(self._context) | catalog_list.parsed(self._node.aws, listed)
-        caches = self._context.caches(lines)
+        caches = self._context.engine.caches(lines)
         size = of_alluxio * (100 - self._alluxio_percent) // self._alluxio_percent * PRELOAD_FILL_PERCENT // 100
         return {name: size // len(set(caches.values())) for name in caches}
