@@ -243,5 +243,5 @@ class DrainOverHttps(OnNode):
         coordinator.successor.is_pending = False
         for now, submitted in [(1, 1), (4, 1), (5, 2), (PATIENCE, 3), (PATIENCE + 5, 4)]:
             clock.return_value, trino.counts.return_value = now, Counts(submitted, 0)
-            seen.append((coordinator.see().unused_for, refuse.call_count))
+            seen.append((coordinator.observe().unused_for, refuse.call_count))
         self.assertEqual(seen, [(0, 0), (3, 0), (0, 0), (0, 1), (3, 1)])

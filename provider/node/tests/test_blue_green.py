@@ -122,7 +122,10 @@ class Engines:
 class OldStandby(TwoGenerations):
     def test_new_standbys_take_over_first(self):
         self.patch("starburst_node.system.network.devices", return_value={BLUE.address: mock.Mock()})
-        self.patch("starburst_node.watch.failover.Failover._see", return_value=failover.Seen(False, False, False, True))
+        self.patch(
+            "starburst_node.watch.failover.Failover._observe",
+            return_value=failover.Observation(False, False, False, True),
+        )
         self.patch("starburst_node.system.network.add_address")
         clock = self.patch("time.monotonic")
         for names, self.holder.return_value, expected in [

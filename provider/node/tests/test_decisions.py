@@ -68,21 +68,21 @@ class Drain(unittest.TestCase):
     def test_when_a_node_may_end(self) -> None:
         terms = drain.Terms.parse("60 fail")
         for role, seen, elapsed, action, status in [
-            ("worker", drain.Seen(True, 2), 0, "WAIT", "draining, 2 queries left"),
-            ("worker", drain.Seen(True, 0), 0, "WAIT", "draining"),
-            ("worker", drain.Seen(True, 0, unused_for=25, oldest_query=3), 25, "LEAVE", "drained"),
-            ("worker", drain.Seen(True, 0, unused_for=50, oldest_query=40), 50, "WAIT", "draining"),
-            ("worker", drain.Seen(True, 0, unused_for=50, oldest_query=None), 50, "WAIT", "draining"),
-            ("worker", drain.Seen(False, None), 99, "LEAVE", "drained"),
-            ("worker", drain.Seen(True, 1), 60, "FAIL_AND_LEAVE", "not drained within 60 seconds"),
-            ("coordinator", drain.Seen(True, None), 0, "WAIT", "draining"),
-            ("coordinator", drain.Seen(True, 0), 0, "WAIT", "draining"),
-            ("coordinator", drain.Seen(True, 0, unused_for=1), 1, "LEAVE", "drained"),
+            ("worker", drain.Observation(True, 2), 0, "WAIT", "draining, 2 queries left"),
+            ("worker", drain.Observation(True, 0), 0, "WAIT", "draining"),
+            ("worker", drain.Observation(True, 0, unused_for=25, oldest_query=3), 25, "LEAVE", "drained"),
+            ("worker", drain.Observation(True, 0, unused_for=50, oldest_query=40), 50, "WAIT", "draining"),
+            ("worker", drain.Observation(True, 0, unused_for=50, oldest_query=None), 50, "WAIT", "draining"),
+            ("worker", drain.Observation(False, None), 99, "LEAVE", "drained"),
+            ("worker", drain.Observation(True, 1), 60, "FAIL_AND_LEAVE", "not drained within 60 seconds"),
+            ("coordinator", drain.Observation(True, None), 0, "WAIT", "draining"),
+            ("coordinator", drain.Observation(True, 0), 0, "WAIT", "draining"),
+            ("coordinator", drain.Observation(True, 0, unused_for=1), 1, "LEAVE", "drained"),
         ]:
             self.assertEqual(drain.decide(role, terms, seen, elapsed), drain.Decision(drain.Action[action], status))
 
     def test_no_query_is_ended_while_aws_does_not_name_the_limit(self) -> None:
-        self.assertIs(drain.decide("worker", None, drain.Seen(True, 1), 9999).action, drain.Action.WAIT)
+        self.assertIs(drain.decide("worker", None, drain.Observation(True, 1), 9999).action, drain.Action.WAIT)
 
 
 class Catalogs(unittest.TestCase):
@@ -96,7 +96,7 @@ class Catalogs(unittest.TestCase):
             ("coordinator", "changed reported", "RESTART"),
             ("coordinator", "", "REPORT"),
         ]:
-            seen = catalogs.Seen(*(fact in facts for fact in ("changed", "reported", "active", "workers")))
+            seen = catalogs.Observation(*(fact in facts for fact in ("changed", "reported", "active", "workers")))
             self.assertEqual(catalogs.decide(role, seen).action.name, action, (role, facts))
 
     def test_a_catalog_counts_as_refused_once_trino_has_ended(self) -> None:

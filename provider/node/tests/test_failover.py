@@ -6,7 +6,7 @@ import random
 import unittest
 from dataclasses import dataclass, field, replace
 
-from starburst_node.decide.failover import Action, Seen, State, decide
+from starburst_node.decide.failover import Action, Observation, State, decide
 from starburst_node.facts import Slot
 
 
@@ -43,7 +43,7 @@ class World:
     def _poll(self, own: Coordinator, lost_calls: float) -> None:
         now = len(self.holders)
         in_metadata = self.holders[-1 - own.metadata_lag] == own.slot.number
-        seen = Seen(in_metadata, own.on_interface, self.answers(), own.down_until <= now)
+        seen = Observation(in_metadata, own.on_interface, self.answers(), own.down_until <= now)
         decision = decide(own.state, seen, own.slot, now)
         if decision.action is Action.ASK_EC2:
             if self.random.random() < lost_calls:
@@ -73,7 +73,7 @@ class Failover(unittest.TestCase):
             self.assertEqual(set(world.holders[-100:]), set(active), f"seed {seed}")
 
     def test_a_coordinator_keeps_the_address_while_metadata_lags(self) -> None:
-        slot, silence = Slot(0, "mine", "", ""), Seen(False, False, False, True, "former")
+        slot, silence = Slot(0, "mine", "", ""), Observation(False, False, False, True, "former")
         taken = decide(decide(State(), silence, slot, 1).state, silence, slot, 40)
         self.assertIs(taken.action, Action.TAKE)
         for later, holder, leaves in [
@@ -83,20 +83,20 @@ class Failover(unittest.TestCase):
             (300, "mine", False),
             (300, "former", True),
         ]:
-            decision = decide(taken.state, Seen(False, True, True, True, holder), slot, 40 + later)
+            decision = decide(taken.state, Observation(False, True, True, True, holder), slot, 40 + later)
             self.assertEqual(decision.action is Action.LEAVE, leaves, (later, holder))
 
     def test_an_address_that_was_handed_over_is_answered_at_once(self) -> None:
-        decision = decide(State(), Seen(False, False, False, True, "mine"), Slot(4, "mine", "", ""), 0)
+        decision = decide(State(), Observation(False, False, False, True, "mine"), Slot(4, "mine", "", ""), 0)
         self.assertIs(decision.action, Action.ANSWER)
 
     def test_a_handover_is_noticed_although_ec2_first_names_the_former_holder(self) -> None:
-        slot, silence = Slot(4, "mine", "", ""), Seen(False, False, False, True, "former")
+        slot, silence = Slot(4, "mine", "", ""), Observation(False, False, False, True, "former")
         state = decide(State(), silence, slot, 0).state
         self.assertIs(decide(state, silence, slot, 3).action, Action.NOTHING)
         self.assertIs(decide(state, replace(silence, holder="mine"), slot, 3).action, Action.ANSWER)
 
     def test_an_old_answer_of_ec2_does_not_undo_a_handover(self) -> None:
         slot = Slot(1, "mine", "", "")
-        state = decide(State(), Seen(False, False, False, True, "mine"), slot, 0).state
-        self.assertIs(decide(state, Seen(False, True, True, True, "former"), slot, 1).action, Action.NOTHING)
+        state = decide(State(), Observation(False, False, False, True, "mine"), slot, 0).state
+        self.assertIs(decide(state, Observation(False, True, True, True, "former"), slot, 1).action, Action.NOTHING)

@@ -120,7 +120,7 @@ class Draining(OnNode):
         worker.refuse_work()
         for now, recent in [(30, ""), (40, ""), (50, "a"), (80, "a")]:
             clock.return_value, trino.queries_of_tasks.return_value = now, (set(), set(recent))
-            unused.append(worker.see().unused_for)
+            unused.append(worker.observe().unused_for)
         self.assertEqual(unused, [0, 10, 0, 30])
 
     def test_heartbeats_go_on_while_the_hook_cannot_be_read(self) -> None:

@@ -108,7 +108,7 @@ class Handover:
         steps.choose_successor(self._slot)
         began = time.monotonic()
         while True:
-            decision = drain.decide("coordinator", self._terms, steps.see(), time.monotonic() - began)
+            decision = drain.decide("coordinator", self._terms, steps.observe(), time.monotonic() - began)
             self._progress = decision.reason
             if decision.action is not drain.Action.WAIT and not self._misses:
                 break

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 
 @dataclass(frozen=True)
-class Seen:
+class Observation:
     desired: int
     healthy: int
     booting: int
@@ -16,7 +16,7 @@ class Seen:
     is_updating: bool = False
 
 
-def unavailable(seen: Seen) -> int:
+def unavailable(seen: Observation) -> int:
     # An update removes nodes on purpose, and fails by itself if their successors do not boot.
     if seen.is_updating and seen.healthy:
         return 0

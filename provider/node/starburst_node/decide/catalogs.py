@@ -35,7 +35,7 @@ class Failure(Enum):
 
 
 @dataclass(frozen=True)
-class Seen:
+class Observation:
     list_changed: bool
     # A coordinator reports unavailable catalogs once after boot.
     has_reported: bool
@@ -49,7 +49,7 @@ class Decision:
     reason: str
 
 
-def decide(role: str, seen: Seen) -> Decision:
+def decide(role: str, seen: Observation) -> Decision:
     if not seen.list_changed and (role == "worker" or seen.has_reported):
         return Decision(Action.NOTHING, "the catalogs are up to date")
     if role == "worker":

@@ -34,7 +34,7 @@ class Action(Enum):
 
 
 @dataclass(frozen=True)
-class Seen:
+class Observation:
     trino_runs: bool
     # None if unknown.
     queries: int | None
@@ -51,7 +51,7 @@ class Decision:
     reason: str
 
 
-def decide(role: str, terms: Terms | None, seen: Seen, elapsed: float, silent_for: float = 0) -> Decision:
+def decide(role: str, terms: Terms | None, seen: Observation, elapsed: float, silent_for: float = 0) -> Decision:
     is_late = bool(terms and elapsed >= terms.limit)
     no_more_work = (seen.unused_for >= FIRST_REQUEST or is_late) if role == "coordinator" else _is_forgotten(seen)
     # Trino exits on a worker once the coordinator has fetched all its results.
@@ -67,7 +67,7 @@ def decide(role: str, terms: Terms | None, seen: Seen, elapsed: float, silent_fo
     return Decision(Action.WAIT, f"draining, {seen.queries} {'query' if seen.queries == 1 else 'queries'} left")
 
 
-def _is_forgotten(seen: Seen) -> bool:
+def _is_forgotten(seen: Observation) -> bool:
     """Returns whether all running queries started after the coordinator stopped scheduling on this worker.
 
     That ends a drain before Trino's two grace periods. Shorter periods would fail queries that send a task late.

@@ -46,7 +46,7 @@ class State:
 
 
 @dataclass(frozen=True)
-class Seen:
+class Observation:
     # None if instance metadata is inconclusive.
     in_metadata: bool | None
     on_interface: bool
@@ -63,7 +63,7 @@ class Decision:
     reason: str
 
 
-def decide(state: State, seen: Seen, slot: Slot, now: float) -> Decision:
+def decide(state: State, seen: Observation, slot: Slot, now: float) -> Decision:
     calm = replace(state, silent_since=None, is_superseded=False)
     if seen.in_metadata:
         return Decision(calm, Action.NOTHING if seen.on_interface else Action.ANSWER, "this coordinator is active")
@@ -86,7 +86,7 @@ def _doubt(state: State, holder: str | None, slot: Slot, now: float) -> Decision
     return Decision(state, Action.LEAVE, "this coordinator is a standby")
 
 
-def _silence(state: State, seen: Seen, slot: Slot, now: float) -> Decision:
+def _silence(state: State, seen: Observation, slot: Slot, now: float) -> Decision:
     """Decides for a healthy standby when the client address does not respond."""
     holder, reason = seen.holder, "the active coordinator is silent"
     silence = 0 if state.silent_since is None else now - state.silent_since

@@ -71,14 +71,14 @@ class Decision:
     reason: str
 
 
-def busy_threads(looks: Sequence[Mapping[str, Work]]) -> float:
+def busy_threads(polls: Sequence[Mapping[str, Work]]) -> float:
     """Returns the recent average of busy threads for the work in the last poll. Polls are oldest first."""
 
     def threads(name: str, now: Work) -> float:
-        before = next((poll[name] for poll in looks[-POLLS : -POLLS // 2] if name in poll), Work(0, 0))
+        before = next((poll[name] for poll in polls[-POLLS : -POLLS // 2] if name in poll), Work(0, 0))
         return max(0, now.worked - before.worked) / max(1, now.age - before.age)
 
-    return sum(threads(name, now) for name, now in looks[-1].items())
+    return sum(threads(name, now) for name, now in polls[-1].items())
 
 
 def decide(rule: Rule, load: Load) -> Decision:

@@ -74,7 +74,7 @@ class Counter:
         has_new_node = bool(healthy - self._healthy.get(group.name, healthy))
         self._healthy[group.name] = healthy
         booting = sum(one.status in ("", BOOTING) for one in nodes)
-        seen = availability.Seen(group.desired, len(healthy), booting, has_new_node)
+        seen = availability.Observation(group.desired, len(healthy), booting, has_new_node)
         if availability.unavailable(seen):
             seen = replace(seen, is_updating=self._aws.resource_metadata(group.resource) is None)
         return availability.unavailable(seen)

@@ -10,7 +10,7 @@ from secrets import token_hex
 
 from starburst_node import catalog_files, catalog_list, catalog_statements
 from starburst_node.constants import CATALOGS_TAG, LIST_PORT, NODE_USER
-from starburst_node.decide.catalogs import Action, Failure, Seen, changed, decide
+from starburst_node.decide.catalogs import Action, Failure, Observation, changed, decide
 from starburst_node.errors import NodeError
 from starburst_node.node import Cluster, Node
 from starburst_node.own_queries import OwnQueries
@@ -65,7 +65,9 @@ class Catalogs:
         is_active = not is_worker and (self._is_active() or (is_changed and self._trino.counts().running > 0))
         has_work = is_changed or needs_trial or not loaded.has_reported
         lacks_workers = is_active and has_work and not self._trino.has_active_worker(self._trino.address)
-        seen = Seen(is_changed, loaded.has_reported and (is_active or not loaded.silent), is_active, not lacks_workers)
+        seen = Observation(
+            is_changed, loaded.has_reported and (is_active or not loaded.silent), is_active, not lacks_workers
+        )
         decision = decide(self._settings.role, seen)
         if decision.action is not Action.NOTHING:
             self._take(listed, decision.action)

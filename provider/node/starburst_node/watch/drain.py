@@ -77,7 +77,7 @@ class Drain:
     def _wait(self, began: float) -> drain.Decision:
         answered_at = time.monotonic()
         while True:
-            seen, now = self._steps.see(), time.monotonic()
+            seen, now = self._steps.observe(), time.monotonic()
             if seen.queries is not None or self._trino.answers():
                 answered_at = now
             elapsed = now - began - self._steps.extension

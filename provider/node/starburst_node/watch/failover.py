@@ -31,7 +31,7 @@ class Failover:
         device = devices.get(self._slot.address)
         if device is None:
             raise NodeError(f"the address {self._slot.address} of the slot does not appear")
-        seen = self._see(device, on_interface=self._address in devices)
+        seen = self._observe(device, on_interface=self._address in devices)
         decision = failover.decide(self._state, seen, self._slot, time.monotonic())
         if decision.action is Action.ASK_EC2:
             seen = replace(seen, holder=self._node.aws.holder(self._address, self._slots))
@@ -50,7 +50,7 @@ class Failover:
             machine.restart("presto")
         return PollResult(seen, decision.reason, 2 if seen.on_interface else 0.5)
 
-    def _see(self, device: network.Device, *, on_interface: bool) -> failover.Seen:
+    def _observe(self, device: network.Device, *, on_interface: bool) -> failover.Observation:
         listed = self._node.metadata.addresses(device.mac)
         in_metadata = self._address in listed if self._slot.address in listed else None
         # The first miss only triggers an EC2 lookup. After it, a busy coordinator gets more time.
@@ -59,4 +59,4 @@ class Failover:
         # A new generation must not take the address before its checks have passed and the update is final.
         may_serve = proxy.default_route() != WAITING
         own_answers = may_serve and self._trino.answers() and proxy.answers(self._slot.address)
-        return failover.Seen(in_metadata, on_interface, active_answers, own_answers)
+        return failover.Observation(in_metadata, on_interface, active_answers, own_answers)

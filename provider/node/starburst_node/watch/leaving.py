@@ -10,7 +10,7 @@ from pathlib import Path
 
 from starburst_node import node_rules
 from starburst_node.constants import DRAIN_NOTICE_SECONDS
-from starburst_node.decide.drain import Seen
+from starburst_node.decide.drain import Observation
 from starburst_node.facts import Place, Slot
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.proxy import service as proxy
@@ -58,7 +58,7 @@ class Worker:
         with tolerated("the server did not accept the shutdown request"):
             self._order_shutdown()
 
-    def see(self) -> Seen:
+    def observe(self) -> Observation:
         runs, queries = machine.runs("presto"), None
         try:
             running, recent = self._trino.queries_of_tasks()
@@ -69,11 +69,11 @@ class Worker:
                 self._known_queries, self._used_at = recent, time.monotonic()
             unused_for = int(time.monotonic() - self._used_at)
             may_leave = not running and unused_for >= DRAIN_NOTICE_SECONDS
-            return Seen(runs, queries, unused_for, self._oldest_query() if may_leave else None)
+            return Observation(runs, queries, unused_for, self._oldest_query() if may_leave else None)
         except NO_ANSWER:
             # An unresponsive coordinator may also have missed the shutdown.
             self._used_at = time.monotonic()
-            return Seen(runs, queries)
+            return Observation(runs, queries)
 
     def leave(self) -> None:
         if self._has_alluxio:
@@ -124,7 +124,7 @@ class Coordinator:
         """Trino has no graceful shutdown for coordinators, so the proxy forwards or refuses new queries."""
         Duty("successor", self.successor.poll, self._status_folder).start(self._left)
 
-    def see(self) -> Seen:
+    def observe(self) -> Observation:
         with contextlib.suppress(*NO_ANSWER):
             counts, now = self._trino.counts(), time.monotonic()
             counts = replace(counts, running=counts.running + self.successor.queries_elsewhere)
@@ -137,8 +137,10 @@ class Coordinator:
                 self._denies_queries, self._used_at = True, now + node_rules.DELAY
                 with tolerated("new queries over HTTPS cannot be refused"):
                     node_rules.refuse_queries(self._cluster.engine)
-            return Seen(trino_runs=True, queries=counts.running, unused_for=round(max(0, now - self._used_at), 1))
-        return Seen(machine.runs("presto"), None)
+            return Observation(
+                trino_runs=True, queries=counts.running, unused_for=round(max(0, now - self._used_at), 1)
+            )
+        return Observation(machine.runs("presto"), None)
 
     def leave(self) -> None:
         if self._bypasses_proxy:

@@ -36,7 +36,7 @@ class Scaling:
         self._is_active = is_active
         self._own = own
         self._submitted = self._submitted_by_users = 0
-        self._looks: deque[dict[str, scaling.Work]] = deque(maxlen=scaling.POLLS)
+        self._polls: deque[dict[str, scaling.Work]] = deque(maxlen=scaling.POLLS)
         self._busy_at = time.monotonic()
         self._surplus_at: float | None = None
 
@@ -73,7 +73,7 @@ class Scaling:
         self._submitted = counts.submitted
         work, factor = self._trino.work(by_coordinator)
         work = {name: one for name, one in work.items() if name.partition(".")[0] != self._own.latest_id}
-        self._looks.append(work)
+        self._polls.append(work)
         backlogs = [self._trino.backlog(host) for host in by_coordinator] if queries else []
         # A draining worker still announces itself, but takes no task.
         draining = sum(state == "Terminating:Wait" for state in group.instances.values())
@@ -81,7 +81,7 @@ class Scaling:
         return scaling.Load(
             workers=group.desired,
             queries=queries,
-            busy_threads=factor * scaling.busy_threads(list(self._looks)),
+            busy_threads=factor * scaling.busy_threads(list(self._polls)),
             idle_for=round(now - self._busy_at),
             minimum=group.minimum,
             waits_for_memory=any(one.waits_for_memory for one in work.values()) or any(one.tasks for one in backlogs),
