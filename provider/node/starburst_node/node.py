@@ -118,7 +118,7 @@ class Node:
         self._write_to_console(lines)
         # An instance allows 50 tags, and user tags may leave room for only one.
         for count in (LOG_TAG_COUNT, 1):
-            with tolerated("the end of the log was not put into tags"):
+            with tolerated("the last log lines were not saved in tags"):
                 self.aws.tags({f"{LOG_TAG_PREFIX}{at}": line for at, line in enumerate(lines[-count:])})
                 return
 
@@ -128,20 +128,20 @@ class Node:
 
     def signal(self, status: str) -> bool:
         """Returns whether CloudFormation accepted the signal. An idle stack rejects it."""
-        with tolerated(f"CloudFormation did not take the signal {status}"):
+        with tolerated(f"CloudFormation did not accept the signal {status}"):
             self.aws.signal(status)
             return True
         return False
 
     def signal_boot(self, status: str) -> bool:
         """Old and new groups have the same logical ID, so an old node's signal could count for a new generation."""
-        with tolerated("the groups were not read"):
+        with tolerated("the Auto Scaling groups were not read"):
             if self.aws.has_newer_group():
                 return False
         return self.signal(status)
 
     def ask_for_replacement(self, retry_seconds: float = 0) -> None:
-        with tolerated("the group did not take that this node is unhealthy"):
+        with tolerated("this node was not marked unhealthy in its Auto Scaling group"):
             waiting.retry(self.aws.set_unhealthy, retry_seconds)
 
 

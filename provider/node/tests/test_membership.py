@@ -83,7 +83,7 @@ class DuringBoot(OnNode):
         for cluster in (None, CLUSTER):
             (self.home / CANCELED).unlink(missing_ok=True)
             self.leave(cluster)
-            self.patch("starburst_node.boot.run._boot", side_effect=[NodeError("presto was ended by signal 9"), None])
+            self.patch("starburst_node.boot.run._boot", side_effect=[NodeError("presto was killed by signal 9"), None])
             for _ in range(2):
                 boot.run(self.node, "")
         self.assertEqual(self.aws.requests("signal-resource"), [])

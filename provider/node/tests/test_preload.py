@@ -148,7 +148,7 @@ class Loading(OnNode):
         Loader(
             TIERED, folders, self.target.workers, {"hive": MIB}, lambda name, _: self.files[name], queries, list
         ).run()
-        self.assertIn("no table", folders["a"].problem)
+        self.assertIn("no readable table", folders["a"].problem)
         self.assertTrue(folders["c"].is_loaded)
 
     def test_a_failed_load_is_not_offered_and_is_tried_again(self):

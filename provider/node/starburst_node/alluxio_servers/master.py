@@ -138,7 +138,7 @@ class Master(Server):
             self._answered_at = now
             return exited
         if now - self._answered_at > health.KILL_AFTER:
-            log.info("%s hangs: ending it", SERVICE)
+            log.info("%s hangs: killing it", SERVICE)
             machine.kill(SERVICE)
         return Problem(SERVICE, "the Alluxio master does not answer", 300)
 
@@ -147,7 +147,7 @@ class Master(Server):
         if is_leading and len(self._place.coordinators) == 1:
             self._led_at = time.monotonic()
         elif self._led_at is not None and time.monotonic() - self._led_at > health.KILL_AFTER:
-            log.info("%s no longer leads: ending it", SERVICE)
+            log.info("%s is no longer the leader: killing it", SERVICE)
             machine.kill(SERVICE)
             self._led_at = None
 
@@ -164,7 +164,7 @@ class Master(Server):
             return
         if self._settings.folder:
             # The mount needs its parent folder, and gives it a marker in S3. Another coordinator may have created it.
-            with tolerated("the folder above the mount was not made"):
+            with tolerated("the parent folder of the mount was not created"):
                 only_in_alluxio = "-Dalluxio.user.file.writetype.default=MUST_CACHE"
                 alluxio.tool(only_in_alluxio, alluxio.SHELL, "mkdir", str(Path(path).parent))
         alluxio.tool(alluxio.SHELL, "mount", "--shared", path, f"s3a:/{path}/")

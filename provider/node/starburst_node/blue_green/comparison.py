@@ -38,7 +38,7 @@ def first_failure(trino: Trino, settings: TrinoSettings, old_coordinators: Seque
     config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
     error = _query_error(trino.execute) and _query_error(trino.execute)
     if error and not trino.has_login and "http-server.authentication.type" in config:
-        log.info("the switch is unchecked, because this node cannot pass the custom login")
+        log.info("skipping the comparison with the old nodes: this node cannot pass the custom login")
         return ""
     # Custom access rules and resource groups can refuse the node's user on both sets.
     if error and not _old_engine(trino, old_coordinators, error):

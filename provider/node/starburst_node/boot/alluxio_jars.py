@@ -28,7 +28,7 @@ def separate_rest_resources(alluxio: Path) -> None:
         try:
             _separate(jar, alluxio / FOLDER)
         except zipfile.BadZipFile as error:
-            log.info("%s stays as it is: %s", jar.name, error)
+            log.info("%s was not changed: %s", jar.name, error)
 
 
 def _separate(jar: Path, folder: Path) -> None:

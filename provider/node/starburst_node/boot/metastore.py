@@ -104,7 +104,7 @@ def _prepare_database(settings: MetastoreSettings) -> None:
     dialect = metastore.DIALECTS[settings.metastore]
     answer = _sql(metastore.schema_queries(dialect))
     if "'tables','0'" in answer:
-        log.info("making the schema")
+        log.info("creating the schema")
         errors = [line for line in _sql(metastore.schema_creation(dialect)).splitlines() if line.startswith("Error")]
         for error in errors:
             log.info("%s", error)

@@ -18,7 +18,7 @@ def region(aws: Aws, settings: TrinoSettings, keys: S3Secrets) -> str:
     if settings.s3_endpoint:
         return ""
     for call, name in (("head-bucket", "BucketRegion"), ("get-bucket-location", "LocationConstraint")):
-        with tolerated(f"{call} did not name the region of the root mount"):
+        with tolerated(f"{call} did not return the region of the root mount"):
             printed = s3.run(aws, settings, keys, 60, "s3api", call, f"--bucket={settings.bucket}", "--output=json")
             if name in (answer := json.loads(printed or "{}")):
                 # Source: Amazon S3, GetBucketLocation.

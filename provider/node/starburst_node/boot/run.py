@@ -27,10 +27,10 @@ def run(node: Node, text: str) -> int:
         _boot(node, text)
     except Exception as error:
         if node.is_boot_canceled:
-            log.info("the boot ends, because this node leaves its group")
+            log.info("boot canceled: this node is terminating")
             return 0
         if not isinstance(error, NodeError):
-            log.exception("the boot met an unexpected error")
+            log.exception("unexpected error during the boot")
         of_node = files.tail(node.home / "node.log", log_excerpt.LOG_BYTES)
         node.report(f"boot failed: {node.step}: {error}")
         node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)

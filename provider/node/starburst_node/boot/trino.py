@@ -91,9 +91,9 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     start_engine = partial(_start_engine, node, settings, cluster, started, loaded)
     if isinstance(settings, CoordinatorSettings):
         start_engine(waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares, found)))
-        node.begin("trying the clients' path")
+        node.begin("testing the proxy")
         ClientPath(settings, place).wait()
-        with tolerated("the clients' address is left to the watch"):
+        with tolerated("the client address was not configured, and the watch will retry"):
             _answer_clients(node, cluster)
     else:
         start_worker(node, settings, cluster, keys, shares, started, start_engine)
@@ -166,7 +166,9 @@ def _find_place(node: Node, settings: TrinoSettings, found: Topology) -> Place:
     if settings.role == "coordinator" and found.slots:
         node.begin("taking a slot")
         address = storage.take_slot(node.aws, found.slots, SLOT_SECONDS).address
-        device = waiting.until(lambda: network.devices().get(address), DHCP_SECONDS, f"{address} does not appear")
+        device = waiting.until(
+            lambda: network.devices().get(address), DHCP_SECONDS, f"no network interface has the address {address}"
+        )
         with tolerated("a handover can interrupt new connections for a moment"):
             network.keep_lease(device)
         if journal.fills_volume():
@@ -209,7 +211,7 @@ def _serve_workers(node: Node, place: Place, listed: str) -> None:
 def _start_storage(
     node: Node, settings: TrinoSettings, place: Place, keys: S3Secrets, shares: memory.Shares, found: Topology
 ) -> None:
-    node.begin("asking the under-store and the metastore")
+    node.begin("checking the root mount and the metastore")
     root_mount.prepare(node.aws, settings, keys)
     _wait_for_metastore(settings, place)
     if settings.has_alluxio:

@@ -55,12 +55,12 @@ def decide(role: str, seen: Observation) -> Decision:
     if role == "worker":
         return Decision(Action.WRITE_LOGINS, "the list changed")
     if seen.is_active and seen.has_workers:
-        return Decision(Action.RUN_STATEMENTS, "Trino gets the list by statements")
+        return Decision(Action.RUN_STATEMENTS, "apply the list with SQL statements")
     if seen.is_active:
-        return Decision(Action.NOTHING, "Trino begins no statement without a worker")
+        return Decision(Action.NOTHING, "wait for a worker, which Trino needs to run statements")
     if seen.list_changed:
-        return Decision(Action.RESTART, "a standby has no workers and no queries, so it starts with the new files")
-    return Decision(Action.REPORT, "a standby cannot try its catalogs")
+        return Decision(Action.RESTART, "a standby has no workers and no queries, so it restarts with the new files")
+    return Decision(Action.REPORT, "a standby cannot test its catalogs")
 
 
 def changed(loaded: Mapping[str, str], wanted: Mapping[str, str]) -> list[str]:

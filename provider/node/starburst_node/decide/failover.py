@@ -88,7 +88,7 @@ def _doubt(state: State, holder: str | None, slot: Slot, now: float) -> Decision
 
 def _silence(state: State, seen: Observation, slot: Slot, now: float) -> Decision:
     """Decides for a healthy standby when the client address does not respond."""
-    holder, reason = seen.holder, "the active coordinator is silent"
+    holder, reason = seen.holder, "the active coordinator does not answer"
     silence = 0 if state.silent_since is None else now - state.silent_since
     is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number + SILENCE_OF_OLD * state.is_superseded
     if silence >= HANDOVER and not is_due:

@@ -90,7 +90,7 @@ def decide(rule: Rule, load: Load) -> Decision:
         one_each = min(running, 2 * serving)
         needs.append((minimum_in_use, "the minimum"))
         if busy_workers >= SATURATED * serving:
-            needs.append((one_each, "queries that wait"))
+            needs.append((one_each, "waiting queries"))
         if load.waits_for_memory:
             needs.append((max(one_each, load.workers), "queries that wait for memory"))
     elif not _may_stop(rule, load):
@@ -101,7 +101,7 @@ def decide(rule: Rule, load: Load) -> Decision:
     # Otherwise an idle cluster's alarm would never clear.
     needs.append((min(load.minimum, load.workers), "the minimum"))
     needed, cause = max(needs, key=lambda need: need[0])
-    return Decision(needed - load.workers, f"{needed} workers are needed for {cause}, and {load.workers} are there")
+    return Decision(needed - load.workers, f"{needed} workers are needed for {cause}, and the group has {load.workers}")
 
 
 def _may_stop(rule: Rule, load: Load) -> bool:

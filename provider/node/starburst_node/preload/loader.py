@@ -137,7 +137,7 @@ class Loader:
         folder.tables = {prefix: table for prefix, table in folder.tables.items() if table.catalog in self.catalogs}
         folder.warm = {file: catalog for file, catalog in folder.warm.items() if catalog in self.catalogs}
         files = sorted(filter(warming.is_data, folder.files - folder.warm.keys()))
-        why_not_found = "no table that the node may read is named like its folder"
+        why_not_found = "no readable table has the name of its folder"
         for catalog in self.catalogs:
             try:
                 found = warming.find_tables(query, catalog, self.settings.bucket, _by_table(folder, files)[None])
@@ -151,7 +151,7 @@ class Loader:
             if table is None:
                 continue
             if used[table.catalog] + sum(file.size for file in own) > self.catalogs[table.catalog]:
-                problem = f"the share of the catalog {table.catalog} is too small"
+                problem = f"the cache of the catalog {table.catalog} is too small"
                 continue
             for file in warming.read(query, table, own, len(self.workers)):
                 folder.warm[file] = table.catalog

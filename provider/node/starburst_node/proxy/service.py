@@ -154,7 +154,7 @@ def stop() -> None:
         connection.sendall(b"prompt\n")
         responses.readline()
         machine.kill(SERVICE, "USR1")
-        waiting.until(is_idle, config.STOP_SECONDS, "a request takes long", 0.05)
+        waiting.until(is_idle, config.STOP_SECONDS, "requests are still open", 0.05)
         machine.kill(SERVICE, "TERM")
 
 

@@ -90,7 +90,7 @@ class _Request(BaseHTTPRequestHandler):
 
     def _credential(self, scheme: str) -> str:
         if not (found := re.fullmatch(rf"{scheme} ([!-~]+)", self.headers.get("Authorization", ""))):
-            raise RefusedError(f"it has no credential of the kind {scheme}")
+            raise RefusedError(f"it has no {scheme} credentials")
         return found[1]
 
     def _is_key(self, shown: bytes) -> bool:

@@ -86,7 +86,7 @@ class Tokens:
         """Runs Trino's checks. A token without an audience must also belong to this client."""
         jwt = Jwt.parse(token)
         if not jwt or not any(map(jwt.is_signed_by, self._keys_for(provider, jwt))):
-            raise RefusedError("it is no JWT with a signature of the identity provider")
+            raise RefusedError("it is not a JWT signed by the identity provider")
         claims, now = jwt.claims, time.time()
         types = [provider.jwt_type.lower()] if provider.jwt_type else ["jwt", "at+jwt"]
         if claims.get("iss") != provider.issuer or str(jwt.header.get("typ", "jwt")).lower() not in types:

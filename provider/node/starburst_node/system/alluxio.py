@@ -159,4 +159,4 @@ def abort_uploads(bucket: str, older_than: float, interface: str = CACHE) -> Non
             web.request(f"{interface}/{bucket}/{key}?uploadId={number}", "DELETE", headers=user, timeout=60)
             log.info("aborted the abandoned upload of %s", key)
         except NodeError as error:
-            log.info("the abandoned upload of %s stays: %s", key, error)
+            log.info("the abandoned upload of %s was not aborted: %s", key, error)

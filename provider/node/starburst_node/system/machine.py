@@ -106,7 +106,7 @@ class ServiceState:
         """Describes how the service exited, or is "" if it has not. systemd may have restarted it."""
         if self.is_active:
             return "exited" if self.restarts else ""
-        return f"exited with status {self.status}" if self.status >= 0 else f"was ended by signal {-self.status}"
+        return f"exited with status {self.status}" if self.status >= 0 else f"was killed by signal {-self.status}"
 
 
 def state(service: str) -> ServiceState:

@@ -116,7 +116,7 @@ class WarmUp:
             if not machine.runs(SERVICE):
                 raise NodeError(f"its coordinator exited: {log_excerpt.cause(log_of(SERVICE))}")
             if self._node.is_boot_canceled:
-                raise NodeError("this node leaves its group")
+                raise NodeError("this node is terminating")
             if time.monotonic() >= deadline:
                 raise NodeError(f"it did not end within {LONGEST} seconds")
 
@@ -140,12 +140,12 @@ class WarmUp:
             one.result()
 
     def end(self) -> None:
-        with tolerated("the worker may still be hidden"):
+        with tolerated("the worker may still be hidden from the coordinator"):
             waiting.retry(lambda: self._hide_worker(is_hidden=False), 10)
-        with tolerated("the temporary coordinator is left"):
+        with tolerated("the temporary coordinator was not removed"):
             machine.remove(SERVICE)
             files.remove(FOLDER)
-        with tolerated(f"{self._location} is left"):
+        with tolerated(f"{self._location} was not deleted"):
             if self._has_tables:
                 s3.run(self._node.aws, self._settings, self._keys, 60, "s3", "rm", "--recursive", f"{self._location}/")
 

@@ -79,7 +79,7 @@ class Access:
         problems += [self._without_oidc] if self._without_oidc else []
         is_new = time.monotonic() - self._changed_at < PERMISSION_SECONDS
         if is_new and (problems or self._without_oidc is None):
-            return PollResult(problems, "try again before a problem is reported", 5)
+            return PollResult(problems, "retry before reporting a problem", 5)
         summary = ";".join(problem.replace(";", ",") for problem in problems)
         report = f"{self._revision}: {redact(summary)}".removesuffix(": ")
         if report != self._reported and not self._is_leaving():
@@ -93,14 +93,16 @@ class Access:
 
     def follow_addresses(self) -> PollResult:
         self._files.write_keystore()
-        return PollResult("the addresses of this node", "keep the certificate for other nodes valid for all of them", 1)
+        return PollResult(
+            "the addresses of this node", "keep the internal certificate valid for this node's addresses", 1
+        )
 
     def tag_expiry(self) -> PollResult:
         pem = self._files.good.certificate
         if pem != self._tagged_certificate and len(self._node.aws.own_group().tags) <= MOST_GROUP_TAGS:
             self._node.aws.tag(EXPIRY_TAG, certificates.expiry(pem))
         self._tagged_certificate = pem
-        return PollResult("the certificate", "show its expiry in a tag", READ_SECONDS)
+        return PollResult("the certificate", "show the certificate's expiry date in a tag", READ_SECONDS)
 
     def publish_days_left(self) -> PollResult:
         if not self._listed or self._listed.publishes != "yes":
@@ -109,7 +111,7 @@ class Access:
         served = files.read(CERTIFICATE) or certificates.served(self._settings.https_port, self._listed.name)
         days = certificates.days_left(served)
         self._node.aws.publish_certificate_days(self._group, days)
-        return PollResult(f"{days} days left", "publish them", PUBLISH_SECONDS)
+        return PollResult(f"{days} days left", "publish the days until the certificate expires", PUBLISH_SECONDS)
 
     def restart_for_certificate(self) -> PollResult:
         served = certificates.served(self._settings.https_port, self._listed.name if self._listed else "")
@@ -123,7 +125,7 @@ class Access:
     def switch_oidc_on(self) -> PollResult:
         """Trino reads the identity provider's URLs only at startup."""
         if not self._awaits_oidc():
-            return PollResult("the login server's metadata", "people can log in", 3600)
+            return PollResult("the login server's metadata", "OIDC login is enabled", 3600)
         try:
             self._files.discover()
         except NodeError as error:
@@ -131,14 +133,14 @@ class Access:
             return PollResult(self._without_oidc, "only passwords work", READ_SECONDS)
         if self._trino.counts().running:
             self._without_oidc = f"{OIDC}.issuer: login will be enabled once no query is running"
-            return PollResult("running queries", "wait with the restart", 1)
+            return PollResult("running queries", "restart Trino once no query is running", 1)
         self._files.tell_relay()
         of_folder = files.read(TRINO_ETC / login.OF_FOLDER)
         oauth = login.oauth(self._settings, self._trino.shared_secret, self._files.metadata, of_folder, relay.prepare())
         with restart.if_idle(self._trino):
             files.write(CONFIG, login.with_oidc(files.read(CONFIG), oauth), reader="presto")
         self._without_oidc = ""
-        return PollResult("the login server answers", "restart Trino with its addresses", 1)
+        return PollResult("the login server answers", "restart Trino to enable OIDC login", 1)
 
     def _waits_for_role(self, listed: AccessList) -> bool:
         needed = set(filter(None, listed.permissions.split(",")))

@@ -39,7 +39,7 @@ class Availability:
                 self._has_alarms = "HealthAlarms" in metadata
         if not self._has_alarms:
             return PollResult("the stack's metadata", "the stack has no health alarms", PERIOD)
-        with tolerated("the last count of the other nodes is repeated"):
+        with tolerated("the other nodes were not counted, so the last count is published"):
             self._counted = self._count()
         by_role = {self._aws.member.role: 0} | self._counted
         self._aws.publish_unavailable_nodes(by_role)

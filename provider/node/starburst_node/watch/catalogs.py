@@ -142,7 +142,7 @@ class Catalogs:
     def _report(self) -> None:
         if self._settings.role == "coordinator":
             self._loaded.unsent_report = self._loaded.report(self._node.aws, self._loaded.listed)
-            log.info("catalogs: %s", self._loaded.unsent_report.partition(": ")[2] or "all answer")
+            log.info("catalogs: %s", self._loaded.unsent_report.partition(": ")[2] or "no problems")
         self._loaded.save(self._node.home)
 
     def _change(self, wanted: dict[str, str], edited: dict[str, str]) -> None:

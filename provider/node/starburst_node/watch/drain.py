@@ -25,7 +25,7 @@ REPORT_SECONDS = 5
 
 
 def leave_group(node: Node, group: str = "") -> None:
-    with tolerated("the lifecycle hook was not answered"):
+    with tolerated("the lifecycle action was not completed"):
         waiting.retry(lambda: node.aws.complete_hook(group or node.aws.own_group().name), 600)
 
 
@@ -95,7 +95,9 @@ class Drain:
             self._terms = self._terms or drain.Terms.parse(aws.hook_metadata(self._group))
         aws.keep_hook_open(self._group)
         if not self._terms:
-            return PollResult("no answer about the hook", "keep it open, without a deadline", HEARTBEAT_SECONDS)
+            return PollResult(
+                "the hook's timeout is unknown", "keep the lifecycle hook open, without a deadline", HEARTBEAT_SECONDS
+            )
         return PollResult(self._terms, "keep the lifecycle hook open", HEARTBEAT_SECONDS)
 
     def _report(self) -> PollResult:

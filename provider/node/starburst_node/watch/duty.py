@@ -39,7 +39,7 @@ class Duty:
             kind = poll.decided
         except Exception as error:
             cause = str(error) if isinstance(error, NodeError) else f"{type(error).__name__}: {error}"
-            poll = PollResult("nothing", f"nothing, because the look failed: {cause}", PAUSE_AFTER_FAILURE)
+            poll = PollResult("nothing", f"poll failed: {cause}", PAUSE_AFTER_FAILURE)
             # Request ids and names of temporary files differ each time.
             kind = re.sub(r"\S*[0-9/]\S*", "", poll.decided)
         if kind != self._logged:

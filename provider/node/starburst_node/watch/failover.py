@@ -30,7 +30,7 @@ class Failover:
         devices = network.devices()
         device = devices.get(self._slot.address)
         if device is None:
-            raise NodeError(f"the address {self._slot.address} of the slot does not appear")
+            raise NodeError(f"no network interface has the slot's address {self._slot.address}")
         seen = self._observe(device, on_interface=self._address in devices)
         decision = failover.decide(self._state, seen, self._slot, time.monotonic())
         if decision.action is Action.ASK_EC2:

@@ -68,8 +68,8 @@ class Health:
         if not silent:
             self._healthy_until = time.monotonic() + health.REPORT_AFTER
         for service in decision.kill:
-            log.info("%s hangs: ending it", service)
-            with tolerated(f"{service} was not ended"):
+            log.info("%s hangs: killing it", service)
+            with tolerated(f"{service} was not killed"):
                 machine.kill(service)
         if self._is_essential:
             with tolerated("the problem was not reported"):

@@ -37,7 +37,7 @@ def leave_alluxio(place: Place) -> None:
     # After a change of `alluxio.mode`, the new coordinators have no masters.
     leader = alluxio.leader(place.coordinators)
     if leader and place.address in leader.workers:
-        with tolerated("Alluxio was not left in order"):
+        with tolerated("the Alluxio worker was not decommissioned"):
             alluxio.decommission(place.address)
 
 
@@ -144,9 +144,9 @@ class Coordinator:
 
     def leave(self) -> None:
         if self._bypasses_proxy:
-            with tolerated("clients were not sent away"):
+            with tolerated("the HTTPS port was not closed"):
                 network.refuse(self._settings.https_port)
-        with tolerated("the clients' address was not handed over"):
+        with tolerated("the client address was not handed over"):
             waiting.retry(self._hand_over, 5)
         self._left.set()
         if self._settings.query_log:
@@ -159,12 +159,12 @@ class Coordinator:
         if not successor or not own or self._aws.holder(self._address, self._cluster.slots) not in ("", own.interface):
             return
         self._left.set()
-        log.info("closing the clients' connections")
-        with tolerated("they were not closed in order"):
+        log.info("closing client connections")
+        with tolerated("client connections were not closed gracefully"):
             proxy.stop()
-        log.info("moving the clients' address")
+        log.info("moving the client address")
         self._aws.move_address(self._address, successor)
         self.has_moved_address = True
-        log.info("handed the clients' address over to slot %s", successor.interface)
+        log.info("handed the client address over to slot %s", successor.interface)
         if device := network.devices().get(self._address):
             network.remove_address(self._address, device)

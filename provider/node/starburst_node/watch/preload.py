@@ -115,7 +115,7 @@ class Preload:
                 self._settings, target.folders, target.workers, shares, self._list, self._queries, check_current
             ).run()
         except OutdatedError:
-            return PollResult("other workers or folders", "start again", 0)
+            return PollResult("the workers or folders changed", "start again", 0)
         problems = "; ".join(progress.problems(target.folders))
         return PollResult(list(target.folders), redact(problems) or "all folders are loaded", 1)
 

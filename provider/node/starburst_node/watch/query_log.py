@@ -35,7 +35,7 @@ class QueryLog:
             self._unpublished += overdue
         self._count()
         self._publish()
-        seen = f"{self._state.completed} queries, {self._state.waiting} records on their way"
+        seen = f"{self._state.completed} queries, {self._state.waiting} records pending"
         lost = self._state.counted
         return PollResult(seen, f"{lost} records are lost" if lost else "no record is lost", PERIOD)
 

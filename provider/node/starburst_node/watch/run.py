@@ -143,7 +143,7 @@ def _run_with_engine(node: Node, own: settings.TrinoSettings, leaving: threading
     leaving.wait()
     stop.set()
     if own.role == "coordinator":
-        with tolerated("only the coordinators of this node's boot can take over"):
+        with tolerated("coordinators that were added after this node's boot cannot take over"):
             cluster = _with_added_slots(node, cluster)
     Drain(node, own, cluster, trino, paths.RUN).run(query_log, handover.close if handover else lambda: None)
     drained.set()
@@ -226,9 +226,9 @@ def _duties_of_alluxio(node: Node, own: settings.TrinoSettings, place: Place) ->
 
 def _poll_lifecycle(node: Node, leaving: threading.Event) -> PollResult:
     if not node.metadata.is_terminating():
-        return PollResult("the group keeps this node", "stay", 1)
+        return PollResult("this node is not terminating", "stay", 1)
     leaving.set()
-    return PollResult("the group lets this node go", "drain", 0)
+    return PollResult("this node is terminating", "drain", 0)
 
 
 def _repeat_lost_report(node: Node) -> PollResult:
@@ -248,4 +248,4 @@ def _abort_uploads(bucket: str, *, is_active: bool) -> PollResult:
     if not is_active:
         return PollResult("a standby", "the active coordinator aborts abandoned uploads", 60)
     alluxio.abort_uploads(bucket, ABANDONED_AFTER)
-    return PollResult("the open uploads", "abort those that are older than a day", 3600)
+    return PollResult("the open uploads", "abort uploads that are older than a day", 3600)

@@ -44,13 +44,13 @@ class Scaling:
         now = time.monotonic()
         if not self._is_active():
             self._busy_at, self._surplus_at = now, None
-            return PollResult("a standby", "the active coordinator measures", 2)
+            return PollResult("a standby", "the active coordinator measures the load", 2)
         group = next(
             (group for group in self._aws.groups(timeout=9) if (group.resource, group.generation) == self._group), None
         )
         rule = scaling.Rule.parse(group.tags.get("starburst:threads", "")) if group else None
         if group is None or rule is None:
-            return PollResult("no rule on the worker group", "the workers do not follow the queries", 60)
+            return PollResult("the worker group has no scaling rule", "scaling by queries is off", 60)
         load = self._load(now, group, self._successors())
         decision = scaling.decide(rule, load)
         self._aws.publish_missing_workers(group.name, decision.missing_workers)

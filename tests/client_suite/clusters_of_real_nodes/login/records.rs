@@ -53,7 +53,7 @@ pub fn on_a_full_disk(secured: &mut Secured) -> Result<()> {
     let ask_on_full_disk = |text: &str| {
         on_node(&format!("mount --bind /dev/full {FILE}"))?;
         secured.ask("dbt", &format!("SELECT '{text}'"))?;
-        secured.until("a record waits", || Ok(on_node("starburst-node status")?.contains(" 1 records on their way")))
+        secured.until("a record waits", || Ok(on_node("starburst-node status")?.contains(" 1 records pending")))
     };
     let is_lost =
         || world.in_region(|region| region.metrics.data.keys().any(|metric| metric.name == "LostQueryRecords"));
@@ -65,7 +65,7 @@ pub fn on_a_full_disk(secured: &mut Secured) -> Result<()> {
     ask_on_full_disk("it waits")?;
     on_node(&format!("umount -l {FILE}"))?;
     secured.until("the record arrives", || Ok(with_text(records(secured, &group), "it waits").len() == 1))?;
-    secured.until("none waits", || Ok(on_node("starburst-node status")?.contains(" 0 records on their way")))?;
+    secured.until("none waits", || Ok(on_node("starburst-node status")?.contains(" 0 records pending")))?;
     ensure!(!is_lost(), "a record that came late counts as lost");
 
     ask_on_full_disk("it is lost")?;
