@@ -37,27 +37,27 @@ def certificate(name: str = NAME, kind: tuple[str, ...] = EC) -> str:
 
 
 class Certificates(OnNode):
-    def test_the_order_in_a_secret_does_not_matter(self) -> None:
+    def test_pem_order_does_not_matter(self) -> None:
         own, (other,) = certificate(), certificates.CERTIFICATE.findall(certificate("authority.example"))
         self.assertEqual(certificates.flaw(certificates.keystore(f"{other}\r\n{own}"), NAME), "")
 
-    def test_a_key_must_be_there_and_belong_to_the_certificate(self) -> None:
+    def test_missing_or_mismatched_key_is_rejected(self) -> None:
         (alone,), (key,) = certificates.CERTIFICATE.findall(certificate()), certificates.KEY.findall(certificate())
         for pem, reason in [(key, "no certificate"), (alone, "no private key"), (alone + key, "another certificate")]:
             self.assertRaisesRegex(NodeError, reason, certificates.keystore, pem)
 
-    def test_only_keys_that_trino_loads_are_taken(self) -> None:
+    def test_unsupported_key_types_are_rejected(self) -> None:
         for kind in [("rsa:2048",), ("ec", "-pkeyopt", "ec_paramgen_curve:P-384")]:
             self.assertIn("PRIVATE KEY", certificates.keystore(certificate(kind=kind)))
         for kind in [("ed25519",), ("rsa-pss",), ("ec", "-pkeyopt", "ec_paramgen_curve:secp256k1")]:
             self.assertRaisesRegex(NodeError, "Trino cannot use its key", certificates.keystore, certificate(kind=kind))
 
-    def test_a_wildcard_stands_for_one_label(self) -> None:
+    def test_wildcard_matches_one_label(self) -> None:
         pem = certificates.keystore(certificate("*.corp.example"))
         names = ["Trino.corp.example.", "a.trino.corp.example", "corp.example"]
         self.assertEqual([not certificates.flaw(pem, name) for name in names], [True, False, False])
 
-    def test_days_are_counted_to_its_end(self) -> None:
+    def test_days_until_expiry(self) -> None:
         pem = certificates.keystore(certificate())
         self.assertIn(certificates.days_left(pem), (29, 30))
         self.patch("starburst_node.system.certificates.time.time", return_value=2**33)
@@ -96,7 +96,7 @@ class OnCoordinator(OnNode):
 
 
 class LastGoodValues(OnCoordinator):
-    def test_a_wrong_certificate_stops_no_other_change_and_no_later_boot(self) -> None:
+    def test_invalid_certificate_keeps_the_last_good_one(self) -> None:
         served = (self.home / "KEYSTORE").read_text()
         (self.home / "KEYSTORE").unlink()
         self.secrets["tls"] = certificate("other.example")
@@ -110,7 +110,7 @@ class LastGoodValues(OnCoordinator):
         self.assertEqual(len(self.start().take(LISTED)), 1)
         self.assertEqual((self.home / "KEYSTORE").read_text(), certificates.keystore(wrong))
 
-    def test_a_password_outlives_an_outage_but_not_its_secret(self) -> None:
+    def test_password_survives_throttling_but_not_secret_deletion(self) -> None:
         self.secrets["ada"] = NodeError("An error occurred (ThrottlingException) when calling")
         self.secrets["ben"] = NodeError("An error occurred (ResourceNotFoundException) when calling")
         problems = [problem.removeprefix("presto.authentication.passwords.") for problem in self.files.take(LISTED)]
@@ -140,7 +140,7 @@ class LastGoodValues(OnCoordinator):
 
 
 class Revocations(OnCoordinator):
-    def test_a_key_that_leaves_a_json_secret_ends_its_password(self) -> None:
+    def test_removing_a_json_key_revokes_the_password(self) -> None:
         users = {user: {"passwordSecretArn": f"all:::::::{user}::"} for user in ("ada", "ben")}
         listed = replace(LISTED, passwords=json.dumps(users))
         for without_ben in ({"ada": "one"}, {"ada": "one", "ben": None}, {"ada": "one", "ben": ""}):
@@ -155,7 +155,7 @@ class Revocations(OnCoordinator):
         self.assertEqual(len(self.files.take(LISTED)), 1)
         self.assertEqual(self.users(), ["ada", NODE_USER])
 
-    def test_a_changed_object_of_rules_arrives_at_this_coordinator_and_the_next(self) -> None:
+    def test_changed_rules_object_is_reloaded(self) -> None:
         download = self.patch("starburst_node.access_files.Downloads").return_value.text
         self.patch("starburst_node.system.rules_check.refusal", return_value="")
         listed = replace(LISTED, rules="s3://bucket/rules.json")
@@ -177,7 +177,7 @@ class AllowAll(OnCoordinator):
         for text in ['{"password": "rotated"}', "\n".join(line for line in lines if line != "grants=")]:
             self.assertRaisesRegex(NodeError, "it lacks the line", AccessList.parse, text)
 
-    def test_refused_first_rules_close_the_tables_and_keep_new_users_out(self) -> None:
+    def test_invalid_first_rules_deny_tables_and_new_users(self) -> None:
         self.files.take(UNRESTRICTED)
         self.patch("starburst_node.access_files.Downloads").return_value.text.return_value = "{}"
         self.patch("starburst_node.system.rules_check.refusal", return_value="no")
@@ -187,12 +187,12 @@ class AllowAll(OnCoordinator):
             self.assertEqual(len(coordinator().take(replace(LISTED, passwords=users, rules="s3://bucket/r"))), 1)
             self.assertEqual((self.open_catalogs(), self.users()), (set(), ["ada", NODE_USER]))
 
-    def test_a_boot_without_a_usable_list_opens_nothing(self) -> None:
+    def test_boot_without_an_access_list_denies_all_tables(self) -> None:
         self.files.take(UNRESTRICTED)
         self.start().write_last_good()
         self.assertEqual(self.open_catalogs(), set())
 
-    def test_a_coordinator_does_not_open_for_the_list_of_its_successor(self) -> None:
+    def test_successors_access_list_does_not_lift_restrictions(self) -> None:
         self.files.take(replace(LISTED, grants=SALES))
         for successors in ({"configuration": "s3://bucket/etc.zip"}, {"client": "https://login.example trino"}):
             self.assertEqual(len(self.files.take(replace(UNRESTRICTED, **successors))), 1)
@@ -234,7 +234,7 @@ class ClientSecret(OnCoordinator):
 
 
 class DrainOverHttps(OnNode):
-    def test_queries_are_refused_only_if_no_quiet_moment_comes(self) -> None:
+    def test_queries_are_refused_only_if_never_idle(self) -> None:
         clock = self.patch("starburst_node.watch.leaving.time").monotonic
         refuse = self.patch("starburst_node.node_rules.refuse_queries")
         clock.return_value, trino, seen = 0, mock.Mock(), []

@@ -40,7 +40,7 @@ class NewSecret(OnNode):
         self.set_role("UPDATE_COMPLETE", NEW)
         self.assertTrue(self.applies(NEW))
 
-    def test_a_role_that_never_follows_delays_the_list_by_one_minute(self):
+    def test_wait_for_the_role_times_out_after_a_minute(self):
         self.assertFalse(self.applies(NEW))
         self.clock.return_value += 60
         self.assertTrue(self.applies(NEW))

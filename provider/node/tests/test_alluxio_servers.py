@@ -84,7 +84,7 @@ class Journal(WithServers):
         self.state.return_value = ServiceState(is_active=False, status=255)
         return running.advance().text
 
-    def test_a_damaged_one_is_set_aside_once(self):
+    def test_damaged_journal_is_set_aside_once(self):
         self.write_journal(ALONE)
         running = self.master()
         self.assertIsNone(running.advance())
@@ -95,7 +95,7 @@ class Journal(WithServers):
         self.assertEqual(self.exit_with(running, "BindException\n"), EXITED.text)
         self.assertEqual((self.set_aside(), journal.is_empty()), ([self.home], False))
 
-    def test_other_failures_are_no_damage(self):
+    def test_other_failures_keep_the_journal(self):
         self.write_journal(ALONE)
         running, self.leader.return_value = self.master(), None
         for self.clock.return_value in (0, 86400):
@@ -103,7 +103,7 @@ class Journal(WithServers):
         self.assertEqual(self.exit_with(running, "Journal replay error\nOutOfMemoryError\n"), EXITED.text)
         self.assertEqual(self.set_aside(), [])
 
-    def test_a_missing_checkpoint_is_damage(self):
+    def test_missing_checkpoint_counts_as_damage(self):
         self.write_journal(ALONE, "current/log_543-564", "current/log_inprogress_565")
         self.assertTrue(journal.lacks_beginning())
         self.write_journal(ALONE, "sm/snapshot.2_548/MOUNT_TABLE")
@@ -112,7 +112,7 @@ class Journal(WithServers):
         self.master().advance()
         self.assertEqual(self.set_aside(), [self.home])
 
-    def test_one_that_fills_its_volume_moves_to_the_disk(self):
+    def test_oversized_journal_moves_to_the_root_volume(self):
         self.write_journal(ALONE)
         paths.HOME.mkdir()
         self.patch("starburst_node.system.files.free_mib", side_effect=lambda path: 9000 * (path == paths.HOME))
@@ -132,7 +132,7 @@ class Journal(WithServers):
         trino._find_place(self.node, TIERED, mock.MagicMock())
         self.assertEqual(self.set_aside(), [paths.HOME])
 
-    def test_it_stays_if_the_disk_has_no_room_either(self):
+    def test_journal_stays_if_the_root_volume_is_full(self):
         self.write_journal(ALONE)
         paths.HOME.mkdir()
         self.patch("starburst_node.system.files.free_mib", return_value=0)
@@ -151,7 +151,7 @@ class Journal(WithServers):
         running.advance()
         self.assertEqual([call.args[0] for call in self.started.call_args_list], ["alluxio"])
 
-    def test_a_new_one_starts_after_the_ids_of_cached_blocks(self):
+    def test_new_journal_does_not_reuse_block_ids(self):
         self.patch("starburst_node.paths.ALLUXIO", new=self.home)
         files.write(self.home / "lib/alluxio-underfs-local-2.9.4.jar", "")
         for now in (1.8e9, 1.8e9 + 60):
@@ -161,7 +161,7 @@ class Journal(WithServers):
         first, second = (int(call.args[2]) for call in self.tool.call_args_list if len(call.args) == 3)
         self.assertEqual((second - first, 2**32 <= first < 2**39), (60_000, True))
 
-    def test_the_leader_takes_a_checkpoint_of_a_long_one(self):
+    def test_leader_checkpoints_a_long_journal(self):
         for size, leader, count in [(100, LEADER, 0), (2**27, None, 0), (2**27, LEADER, 1)]:
             self.patch("starburst_node.alluxio_servers.journal.bytes_since_checkpoint", return_value=size)
             self.leader.return_value = leader
@@ -174,7 +174,7 @@ class Members(WithServers):
         master.publish(self.home, TIERED, place)
         self.published.return_value = files.read(self.home / "public/journal")
 
-    def test_a_new_master_waits_for_those_with_other_members(self):
+    def test_new_master_waits_for_outdated_masters(self):
         self.listening.add("10.0.0.7")
         self.publish(ALONE)
         self.assertTrue(self.master(OF_THREE).advance().is_tolerated)
@@ -217,7 +217,7 @@ class Boot(WithServers):
             self.assertEqual(self.fails(problem, "UPDATE_IN_PROGRESS", is_proven=True), "")
             self.assertIn(problem.text, self.fails(problem, "UPDATE_COMPLETE", mode="cluster"))
 
-    def test_a_long_replay_fails_no_upgrade(self):
+    def test_long_replay_does_not_fail_an_upgrade(self):
         self.write_journal(ALONE)
         self.leader.return_value = None
         for size, expected in [(100, True), (2**30, False)]:
@@ -229,7 +229,7 @@ class Boot(WithServers):
         self.master().advance()
         self.assertEqual([self.master(place).has_proven_settings() for place in (ALONE, OF_THREE)], [True, False])
 
-    def test_a_missing_leader_fails_no_tiered_worker(self):
+    def test_tiered_worker_boots_without_a_leader(self):
         self.patch("starburst_node.system.alluxio.worker_answers", return_value=False)
         for self.leader.return_value, expected in [(None, False), (LEADER, True)]:
             problem = Worker(replace(WORKER, mode="tiered"), PLACE, SHARES).advance()
@@ -249,7 +249,7 @@ class LostLeadership(WithServers):
         boot.start(self.node, replace(TIERED, mode="cluster"), self.master(OF_THREE))
         self.assertEqual(self.state.call_count, 3)
 
-    def test_no_boot_waits_for_a_worker_that_exits(self):
+    def test_boot_does_not_wait_for_an_exited_worker(self):
         self.patch("starburst_node.system.alluxio.worker_answers", return_value=False)
         self.state.return_value = STOPPED
         self.assertEqual(Worker(WORKER, PLACE, SHARES).advance(), Problem("alluxio", "alluxio exited with status 0", 0))
@@ -258,7 +258,7 @@ class LostLeadership(WithServers):
 class Watch(WithServers):
     member = COORDINATOR
 
-    def test_a_lasting_problem_is_in_the_status_until_it_is_gone(self):
+    def test_status_shows_a_problem_until_it_is_resolved(self):
         failing = mock.Mock(**{"advance.return_value": EXITED})
         duty = Servers(self.node, failing)
         for self.clock.return_value in (10, 40, 50):
@@ -275,7 +275,7 @@ class Watch(WithServers):
             duty.poll()
         self.assertEqual([line.endswith("no room") for line in logs.output], [True])
 
-    def test_a_silent_engine_is_in_the_status_too(self):
+    def test_status_shows_an_unresponsive_engine(self):
         answers = mock.Mock(return_value=False)
         health, servers = Health(self.node, {"presto": answers}), Servers(self.node, mock.Mock(advance=lambda: EXITED))
         for self.clock.return_value, answers.return_value in [(10, False), (40, False), (50, True)]:
@@ -306,7 +306,7 @@ class Watch(WithServers):
                 running.advance()
             self.assertEqual(kill.call_count, expected)
 
-    def test_alluxio_alone_replaces_no_node(self):
+    def test_unhealthy_alluxio_does_not_replace_a_tiered_node(self):
         kill = self.patch("starburst_node.system.machine.kill")
         self.patch("starburst_node.watch.health.of_alluxio", return_value={server.PROXY: lambda: False})
         self.patch("starburst_node.watch.health.of_trino", return_value={"presto": lambda: True})

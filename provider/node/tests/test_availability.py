@@ -71,13 +71,13 @@ class OfCoordinator(OnNode):
         self.assertEqual(self.count(4, ["ready", "booting", ""])["worker"], 1)
         self.assertEqual(self.count(4, ["ready", "booting", ""])["worker"], 3)
 
-    def test_an_update_counts_only_as_an_outage(self):
+    def test_during_an_update_only_a_full_outage_counts(self):
         self.count(0, [])
         self.stack("UPDATE_IN_PROGRESS")
         for statuses, expected in [(["ready", "draining"], 0), (["booting"], 3), ([FAILED], 3)]:
             self.assertEqual(self.count(3, statuses)["worker"], expected)
 
-    def test_alluxio_matters_without_tiers(self):
+    def test_alluxio_problems_count_unless_tiered(self):
         for is_tiered, expected in [(True, 0), (False, 1)]:
             self.start(is_tiered=is_tiered)
             self.assertEqual(self.count(1, ["ready, but Alluxio has no leader"])["worker"], expected)
@@ -86,7 +86,7 @@ class OfCoordinator(OnNode):
         self.is_active = False
         self.assertEqual(self.count(5, ["ready", "ready", FAILED], coordinators=3), {"coordinator": 1})
 
-    def test_a_node_that_does_not_serve_is_silent(self):
+    def test_unhealthy_node_publishes_nothing(self):
         self.serves = False
         self.assertEqual(self.count(1, ["ready"]), {})
 

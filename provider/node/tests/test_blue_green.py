@@ -228,7 +228,7 @@ class Comparison(OnNewCoordinator):
         self.assertEqual([self.result(both), self.result(both, has_login=True)], [stage.PASSED] * 2)
         self.assertEqual(self.result(dict.fromkeys(both, TIMED_OUT)), stage.PASSED)
 
-    def test_an_old_set_that_cannot_be_asked_excuses_nothing(self):
+    def test_catalog_failure_counts_if_old_nodes_do_not_answer(self):
         errors = {"new SHOW": "no", "old SHOW": "no"}
         for of_old in [{"old SELECT": TIMED_OUT}, {"old SELECT": "still initializing"}, {"old SHOW": TIMED_OUT}]:
             self.assertRegex(self.result(errors | of_old), "^failed")
@@ -245,7 +245,7 @@ class Comparison(OnNewCoordinator):
 
 
 class NewCoordinator(OnNewCoordinator):
-    def test_it_serves_once_no_rollback_is_possible_and_deletes_once_it_has_the_address(self):
+    def test_takeover_waits_for_the_update_and_the_address(self):
         for status, names in [("UPDATE_IN_PROGRESS", NEW), ("UPDATE_ROLLBACK_COMPLETE", OLD), ("UPDATE_COMPLETE", OLD)]:
             self.stack_is(status, names)
             self.assertEqual((self.stage_after(3), self.routes), (stage.PASSED, ["waiting"]))

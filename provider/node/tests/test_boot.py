@@ -61,12 +61,12 @@ class BesideAlluxio(OnNode):
         hold_until(Services(), self.alluxio, self.serve({}))
         self.assertEqual(self.kill.mock_calls, [mock.call("presto", "STOP"), mock.call("presto", "CONT")])
 
-    def test_trino_takes_no_work_if_alluxio_fails(self) -> None:
+    def test_trino_accepts_no_queries_if_alluxio_fails(self) -> None:
         self.alluxio.set_exception(NodeError("no master"))
         self.assertRaisesRegex(NodeError, "no master", hold_until, Services(), self.alluxio, self.serve({}))
         self.assertEqual(self.kill.mock_calls, [mock.call("presto", "STOP")])
 
-    def test_a_crash_of_alluxio_is_left_to_its_own_checks(self):
+    def test_service_check_ignores_alluxio_crashes(self):
         started = self.patch("starburst_node.system.machine.started", new=["alluxio", "alluxio-proxy"])
         self.patch("starburst_node.system.machine.state", return_value=ServiceState(is_active=True, restarts=1))
         self.patch("starburst_node.paths.LOGS", new=self.home)
@@ -76,7 +76,7 @@ class BesideAlluxio(OnNode):
 
 
 class CustomCatalogs(OnNode):
-    def test_a_coordinator_publishes_those_of_its_script(self):
+    def test_catalogs_of_the_bootstrap_script_are_published(self):
         for module in ("root_mount", "secrets", "versions", "memory", "alluxio", "master", "s3_routes", "machine"):
             self.patch(f"starburst_node.boot.trino.{module}")
         self.patch("starburst_node.boot.trino.iceberg_lengths")
@@ -115,7 +115,7 @@ class FromImage(OnNode):
 
 
 class Ports(OnNode):
-    def test_every_port_that_outgoing_connections_could_take_is_reserved(self) -> None:
+    def test_service_ports_in_the_ephemeral_range_are_reserved(self) -> None:
         sources = "".join(file.read_text() for file in Path(run.__file__).parents[1].rglob("*.py"))
         ports = {int(port) for port in re.findall(r"_PORT = (\d+)", sources)}
         ports |= {port for one in (proxy.HTTP, proxy.HTTPS) for port in (one.client_port, one.peer_port)}
@@ -158,14 +158,14 @@ class Causes(OnNode):
         tags = [tag["Value"] for tag in self.aws.requests("create-tags")[0]["Tags"]]
         self.assertEqual((len(tags), tags[-1]), (6, "url jdbc:mysql://***@db?password=*** ***"))
 
-    def test_only_a_slot_in_use_is_waited_for(self) -> None:
+    def test_attach_is_retried_only_if_the_slot_is_in_use(self) -> None:
         self.patch("starburst_node.system.network.devices", return_value={})
         self.patch("time.monotonic", side_effect=range(0, 10**6, 5))
         for code, reason in [("InvalidNetworkInterface.InUse", "no slot is free"), ("UnauthorizedOperation", "Unauth")]:
             self.aws.answers["attach-network-interface"] = NodeError(f"An error occurred ({code}) when calling")
             self.assertRaisesRegex(NodeError, reason, storage.take_slot, self.aws, [Slot(0, "eni-1", "", "a")], 600)
 
-    def test_the_region_of_the_root_mount_is_asked_in_two_ways(self) -> None:
+    def test_region_lookup_falls_back_to_get_bucket_location(self) -> None:
         refused = process.ProcessError("aws", 254, "AccessDenied")
         for answers, region in [
             ([json.dumps({"BucketRegion": "eu-west-3"})], "eu-west-3"),

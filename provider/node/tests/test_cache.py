@@ -28,7 +28,7 @@ def files(release: int, listed: str) -> dict[str, dict[str, str]]:
 
 
 class InsideTrino(unittest.TestCase):
-    def test_each_release_gets_the_settings_where_it_knows_them(self) -> None:
+    def test_cache_properties_by_release(self) -> None:
         of_catalog = ["fs.cache.enabled", "fs.cache.directories", "fs.cache.max-sizes"]
         preferred = "node-scheduler.cache-preferred-hosts-count"
         for release, in_catalog, in_config in [
@@ -42,7 +42,7 @@ class InsideTrino(unittest.TestCase):
             self.assertEqual([name for name in config if "cache" in name], in_config)
             self.assertEqual("max-sizes=900MB" in str(trino_cache.managers(engine, 900)), release == 484)
 
-    def test_no_catalog_names_a_server_of_alluxio(self) -> None:
+    def test_catalogs_do_not_refer_to_alluxio_servers(self) -> None:
         self.assertNotRegex(str(files(476, LAKE)), "39999|security-mapping|fs.alluxio")
 
     def test_catalogs_that_use_the_cache_have_equal_shares(self) -> None:
@@ -60,21 +60,21 @@ class InsideTrino(unittest.TestCase):
     def test_the_longest_list_of_catalogs_has_a_variable(self) -> None:
         self.assertLess(4096 // len("[a]|connector.name=hive|!s3|!metastore|"), trino_cache.MOST_SHARES)
 
-    def test_a_shared_cache_lets_catalogs_come_without_touching_the_others(self) -> None:
+    def test_new_catalog_changes_no_other_with_a_shared_cache(self) -> None:
         self.assertEqual(files(484, LAKE + "[more]|connector.name=hive|!s3|")["lake"], files(484, LAKE)["lake"])
 
-    def test_trino_gets_the_memory_of_the_servers_up_to_its_own_limit(self) -> None:
+    def test_trino_gets_alluxios_memory_in_embedded_mode(self) -> None:
         with_servers, without = (memory.share(settings, 122 * 1024) for settings in (WORKER, EMBEDDED))
         self.assertEqual(without.trino, with_servers.trino + with_servers.alluxio + with_servers.proxy)
         self.assertEqual(memory.share(replace(EMBEDDED, storage="volume"), 100_000).trino, 85_000)
 
-    def test_an_engine_without_the_cache_names_the_input(self) -> None:
+    def test_engine_without_a_cache_rejects_the_mode(self) -> None:
         for engine in (releases.trino(463), engines.create("prestodb", 287)):
             self.assertRaisesRegex(NodeError, "alluxio.mode", engine.check, EMBEDDED)
 
 
 class OnWorker(OnNode):
-    def test_several_disks_become_one_only_for_trino(self) -> None:
+    def test_disks_form_a_raid_only_for_trinos_cache(self) -> None:
         self.patch("starburst_node.system.disks.instance_store", return_value=[Path("/dev/a"), Path("/dev/b")])
         for name in ("starburst_node.system.files.give", "shutil.chown", "starburst_node.system.machine.install"):
             self.patch(name)
@@ -84,7 +84,7 @@ class OnWorker(OnNode):
         self.assertEqual(run.call_args.args[-3:], ("--raid-devices=2", Path("/dev/a"), Path("/dev/b")))
         self.assertEqual(mount.call_args, mock.call(Path("/dev/md0"), Path("/data")))
 
-    def test_each_minute_gets_one_value_also_when_a_counter_begins_again(self) -> None:
+    def test_metrics_once_a_minute_despite_counter_resets(self) -> None:
         self.aws.answers["describe-auto-scaling-groups"] = workers_group()
         counts = [CacheCounts({"a": 70, "b": 30}, {"a": 70}, 70), CacheCounts({"a": 5, "b": 50}, {"a": 5}, 75)]
         duty = CacheMetrics(self.aws, mock.Mock(side_effect=counts))
@@ -101,7 +101,7 @@ class OnWorker(OnNode):
         server = Trino(releases.trino(483), "i-1", "127.0.0.1", self.serve({"/metrics": "\n".join(lines)}), "")
         self.assertEqual((list(server.cache_bytes("External").values()), server.cache_bytes("Cache")), ([53003052], {}))
 
-    def test_a_worker_without_connections_is_unhealthy_until_it_reads_or_restarts(self) -> None:
+    def test_exhausted_s3_connection_pool_is_unhealthy(self) -> None:
         log = self.home / "alluxio.log"
         started = "INFO  AlluxioWorkerProcess Alluxio worker started. id=1\n"
         starved = "SdkClientException: Unable to execute HTTP request: Timeout waiting for connection from pool\n"
@@ -120,5 +120,5 @@ class OnWorker(OnNode):
             counters.return_value = {"Worker.BytesReadPerUfs.UFS:s3": fetched}
             self.assertEqual(pool.are_available(), is_healthy, (line, fetched))
 
-    def test_an_interface_that_refuses_the_question_still_answers(self) -> None:
+    def test_s3_proxy_that_returns_404_is_alive(self) -> None:
         self.assertTrue(alluxio.proxy_answers(self.serve({})))

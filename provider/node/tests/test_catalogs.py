@@ -35,7 +35,7 @@ class LiveCatalogs(OnNode):
         Duty("catalogs", duty.poll, self.home).turn()
         return [call.args[1] for call in self.trino.execute.call_args_list]
 
-    def test_a_tag_that_was_refused_is_sent_again_without_statements(self) -> None:
+    def test_failed_tag_is_retried_without_statements(self) -> None:
         self.aws.answers["create-tags"] = NodeError("Rate exceeded")
         self.poll("[a]|connector.name=tpcds|")
         del self.aws.answers["create-tags"]
@@ -55,13 +55,13 @@ class LiveCatalogs(OnNode):
     def test_catalogs_stay_while_aws_is_unreachable(self) -> None:
         self.assertEqual(self.poll(NodeError("Could not connect")) + self.poll(self.old), [])
 
-    def test_a_catalog_whose_secret_cannot_be_read_is_left_out_by_name(self) -> None:
+    def test_catalog_with_an_unreadable_secret_is_left_out(self) -> None:
         listed = f"{self.old}[crm]|connector.name=mysql|!login arn:closed trino|"
         self.assertEqual(self.poll(listed, *[NodeError("denied")] * 9), [])
         [tag] = self.aws.requests("create-tags")
         self.assertIn(": catalogs.crm is left out: its secret cannot be read", tag["Tags"][0]["Value"])
 
-    def test_a_change_that_was_cut_off_is_undone_when_the_old_list_comes_back(self) -> None:
+    def test_rollback_undoes_an_interrupted_change(self) -> None:
         self.trino.execute.side_effect = ["", NodeError("no answer")]
         self.poll("[a]|connector.name=tpcds|")
         self.allowed.assert_called_with(NOBODY)
@@ -80,7 +80,7 @@ class LiveCatalogs(OnNode):
         self.poll(f"{self.old}[b]|connector.name=tpch|")
         self.assertEqual(self.reported(), "")
 
-    def test_a_database_that_is_down_is_no_refusal(self) -> None:
+    def test_unreachable_database_does_not_reject_the_catalog(self) -> None:
         self.trino.execute.side_effect = lambda _, text: "Connection refused" if "mysql" in text else ""
         self.poll(f"{self.old}[b]|connector.name=mysql|")
         self.assertEqual(self.reported(), "catalogs.b: Connection refused")
@@ -147,7 +147,7 @@ class Retries(OnNode):
         self.assertRegex(self.after_a_minute(self.NEW, CREATE=error), "^catalogs.a is pending: ")
         self.assertEqual(self.after_a_minute(self.NEW), "")
 
-    def test_a_problem_is_not_kept_without_workers(self):
+    def test_problems_are_cleared_without_workers(self):
         for self.trino.has_active_worker.return_value in (True, False, True):
             expected = "catalogs.a: timeout" if self.trino.has_active_worker() else ""
             self.assertEqual(self.after_a_minute(self.NEW, SHOW="timeout"), expected)
@@ -156,7 +156,7 @@ class Retries(OnNode):
         self.after_a_minute(self.NEW, CREATE="1) Error: unknown x")
         self.assertEqual((self.after_a_minute(self.NEW), self.statements), ("catalogs.a is left out: unknown x", []))
 
-    def test_a_problem_that_has_gone_leaves_the_report(self):
+    def test_resolved_problem_is_no_longer_reported(self):
         self.assertEqual(self.after_a_minute(self.NEW, SHOW="timeout"), "catalogs.a: timeout")
         self.assertEqual(self.after_a_minute(self.NEW), "")
 
@@ -164,7 +164,7 @@ class Retries(OnNode):
         self.after_a_minute(self.NEW, SHOW="timeout")
         self.assertEqual([self.queries.submitted, self.queries.completed], [len(self.statements)] * 2)
 
-    def test_only_the_active_coordinator_reports_servers(self):
+    def test_only_the_active_coordinator_reports_timeouts(self):
         self.start(has_reported=False)
         for self.is_active.return_value, problems in [(False, ""), (True, "catalogs.a: timeout"), (False, "")]:
             self.assertEqual(self.after_a_minute(self.OLD, SHOW="timeout"), problems)

@@ -19,11 +19,11 @@ class Health(unittest.TestCase):
         kills = [health.decide(health.State(0), "worker", ["alluxio-proxy"], now).kill for now in (60, 61)]
         self.assertEqual(kills, [(), ("alluxio-proxy",)])
 
-    def test_one_answer_begins_both_waits_anew(self) -> None:
+    def test_one_answer_resets_both_timers(self) -> None:
         silent = health.decide(health.State(0), "worker", ["presto"], 160).state
         self.assertEqual(health.decide(silent, "worker", [], 170).state, health.State(170))
 
-    def test_each_service_has_its_own_wait(self) -> None:
+    def test_each_service_has_its_own_timer(self) -> None:
         state = health.decide(health.State(0), "worker", ["alluxio"], 179).state
         decision = health.decide(state, "worker", ["presto", "alluxio"], 181)
         self.assertEqual((decision.kill, decision.problem), (("alluxio",), "alluxio does not answer"))
@@ -65,7 +65,7 @@ class Scaling(unittest.TestCase):
 
 
 class Drain(unittest.TestCase):
-    def test_when_a_node_may_end(self) -> None:
+    def test_drain_decisions(self) -> None:
         terms = drain.Terms.parse("60 fail")
         for role, seen, elapsed, action, status in [
             ("worker", drain.Observation(True, 2), 0, "WAIT", "draining, 2 queries left"),
@@ -81,12 +81,12 @@ class Drain(unittest.TestCase):
         ]:
             self.assertEqual(drain.decide(role, terms, seen, elapsed), drain.Decision(drain.Action[action], status))
 
-    def test_no_query_is_ended_while_aws_does_not_name_the_limit(self) -> None:
+    def test_drain_waits_while_the_timeout_is_unknown(self) -> None:
         self.assertIs(drain.decide("worker", None, drain.Observation(True, 1), 9999).action, drain.Action.WAIT)
 
 
 class Catalogs(unittest.TestCase):
-    def test_each_node_takes_a_list_in_its_own_way(self) -> None:
+    def test_action_by_role_and_state(self) -> None:
         for role, facts, action in [
             ("worker", "", "NOTHING"),
             ("worker", "changed", "WRITE_LOGINS"),

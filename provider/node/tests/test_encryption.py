@@ -24,7 +24,7 @@ def sent(text):
 
 
 class Encryption(TestCase):
-    def test_catalogs_send_it_and_keep_their_route(self):
+    def test_catalogs_are_encrypted_and_still_use_alluxio(self):
         self.assertEqual(sent(catalog()), {"s3.sse.type": "KMS", "s3.sse.kms-key-id": KEY})
         self.assertEqual(sent(catalog(engine=PRESTODB))["hive.s3.sse.enabled"], "true")
         for engine in (TRINO, PRESTODB):

@@ -39,7 +39,7 @@ def engine_comparisons(source: str) -> list[int]:
 
 
 class Engines(unittest.TestCase):
-    def test_the_distribution_is_known_by_its_libraries(self):
+    def test_distribution_is_detected_from_its_jars(self):
         for jar, expected in [
             ("io.trino_trino-main-483.jar", ("trino", 483, 25, "hkdf")),
             ("trino-main-435-e.1.jar", ("trino", 435, 21, "sha256")),
@@ -52,7 +52,7 @@ class Engines(unittest.TestCase):
             self.assertEqual(engines.create(**asdict(engine)), engine)
         self.assertRaisesRegex(NodeError, "presto.packageUri", engines.detect, ["guava-33.jar"])
 
-    def test_each_release_is_asked_for_its_workers_in_its_own_way(self):
+    def test_workers_path_and_token_key_by_release(self):
         trinos = [releases.trino(release) for release in (460, 476, 479, 483)]
         self.assertEqual(
             [f"{engine.workers_path()} {key_kind(engine)} {engine.java}" for engine in trinos],
@@ -69,7 +69,7 @@ class Engines(unittest.TestCase):
         ]:
             self.assertRaisesRegex(NodeError, f"^{inputs}: .*{engine.title}", engine.check, settings)
 
-    def test_the_table_has_every_engine_and_capability_that_the_code_names(self):
+    def test_table_lists_all_engines_and_capabilities(self):
         def names(kind):
             return {row[1] for row in tables.rows("engines") if row[0] == kind}
 

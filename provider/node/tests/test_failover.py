@@ -86,17 +86,17 @@ class Failover(unittest.TestCase):
             decision = decide(taken.state, Observation(False, True, True, True, holder), slot, 40 + later)
             self.assertEqual(decision.action is Action.LEAVE, leaves, (later, holder))
 
-    def test_an_address_that_was_handed_over_is_answered_at_once(self) -> None:
+    def test_handed_over_address_is_served_at_once(self) -> None:
         decision = decide(State(), Observation(False, False, False, True, "mine"), Slot(4, "mine", "", ""), 0)
         self.assertIs(decision.action, Action.ANSWER)
 
-    def test_a_handover_is_noticed_although_ec2_first_names_the_former_holder(self) -> None:
+    def test_handover_is_detected_after_a_stale_ec2_response(self) -> None:
         slot, silence = Slot(4, "mine", "", ""), Observation(False, False, False, True, "former")
         state = decide(State(), silence, slot, 0).state
         self.assertIs(decide(state, silence, slot, 3).action, Action.NOTHING)
         self.assertIs(decide(state, replace(silence, holder="mine"), slot, 3).action, Action.ANSWER)
 
-    def test_an_old_answer_of_ec2_does_not_undo_a_handover(self) -> None:
+    def test_stale_ec2_response_does_not_undo_a_handover(self) -> None:
         slot = Slot(1, "mine", "", "")
         state = decide(State(), Observation(False, False, False, True, "mine"), slot, 0).state
         self.assertIs(decide(state, Observation(False, True, True, True, "former"), slot, 1).action, Action.NOTHING)

@@ -23,13 +23,13 @@ class Installation(OnNode):
         iceberg_lengths.configure(replace(settings, mode=mode), engine)
         return any(self.home.glob("plugin/iceberg/*.jar"))
 
-    def test_only_coordinators_with_trinos_cache_get_it(self):
+    def test_installed_only_on_coordinators_with_trinos_cache(self):
         self.assertTrue(self.has_jar(COORDINATOR, "tiered"))
         self.assertTrue(self.has_jar(COORDINATOR, "embedded"))
         self.assertFalse(self.has_jar(COORDINATOR, "cluster"))
         self.assertFalse(self.has_jar(WORKER, "tiered"))
         self.assertFalse(self.has_jar(COORDINATOR, "tiered", PRESTODB))
 
-    def test_a_compile_error_fails_no_boot(self):
+    def test_compile_error_does_not_fail_the_boot(self):
         self.compile.side_effect = NodeError("cannot find symbol")
         self.assertFalse(self.has_jar(COORDINATOR, "tiered"))

@@ -27,7 +27,7 @@ class Inputs(unittest.TestCase):
             self.assertEqual(pem.normalized(form), plain, form)
         self.assertEqual(pem.normalized("A" * 60_000), "")
 
-    def test_the_properties_of_a_role_win_and_stay_text(self):
+    def test_role_properties_take_precedence_and_are_escaped(self):
         settings = replace(COORDINATOR, config='{"a": "1", "b": "2"}', role_config=json.dumps({"b": " \u00fc\\"}))
         text = folder.with_inline_properties(settings, {"config.properties": "c=3\n"})["config.properties"]
         read = {name: properties.unescape(value) for name, value in properties.read(text).items()}
@@ -51,7 +51,7 @@ class Inputs(unittest.TestCase):
         merged = folder.merge(COORDINATOR, own, {"config.properties": "query.max-total-memory=9GB"})
         self.assertEqual(properties.read(merged["config.properties"])["query.max-memory"], "9GB")
 
-    def test_each_release_signs_for_s3_tables_in_its_own_way(self):
+    def test_s3_tables_signing_by_release(self):
         for release, line in ((476, ".sigv4-enabled=true"), (483, ".security=SIGV4")):
             context = catalogs.Context(COORDINATOR, releases.trino(release), PLACE, has_keys=False)
             self.assertIn(line, catalogs.file(context, "a", ["!s3", "!tables", "s3.iam-role=a"]))

@@ -32,12 +32,12 @@ class Grants(OnNode):
             matches = [all(map(re.fullmatch, grants.patterns(tables), names)) for names in (covered, other)]
             self.assertEqual(matches, [True, False], tables)
 
-    def test_a_grant_to_read_hides_no_grant_to_write(self) -> None:
+    def test_read_grant_does_not_shadow_a_write_grant(self) -> None:
         both = [{"user": "a.b", "tables": "lake.*.*", "allow": allow} for allow in ("read", "write")]
         first = grants.rules(both)["tables"][0]
         self.assertEqual((first["user"], first["privileges"]), (r"a\.b", grants.WRITE))
 
-    def test_the_nodes_user_closes_no_section_that_a_file_leaves_open(self) -> None:
+    def test_node_user_rules_keep_omitted_sections_open(self) -> None:
         rules = grants.with_node_user({"tables": []})
         self.assertEqual((sorted(rules), rules["catalogs"][-1]), (["catalogs", "tables"], {"allow": "all"}))
 
@@ -47,7 +47,7 @@ class Grants(OnNode):
             first = next(rule for rule in rules if re.fullmatch(rule.get("user", ".*"), NODE_USER))
             self.assertEqual(first["allow"], expected)
 
-    def test_a_grant_covers_the_metadata_tables_of_its_table_and_no_other(self) -> None:
+    def test_grant_covers_only_its_table_and_metadata_tables(self) -> None:
         pattern = grants.rules([{"user": "ada", "tables": "pg.public.orders", "allow": "read"}])["tables"][0]["table"]
         names = ["orders", "orders$snapshots", "orders$archive"]
         self.assertEqual([bool(re.fullmatch(pattern, name)) for name in names], [True, True, False])
@@ -72,15 +72,15 @@ class Logins(OnNode):
         config = self.config(f"{PATTERN}=(.*)", metadata={})
         self.assertEqual((config["http-server.authentication.type"], PATTERN in config), ("PASSWORD", False))
 
-    def test_the_identity_provider_cannot_name_the_clusters_own_users(self) -> None:
+    def test_oidc_cannot_claim_internal_users(self) -> None:
         claims = [NODE_USER, "superset", "superset ", "\tstarburst-node", "superset@corp.example", "supersets"]
         self.assertEqual(self.users("", claims), [None] * 4 + claims[4:])
 
-    def test_the_folders_pattern_holds_and_cannot_name_them_either(self) -> None:
+    def test_custom_user_mapping_cannot_claim_internal_users(self) -> None:
         claims = ["ada@corp.example", "eve@other.example", "superset@corp.example", "superset @corp.example"]
         self.assertEqual(self.users(f"{PATTERN}=(.*)@corp\\\\.example", claims), ["ada", None, None, None])
 
-    def test_a_file_of_mappings_stops_the_boot_by_name(self) -> None:
+    def test_user_mapping_file_fails_the_boot(self) -> None:
         self.assertRaisesRegex(NodeError, "user-mapping.file", self.config, f"{login.OAUTH}.user-mapping.file=etc/a")
 
     def test_each_line_of_a_folder_takes_effect_or_is_reserved(self) -> None:

@@ -46,7 +46,7 @@ class ManySecrets(unittest.TestCase):
         self.assertEqual([self.batch.read(arn) for arn in ARNS[6:8]], ["canary-old", "canary-new"])
         self.assertRaises(secrets.GoneError, self.batch.read, ARNS[8])
 
-    def test_without_the_permission_to_list_they_take_turns(self):
+    def test_secrets_are_read_in_turns_without_list_permission(self):
         self.values, self.may_list = dict.fromkeys(ARNS, "canary-new"), False
         self.assertEqual([len(self.poll()) for _ in range(5)], [4] * 5)
         self.assertEqual({self.batch.read(arn) for arn in ARNS}, {"canary-new"})

@@ -10,7 +10,7 @@ from tests.world import OnNode
 
 
 class AlluxioJars(OnNode):
-    def test_only_the_searched_folders_leave_the_index(self):
+    def test_only_rest_folder_entries_are_removed(self):
         kept = {
             "alluxio/": b"",
             "alluxio/client/": b"",

@@ -30,13 +30,13 @@ class Tiers(unittest.TestCase):
         self.assertLessEqual(shares.alluxio + shares.proxy + TIERED.share_of_alluxio(shares.cache), 3 * 1024)
         self.assertEqual(shares.cache, memory.share(WORKER, 128 * 1024).cache)
 
-    def test_every_format_has_trinos_cache_and_delta_never_reaches_alluxio(self):
+    def test_all_formats_are_cached_and_delta_bypasses_alluxio(self):
         for connector in ("hive", "iceberg", "delta_lake"):
             text = catalogs.file(CONTEXT, "a", [f"connector.name={connector}", "!s3"])
             self.assertIn("fs.cache.enabled=true", text)
             self.assertEqual("security-mapping" in text, connector != "delta_lake")
 
-    def test_a_folder_that_configures_the_cache_gets_none_of_the_nodes_sizes(self):
+    def test_custom_cache_settings_drop_the_generated_sizes(self):
         name = "catalog/hive.properties"
         own = {"config.properties": "http-server.http.port=8080\n", name: catalogs.file(CONTEXT, "hive", ["!s3"])}
         for text in ("fs.cache.enabled=false", "fs.cache.max-disk-usage-percentages=50"):

@@ -17,7 +17,7 @@ def context(mode):
 
 
 class Presto(unittest.TestCase):
-    def test_another_engine_than_the_stated_one_fails_the_boot(self):
+    def test_distribution_mismatch_fails_the_boot(self):
         settings = replace(COORDINATOR, distribution="trino")
         self.assertRaisesRegex(NodeError, "is trino, but the package contains PrestoDB", PRESTODB.check, settings)
 
@@ -45,14 +45,14 @@ class Presto(unittest.TestCase):
         self.assertEqual(PRESTODB.catalog(hive | {"hive.allow-drop-table": "false"})["hive.allow-drop-table"], "false")
         self.assertNotIn("hive.allow-drop-table", PRESTODB.catalog(hive | {"hive.security": "read-only"}))
 
-    def test_a_folders_access_control_removes_what_conflicts_with_it(self):
+    def test_custom_access_control_overrides_conflicting_defaults(self):
         name, text = "catalog/hive.properties", catalogs.file(context("tiered"), "hive", ["connector.name=hive", "!s3"])
         own = {"config.properties": f"http-server.http.port={COORDINATOR.port}\n", name: text}
         merged = folder.merge(COORDINATOR, own, {name: "hive.security=read-only\nhive.s3.iam-role=arn\n"})[name]
         self.assertNotIn("hive.allow-", merged)
         self.assertEqual(properties.read(merged)["cache.enabled"], "false")
 
-    def test_a_secret_stays_one_value(self):
+    def test_substituted_secret_is_escaped(self):
         secret = "a\nb=c \\1 ${ENV:B}"
         config = properties.read(catalogs.with_values("url=x${ENV:A}\n", {"A": secret, "B": "other"}))
         self.assertEqual({name: properties.unescape(value) for name, value in config.items()}, {"url": f"x{secret}"})
@@ -62,6 +62,6 @@ class Presto(unittest.TestCase):
             log = "".join(f"-- Loading catalog {what} --\n" for what in loading) + "ERROR\tmain"
             self.assertEqual(refused(log), {"a-b"})
 
-    def test_a_folder_cannot_replace_the_files_of_the_passwords(self):
+    def test_folder_cannot_replace_the_authentication_files(self):
         for name in ("password-authenticator.properties", "access-control.properties"):
             self.assertRaisesRegex(NodeError, name, prestodb_login.files, {"config.properties": "", name: "a=b"})

@@ -55,7 +55,7 @@ class Forwarding(OnNode):
         polls = [(now, "bc", {"b": LEAVING, "c": READY}) for now in (0, 19, 20)]
         self.assertEqual(self.targets(*polls), ["leaving", "leaving", "to-c-proxy"])
 
-    def test_a_standby_that_was_added_later_gets_them(self):
+    def test_queries_go_to_a_standby_added_later(self):
         set_address = self.patch("starburst_node.proxy.service.set_address")
         polls = [(now, "c", {"c": READY}) for now in (0, 20)]
         self.assertEqual(self.targets(*polls, at_boot=()), ["leaving", "to-slot2-proxy"])
@@ -63,16 +63,16 @@ class Forwarding(OnNode):
         rendered = config.render(PLACE, [config.Listener("http", 8080)], 100, has_internal_tls=False)
         self.assertIn("backend to-slot2-proxy-http\nserver slot2 ", rendered)
 
-    def test_a_standby_of_an_older_template_gets_them_directly(self):
+    def test_queries_go_directly_to_a_standby_without_a_proxy(self):
         self.assertEqual(self.targets((0, "b", {}), (20, "b", {})), ["leaving", "to-b-engine"])
 
-    def test_a_successor_is_kept_through_a_pause_and_replaced_after_it(self):
+    def test_successor_is_replaced_only_after_a_long_pause(self):
         both = {"b": READY, "c": READY}
         polls = [(0, "bc"), (20, "bc"), (25, "c"), (49, "c"), (50, "c"), (70, "bc")]
         expected = ["leaving", "to-b-proxy", "leaving", "leaving", "leaving", "to-c-proxy"]
         self.assertEqual(self.targets(*[(*poll, both) for poll in polls]), expected)
 
-    def test_the_queries_of_a_successor_that_leaves_too_are_waited_for(self):
+    def test_drain_waits_for_queries_on_a_draining_successor(self):
         self.targets((0, "bc", {"b": READY}), (20, "bc", {"b": READY}), (23, "bc", {"b": LEAVING, "c": READY}))
         self.assertEqual((self.successor.slot.address, self.successor.queries_elsewhere), ("c", 2))
 
@@ -82,7 +82,7 @@ class Forwarding(OnNode):
     def test_one_failed_probe_refuses_no_query(self):
         self.assertEqual(self.targets((7, "", {}), (10, "b", {"b": READY})), ["leaving", "leaving"])
 
-    def test_they_are_refused_only_if_no_standby_will_be_ready(self):
+    def test_queries_are_refused_only_if_no_standby_will_be_ready(self):
         self.assertEqual(self.targets((0, "bc", {"b": LEAVING, "c": LEAVING})), ["refuse"])
         self.assertEqual(self.targets((20, "b", {"b": LEAVING})), ["refuse"])
         self.assertEqual(self.targets((0, "", {"b": READY}), (180, "", {"b": READY})), ["leaving", "refuse"])

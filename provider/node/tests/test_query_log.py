@@ -29,5 +29,5 @@ class Delivery(OnNode):
     def test_an_agent_that_never_sends_is_noticed(self):
         self.assertEqual(self.lost((0, 1, 0), (400, 1, 0)), [1])
 
-    def test_a_lag_a_quiet_time_and_a_rotation_lose_nothing(self):
+    def test_lag_idle_time_and_rotation_do_not_count_as_loss(self):
         self.assertEqual(self.lost((0, 3, 1), (400, 5, 2), (800, 5, 5), (1800, 1, 5), (2200, 1, 1)), [])

@@ -81,14 +81,14 @@ class QueryLog(WithRelay):
         self.assertEqual(len(second["text"]), query_log.LONGEST_TEXT)
         self.assertLess(len(lines[1]), 256_000)
 
-    def test_another_process_writes_no_record(self) -> None:
+    def test_record_without_the_key_is_rejected(self) -> None:
         for headers in ({}, {query_log.KEY_HEADER: "guess"}):
             with closing(HTTPConnection("127.0.0.1", self.relay.server_port, timeout=30)) as connection:
                 connection.request("POST", "/queries", json.dumps(event("a")).encode(), headers)
                 self.assertEqual(connection.getresponse().status, 404)
         self.assertFalse((self.home / "log").exists())
 
-    def test_a_record_that_does_not_fit_the_disk_is_asked_for_again(self) -> None:
+    def test_full_disk_makes_trino_resend_the_record(self) -> None:
         (self.home / "log").symlink_to("/dev/full")
         self.assertEqual((self.post(event("a")), records.count(self.home / "count")), (503, ("trino", 0)))
         (self.home / "log").unlink()
@@ -105,7 +105,7 @@ class LostRecords(OnNode):
             lost.append(newly)
         return lost
 
-    def test_a_record_is_lost_once_trino_has_given_it_up_and_is_counted_once(self) -> None:
+    def test_abandoned_record_counts_as_lost_once(self) -> None:
         late = query_log.GIVEN_UP_AFTER + 10
         looks = [(0, 0, 0), (10, 5, 2), (20, 5, 3), (late, 9, 7), (late * 3, 9, 7)]
         self.assertEqual(self.lost(looks), [0, 0, 0, 2, 0])
@@ -195,7 +195,7 @@ class Tokens(WithRelay):
         others = [{"aud": "wiki"}, {"aud": "account", "azp": "wiki"}, {}]
         self.assertEqual(self.accepted(*(self.jwt(**claims) for claims in own + others)), [True] * 4 + [False] * 3)
 
-    def test_without_userinfo_a_jwt_needs_a_signature_of_the_identity_provider(self) -> None:
+    def test_jwt_signature_is_checked_without_userinfo(self) -> None:
         self.configure(oidc_userinfo=False)
         for name in ("R", "E"):
             self.add_key(name)

@@ -31,7 +31,7 @@ class Trino(unittest.TestCase):
                 self.assertIn(line, text)
                 self.assertNotIn("timeout=2m", text)
 
-    def test_a_short_cause_shows_where_it_is_cut(self) -> None:
+    def test_truncated_cause_ends_with_an_ellipsis(self) -> None:
         missing = "No factory for connector 'delta_lake'."
         self.assertEqual(catalogs.short_cause(f"{missing} Available factories: [hive, iceberg]"), missing)
         self.assertEqual(catalogs.short_cause("a" * 200), "a" * 87 + "...")
@@ -46,7 +46,7 @@ class Trino(unittest.TestCase):
             text = trino.config_properties(WORKER, releases.trino(release), PLACE, "") + catalog(release, "hive")
             self.assertEqual([part for part in present + absent if part in text], present, release)
 
-    def test_the_timeout_of_s3_has_the_name_that_the_release_knows(self) -> None:
+    def test_s3_timeout_property_by_release(self) -> None:
         for release, name in [(476, "s3.socket-read-timeout="), (477, "s3.socket-timeout=")]:
             text = catalog(release, "hive")
             self.assertEqual((name in text, text.count("s3.socket-")), (True, 1), release)
@@ -66,31 +66,31 @@ class Trino(unittest.TestCase):
             context = catalogs.Context(WORKER, releases.trino(release), place, has_keys=False)
             self.assertIn(line, catalogs.file(context, "a", ["connector.name=hive", "!s3"]).splitlines())
 
-    def test_a_catalog_with_a_role_assumes_it_with_the_nodes_own_credentials(self) -> None:
+    def test_catalog_role_is_assumed_with_node_credentials(self) -> None:
         for release, has_type in [(476, False), (483, True)]:
             context = catalogs.Context(WORKER, releases.trino(release), PLACE, has_keys=False)
             text = catalogs.file(context, "a", ["connector.name=hive", "!s3", "s3.iam-role=arn"])
             self.assertEqual(("s3.auth-type=IAM_ROLE" in text, "security-mapping" in text), (has_type, False))
 
-    def test_delta_lake_goes_past_the_cache(self) -> None:
+    def test_delta_lake_bypasses_alluxio(self) -> None:
         self.assertIn("security-mapping", catalog(483, "iceberg"))
         self.assertEqual([name for name in s3_routes.PLUGINS if name.startswith(("delta", "iceberg"))], ["iceberg"])
         for release in (460, 483):
             self.assertNotRegex(catalog(release, "delta_lake"), "39999|security-mapping")
 
-    def test_requests_for_metrics_have_a_user_where_trino_asks_for_passwords_and_nobody_wrote_rules(self) -> None:
+    def test_metrics_user_is_set_with_a_login_and_no_rules(self) -> None:
         settings = replace(COORDINATOR, metrics=True, access_list="arn")
         login = {"config.properties": "http-server.authentication.type=PASSWORD\n"}
         folders = [login, {"config.properties": ""}, login | {"access-control.properties": ""}]
         configs = [access.of_coordinator(settings, etc)["config.properties"] for etc in folders]
         self.assertEqual(["management.user=metrics" in text for text in configs], [True, False, False])
 
-    def test_a_value_stays_text_in_a_statement(self) -> None:
+    def test_statement_values_are_quoted(self) -> None:
         value = "it's \\ \U0001f511"
         statement = catalogs.create_statement("a", f"connector.name=mysql\nurl={properties.escape(value)}\n")
         self.assertEqual(statement, "CREATE CATALOG \"a\" USING mysql WITH (\"url\" = 'it''s \\ \U0001f511')")
 
-    def test_the_table_of_sizes_says_what_nodes_do(self) -> None:
+    def test_documented_sizes_match_the_code(self) -> None:
         table = (PROJECT / "docs/sizing-and-costs.md").read_text().partition("| instance type |")[2]
         rows = table.partition("\n\n")[0].splitlines()[2:]
         self.assertGreaterEqual(len(rows), 5)
@@ -112,7 +112,7 @@ class Folder(unittest.TestCase):
         own = {"config.properties": "coordinator=false\nhttp-server.http.port=8080\na=1\n", **access.of_worker("x")}
         return properties.read(folder.merge(WORKER, own, {"config.properties": text})["config.properties"])
 
-    def test_the_users_properties_win_in_every_spelling_except_the_computed_ones(self) -> None:
+    def test_user_properties_override_all_but_computed_ones(self) -> None:
         for text in ("a=2", " a : 2\r\n", "a 2\ncoordinator=true\n", "a=\\\n  2\n"):
             self.assertEqual(self.merged(text), {"coordinator": "false", "http-server.http.port": "8080", "a": "2"})
 
@@ -122,7 +122,7 @@ class Folder(unittest.TestCase):
     def test_an_empty_file_changes_nothing(self) -> None:
         self.assertEqual(self.merged("")["a"], "1")
 
-    def test_what_the_node_needs_cannot_be_changed(self) -> None:
+    def test_reserved_properties_are_rejected(self) -> None:
         for text in ("http-server.http.port=1", "http-server.http.enabled=false", "access-control.config-files=x"):
             self.assertRaisesRegex(NodeError, "presto.workerConfiguration sets", self.merged, text)
 
@@ -133,11 +133,11 @@ class Alluxio(unittest.TestCase):
             text = alluxio.site(replace(WORKER, s3_endpoint=endpoint), PLACE, S3Secrets())
             self.assertEqual("secure.http.enabled=true" in text, is_secure, endpoint)
 
-    def test_it_asks_the_region_of_the_root_mount(self) -> None:
+    def test_it_uses_the_region_of_the_root_mount(self) -> None:
         site = alluxio.site(WORKER, replace(PLACE, root_region="eu-west-3"), S3Secrets("", "", ""))
         self.assertEqual(("eu-west-3" in site, PLACE.region in site), (True, False))
 
-    def test_the_servers_jar_comes_first_in_any_order_of_the_folder(self) -> None:
+    def test_server_jar_is_first_on_the_class_path(self) -> None:
         jars = [Path(f"alluxio-{name}-2.9.4.jar") for name in ("client", "server")]
         for listed in (jars, jars[::-1]):
             self.assertEqual(alluxio.class_path(listed).split(":")[1:], [str(jar) for jar in jars[::-1]])
@@ -150,7 +150,7 @@ class Alluxio(unittest.TestCase):
 
 
 class Texts(unittest.TestCase):
-    def test_every_editor_gives_the_same_text(self) -> None:
+    def test_encodings_and_line_endings_are_normalized(self) -> None:
         text = "echo gr\u00fc\u00df\nexit\n"
         for encoding in ("utf-8", "utf-8-sig", "utf-16"):
             for end in ("\n", "\r\n", "\r"):

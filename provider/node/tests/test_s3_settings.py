@@ -35,7 +35,7 @@ class OwnSettings(OnNode):
         s3_routes.configure(SETTINGS, Cluster(PLACE, engine, [], has_keys=True), "key")
         return files.read(self.home / "catalog/lake.properties")
 
-    def test_such_a_catalog_bypasses_alluxio(self):
+    def test_catalog_with_own_s3_settings_bypasses_alluxio(self):
         for line in [KMS, "s3.aws-access-key=own\n", "s3.endpoint=https://own\n", "s3.canned-acl=PRIVATE\n"]:
             text = self.after_boot(USUAL + line)
             self.assertIn(line, text)
@@ -56,7 +56,7 @@ class OwnSettings(OnNode):
         self.after_boot(USUAL)
         self.assertNotIn("127.0.0.1", files.read(paths.S3_MAPPING))
 
-    def test_no_node_bypasses_alluxio_alone(self):
+    def test_compiler_timeout_fails_the_boot_in_cluster_mode(self):
         self.install.side_effect = NodeError("java did not end")
         self.assertRaisesRegex(NodeError, "did not end", self.after_boot, USUAL)
 
@@ -66,7 +66,7 @@ class OwnSettings(OnNode):
         files.write(paths.S3_MAPPING, '{"mappings": [{"user": "ada", "iamRole": "narrow"}]}')
         self.assertEqual(self.after_boot(USUAL + KMS), USUAL + KMS)
 
-    def test_only_a_usual_catalog_reads_preloaded_folders(self):
+    def test_only_default_s3_settings_read_preloaded_folders(self):
         tiered = replace(SETTINGS, mode="tiered")
         usual = catalogs.file(replace(CONTEXT, settings=tiered), "lake", ["connector.name=iceberg", "!s3"])
 

@@ -14,7 +14,7 @@ class Services(unittest.TestCase):
     def test_the_manual_converts_mysql_as_the_node_does(self) -> None:
         self.assertIn("\n".join(metastore.MYSQL_TO_UTF8), (PROJECT / "docs/tables.md").read_text())
 
-    def test_only_a_running_server_accepts_its_connections(self) -> None:
+    def test_unaccepted_connections_are_detected(self) -> None:
         with socket.create_server(("127.0.0.1", 0)) as server, socket.create_connection(server.getsockname()):
             port = server.getsockname()[1]
             self.assertFalse(network.has_accepted_all(port))

@@ -27,7 +27,7 @@ class Settings(unittest.TestCase):
             port = parsed.metastore_port if role == "metastore" else parsed.port
             self.assertEqual((type(parsed), port, parsed.metrics, parsed.stack), (kind, 80, True, "a=b"))
 
-    def test_a_value_with_a_line_break_becomes_no_other_setting(self) -> None:
+    def test_line_break_cannot_inject_a_setting(self) -> None:
         for host in ("db\nscript=s3://tenant/x.sh", "db\n", "db\rb=c", "db\tb"):
             text = text_of("worker", stack="analytics", metastore_host=host)
             self.assertRaisesRegex(NodeError, "line break", settings.parse, text)

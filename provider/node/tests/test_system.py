@@ -24,7 +24,7 @@ UPLOADED = f"s3://assets/starburst/analytics/bootstrapScript-{NAME}.sh"
 
 
 class PacketFilter(OnNode):
-    def test_a_failed_check_is_no_missing_rule(self) -> None:
+    def test_iptables_error_is_not_treated_as_a_missing_rule(self) -> None:
         missing, failed = (process.ProcessError("iptables", status, "") for status in (1, 4))
         run = self.patch("starburst_node.system.process.run", side_effect=[missing, failed])
         network.unblock({"10.0.0.9"})
@@ -44,7 +44,7 @@ class Files(OnNode):
         self.assertRaises(OSError, files.write, self.home / "file", "new")
         self.assertEqual([file.read_text() for file in self.home.iterdir()], ["old"])
 
-    def test_a_program_that_hangs_is_ended(self) -> None:
+    def test_hanging_program_is_killed(self) -> None:
         self.assertRaisesRegex(NodeError, "did not end", process.run, "sh", "-c", "sleep 60 & wait", timeout=0.05)
 
 
@@ -71,13 +71,13 @@ class Trust(OnNode):
         files.write(self.home / "bin/aws", f'#!/bin/sh\ncp {self.home}/object "$5"\n', executable=True)
         self.patch("os.environ", new={"PATH": f"{self.home}/bin:{os.environ['PATH']}"})
 
-    def test_the_right_script_runs_and_does_not_stay(self) -> None:
+    def test_verified_script_runs_and_is_deleted(self) -> None:
         self.every_bucket_answers(RIGHT)
         configuration.run_script(self.node, replace(WORKER, script=UPLOADED))
         self.assertEqual(files.read(self.home / "node.log"), "the right one ran as worker in us-east-1\n")
         self.assertFalse((self.home / "user-script.sh").exists())
 
-    def test_a_script_that_opens_its_output_again_erases_no_log(self) -> None:
+    def test_script_that_reopens_stderr_keeps_the_log(self) -> None:
         self.every_bucket_answers(b"echo one; echo two >/dev/stderr")
         configuration.run_script(self.node, replace(WORKER, script="s3://own/a"))
         self.assertEqual(files.read(self.home / "node.log"), "one\ntwo\n")
@@ -123,7 +123,7 @@ class Trust(OnNode):
         wheels = SupersetSettings("", "", "", mirror="s3://mirror", superset_sha256=SUM)
         self.assertRaisesRegex(NodeError, "wheels.tar has another checksum", superset.boot, self.node, wheels)
 
-    def test_superset_takes_only_the_list_that_the_tests_install(self) -> None:
+    def test_superset_pins_match_the_tested_requirements(self) -> None:
         lines = (PROJECT / "tests/clients/python/requirements-superset.txt").read_bytes().splitlines(keepends=True)
         listed = b"".join(line for line in lines if not line.startswith(b"#"))
         self.assertEqual(superset.LIST_SHA256, hashlib.sha256(listed).hexdigest())

@@ -84,7 +84,7 @@ class Order(OnNode):
         with self.assertRaisesRegex(NodeError, "wrong settings"):
             boot.start_worker(self.node, TIERED, CLUSTER, KEYS, mock.Mock(), mock.Mock(), mock.Mock())
 
-    def test_a_silent_coordinator_has_no_serving_worker(self):
+    def test_unresponsive_coordinator_means_no_serving_worker(self):
         ask = self.patch("starburst_node.system.trino.Trino.has_active_worker", side_effect=[True, NodeError("503")])
         new_generation = replace(CLUSTER, place=replace(PLACE, awaits_handover=True))
         answers = [run.has_serving_worker(TIERED, cluster) for cluster in (new_generation, CLUSTER, CLUSTER)]
@@ -137,7 +137,7 @@ class Failures(OnNode):
         self.warm_up()
         self.trino.execute.assert_called_once()
 
-    def test_an_answer_has_another_form(self):
+    def test_a_response_is_malformed(self):
         self.trino.execute.side_effect = KeyError("nextUri")
         self.warm_up()
 
@@ -185,5 +185,5 @@ class Files(OnNode):
         self.assertNotIn("s3.security-mapping.enabled", catalog)
         self.assertTrue(catalog["fs.cache.directories"].startswith(str(self.home)))
 
-    def test_a_quote_in_the_root_mount_stays_text(self):
+    def test_quote_in_the_root_mount_is_escaped(self):
         self.assertIn("location = 's3://b/it''s/hive'", statements.sequences(["hive"], "s3://b/it's")[0][1])

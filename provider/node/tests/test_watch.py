@@ -23,7 +23,7 @@ from tests.world import CLUSTER, COORDINATOR, PLACE, WORKER, OnNode, workers_gro
 
 
 class Duties(OnNode):
-    def test_one_that_hangs_or_raises_stops_no_other(self) -> None:
+    def test_hanging_or_failing_duty_does_not_stop_others(self) -> None:
         stop, turns = threading.Event(), threading.Semaphore(0)
         self.addCleanup(stop.set)
         # No status can be written there either.
@@ -85,7 +85,7 @@ class Measuring(OnNode):
     def test_waiting_tasks_add_workers(self) -> None:
         self.assertEqual(self.published(self.with_waiting_tasks(40)), [2])
 
-    def test_queued_queries_add_none(self) -> None:
+    def test_queued_queries_add_no_workers(self) -> None:
         self.assertEqual(self.published(self.with_waiting_tasks(2, queued=100)), [0])
 
     def test_booting_workers_are_not_doubled(self) -> None:
@@ -99,7 +99,7 @@ class Measuring(OnNode):
         self.assertEqual(self.published(self.with_waiting_tasks(0)), [-1])
         self.assertEqual(self.published(self.with_waiting_tasks(0), successors=("127.0.0.1",)), [0])
 
-    def test_an_unknown_answer_publishes_nothing(self) -> None:
+    def test_malformed_response_publishes_nothing(self) -> None:
         self.assertEqual(self.published({"/v1/query": [{"other": "form"}]}), [])
 
 
@@ -112,7 +112,7 @@ class Draining(OnNode):
             }
             self.assertEqual(Trino(CLUSTER.engine, "", "", self.serve(answers), "").oldest_query("127.0.0.1"), age)
 
-    def test_a_worker_waits_anew_after_a_refused_order_and_after_a_new_query(self) -> None:
+    def test_shutdown_retry_or_new_query_resets_the_idle_time(self) -> None:
         self.patch("starburst_node.system.machine.runs")
         clock = self.patch("starburst_node.watch.leaving.time").monotonic
         trino = mock.Mock(**{"shut_down.side_effect": [NodeError("no answer"), None]})
@@ -183,7 +183,7 @@ class Draining(OnNode):
 
 
 class Replacement(OnNode):
-    def test_a_rebooted_node_asks_for_it_at_once(self) -> None:
+    def test_rebooted_node_requests_replacement(self) -> None:
         self.start_watch("i-1", "run")
         self.assertEqual(len(self.aws.requests("set-instance-health")), 1)
 
@@ -192,11 +192,11 @@ class Replacement(OnNode):
         self.assertRaises(TimeoutError, self.start_watch, "i-other", "run")
         self.assertEqual(self.aws.calls, [])
 
-    def test_a_restarted_watch_does_not_ask(self) -> None:
+    def test_restarted_watch_does_not_request_replacement(self) -> None:
         self.assertFalse(self.start_watch("i-1", "."))
         self.assertEqual(self.aws.requests("set-instance-health"), [])
 
-    def test_a_rebooted_node_only_leaves(self) -> None:
+    def test_rebooted_node_starts_no_other_duties(self) -> None:
         # The second time, only the watch has restarted.
         self.assertEqual([self.start_watch("i-1", "run") for _ in range(2)], [True, True])
 
@@ -225,7 +225,7 @@ class Replacement(OnNode):
         run.run(self.node, "")
         return with_engine.call_args.args[2].is_set()
 
-    def test_a_node_that_recovers_first_is_ready_again(self) -> None:
+    def test_node_that_recovers_before_replacement_is_ready(self) -> None:
         clock, answers = self.patch("time.monotonic", return_value=0), mock.Mock(side_effect=[False, True, True])
         self.patch("starburst_node.system.machine.kill")
         health = Health(self.node, {"presto": answers})
