@@ -77,7 +77,8 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     configuration.leave_out_missing_agents()
     s3_routes.configure(settings, cluster, keys.access_key)
     encryption.configure_exchange(settings, cluster.engine)
-    iceberg_lengths.configure(settings, cluster.engine)
+    # Compiles while the proxy and Alluxio start. The steps above can change the plugin's jars.
+    compiled = waiting.in_background(partial(iceberg_lengths.configure, settings, cluster.engine))
     if isinstance(settings, CoordinatorSettings) and settings.has_relay:
         relay.start(cluster.trino(settings))
     if isinstance(settings, CoordinatorSettings):
@@ -90,12 +91,15 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     started = services.Services(lambda service: service == "presto" and _leave_out_refused(node, loaded))
     start_engine = partial(_start_engine, node, settings, cluster, started, loaded)
     if isinstance(settings, CoordinatorSettings):
-        start_engine(waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares, found)))
+        storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares, found))
+        compiled.result()
+        start_engine(storage_answers)
         node.begin("testing the proxy")
         ClientPath(settings, place).wait()
         with tolerated("the client address was not configured, and the watch will retry"):
             _answer_clients(node, cluster)
     else:
+        compiled.result()
         start_worker(node, settings, cluster, keys, shares, started, start_engine)
 
 
