@@ -7,7 +7,7 @@ use starburst_core::path::Path;
 use starburst_core::value::Value;
 use starburst_schema::codes::stack::ROLLBACK_FAILED;
 
-use super::duplicates::{same_name, same_stack};
+use super::duplicates::{record_create, same_name, same_stack};
 use super::provider::{Operation, Provider};
 use super::values::encode::encode;
 use super::values::private::Private;
@@ -107,6 +107,7 @@ async fn create(provider: &Provider, change: &ApplyRequest) -> Result<wire::Resp
     let private = Private { apply: provider.next_apply(), ..Private::default() };
     let mut response = match result {
         Ok(applied) => {
+            record_create(&applied.id, &inputs)?;
             provider.run().record_apply(&applied.id, &private.apply);
             let next = cluster::next_step(&inputs, &operation.ports().identity.region());
             with_diagnostics(response(change, &inputs, &applied, private), diagnostics::notes(READY, next.as_slice()))
@@ -116,6 +117,7 @@ async fn create(provider: &Provider, change: &ApplyRequest) -> Result<wire::Resp
             null_response(diagnostics::failure(&failure, &CLUSTER))
         }
         Err(FailedApply { failure, partial: Some(partial) }) => {
+            record_create(&partial.id, &inputs)?;
             let found = partial_create_diagnostics(failure);
             provider.run().record_apply(&partial.id, &private.apply);
             with_diagnostics(response(change, &inputs, &partial, private), found)

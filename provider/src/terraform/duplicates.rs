@@ -7,6 +7,7 @@ use starburst_schema::codes::refused::NAME_TAKEN;
 use starburst_schema::fields::stack;
 
 use super::run::Run;
+use super::siblings::{self, Fact, Origin};
 use super::values::diagnostics;
 use super::values::shapes::CLUSTER;
 use super::wire::Diagnostic;
@@ -16,12 +17,15 @@ use super::wire::Diagnostic;
 pub fn record(
     run: &mut Run,
     prior: Option<&Prior>,
+    origin: Origin,
     inputs: &Inputs,
     plan: &Plan,
 ) -> Result<Option<String>, Vec<Diagnostic>> {
     if let Some(prior) = prior.filter(|_| plan.replace.is_empty()) {
         run.kept.insert(prior.id.clone(), prior.clone());
-        return destroys_kept(run, &prior.id).map_or(Ok(None), |error| Err(vec![error]));
+        siblings::record(Fact::Kept(origin), &prior.id);
+        let error = destroys_kept(run, &prior.id, Fact::Destroyed(origin.other()));
+        return error.map_or(Ok(None), |error| Err(vec![error]));
     }
     let Some(stack) = run.new_stack(inputs) else { return Ok(None) };
     if let Some(prior) = prior {
@@ -38,17 +42,26 @@ pub fn record(
 }
 
 /// Records the plan of a destroy. Returns an error if another object keeps the stack.
-pub fn record_destroy(run: &mut Run, id: &str) -> Option<Diagnostic> {
+pub fn record_destroy(run: &mut Run, id: &str, origin: Origin) -> Option<Diagnostic> {
     run.destroyed.insert(id.to_owned());
-    destroys_kept(run, id)
+    siblings::record(Fact::Destroyed(origin), id);
+    destroys_kept(run, id, Fact::Kept(origin.other()))
 }
 
-fn destroys_kept(run: &Run, id: &str) -> Option<Diagnostic> {
+/// Returns an error if a create has adopted the stack that a resource of another provider instance creates.
+pub fn record_create(id: &str, inputs: &Inputs) -> Result<(), Vec<Diagnostic>> {
+    if siblings::record(Fact::Created, id) { Ok(()) } else { Err(vec![same_name(inputs)]) }
+}
+
+/// One client can keep an object and later destroy it, as in `terraform test`. So only an object of another origin
+/// counts as the `opposite` in other processes.
+fn destroys_kept(run: &Run, id: &str, opposite: Fact) -> Option<Diagnostic> {
     let detail = format!(
         "Two resources in the state refer to stack {id}. The plan destroys one, which would delete the cluster of the \
          other. Run `terraform state rm ADDRESS` for the one that is no longer in the configuration."
     );
-    run.destroys_kept(id).then(|| diagnostics::error("The cluster is in the state twice", detail))
+    (run.destroys_kept(id) || siblings::is_recorded(opposite, id))
+        .then(|| diagnostics::error("The cluster is in the state twice", detail))
 }
 
 /// Returns the error for two resources with the same stack name. They would share one stack, and destroying either

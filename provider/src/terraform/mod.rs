@@ -7,6 +7,7 @@
 //!   handle the calls.
 //! - `planned` computes the planned state; `upgrade` reads states from other plugin versions.
 //! - `identity` defines the stack owner and the resource identity.
+//! - `duplicates` finds resources that refer to one stack, also through `siblings` in other provider instances.
 //! - `program` finds misspelled arguments that the client silently drops.
 //!
 //! This module must not use the AWS SDK or hard-code the names of cluster fields. A plan depends only on the request
@@ -38,6 +39,7 @@ mod read;
 mod request;
 mod run;
 pub mod server;
+mod siblings;
 pub mod transport;
 mod upgrade;
 pub mod values;

@@ -13,6 +13,7 @@ use starburst_schema::codes::input::UNREADABLE_FILE;
 
 use super::planned::StatePlanner;
 use super::provider::{Operation, Provider};
+use super::siblings::Origin;
 use super::values::encode::encode;
 use super::values::private::{Planned, Private};
 use super::values::shapes::CLUSTER;
@@ -71,8 +72,13 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     // cluster to be destroyed by the next run, whereas an error in the apply itself restores it.
     let replaced_stack = private.planned.as_ref().and_then(|planned| planned.stack.clone());
     let forced = replaced_stack.as_ref().filter(|_| prior.is_none()).and_then(|id| provider.run().kept.remove(id));
-    let replaced_stack =
-        replaced_stack.or(duplicates::record(&mut provider.run(), prior.as_ref(), &checked.inputs, &change)?);
+    let replaced_stack = replaced_stack.or(duplicates::record(
+        &mut provider.run(),
+        prior.as_ref(),
+        Origin::of(&private.apply),
+        &checked.inputs,
+        &change,
+    )?);
     if provider.session.is_unknown() && deferred.is_none() && (forced.is_some() || !change.replace.is_empty()) {
         return Err(vec![diagnostics::violation(&guard::unchecked_replacement(), &CLUSTER)]);
     }
@@ -131,9 +137,10 @@ fn changed_since_refresh(changed: Violation) -> Violation {
 fn plan_destroy(provider: &Provider, stored: Option<&Value>, request: &wire::Request) -> wire::Response {
     let id = stored.and_then(|stored| stored.at(&Path::root().key("id")).as_text()).unwrap_or_default();
     let mut planned_private = request.prior_private.clone();
-    let mut superseded = false;
+    let (mut superseded, mut origin) = (false, Origin::Import);
     if let Ok(private) = Private::parse(&request.prior_private) {
         provider.run().record_apply(id, &private.apply);
+        origin = Origin::of(&private.apply);
         superseded = private.superseded || provider.run().is_superseded(id, &private.apply);
         // A crash in an apply leaves its plan in the state.
         if superseded != private.superseded || private.planned.is_some() {
@@ -144,7 +151,7 @@ fn plan_destroy(provider: &Provider, stored: Option<&Value>, request: &wire::Req
     let found = if superseded {
         Some(diagnostics::warning("The stack will not be deleted", detail))
     } else {
-        duplicates::record_destroy(&mut provider.run(), id)
+        duplicates::record_destroy(&mut provider.run(), id, origin)
     };
     wire::Response {
         planned_state: Some(encode(None, &CLUSTER)),

@@ -59,6 +59,50 @@ fn a_replacement_needs_its_own_name() -> Result<()> {
     })
 }
 
+/// Returns a configuration with a cluster named `shared` under each of these provider aliases.
+fn with_aliases(aliases: &[&str]) -> String {
+    let cluster = |alias: &&str| {
+        format!(
+            r#"resource "starburst_presto_alluxio_cluster" "{alias}" {{
+                 provider = starburst.{alias}
+                 network  = {{ subnet_id = "subnet-0a0a0a0a0a0a0a0a0" }}
+                 ec2      = {{ worker_count = 1 }}
+                 alluxio  = {{ s3_root_mount = "s3://analytics-data/shared" }}
+                 stack    = {{ name = "shared" }}
+               }}
+            "#
+        )
+    };
+    let head = r#"terraform {
+          required_providers { starburst = { source = "presto-alluxio/starburst" } }
+        }
+        provider "starburst" { alias = "a" }
+        provider "starburst" { alias = "b" }
+    "#;
+    head.to_owned() + &aliases.iter().map(cluster).collect::<String>()
+}
+
+#[test]
+fn provider_aliases_cannot_share_a_stack() -> Result<()> {
+    let run = |client| {
+        let backend = Backend::start(Aws::Model, 600.0)?;
+        let options = ProjectOptions::new(client, &[("main.tf", &with_aliases(&["a", "b"]))]);
+        let project = TerraformProject::new(ProjectOptions { env: backend.env(), ..options })?;
+        project.apply(&[])?.failure()?;
+        let created = project.run(&["state", "list"])?.success()?.stdout;
+        let other = if created.trim().ends_with(".a") { "b" } else { "a" };
+        ensure!(created.lines().count() == 1, "{created}");
+
+        project.write("main.tf", &with_aliases(&[other]))?;
+        project.run(&["import", &format!("starburst_presto_alluxio_cluster.{other}"), "shared"])?.success()?;
+        let refused = project.apply(&[])?.failure()?.text();
+        ensure!(refused.contains("in the state twice"), "{refused}");
+        project.run(&["state", "rm", created.trim()])?.success()?;
+        project.destroy()?.success().map(drop)
+    };
+    or_skip([Client::Terraform115, Client::Tofu].into_iter().try_for_each(run))
+}
+
 #[test]
 fn an_import_under_a_new_address_keeps_the_cluster() -> Result<()> {
     with_clusters(|project| {

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 /// The only supported major version of the plugin protocol. Any minor version works.
 pub const PROTOCOL: u32 = 6;
 /// Environment variable that identifies the parent process as a client.
-const COOKIE: &str = "TF_PLUGIN_MAGIC_COOKIE";
+pub(crate) const COOKIE: &str = "TF_PLUGIN_MAGIC_COOKIE";
 /// Its value, the same under Terraform and OpenTofu.
 const COOKIE_VALUE: &str = "d602bf8f470bc67ca7faa0386276bbdd4330efaf76d1a219cb4d6991ca9872b2";
 /// The version of the handshake line itself.
