@@ -15,6 +15,7 @@ pub(crate) mod preview;
 mod recreate;
 mod retained_groups;
 pub(crate) mod revert;
+mod roll_parameters;
 mod send;
 mod undo_log;
 mod vcpus;
@@ -185,6 +186,7 @@ async fn update_stack(
     let Checked { plan, scaled, sends_size, versions, request, state, facts } =
         unless_cancelled(ports, checked(context, prior, inputs, plan)).await?;
     let limit = timeout.unwrap_or_else(|| default_update_timeout(prior, inputs, &plan));
+    let of_repair = (!state.drifted.is_empty()).then(|| recreate::options_of_repair(request.clone()));
     let mut operation = operation(requester, inputs, Goal::Update, Some(prior), Some(request), limit);
     operation.changes_nothing = !plan.changes_parameters();
     operation.early_scale_in = workers::rollback::early_scale_in(prior, inputs, &plan, scaled.as_ref());
@@ -230,7 +232,9 @@ async fn update_stack(
         };
         groups::restore_sizes(ports, &prior.id, &group.name, to_restore).await;
     }
-    let applied = revert::finish_update(ports, inputs, applied, &stack, deadline).await.map_err(remember_sizes)?;
+    let applied = Box::pin(revert::finish_update(ports, inputs, applied, &stack, of_repair, deadline))
+        .await
+        .map_err(remember_sizes)?;
     Ok((applied, stack, plan))
 }
 
@@ -314,7 +318,7 @@ pub async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> 
                 .is_some_and(|zone| !zone.is_empty())
                 && !prior.inputs.uses_custom_template()
             {
-                ports.progress.report(Progress::Info(Message::new(SNAPSHOTS_KEPT)));
+                ports.progress.report(Progress::Warning(Message::new(SNAPSHOTS_KEPT)));
             }
             Ok(())
         }

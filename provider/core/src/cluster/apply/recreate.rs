@@ -1,23 +1,17 @@
 //! Recreates deleted resources. That comes before the update, which would fail on them.
 
-use std::collections::BTreeMap;
-
-use starburst_schema::fields::ec2;
 use starburst_schema::node_groups::NodeGroup;
-use starburst_schema::{DerivedParameter as Parameter, Effect, FIELDS, NODE_GROUPS, Role};
+use starburst_schema::{DerivedParameter as Parameter, Effect, FIELDS, NODE_GROUPS};
 
 use super::drift_change_set::DriftChangeSet;
 use super::undo_log::{End, UndoLog};
-use super::{Checked, DEFAULT_TIMEOUT, checked, operation, stack_is_gone};
+use super::{Checked, DEFAULT_TIMEOUT, checked, operation, roll_parameters, stack_is_gone};
 use crate::cluster::api::{Context, Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::interruption::{interrupted, unless_cancelled};
 use crate::cluster::observe::read::existing_stack;
 use crate::cluster::plan::{repair, rolls};
 use crate::cluster::request::{builder, deployed};
-use crate::cluster::stack_groups;
-use crate::cluster::workers::owner::Owner;
 use crate::failure::Failure;
 use crate::ports::{OnFailure, ParameterValue, Ports, Stack, StackRequest, until_cancelled};
 use crate::stack::status::StackStatus;
@@ -61,10 +55,10 @@ async fn revert_all(
     deadline: Option<Timestamp>,
 ) -> Result<Prior, Failure> {
     let Some(sent) = main.request.clone() else { return Ok(prior.clone()) };
-    // Express mode would not wait for new nodes.
-    let options = StackRequest { express: false, on_failure: OnFailure::Rollback, ..sent };
+    let options = options_of_repair(sent);
     let stack = ready_stack(ports, &prior.id, main, &options).await?;
-    let mut changed = current_parameters(ports, prior, &stack).await?;
+    let mut changed = roll_parameters::current(ports, prior, &stack).await?;
+    changed.extend(builder::client_address(prior).map(|address| (Parameter::ClientAddress.name().to_owned(), address)));
     changed.extend(early_parameters(prior, inputs).filter_map(|name| match options.parameters.get(name)? {
         ParameterValue::Text(text) => Some((name.to_owned(), text.clone())),
         _ => None,
@@ -82,7 +76,12 @@ async fn revert_all(
     Ok(Prior { outputs, private_state: state, ..prior.clone() })
 }
 
-async fn current_stack(ports: Ports<'_>, id: &str) -> Result<Stack, Failure> {
+/// Returns the options of an update's request for its repair. Express mode would not wait for new nodes.
+pub fn options_of_repair(update: StackRequest) -> StackRequest {
+    StackRequest { express: false, on_failure: OnFailure::Rollback, ..update }
+}
+
+pub async fn current_stack(ports: Ports<'_>, id: &str) -> Result<Stack, Failure> {
     existing_stack(ports, id).await?.ok_or_else(stack_is_gone)
 }
 
@@ -102,37 +101,6 @@ async fn ready_stack(ports: Ports<'_>, id: &str, main: &Operation, options: &Sta
     };
     stack::run(ports, operation).await.failure().cloned().map_or(Ok(()), Err)?;
     current_stack(ports, id).await
-}
-
-/// Returns the parameters that are valid for one update only. After a restart, the stack's would replace all nodes at
-/// once, and after a resize they would remove workers.
-async fn current_parameters(
-    ports: Ports<'_>,
-    prior: &Prior,
-    stack: &Stack,
-) -> Result<BTreeMap<String, String>, Failure> {
-    let (owner, deployed) = (Owner::of(&prior.inputs), inputs_of(stack));
-    let count = match stack_groups::workers(ports, stack).await? {
-        Some(group) if group.desired > 0 || owner != Owner::Program => owner.within(group.desired.max(1)),
-        _ => rolls::nodes(Role::Worker, &deployed),
-    };
-    let version = prior.private_state.template_version;
-    let workers = rolls::batches_of(Role::Worker, &prior.inputs, version, count, false);
-    let coordinators =
-        rolls::batches_of(Role::Coordinator, &prior.inputs, version, rolls::nodes(Role::Coordinator, &deployed), false);
-    let maximum = stack.parameters.get(Parameter::WorkersMaximum.name()).and_then(|text| text.parse().ok());
-    let numbers = [
-        (Parameter::WorkersMaximum, workers.max.max(maximum.unwrap_or(0))),
-        (Parameter::WorkersBatchSize, workers.batch),
-        (Parameter::WorkersMinInService, workers.in_service),
-        (Parameter::CoordinatorsBatchSize, coordinators.batch),
-        (Parameter::CoordinatorsMinInService, coordinators.in_service),
-    ];
-    let mut changed =
-        BTreeMap::from(numbers.map(|(parameter, number)| (parameter.name().to_owned(), number.to_string())));
-    changed.extend(ec2::WORKER_COUNT.parameter.map(|parameter| (parameter.name.to_owned(), count.to_string())));
-    changed.extend(builder::client_address(prior).map(|address| (Parameter::ClientAddress.name().to_owned(), address)));
-    Ok(changed)
 }
 
 /// Returns the parameters that get the update's value already. A drifted value that the program has adopted must not be

@@ -2,22 +2,26 @@
 //! unchanged (see `docs/contributing/design.md`). Group sizes and tags are set directly; a drift-aware change set
 //! reverts everything else.
 
+use starburst_schema::DerivedParameter as Parameter;
+
 use super::drift_change_set::DriftChangeSet;
-use super::groups;
+use super::recreate::current_stack;
+use super::{groups, roll_parameters};
 use crate::cluster::api::repair::Repair;
 use crate::cluster::api::state::ClusterState;
-use crate::cluster::api::{Applied, FailedApply};
+use crate::cluster::api::{Applied, FailedApply, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::interruption::interrupted;
 use crate::cluster::observe::drift;
 use crate::cluster::plan::repair;
+use crate::cluster::request::deployed;
 use crate::failure::{Failure, FailureKind, Message};
-use crate::ports::{Ports, Progress, Stack, until_cancelled};
+use crate::ports::{Ports, Progress, Stack, StackRequest, until_cancelled};
 use crate::stack::PendingOperation;
 use crate::time::Timestamp;
 
 /// After a successful stack update, sets group sizes and tags and reverts the drift that the last refresh found.
-/// `deadline` is the end of the user's timeout for the whole update.
+/// `options` are those of a request for that, and `deadline` is the end of the user's timeout for the whole update.
 ///
 /// # Errors
 /// An AWS call failed, or the run was canceled or timed out, in which case the next run resumes. The stack itself is
@@ -27,11 +31,13 @@ pub async fn finish_update(
     inputs: &Inputs,
     mut applied: Applied,
     stack: &Stack,
+    options: Option<StackRequest>,
     deadline: Option<Timestamp>,
 ) -> Result<Applied, FailedApply> {
-    let finished = until_cancelled(ports, finish(ports, inputs, applied.private_state.clone(), stack, deadline))
-        .await
-        .unwrap_or_else(|| {
+    let Applied { id, outputs, private_state } = applied.clone();
+    let updated = Prior { id, inputs: inputs.clone(), outputs, private_state };
+    let finished =
+        until_cancelled(ports, finish(ports, &updated, stack, options, deadline)).await.unwrap_or_else(|| {
             Err(interrupted(
                 "the run was cancelled while checking the sizes and tags of the groups; the next run continues",
             ))
@@ -53,17 +59,23 @@ pub async fn finish_update(
 /// Returns the new private state.
 async fn finish(
     ports: Ports<'_>,
-    inputs: &Inputs,
-    mut state: ClusterState,
+    updated: &Prior,
     stack: &Stack,
+    options: Option<StackRequest>,
     deadline: Option<Timestamp>,
 ) -> Result<ClusterState, Failure> {
+    let (inputs, mut state) = (&updated.inputs, updated.private_state.clone());
     groups::set(ports, inputs, state.template_version, stack, None).await?;
     if !repair::is_enabled(inputs) {
         state.forget_drift();
     }
+    let request = match options.filter(|_| !state.drifted.is_empty() && !inputs.uses_custom_template()) {
+        Some(options) => with_current_sizes(ports, updated, stack, options).await?,
+        None => None,
+    };
     if !state.drifted.is_empty()
-        && let Err(failure) = (DriftChangeSet { ports, inputs, stack, request: None, deadline }).run(&mut state).await
+        && let Err(failure) =
+            (DriftChangeSet { ports, inputs, stack, request: request.as_ref(), deadline }).run(&mut state).await
     {
         let was_planned = !state.repair.pending.is_empty() || !state.drifted_inputs.is_empty();
         if was_planned
@@ -75,13 +87,35 @@ async fn finish(
         ports.progress.report(Progress::Warning(failure.summary.text(causes.collect::<String>())));
         return Ok(state);
     }
+    let repaired = if request.is_some() { Some(current_stack(ports, &stack.id).await?) } else { None };
+    if let Some(repaired) = &repaired {
+        state.last_update = repaired.updated;
+        let maximum = repaired.parameters.get_key_value(Parameter::WorkersMaximum.name());
+        state.derived.extend(maximum.map(|(name, value)| (name.clone(), value.clone())));
+    }
     if state.repair.properties.is_empty() && state.repair.lost.is_empty() {
         state.repair = Repair::default();
     } else {
-        record_remaining(ports, inputs, stack, &mut state).await?;
+        record_remaining(ports, inputs, repaired.as_ref().unwrap_or(stack), &mut state).await?;
     }
     state.drifted_inputs.clear();
     Ok(state)
+}
+
+/// Returns a request for the change set if the stack's sizes or batches are outdated. The update may not have stored
+/// new ones: CloudFormation ignores a change of update policies alone, and a scaled group keeps its old count.
+async fn with_current_sizes(
+    ports: Ports<'_>,
+    updated: &Prior,
+    stack: &Stack,
+    options: StackRequest,
+) -> Result<Option<StackRequest>, Failure> {
+    let mut changed = roll_parameters::current(ports, updated, stack).await?;
+    changed.retain(|name, value| stack.parameters.get(name).is_some_and(|old| old != value));
+    if changed.is_empty() {
+        return Ok(None);
+    }
+    deployed::with_parameters(ports, updated, &updated.inputs, stack, options, changed).await.map(Some)
 }
 
 /// Compares the stack again. What the change set has left becomes a warning, so that the next plan is empty.
