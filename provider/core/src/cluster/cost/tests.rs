@@ -87,3 +87,11 @@ fn the_volumes_that_outlive_nodes_are_those_of_the_template() {
         );
     }
 }
+
+#[test]
+fn second_volumes_stay_after_a_blue_green_update() {
+    let generation = (starburst_schema::DerivedParameter::NodeGeneration.name().to_owned(), "1".to_owned());
+    let rolling = Inputs::from(&json!({ "ec2": { "workerCount": 1 } }));
+    let blue_green = usage(&json!({ "workerCount": 1, "rollingUpdate": { "strategy": "blueGreen" } }));
+    assert!(Usage::of(&rolling, template::VERSION, &[generation].into(), None) == Some(blue_green));
+}

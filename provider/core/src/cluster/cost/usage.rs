@@ -90,7 +90,7 @@ impl Usage {
             let chosen = || derived.get(field.parameter?.name).filter(|_| inputs.is_absent(field)).cloned();
             let instance_type = inputs.text(field).or_else(chosen);
             count.nodes(instance_type, nodes);
-            let gib = u64::from(nodes) * persistent_gib(group.role, inputs);
+            let gib = u64::from(nodes) * persistent_gib(group.role, inputs, derived);
             count.add(Some(Product::Storage(PERSISTENT_VOLUME_TYPE.to_owned())), Some(gib));
             other_nodes += nodes;
         }
@@ -140,10 +140,10 @@ impl Usage {
     }
 }
 
-/// Returns the size of the volume that outlives a node of this role.
-fn persistent_gib(role: Role, inputs: &Inputs) -> u64 {
+/// Returns the size of the volume that outlives a node of this role. The second slots stay after a blue/green update.
+fn persistent_gib(role: Role, inputs: &Inputs, derived: &BTreeMap<String, String>) -> u64 {
     match role {
-        Role::Coordinator if generation::is_enabled(inputs) => 2 * JOURNAL_GIB,
+        Role::Coordinator if generation::is_enabled(inputs) || generation::has_green_slots(derived) => 2 * JOURNAL_GIB,
         Role::Coordinator => JOURNAL_GIB,
         Role::Metastore if inputs.is(&hive::TYPE, "standalone") => DATABASE_GIB,
         Role::Superset => DATABASE_GIB,
