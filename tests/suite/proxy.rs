@@ -2,6 +2,7 @@
 
 use anyhow::Result;
 use serde_json::json;
+use starburst_tests::support::deployment::{Program, on_both};
 use starburst_tests::support::with;
 
 use crate::parity::both::{Both, named_cluster};
@@ -18,6 +19,22 @@ async fn query_handover_depends_on_the_old_version() -> Result<()> {
         says(&both.previewed(&next).await?, &[&format!("30 min to finish while new ones {effect}")])?;
     }
     Ok(())
+}
+
+#[test]
+fn another_client_port_is_an_outage_despite_a_standby() -> Result<()> {
+    let plain = Program::default().with("ec2.haCoordinatorCount", 3).with("presto.dns.name", "a.corp.example");
+    let secret = "arn:aws:secretsmanager:us-east-1:123456789012:secret:tls-AbCdEf";
+    let secure = plain.with("presto.https.certificateSecretArn", secret);
+    on_both(|client| {
+        client.apply(&plain)?.success()?;
+        client.preview(&secure)?.shows("cannot connect until")?.shows("no longer use HTTP,")?.lacks("a standby")?;
+        client.apply(&secure)?.success()?;
+        for other in [plain.clone(), secure.with("presto.https.port", 9443)] {
+            client.preview(&other)?.shows("cannot connect until")?.lacks("a standby")?;
+        }
+        client.preview(&secure.with("presto.dns.name", "b.corp.example"))?.shows("already has the new name").map(drop)
+    })
 }
 
 #[tokio::test]

@@ -179,6 +179,40 @@ fn a_repair_after_a_restart_keeps_the_scaled_workers_serving() -> Result<()> {
     })
 }
 
+/// Points the workers at a launch template version with other user data, and lets them be replaced.
+fn edit_workers(outside: &Outside<'_>) -> Result<()> {
+    outside.version("WorkerNode", "Workers", json!({ "UserData": "IyEvYmluL3No" }))?;
+    outside.lose_nodes("Workers")?;
+    outside.simulator.settle(10_000);
+    Ok(())
+}
+
+#[test]
+fn a_reverted_edit_does_not_use_the_batches_of_a_restart() -> Result<()> {
+    let program = Program::default().with("ec2.workerCount", 4).with("catalogs.scratch.memory", json!({}));
+    with_cluster(&program, |client, outside| {
+        let program = program.with("presto.httpPort", 8090);
+        client.apply(&program)?.success()?;
+        edit_workers(outside)?;
+        repair(client, &program)?.shows("at least 4 workers keep serving")?.shows("in-memory tables")?;
+        assert_eq!(outside.simulator.observed(REGION, STACK).workers, 4);
+        Ok(())
+    })
+}
+
+#[test]
+fn a_reverted_edit_keeps_the_scaled_workers() -> Result<()> {
+    let program = Program::default().with("ec2.autoScaling", json!({ "minWorkers": 1, "maxWorkers": 12 }));
+    with_cluster(&program, |client, outside| {
+        outside.processes("SuspendProcesses", "Workers", "AlarmNotification")?;
+        outside.group("Workers", json!({ "DesiredCapacity": 8 }))?;
+        edit_workers(outside)?;
+        repair(client, &program)?.shows("at least 8 workers keep serving")?;
+        assert_eq!(outside.simulator.observed(REGION, STACK).workers, 8);
+        Ok(())
+    })
+}
+
 #[test]
 fn groups_come_back_after_a_blue_green_update() -> Result<()> {
     let program = Program::default().with("ec2.rollingUpdate.strategy", "blueGreen");

@@ -67,7 +67,9 @@ pub fn of_data(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
             "records of the query log that are older than the new retention are deleted",
         ),
     ];
-    let loses_nodes = plan.replaces(Role::Coordinator) || plan.replaces_workers() || is_lowered(&ec2::WORKER_COUNT);
+    let repairs_nodes = plan.repair_rolls.iter().any(|roll| matches!(roll.role, Role::Coordinator | Role::Worker));
+    let loses_nodes =
+        repairs_nodes || plan.replaces(Role::Coordinator) || plan.replaces_workers() || is_lowered(&ec2::WORKER_COUNT);
     applicable(all, inputs, plan)
         .chain(of_memory_catalogs(before, inputs, loses_nodes))
         .chain(plan.is_blue_green().then(|| blue_green::lost(prior)))
@@ -92,15 +94,27 @@ fn of_memory_catalogs(before: &Inputs, inputs: &Inputs, loses_nodes: bool) -> Op
 #[must_use]
 pub fn of_access(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     const PORT: &str = "clients of the cluster have to use the new port";
+    const HTTP: &str = "clients can no longer use HTTP, and need the new URL";
     const HTTPS: &str = "clients can no longer use HTTPS";
     let before = &prior.inputs;
     let (had_record, loses_https) =
         (before.is_written(&presto::DNS_HOSTED_ZONE_ID), has_https(before) && inputs.may_switch(before, has_https));
+    let loses_http = !has_https(before) && inputs.may_switch(before, has_https);
+    // The preview checks a certificate of ACM itself.
+    let keeps_secret = inputs.is_written(&presto::HTTPS_CERTIFICATE_SECRET_ARN)
+        && !plan.touches(&presto::HTTPS_CERTIFICATE_SECRET_ARN);
     let all = [
         (&presto::HTTP_PORT, true, PORT),
         (&presto::HTTPS_PORT, has_https(before), PORT),
         (&presto::HTTPS_CERTIFICATE_ARN, loses_https, HTTPS),
         (&presto::HTTPS_CERTIFICATE_SECRET_ARN, loses_https, HTTPS),
+        (&presto::HTTPS_CERTIFICATE_ARN, loses_http, HTTP),
+        (&presto::HTTPS_CERTIFICATE_SECRET_ARN, loses_http, HTTP),
+        (
+            &presto::DNS_NAME,
+            keeps_secret && inputs.is_written(&presto::DNS_NAME),
+            "clients fail unless the certificate in the secret already has the new name, which the preview cannot see",
+        ),
         (&presto::DNS_NAME, had_record, "the DNS record of the old name is deleted"),
         (
             &presto::DNS_HOSTED_ZONE_ID,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use starburst_schema::fields::{ec2, network, stack, superset};
+use starburst_schema::fields::{ec2, network, presto, stack, superset};
 use starburst_schema::{Field, Role};
 
 use super::{
@@ -10,6 +10,7 @@ use super::{
     upgrade_notes,
 };
 use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior, Roll, TemplateChange};
+use crate::cluster::inputs::access::has_https;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::plan::blue_green;
 use crate::cluster::workers;
@@ -95,7 +96,7 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
 pub fn of_rolls(prior: &Prior, inputs: &Inputs, plan: &Plan, rolls: &[Roll]) -> Notes {
     let mut notes = Notes::default();
     for roll in rolls {
-        let fails_queries = roll.floor == 0 || roll.role == Role::Coordinator && !forwards_queries(prior, plan);
+        let fails_queries = roll.floor == 0 || roll.role == Role::Coordinator && !forwards_queries(prior, inputs, plan);
         notes.add(outage_if(fails_queries), [of_roll(prior, inputs, plan, roll)]);
     }
     notes
@@ -185,13 +186,22 @@ fn of_roll(prior: &Prior, inputs: &Inputs, plan: &Plan, roll: &Roll) -> Message 
 }
 
 /// The template version of the old coordinators decides what happens to new queries.
-fn forwards_queries(prior: &Prior, plan: &Plan) -> bool {
+fn forwards_queries(prior: &Prior, inputs: &Inputs, plan: &Plan) -> bool {
     let has_proxy = plan.template.supports(Feature::Proxy) && !plan.template.adds(Feature::Proxy);
-    has_proxy && !coordinator_count::lacks_successor(prior, plan)
+    has_proxy && !coordinator_count::lacks_successor(prior, plan) && !changes_client_port(prior, inputs, plan)
+}
+
+/// The security group admits clients only on the new port, and the old coordinators listen only on the old one.
+fn changes_client_port(prior: &Prior, inputs: &Inputs, plan: &Plan) -> bool {
+    let port = if has_https(inputs) { &presto::HTTPS_PORT } else { &presto::HTTP_PORT };
+    inputs.may_switch(&prior.inputs, has_https) || plan.touches(port)
 }
 
 fn queries_in_handover(prior: &Prior, inputs: &Inputs, plan: &Plan) -> String {
-    let new = if forwards_queries(prior, plan) { "go to a standby" } else { "fail" };
+    if changes_client_port(prior, inputs, plan) {
+        return "but the clients' port changes, so they cannot connect until a new coordinator is active".to_owned();
+    }
+    let new = if forwards_queries(prior, inputs, plan) { "go to a standby" } else { "fail" };
     format!("running queries have up to {} to finish while new ones {new}", rolls::drain_timeout(inputs))
 }
 

@@ -41,7 +41,8 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, requester: &Requester, fou
         let other = inputs_of(stack);
         if record.is_some() && record == record_of(&other) {
             let message = Message::new(format!("this DNS record belongs to the cluster {}", stack.name));
-            found.error(&USED_BY_OTHER_CLUSTER, &DNS_NAME, message, Message::new("use another name"));
+            let instead = Message::new("use another name, or first apply that cluster without its hosted zone");
+            found.error(&USED_BY_OTHER_CLUSTER, &DNS_NAME, message, instead);
         }
         if mount
             .as_ref()
