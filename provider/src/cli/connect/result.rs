@@ -4,10 +4,13 @@ use super::trino::QueryResult;
 use crate::cli::table;
 use crate::cli::text::printable;
 
-/// Returns the table, and a line that counts its rows.
+/// Returns the table and a line that counts its rows, or the lines of a single cell.
 pub fn of(result: &QueryResult) -> String {
     if let Some(update) = result.update.as_ref().filter(|_| result.columns.is_empty() || result.rows.is_empty()) {
         return printable(update);
+    }
+    if let Some(text) = document(result) {
+        return text.lines().map(printable).collect::<Vec<_>>().join("\n");
     }
     let count = match result.rows.len() {
         rows if result.is_truncated => format!("(the first {rows} rows; the query was cancelled)"),
@@ -15,6 +18,13 @@ pub fn of(result: &QueryResult) -> String {
         rows => format!("({rows} rows)"),
     };
     format!("{}\n{count}", table::of(&result.columns, &result.rows, "NULL"))
+}
+
+/// Returns the only cell of a result if it has several lines, like that of `SHOW CREATE TABLE` or `EXPLAIN`.
+fn document(result: &QueryResult) -> Option<&str> {
+    let [row] = &result.rows[..] else { return None };
+    let [cell] = &row[..] else { return None };
+    cell.as_str().filter(|text| text.contains('\n') && !result.is_truncated)
 }
 
 #[cfg(test)]
@@ -37,6 +47,13 @@ mod tests {
             "(3 rows)",
         ];
         assert_eq!(of(&result), expected.join("\n"));
+    }
+
+    #[test]
+    fn a_single_cell_keeps_its_line_breaks() {
+        let rows = vec![vec![json!("CREATE TABLE a (\r\n   b varchar COMMENT '\u{1b}[2J\r\t'\n)\n")]];
+        let result = QueryResult { columns: vec!["Create Table".into()], rows, ..QueryResult::default() };
+        assert_eq!(of(&result), "CREATE TABLE a (\n   b varchar COMMENT '\\u{1b}[2J\\r\\t'\n)");
     }
 
     #[test]
