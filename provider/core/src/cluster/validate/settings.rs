@@ -1,6 +1,7 @@
 //! Normalizes and validates the provider settings for both clients, with the same per-value checks as inputs.
 
 use starburst_schema::codes::input::SETTINGS_DO_NOT_FIT;
+use starburst_schema::naming::snake_case;
 use starburst_schema::{Field, Kind, PROVIDER_CONFIG};
 
 use super::shape;
@@ -49,7 +50,13 @@ fn decode_json(name: &str, value: &Value) -> Value {
         }
         Value::Map(map) if row.is_none() => {
             let below = |key: &str| if name.is_empty() { key.to_owned() } else { format!("{name}.{key}") };
-            let entries = map.iter().map(|(key, value)| (key.clone(), decode_json(&below(key), value)));
+            // The Python SDK sends a dict of settings with its own spelling of the keys.
+            let own = PROVIDER_CONFIG.iter().filter_map(|row| row.path.strip_prefix(name)?.strip_prefix('.'));
+            let entries = map.iter().map(|(key, value)| {
+                let respelled = own.clone().find(|own| snake_case(own) == *key && !map.contains_key(*own));
+                let key = respelled.unwrap_or(key);
+                (key.to_owned(), decode_json(&below(key), value))
+            });
             Value::Map(entries.filter(|(_, value)| !value.is_null()).collect())
         }
         _ => value.clone(),
@@ -258,6 +265,12 @@ mod tests {
             ("secretKey".to_owned(), Value::text("s").secret()),
         ]));
         assert_eq!(normal_form(&settings).1, []);
+    }
+
+    #[test]
+    fn python_dicts_may_use_snake_case() {
+        let of = |key: &str| normal_form(&inputs("ignoreTags", Value::text(format!(r#"{{"{key}": ["x:"]}}"#))));
+        assert_eq!(of("key_prefixes"), (of("keyPrefixes").0, Vec::new()));
     }
 
     #[test]
