@@ -26,6 +26,10 @@ const product = new aws.servicecatalog.Product("cluster", {
     // Add a newer template as another version of this product (see the README).
 }, { ignoreChanges: ["provisioningArtifactParameters"] });
 
+// The launch role may change only resources with this tag.
+const tag = new aws.servicecatalog.TagOption("cluster", { key: "starburst:cluster", value: "service-catalog" });
+new aws.servicecatalog.TagOptionResourceAssociation("cluster", { resourceId: product.id, tagOptionId: tag.id });
+
 const portfolio = new aws.servicecatalog.Portfolio("analytics", {
     name: "Analytics",
     description: "Clusters for analysts.",

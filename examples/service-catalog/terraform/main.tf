@@ -36,6 +36,17 @@ resource "aws_servicecatalog_product" "cluster" {
   }
 }
 
+# The launch role may change only resources with this tag.
+resource "aws_servicecatalog_tag_option" "cluster" {
+  key   = "starburst:cluster"
+  value = "service-catalog"
+}
+
+resource "aws_servicecatalog_tag_option_resource_association" "cluster" {
+  resource_id   = aws_servicecatalog_product.cluster.id
+  tag_option_id = aws_servicecatalog_tag_option.cluster.id
+}
+
 resource "aws_servicecatalog_portfolio" "analytics" {
   name          = "Analytics"
   description   = "Clusters for analysts."

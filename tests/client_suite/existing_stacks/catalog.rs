@@ -83,7 +83,7 @@ fn by_terraform() -> Result<()> {
     }))?;
     project.validate()?.success()?;
     let plan = project.plan(&[])?.success()?;
-    for part in ["6 to add", "joint-template/v", "starburst:PrestoAlluxioCluster"] {
+    for part in ["8 to add", "joint-template/v", "starburst:PrestoAlluxioCluster"] {
         ensure!(plan.text().contains(part), "no {part:?} in:\n{}", plan.text());
     }
     Ok(())
