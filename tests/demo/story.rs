@@ -158,7 +158,7 @@ impl Story<'_> {
         let after = self.until_gone(&before)?;
         let queries = self.backend.end_queries(&self.stack_name);
         let Some(queries) = queries else {
-            let replaced = format!("{} replaced", workers(u32::try_from(after.len())?));
+            let replaced = format!("{} replaced", workers(u32::try_from(before.len())?));
             self.screen.found(
                 &step,
                 if after.is_empty() { "launch template and group updated" } else { &replaced },
@@ -170,8 +170,8 @@ impl Story<'_> {
         ensure!(lost == 0, "{lost} queries were lost: {:?} {:?}", queries.failed, queries.cut_off);
         ensure!(queries.in_flight > 0, "no query ran while workers were replaced");
         let fact = format!(
-            "{} workers replaced one by one during {} queries: none failed, at least {} workers stayed in service",
-            after.len(),
+            "{} workers replaced during {} queries: none failed, at least {} workers stayed in service",
+            before.len(),
             queries.in_flight,
             queries.workers
         );
