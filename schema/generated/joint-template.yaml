@@ -94,17 +94,17 @@ Metadata:
       - Label: {"default":"Computed by the plugin. For a manual launch, set these to match the values above."}
         Parameters:
           [AvailabilityZone, AccessCidrs, SubnetCidrs, CoordinatorReads, WorkerReads, MetastoreReads, SupersetReads,
-          LastingKey, CatalogFiles, CatalogsUseGlue, WorkerMountVolume]
+          LastingKey, CatalogFiles, AlluxioWebPorts, CatalogsUseGlue, WorkerMountVolume, SecretsRevision,
+          MetastoreSecretsRevision]
       - Label: {"default":"Computed by the plugin. For a manual launch, you can keep the defaults."}
         Parameters:
           [VpcCidrs, NodeIsolation, VpcEndpoints, ClientAddress, RouteTables, VolumeSnapshots, RootDeviceName,
-          SupersetImageId, CatalogSecrets, CatalogPasswords, AlluxioPasswords, PasswordsRevision, AlluxioWebPorts,
-          CatalogManagement, GlueRegions, ManagedPolicies, TableBuckets, CoordinatorLaunchTags, WorkerLaunchTags,
-          MetastoreLaunchTags, SupersetLaunchTags, WorkerCapacity, ScheduledWorkers1, ScheduledWorkers2,
-          ScheduledWorkers3, ScheduledWorkers4, ScheduledWorkers5, ScheduledWorkers6, WorkersMaximum,
-          WorkersMinInService, WorkersBatchSize, CoordinatorsMinInService, CoordinatorsBatchSize, CoordinatorsPause,
-          NodeGeneration, SlotSets, BootTimeout, DrainTimeout, OnDrainTimeout, SecretsRevision,
-          MetastoreSecretsRevision, AccessRevision, OptionsRevision, ResourceTypes]
+          SupersetImageId, CatalogSecrets, CatalogPasswords, AlluxioPasswords, PasswordsRevision, CatalogManagement,
+          GlueRegions, ManagedPolicies, TableBuckets, CoordinatorLaunchTags, WorkerLaunchTags, MetastoreLaunchTags,
+          SupersetLaunchTags, WorkerCapacity, ScheduledWorkers1, ScheduledWorkers2, ScheduledWorkers3,
+          ScheduledWorkers4, ScheduledWorkers5, ScheduledWorkers6, WorkersMaximum, WorkersMinInService,
+          WorkersBatchSize, CoordinatorsMinInService, CoordinatorsBatchSize, CoordinatorsPause, NodeGeneration,
+          SlotSets, BootTimeout, DrainTimeout, OnDrainTimeout, AccessRevision, OptionsRevision, ResourceTypes]
 
 Parameters:
   VPC:
@@ -1047,7 +1047,7 @@ Parameters:
   AlluxioWebPorts:
     Description: >-
       `open`, or `closed` to everything but the nodes. The ports have no authentication and show every property that
-      Alluxio does not recognize as a credential.
+      Alluxio does not recognize as a credential, so close them if you set secret properties.
     Default: "open"
     Type: "String"
   CatalogManagement:
@@ -1204,8 +1204,8 @@ Parameters:
     Type: "String"
   SecretsRevision:
     Description: >-
-      Changes whenever the S3 keys or secret Alluxio properties do. It is a counter that the plugin increments, or the
-      version IDs of the secrets, and is never derived from a secret value.
+      Must change whenever the S3 keys or secret Alluxio properties do, or nodes keep the old ones. The plugin uses a
+      counter or the version IDs of the secrets, and never derives it from a secret value.
     Default: ""
     Type: "String"
   MetastoreSecretsRevision:
@@ -1265,6 +1265,11 @@ Rules:
     Assertions:
       - Assert: {Fn::Not: [{Fn::Equals: [{Ref: WorkerVolumeIOPS}, ""]}]}
         AssertDescription: Volumes of the types io1 and io2 need WorkerVolumeIOPS.
+  DataVolumes:
+    RuleCondition: {Fn::And: [{Fn::Equals: [{Ref: ResourceTypes}, full]}, {Fn::Or: [{Fn::Equals: [{Ref: MetastoreType}, standalone]}, {Fn::Equals: [{Ref: LaunchSuperset}, "yes"]}]}]}
+    Assertions:
+      - Assert: {Fn::Not: [{Fn::Equals: [{Ref: AvailabilityZone}, ""]}]}
+        AssertDescription: A standalone metastore and Superset need AvailabilityZone, or their data is lost with their node.
   MetastoreHost:
     RuleCondition: {Fn::Contains: [[mysql, postgresql, external], {Ref: MetastoreType}]}
     Assertions:
@@ -1325,7 +1330,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 0f7712031b928c8e88d298be7126e03f28dc1a9bf650807f9714cb60ad3441c9 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 3857518d32d757ad3e79d2519dfd13ebbc91e7e6d32457db23bb533c6746d2d4 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -3691,6 +3696,8 @@ Resources:
                 else:
                     pem = certificates.keystore(values.read(listed.certificate_secret))
                 flaw = certificates.flaw(pem, listed.name)
+                if not flaw and good.certificate not in ("", pem):
+                    flaw = certificates.regression(pem, good.certificate)
 
                 if not flaw or not good.certificate:
                     proxy.set_certificate(pem)
@@ -3771,6 +3778,10 @@ Resources:
             @staticmethod
             def _has_rules_of_folder():
                 return not (paths.TRINO_ETC / access.OF_INPUTS).exists()
+
+            def forget(self):
+
+                SAVED.unlink(missing_ok=True)
 
             def _save(self):
                 text = json.dumps(asdict(self.good))
@@ -4090,7 +4101,7 @@ Resources:
                     self._answered_at = now
                     return exited
                 if now - self._answered_at > health.KILL_AFTER:
-                    log.info("%s hangs: ending it", SERVICE)
+                    log.info("%s hangs: killing it", SERVICE)
                     machine.kill(SERVICE)
                 return Problem(SERVICE, "the Alluxio master does not answer", 300)
 
@@ -4099,7 +4110,7 @@ Resources:
                 if is_leading and len(self._place.coordinators) == 1:
                     self._led_at = time.monotonic()
                 elif self._led_at is not None and time.monotonic() - self._led_at > health.KILL_AFTER:
-                    log.info("%s no longer leads: ending it", SERVICE)
+                    log.info("%s is no longer the leader: killing it", SERVICE)
                     machine.kill(SERVICE)
                     self._led_at = None
 
@@ -4116,7 +4127,7 @@ Resources:
                     return
                 if self._settings.folder:
 
-                    with tolerated("the folder above the mount was not made"):
+                    with tolerated("the parent folder of the mount was not created"):
                         only_in_alluxio = "-Dalluxio.user.file.writetype.default=MUST_CACHE"
                         alluxio.tool(only_in_alluxio, alluxio.SHELL, "mkdir", str(Path(path).parent))
                 alluxio.tool(alluxio.SHELL, "mount", "--shared", path, f"s3a:/{path}/")
@@ -4289,7 +4300,8 @@ Resources:
 
         READS = re.compile(rf"[\s(]*({CHECK_KEYWORDS.replace(', ', '|')})\b", re.IGNORECASE)
 
-        TABLE_FUNCTION = re.compile(r"\btable\s*(\(|/\*|--)", re.IGNORECASE)
+        TABLE_FUNCTION = re.compile(r"\btable\s*\(", re.IGNORECASE)
+        COMMENT_OR_QUOTED = re.compile(r"""(--[^\r\n]*|/\*.*?\*/)|'[^']*'|"[^"]*"|\$\$.*?\$\$""", re.DOTALL)
 
 
         def first_failure(trino, checks):
@@ -4303,11 +4315,19 @@ Resources:
             return ""
 
 
-        def _run(trino, sql, deadline):
-            if not READS.match(sql) or TABLE_FUNCTION.search(sql):
+        def _query(check):
+
+            sql = check.lstrip("\ufeff")
+            code = COMMENT_OR_QUOTED.sub(lambda found: (" " if found[1] else "?") * len(found[0]), sql).rstrip("; \t\r\n")
+            if not READS.match(code) or TABLE_FUNCTION.search(code) or ";" in code:
                 raise NodeError("a check may only read")
+            return sql[: len(code)]
+
+
+        def _run(trino, check, deadline):
+            sql = _query(check)
             first_rows: list[Any] = []
-            with closing(trino.responses(NODE_USER, sql.strip().rstrip(";"))) as responses:
+            with closing(trino.responses(NODE_USER, sql)) as responses:
                 for response in responses:
                     if "error" in response:
                         raise NodeError(str(response["error"].get("message", "the query failed")))
@@ -4361,7 +4381,7 @@ Resources:
             config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
             error = _query_error(trino.execute) and _query_error(trino.execute)
             if error and not trino.has_login and "http-server.authentication.type" in config:
-                log.info("the switch is unchecked, because this node cannot pass the custom login")
+                log.info("skipping the comparison with the old nodes: this node cannot pass the custom login")
                 return ""
 
             if error and not _old_engine(trino, old_coordinators, error):
@@ -4508,7 +4528,7 @@ Resources:
                 steps.choose_successor(self._slot)
                 began = time.monotonic()
                 while True:
-                    decision = drain.decide("coordinator", self._terms, steps.see(), time.monotonic() - began)
+                    decision = drain.decide("coordinator", self._terms, steps.observe(), time.monotonic() - began)
                     self._progress = decision.reason
                     if decision.action is not drain.Action.WAIT and not self._misses:
                         break
@@ -4737,11 +4757,12 @@ Resources:
 
         from starburst_node.access_files import OIDC, AccessFiles
         from starburst_node.errors import NodeError
+        from starburst_node.facts import Place
         from starburst_node.node import Node, tolerated
         from starburst_node.relay import service as relay
         from starburst_node.render import access, limits, login, query_log
         from starburst_node.settings import CoordinatorSettings
-        from starburst_node.system import secrets, waiting
+        from starburst_node.system import secrets, waiting, web
 
 
         PERMISSION_SECONDS = 60
@@ -4775,9 +4796,21 @@ Resources:
             return login.ldap_group_provider(settings, password)
 
 
+        def take_at_boot(node, settings, place, taken):
+
+            is_new_slot = not taken.good.certificate
+            has_problems = not take_list(node, taken) or bool(settings.oidc_issuer and not taken.metadata)
+            if place.awaits_handover:
+                require_all_settings(settings, taken)
+            elif is_new_slot and has_problems and web.listens(place.client_address, settings.https_port):
+                try:
+                    require_all_settings(settings, taken)
+                except NodeError:
+                    taken.forget()
+                    raise
+
+
         def require_all_settings(settings, taken):
-
-
             def take():
                 if problems := taken.take(taken.read_list()):
                     raise NodeError(problems[0])
@@ -4797,14 +4830,16 @@ Resources:
                     raise NodeError(next(problem for problem in problems if problem.startswith(listed.certificate_input)))
                 for problem in problems:
                     node.report(problem)
+                return not problems
 
             try:
-                waiting.retry(take, PERMISSION_SECONDS)
+                return waiting.retry(take, PERMISSION_SECONDS)
             except NodeError as error:
                 if not taken.good.certificate:
                     raise
                 node.report(str(error))
                 taken.write_last_good()
+                return False
         EOF
         cat >starburst_node/boot/alluxio.py <<'EOF'
 
@@ -4915,7 +4950,7 @@ Resources:
                 try:
                     _separate(jar, alluxio / FOLDER)
                 except zipfile.BadZipFile as error:
-                    log.info("%s stays as it is: %s", jar.name, error)
+                    log.info("%s was not changed: %s", jar.name, error)
 
 
         def _separate(jar, folder):
@@ -5007,16 +5042,14 @@ Resources:
                 taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
                 if settings.ldap_url:
                     etc[access.GROUP_PROVIDER] = access_settings.ldap_group_provider(node, settings)
-                if cluster.engine.distribution != "prestodb":
+                if not cluster.engine.has_one_access_control:
                     etc = access_settings.etc_files(settings, etc, taken, shared_secret)
                 elif settings.login:
                     etc |= prestodb_login.files(etc)
             for name, text in etc.items():
                 files.write(TRINO_ETC / name, text, reader=SERVICE_USER, executable=name in executables)
-            if taken:
-                access_settings.take_list(node, taken)
-                if cluster.place.awaits_handover and isinstance(settings, CoordinatorSettings):
-                    access_settings.require_all_settings(settings, taken)
+            if taken and isinstance(settings, CoordinatorSettings):
+                access_settings.take_at_boot(node, settings, cluster.place, taken)
             files.restrict(SERVICE_USER, TRINO_ETC)
 
             files.give(SERVICE_USER, TRINO_ETC / "catalog", TRINO_DATA, TRINO_UPLOADS)
@@ -5305,7 +5338,7 @@ Resources:
             dialect = metastore.DIALECTS[settings.metastore]
             answer = _sql(metastore.schema_queries(dialect))
             if "'tables','0'" in answer:
-                log.info("making the schema")
+                log.info("creating the schema")
                 errors = [line for line in _sql(metastore.schema_creation(dialect)).splitlines() if line.startswith("Error")]
                 for error in errors:
                     log.info("%s", error)
@@ -5356,7 +5389,7 @@ Resources:
                 unpack = partial(_unpack, Downloads(aws, settings.mirror))
                 trino, alluxio = releases.trino_package(settings), releases.alluxio_package(settings)
                 self._settings = settings
-                is_chosen = bool(settings.version or settings.presto or settings.distribution == "prestodb")
+                is_chosen = releases.is_trino_package_chosen(settings)
                 self._packages: list[Future[object]] = [in_background(lambda: unpack(trino, paths.TRINO, is_chosen=is_chosen))]
 
                 def unpack_alluxio():
@@ -5417,7 +5450,7 @@ Resources:
             if settings.s3_endpoint:
                 return ""
             for call, name in (("head-bucket", "BucketRegion"), ("get-bucket-location", "LocationConstraint")):
-                with tolerated(f"{call} did not name the region of the root mount"):
+                with tolerated(f"{call} did not return the region of the root mount"):
                     printed = s3.run(aws, settings, keys, 60, "s3api", call, f"--bucket={settings.bucket}", "--output=json")
                     if name in (answer := json.loads(printed or "{}")):
 
@@ -5472,10 +5505,10 @@ Resources:
                 _boot(node, text)
             except Exception as error:
                 if node.is_boot_canceled:
-                    log.info("the boot ends, because this node leaves its group")
+                    log.info("boot canceled: this node is terminating")
                     return 0
                 if not isinstance(error, NodeError):
-                    log.exception("the boot met an unexpected error")
+                    log.exception("unexpected error during the boot")
                 of_node = files.tail(node.home / "node.log", log_excerpt.LOG_BYTES)
                 node.report(f"boot failed: {node.step}: {error}")
                 node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)
@@ -5836,7 +5869,7 @@ Resources:
         from pathlib import Path
         from secrets import token_urlsafe
 
-        from starburst_node import releases, tables
+        from starburst_node import engines, releases, tables
         from starburst_node.boot import storage, topology
         from starburst_node.boot.services import Services
         from starburst_node.constants import SUPERSET_ARCHIVE
@@ -5877,7 +5910,7 @@ Resources:
                 _install(Downloads(node.aws, settings.mirror), settings)
             except process.ProcessError as error:
                 raise _failed("the packages of Superset cannot be installed", error) from None
-            if not settings.is_for_trino:
+            if engines.class_of(settings.distribution).needs_pyhive:
                 _install_presto_driver(Downloads(node.aws, settings.mirror))
             storage.take_only_slot(node)
             node.begin("preparing Superset")
@@ -6174,7 +6207,8 @@ Resources:
             configuration.leave_out_missing_agents()
             s3_routes.configure(settings, cluster, keys.access_key)
             encryption.configure_exchange(settings, cluster.engine)
-            iceberg_lengths.configure(settings, cluster.engine)
+
+            compiled = waiting.in_background(partial(iceberg_lengths.configure, settings, cluster.engine))
             if isinstance(settings, CoordinatorSettings) and settings.has_relay:
                 relay.start(cluster.trino(settings))
             if isinstance(settings, CoordinatorSettings):
@@ -6187,12 +6221,15 @@ Resources:
             started = services.Services(lambda service: service == "presto" and _leave_out_refused(node, loaded))
             start_engine = partial(_start_engine, node, settings, cluster, started, loaded)
             if isinstance(settings, CoordinatorSettings):
-                start_engine(waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares, found)))
-                node.begin("trying the clients' path")
+                storage_answers = waiting.in_background(lambda: _start_storage(node, settings, place, keys, shares, found))
+                compiled.result()
+                start_engine(storage_answers)
+                node.begin("testing the proxy")
                 ClientPath(settings, place).wait()
-                with tolerated("the clients' address is left to the watch"):
+                with tolerated("the client address was not configured, and the watch will retry"):
                     _answer_clients(node, cluster)
             else:
+                compiled.result()
                 start_worker(node, settings, cluster, keys, shares, started, start_engine)
 
 
@@ -6263,7 +6300,9 @@ Resources:
             if settings.role == "coordinator" and found.slots:
                 node.begin("taking a slot")
                 address = storage.take_slot(node.aws, found.slots, SLOT_SECONDS).address
-                device = waiting.until(lambda: network.devices().get(address), DHCP_SECONDS, f"{address} does not appear")
+                device = waiting.until(
+                    lambda: network.devices().get(address), DHCP_SECONDS, f"no network interface has the address {address}"
+                )
                 with tolerated("a handover can interrupt new connections for a moment"):
                     network.keep_lease(device)
                 if journal.fills_volume():
@@ -6306,7 +6345,7 @@ Resources:
         def _start_storage(
             node, settings, place, keys, shares, found
         ):
-            node.begin("asking the under-store and the metastore")
+            node.begin("checking the root mount and the metastore")
             root_mount.prepare(node.aws, settings, keys)
             _wait_for_metastore(settings, place)
             if settings.has_alluxio:
@@ -6539,7 +6578,7 @@ Resources:
 
             with contextlib.suppress(NodeError):
                 waiting.retry(complete_all, seconds)
-            shares = len(set(context.caches(wanted).values()))
+            shares = len(set(context.engine.caches(wanted).values()))
             return {
                 name: catalogs.file(context, name, wanted[name], shares) for name in wanted if name not in unreadable
             }, unreadable
@@ -6782,6 +6821,10 @@ Resources:
         POLLED_SECRETS = 60
         MAX_LIST_BYTES = 8388608
         MIN_HEAP_MIB = 1024
+
+        LARGEST_HEAP_PERCENT = 85
+
+        WARM_UP_SECONDS = 120
         DEFAULT_CACHE_PERCENT = 33
         DEFAULT_DISK_PERCENT = 90
 
@@ -6812,7 +6855,7 @@ Resources:
 
 
         @dataclass(frozen=True)
-        class Seen:
+        class Observation:
             desired: int
             healthy: int
             booting: int
@@ -6872,7 +6915,7 @@ Resources:
 
 
         @dataclass(frozen=True)
-        class Seen:
+        class Observation:
             list_changed: bool
 
             has_reported: bool
@@ -6892,12 +6935,12 @@ Resources:
             if role == "worker":
                 return Decision(Action.WRITE_LOGINS, "the list changed")
             if seen.is_active and seen.has_workers:
-                return Decision(Action.RUN_STATEMENTS, "Trino gets the list by statements")
+                return Decision(Action.RUN_STATEMENTS, "apply the list with SQL statements")
             if seen.is_active:
-                return Decision(Action.NOTHING, "Trino begins no statement without a worker")
+                return Decision(Action.NOTHING, "wait for a worker, which Trino needs to run statements")
             if seen.list_changed:
-                return Decision(Action.RESTART, "a standby has no workers and no queries, so it starts with the new files")
-            return Decision(Action.REPORT, "a standby cannot try its catalogs")
+                return Decision(Action.RESTART, "a standby has no workers and no queries, so it restarts with the new files")
+            return Decision(Action.REPORT, "a standby cannot test its catalogs")
 
 
         def changed(loaded, wanted):
@@ -6970,7 +7013,7 @@ Resources:
 
 
         @dataclass(frozen=True)
-        class Seen:
+        class Observation:
             trino_runs: bool
 
             queries: int | None
@@ -7059,7 +7102,7 @@ Resources:
 
 
         @dataclass(frozen=True)
-        class Seen:
+        class Observation:
 
             in_metadata: bool | None
             on_interface: bool
@@ -7101,7 +7144,7 @@ Resources:
 
         def _silence(state, seen, slot, now):
 
-            holder, reason = seen.holder, "the active coordinator is silent"
+            holder, reason = seen.holder, "the active coordinator does not answer"
             silence = 0 if state.silent_since is None else now - state.silent_since
             is_due = silence >= SILENCE + SILENCE_PER_SLOT * slot.number + SILENCE_OF_OLD * state.is_superseded
             if silence >= HANDOVER and not is_due:
@@ -7292,14 +7335,14 @@ Resources:
             reason: str
 
 
-        def busy_threads(looks):
+        def busy_threads(polls):
 
 
             def threads(name, now):
-                before = next((poll[name] for poll in looks[-POLLS : -POLLS // 2] if name in poll), Work(0, 0))
+                before = next((poll[name] for poll in polls[-POLLS : -POLLS // 2] if name in poll), Work(0, 0))
                 return max(0, now.worked - before.worked) / max(1, now.age - before.age)
 
-            return sum(threads(name, now) for name, now in looks[-1].items())
+            return sum(threads(name, now) for name, now in polls[-1].items())
 
 
         def decide(rule, load):
@@ -7311,7 +7354,7 @@ Resources:
                 one_each = min(running, 2 * serving)
                 needs.append((minimum_in_use, "the minimum"))
                 if busy_workers >= SATURATED * serving:
-                    needs.append((one_each, "queries that wait"))
+                    needs.append((one_each, "waiting queries"))
                 if load.waits_for_memory:
                     needs.append((max(one_each, load.workers), "queries that wait for memory"))
             elif not _may_stop(rule, load):
@@ -7322,7 +7365,7 @@ Resources:
 
             needs.append((min(load.minimum, load.workers), "the minimum"))
             needed, cause = max(needs, key=lambda need: need[0])
-            return Decision(needed - load.workers, f"{needed} workers are needed for {cause}, and {load.workers} are there")
+            return Decision(needed - load.workers, f"{needed} workers are needed for {cause}, and the group has {load.workers}")
 
 
         def _may_stop(rule, load):
@@ -7353,6 +7396,11 @@ Resources:
             return CLASSES[distribution](distribution, release)
 
 
+        def class_of(distribution):
+
+            return CLASSES.get(distribution or "trino", Engine)
+
+
         def detect(libraries):
 
             names = "\n".join(sorted(libraries))
@@ -7374,6 +7422,7 @@ Resources:
 
         from starburst_node import tables
         from starburst_node.errors import NodeError
+        from starburst_node.facts import Download
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
         HIVE_CHANGES = ("drop-table", "rename-table", "add-column", "drop-column", "rename-column")
@@ -7406,6 +7455,24 @@ Resources:
 
             resolves_secrets: ClassVar[bool] = True
 
+            has_one_access_control: ClassVar[bool] = False
+
+            loads_passwords_late: ClassVar[bool] = False
+
+            needs_user_header: ClassVar[bool] = False
+
+            cache_bean: ClassVar[str] = ""
+
+            keeps_hadoop_s3_defaults: ClassVar[bool] = False
+
+            superset_scheme: ClassVar[str] = "presto"
+            needs_pyhive: ClassVar[bool] = True
+
+            @staticmethod
+            def archive(release):
+
+                return None
+
             def jvm_options(self):
 
                 return []
@@ -7426,6 +7493,8 @@ Resources:
                 connector, translated = config.get("connector.name"), dict(config)
                 if connector == "hive":
                     translated["connector.name"] = "hive-hadoop2"
+
+                    translated.setdefault("hive.parquet.use-column-names", "true")
                     if config.get("hive.security", "legacy") == "legacy":
                         return {f"hive.allow-{change}": "true" for change in HIVE_CHANGES} | translated
                 if connector == "mysql":
@@ -7433,6 +7502,18 @@ Resources:
                     if mode in MYSQL_TLS:
                         translated["connection-url"] += MYSQL_TLS[mode]
                 return ({"allow-drop-table": "true"} if connector in ("mysql", "postgresql") else {}) | translated
+
+            def caches(self, catalogs):
+
+                return {}
+
+            def catalog_cache_properties(self, name, lines, shares):
+
+                return {}
+
+            def server_cache_properties(self, role):
+
+                return {}
 
             def workers_path(self):
 
@@ -7496,7 +7577,11 @@ Resources:
 
         from collections.abc import Mapping
 
+        from starburst_node import tables
+        from starburst_node.constants import PRESTODB_DOWNLOADS
         from starburst_node.engines.base import Engine
+        from starburst_node.facts import Download
+        from starburst_node.render import prestodb_cache
         from starburst_node.render.java import OPENS, opens
 
 
@@ -7516,6 +7601,19 @@ Resources:
             authorizes_shutdown = False
             hides_queries = False
             resolves_secrets = False
+            has_one_access_control = True
+            loads_passwords_late = True
+            needs_user_header = True
+            cache_bean = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
+
+            @staticmethod
+            def archive(release):
+
+                [(uri, sha256)] = tables.rows("prestodb")
+                name = f"presto-server-{release}.tar.gz"
+                if release and not uri.endswith(f"/{name}"):
+                    uri, sha256 = f"{PRESTODB_DOWNLOADS}/{release}/{name}", ""
+                return Download("presto.release", uri, sha256)
 
             def jvm_options(self):
                 return [*OPENS, *opens(MORE_OPENS), KERBEROS] if self.java >= 17 else []
@@ -7537,6 +7635,12 @@ Resources:
                 if uri := translated.pop("iceberg.rest-catalog.uri", ""):
                     translated["iceberg.rest.uri"] = uri
                 return translated
+
+            def caches(self, catalogs):
+                return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}
+
+            def catalog_cache_properties(self, name, lines, shares):
+                return prestodb_cache.of_catalog(name, lines, shares)
         EOF
         cat >starburst_node/engines/prestosql.py <<'EOF'
 
@@ -7560,10 +7664,14 @@ Resources:
         from collections.abc import Mapping
 
         from starburst_node.engines.base import Engine
+        from starburst_node.render import trino_cache
 
 
         class TrinoEngine(Engine):
             header = "X-Trino"
+            keeps_hadoop_s3_defaults = True
+            superset_scheme = "trino"
+            needs_pyhive = False
 
             def jvm_options(self):
                 return ["--add-modules=jdk.incubator.vector"] if self.java >= 25 else []
@@ -7577,6 +7685,18 @@ Resources:
 
             def catalog(self, config):
                 return dict(config)
+
+            def caches(self, catalogs):
+                is_shared = self.supports("shared-file-cache")
+                return {name: "" if is_shared else name for name, lines in catalogs.items() if trino_cache.is_cached(lines)}
+
+            def catalog_cache_properties(self, name, lines, shares):
+                if not shares or not trino_cache.is_cached(lines):
+                    return {}
+                return trino_cache.of_catalog(self, name, shares, is_delta="connector.name=delta_lake" in lines)
+
+            def server_cache_properties(self, role):
+                return trino_cache.of_server(self, role)
 
             def workers_path(self):
                 return "/v1/announce" if self.supports("announce") else super().workers_path()
@@ -7830,7 +7950,7 @@ Resources:
                 self._write_to_console(lines)
 
                 for count in (LOG_TAG_COUNT, 1):
-                    with tolerated("the end of the log was not put into tags"):
+                    with tolerated("the last log lines were not saved in tags"):
                         self.aws.tags({f"{LOG_TAG_PREFIX}{at}": line for at, line in enumerate(lines[-count:])})
                         return
 
@@ -7840,20 +7960,20 @@ Resources:
 
             def signal(self, status):
 
-                with tolerated(f"CloudFormation did not take the signal {status}"):
+                with tolerated(f"CloudFormation did not accept the signal {status}"):
                     self.aws.signal(status)
                     return True
                 return False
 
             def signal_boot(self, status):
 
-                with tolerated("the groups were not read"):
+                with tolerated("the Auto Scaling groups were not read"):
                     if self.aws.has_newer_group():
                         return False
                 return self.signal(status)
 
             def ask_for_replacement(self, retry_seconds= 0):
-                with tolerated("the group did not take that this node is unhealthy"):
+                with tolerated("this node was not marked unhealthy in its Auto Scaling group"):
                     waiting.retry(self.aws.set_unhealthy, retry_seconds)
 
 
@@ -7917,7 +8037,7 @@ Resources:
         def refuse_queries(engine):
 
             files.write(REFUSING, "")
-            if engine.distribution == "prestodb":
+            if engine.has_one_access_control:
                 files.write(FILE, prestodb_login.rules(takes_queries=False), reader="presto")
             else:
                 let_manage_catalogs(access.NOBODY)
@@ -8485,7 +8605,7 @@ Resources:
                 folder.tables = {prefix: table for prefix, table in folder.tables.items() if table.catalog in self.catalogs}
                 folder.warm = {file: catalog for file, catalog in folder.warm.items() if catalog in self.catalogs}
                 files = sorted(filter(warming.is_data, folder.files - folder.warm.keys()))
-                why_not_found = "no table that the node may read is named like its folder"
+                why_not_found = "no readable table has the name of its folder"
                 for catalog in self.catalogs:
                     try:
                         found = warming.find_tables(query, catalog, self.settings.bucket, _by_table(folder, files)[None])
@@ -8499,7 +8619,7 @@ Resources:
                     if table is None:
                         continue
                     if used[table.catalog] + sum(file.size for file in own) > self.catalogs[table.catalog]:
-                        problem = f"the share of the catalog {table.catalog} is too small"
+                        problem = f"the cache of the catalog {table.catalog} is too small"
                         continue
                     for file in warming.read(query, table, own, len(self.workers)):
                         folder.warm[file] = table.catalog
@@ -9251,7 +9371,7 @@ Resources:
                 connection.sendall(b"prompt\n")
                 responses.readline()
                 machine.kill(SERVICE, "USR1")
-                waiting.until(is_idle, config.STOP_SECONDS, "a request takes long", 0.05)
+                waiting.until(is_idle, config.STOP_SECONDS, "requests are still open", 0.05)
                 machine.kill(SERVICE, "TERM")
 
 
@@ -9558,7 +9678,7 @@ Resources:
 
             def _credential(self, scheme):
                 if not (found := re.fullmatch(rf"{scheme} ([!-~]+)", self.headers.get("Authorization", ""))):
-                    raise RefusedError(f"it has no credential of the kind {scheme}")
+                    raise RefusedError(f"it has no {scheme} credentials")
                 return found[1]
 
             def _is_key(self, shown):
@@ -9722,7 +9842,7 @@ Resources:
 
                 jwt = Jwt.parse(token)
                 if not jwt or not any(map(jwt.is_signed_by, self._keys_for(provider, jwt))):
-                    raise RefusedError("it is no JWT with a signature of the identity provider")
+                    raise RefusedError("it is not a JWT signed by the identity provider")
                 claims, now = jwt.claims, time.time()
                 types = [provider.jwt_type.lower()] if provider.jwt_type else ["jwt", "at+jwt"]
                 if claims.get("iss") != provider.issuer or str(jwt.header.get("typ", "jwt")).lower() not in types:
@@ -9779,7 +9899,7 @@ Resources:
         from __future__ import annotations
 
         from starburst_node import engines, tables
-        from starburst_node.constants import PRESTODB_DOWNLOADS, TRINO_DOWNLOADS
+        from starburst_node.constants import TRINO_DOWNLOADS
         from starburst_node.engines.base import Engine
         from starburst_node.facts import Download
         from starburst_node.settings import TrinoSettings
@@ -9797,8 +9917,8 @@ Resources:
 
 
         def trino_package(settings):
-            if settings.distribution == "prestodb" and not settings.presto:
-                return _prestodb_package(settings.release, settings.presto_sha256)
+            if not settings.presto and (archive := _archive_of_release(settings)):
+                return _chosen(archive, archive.uri, settings.presto_sha256)
             version = settings.version
             [default] = pinned("trino", "presto.version" if version else "presto.packageUri")
             if not version:
@@ -9809,11 +9929,13 @@ Resources:
             return _chosen(default, default.uri, settings.presto_sha256)
 
 
-        def _prestodb_package(release, sha256):
-            [default] = pinned("prestodb", "presto.release")
-            name = f"presto-server-{release}.tar.gz"
-            is_pinned = not release or name == default.name
-            return _chosen(default, default.uri if is_pinned else f"{PRESTODB_DOWNLOADS}/{release}/{name}", sha256)
+        def is_trino_package_chosen(settings):
+
+            return bool(settings.version or settings.presto or _archive_of_release(settings))
+
+
+        def _archive_of_release(settings):
+            return engines.class_of(settings.distribution).archive(settings.release)
 
 
         def alluxio_package(settings):
@@ -10190,7 +10312,7 @@ Resources:
         from starburst_node.engines.base import Engine
         from starburst_node.facts import Place
         from starburst_node.paths import S3_MAPPING, TRINO_ETC, TRINO_UPLOADS
-        from starburst_node.render import encryption, prestodb_cache, properties, trino_cache
+        from starburst_node.render import encryption, properties
         from starburst_node.settings import TrinoSettings
 
 
@@ -10231,13 +10353,6 @@ Resources:
             def divides_cache(self):
 
                 return self.settings.has_trino_cache and not self.engine.supports("shared-file-cache")
-
-            def caches(self, catalogs):
-
-                if self.engine.distribution == "prestodb":
-                    return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}
-                cached = [name for name, lines in catalogs.items() if trino_cache.is_cached(lines)]
-                return {name: name if self.divides_cache else "" for name in cached}
 
 
         def digest(text):
@@ -10288,10 +10403,9 @@ Resources:
 
             if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
                 file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
-            if context.engine.distribution == "prestodb":
-                file_systems |= prestodb_cache.of_catalog(name, lines, shares if context.settings.has_trino_cache else 0)
-            elif context.settings.has_trino_cache and trino_cache.is_cached(lines):
-                file_systems |= trino_cache.of_catalog(context.engine, name, shares, is_delta=is_delta)
+            file_systems |= context.engine.catalog_cache_properties(
+                name, lines, shares if context.settings.has_trino_cache else 0
+            )
             filled = {
                 "!s3": file_systems,
                 "!glue": {
@@ -10335,7 +10449,7 @@ Resources:
                 config |= {"s3.region": context.place.region, "s3.cross-region-access": "true"}
             elif is_native:
                 config["s3.region"] = context.place.root_region or context.place.region
-            elif not (is_direct and context.engine.distribution == "trino"):
+            elif not (is_direct and context.engine.keeps_hadoop_s3_defaults):
                 config |= _hadoop_s3(context.place.root_region or context.place.region, writes_to_alluxio=writes_to_alluxio)
             if context.settings.s3_endpoint:
                 config[f"{prefix}.endpoint"] = context.settings.s3_endpoint
@@ -10785,15 +10899,24 @@ Resources:
         from starburst_node.render import properties
 
 
+        NOT_IN_NAMES = re.compile('[;\t"\u201c-\u201e\ud800-\udfff]')
+
+
         def checked(text):
 
             if len(text) > MAX_LIST_BYTES:
                 raise NodeError(f"the file has more than {MAX_LIST_BYTES} bytes")
             lines = [line.strip() for line in re.split("\r\n?|\n", text)]
             for number, line in enumerate(lines, 1):
-                if line[:1] not in "#" and (":" not in line or re.search("[\ud800-\udfff]", line)):
+                if line[:1] not in "#" and not _is_group(line):
                     raise NodeError(f"line {number} is not GROUP:USER,USER in UTF-8")
             return properties.lines(line for line in lines if line[:1] not in "#")
+
+
+        def _is_group(line):
+            group, colon, users = line.partition(":")
+            names = "".join(name.strip() for name in [group, *users.split(",")])
+            return bool(colon and group.strip()) and not re.search("[ \t,]#", line) and not NOT_IN_NAMES.search(names)
 
 
         def file(groups):
@@ -11124,12 +11247,9 @@ Resources:
 
         from dataclasses import dataclass
 
-        from starburst_node.constants import DEFAULT_CACHE_PERCENT, MIN_HEAP_MIB
+        from starburst_node.constants import DEFAULT_CACHE_PERCENT, LARGEST_HEAP_PERCENT, MIN_HEAP_MIB
         from starburst_node.errors import NodeError
         from starburst_node.settings import TrinoSettings, WorkerSettings
-
-
-        LARGEST_HEAP_PERCENT = 85
 
 
         @dataclass(frozen=True)
@@ -11621,6 +11741,7 @@ Resources:
         OWN = re.compile(
             r"(hive\.)?s3\.(aws-access-key|endpoint|iam-role|storage-class)|s3\.(canned-acl|sse\.type)"
             r"|hive\.s3\.(encryption-materials-provider|kms-key-id|security-mapping.*|sse\.enabled|upload-acl-type)"
+            r"|hive\.aws\.security-mapping.*"
         )
 
         NEUTRAL = re.compile(
@@ -11668,11 +11789,13 @@ Resources:
 
 
         def _values(text):
-            return {name: properties.unescape(value).strip() for name, value in properties.read(text).items() if "s3." in name}
+            values = properties.read(text).items()
+            return {name: properties.unescape(value).strip() for name, value in values if "s3." in name or "aws." in name}
         EOF
         cat >starburst_node/render/superset.py <<'EOF'
 
 
+        from starburst_node import engines
         from starburst_node.constants import SUPERSET_USER
         from starburst_node.paths import DATA
         from starburst_node.render.trino import WORKER_WAIT_MINUTES
@@ -11695,7 +11818,7 @@ Resources:
         def connection(settings, client_address):
 
             catalog = "" if settings.metastore == "none" else "/hive"
-            driver = "trino" if settings.is_for_trino else "presto"
+            driver = engines.class_of(settings.distribution).superset_scheme
             if not settings.login_secret:
                 return f"{driver}://{SUPERSET_USER}@{client_address}:{settings.port}{catalog}"
             name, _, port = settings.https.partition(":")
@@ -11727,7 +11850,7 @@ Resources:
         from starburst_node import partitions, paths
         from starburst_node.engines.base import Engine
         from starburst_node.facts import Place, tls_host
-        from starburst_node.render import encryption, limits, login, properties, trino_cache
+        from starburst_node.render import encryption, limits, login, properties
         from starburst_node.render.catalogs import key_variables
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
@@ -11789,8 +11912,8 @@ Resources:
             )
             if settings.internal_tls:
                 config |= internal_tls(discovery, settings.https_port)
-            if settings.has_trino_cache and engine.distribution == "trino":
-                config |= trino_cache.of_server(engine, settings.role)
+            if settings.has_trino_cache:
+                config |= engine.server_cache_properties(settings.role)
             if settings.exchange:
                 config["retry-policy"] = "TASK"
             return properties.write(config)
@@ -11869,9 +11992,13 @@ Resources:
 
         from __future__ import annotations
 
+        from typing import TYPE_CHECKING
+
         from starburst_node import paths
-        from starburst_node.engines.base import Engine
         from starburst_node.render import properties
+
+        if TYPE_CHECKING:
+            from starburst_node.engines.base import Engine
 
 
         OF_COORDINATOR = 1024
@@ -11931,6 +12058,10 @@ Resources:
             }
             return dict(zip(MANAGERS, (properties.write(shared), "cache-manager.name=memory\n")))
         EOF
+  NodeScript6M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/unit.py <<'EOF'
 
 
@@ -11964,10 +12095,6 @@ Resources:
                 ]
             )
         EOF
-  NodeScript6M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/user_mapping.py <<'EOF'
 
 
@@ -12191,10 +12318,6 @@ Resources:
 
             login_secret: str = ""
             https: str = ""
-
-            @property
-            def is_for_trino(self):
-                return self.distribution in ("", "trino")
 
 
         ROLES: dict[str, type[Settings]] = {
@@ -12503,8 +12626,6 @@ Resources:
          * and all other requests go to S3. It also guards the bodies that a security mapping requests from Alluxio.
          */
         public class AlluxioReads implements ExecutionInterceptor {
-            // Catalogs that may use Alluxio have this s3.application-id.
-            private static final String APPLICATION = "starburst-preload";
             // The SDK's retry quota pays for 100 retries at once. If more reads failed together, queries would fail.
             private static final Semaphore OPEN_ATTEMPTS = new Semaphore(64);
             private static final ExecutionAttribute<Read> READ = new ExecutionAttribute<>("AlluxioRead");
@@ -12523,12 +12644,9 @@ Resources:
                 }
             }
 
-            // Only S3 may report a missing or forbidden file. The SDK retries status 500.
             @Override
             public SdkHttpResponse modifyHttpResponse(Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
-                var response = context.httpResponse();
-                boolean hasFailed = isDiverted(attributes) && !response.isSuccessful();
-                return hasFailed ? response.toBuilder().statusCode(500).build() : response;
+                return Redirect.retryable(context.httpResponse(), isDiverted(attributes));
             }
 
             @Override
@@ -12570,7 +12688,7 @@ Resources:
                         PreloadedFolders.pause();
                     }
                     endAttempt();
-                    isDiverted = !isRetry && Redirect.isFrom(APPLICATION, request) && OPEN_ATTEMPTS.tryAcquire();
+                    isDiverted = !isRetry && Redirect.isFrom(Redirect.PRELOAD, request) && OPEN_ATTEMPTS.tryAcquire();
                     isRetry = true;
                     if (!isDiverted) {
                         return Optional.empty();
@@ -12877,13 +12995,11 @@ Resources:
                 }
             }
 
-            // A catalog's HTTP proxy may refuse the loopback address. The SDK retries status 500.
+            // A catalog's HTTP proxy may refuse the loopback address.
             @Override
             public SdkHttpResponse modifyHttpResponse(Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
-                var response = context.httpResponse();
                 var head = attributes.getAttribute(HEAD);
-                boolean hasFailed = head != null && head.answer != null && !response.isSuccessful();
-                return hasFailed ? response.toBuilder().statusCode(500).build() : response;
+                return Redirect.retryable(context.httpResponse(), head != null && head.answer != null);
             }
 
             @Override
@@ -12925,7 +13041,7 @@ Resources:
                     }
                     answer = null;
                     if (now.isBefore(pausedUntil) || !(identity instanceof AwsCredentialsIdentity credentials)
-                            || !(Redirect.isFrom("Trino", request) || Redirect.isFrom("starburst-preload", request))) {
+                            || !(Redirect.isFrom("Trino", request) || Redirect.isFrom(Redirect.PRELOAD, request))) {
                         return Optional.empty();
                     }
                     key = credentials.accessKeyId() + " " + request.getUri();
@@ -13001,13 +13117,16 @@ Resources:
         import java.util.Optional;
         import java.util.concurrent.CompletableFuture;
         import software.amazon.awssdk.core.interceptor.*;
-        import software.amazon.awssdk.http.SdkHttpRequest;
+        import software.amazon.awssdk.http.*;
         import software.amazon.awssdk.http.auth.spi.scheme.AuthScheme;
         import software.amazon.awssdk.http.auth.spi.signer.*;
         import software.amazon.awssdk.identity.spi.*;
 
         /** Sends single attempts of a call to another server than S3. Only a signer can change a request for one attempt. */
         record Redirect<T extends Identity>(AuthScheme<T> scheme, Call call) implements AuthScheme<T>, HttpSigner<T> {
+            // Catalogs that may use Alluxio have this s3.application-id.
+            static final String PRELOAD = "starburst-preload";
+
             interface Call {
                 /** Returns the request to the other server, or nothing if this attempt goes to S3. */
                 Optional<SdkHttpRequest> beginAttempt(SdkHttpRequest request, Identity identity);
@@ -13025,6 +13144,11 @@ Resources:
             /** An interceptor serves all catalogs of a plugin, and tells them apart by their `s3.application-id`. */
             static boolean isFrom(String application, SdkHttpRequest request) {
                 return (request.firstMatchingHeader("User-Agent").orElse("") + " ").contains(" app/" + application + " ");
+            }
+
+            /** Only S3 may fail a call. So a redirected attempt fails with status 500, which the SDK retries. */
+            static SdkHttpResponse retryable(SdkHttpResponse response, boolean isRedirected) {
+                return isRedirected && !response.isSuccessful() ? response.toBuilder().statusCode(500).build() : response;
             }
 
             @Override
@@ -13290,7 +13414,7 @@ Resources:
                     web.request(f"{interface}/{bucket}/{key}?uploadId={number}", "DELETE", headers=user, timeout=60)
                     log.info("aborted the abandoned upload of %s", key)
                 except NodeError as error:
-                    log.info("the abandoned upload of %s stays: %s", key, error)
+                    log.info("the abandoned upload of %s was not aborted: %s", key, error)
         EOF
         cat >starburst_node/system/aws.py <<'EOF'
 
@@ -13582,8 +13706,10 @@ Resources:
                 raise NodeError("its private key belongs to another certificate")
             if not KEY_OF_TRINO.search(_openssl(own, "pkey", "-pubin", "-noout", "-text_pub")):
                 raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
-            chain.insert(0, chain.pop(public_keys.index(own)))
-            return "\n".join([*chain, plain])
+
+            leaves = [certificate for certificate, public in zip(chain, public_keys) if public == own]
+            newest = max(leaves, key=lambda leaf: _validity(leaf)[1]) if len(leaves) > 1 else leaves[0]
+            return "\n".join([newest, *(certificate for certificate in chain if certificate not in leaves), plain])
 
 
         def flaw(pem, name):
@@ -13595,6 +13721,19 @@ Resources:
                 return "the certificate is not valid yet"
             if name and not any(_matches(listed, name.lower().removesuffix(".")) for listed in _names(pem)):
                 return f"the certificate is not for {name}"
+            return ""
+
+
+        def regression(pem, current):
+
+            usage = _openssl(pem, "x509", "-noout", "-ext", "extendedKeyUsage")
+            if "Usage" in usage and "Server Authentication" not in usage and "Any Extended" not in usage:
+                return "the certificate is not for server authentication"
+            issuers = _issuers(pem)
+            if issuers and all(_validity(issuer)[1] < time.time() for issuer in issuers):
+                return "the certificate of its issuer has expired"
+            if not issuers and any(len(set(_subject_and_issuer(issuer))) == 2 for issuer in _issuers(current)):
+                return "the certificate of its issuer is missing: store the full chain"
             return ""
 
 
@@ -13641,6 +13780,17 @@ Resources:
         def _validity(pem):
             dates = dict(line.split("=") for line in _openssl(pem, "x509", "-noout", "-dates").splitlines())
             return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
+
+
+        def _issuers(pem):
+
+            chain = {certificate: _subject_and_issuer(certificate) for certificate in CERTIFICATE.findall(pem)}
+            wanted = next(iter(chain.values()))[1]
+            return [certificate for certificate, (subject, _) in chain.items() if subject == wanted]
+
+
+        def _subject_and_issuer(pem):
+            return _openssl(pem, "x509", "-noout", "-subject_hash", "-issuer_hash").split()
 
 
         def _names(pem):
@@ -13706,6 +13856,10 @@ Resources:
             if not process.succeeds("mountpoint", "-q", folder):
                 process.run("mount", *source, folder)
         EOF
+  NodeScript6P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/downloads.py <<'EOF'
 
 
@@ -13862,10 +14016,6 @@ Resources:
             advice = "; without internet access, set packages.mirrorUri" if is_offline else ""
             return NodeError(f"{wanted.input}: {shown(wanted.uri)} cannot be read: {shown(str(cause))}{advice}")
         EOF
-  NodeScript6P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/files.py <<'EOF'
 
 
@@ -14259,7 +14409,7 @@ Resources:
 
                 if self.is_active:
                     return "exited" if self.restarts else ""
-                return f"exited with status {self.status}" if self.status >= 0 else f"was ended by signal {-self.status}"
+                return f"exited with status {self.status}" if self.status >= 0 else f"was killed by signal {-self.status}"
 
 
         def state(service):
@@ -14599,6 +14749,10 @@ Resources:
                 except process.ProcessError as error:
                     raise NodeError(f"the rules cannot be checked: {error}") from None
         EOF
+  NodeScript6Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/s3.py <<'EOF'
 
 
@@ -14660,10 +14814,6 @@ Resources:
                 return ""
             return text if text.isascii() else ""
         EOF
-  NodeScript6Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/secrets.py <<'EOF'
 
 
@@ -14886,7 +15036,6 @@ Resources:
             "trino_execution_scheduler_faulttolerant_name_BinPackingNodeAllocatorService"
             "_Stats_PendingStandardNotEnoughResources"
         )
-        PRESTODB_CACHE_BEAN = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
         SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600, "d": 86400}
         SAMPLED_WORKERS = 5
         STATEMENT_SECONDS = 60
@@ -14924,8 +15073,7 @@ Resources:
                 return '"starting":false' in web.answer(f"http://{host}:{self.port}/v1/info", timeout)
 
             def is_ready(self):
-
-                if self.has_login and self.engine.distribution == "prestodb":
+                if self.has_login and self.engine.loads_passwords_late:
                     url, headers = self._client(NODE_USER, LOCAL)
                     try:
                         web.request(f"{url}/v1/info", headers=headers)
@@ -15054,10 +15202,10 @@ Resources:
 
             def cache_bytes(self, source):
 
-                if self.engine.distribution == "prestodb":
+                if self.engine.cache_bean:
 
                     with contextlib.suppress(NodeError):
-                        return {source: self.mbean(PRESTODB_CACHE_BEAN.format(source))["Count"]}
+                        return {source: self.mbean(self.engine.cache_bean.format(source))["Count"]}
                     return {}
                 pattern = rf"^(\w*AlluxioCacheStats\w*_{source}Reads_AllTime_Total\S*) (\S+)$"
                 found = re.findall(pattern, self.metrics(), re.MULTILINE)
@@ -15104,12 +15252,12 @@ Resources:
                     return self._url(host), {f"{self.engine.header}-User": user}
                 pair = base64.b64encode(f"{NODE_USER}:{login.key(self.shared_secret, NODE_USER)}".encode()).decode()
                 headers = {"Authorization": f"Basic {pair}"}
-                if self.engine.distribution == "prestodb":
+                if self.engine.needs_user_header:
                     headers[f"{self.engine.header}-User"] = NODE_USER
                 return f"https://{host}:{self.https_port}", headers
 
             def _counters(self, host):
-                if self.engine.distribution == "prestosql":
+                if not self.engine.supports("openmetrics"):
                     bean = self.mbean(self.engine.queries_bean, host)
                     submitted, completed = bean["SubmittedQueries.TotalCount"], bean["CompletedQueries.TotalCount"]
                     return Counts(submitted, max(0, submitted - completed))
@@ -15357,6 +15505,10 @@ Resources:
             if errors:
                 raise errors[min(errors)]
         EOF
+  NodeScript6R:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/web.py <<'EOF'
 
 
@@ -15448,10 +15600,6 @@ Resources:
         cat >starburst_node/warm_up/__init__.py <<'EOF'
 
         EOF
-  NodeScript6R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/warm_up/coordinator.py <<'EOF'
 
 
@@ -15570,6 +15718,7 @@ Resources:
 
         from starburst_node import paths
         from starburst_node.boot.services import log_of
+        from starburst_node.constants import WARM_UP_SECONDS
         from starburst_node.errors import NodeError
         from starburst_node.facts import S3Secrets
         from starburst_node.node import Cluster, Node, tolerated
@@ -15583,8 +15732,6 @@ Resources:
 
         FOLDER = paths.HOME / "warm-up"
         SERVICE = "warm-up"
-
-        LONGEST = 120
         ANNOUNCE_SECONDS = 3
 
         SEARCH_SECONDS = 15
@@ -15669,15 +15816,15 @@ Resources:
             def run(self):
                 worker, coordinator = self._cluster.trino(self._settings), self._coordinator
                 trino = Trino(worker.engine, worker.instance, LOCAL, coordinator.port, worker.shared_secret)
-                deadline = time.monotonic() + LONGEST
+                deadline = time.monotonic() + WARM_UP_SECONDS
 
                 def keep_going():
                     if not machine.runs(SERVICE):
                         raise NodeError(f"its coordinator exited: {log_excerpt.cause(log_of(SERVICE))}")
                     if self._node.is_boot_canceled:
-                        raise NodeError("this node leaves its group")
+                        raise NodeError("this node is terminating")
                     if time.monotonic() >= deadline:
-                        raise NodeError(f"it did not end within {LONGEST} seconds")
+                        raise NodeError(f"it did not end within {WARM_UP_SECONDS} seconds")
 
                 def execute(all_sql):
                     for sql in all_sql:
@@ -15699,12 +15846,12 @@ Resources:
                     one.result()
 
             def end(self):
-                with tolerated("the worker may still be hidden"):
+                with tolerated("the worker may still be hidden from the coordinator"):
                     waiting.retry(lambda: self._hide_worker(is_hidden=False), 10)
-                with tolerated("the temporary coordinator is left"):
+                with tolerated("the temporary coordinator was not removed"):
                     machine.remove(SERVICE)
                     files.remove(FOLDER)
-                with tolerated(f"{self._location} is left"):
+                with tolerated(f"{self._location} was not deleted"):
                     if self._has_tables:
                         s3.run(self._node.aws, self._settings, self._keys, 60, "s3", "rm", "--recursive", f"{self._location}/")
 
@@ -15836,7 +15983,7 @@ Resources:
                 problems += [self._without_oidc] if self._without_oidc else []
                 is_new = time.monotonic() - self._changed_at < PERMISSION_SECONDS
                 if is_new and (problems or self._without_oidc is None):
-                    return PollResult(problems, "try again before a problem is reported", 5)
+                    return PollResult(problems, "retry before reporting a problem", 5)
                 summary = ";".join(problem.replace(";", ",") for problem in problems)
                 report = f"{self._revision}: {redact(summary)}".removesuffix(": ")
                 if report != self._reported and not self._is_leaving():
@@ -15850,14 +15997,16 @@ Resources:
 
             def follow_addresses(self):
                 self._files.write_keystore()
-                return PollResult("the addresses of this node", "keep the certificate for other nodes valid for all of them", 1)
+                return PollResult(
+                    "the addresses of this node", "keep the internal certificate valid for this node's addresses", 1
+                )
 
             def tag_expiry(self):
                 pem = self._files.good.certificate
                 if pem != self._tagged_certificate and len(self._node.aws.own_group().tags) <= MOST_GROUP_TAGS:
                     self._node.aws.tag(EXPIRY_TAG, certificates.expiry(pem))
                 self._tagged_certificate = pem
-                return PollResult("the certificate", "show its expiry in a tag", READ_SECONDS)
+                return PollResult("the certificate", "show the certificate's expiry date in a tag", READ_SECONDS)
 
             def publish_days_left(self):
                 if not self._listed or self._listed.publishes != "yes":
@@ -15866,7 +16015,7 @@ Resources:
                 served = files.read(CERTIFICATE) or certificates.served(self._settings.https_port, self._listed.name)
                 days = certificates.days_left(served)
                 self._node.aws.publish_certificate_days(self._group, days)
-                return PollResult(f"{days} days left", "publish them", PUBLISH_SECONDS)
+                return PollResult(f"{days} days left", "publish the days until the certificate expires", PUBLISH_SECONDS)
 
             def restart_for_certificate(self):
                 served = certificates.served(self._settings.https_port, self._listed.name if self._listed else "")
@@ -15880,7 +16029,7 @@ Resources:
             def switch_oidc_on(self):
 
                 if not self._awaits_oidc():
-                    return PollResult("the login server's metadata", "people can log in", 3600)
+                    return PollResult("the login server's metadata", "OIDC login is enabled", 3600)
                 try:
                     self._files.discover()
                 except NodeError as error:
@@ -15888,14 +16037,14 @@ Resources:
                     return PollResult(self._without_oidc, "only passwords work", READ_SECONDS)
                 if self._trino.counts().running:
                     self._without_oidc = f"{OIDC}.issuer: login will be enabled once no query is running"
-                    return PollResult("running queries", "wait with the restart", 1)
+                    return PollResult("running queries", "restart Trino once no query is running", 1)
                 self._files.tell_relay()
                 of_folder = files.read(TRINO_ETC / login.OF_FOLDER)
                 oauth = login.oauth(self._settings, self._trino.shared_secret, self._files.metadata, of_folder, relay.prepare())
                 with restart.if_idle(self._trino):
                     files.write(CONFIG, login.with_oidc(files.read(CONFIG), oauth), reader="presto")
                 self._without_oidc = ""
-                return PollResult("the login server answers", "restart Trino with its addresses", 1)
+                return PollResult("the login server answers", "restart Trino to enable OIDC login", 1)
 
             def _waits_for_role(self, listed):
                 needed = set(filter(None, listed.permissions.split(",")))
@@ -16004,7 +16153,7 @@ Resources:
                         self._has_alarms = "HealthAlarms" in metadata
                 if not self._has_alarms:
                     return PollResult("the stack's metadata", "the stack has no health alarms", PERIOD)
-                with tolerated("the last count of the other nodes is repeated"):
+                with tolerated("the other nodes were not counted, so the last count is published"):
                     self._counted = self._count()
                 by_role = {self._aws.member.role: 0} | self._counted
                 self._aws.publish_unavailable_nodes(by_role)
@@ -16039,7 +16188,7 @@ Resources:
                 has_new_node = bool(healthy - self._healthy.get(group.name, healthy))
                 self._healthy[group.name] = healthy
                 booting = sum(one.status in ("", BOOTING) for one in nodes)
-                seen = availability.Seen(group.desired, len(healthy), booting, has_new_node)
+                seen = availability.Observation(group.desired, len(healthy), booting, has_new_node)
                 if availability.unavailable(seen):
                     seen = replace(seen, is_updating=self._aws.resource_metadata(group.resource) is None)
                 return availability.unavailable(seen)
@@ -16050,6 +16199,10 @@ Resources:
                     return all("alluxio" in problem.lower() for problem in status.split("; "))
                 return status == READY
         EOF
+  NodeScript6S:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/cache.py <<'EOF'
 
 
@@ -16106,10 +16259,6 @@ Resources:
 
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         EOF
-  NodeScript6S:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/catalogs.py <<'EOF'
 
 
@@ -16123,7 +16272,7 @@ Resources:
 
         from starburst_node import catalog_files, catalog_list, catalog_statements
         from starburst_node.constants import CATALOGS_TAG, LIST_PORT, NODE_USER
-        from starburst_node.decide.catalogs import Action, Failure, Seen, changed, decide
+        from starburst_node.decide.catalogs import Action, Failure, Observation, changed, decide
         from starburst_node.errors import NodeError
         from starburst_node.node import Cluster, Node
         from starburst_node.own_queries import OwnQueries
@@ -16178,7 +16327,9 @@ Resources:
                 is_active = not is_worker and (self._is_active() or (is_changed and self._trino.counts().running > 0))
                 has_work = is_changed or needs_trial or not loaded.has_reported
                 lacks_workers = is_active and has_work and not self._trino.has_active_worker(self._trino.address)
-                seen = Seen(is_changed, loaded.has_reported and (is_active or not loaded.silent), is_active, not lacks_workers)
+                seen = Observation(
+                    is_changed, loaded.has_reported and (is_active or not loaded.silent), is_active, not lacks_workers
+                )
                 decision = decide(self._settings.role, seen)
                 if decision.action is not Action.NOTHING:
                     self._take(listed, decision.action)
@@ -16253,7 +16404,7 @@ Resources:
             def _report(self):
                 if self._settings.role == "coordinator":
                     self._loaded.unsent_report = self._loaded.report(self._node.aws, self._loaded.listed)
-                    log.info("catalogs: %s", self._loaded.unsent_report.partition(": ")[2] or "all answer")
+                    log.info("catalogs: %s", self._loaded.unsent_report.partition(": ")[2] or "no problems")
                 self._loaded.save(self._node.home)
 
             def _change(self, wanted, edited):
@@ -16380,7 +16531,7 @@ Resources:
 
 
         def leave_group(node, group= ""):
-            with tolerated("the lifecycle hook was not answered"):
+            with tolerated("the lifecycle action was not completed"):
                 waiting.retry(lambda: node.aws.complete_hook(group or node.aws.own_group().name), 600)
 
 
@@ -16432,7 +16583,7 @@ Resources:
             def _wait(self, began):
                 answered_at = time.monotonic()
                 while True:
-                    seen, now = self._steps.see(), time.monotonic()
+                    seen, now = self._steps.observe(), time.monotonic()
                     if seen.queries is not None or self._trino.answers():
                         answered_at = now
                     elapsed = now - began - self._steps.extension
@@ -16450,7 +16601,9 @@ Resources:
                     self._terms = self._terms or drain.Terms.parse(aws.hook_metadata(self._group))
                 aws.keep_hook_open(self._group)
                 if not self._terms:
-                    return PollResult("no answer about the hook", "keep it open, without a deadline", HEARTBEAT_SECONDS)
+                    return PollResult(
+                        "the hook's timeout is unknown", "keep the lifecycle hook open, without a deadline", HEARTBEAT_SECONDS
+                    )
                 return PollResult(self._terms, "keep the lifecycle hook open", HEARTBEAT_SECONDS)
 
             def _report(self):
@@ -16502,7 +16655,7 @@ Resources:
                     kind = poll.decided
                 except Exception as error:
                     cause = str(error) if isinstance(error, NodeError) else f"{type(error).__name__}: {error}"
-                    poll = PollResult("nothing", f"nothing, because the look failed: {cause}", PAUSE_AFTER_FAILURE)
+                    poll = PollResult("nothing", f"poll failed: {cause}", PAUSE_AFTER_FAILURE)
 
                     kind = re.sub(r"\S*[0-9/]\S*", "", poll.decided)
                 if kind != self._logged:
@@ -16584,8 +16737,8 @@ Resources:
                 devices = network.devices()
                 device = devices.get(self._slot.address)
                 if device is None:
-                    raise NodeError(f"the address {self._slot.address} of the slot does not appear")
-                seen = self._see(device, on_interface=self._address in devices)
+                    raise NodeError(f"no network interface has the slot's address {self._slot.address}")
+                seen = self._observe(device, on_interface=self._address in devices)
                 decision = failover.decide(self._state, seen, self._slot, time.monotonic())
                 if decision.action is Action.ASK_EC2:
                     seen = replace(seen, holder=self._node.aws.holder(self._address, self._slots))
@@ -16604,7 +16757,7 @@ Resources:
                     machine.restart("presto")
                 return PollResult(seen, decision.reason, 2 if seen.on_interface else 0.5)
 
-            def _see(self, device, *, on_interface):
+            def _observe(self, device, *, on_interface):
                 listed = self._node.metadata.addresses(device.mac)
                 in_metadata = self._address in listed if self._slot.address in listed else None
 
@@ -16613,7 +16766,7 @@ Resources:
 
                 may_serve = proxy.default_route() != WAITING
                 own_answers = may_serve and self._trino.answers() and proxy.answers(self._slot.address)
-                return failover.Seen(in_metadata, on_interface, active_answers, own_answers)
+                return failover.Observation(in_metadata, on_interface, active_answers, own_answers)
         EOF
         cat >starburst_node/watch/health.py <<'EOF'
 
@@ -16686,8 +16839,8 @@ Resources:
                 if not silent:
                     self._healthy_until = time.monotonic() + health.REPORT_AFTER
                 for service in decision.kill:
-                    log.info("%s hangs: ending it", service)
-                    with tolerated(f"{service} was not ended"):
+                    log.info("%s hangs: killing it", service)
+                    with tolerated(f"{service} was not killed"):
                         machine.kill(service)
                 if self._is_essential:
                     with tolerated("the problem was not reported"):
@@ -16718,7 +16871,7 @@ Resources:
 
         from starburst_node import node_rules
         from starburst_node.constants import DRAIN_NOTICE_SECONDS
-        from starburst_node.decide.drain import Seen
+        from starburst_node.decide.drain import Observation
         from starburst_node.facts import Place, Slot
         from starburst_node.node import Cluster, Node, tolerated
         from starburst_node.proxy import service as proxy
@@ -16745,7 +16898,7 @@ Resources:
 
             leader = alluxio.leader(place.coordinators)
             if leader and place.address in leader.workers:
-                with tolerated("Alluxio was not left in order"):
+                with tolerated("the Alluxio worker was not decommissioned"):
                     alluxio.decommission(place.address)
 
 
@@ -16766,7 +16919,7 @@ Resources:
                 with tolerated("the server did not accept the shutdown request"):
                     self._order_shutdown()
 
-            def see(self):
+            def observe(self):
                 runs, queries = machine.runs("presto"), None
                 try:
                     running, recent = self._trino.queries_of_tasks()
@@ -16777,11 +16930,11 @@ Resources:
                         self._known_queries, self._used_at = recent, time.monotonic()
                     unused_for = int(time.monotonic() - self._used_at)
                     may_leave = not running and unused_for >= DRAIN_NOTICE_SECONDS
-                    return Seen(runs, queries, unused_for, self._oldest_query() if may_leave else None)
+                    return Observation(runs, queries, unused_for, self._oldest_query() if may_leave else None)
                 except NO_ANSWER:
 
                     self._used_at = time.monotonic()
-                    return Seen(runs, queries)
+                    return Observation(runs, queries)
 
             def leave(self):
                 if self._has_alluxio:
@@ -16832,7 +16985,7 @@ Resources:
 
                 Duty("successor", self.successor.poll, self._status_folder).start(self._left)
 
-            def see(self):
+            def observe(self):
                 with contextlib.suppress(*NO_ANSWER):
                     counts, now = self._trino.counts(), time.monotonic()
                     counts = replace(counts, running=counts.running + self.successor.queries_elsewhere)
@@ -16845,14 +16998,16 @@ Resources:
                         self._denies_queries, self._used_at = True, now + node_rules.DELAY
                         with tolerated("new queries over HTTPS cannot be refused"):
                             node_rules.refuse_queries(self._cluster.engine)
-                    return Seen(trino_runs=True, queries=counts.running, unused_for=round(max(0, now - self._used_at), 1))
-                return Seen(machine.runs("presto"), None)
+                    return Observation(
+                        trino_runs=True, queries=counts.running, unused_for=round(max(0, now - self._used_at), 1)
+                    )
+                return Observation(machine.runs("presto"), None)
 
             def leave(self):
                 if self._bypasses_proxy:
-                    with tolerated("clients were not sent away"):
+                    with tolerated("the HTTPS port was not closed"):
                         network.refuse(self._settings.https_port)
-                with tolerated("the clients' address was not handed over"):
+                with tolerated("the client address was not handed over"):
                     waiting.retry(self._hand_over, 5)
                 self._left.set()
                 if self._settings.query_log:
@@ -16865,13 +17020,13 @@ Resources:
                 if not successor or not own or self._aws.holder(self._address, self._cluster.slots) not in ("", own.interface):
                     return
                 self._left.set()
-                log.info("closing the clients' connections")
-                with tolerated("they were not closed in order"):
+                log.info("closing client connections")
+                with tolerated("client connections were not closed gracefully"):
                     proxy.stop()
-                log.info("moving the clients' address")
+                log.info("moving the client address")
                 self._aws.move_address(self._address, successor)
                 self.has_moved_address = True
-                log.info("handed the clients' address over to slot %s", successor.interface)
+                log.info("handed the client address over to slot %s", successor.interface)
                 if device := network.devices().get(self._address):
                     network.remove_address(self._address, device)
         EOF
@@ -17065,7 +17220,7 @@ Resources:
                         self._settings, target.folders, target.workers, shares, self._list, self._queries, check_current
                     ).run()
                 except OutdatedError:
-                    return PollResult("other workers or folders", "start again", 0)
+                    return PollResult("the workers or folders changed", "start again", 0)
                 problems = "; ".join(progress.problems(target.folders))
                 return PollResult(list(target.folders), redact(problems) or "all folders are loaded", 1)
 
@@ -17093,7 +17248,7 @@ Resources:
                     return {}
                 listed = catalog_files.Loaded.load(self._node.home).listed
                 lines = catalogs.own(self._context) | catalog_list.parsed(self._node.aws, listed)
-                caches = self._context.caches(lines)
+                caches = self._context.engine.caches(lines)
                 size = of_alluxio * (100 - self._alluxio_percent) // self._alluxio_percent * PRELOAD_FILL_PERCENT // 100
                 return {name: size // len(set(caches.values())) for name in caches}
         EOF
@@ -17135,7 +17290,7 @@ Resources:
                     self._unpublished += overdue
                 self._count()
                 self._publish()
-                seen = f"{self._state.completed} queries, {self._state.waiting} records on their way"
+                seen = f"{self._state.completed} queries, {self._state.waiting} records pending"
                 lost = self._state.counted
                 return PollResult(seen, f"{lost} records are lost" if lost else "no record is lost", PERIOD)
 
@@ -17305,7 +17460,7 @@ Resources:
             leaving.wait()
             stop.set()
             if own.role == "coordinator":
-                with tolerated("only the coordinators of this node's boot can take over"):
+                with tolerated("coordinators that were added after this node's boot cannot take over"):
                     cluster = _with_added_slots(node, cluster)
             Drain(node, own, cluster, trino, paths.RUN).run(query_log, handover.close if handover else lambda: None)
             drained.set()
@@ -17388,9 +17543,9 @@ Resources:
 
         def _poll_lifecycle(node, leaving):
             if not node.metadata.is_terminating():
-                return PollResult("the group keeps this node", "stay", 1)
+                return PollResult("this node is not terminating", "stay", 1)
             leaving.set()
-            return PollResult("the group lets this node go", "drain", 0)
+            return PollResult("this node is terminating", "drain", 0)
 
 
         def _repeat_lost_report(node):
@@ -17410,7 +17565,7 @@ Resources:
             if not is_active:
                 return PollResult("a standby", "the active coordinator aborts abandoned uploads", 60)
             alluxio.abort_uploads(bucket, ABANDONED_AFTER)
-            return PollResult("the open uploads", "abort those that are older than a day", 3600)
+            return PollResult("the open uploads", "abort uploads that are older than a day", 3600)
         EOF
   NodeScript6U:
     Type: AWS::CloudFormation::WaitConditionHandle
@@ -17455,7 +17610,7 @@ Resources:
                 self._is_active = is_active
                 self._own = own
                 self._submitted = self._submitted_by_users = 0
-                self._looks: deque[dict[str, scaling.Work]] = deque(maxlen=scaling.POLLS)
+                self._polls: deque[dict[str, scaling.Work]] = deque(maxlen=scaling.POLLS)
                 self._busy_at = time.monotonic()
                 self._surplus_at: float | None = None
 
@@ -17463,13 +17618,13 @@ Resources:
                 now = time.monotonic()
                 if not self._is_active():
                     self._busy_at, self._surplus_at = now, None
-                    return PollResult("a standby", "the active coordinator measures", 2)
+                    return PollResult("a standby", "the active coordinator measures the load", 2)
                 group = next(
                     (group for group in self._aws.groups(timeout=9) if (group.resource, group.generation) == self._group), None
                 )
                 rule = scaling.Rule.parse(group.tags.get("starburst:threads", "")) if group else None
                 if group is None or rule is None:
-                    return PollResult("no rule on the worker group", "the workers do not follow the queries", 60)
+                    return PollResult("the worker group has no scaling rule", "scaling by queries is off", 60)
                 load = self._load(now, group, self._successors())
                 decision = scaling.decide(rule, load)
                 self._aws.publish_missing_workers(group.name, decision.missing_workers)
@@ -17492,7 +17647,7 @@ Resources:
                 self._submitted = counts.submitted
                 work, factor = self._trino.work(by_coordinator)
                 work = {name: one for name, one in work.items() if name.partition(".")[0] != self._own.latest_id}
-                self._looks.append(work)
+                self._polls.append(work)
                 backlogs = [self._trino.backlog(host) for host in by_coordinator] if queries else []
 
                 draining = sum(state == "Terminating:Wait" for state in group.instances.values())
@@ -17500,7 +17655,7 @@ Resources:
                 return scaling.Load(
                     workers=group.desired,
                     queries=queries,
-                    busy_threads=factor * scaling.busy_threads(list(self._looks)),
+                    busy_threads=factor * scaling.busy_threads(list(self._polls)),
                     idle_for=round(now - self._busy_at),
                     minimum=group.minimum,
                     waits_for_memory=any(one.waits_for_memory for one in work.values()) or any(one.tasks for one in backlogs),

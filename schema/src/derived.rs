@@ -304,7 +304,7 @@ derived_parameters! {
         "A counter that changes with CatalogPasswords and AlluxioPasswords; while it is empty, nodes get neither.").fixed(),
     AlluxioWebPorts(String, "open", &[&alluxio::PROPERTIES, &alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN, &alluxio::EXTERNAL_ACCESS_CIDRS, &access::OIDC_ISSUER, &access::PASSWORDS, &access::GROUPS, &access::GRANTS, &access::RULES, &access::GROUPS_FILE, &access::LDAP_URL],
         "`open`, or `closed` to everything but the nodes. The ports have no authentication and show every property \
-         that Alluxio does not recognize as a credential."),
+         that Alluxio does not recognize as a credential, so close them if you set secret properties."),
     CatalogManagement(String, "static", &[&presto::DISTRIBUTION, &presto::VERSION, &presto::PACKAGE_URI],
         "With `dynamic`, Trino applies changes to CatalogFiles while running. With `static`, they replace the \
          coordinators and workers.").fixed(),
@@ -372,8 +372,8 @@ derived_parameters! {
     OnDrainTimeout(String, "terminate", &[&ec2::ROLLING_UPDATE_ON_DRAIN_TIMEOUT],
         "Action when DrainTimeout expires: `terminate` or `fail`."),
     SecretsRevision(String, "", NODE_SECRETS,
-        "Changes whenever the S3 keys or secret Alluxio properties do. It is a counter that the plugin increments, or \
-         the version IDs of the secrets, and is never derived from a secret value."),
+        "Must change whenever the S3 keys or secret Alluxio properties do, or nodes keep the old ones. The plugin uses a \
+         counter or the version IDs of the secrets, and never derives it from a secret value."),
     MetastoreSecretsRevision(String, "",
         &[&hive_metastore::PASSWORD, &hive_metastore::PASSWORD_SECRET_ARN, &stack::SECRETS_REFRESH],
         "Like SecretsRevision, for the password of the metastore database."),

@@ -192,8 +192,9 @@ fn parameters() -> String {
          The last column lists the parameter's other names in Starburst's templates and their forks.\n\n\
          | parameter | type | input | also known as |\n| --- | --- | --- | --- |\n"
     );
+    let declared = &starburst_core::template::tree()["Parameters"];
     for (field, parameter) in FIELDS.iter().filter_map(|field| field.parameter.map(|parameter| (field, parameter))) {
-        let mark = if field.required { " \\*" } else { "" };
+        let mark = if declared[parameter.name].get("Default").is_none() { " \\*" } else { "" };
         let hidden = if field.is_secret() { ", NoEcho" } else { "" };
         let kind = parameter.kind.as_cloudformation();
         let aliases: Vec<String> = parameter.aliases.iter().map(|name| format!("`{name}`")).collect();

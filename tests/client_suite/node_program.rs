@@ -12,7 +12,7 @@ const LIMIT: Duration = Duration::from_secs(600);
 /// The program with its tests, and the Python files of other tests.
 const LINTED: [&str; 8] = [
     ".",
-    "../../sdk-gen/trino",
+    "../../sdk-gen/engines",
     "../../tests/fake/cluster",
     "../../tests/real/image/preloaded",
     "../../tests/slow",

@@ -252,6 +252,9 @@ fn launches_manually_with_optional_features() -> Result<()> {
         ("S3SecretKey", "a-secret-key".to_owned()),
     ];
     parameters.extend(choices.map(|(name, value)| (name.to_owned(), value)));
+    let refusal = launch(&parameters).err().map(|error| error.to_string()).unwrap_or_default();
+    assert!(refusal.contains("need AvailabilityZone"), "{refusal}");
+    parameters.insert("AvailabilityZone".to_owned(), format!("{REGION}a"));
     let (stack, nodes) = launch(&parameters)?;
     assert_eq!(stack["StackStatus"], "CREATE_COMPLETE", "{stack}");
     let expected = [(WORKERS, 4), (COORDINATORS, 3), (METASTORE, 1), (SUPERSET, 1)];

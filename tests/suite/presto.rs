@@ -2,6 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde_json::{Value as Json, json};
+use starburst_tests::support::deployment::{Program, on_both};
 use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
 
@@ -130,4 +131,24 @@ async fn only_older_templates_hide_tables_outside_the_root_mount() -> Result<()>
         assert_eq!(preview.contains("SB1069") && preview.contains("appear empty"), version == "4", "{preview}");
     }
     Ok(())
+}
+
+#[test]
+fn previews_name_the_risks_of_prestodb() -> Result<()> {
+    let old = Program::default()
+        .with("presto", json!({ "distribution": "prestodb", "release": "0.296", "packageSha256": "a".repeat(64) }))
+        .with("ec2.haCoordinatorCount", 3)
+        .with("catalogs.lake.iceberg.metastore", "glue")
+        .with("stack.templateVersion", "5");
+    let program = old.with("stack.templateVersion", "6");
+    on_both(|client| {
+        client.preview(&old)?.shows("give each table one writer")?;
+        client.apply(&old)?.success()?;
+        client.preview(&program)?.shows("Parquet files by name")?.shows("pause writes during this update")?;
+        client.preview(&old.with("ec2.workerCount", 3))?.success()?.lacks("SB1171")?;
+        client.preview(&old.with("catalogs.bench.tpch", json!({})))?.shows("until all workers are replaced")?;
+        client.preview(&old.with("presto.release", "0.297"))?.refused("the SHA-256 of the old one")?;
+        let mapped = json!({ "metastore": "glue", "properties": { "hive.aws.security-mapping.type": "S3" } });
+        client.preview(&program.with("catalogs.sales.hive", mapped))?.shows("all catalogs bypass Alluxio").map(drop)
+    })
 }

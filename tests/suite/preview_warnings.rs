@@ -3,6 +3,7 @@
 use anyhow::{Result, anyhow, ensure};
 use fake_aws::{self as fake, seed};
 use serde_json::{Value as Json, json};
+use starburst_tests::support::deployment::{Program, on_both};
 use starburst_tests::support::pulumi::{REGION, STACK, created};
 use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
@@ -256,4 +257,16 @@ async fn version_5_warns_of_a_current_image() -> Result<()> {
         &["fail every query", "its old database", "encryption", "number of coordinators", "Alluxio journal"],
     )?;
     says(&output, &["SB1173", "current image", "reset every connection", "use `6` to upgrade"])
+}
+
+#[test]
+fn an_emptied_list_of_glue_databases_gets_a_warning() -> Result<()> {
+    let of = |databases: Json| {
+        Program::default().with("hiveMetastore", json!({ "type": "glue", "glueDatabases": databases }))
+    };
+    on_both(|client| {
+        client.apply(&of(json!(["sales"])))?.success()?;
+        client.preview(&of(json!(["hr"])))?.lacks("SB1225")?;
+        client.preview(&of(json!([])))?.success()?.shows("all Glue databases").map(drop)
+    })
 }

@@ -95,3 +95,18 @@ fn a_secret_input_needs_no_mark() -> Result<()> {
     }
     Ok(())
 }
+
+#[test]
+fn an_error_does_not_quote_a_secret_script() -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    let script = folder.path().join("boot.sh");
+    std::fs::write(&script, format!("#!/bin/bash\n(cd /opt) Token{CANARY}\n"))?;
+    let secret = json!({ SIGNATURE: SECRET, "value": script });
+    let program = Program::default().with("stack.assetBucket", "analytics-data").with("presto.bootstrapScript", secret);
+    Tool::PulumiBench
+        .start()?
+        .preview(&program)?
+        .refused("bash cannot read the script: line 2")?
+        .lacks(CANARY)
+        .map(drop)
+}

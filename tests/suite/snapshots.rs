@@ -114,3 +114,12 @@ fn denied_snapshot_lookup_prints_a_command() -> Result<()> {
         client.destroy(&with_superset())?.success()?.shows("aws ec2 describe-snapshots").map(drop)
     })
 }
+
+#[test]
+fn a_volume_that_the_state_lacks_is_not_restored() -> Result<()> {
+    with_cluster(&Program::default(), |client, outside| {
+        outside.stack(&[("LaunchSuperset", "yes")], json!({}))?;
+        let id = snapshot(outside, &json!({}))?;
+        client.apply(&with_superset().with(SUPERSET, id))?.refused("exists already").map(drop)
+    })
+}

@@ -265,6 +265,8 @@ class AccessFiles:
         else:
             pem = certificates.keystore(values.read(listed.certificate_secret))
         flaw = certificates.flaw(pem, listed.name)
+        if not flaw and good.certificate not in ("", pem):
+            flaw = certificates.regression(pem, good.certificate)
         # A flawed certificate is better than none: clients can choose to accept it.
         if not flaw or not good.certificate:
             proxy.set_certificate(pem)
@@ -345,6 +347,10 @@ class AccessFiles:
     @staticmethod
     def _has_rules_of_folder() -> bool:
         return not (paths.TRINO_ETC / access.OF_INPUTS).exists()
+
+    def forget(self) -> None:
+        """Leaves the slot without last good values, for a boot that fails."""
+        SAVED.unlink(missing_ok=True)
 
     def _save(self) -> None:
         text = json.dumps(asdict(self.good))

@@ -43,6 +43,10 @@ DEFAULT_MAX_QUEUED = 100
 POLLED_SECRETS = 60
 MAX_LIST_BYTES = 8388608
 MIN_HEAP_MIB = 1024
+# Trino's deployment page recommends 70 to 85.
+LARGEST_HEAP_PERCENT = 85
+# The longest warm-up of a joining worker, from when its engine answers.
+WARM_UP_SECONDS = 120
 DEFAULT_CACHE_PERCENT = 33
 DEFAULT_DISK_PERCENT = 90
 # Alluxio's default share of a tiered cache, without and with preloaded folders.

@@ -53,6 +53,11 @@ class Checks(OnNode):
         for sql in samples["refused"]:
             self.assertEqual(checks.first_failure(None, [sql]), "presto.checks[0]: a check may only read", sql)
 
+    def test_trino_gets_a_check_without_its_last_semicolon(self):
+        trino = mock.Mock(responses=mock.Mock(return_value=(response for response in [{}])))
+        self.assertEqual(checks.first_failure(trino, ["\ufeff-- one\nSELECT ';' ; /* ; */ -- done\n"]), "")
+        self.assertEqual(trino.responses.call_args.args[1], "-- one\nSELECT ';'")
+
     def test_only_an_error_or_a_single_false_or_null_fails(self):
         for responses, problem in [
             ([{"data": [[0]]}], ""),

@@ -8,6 +8,7 @@ from starburst_node.errors import NodeError
 from starburst_node.render import catalogs, groups, login
 from starburst_node.system import secrets
 from tests.test_access import LISTED, OnCoordinator
+from tests.world import PROJECT
 
 ARNS = [f"arn:aws:secretsmanager:us-east-1:1:secret:jobs/{number}-AbCdEf" for number in range(300)]
 
@@ -69,6 +70,12 @@ class Lists(unittest.TestCase):
     def test_a_file_of_groups_with_a_wrong_line_is_refused(self):
         self.assertEqual(groups.checked("# teams\r\n\r\nbi:ada,ben\r\n"), "bi:ada,ben\n")
         self.assertRaisesRegex(NodeError, "line 2", groups.checked, "bi:ada\nben")
+
+    def test_nodes_refuse_the_same_group_lines_as_the_plugin(self):
+        samples = json.loads((PROJECT / "tests/corpus/groups.json").read_text())
+        self.assertEqual(groups.checked("\n".join(samples["accepted"])).count("\n"), len(samples["accepted"]))
+        for line in samples["refused"]:
+            self.assertRaisesRegex(NodeError, "line 2", groups.checked, f"ops:eve\n{line}")
 
 
 class OutdatedGroups(OnCoordinator):

@@ -45,6 +45,15 @@ class Presto(unittest.TestCase):
         self.assertEqual(PRESTODB.catalog(hive | {"hive.allow-drop-table": "false"})["hive.allow-drop-table"], "false")
         self.assertNotIn("hive.allow-drop-table", PRESTODB.catalog(hive | {"hive.security": "read-only"}))
 
+    def test_only_hive_reads_parquet_by_column_name(self):
+        name = "hive.parquet.use-column-names"
+        for config, expected in [
+            ({"connector.name": "hive", "hive.security": "read-only"}, "true"),
+            ({"connector.name": "hive", name: "false"}, "false"),
+            ({"connector.name": "iceberg"}, None),
+        ]:
+            self.assertEqual(PRESTODB.catalog(config).get(name), expected)
+
     def test_custom_access_control_overrides_conflicting_defaults(self):
         name, text = "catalog/hive.properties", catalogs.file(context("tiered"), "hive", ["connector.name=hive", "!s3"])
         own = {"config.properties": f"http-server.http.port={COORDINATOR.port}\n", name: text}

@@ -91,7 +91,13 @@ class OwnSettings(OnNode):
 
     def test_an_older_engine_gets_no_handler(self):
         files.write(self.home / "plugin/iceberg/aws-java-sdk-s3-1.jar", "")
-        for name in ("hive.s3.iam-role", "hive.s3.aws-access-key", "hive.s3.endpoint", "hive.s3.upload-acl-type"):
+        for name in (
+            "hive.s3.iam-role",
+            "hive.s3.aws-access-key",
+            "hive.s3.endpoint",
+            "hive.s3.upload-acl-type",
+            "hive.aws.security-mapping.type",
+        ):
             with self.assertLogs(s3_routes.log) as logs:
                 self.after_boot(f"{name}=own\n", PRESTODB)
             self.assertIn(f"the catalog lake sets {name}", logs.output[0])

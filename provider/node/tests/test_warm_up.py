@@ -142,7 +142,7 @@ class Failures(OnNode):
         self.warm_up()
 
     def test_the_coordinator_hangs(self):
-        self.patch("starburst_node.warm_up.run.LONGEST", new=0)
+        self.patch("starburst_node.warm_up.run.WARM_UP_SECONDS", new=0)
         self.trino.answers.return_value = False
         self.warm_up()
 

@@ -5,6 +5,7 @@ mod aws;
 mod blue_green;
 mod cache;
 mod cluster;
+mod properties;
 mod stack;
 mod values;
 
@@ -15,6 +16,7 @@ pub use aws::*;
 pub use blue_green::*;
 pub use cache::*;
 pub use cluster::*;
+pub use properties::*;
 pub use stack::*;
 pub use values::*;
 
@@ -192,4 +194,7 @@ pub static CODES: &[&Code] = &[
     &KMS_KEY_WITH_ALLUXIO,
     &UNEQUAL_WORKERS,
     &TASK_MEMORY_OUTDATED,
+    &WRONG_PROPERTY_VALUE,
+    &PROPERTIES_CONFLICT,
+    &ALL_DATABASES,
 ];

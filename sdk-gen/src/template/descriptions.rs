@@ -17,6 +17,9 @@ pub const SET_MANUALLY: &[&str] = &[
     "CatalogFiles",
     "CatalogsUseGlue",
     "WorkerMountVolume",
+    "AlluxioWebPorts",
+    "SecretsRevision",
+    "MetastoreSecretsRevision",
 ];
 
 /// Descriptions for parameters whose format or behavior differs from that of their input.

@@ -28,6 +28,7 @@ mod one;
 mod ports;
 mod presto;
 mod private;
+mod property_types;
 mod proxy;
 mod regions;
 mod releases;

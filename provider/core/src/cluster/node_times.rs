@@ -2,13 +2,13 @@
 
 use std::ops::{Add, Mul};
 
-use crate::template::DRAIN_NOTICE_SECONDS;
+use crate::template::{DRAIN_NOTICE_SECONDS, WARM_UP_SECONDS};
 use crate::time::Millis;
 
 /// Typical boot time. Source: measured group creations, 60 to 180 s to the first signal.
 pub const TYPICAL_BOOT: Millis = Millis::from_seconds(180);
-/// Maximum warm-up of a worker that joins others. Must match `warm_up/run.py`.
-pub const LONGEST_WARM_UP: Millis = Millis::from_seconds(120);
+/// Maximum warm-up of a worker that joins others.
+pub const LONGEST_WARM_UP: Millis = Millis::from_seconds(WARM_UP_SECONDS);
 /// Typical drain of a worker with short queries.
 pub const WORKER_DRAIN: Millis = Millis::from_seconds(DRAIN_NOTICE_SECONDS);
 /// The same for a coordinator, which prepares a standby and waits for its last clients.

@@ -87,6 +87,12 @@ impl Engine {
         Self { distribution: TRINO, release }
     }
 
+    /// Returns a release of PrestoDB: 287 for 0.287.
+    #[must_use]
+    pub const fn prestodb(release: u32) -> Self {
+        Self { distribution: PRESTODB, release }
+    }
+
     /// Recognizes the engine by the file name of its archive. Returns `None` for a renamed archive.
     #[must_use]
     pub fn of_package(uri: &str) -> Option<Self> {
@@ -115,6 +121,11 @@ impl Engine {
     #[must_use]
     pub const fn distribution(self) -> &'static str {
         self.distribution
+    }
+
+    /// Returns its release number, or 0 if that is unknown.
+    pub(super) const fn release(self) -> u32 {
+        self.release
     }
 
     /// Returns whether the engine is PrestoDB.

@@ -79,6 +79,10 @@ pub enum Feature {
     TaskMemory,
     /// The default batch is a quarter of the workers, if new ones can boot before old ones leave.
     FourBatches,
+    /// Nodes skip comments and quoted text when they decide whether a check only reads.
+    CommentsInChecks,
+    /// Hive catalogs of PrestoDB and PrestoSQL find the columns of Parquet files by name.
+    ParquetColumnNames,
 }
 
 impl Feature {
@@ -121,7 +125,9 @@ impl Feature {
             | Self::TaggedLaunchTemplates
             | Self::ChinaEndpoints
             | Self::TaskMemory
-            | Self::FourBatches => 6,
+            | Self::FourBatches
+            | Self::CommentsInChecks
+            | Self::ParquetColumnNames => 6,
         }
     }
 

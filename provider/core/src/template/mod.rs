@@ -15,6 +15,7 @@ pub mod launch_tags;
 mod node_constants;
 pub mod packages;
 pub mod prestodb;
+pub mod property_types;
 pub mod releases;
 pub mod reserved;
 pub(crate) mod resource_types;

@@ -19,6 +19,8 @@ pub const LOG_TAGS: (&str, usize) = (string("LOG_TAG_PREFIX"), integer("LOG_TAG_
 pub const DRAIN_HOOK: &str = string("DRAIN_HOOK");
 /// The time in which a coordinator stops scheduling tasks on a draining worker.
 pub const DRAIN_NOTICE_SECONDS: u64 = integer("DRAIN_NOTICE_SECONDS") as u64;
+/// The longest warm-up of a worker that joins others.
+pub const WARM_UP_SECONDS: u64 = integer("WARM_UP_SECONDS") as u64;
 /// After a blue/green update, the names of the groups end with this and a number.
 pub const GENERATION_SUFFIX: &str = string("GENERATION_SUFFIX");
 /// The status of a new coordinator once no query needs the old generation.
@@ -49,6 +51,8 @@ pub const POLLED_SECRETS: usize = integer("POLLED_SECRETS") as usize;
 pub const MAX_LIST_BYTES: usize = integer("MAX_LIST_BYTES") as usize;
 /// The smallest heap with which a node starts the query engine.
 pub const MIN_HEAP_MIB: u64 = integer("MIN_HEAP_MIB") as u64;
+/// The largest share of a node's memory for that heap.
+pub const LARGEST_HEAP_PERCENT: u64 = integer("LARGEST_HEAP_PERCENT") as u64;
 /// The default share of a worker's memory for the cache.
 pub const DEFAULT_CACHE_PERCENT: u64 = integer("DEFAULT_CACHE_PERCENT") as u64;
 /// The default share of a worker's disks for the cache.

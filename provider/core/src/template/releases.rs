@@ -37,11 +37,6 @@ pub fn successor(property: &str) -> Option<&'static str> {
     lines("now ").find(|(pattern, _)| matches(pattern, property)).map(|(_, successor)| successor)
 }
 
-/// Returns the properties of `config.properties` in the tested releases.
-pub fn server_properties() -> impl Iterator<Item = &'static str> {
-    TABLE.lines().filter_map(|line| line.strip_prefix("server "))
-}
-
 /// Returns the SHA-256 of a release's package, if known.
 #[must_use]
 pub fn checksum(release: u32) -> Option<&'static str> {
@@ -69,7 +64,7 @@ fn pinned(release: u32) -> Option<Package> {
 /// Returns the first word and the rest of each line of one kind.
 fn lines(kind: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
     static LINES: LazyLock<Vec<&str>> =
-        LazyLock::new(|| TABLE.lines().filter(|line| !line.starts_with("server ")).collect());
+        LazyLock::new(|| TABLE.lines().filter(|line| line.starts_with("gone ") || line.starts_with("now ")).collect());
     LINES.iter().filter_map(move |line| line.strip_prefix(kind)?.split_once(' '))
 }
 

@@ -14,7 +14,8 @@ from starburst_node.system.trino import NO_ANSWER, Trino
 # Trino accepts one statement per request, so the first keyword decides its kind.
 READS = re.compile(rf"[\s(]*({CHECK_KEYWORDS.replace(', ', '|')})\b", re.IGNORECASE)
 # A table function such as `query` passes any text to a database.
-TABLE_FUNCTION = re.compile(r"\btable\s*(\(|/\*|--)", re.IGNORECASE)
+TABLE_FUNCTION = re.compile(r"\btable\s*\(", re.IGNORECASE)
+COMMENT_OR_QUOTED = re.compile(r"""(--[^\r\n]*|/\*.*?\*/)|'[^']*'|"[^"]*"|\$\$.*?\$\$""", re.DOTALL)
 
 
 def first_failure(trino: Trino, checks: list[str]) -> str:
@@ -28,11 +29,19 @@ def first_failure(trino: Trino, checks: list[str]) -> str:
     return ""
 
 
-def _run(trino: Trino, sql: str, deadline: float) -> None:
-    if not READS.match(sql) or TABLE_FUNCTION.search(sql):
+def _query(check: str) -> str:
+    """Returns the check without its final semicolon, which Trino refuses. Must agree with `check_sql.rs`."""
+    sql = check.lstrip("\ufeff")
+    code = COMMENT_OR_QUOTED.sub(lambda found: (" " if found[1] else "?") * len(found[0]), sql).rstrip("; \t\r\n")
+    if not READS.match(code) or TABLE_FUNCTION.search(code) or ";" in code:
         raise NodeError("a check may only read")
+    return sql[: len(code)]
+
+
+def _run(trino: Trino, check: str, deadline: float) -> None:
+    sql = _query(check)
     first_rows: list[Any] = []
-    with closing(trino.responses(NODE_USER, sql.strip().rstrip(";"))) as responses:
+    with closing(trino.responses(NODE_USER, sql)) as responses:
         for response in responses:
             if "error" in response:
                 raise NodeError(str(response["error"].get("message", "the query failed")))

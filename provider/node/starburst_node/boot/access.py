@@ -6,11 +6,12 @@ from collections.abc import Mapping
 
 from starburst_node.access_files import OIDC, AccessFiles
 from starburst_node.errors import NodeError
+from starburst_node.facts import Place
 from starburst_node.node import Node, tolerated
 from starburst_node.relay import service as relay
 from starburst_node.render import access, limits, login, query_log
 from starburst_node.settings import CoordinatorSettings
-from starburst_node.system import secrets, waiting
+from starburst_node.system import secrets, waiting, web
 
 # New IAM permissions take time to propagate.
 PERMISSION_SECONDS = 60
@@ -44,9 +45,21 @@ def ldap_group_provider(node: Node, settings: CoordinatorSettings) -> str:
     return login.ldap_group_provider(settings, password)
 
 
-def require_all_settings(settings: CoordinatorSettings, taken: AccessFiles) -> None:
-    """A new generation has no last good values, so a problem would lock out users whom the old one still serves."""
+def take_at_boot(node: Node, settings: CoordinatorSettings, place: Place, taken: AccessFiles) -> None:
+    """A new slot has no last good values, so a problem would lock out users whom another coordinator still serves."""
+    is_new_slot = not taken.good.certificate
+    has_problems = not take_list(node, taken) or bool(settings.oidc_issuer and not taken.metadata)
+    if place.awaits_handover:
+        require_all_settings(settings, taken)
+    elif is_new_slot and has_problems and web.listens(place.client_address, settings.https_port):
+        try:
+            require_all_settings(settings, taken)
+        except NodeError:
+            taken.forget()
+            raise
 
+
+def require_all_settings(settings: CoordinatorSettings, taken: AccessFiles) -> None:
     def take() -> None:
         if problems := taken.take(taken.read_list()):
             raise NodeError(problems[0])
@@ -56,21 +69,23 @@ def require_all_settings(settings: CoordinatorSettings, taken: AccessFiles) -> N
     waiting.retry(take, PERMISSION_SECONDS)
 
 
-def take_list(node: Node, taken: AccessFiles) -> None:
-    """Only a missing certificate fails the boot. The watch reports all other problems."""
+def take_list(node: Node, taken: AccessFiles) -> bool:
+    """Returns whether all settings apply. Only a missing certificate is an error; the watch reports the rest."""
 
-    def take() -> None:
+    def take() -> bool:
         listed = taken.read_list()
         problems = taken.take(listed)
         if not taken.good.certificate:
             raise NodeError(next(problem for problem in problems if problem.startswith(listed.certificate_input)))
         for problem in problems:
             node.report(problem)
+        return not problems
 
     try:
-        waiting.retry(take, PERMISSION_SECONDS)
+        return waiting.retry(take, PERMISSION_SECONDS)
     except NodeError as error:
         if not taken.good.certificate:
             raise
         node.report(str(error))
         taken.write_last_good()
+        return False

@@ -78,10 +78,8 @@ def write(
             etc |= prestodb_login.files(etc)
     for name, text in etc.items():
         files.write(TRINO_ETC / name, text, reader=SERVICE_USER, executable=name in executables)
-    if taken:
-        access_settings.take_list(node, taken)
-        if cluster.place.awaits_handover and isinstance(settings, CoordinatorSettings):
-            access_settings.require_all_settings(settings, taken)
+    if taken and isinstance(settings, CoordinatorSettings):
+        access_settings.take_at_boot(node, settings, cluster.place, taken)
     files.restrict(SERVICE_USER, TRINO_ETC)
     # Trino stores the catalogs that it creates while it runs.
     files.give(SERVICE_USER, TRINO_ETC / "catalog", TRINO_DATA, TRINO_UPLOADS)

@@ -76,10 +76,12 @@ class Engine:
         }
 
     def catalog(self, config: Mapping[str, str]) -> dict[str, str]:
-        """Translates a catalog from Trino's terms, and allows what Trino allows by default."""
+        """Translates a catalog from Trino's terms, with Trino's defaults."""
         connector, translated = config.get("connector.name"), dict(config)
         if connector == "hive":
             translated["connector.name"] = "hive-hadoop2"
+            # By position, a file with another order of columns gives wrong values. Trino and Hive use the names.
+            translated.setdefault("hive.parquet.use-column-names", "true")
             if config.get("hive.security", "legacy") == "legacy":
                 return {f"hive.allow-{change}": "true" for change in HIVE_CHANGES} | translated
         if connector == "mysql":

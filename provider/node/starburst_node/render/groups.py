@@ -9,16 +9,25 @@ from starburst_node.constants import MAX_LIST_BYTES
 from starburst_node.errors import NodeError
 from starburst_node.render import properties
 
+# Other separators, quotation marks, and bytes that are not UTF-8.
+NOT_IN_NAMES = re.compile('[;\t"\u201c-\u201e\ud800-\udfff]')
+
 
 def checked(text: str) -> str:
-    """With one wrong line, Trino would fail every query."""
+    """With one wrong line, Trino would fail every query or leave users out. Must agree with `groups_file.rs`."""
     if len(text) > MAX_LIST_BYTES:
         raise NodeError(f"the file has more than {MAX_LIST_BYTES} bytes")
     lines = [line.strip() for line in re.split("\r\n?|\n", text)]
     for number, line in enumerate(lines, 1):
-        if line[:1] not in "#" and (":" not in line or re.search("[\ud800-\udfff]", line)):
+        if line[:1] not in "#" and not _is_group(line):
             raise NodeError(f"line {number} is not GROUP:USER,USER in UTF-8")
     return properties.lines(line for line in lines if line[:1] not in "#")
+
+
+def _is_group(line: str) -> bool:
+    group, colon, users = line.partition(":")
+    names = "".join(name.strip() for name in [group, *users.split(",")])
+    return bool(colon and group.strip()) and not re.search("[ \t,]#", line) and not NOT_IN_NAMES.search(names)
 
 
 def file(groups: Mapping[str, list[str]]) -> str:

@@ -2,12 +2,9 @@
 
 from dataclasses import dataclass
 
-from starburst_node.constants import DEFAULT_CACHE_PERCENT, MIN_HEAP_MIB
+from starburst_node.constants import DEFAULT_CACHE_PERCENT, LARGEST_HEAP_PERCENT, MIN_HEAP_MIB
 from starburst_node.errors import NodeError
 from starburst_node.settings import TrinoSettings, WorkerSettings
-
-# Trino's deployment page recommends 70 to 85.
-LARGEST_HEAP_PERCENT = 85
 
 
 @dataclass(frozen=True)

@@ -15,6 +15,7 @@ from starburst_node.settings import StorageSettings
 OWN = re.compile(
     r"(hive\.)?s3\.(aws-access-key|endpoint|iam-role|storage-class)|s3\.(canned-acl|sse\.type)"
     r"|hive\.s3\.(encryption-materials-provider|kms-key-id|security-mapping.*|sse\.enabled|upload-acl-type)"
+    r"|hive\.aws\.security-mapping.*"
 )
 # Values that change nothing. Alluxio takes the access key as its user's name.
 NEUTRAL = re.compile(
@@ -23,7 +24,7 @@ NEUTRAL = re.compile(
 )
 FOR_ALLUXIO = {"s3.streaming.part-size": PART_SIZE, **dict.fromkeys(SOCKET_TIMEOUTS, SOCKET_TIMEOUT)}
 
-# `AlluxioReads.java` and `IcebergLengths.java` recognize a catalog by this ID.
+# `Redirect.java` recognizes a catalog by this ID.
 APPLICATION, PRELOADING = "s3.application-id", "starburst-preload"
 
 
@@ -62,4 +63,5 @@ def _has_nodes_mapping(values: dict[str, str]) -> bool:
 
 
 def _values(text: str) -> dict[str, str]:
-    return {name: properties.unescape(value).strip() for name, value in properties.read(text).items() if "s3." in name}
+    values = properties.read(text).items()
+    return {name: properties.unescape(value).strip() for name, value in values if "s3." in name or "aws." in name}

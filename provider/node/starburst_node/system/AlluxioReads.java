@@ -12,8 +12,6 @@ import software.amazon.awssdk.utils.http.SdkHttpUtils;
  * and all other requests go to S3. It also guards the bodies that a security mapping requests from Alluxio.
  */
 public class AlluxioReads implements ExecutionInterceptor {
-    // Catalogs that may use Alluxio have this s3.application-id.
-    private static final String APPLICATION = "starburst-preload";
     // The SDK's retry quota pays for 100 retries at once. If more reads failed together, queries would fail.
     private static final Semaphore OPEN_ATTEMPTS = new Semaphore(64);
     private static final ExecutionAttribute<Read> READ = new ExecutionAttribute<>("AlluxioRead");
@@ -32,12 +30,9 @@ public class AlluxioReads implements ExecutionInterceptor {
         }
     }
 
-    // Only S3 may report a missing or forbidden file. The SDK retries status 500.
     @Override
     public SdkHttpResponse modifyHttpResponse(Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
-        var response = context.httpResponse();
-        boolean hasFailed = isDiverted(attributes) && !response.isSuccessful();
-        return hasFailed ? response.toBuilder().statusCode(500).build() : response;
+        return Redirect.retryable(context.httpResponse(), isDiverted(attributes));
     }
 
     @Override
@@ -79,7 +74,7 @@ public class AlluxioReads implements ExecutionInterceptor {
                 PreloadedFolders.pause();
             }
             endAttempt();
-            isDiverted = !isRetry && Redirect.isFrom(APPLICATION, request) && OPEN_ATTEMPTS.tryAcquire();
+            isDiverted = !isRetry && Redirect.isFrom(Redirect.PRELOAD, request) && OPEN_ATTEMPTS.tryAcquire();
             isRetry = true;
             if (!isDiverted) {
                 return Optional.empty();

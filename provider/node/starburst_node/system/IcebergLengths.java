@@ -40,13 +40,11 @@ public class IcebergLengths implements ExecutionInterceptor {
         }
     }
 
-    // A catalog's HTTP proxy may refuse the loopback address. The SDK retries status 500.
+    // A catalog's HTTP proxy may refuse the loopback address.
     @Override
     public SdkHttpResponse modifyHttpResponse(Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
-        var response = context.httpResponse();
         var head = attributes.getAttribute(HEAD);
-        boolean hasFailed = head != null && head.answer != null && !response.isSuccessful();
-        return hasFailed ? response.toBuilder().statusCode(500).build() : response;
+        return Redirect.retryable(context.httpResponse(), head != null && head.answer != null);
     }
 
     @Override
@@ -88,7 +86,7 @@ public class IcebergLengths implements ExecutionInterceptor {
             }
             answer = null;
             if (now.isBefore(pausedUntil) || !(identity instanceof AwsCredentialsIdentity credentials)
-                    || !(Redirect.isFrom("Trino", request) || Redirect.isFrom("starburst-preload", request))) {
+                    || !(Redirect.isFrom("Trino", request) || Redirect.isFrom(Redirect.PRELOAD, request))) {
                 return Optional.empty();
             }
             key = credentials.accessKeyId() + " " + request.getUri();

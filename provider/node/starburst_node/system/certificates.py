@@ -43,8 +43,10 @@ def keystore(pem: str, passphrase: str = "") -> str:
         raise NodeError("its private key belongs to another certificate")
     if not KEY_OF_TRINO.search(_openssl(own, "pkey", "-pubin", "-noout", "-text_pub")):
         raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
-    chain.insert(0, chain.pop(public_keys.index(own)))
-    return "\n".join([*chain, plain])
+    # A renewal may be appended to the old certificate of the same key.
+    leaves = [certificate for certificate, public in zip(chain, public_keys) if public == own]
+    newest = max(leaves, key=lambda leaf: _validity(leaf)[1]) if len(leaves) > 1 else leaves[0]
+    return "\n".join([newest, *(certificate for certificate in chain if certificate not in leaves), plain])
 
 
 def flaw(pem: str, name: str) -> str:
@@ -56,6 +58,19 @@ def flaw(pem: str, name: str) -> str:
         return "the certificate is not valid yet"
     if name and not any(_matches(listed, name.lower().removesuffix(".")) for listed in _names(pem)):
         return f"the certificate is not for {name}"
+    return ""
+
+
+def regression(pem: str, current: str) -> str:
+    """Returns why clients that accept the current chain would reject a new one, if they would."""
+    usage = _openssl(pem, "x509", "-noout", "-ext", "extendedKeyUsage")
+    if "Usage" in usage and "Server Authentication" not in usage and "Any Extended" not in usage:
+        return "the certificate is not for server authentication"
+    issuers = _issuers(pem)
+    if issuers and all(_validity(issuer)[1] < time.time() for issuer in issuers):
+        return "the certificate of its issuer has expired"
+    if not issuers and any(len(set(_subject_and_issuer(issuer))) == 2 for issuer in _issuers(current)):
+        return "the certificate of its issuer is missing: store the full chain"
     return ""
 
 
@@ -102,6 +117,17 @@ def export(aws: Aws, arn: str) -> str:
 def _validity(pem: str) -> tuple[float, float]:
     dates = dict(line.split("=") for line in _openssl(pem, "x509", "-noout", "-dates").splitlines())
     return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
+
+
+def _issuers(pem: str) -> list[str]:
+    """Returns the certificates of a chain that have the name of the first one's issuer."""
+    chain = {certificate: _subject_and_issuer(certificate) for certificate in CERTIFICATE.findall(pem)}
+    wanted = next(iter(chain.values()))[1]
+    return [certificate for certificate, (subject, _) in chain.items() if subject == wanted]
+
+
+def _subject_and_issuer(pem: str) -> list[str]:
+    return _openssl(pem, "x509", "-noout", "-subject_hash", "-issuer_hash").split()
 
 
 def _names(pem: str) -> list[str]:

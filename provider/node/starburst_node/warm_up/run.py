@@ -11,6 +11,7 @@ from secrets import token_hex
 
 from starburst_node import paths
 from starburst_node.boot.services import log_of
+from starburst_node.constants import WARM_UP_SECONDS
 from starburst_node.errors import NodeError
 from starburst_node.facts import S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
@@ -24,8 +25,6 @@ from starburst_node.warm_up.coordinator import CONNECTORS, Coordinator
 
 FOLDER = paths.HOME / "warm-up"
 SERVICE = "warm-up"
-# Counted from when the worker's engine answers.
-LONGEST = 120
 ANNOUNCE_SECONDS = 3
 # The cluster may have hundreds of workers that do not answer.
 SEARCH_SECONDS = 15
@@ -110,7 +109,7 @@ class WarmUp:
     def run(self) -> None:
         worker, coordinator = self._cluster.trino(self._settings), self._coordinator
         trino = Trino(worker.engine, worker.instance, LOCAL, coordinator.port, worker.shared_secret)
-        deadline = time.monotonic() + LONGEST
+        deadline = time.monotonic() + WARM_UP_SECONDS
 
         def keep_going() -> None:
             if not machine.runs(SERVICE):
@@ -118,7 +117,7 @@ class WarmUp:
             if self._node.is_boot_canceled:
                 raise NodeError("this node is terminating")
             if time.monotonic() >= deadline:
-                raise NodeError(f"it did not end within {LONGEST} seconds")
+                raise NodeError(f"it did not end within {WARM_UP_SECONDS} seconds")
 
         def execute(all_sql: list[str]) -> None:
             for sql in all_sql:

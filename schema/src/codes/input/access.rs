@@ -89,3 +89,11 @@ pub static LOGIN_PITFALL: Code = Code::new(
      settings let nobody log in, or more people than intended.",
     "Follow the message, or the recipe on the manual's page Identity providers.",
 );
+
+/// The list of Glue databases becomes empty or unset.
+pub static ALL_DATABASES: Code = Code::new(
+    1225,
+    "the nodes get access to all Glue databases",
+    "An empty `hiveMetastore.glueDatabases` counts as unset, and the default is all databases.",
+    "Keep at least one database in the list, unless you want that.",
+);

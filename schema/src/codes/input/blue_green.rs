@@ -8,7 +8,7 @@ pub static CHECK_NOT_READ_ONLY: Code = Code::new(
     "a check is not a read-only query",
     "Checks run before the update is final, against production data. So they may only read, and cannot call table \
      functions, which pass any text to a database.",
-    "Write each check as one query that starts with its keyword.",
+    "Write each check as one query.",
 );
 
 /// The checks will not run, or cannot pass.

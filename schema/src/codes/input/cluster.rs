@@ -229,8 +229,9 @@ pub static NO_WORKER_VOLUME: Code = Code::new(
 pub static MEMORY_DOES_NOT_FIT: Code = Code::new(
     1052,
     "the nodes have too little memory",
-    "The cache, Trino, Alluxio and the operating system share the memory of a node.",
-    "Use a larger instance type, or a smaller percentage for the cache.",
+    "The cache, Trino, Alluxio and the operating system share the memory of a node. Trino's limits for one node \
+     must fit into its heap.",
+    "Use a larger instance type, a smaller percentage for the cache, or a lower limit.",
 );
 
 /// Only one bound of the number of workers is given.
@@ -349,9 +350,10 @@ pub static PACKAGE_WITHOUT_DIGEST: Code = Code::new(
 /// A digest without a package.
 pub static DIGEST_WITHOUT_PACKAGE: Code = Code::new(
     1067,
-    "a SHA-256 is set without a URI",
-    "The provider already knows the SHA-256 of default packages and local files.",
-    "Set the URI, or remove the SHA-256.",
+    "a SHA-256 is set without its file",
+    "The provider already knows the SHA-256 of default packages and local files. Each release of the engine has its \
+     own SHA-256.",
+    "Set the URI, correct the SHA-256, or remove it.",
 );
 
 /// The license is not used.
@@ -534,9 +536,11 @@ pub static SET_BY_NODE: Code = Code::new(
 /// A Delta Lake catalog writes through Alluxio.
 pub static COMMITS_UNSAFE: Code = Code::new(
     1171,
-    "a Delta Lake catalog can lose commits",
-    "Alluxio ignores the condition that lets only one of two writers commit a version of a table.",
-    "Let the catalog use S3 directly, as a `delta` catalog in `catalogs` does.",
+    "a catalog can lose commits",
+    "Only one of two writers may commit a version of a table. Alluxio ignores that condition for Delta Lake, and \
+     PrestoDB does not set it for Iceberg tables in AWS Glue.",
+    "Let a Delta Lake catalog use S3 directly, as a `delta` catalog in `catalogs` does. With PrestoDB, give each \
+     table one writer, or use a Hive metastore.",
 );
 
 /// A placeholder stands for a password that the stack does not have.

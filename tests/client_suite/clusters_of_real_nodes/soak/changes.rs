@@ -60,7 +60,8 @@ impl Change {
         };
         let broken = |path: &str| {
             let mut properties = deployment.input(path);
-            properties["no-such-property"] = "1".into();
+            // The preview cannot know that the nodes lack this variable.
+            properties["query.max-length"] = "${ENV:NO_SUCH_VARIABLE}".into();
             program.clone().with(path, properties)
         };
         match self {

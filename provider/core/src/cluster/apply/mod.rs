@@ -5,6 +5,7 @@ mod drift_change_set;
 mod empty_stack;
 mod final_snapshots;
 pub(crate) mod first_steps;
+mod group_members;
 mod groups;
 mod leftover_versions;
 mod live_plan;

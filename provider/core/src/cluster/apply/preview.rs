@@ -1,6 +1,6 @@
 //! Previews: a plan plus the checks and data that require reading from AWS.
 
-use super::{change_set, first_steps, live_plan, vcpus};
+use super::{change_set, first_steps, group_members, live_plan, vcpus};
 use crate::cluster::api::{Context, Harm, NoteTopic, Notes, Plan, PreviewUse, Previewed, Prior};
 use crate::cluster::guard::request::Findings;
 use crate::cluster::inputs::effective::Inputs;
@@ -136,6 +136,8 @@ async fn of_update(
     Box::pin(of_request(builder, prior, usage)).await?.add_to(plan);
     // When the client repeats the plan, the cost has already been shown.
     if usage == PreviewUse::Shown {
+        let members = until_cancelled(ports, group_members::notes(ports, prior, inputs, plan)).await;
+        plan.notes.add(Harm::LostAccess, members.unwrap_or_default());
         let vcpus = vcpus::note(ports, &prior.inputs, inputs, plan, &facts);
         let vcpus = until_cancelled(ports, vcpus).await.flatten();
         plan.notes.add(NoteTopic::Effects, vcpus);

@@ -1,5 +1,4 @@
-//! Parsers that turn external strings into input values: an Alluxio properties file into a map, and a stack ARN into a
-//! stack name.
+//! Parsers of external strings: a Java properties file, and the ARN of a stack.
 //!
 //! Source of the format: Java Platform API, `java.util.Properties`, method `load(Reader)`; read November 2026.
 
@@ -16,12 +15,23 @@ use crate::stack::arn;
 /// # Errors
 /// Returns the line number and the problem: a missing key or an invalid escape.
 pub fn parse_alluxio_properties(text: &str) -> Result<BTreeMap<String, String>, String> {
-    let mut properties = BTreeMap::new();
-    for line in logical_lines(text.trim_start_matches('\u{feff}')) {
-        let (key, value) = entry(&line.text).map_err(|why| format!("line {}: {why}", line.number))?;
-        properties.insert(key, value);
-    }
-    Ok(properties)
+    let pair = |entry: Entry| (entry.name, entry.value);
+    entries(text).map(|entry| entry.map(pair).map_err(|(line, why)| format!("line {line}: {why}"))).collect()
+}
+
+/// One property of a file.
+pub struct Entry {
+    /// Number of its first line, starting at 1.
+    pub line: usize,
+    pub name: String,
+    pub value: String,
+}
+
+/// Returns each property in the order of the file, or its line and why it cannot be read.
+pub fn entries(text: &str) -> impl Iterator<Item = Result<Entry, (usize, String)>> + use<> {
+    logical_lines(text.trim_start_matches('\u{feff}')).into_iter().map(|Line { number, text }| {
+        entry(&text).map(|(name, value)| Entry { line: number, name, value }).map_err(|why| (number, why))
+    })
 }
 
 /// Escapes a character as `\uXXXX`, which is valid in any property file. Uses a surrogate pair above U+FFFF.

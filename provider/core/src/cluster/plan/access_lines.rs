@@ -54,7 +54,10 @@ pub fn notes(before: Option<&Inputs>, after: &Inputs) -> Notes {
         lines.push(Message::of(&access::RULES).text(" defines the permissions; review the change in that file"));
     }
     for field in EXTERNAL_GROUPS.into_iter().filter(changes) {
-        lines.push(Message::of(field).text(" changes, and with it the members of groups; review them there"));
+        // The preview of an update compares the files.
+        let is_compared = before.is_some() && field.path == access::GROUPS_FILE.path;
+        let advice = if is_compared { "" } else { "; review them there" };
+        lines.push(Message::of(field).text(format!(" changes, and with it the members of groups{advice}")));
     }
     let is_harm = before.is_some() && (!had.is_subset(&has) || lines.len() > summarized);
     let open = unencrypted(after);
@@ -66,6 +69,34 @@ pub fn notes(before: Option<&Inputs>, after: &Inputs) -> Notes {
     }
     notes.add(if is_harm { Harm::LostAccess.into() } else { NoteTopic::Access }, lines);
     notes
+}
+
+/// Returns the lines for the members, as group and user, that the group file has before and after a change.
+#[must_use]
+pub fn of_groups_file(
+    (before, mut had): (&Inputs, BTreeSet<(String, String)>),
+    (after, mut has): (&Inputs, BTreeSet<(String, String)>),
+) -> Vec<Message> {
+    // `groups` has its own lines, and keeps a member who leaves the file.
+    let inline = [before, after].map(groups);
+    for members in [&mut had, &mut has] {
+        members.retain(|(group, user)| {
+            !inline.iter().all(|all| all.get(group.as_str()).is_some_and(|users| users.contains(user.as_str())))
+        });
+    }
+    let rights = |members: BTreeSet<(String, String)>| -> BTreeSet<Right> {
+        let plain = |name: &str| name.replace(char::is_control, "\u{fffd}");
+        let right = |(group, user): (String, String)| {
+            (Grantee::Group(&plain(&group)).to_string(), format!("{MEMBER}{}", plain(&user)))
+        };
+        members.into_iter().map(right).collect()
+    };
+    let (had, has) = (rights(had), rights(has));
+    // Whoever joins a group that may write is named.
+    let mut unchanged = self::rights(after, &[&access::GRANTS]);
+    unchanged.retain(|(_, what)| what.starts_with("write "));
+    let lines = access_summary::lines(&(&had | &unchanged), &(&has | &unchanged), !after.is_written(&access::GRANTS));
+    if lines.is_empty() { vec![Message::new("the new file has the same members")] } else { lines }
 }
 
 /// Returns whether the names in a field are unknown. An unknown secret ARN does not count: the user name is known.

@@ -69,9 +69,11 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     }
     let Some((before, after)) = current(prior).zip(plan.engine) else { return notes };
     if before.distribution() == after.distribution() {
-        let note = format!(": {after} reads catalogs only when it starts, so a change replaces the nodes");
-        let is_static = plan.touches(&CATALOGS) && after.lacks(Capability::LiveCatalogs);
-        notes.add(NoteTopic::Effects, is_static.then(|| Message::of(&CATALOGS).text(note)));
+        notes.append(of_static_catalogs(after, plan));
+        let by_name = "Hive catalogs now find the columns of Parquet files by name, so a column that was renamed is NULL in \
+                       older files; to read by position as before, set hive.parquet.use-column-names to false";
+        let reads_by_name = after.trino_release().is_none() && plan.template.adds(Feature::ParquetColumnNames);
+        notes.add(NoteTopic::Defaults, reads_by_name.then(|| Message::new(by_name)));
         return notes;
     }
     let drivers = format!(
@@ -86,6 +88,22 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     if !paths.is_empty() {
         let check = Message::new(format!("check that {after} accepts the settings in ")).paths(&paths);
         notes.add(NoteTopic::Effects, [check]);
+    }
+    notes
+}
+
+/// Each node uses its own catalog files, and the coordinators are replaced before the workers.
+fn of_static_catalogs(engine: Engine, plan: &Plan) -> Notes {
+    let mut notes = Notes::default();
+    if !plan.touches(&CATALOGS) || !engine.lacks(Capability::LiveCatalogs) {
+        return notes;
+    }
+    let note = format!(": {engine} reads catalogs only when it starts, so a change replaces the nodes");
+    notes.add(NoteTopic::Effects, [Message::of(&CATALOGS).text(note)]);
+    if plan.restart.is_empty() && !plan.is_blue_green() && plan.replaces_workers() {
+        let mixed = "until all workers are replaced, queries of a new or changed catalog can fail, or use its old settings, \
+                     such as the old database";
+        notes.add(Harm::Outage, [Message::new(mixed)]);
     }
     notes
 }

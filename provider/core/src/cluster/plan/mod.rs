@@ -1,7 +1,7 @@
 //! Computes the plan of a change: rolling updates, replacement, and the outputs that may change.
 
 pub(crate) mod access;
-mod access_lines;
+pub(crate) mod access_lines;
 mod access_summary;
 pub(crate) mod alarms;
 pub(crate) mod blue_green;
@@ -14,6 +14,7 @@ mod coordinator_count;
 pub(crate) mod diff;
 pub(crate) mod endpoints;
 pub(crate) mod engine;
+mod glue_databases;
 pub(crate) mod images;
 pub(crate) mod imported;
 pub(crate) mod isolation;
@@ -32,7 +33,7 @@ pub(crate) mod rolls;
 #[cfg(test)]
 mod rolls_tests;
 mod secrets;
-mod snapshots;
+pub(crate) mod snapshots;
 pub(crate) mod stack_policy;
 pub(crate) mod tags;
 pub(crate) mod template_version;
@@ -282,6 +283,7 @@ fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     violations.extend(cache::new_shares(prior, inputs, plan));
     violations.extend(isolation::warning(inputs, plan));
     violations.extend(engine::hidden_tables(inputs, plan));
+    violations.extend(glue_databases::warning(&prior.inputs, inputs));
     violations.extend(pending::warnings(prior, inputs).into_iter().filter(|_| !plan.template.is_custom()));
     violations
 }

@@ -31,11 +31,7 @@ fn violation(volume: &DataVolume, prior: Option<&Prior>, inputs: &Inputs, plan: 
     let existing = prior.filter(|prior| volume.exists(&prior.inputs));
     let source = existing.and_then(|prior| volume.source(&prior.private_state.derived));
     if existing.is_some() && wanted.is_some() && wanted.as_deref() != source {
-        let message = format!("the volume of {name} exists already, and a snapshot only fills a new one");
-        let instead = Message::new("remove it; to go back to that snapshot, first apply ")
-            .field(volume.switch)
-            .text(format!(" = `{}`, which deletes the volume", volume.off));
-        return Some(Violation::error(&SNAPSHOT_NOT_USED, path, Message::new(message), instead));
+        return Some(volume_exists(volume));
     }
     let (since, version) = (Feature::Snapshots.since(), plan.template.next_version());
     match (source, wanted) {
@@ -48,6 +44,15 @@ fn violation(volume: &DataVolume, prior: Option<&Prior>, inputs: &Inputs, plan: 
         }
         (None, wanted) => wanted.map(|_| needs_version(path, since, version, "leave it out")),
     }
+}
+
+/// Returns the error of a snapshot for a volume that was created without it.
+pub fn volume_exists(volume: &DataVolume) -> Violation {
+    let message = format!("the volume of {} exists already, and a snapshot only fills a new one", volume.name);
+    let instead = Message::new("remove it; to go back to that snapshot, first apply ")
+        .field(volume.switch)
+        .text(format!(" = `{}`, which deletes the volume", volume.off));
+    Violation::error(&SNAPSHOT_NOT_USED, Path::from(volume.snapshot), Message::new(message), instead)
 }
 
 /// Says what a cluster that replaces one with the inputs `old` starts with, and how to keep the current data.

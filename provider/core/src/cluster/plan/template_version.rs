@@ -7,7 +7,7 @@ use serde_json::Value as Json;
 use starburst_schema::codes::input::{INPUT_NEEDS_VERSION, TEMPLATE_BUGS};
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::network::SECURITY_GROUP_IDS;
-use starburst_schema::fields::presto::EXTERNAL_ACCESS_CIDRS;
+use starburst_schema::fields::presto::{CHECKS, EXTERNAL_ACCESS_CIDRS};
 use starburst_schema::fields::{alluxio, ec2, stack as fields};
 use starburst_schema::outputs::REGION;
 use starburst_schema::{FIELDS, NODE_GROUPS, Role};
@@ -17,6 +17,7 @@ use crate::cluster::api::{Prior, StackTemplate, TemplateChange};
 use crate::cluster::custom_template::{Source, source};
 use crate::cluster::inputs::access::CERTIFICATES;
 use crate::cluster::inputs::cache::{CacheMode, is_embedded};
+use crate::cluster::inputs::check_sql::needs_comment_support;
 use crate::cluster::inputs::connectors::{Connector, connectors};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::engine::selected;
@@ -102,6 +103,14 @@ pub fn unsupported_inputs(template: &TemplateChange, inputs: &Inputs) -> Vec<Vio
             .filter(Connector::has_table_bucket)
             .map(|one| one.path().key(catalogs::TABLE_BUCKET));
         violations.extend(paths.map(|path| needs_version(path, Feature::S3Tables.since(), number, "leave it out")));
+    }
+    if Feature::BlueGreen.is_in(number) && !Feature::CommentsInChecks.is_in(number) {
+        let checks = inputs.written(&CHECKS).as_list().into_iter().flatten().enumerate();
+        let commented = checks.filter(|(_, check)| check.as_text().is_some_and(needs_comment_support));
+        let otherwise = "save it without comments and a byte order mark, and without `table (` in a string";
+        violations.extend(commented.map(|(index, _)| {
+            needs_version(Path::from(&CHECKS).index(index), Feature::CommentsInChecks.since(), number, otherwise)
+        }));
     }
     if !Feature::TieredCache.is_in(number) && inputs.is(&alluxio::MODE, CacheMode::Tiered.name()) {
         violations.push(needs_version(
@@ -212,7 +221,7 @@ pub fn downgrade_outage(template: &TemplateChange) -> Option<Message> {
 }
 
 /// Bugs of released versions, each with the versions that have it.
-const BUGS: [(RangeInclusive<u32>, &str); 20] = [
+const BUGS: [(RangeInclusive<u32>, &str); 21] = [
     (
         5..=5,
         "on a current image of Amazon Linux, whose HAProxy is 3.0.16 or later, coordinators reset every connection",
@@ -239,6 +248,7 @@ const BUGS: [(RangeInclusive<u32>, &str); 20] = [
     (1..=5, "a full or damaged Alluxio journal keeps every new coordinator from booting"),
     (5..=5, "a read of a preloaded Hive table can fail while it is written"),
     (1..=5, "with a metastore node, a crash during a commit can lock an Iceberg table forever"),
+    (5..=5, "PrestoDB reads the columns of Parquet files by position, which can give wrong values"),
 ];
 
 /// Warns that the stack stays on an older version, and lists the bugs that an upgrade fixes.

@@ -3,8 +3,7 @@
 use std::net::Ipv4Addr;
 
 use starburst_schema::codes::input::{
-    ACCESS_NEEDS, ACCESS_UNREACHABLE, CONTENT_NOT_READ, RULES_UNREADABLE, SET_TWICE, UNAUTHENTICATED_PORT,
-    UNSUPPORTED_BY_ENGINE,
+    ACCESS_NEEDS, ACCESS_UNREACHABLE, RULES_UNREADABLE, SET_TWICE, UNAUTHENTICATED_PORT, UNSUPPORTED_BY_ENGINE,
 };
 use starburst_schema::fields::{access, alluxio, network, presto};
 use starburst_schema::{Field, Role};
@@ -23,7 +22,7 @@ use crate::failure::Message;
 use crate::nearest::nearest;
 use crate::path::Path;
 use crate::ports::{IngressRule, LocalEntry};
-use crate::template::{ALLUXIO_RPC_PORT, CACHE_PORT, Capability, Engine, MAX_LIST_BYTES, METASTORE_PORT};
+use crate::template::{ALLUXIO_RPC_PORT, CACHE_PORT, Capability, Engine, METASTORE_PORT};
 
 /// Metastore and Alluxio ports that expose data or names without authentication.
 const WITHOUT_LOGIN: [i64; 6] = [METASTORE_PORT, ALLUXIO_RPC_PORT, 19_999, 29_999, 30_000, CACHE_PORT];
@@ -249,25 +248,4 @@ pub fn rules_file(content: &[u8], found: &mut Violations) {
             refuse(format!("the section `{name}` is not a list of objects"), String::new());
         }
     }
-}
-
-/// Checks a file of groups. With one wrong line, Trino would fail every query.
-pub fn groups_file(content: &[u8], found: &mut Violations) {
-    let is_wrong = |line: &str| !line.is_empty() && !line.starts_with('#') && !line.contains(':');
-    let why = match std::str::from_utf8(content)
-        .map(|text| text.trim_start_matches('\u{feff}').lines().map(str::trim).position(is_wrong))
-    {
-        _ if content.len() > MAX_LIST_BYTES => {
-            format!("the file has {} bytes, but the limit is {MAX_LIST_BYTES}", content.len())
-        }
-        Err(_) => "the file is not UTF-8".to_owned(),
-        Ok(Some(at)) => format!("line {} has no colon", at + 1),
-        Ok(None) => return,
-    };
-    found.error(
-        &CONTENT_NOT_READ,
-        &access::GROUPS_FILE,
-        Message::new(why),
-        Message::new("use one GROUP:USER,USER per line"),
-    );
 }

@@ -3,13 +3,29 @@
 
 use starburst_schema::codes::input::CONTENT_NOT_READ;
 
+use crate::cluster::inputs::properties::entries;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
+use crate::nearest::is_one_typo;
 use crate::path::Path;
 use crate::ports::{LocalEntry, Ports};
 
 /// Size units that Trino accepts only with a trailing `B`. A bare `m` means minutes.
 const UNITS: &str = "KMGTPkgtp";
+/// The files in `etc` that the engines read by their name.
+const READ_BY_NAME: [&str; 11] = [
+    "access-control.properties",
+    "config.properties",
+    "event-listener.properties",
+    "exchange-manager.properties",
+    "group-provider.properties",
+    "jvm.config",
+    "log.properties",
+    "node.properties",
+    "password-authenticator.properties",
+    "resource-groups.properties",
+    "session-property-config.properties",
+];
 
 /// Checks the encoding and syntax of a script that nodes run.
 pub async fn script(ports: Ports<'_>, path: &Path, content: &[u8], found: &mut Violations) {
@@ -25,9 +41,17 @@ pub async fn script(ports: Ports<'_>, path: &Path, content: &[u8], found: &mut V
         found.error_at(&CONTENT_NOT_READ, path.clone(), message, Message::new("use a normal space"));
     }
     if let Some(syntax_error) = ports.files.script_syntax_error(content).await {
-        let message = Message::new(format!("bash cannot read the script: {syntax_error}"));
+        let message = Message::new(format!("bash cannot read the script: {}", without_words(&syntax_error)));
         found.error_at(&CONTENT_NOT_READ, path.clone(), message, Message::default());
     }
+}
+
+/// Scripts can contain passwords, so only a keyword or a symbol stays in what bash quotes.
+fn without_words(error: &str) -> String {
+    const KEYWORDS: [&str; 9] = ["do", "done", "elif", "else", "esac", "fi", "in", "newline", "then"];
+    let Some((start, rest)) = error.split_once('`') else { return error.to_owned() };
+    let quoted = rest.rsplit_once('\'').map_or(rest, |(quoted, _)| quoted);
+    if quoted.len() <= 2 || KEYWORDS.contains(&quoted) { error.to_owned() } else { format!("{start}`…'") }
 }
 
 /// Returns the 1-based number of the first matching line.
@@ -42,6 +66,10 @@ pub fn folder(path: &Path, entries: &[LocalEntry], found: &mut Violations) {
             let message = Message::new(format!("Trino does not read `{}`: catalogs end in `.properties`", entry.name));
             found.warn_at(&CONTENT_NOT_READ, path.clone(), message, Message::new("rename or remove the file"));
         }
+        if let Some(meant) = meant_name(&entry.name).filter(|meant| !is_intended(entry, meant, entries)) {
+            let message = Message::new(format!("the engine does not read `{}`", entry.name));
+            found.warn_at(&CONTENT_NOT_READ, path.clone(), message, Message::new(format!("rename it to `{meant}`")));
+        }
         if entry.name.ends_with(".properties") {
             lines(path, entry, found);
         } else if entry.name.ends_with(".json") {
@@ -51,6 +79,27 @@ pub fn folder(path: &Path, entries: &[LocalEntry], found: &mut Violations) {
             sizes(path, entry, found);
         }
     }
+}
+
+/// Returns the name that the engine reads, if a file's name differs from it by its case, a typo or an added `.txt`.
+fn meant_name(name: &str) -> Option<String> {
+    let below = name.strip_prefix("etc/")?;
+    let meant = match below.split_once('/') {
+        Some((folder, file)) => is_one_typo(folder, "catalog").then(|| format!("catalog/{file}"))?,
+        None => {
+            let plain = below.to_lowercase();
+            (*READ_BY_NAME.iter().find(|known| is_one_typo(plain.trim_end_matches(".txt"), known))?).to_owned()
+        }
+    };
+    (meant != below).then(|| format!("etc/{meant}"))
+}
+
+/// Returns whether a property names the file, or its folder. Such files often resemble those that the engine reads.
+fn is_intended(file: &LocalEntry, meant: &str, all: &[LocalEntry]) -> bool {
+    let name = file.name.split('/').nth(1).unwrap_or_default();
+    let config = all.iter().find(|entry| entry.name == "etc/config.properties");
+    config.is_some_and(|config| String::from_utf8_lossy(&config.content).contains(&format!("etc/{name}")))
+        || meant.starts_with("etc/catalog/") && !meant.ends_with(".properties")
 }
 
 /// Warns of lines that Trino reads in a surprising way: Java decodes non-UTF-8 bytes as ISO-8859-1, whatever their
@@ -72,6 +121,12 @@ fn lines(path: &Path, entry: &LocalEntry, found: &mut Violations) {
     };
     let why = "has a value in quotation marks, which Trino treats as part of the value";
     warn(first_line(&text, is_quoted), why, "remove the quotation marks");
+    let commented = entries(&text).flatten().find(|property| property.value.contains(" # "));
+    let why = "has a comment after the value, which Trino treats as part of the value";
+    warn(commented.map(|property| property.line), why, "move the comment to a line of its own");
+    // The reason can quote a part of a secret.
+    let unreadable = entries(&text).find_map(Result::err).map(|(line, _)| line);
+    warn(unreadable, "has no name, or a \\u that Java cannot read", "write NAME=VALUE, and each backslash twice");
 }
 
 /// Returns whether a value is in quotation marks, straight or typographic.
@@ -94,13 +149,17 @@ fn json(path: &Path, entry: &LocalEntry, found: &mut Violations) {
     found.warn_at(&CONTENT_NOT_READ, path.clone(), message, Message::new(instead));
 }
 
+/// Returns whether a value is a size without its `B`, such as `4G`.
+pub fn lacks_size_unit(value: &str) -> bool {
+    value.trim().strip_suffix(|unit| UNITS.contains(unit)).is_some_and(|number| number.parse::<f64>().is_ok())
+}
+
 fn sizes(path: &Path, entry: &LocalEntry, found: &mut Violations) {
     let text = String::from_utf8_lossy(&entry.content);
     for (at, line) in text.lines().enumerate().filter(|(_, line)| !line.trim_start().starts_with(['#', '!'])) {
         let Some((key, value)) = line.split_once('=') else { continue };
         let (key, value) = (key.trim(), value.trim());
-        let number = value.strip_suffix(|unit| UNITS.contains(unit)).unwrap_or_default();
-        if !number.is_empty() && number.parse::<f64>().is_ok() {
+        if lacks_size_unit(value) {
             let message =
                 format!("line {} of `{}` gives `{key}` the size {value}, but Trino needs a unit", at + 1, entry.name);
             let instead = format!("use {value}B");

@@ -7,8 +7,8 @@ use starburst_schema::fields::access::{GROUPS_FILE, RULES};
 use starburst_schema::{FIELDS, Kind};
 
 use super::{
-    Case, access, aws_catalogs, configuration, contents, ignored_lines, incomplete_catalogs, inline_properties,
-    node_paths, presto_settings, removed, s3_settings, single_machine,
+    Case, access, aws_catalogs, configuration, contents, groups_file, ignored_lines, incomplete_catalogs,
+    inline_properties, node_paths, presto_settings, removed, s3_settings, single_machine,
 };
 use crate::cluster::inputs::local_files::local_entries;
 use crate::cluster::validate::Violations;
@@ -50,6 +50,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
                     }
                 }
             }
+            Ok(None) if field.path == GROUPS_FILE.path => groups_file::of_object(ports, value, found).await,
             Ok(None) => {}
             Ok(Some(entries)) if matches!(field.kind, Kind::Folder) => {
                 folder(&path, &entries, found);
@@ -67,7 +68,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
                 access::rules_file(entries.first().map_or(&[], |entry| &entry.content), found);
             }
             Ok(Some(entries)) if field.path == GROUPS_FILE.path => {
-                access::groups_file(entries.first().map_or(&[], |entry| &entry.content), found);
+                groups_file::rules(entries.first().map_or(&[], |entry| &entry.content), found);
             }
             Ok(Some(entries)) => {
                 script(&path, &entries, found);

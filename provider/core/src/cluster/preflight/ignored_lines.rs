@@ -41,11 +41,10 @@ pub fn rules(case: &Case<'_>, path: &Path, entries: &[LocalEntry], reported: &[S
     if !template.supports(Feature::LiveAccess) {
         return;
     }
-    let is_coordinator = *path == Path::from(&presto::COORDINATOR_CONFIGURATION);
-    let applies = |when: &str| when == "always" || is_coordinator && has(case.inputs, when);
+    let applies = |when: &str| applies(case.inputs, path, when);
     let names: Vec<String> = names(entries).into_iter().filter(|name| !reported.contains(name)).collect();
     for name in &names {
-        if let Some(Reserved { input, .. }) = reserved::all().find(|one| applies(one.when) && one.matches(name)) {
+        if let Some(Reserved { input, .. }) = reservation(case.inputs, path, name) {
             let instead =
                 input.map_or(Message::new("remove it"), |input| Message::new("use ").path(&Path::field(input)));
             let message = Message::new(format!("nodes ignore `{name}`, because they set it themselves"));
@@ -76,6 +75,15 @@ pub fn rules(case: &Case<'_>, path: &Path, entries: &[LocalEntry], reported: &[S
         _ => return,
     };
     found.warn_at(&LINE_IGNORED, path.clone(), Message::new(message), instead);
+}
+
+/// Returns why nodes ignore a property or a file of the folder at this path, if they do.
+pub fn reservation(inputs: &Inputs, path: &Path, name: &str) -> Option<Reserved> {
+    reserved::all().find(|one| one.matches(name) && applies(inputs, path, one.when))
+}
+
+fn applies(inputs: &Inputs, path: &Path, when: &str) -> bool {
+    when == "always" || *path == Path::from(&presto::COORDINATOR_CONFIGURATION) && has(inputs, when)
 }
 
 fn has(inputs: &Inputs, feature: &str) -> bool {

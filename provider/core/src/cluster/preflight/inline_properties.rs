@@ -1,35 +1,23 @@
 //! Checks `presto.properties` and the properties of each role with the rules for a folder's `config.properties`.
 
 use starburst_schema::Field;
-use starburst_schema::codes::input::{SET_TWICE, SETTING_NOT_USABLE};
-use starburst_schema::fields::presto::{self, COORDINATOR_CONFIGURATION, WORKER_CONFIGURATION};
+use starburst_schema::codes::input::SET_TWICE;
+use starburst_schema::fields::presto::{COORDINATOR_CONFIGURATION, WORKER_CONFIGURATION};
 use starburst_schema::fields::settings::{COORDINATOR_PROPERTIES, PROPERTIES, WORKER_PROPERTIES};
 
 use super::configuration::properties;
+use super::server_config::CONFIG;
 use super::{Case, access, configuration, contents, ignored_lines, node_paths, presto_settings, removed};
 use crate::cluster::validate::{SET_BY_LIMITS, Violations};
 use crate::failure::{Message, Violation};
-use crate::nearest::nearest;
 use crate::path::Path;
 use crate::ports::LocalEntry;
-use crate::template::releases;
 
-const CONFIG: &str = "etc/config.properties";
 /// Each input, and the folder whose rules apply to it.
 static INPUTS: [(&Field, &Field); 3] = [
     (&PROPERTIES, &COORDINATOR_CONFIGURATION),
     (&COORDINATOR_PROPERTIES, &COORDINATOR_CONFIGURATION),
     (&WORKER_PROPERTIES, &WORKER_CONFIGURATION),
-];
-/// Prefixes of properties that belong in a file of their own.
-const OWN_FILES: [(&str, &str); 7] = [
-    ("access-control.name", "access-control"),
-    ("event-listener.name", "event-listener"),
-    ("exchange-manager.name", "exchange-manager"),
-    ("group-provider.name", "group-provider"),
-    ("password-authenticator.name", "password-authenticator"),
-    ("resource-groups.", "resource-groups"),
-    ("session-property-config.", "session-property-config"),
 ];
 
 /// Reports the most severe problem of each property at its own path.
@@ -50,14 +38,14 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
             node_paths::of_input(case, &folder, (name, value.as_text().unwrap_or_default()), &mut own);
             let problems =
                 own.into_found().into_iter().filter(|one| one.path == folder || one.path == Path::from(field));
-            if let Some(problem) = problems.min_by_key(|one| one.severity).or_else(|| unknown(case, name)) {
+            if let Some(problem) = problems.min_by_key(|one| one.severity) {
                 found.push(Violation { path: Path::from(field).key(name), ..problem });
             }
         }
     }
 }
 
-/// Finds lines and files of a folder that an input sets too, or that are in the wrong file.
+/// Finds lines and files of a folder that an input sets too.
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     let inputs = INPUTS.iter().filter(|(field, folder)| Path::from(*folder) == *path || field.path == PROPERTIES.path);
     for entry in entries {
@@ -78,30 +66,10 @@ fn conflicts(case: &Case<'_>, path: &Path, name: &str, found: &mut Violations) {
     let limit = SET_BY_LIMITS.iter().find(|(field, own)| *own == name && case.inputs.is_written(field));
     if let Some((field, _)) = limit.filter(|_| *path == Path::from(&COORDINATOR_CONFIGURATION)) {
         set_twice(path, field, name, found);
-    } else if let Some((_, file)) = OWN_FILES.iter().find(|(prefix, _)| name.starts_with(prefix)) {
-        let message = Message::new(format!("the engine does not start with {name} in `{CONFIG}`"));
-        let instead = Message::new(format!("move it to `etc/{file}.properties` in a configuration folder"));
-        found.warn_at(&SETTING_NOT_USABLE, path.clone(), message, instead);
     }
 }
 
 fn set_twice(path: &Path, field: &Field, name: &str, found: &mut Violations) {
     let message = Message::of(field).text(format!(" sets `{name}` too"));
     found.error_at(&SET_TWICE, path.clone(), message, Message::new("remove one of the two"));
-}
-
-/// Warns of a name that no tested release has. Some classes are bound with a prefix, such as `exchange.http-client`.
-fn unknown(case: &Case<'_>, name: &str) -> Option<Violation> {
-    let release = case
-        .release()
-        .filter(|release| *release <= releases::CURRENT && case.inputs.is_absent(&presto::PACKAGE_URI))?;
-    let matches =
-        |known: &str| name.strip_suffix(known).is_some_and(|prefix| prefix.is_empty() || prefix.ends_with('.'));
-    if releases::server_properties().any(matches) {
-        return None;
-    }
-    let instead = nearest(name, releases::server_properties())
-        .map_or("a connector's properties belong in its catalog".to_owned(), |near| format!("use {near}"));
-    let message = format!("Trino {release} has no such property in `{CONFIG}`, and does not start with it");
-    Some(Violation::warning(&SETTING_NOT_USABLE, Path::root(), Message::new(message), Message::new(instead)))
 }

@@ -1,9 +1,10 @@
-//! Known Trino bugs that lose, duplicate or expose data, reported when the inputs first become affected.
+//! Known bugs of the engines that lose, duplicate or expose data, reported when the inputs first become affected.
 //! Source: Trino's release notes 477 to 484, and the issues that they name.
 
 use std::ops::Range;
 
-use starburst_schema::codes::input::TRINO_FAULT;
+use starburst_schema::Role;
+use starburst_schema::codes::input::{COMMITS_UNSAFE, TRINO_FAULT};
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::presto;
 
@@ -45,6 +46,7 @@ static BUGS: [Bug; 6] = [
 
 /// Warns once for each catalog, when it is new, or the release or fault-tolerant execution changes.
 pub fn rules(case: &Case<'_>, found: &mut Violations) {
+    glue_commits(case, found);
     let Some(release) = case.release() else { return };
     let is_other = case.plan.changes_engine || case.switches(&presto::EXCHANGE_URI);
     let had = |path: &Path| case.prior.is_some_and(|prior| !prior.inputs.at(path).is_null());
@@ -60,6 +62,31 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
         let instead =
             Message::new("if this affects you, set ").field(&presto::VERSION).text(format!(" = {fixed_in} or later"));
         found.warn_at(&TRINO_FAULT, connector.path(), message, instead);
+    }
+}
+
+/// PrestoDB takes no lock in AWS Glue, and sends no `VersionId`. Source: its `GlueHiveMetastore` in 0.287 and 0.294.
+/// Warns of a new catalog, and whenever old and new coordinators run queries side by side.
+fn glue_commits(case: &Case<'_>, found: &mut Violations) {
+    if !case.engine.is_some_and(|engine| engine.is_prestodb()) {
+        return;
+    }
+    let has_handover = case.plan.rolls.iter().any(|roll| roll.role == Role::Coordinator && roll.floor > 0);
+    let overlaps = has_handover || case.plan.is_blue_green();
+    let is_new =
+        |path: &Path| case.plan.changes_engine || case.prior.is_none_or(|prior| prior.inputs.at(path).is_null());
+    let in_glue = Line::Property("iceberg.catalog.type".to_owned(), "glue".to_owned());
+    for connector in connectors(case.inputs.written(&CATALOGS)) {
+        if connector.lines("").contains(&in_glue) && (overlaps || is_new(&connector.path())) {
+            let message =
+                "if PrestoDB and another writer commit to an Iceberg table in AWS Glue at once, one commit can be lost";
+            let instead = if overlaps {
+                "pause writes during this update, in which an old and a new coordinator both run queries"
+            } else {
+                "give each table one writer, or use a Hive metastore"
+            };
+            found.warn_at(&COMMITS_UNSAFE, connector.path(), Message::new(message), Message::new(instead));
+        }
     }
 }
 

@@ -17,7 +17,9 @@ mod duration;
 mod duration_tests;
 mod encryption;
 mod files;
+mod groups_file;
 mod handover;
+mod heap;
 mod identity_providers;
 mod ignored_lines;
 mod incomplete_catalogs;
@@ -34,15 +36,18 @@ pub mod planned_resources;
 mod policy_size;
 mod preload;
 mod presto_settings;
+mod property_values;
 mod proxy;
 mod quotas;
 mod reads;
 mod references;
 mod regions;
+mod related_properties;
 mod removed;
 mod replaced;
 mod s3_settings;
 mod scope;
+mod server_config;
 mod single_machine;
 mod snapshots;
 mod storage;
@@ -159,7 +164,10 @@ pub async fn preflight(
     let has_other_endpoints = plan.template.other_version().is_some() && endpoints::differ_by_version(inputs);
     let scope = Scope {
         network: scope.network || has_other_endpoints,
-        types: scope.types || preload::is_due(inputs, plan) || capacity::may_change(inputs, plan),
+        types: scope.types
+            || preload::is_due(inputs, plan)
+            || capacity::may_change(inputs, plan)
+            || property_values::needs_types(inputs, plan),
         ..scope
     };
     let scope = if is_custom { scope.for_custom_template() } else { scope };
@@ -217,6 +225,7 @@ pub async fn preflight(
         node_paths::of_catalogs(&case, &mut found);
         identity_providers::rules(&case, &mut found);
         inline_properties::rules(&case, &mut found);
+        property_values::rules(ports, &case, &mut found).await;
         quotas::rules(&case, &mut found);
         user_data::rules(&case, &mut found);
         references::rules(ports, &case, &mut found).await;

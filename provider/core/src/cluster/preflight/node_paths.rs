@@ -1,18 +1,19 @@
 //! Finds properties that name a file or directory which nodes do not have, as after copying them from a container or
-//! the Helm chart. A bootstrap script or a custom image may create it, so these are warnings.
+//! the Helm chart. A bootstrap script or a custom image may create it, so these are mostly warnings.
 
 use std::collections::BTreeSet;
 
 use starburst_schema::codes::input::PATH_NOT_ON_NODES;
 use starburst_schema::fields::catalogs::CATALOGS;
-use starburst_schema::fields::{ec2, presto};
+use starburst_schema::fields::{alluxio, ec2, presto, settings};
 
 use super::Case;
 use super::configuration::properties;
+use super::server_config::has_own_image;
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::marks::shortened;
 use crate::cluster::validate::Violations;
-use crate::failure::Message;
+use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::LocalEntry;
 
@@ -93,7 +94,12 @@ fn check(
         return;
     }
     for place in value.split(',').map(|place| place.trim().trim_start_matches("file://").trim_end_matches('/')) {
-        if may_exist(case, place.strip_prefix(HOME).unwrap_or(place), files) {
+        let has_volume = *path != Path::from(&presto::COORDINATOR_CONFIGURATION) && is_on_volume(case, place);
+        if has_volume || may_exist(place.strip_prefix(HOME).unwrap_or(place), files) {
+            continue;
+        }
+        if is_on_volume(case, place) {
+            found.push(on_coordinators(case, path, subject, name));
             continue;
         }
         let same_name = files.into_iter().flatten().find(|file| file.rsplit('/').next() == place.rsplit('/').next());
@@ -106,7 +112,7 @@ fn check(
     }
 }
 
-fn may_exist(case: &Case<'_>, place: &str, files: Option<&BTreeSet<&str>>) -> bool {
+fn may_exist(place: &str, files: Option<&BTreeSet<&str>>) -> bool {
     let is_in = |directory: &&str| std::path::Path::new(place).starts_with(directory);
     if place.starts_with("etc/") {
         let directory = format!("{place}/");
@@ -116,7 +122,22 @@ fn may_exist(case: &Case<'_>, place: &str, files: Option<&BTreeSet<&str>>) -> bo
         };
         return GENERATED.contains(&place) || files.is_none_or(has);
     }
-    !place.starts_with('/')
-        || ON_NODES.iter().any(is_in)
-        || is_in(&"/data") && case.inputs.is_written(&ec2::WORKER_VOLUME_SIZE_GIB)
+    !place.starts_with('/') || ON_NODES.iter().any(is_in)
+}
+
+/// Returns whether a path is on the workers' volume or instance store.
+fn is_on_volume(case: &Case<'_>, place: &str) -> bool {
+    let has_disk = case.inputs.is_written(&ec2::WORKER_VOLUME_SIZE_GIB)
+        || case.inputs.is(&alluxio::WORKER_STORAGE_MEDIUM, "instanceStore");
+    has_disk && std::path::Path::new(place).starts_with("/data")
+}
+
+/// Each server creates its spill path at the start, and the engine's user cannot create `/data`.
+fn on_coordinators(case: &Case<'_>, path: &Path, subject: &str, name: &str) -> Violation {
+    let is_as_published = case.inputs.is_absent(&presto::BOOTSTRAP_SCRIPT) && !has_own_image(case);
+    let make =
+        if is_as_published && name.ends_with("spiller-spill-path") { Violation::error } else { Violation::warning };
+    let message = Message::new(format!("{subject}{name} is below /data, which only workers have"));
+    let own = if subject.is_empty() { &settings::WORKER_PROPERTIES } else { &presto::WORKER_CONFIGURATION };
+    make(&PATH_NOT_ON_NODES, path.clone(), message, Message::new("set it only in ").field(own))
 }

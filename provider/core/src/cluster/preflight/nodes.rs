@@ -25,7 +25,7 @@ const MASTER: u64 = 2 * 1024;
 /// MiB for the metastore, which takes half of them as its heap.
 const METASTORE: u64 = 2 * 1024;
 /// The share of an instance's memory that Linux may keep from its programs.
-const KERNEL_PERCENT: u64 = 8;
+pub const KERNEL_PERCENT: u64 = 8;
 
 /// Checks availability, memory, local disks and images.
 pub fn rules(case: &Case<'_>, found: &mut Violations) {

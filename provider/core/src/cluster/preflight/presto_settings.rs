@@ -12,7 +12,7 @@ use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::LocalEntry;
-use crate::template::Feature;
+use crate::template::{Engine, Feature};
 
 /// Prefixes of properties that only Trino has, and what to do instead.
 const OF_TRINO: [(&str, &str); 5] = [
@@ -33,6 +33,11 @@ const OF_PRESTODB: [(&str, &str); 4] = [
 const CONNECTORS: [(&str, &str); 2] = [("hive", "hive-hadoop2"), ("delta_lake", "delta")];
 /// PrestoDB reads only one of each, and passwords need both.
 const LOGIN_FILES: [&str; 2] = ["etc/password-authenticator.properties", "etc/access-control.properties"];
+
+/// Returns whether these rules report a property because only Trino has it.
+pub fn is_only_in_trino(engine: Engine, name: &str) -> bool {
+    engine.trino_release().is_none() && OF_TRINO.iter().any(|(prefix, _)| name.starts_with(prefix))
+}
 
 /// Applies the rules to the files of a configuration folder.
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {

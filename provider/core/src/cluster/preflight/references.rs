@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::{join_all, join5};
+use futures_util::stream::{self, StreamExt};
 use starburst_schema::codes::input::{NOT_CHECKED, REFERENCE_UNUSABLE};
 use starburst_schema::fields::{ec2, presto, s3};
 use starburst_schema::{FIELDS, Field};
@@ -98,12 +99,10 @@ async fn new_secrets(ports: Ports<'_>, case: &Case<'_>) -> Vec<Checked> {
             "correct the ARN, or store the secret first",
         )
     };
-    let mut checked = Vec::new();
-    for batch in new.chunks(CONCURRENT_CALLS) {
-        let versions = join_all(batch.iter().map(|(arn, _)| ports.secrets.version(arn))).await;
-        let problems = versions.into_iter().map(|read| read.map(|version| version.is_none().then(missing)));
-        checked.extend(batch.iter().map(|(_, path)| path.clone()).zip(problems));
-    }
+    let reads = Vec::from_iter(new.iter().map(|(arn, _)| ports.secrets.version(arn)));
+    let versions: Vec<_> = stream::iter(reads).buffered(CONCURRENT_CALLS).collect().await;
+    let problems = versions.into_iter().map(|read| read.map(|version| version.is_none().then(missing)));
+    let mut checked = Vec::from_iter(new.iter().map(|(_, path)| path.clone()).zip(problems));
     let mut absent = Vec::from_iter(checked.extract_if(.., |(_, result)| matches!(result, Ok(Some(_)))));
     let more = absent.len().saturating_sub(NAMED_SECRETS);
     absent.truncate(NAMED_SECRETS);

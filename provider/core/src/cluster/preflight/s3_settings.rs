@@ -18,13 +18,14 @@ use crate::ports::{Encryption, LocalEntry};
 use crate::template::{CACHE_PORT, Feature};
 
 /// Prefixes of these properties, each with the feature of the templates that honor it.
-const OWN: [(&str, Feature); 15] = [
+const OWN: [(&str, Feature); 16] = [
     ("s3.aws-access-key", Feature::OwnS3Settings),
     ("s3.canned-acl", Feature::OwnS3Settings),
     ("s3.endpoint", Feature::OwnS3Settings),
     ("s3.iam-role", Feature::CatalogPermissions),
     ("s3.sse.type", Feature::OwnS3Settings),
     ("s3.storage-class", Feature::OwnS3Settings),
+    ("hive.aws.security-mapping", Feature::OwnS3Settings),
     ("hive.s3.aws-access-key", Feature::Presto),
     ("hive.s3.encryption-materials-provider", Feature::Presto),
     ("hive.s3.endpoint", Feature::OwnS3Settings),

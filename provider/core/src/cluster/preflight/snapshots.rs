@@ -6,6 +6,8 @@ use starburst_schema::permissions::CLUSTER_TAG;
 use super::Case;
 use crate::cluster::inputs::data_volumes::{DATA_VOLUMES, DataVolume, SIZE_GIB};
 use crate::cluster::inputs::marks;
+use crate::cluster::inputs::parameters::inputs_of;
+use crate::cluster::plan::snapshots::volume_exists;
 use crate::cluster::validate::Violations;
 use crate::failure::{Failure, Message};
 use crate::ports::{CallErrorKind, Ports, Snapshot};
@@ -23,6 +25,12 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
     let (before, mut notes) = (case.prior.map(|prior| &prior.inputs), Vec::new());
     for volume in DATA_VOLUMES.iter().filter(|volume| volume.is_created(before, case.inputs)) {
         let Some(id) = case.inputs.text(volume.snapshot) else { continue };
+        // A run that was killed may have created the volume.
+        let live = case.read.facts.stack.as_ref().filter(|stack| volume.exists(&inputs_of(stack)));
+        if live.is_some_and(|stack| volume.source(&stack.parameters) != Some(id.as_str())) {
+            found.push(volume_exists(volume));
+            continue;
+        }
         let problems = match ports.compute.snapshot(&id).await {
             Ok(Some(snapshot)) => {
                 notes.push(note(volume, &snapshot));

@@ -569,8 +569,8 @@ fn every_preflight_code_has_a_test() {
     // Scenarios of `tests/suite`: `canaries/properties.rs`, `preview_warnings.rs`, `cache_modes.rs`, `endpoints.rs`,
     // `access.rs`, `isolation.rs`, `roles.rs`, `preload.rs`, `proxy.rs`, `first_cluster.rs`, `settings.rs`,
     // `access/large.rs`, `mirror.rs`, `terraform/faults.rs`, `other_clusters.rs`, `coordinator_count.rs`,
-    // `snapshots.rs`, `company.rs` and `scaling/capacity.rs`; and `client_suite/guards.rs`.
-    let on_the_simulator = (1168..=1222).collect::<Vec<_>>();
+    // `snapshots.rs`, `company.rs`, `property_values.rs` and `scaling/capacity.rs`; and `client_suite/guards.rs`.
+    let on_the_simulator = (1168..=1225).collect::<Vec<_>>();
     assert_eq!(
         codes.collect::<Vec<_>>(),
         [&here[..], of_custom_templates, &[1164, 1165, 1166, 1167], &on_the_simulator].concat()

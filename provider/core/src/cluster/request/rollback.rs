@@ -51,7 +51,7 @@ impl Rollback {
         let has_own_batches = [&ec2::ROLLING_UPDATE_MAX_BATCH_SIZE, &ec2::ROLLING_UPDATE_MIN_IN_SERVICE]
             .iter()
             .any(|field| inputs.is_written(field));
-        let max_extra_nodes = if has_own_batches { rolls::extra_workers(plan) } else { u32::MAX };
+        let max_extra_nodes = has_own_batches.then(|| rolls::extra_workers(plan));
         for roll in plan.rolls.iter().filter(|roll| roll.floor > 0) {
             let nodes = if roll.role == Role::Worker { "workers" } else { "coordinators" };
             let warning = match rollback.keep_in_service(roll, max_extra_nodes, live) {
@@ -88,7 +88,7 @@ impl Rollback {
     }
 
     /// Sets the parameters of one group if needed. Returns how many of its nodes a rollback then keeps in service.
-    fn keep_in_service(&mut self, roll: &Roll, max_extra_nodes: u32, live: &LiveStack) -> Option<u32> {
+    fn keep_in_service(&mut self, roll: &Roll, max_extra_nodes: Option<u32>, live: &LiveStack) -> Option<u32> {
         let deployed = inputs_of(&live.stack);
         let number = |parameter: Parameter| live.stack.parameters.get(parameter.name())?.parse::<u32>().ok();
         let (size, range) = (rolls::nodes(roll.role, &deployed), Owner::of(&deployed).range());
@@ -102,7 +102,9 @@ impl Rollback {
         let mut group =
             Group { obsolete: size, desired: size, max, in_service: number(in_service)?, batch: number(batch)? };
         let kept = |group: Group| RollSchedule::of(group).lowest.min(group.desired);
-        if kept(group) >= roll.floor && RollSchedule::of(group).largest - size <= max_extra_nodes {
+        if kept(group) >= roll.floor
+            && max_extra_nodes.is_none_or(|most| RollSchedule::of(group).largest - size <= most)
+        {
             return Some(roll.floor);
         }
         let mut set = |name: &str, value: u32| self.parameters.insert(name.to_owned(), value.to_string());

@@ -5,11 +5,12 @@ use starburst_schema::codes::input::{DIGEST_WITHOUT_PACKAGE, PACKAGE_WITHOUT_DIG
 use starburst_schema::fields::{access, alluxio, hive_metastore, packages, presto, stack, superset};
 
 use super::{Rule, View, Violations};
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::engine::{installs_trino, prestodb_release};
 use crate::failure::Message;
 use crate::template::{prestodb, releases};
 
-pub static RULES: &[Rule] = &[downloads, release, superset_from_mirror, template];
+pub static RULES: &[Rule] = &[downloads, release, stale_digest, superset_from_mirror, template];
 
 /// Inputs for files that nodes download, each paired with the input for its SHA-256.
 static DOWNLOADS: [(&Field, &Field); 8] = [
@@ -61,6 +62,25 @@ fn release(view: &View<'_>, found: &mut Violations) {
     }
     if view.known(&presto::RELEASE) && prestodb_release(view).is_some_and(|name| prestodb::checksum(&name).is_none()) {
         warn_without(view, (&presto::RELEASE, &presto::PACKAGE_SHA256), why, found);
+    }
+}
+
+/// New nodes would refuse the download, after the old ones are gone.
+fn stale_digest(view: &View<'_>, found: &mut Violations) {
+    let Some(prior) = view.prior().filter(|prior| prior.is_absent(&presto::PACKAGE_URI)) else { return };
+    let digest = view.text(&presto::PACKAGE_SHA256).filter(|_| view.is_absent(&presto::PACKAGE_URI));
+    let release = |inputs: &Inputs| {
+        inputs
+            .written(&presto::VERSION)
+            .as_integer()
+            .map(|number| number.to_string())
+            .or_else(|| prestodb_release(inputs))
+    };
+    let changes = release(prior).zip(release(view)).is_some_and(|(before, after)| before != after);
+    if changes && digest.is_some() && digest == prior.text(&presto::PACKAGE_SHA256) {
+        let message = Message::new("the release changes, but this is still the SHA-256 of the old one");
+        let instead = Message::new("set the digest of the new release's archive");
+        found.error(&DIGEST_WITHOUT_PACKAGE, &presto::PACKAGE_SHA256, message, instead);
     }
 }
 

@@ -1,11 +1,11 @@
 //! Validates the inputs in the `stack` section.
 
-use starburst_schema::Field;
 use starburst_schema::codes::input::{
     BAD_LOGICAL_ID, BAD_POLICY, DELETE_ON_CREATE_ONLY, MONITORING_UNUSED, TEMPLATE_SOURCES, TEMPLATE_VERSION,
     TEMPLATE_WITHOUT_SOURCE, UNKNOWN_CAPABILITY,
 };
-use starburst_schema::fields::stack;
+use starburst_schema::fields::{of_parameter, stack};
+use starburst_schema::{FIELDS, Field};
 
 use super::{Rule, View, Violations};
 use crate::failure::Message;
@@ -65,8 +65,20 @@ fn template_without_source(view: &View<'_>, found: &mut Violations) {
     for field in settings.into_iter().filter(|field| none && view.known(field)) {
         let message = Message::new("this input applies only to a custom template, but none is set");
         let instead = Message::new("set ").field(&stack::TEMPLATE_URL).text(" or ").field(&stack::TEMPLATE_BODY);
+        let is_parameters = field.path != stack::TEMPLATE_PARAMETER_ALIASES.path;
+        let names = view.written(field).as_map().into_iter().flatten().map(|(name, _)| name).filter(|_| is_parameters);
+        let mut inputs = names.filter_map(|name| Some((name, input_of_parameter(name)?))).peekable();
+        let instead =
+            if inputs.peek().is_some() { instead.text(", or use the bundled template's inputs:") } else { instead };
+        let instead = inputs.fold(instead, |list, (name, input)| list.text(format!("\n  - {name}: ")).field(input));
         found.error(&TEMPLATE_WITHOUT_SOURCE, field, message, instead);
     }
+}
+
+/// Returns the input for a parameter of the bundled template or of the vendor's.
+fn input_of_parameter(name: &str) -> Option<&'static Field> {
+    let has_alias = |field: &&Field| field.parameter.is_some_and(|parameter| parameter.aliases.contains(&name));
+    of_parameter(name).or_else(|| FIELDS.iter().copied().find(has_alias))
 }
 
 fn digest_without_url(view: &View<'_>, found: &mut Violations) {

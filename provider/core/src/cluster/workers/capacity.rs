@@ -6,11 +6,11 @@ use starburst_schema::fields::{alluxio, ec2, presto, settings};
 use starburst_schema::{DerivedParameter as Parameter, Field};
 
 use crate::cluster::api::Plan;
-use crate::cluster::inputs::cache::CacheMode;
+use crate::cluster::inputs::cache::{CacheMode, is_embedded};
 use crate::cluster::inputs::effective::Inputs;
 use crate::path::Path;
 use crate::ports::InstanceType;
-use crate::template::DEFAULT_CACHE_PERCENT;
+use crate::template::{DEFAULT_CACHE_PERCENT, LARGEST_HEAP_PERCENT};
 
 /// The engine's property for the threads of a worker.
 pub const THREADS: &str = "task.max-worker-threads";
@@ -103,7 +103,7 @@ pub fn stored_task_memory(parameters: &BTreeMap<String, String>) -> u64 {
     list.and_then(|list| list.split_once(',')?.1.parse().ok()).unwrap_or(DEFAULT_TASK_MEMORY)
 }
 
-/// The parts of a worker's memory, in MiB.
+/// The parts of a node's memory, in MiB.
 pub struct Memory {
     pub cache: u64,
     /// The engine's heap.
@@ -111,7 +111,7 @@ pub struct Memory {
 }
 
 impl Memory {
-    /// Divides the memory as `render/memory.py` does.
+    /// Divides a worker's memory as `render/memory.py` does.
     pub fn of(inputs: &Inputs, plan: &Plan, total: u64) -> Self {
         let percent = inputs.count(&alluxio::WORKER_STORAGE_PERCENT).map_or(DEFAULT_CACHE_PERCENT, u64::from);
         let cache = if inputs.is(&alluxio::WORKER_STORAGE_MEDIUM, "memory") { total * percent / 100 } else { 0 };
@@ -119,6 +119,16 @@ impl Memory {
         let alluxio = (total / 16 + 512).min(1024 + total / 16 * alluxio_percent / 100);
         let proxy = (total / 32 + 128).min(512 + total / 32 * alluxio_percent / 100);
         let servers = if alluxio_percent == 0 { 0 } else { alluxio + proxy };
-        Self { cache, heap: total.saturating_sub(total / 8 + 1024 + cache + servers) }
+        Self::beside(total, cache, servers)
+    }
+
+    /// The same for a coordinator.
+    pub fn of_coordinator(inputs: &Inputs, total: u64) -> Self {
+        Self::beside(total, 0, if is_embedded(inputs) { 0 } else { total / 16 + 512 + total / 32 + 128 })
+    }
+
+    fn beside(total: u64, cache: u64, servers: u64) -> Self {
+        let rest = total.saturating_sub(total / 8 + 1024 + cache + servers);
+        Self { cache, heap: rest.min(total * LARGEST_HEAP_PERCENT / 100) }
     }
 }

@@ -30,6 +30,11 @@ ProvisionedVolume:
   Assertions:
     - Assert: {Fn::Not: [{Fn::Equals: [{Ref: WorkerVolumeIOPS}, ""]}]}
       AssertDescription: Volumes of the types io1 and io2 need WorkerVolumeIOPS.
+DataVolumes:
+  RuleCondition: {Fn::And: [{Fn::Equals: [{Ref: ResourceTypes}, full]}, {Fn::Or: [{Fn::Equals: [{Ref: MetastoreType}, standalone]}, {Fn::Equals: [{Ref: LaunchSuperset}, "yes"]}]}]}
+  Assertions:
+    - Assert: {Fn::Not: [{Fn::Equals: [{Ref: AvailabilityZone}, ""]}]}
+      AssertDescription: A standalone metastore and Superset need AvailabilityZone, or their data is lost with their node.
 MetastoreHost:
   RuleCondition: {Fn::Contains: [[mysql, postgresql, external], {Ref: MetastoreType}]}
   Assertions:

@@ -1,0 +1,51 @@
+//! Names the users who leave and join groups when `groupsFile` changes.
+
+use std::collections::BTreeSet;
+
+use starburst_schema::fields::access::GROUPS_FILE;
+use starburst_schema::format::s3_parts;
+
+use crate::cluster::api::{Plan, Prior};
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::local_files::local_entries;
+use crate::cluster::inputs::{groups_file, marks, uploads};
+use crate::cluster::plan::access_lines;
+use crate::failure::Message;
+use crate::path::Path;
+use crate::ports::Ports;
+use crate::template::MAX_LIST_BYTES;
+
+type Members = BTreeSet<(String, String)>;
+
+/// Returns the preview's lines. The old content of a local file is in its upload.
+pub async fn notes(ports: Ports<'_>, prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
+    if !plan.touches(&GROUPS_FILE) {
+        return Vec::new();
+    }
+    let path = Path::from(&GROUPS_FILE);
+    let is_secret = marks::is_marked(inputs, &path) || marks::is_marked(&prior.inputs, &path);
+    let before = match prior.private_state.uploaded.get(GROUPS_FILE.path) {
+        Some(uri) => content(ports, uri).await.filter(|content| uri.contains(&uploads::content_digest(content))),
+        None => of_input(ports, &prior.inputs).await,
+    };
+    let members = |content: Vec<u8>| -> Members { groups_file::members(&String::from_utf8_lossy(&content)) };
+    match before.map(members).zip(of_input(ports, inputs).await.map(members)).filter(|_| !is_secret) {
+        Some((before, after)) => access_lines::of_groups_file((&prior.inputs, before), (inputs, after)),
+        None => vec![Message::new("the old and the new file could not be compared; review the members there")],
+    }
+}
+
+async fn of_input(ports: Ports<'_>, inputs: &Inputs) -> Option<Vec<u8>> {
+    if inputs.is_absent(&GROUPS_FILE) {
+        return Some(Vec::new());
+    }
+    match local_entries(ports, &Path::from(&GROUPS_FILE), inputs.written(&GROUPS_FILE)).await.ok()? {
+        Some(entries) => entries.into_iter().next().map(|entry| entry.content),
+        None => content(ports, &inputs.text(&GROUPS_FILE)?).await,
+    }
+}
+
+async fn content(ports: Ports<'_>, uri: &str) -> Option<Vec<u8>> {
+    let (bucket, key) = s3_parts(uri)?;
+    ports.objects.content(bucket, key, MAX_LIST_BYTES as u64).await.ok().flatten()
+}

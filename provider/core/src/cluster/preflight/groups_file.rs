@@ -1,0 +1,68 @@
+//! Checks a file of groups. With one wrong line, Trino would fail every query or leave users out.
+
+use starburst_schema::codes::input::CONTENT_NOT_READ;
+use starburst_schema::fields::access::GROUPS_FILE;
+use starburst_schema::format::s3_parts;
+
+use crate::cluster::inputs::groups_file::{doubt, lines, members, mistake};
+use crate::cluster::validate::Violations;
+use crate::failure::{Message, Severity, Violation};
+use crate::ports::Ports;
+use crate::template::MAX_LIST_BYTES;
+use crate::value::Value;
+
+/// A file that a program wrote can have the same mistake in thousands of lines.
+const MAX_NAMED_LINES: usize = 5;
+
+/// Reports each kind of mistake once, with its lines.
+pub fn rules(content: &[u8], found: &mut Violations) {
+    let form = || Message::new("use one GROUP:USER,USER per line");
+    if content.len() > MAX_LIST_BYTES {
+        let message = Message::new(format!("the file has {} bytes, but the limit is {MAX_LIST_BYTES}", content.len()));
+        return found.error(&CONTENT_NOT_READ, &GROUPS_FILE, message, form());
+    }
+    let text = match std::str::from_utf8(content) {
+        Ok(text) => text,
+        Err(error) => {
+            let line = 1 + content.iter().take(error.valid_up_to()).filter(|byte| **byte == b'\n').count();
+            let message = Message::new(format!("line {line} is not UTF-8"));
+            return found.error(&CONTENT_NOT_READ, &GROUPS_FILE, message, Message::new("save the file as UTF-8"));
+        }
+    };
+    let mistakes = by_kind(text, mistake);
+    if mistakes.is_empty() && members(text).is_empty() {
+        found.warn(&CONTENT_NOT_READ, &GROUPS_FILE, Message::new("the file puts no user into a group"), form());
+    }
+    mistakes.into_iter().for_each(|message| found.error(&CONTENT_NOT_READ, &GROUPS_FILE, message, form()));
+    by_kind(text, doubt).into_iter().for_each(|message| found.warn(&CONTENT_NOT_READ, &GROUPS_FILE, message, form()));
+}
+
+/// Only warns about a file in S3, because it can change before the nodes read it.
+pub async fn of_object(ports: Ports<'_>, uri: &Value, found: &mut Violations) {
+    let Some((bucket, key)) = uri.as_text().and_then(s3_parts) else { return };
+    if let Ok(Some(content)) = ports.objects.content(bucket, key, MAX_LIST_BYTES as u64).await {
+        let mut own = Violations::default();
+        rules(&content, &mut own);
+        own.into_found().into_iter().for_each(|one| found.push(Violation { severity: Severity::Warning, ..one }));
+    }
+}
+
+fn by_kind(text: &str, problem: fn(&str) -> Option<&'static str>) -> Vec<Message> {
+    let mut kinds: Vec<(&str, Vec<usize>)> = Vec::new();
+    for (number, why) in lines(text).filter_map(|(number, line)| Some((number, problem(line)?))) {
+        match kinds.iter_mut().find(|(known, _)| *known == why) {
+            Some((_, numbers)) => numbers.push(number),
+            None => kinds.push((why, vec![number])),
+        }
+    }
+    let message = |(why, numbers): (&str, Vec<usize>)| {
+        let others = Vec::from_iter(numbers.iter().take(MAX_NAMED_LINES).skip(1).map(usize::to_string)).join(", ");
+        let first = format!("line {} {why}", numbers.first().copied().unwrap_or_default());
+        Message::new(match numbers.len() {
+            1 => first,
+            2..=MAX_NAMED_LINES => format!("{first}; also line {others}"),
+            count => format!("{first}; also line {others}, and {} more", count - MAX_NAMED_LINES),
+        })
+    };
+    kinds.into_iter().map(message).collect()
+}

@@ -1,0 +1,108 @@
+//! The properties that the inputs and a folder add to a role's `config.properties`, each with its origin.
+
+use std::collections::BTreeMap;
+
+use starburst_schema::fields::{ec2, presto, settings};
+use starburst_schema::{Code, Field, Role};
+
+use super::{Case, files, ignored_lines};
+use crate::cluster::inputs::properties::entries;
+use crate::failure::{Message, Violation};
+use crate::path::Path;
+use crate::ports::{LocalEntry, Ports};
+use crate::template::{Engine, property_types};
+
+pub const CONFIG: &str = "etc/config.properties";
+
+/// A property or a JVM option that the program sets.
+pub struct Setting {
+    pub value: String,
+    /// The property's own path, or that of its folder.
+    pub path: Path,
+    /// The file and line in that folder, as the start of a message. Empty for an inline property.
+    pub place: String,
+}
+
+impl Setting {
+    pub fn in_file(path: &Path, file: &str, line: usize, value: String) -> Self {
+        Self { value, path: path.clone(), place: format!("line {line} of `{file}`: ") }
+    }
+
+    pub fn is_inline(&self) -> bool {
+        self.place.is_empty()
+    }
+
+    /// Returns an error if the engine is known to refuse the setting, and a warning otherwise.
+    pub fn violation(&self, code: &'static Code, is_refused: bool, problem: &str, instead: Message) -> Violation {
+        let make = if is_refused { Violation::error } else { Violation::warning };
+        make(code, self.path.clone(), Message::new(format!("{}{problem}", self.place)), instead)
+    }
+}
+
+/// What the program adds to the configuration of coordinators or workers.
+pub struct ServerConfig {
+    pub role: Role,
+    pub engine: Engine,
+    /// Whether nodes run a covered release as published, with exactly these settings.
+    pub is_certain: bool,
+    /// Without those that nodes ignore.
+    pub settings: BTreeMap<String, Setting>,
+    pub folder: Path,
+    pub files: Vec<LocalEntry>,
+    /// Whether every value is known, and the folder was read.
+    pub is_complete: bool,
+}
+
+impl ServerConfig {
+    /// Reads the folder, and applies the inline properties over it.
+    pub async fn read(ports: Ports<'_>, case: &Case<'_>, role: Role, engine: Engine) -> Self {
+        let (inputs, (own, folder)) = (case.inputs, fields_of(role));
+        let is_set = !inputs.is_absent(folder);
+        let folder = Path::from(folder);
+        let files = if is_set { files::read_folder(ports, case, &folder).await } else { Some(Vec::new()) };
+        let is_complete =
+            files.is_some() && ![own, &settings::PROPERTIES].iter().any(|one| inputs.written(one).has_unknown());
+        let files = files.unwrap_or_default();
+        let text = files.iter().find(|file| file.name == CONFIG).map(|file| String::from_utf8_lossy(&file.content));
+        let mut all = BTreeMap::new();
+        for entry in entries(&text.unwrap_or_default()).flatten() {
+            all.insert(entry.name, Setting::in_file(&folder, CONFIG, entry.line, entry.value));
+        }
+        for field in [&settings::PROPERTIES, own] {
+            for (name, value) in inputs.written(field).as_map().into_iter().flatten() {
+                all.remove(name);
+                if let Some(value) = value.as_text() {
+                    let path = Path::from(field).key(name);
+                    all.insert(name.clone(), Setting { value: value.to_owned(), path, place: String::new() });
+                }
+            }
+        }
+        all.retain(|name, _| ignored_lines::reservation(inputs, &folder, name).is_none());
+        // A bootstrap script may still correct the files.
+        let is_as_published = inputs.is_absent(&presto::PACKAGE_URI) && inputs.is_absent(&presto::BOOTSTRAP_SCRIPT);
+        let is_certain = is_as_published && property_types::is_covered(engine);
+        Self { role, engine, is_certain, settings: all, folder, files, is_complete }
+    }
+
+    pub fn get(&self, name: &str) -> Option<&Setting> {
+        self.settings.get(name)
+    }
+
+    /// Returns the role's name in messages.
+    pub fn nodes(&self) -> &'static str {
+        if self.role == Role::Worker { "workers" } else { "coordinators" }
+    }
+}
+
+/// Returns a role's own inline properties, and its folder.
+pub fn fields_of(role: Role) -> (&'static Field, &'static Field) {
+    match role {
+        Role::Worker => (&settings::WORKER_PROPERTIES, &presto::WORKER_CONFIGURATION),
+        _ => (&settings::COORDINATOR_PROPERTIES, &presto::COORDINATOR_CONFIGURATION),
+    }
+}
+
+/// Returns whether nodes may have an image with their own engine and directories.
+pub fn has_own_image(case: &Case<'_>) -> bool {
+    !case.inputs.is_absent(&ec2::IMAGE_ID) || !case.inputs.is_absent(&ec2::WORKER_IMAGE_ID)
+}

@@ -1,0 +1,122 @@
+//! Files as people save them give the same result as clean ones, or a message that names the line.
+
+use std::fs;
+
+use anyhow::{Context, Result};
+use serde_json::{Value as Json, json};
+use starburst_tests::support::deployment::{Program, on_both};
+use tempfile::TempDir;
+
+const GROUPS_FILE: &str = "presto.accessControl.groupsFile";
+
+/// Gives the coordinators a folder with these files.
+pub fn with_files(program: &Program, files: &[(&str, &str)]) -> Result<(TempDir, Program)> {
+    let folder = tempfile::tempdir()?;
+    for (name, text) in files {
+        let file = folder.path().join("etc").join(name);
+        fs::create_dir_all(file.parent().context("a folder")?)?;
+        fs::write(file, text)?;
+    }
+    let program = program.with("presto.coordinatorConfiguration", json!(folder.path()));
+    Ok((folder, program.with("stack.assetBucket", "analytics-data")))
+}
+
+#[test]
+fn a_wrong_line_of_a_folder_is_named() -> Result<()> {
+    on_both(|client| {
+        let lines = "# tuning\r\nquery.max-stage-count=500 # was 100\r\nquery.max-length=\r\n// canary\r\nquery.max-run-time 1h\r\n\
+                     query.max-cpu-time=\\\r\n  1x\r\nquery.max-history=many\r\nquery.max-history=5 \r\n";
+        let (_folder, program) =
+            with_files(&Program::default(), &[("config.properties", lines), ("jvm.config", "-Xmx8GB")])?;
+        let preview = client.preview(&program)?.refused("move the comment")?.shows("give it a value")?;
+        let preview = preview.shows("line 1 of `etc/jvm.config`")?.lacks("canary")?;
+        let named =
+            Vec::from_iter((1..=9).filter(|line| preview.text.contains(&format!("line {line} of `etc/config"))));
+        assert_eq!(named, [2, 3, 4, 6], "{}", preview.text);
+        Ok(())
+    })
+}
+
+#[test]
+fn a_misnamed_file_is_reported() -> Result<()> {
+    on_both(|client| {
+        for (name, meant) in [
+            ("config.PROPERTIES", "`etc/config.properties`"),
+            ("jvm.config.txt", "`etc/jvm.config`"),
+            ("catalogs/a.properties", "`etc/catalog/a.properties`"),
+        ] {
+            let (_folder, program) = with_files(&Program::default(), &[(name, "")])?;
+            client.preview(&program)?.success()?.shows(&format!("rename it to {meant}"))?;
+        }
+        let (_folder, program) = with_files(&Program::default(), &[("ldap.properties", ""), ("log.properties", "")])?;
+        client.preview(&program)?.success()?.lacks("SB1").map(drop)
+    })
+}
+
+fn with_groups(folder: &TempDir, text: &str) -> Result<Program> {
+    let file = folder.path().join("groups.txt");
+    fs::write(&file, text)?;
+    let grants = json!([{ "group": "bi", "allow": "read", "tables": "*.*.*" }]);
+    let secret = |name: &str| format!("arn:aws:secretsmanager:eu-central-1:123456789012:secret:{name}-AbCdEf");
+    Ok(Program::default()
+        .with("stack.assetBucket", "analytics-data")
+        .with("presto.https.certificateSecretArn", secret("tls"))
+        .with("presto.authentication.passwords", json!({ "ada": { "passwordSecretArn": secret("ada") } }))
+        .with("presto.accessControl", json!({ "grants": grants, "groups": { "bi": ["eve"] } }))
+        .with(GROUPS_FILE, json!(file)))
+}
+
+#[test]
+fn a_wrong_line_of_a_group_file_is_named() -> Result<()> {
+    let samples: Json = serde_json::from_str(include_str!("../corpus/groups.json"))?;
+    let lines = |kind: &str| Vec::from_iter(samples[kind].as_array().into_iter().flatten().filter_map(Json::as_str));
+    let folder = tempfile::tempdir()?;
+    on_both(|client| {
+        client.preview(&with_groups(&folder, &lines("accepted").join("\r\n"))?)?.success()?.lacks("SB1103")?;
+        for line in lines("refused") {
+            client.preview(&with_groups(&folder, &format!("# teams\n{line}\n"))?)?.refused("line 2 has")?;
+        }
+        for (text, warning) in [("", "puts no user"), ("bi:ada ben", "with a space"), ("bi:x:7:ada", "/etc/group")] {
+            client.preview(&with_groups(&folder, text)?)?.success()?.shows(warning)?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn the_preview_names_who_leaves_a_group_file() -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    on_both(|client| {
+        client.apply(&with_groups(&folder, "bi:ada,ben,eve\nops:cleo\n")?)?.success()?;
+        let preview = client.preview(&with_groups(&folder, "bi:ada,dan\n")?)?.success()?;
+        // `groups` keeps eve.
+        preview
+            .shows("bi: - member ben")?
+            .shows("bi: + member dan")?
+            .shows("ops: - member cleo")?
+            .lacks("member eve")?;
+        client.preview(&with_groups(&folder, "ops:cleo\nbi:eve,ben,ada\n")?)?.shows("the same members")?;
+        let removed = with_groups(&folder, "")?.with(GROUPS_FILE, Json::Null);
+        client.preview(&removed)?.shows("bi: - member ada").map(drop)
+    })
+}
+
+#[test]
+fn comments_in_checks_need_template_6() -> Result<()> {
+    let program = Program::default().with("ec2.rollingUpdate.strategy", "blueGreen");
+    let commented = program.with("presto.checks", json!(["-- All are there\nSELECT 1;\n"]));
+    on_both(|client| {
+        client.preview(&commented)?.success()?;
+        client.preview(&commented.with("stack.templateVersion", "5"))?.refused("this needs version 6")?;
+        client
+            .preview(&program.with("presto.checks", json!(["SELECT 1;\nSELECT 2"])))?
+            .refused("semicolon in line 1")
+            .map(drop)
+    })
+}
+
+#[test]
+fn parameters_of_the_vendor_lead_to_their_inputs() -> Result<()> {
+    let program = Program::default().with("stack.template.parameters", json!({ "LaunchSuperset": "no", "Other": "1" }));
+    on_both(|client| client.preview(&program)?.refused("LaunchSuperset: superset.enabled")?.lacks("Other").map(drop))
+}
