@@ -12,7 +12,8 @@ use super::{STACK, TOPIC, create, physical, place};
 
 /// With this, alarms count instances.
 const OWN_PROFILE: &[(&str, &str)] = &[("IamInstanceProfile", "analytics-nodes")];
-const ALL_ROLES: &[(&str, &str)] = &[("MetastoreType", "standalone"), ("LaunchSuperset", "yes")];
+const ALL_ROLES: &[(&str, &str)] =
+    &[("MetastoreType", "standalone"), ("LaunchSuperset", "yes"), ("AvailabilityZone", "us-east-1a")];
 
 /// Creates the bundled template's stack in the simulator, without real nodes.
 fn simulated(parameters: &[(&str, &str)]) -> Result<std::sync::Arc<World>> {
