@@ -27,7 +27,8 @@ public class PropertyTypes {
             return "choice " + names.collect(Collectors.joining(","));
         }
         if (NUMBERS.containsKey(type.getSimpleName())) {
-            return withBounds(NUMBERS.get(type.getSimpleName()), property);
+            var declared = withBounds(NUMBERS.get(type.getSimpleName()), property);
+            return declared.equals("double") && isFraction(classes, property) ? "double 0..1" : declared;
         }
         // These setters parse the string themselves.
         if (type == String.class && !classes.accepts(property, "text")) {
@@ -39,6 +40,11 @@ public class PropertyTypes {
             }
         }
         return "text";
+    }
+
+    /** Some setters check this range themselves. */
+    private static boolean isFraction(ConfigClasses classes, ConfigClasses.Property property) {
+        return classes.accepts(property, "0.5") && !classes.accepts(property, "1.001") && !classes.accepts(property, "-0.001");
     }
 
     /** Constraints are on the getter. That of a legacy name may return another unit. */
