@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use fake_aws::seed;
 use real_clients::{HaProxy, Missing, command, place};
 use starburst_tests::real::authority::{Authority, LAST_YEAR};
@@ -52,12 +52,19 @@ fn finds_segments_on_both_coordinators() -> Result<()> {
 fn limits_each_client(problem: impl Fn() -> Result<String>) -> Result<()> {
     let connect = |count| (0..count).map(|_| TcpStream::connect((CLIENT_ADDRESS, 8080))).collect::<Result<Vec<_>, _>>();
     let url = format!("https://{CLIENT_ADDRESS}:8443/");
-    let _allowed = connect(300)?;
+    let mut open = connect(300)?;
     get(&url)?;
-    let _too_many = connect(50)?;
+    open.extend(connect(50)?);
     assert_eq!(problem()?, "");
-    ensure!(get(&url).is_err(), "one address has 350 connections on a node with 8 GiB");
-    Ok(())
+    // A request that has just ended can still count, and then frees its place. Another connection takes that.
+    for _ in 0..5 {
+        if get(&url).is_err() {
+            return Ok(());
+        }
+        std::thread::sleep(Duration::from_secs(1));
+        open.extend(connect(2)?);
+    }
+    bail!("one address has 350 connections on a node with 8 GiB")
 }
 
 fn serves_clients(base: &Path, haproxy: HaProxy) -> Result<()> {
