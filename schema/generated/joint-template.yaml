@@ -1330,7 +1330,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 3857518d32d757ad3e79d2519dfd13ebbc91e7e6d32457db23bb533c6746d2d4 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 8799513cadbab349f2fec351ff32b43dc6c9dad021a7308040d27619c74075bd && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -16174,12 +16174,15 @@ Resources:
                 groups = self._aws.groups(30)
                 own = self._aws.own_group(groups)
                 by_role = {"coordinator": self._unavailable(own, lambda _: True) if own.desired > 1 else 0}
+                if not self._is_active():
+                    return by_role
                 for group in groups:
-                    if (group.resource, group.generation) == ("Workers", own.generation) and self._is_active():
+                    if (group.resource, group.generation) == ("Workers", own.generation):
 
                         joined = self._trino.accepted_workers(self._trino.address)
-                        by_role["worker"] = self._unavailable(group, joined.__contains__)
-                return by_role
+                        return by_role | {"worker": self._unavailable(group, joined.__contains__)}
+
+                return by_role | {"worker": 1}
 
             def _unavailable(self, group, has_joined):
                 nodes = self._aws.instances(group.name)

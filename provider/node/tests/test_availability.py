@@ -82,6 +82,11 @@ class OfCoordinator(OnNode):
             self.start(is_tiered=is_tiered)
             self.assertEqual(self.count(1, ["ready, but Alluxio has no leader"])["worker"], expected)
 
+    def test_a_deleted_group_counts(self):
+        self.count(2, ["ready", "ready"])
+        self.aws.answers["describe-auto-scaling-groups"]["AutoScalingGroups"].pop()
+        self.assertEqual(self.poll()["worker"], 1)
+
     def test_a_standby_counts_only_coordinators(self):
         self.is_active = False
         self.assertEqual(self.count(5, ["ready", "ready", FAILED], coordinators=3), {"coordinator": 1})

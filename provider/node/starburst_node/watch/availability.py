@@ -60,12 +60,15 @@ class Counter:
         groups = self._aws.groups(30)
         own = self._aws.own_group(groups)
         by_role = {"coordinator": self._unavailable(own, lambda _: True) if own.desired > 1 else 0}
+        if not self._is_active():
+            return by_role
         for group in groups:
-            if (group.resource, group.generation) == ("Workers", own.generation) and self._is_active():
+            if (group.resource, group.generation) == ("Workers", own.generation):
                 # A worker that freezes keeps its status.
                 joined = self._trino.accepted_workers(self._trino.address)
-                by_role["worker"] = self._unavailable(group, joined.__contains__)
-        return by_role
+                return by_role | {"worker": self._unavailable(group, joined.__contains__)}
+        # Someone has deleted the group.
+        return by_role | {"worker": 1}
 
     def _unavailable(self, group: Group, has_joined: Callable[[str], bool]) -> int:
         nodes = self._aws.instances(group.name)
