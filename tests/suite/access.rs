@@ -106,6 +106,19 @@ async fn users_grants_and_the_certificate_change_without_a_new_node() -> Result<
 }
 
 #[tokio::test]
+async fn new_rules_and_a_new_client_secret_replace_no_node() -> Result<()> {
+    let with_rules = |file: &str| {
+        with(secured(), "/presto/accessControl", json!({ "rules": format!("s3://{}/{file}", seed::BUCKET) }))
+    };
+    let mut both = made(&with_rules("a.json")).await?;
+    let before = both.simulators().map(|simulator| nodes(&simulator));
+    let next = with(with_rules("b.json"), "/presto/authentication/oidc/clientSecretArn", secret("next"));
+    assert_eq!(both.apply(&next).await?, UPDATED);
+    assert_eq!(both.simulators().map(|simulator| nodes(&simulator)), before);
+    Ok(())
+}
+
+#[tokio::test]
 async fn the_first_login_replaces_only_coordinators_and_closes_alluxios_ports() -> Result<()> {
     let open = with(named_cluster(), "/catalogs", secured()["catalogs"].clone());
     let mut both = made(&open).await?;

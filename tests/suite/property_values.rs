@@ -127,6 +127,27 @@ fn an_uncertain_mistake_is_a_warning() -> Result<()> {
 }
 
 #[test]
+fn backslashes_are_read_as_the_engine_reads_them() -> Result<()> {
+    let (name, pattern) = ("sql.default-schema", r"corp\users");
+    let inline = cluster().with("presto.properties", json!({ name: pattern, "sql.default-catalog": "hive" }));
+    let (_folder, malformed) = with_files(&cluster(), &[("config.properties", &format!("{name}={pattern}"))])?;
+    let (_folder, continued) = with_files(&cluster(), &[("config.properties", "http-server.http.port \\\n  9090")])?;
+    on_both(|client| {
+        expect(client, &inline, Accepted)?;
+        expect(client, &malformed, Refused("a \\u that Java cannot read"))?;
+        expect(client, &continued, Refused("the port has its own input"))
+    })
+}
+
+#[test]
+fn prestodb_refuses_trinos_rest_properties() -> Result<()> {
+    let properties = json!({ "iceberg.rest-catalog.security": "OAUTH2" });
+    let catalog = json!({ "metastore": "glue", "properties": properties });
+    let program = cluster().with("presto.distribution", "prestodb").with("catalogs.lake.iceberg", catalog);
+    on_both(|client| expect(client, &program, Refused("starts with iceberg.rest.")))
+}
+
+#[test]
 fn catalog_values_have_their_types() -> Result<()> {
     let properties = json!({ "iceberg.file-format": "parqet" });
     let of_inputs = cluster().with("catalogs.lake.iceberg", json!({ "metastore": "glue", "properties": properties }));

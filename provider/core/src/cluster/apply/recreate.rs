@@ -69,9 +69,7 @@ async fn revert_all(
         .run(&mut state)
         .await?;
     let stack = current_stack(ports, &prior.id).await?;
-    state.last_update = stack.updated;
-    let maximum = stack.parameters.get_key_value(Parameter::WorkersMaximum.name());
-    state.derived.extend(maximum.map(|(name, value)| (name.clone(), value.clone())));
+    roll_parameters::record(&mut state, &stack);
     let outputs = super::applied(ports, &prior.inputs, &state, &stack).await.outputs;
     Ok(Prior { outputs, private_state: state, ..prior.clone() })
 }

@@ -2,8 +2,6 @@
 //! unchanged (see `docs/contributing/design.md`). Group sizes and tags are set directly; a drift-aware change set
 //! reverts everything else.
 
-use starburst_schema::DerivedParameter as Parameter;
-
 use super::drift_change_set::DriftChangeSet;
 use super::recreate::current_stack;
 use super::{groups, roll_parameters};
@@ -89,9 +87,7 @@ async fn finish(
     }
     let repaired = if request.is_some() { Some(current_stack(ports, &stack.id).await?) } else { None };
     if let Some(repaired) = &repaired {
-        state.last_update = repaired.updated;
-        let maximum = repaired.parameters.get_key_value(Parameter::WorkersMaximum.name());
-        state.derived.extend(maximum.map(|(name, value)| (name.clone(), value.clone())));
+        roll_parameters::record(&mut state, repaired);
     }
     if state.repair.properties.is_empty() && state.repair.lost.is_empty() {
         state.repair = Repair::default();

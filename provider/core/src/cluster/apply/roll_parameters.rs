@@ -6,6 +6,7 @@ use starburst_schema::fields::ec2;
 use starburst_schema::{DerivedParameter as Parameter, Role};
 
 use crate::cluster::api::Prior;
+use crate::cluster::api::state::ClusterState;
 use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::plan::rolls;
 use crate::cluster::stack_groups;
@@ -37,4 +38,11 @@ pub async fn current(ports: Ports<'_>, prior: &Prior, stack: &Stack) -> Result<B
         BTreeMap::from(numbers.map(|(parameter, number)| (parameter.name().to_owned(), number.to_string())));
     changed.extend(ec2::WORKER_COUNT.parameter.map(|parameter| (parameter.name.to_owned(), count.to_string())));
     Ok(changed)
+}
+
+/// Records the update that stored them, so that neither it nor the new maximum counts as drift.
+pub fn record(state: &mut ClusterState, repaired: &Stack) {
+    state.last_update = repaired.updated;
+    let maximum = repaired.parameters.get_key_value(Parameter::WorkersMaximum.name());
+    state.derived.extend(maximum.map(|(name, value)| (name.clone(), value.clone())));
 }

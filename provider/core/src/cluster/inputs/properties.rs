@@ -19,6 +19,28 @@ pub fn parse_alluxio_properties(text: &str) -> Result<BTreeMap<String, String>, 
     entries(text).map(|entry| entry.map(pair).map_err(|(line, why)| format!("line {line}: {why}"))).collect()
 }
 
+/// The properties that Java can read in a file, without whitespace around their values.
+pub struct PropertyFile(Vec<Entry>);
+
+impl PropertyFile {
+    /// Skips the lines that cannot be read.
+    #[must_use]
+    pub fn parse(text: &str) -> Self {
+        Self(entries(text).flatten().collect())
+    }
+
+    /// Returns each name and value, in the order of the file.
+    pub fn pairs(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.0.iter().map(|entry| (entry.name.as_str(), entry.value.trim()))
+    }
+
+    /// Returns the last value of a name, which is the one that counts.
+    #[must_use]
+    pub fn get(&self, name: &str) -> Option<&str> {
+        self.0.iter().rfind(|entry| entry.name == name).map(|entry| entry.value.trim())
+    }
+}
+
 /// One property of a file.
 pub struct Entry {
     /// Number of its first line, starting at 1.

@@ -9,7 +9,7 @@ use starburst_schema::fields::{access, alluxio, network, presto};
 use starburst_schema::{Field, Role};
 
 use super::Case;
-use super::configuration::properties;
+use super::server_config::config_file;
 use super::single_machine::shared_settings;
 use crate::cluster::inputs::access::{CONTROLS, LOGINS, has_https, has_login};
 use crate::cluster::inputs::cache::is_embedded;
@@ -167,11 +167,10 @@ fn acm(case: &Case<'_>, found: &mut Violations) {
 pub fn ports_of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     let (inputs, version) = (case.inputs, case.plan.template.next_version());
     let settings = shared_settings(entries);
-    let value = |wanted: &str| properties(&settings).filter(|(name, _)| *name == wanted).last().map(|(_, value)| value);
     let are_open = || case.derived(inputs).get(web_ports::PARAMETER).is_some_and(|ports| ports == "open");
     if *path == Path::from(&presto::WORKER_CONFIGURATION) {
         let port = inputs.integer(&presto::HTTPS_PORT).unwrap_or_default().to_string();
-        if let Some(other) = value("http-server.https.port").filter(|other| *other != port)
+        if let Some(other) = settings.get("http-server.https.port").filter(|other| *other != port)
             && isolation::is_possible(version, inputs)
         {
             let message =
@@ -180,7 +179,7 @@ pub fn ports_of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], fou
             found.warn_at(&ACCESS_UNREACHABLE, path.clone(), message, instead);
         }
     } else if version > 0
-        && value("http-server.authentication.type").is_some()
+        && settings.get("http-server.authentication.type").is_some()
         && !has_login(inputs)
         && !is_embedded(inputs)
         && are_open()
@@ -195,10 +194,9 @@ pub fn ports_of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], fou
 /// Applies the rules of a configuration folder. Returns the names of the files and properties that it refuses.
 pub fn folder(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut Violations) -> Vec<String> {
     let mut refused = Vec::new();
-    let config = entries.iter().find(|entry| entry.name == "etc/config.properties");
-    let config = config.map(|entry| String::from_utf8_lossy(&entry.content)).unwrap_or_default();
+    let config = config_file(entries);
     let names: Vec<&str> =
-        entries.iter().map(|entry| entry.name.as_str()).chain(properties(&config).map(|(name, _)| name)).collect();
+        entries.iter().map(|entry| entry.name.as_str()).chain(config.pairs().map(|(name, _)| name)).collect();
     let is_coordinator = *path == Path::from(&presto::COORDINATOR_CONFIGURATION);
     let is_set = |field: &&&Field| inputs.is_written(field) && inputs.flag(field) != Some(false);
     for (fields, prefixes) in SET_BY_INPUTS {

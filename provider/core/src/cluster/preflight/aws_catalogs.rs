@@ -11,10 +11,11 @@ use starburst_schema::fields::{alluxio, ec2, presto, s3};
 use starburst_schema::format::s3_parts;
 
 use super::Case;
-use super::configuration::{catalog_files, properties};
+use super::configuration::catalog_files;
 use crate::cluster::inputs::catalog_permissions;
 use crate::cluster::inputs::catalogs::{self, Line, TABLE_BUCKET};
 use crate::cluster::inputs::connectors::connectors;
+use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::observe::shared_endpoints::service;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
@@ -65,7 +66,7 @@ pub fn of_inputs(case: &Case<'_>, found: &mut Violations) {
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     let allowed = Allowed::of(case);
     for (file, text) in catalog_files(entries).filter(|_| *path == Path::from(&presto::COORDINATOR_CONFIGURATION)) {
-        for (what, instead) in allowed.problems(&properties(&text).collect(), false) {
+        for (what, instead) in allowed.problems(&PropertyFile::parse(&text).pairs().collect(), false) {
             found.warn_at(&CATALOG_NEEDS_PERMISSIONS, path.clone(), Message::new(format!("`{file}` {what}")), instead);
         }
     }

@@ -6,7 +6,9 @@ use starburst_schema::codes::input::{COMMITS_UNSAFE, CONFIGURATION_NEEDED, NEEDS
 use starburst_schema::fields::{alluxio, catalogs::CATALOGS, presto};
 
 use super::Case;
+use super::server_config::CONFIG;
 use crate::cluster::inputs::cache::{CacheMode, SWITCH, is_embedded};
+use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
@@ -33,8 +35,8 @@ pub fn rules(path: &Path, case: &Case<'_>, entries: &[LocalEntry], found: &mut V
     for entry in entries {
         let text = String::from_utf8_lossy(&entry.content);
         match entry.name.as_str() {
-            "etc/config.properties" => {
-                for (key, value) in properties(&text) {
+            CONFIG => {
+                for (key, value) in PropertyFile::parse(&text).pairs() {
                     let why = match key {
                         "http-server.http.enabled" if value == "false" => "without HTTP the node cannot monitor Trino",
                         "http-server.http.port" if value != port => "the port has its own input",
@@ -85,16 +87,17 @@ fn reject_setting(path: &Path, file: &str, what: &str, why: &str, found: &mut Vi
 }
 
 fn cache_bypass(path: &Path, name: &str, text: &str, is_tiered: bool, found: &mut Violations) {
-    let reads_files = properties(text).any(|(key, value)| key == "connector.name" && FILE_CONNECTORS.contains(&value));
+    let file = PropertyFile::parse(text);
+    let connector = file.get("connector.name").unwrap_or_default();
+    let (reads_files, is_delta) = (FILE_CONNECTORS.contains(&connector), connector.starts_with("delta"));
     // Newer releases of Trino find the interface in a file that the node writes.
     let is_cached = text.contains(&cache_address()) || text.contains("s3.security-mapping.config-file");
-    let is_delta = properties(text).any(|(key, value)| key == "connector.name" && value.starts_with("delta"));
     if is_delta && (text.contains(&cache_address()) || text.contains("etc/s3.json")) {
         let message =
             Message::new(format!("`{name}` writes Delta tables through Alluxio, which loses one of two commits"));
         found.warn_at(&COMMITS_UNSAFE, path.clone(), message, Message::new("let the catalog use S3 directly"));
     }
-    if is_tiered && (reads_files || is_delta) && properties(text).all(|(key, _)| key != SWITCH) {
+    if is_tiered && (reads_files || is_delta) && file.get(SWITCH).is_none() {
         let message = Message::new(format!("`{name}` does not use Trino's cache, the first tier of this cluster"));
         let instead = Message::new("move the catalog to ").field(&CATALOGS).text(", which gives it the cache");
         found.warn_at(&NOT_CACHED, path.clone(), message, instead);
@@ -109,13 +112,14 @@ fn cache_bypass(path: &Path, name: &str, text: &str, is_tiered: bool, found: &mu
 /// Checks a catalog when the cache is embedded in Trino.
 fn embedded_cache(path: &Path, name: &str, text: &str, found: &mut Violations) {
     let instead = || Message::new("move the catalog to ").field(&CATALOGS).text(", which gives it the cache");
-    let reads_files = |value: &str| FILE_CONNECTORS.contains(&value) || value.starts_with("delta");
-    let reads_files = properties(text).any(|(key, value)| key == "connector.name" && reads_files(value));
-    if properties(text).any(|(_, value)| value.contains(&cache_address()) || value == MAPPING) {
+    let file = PropertyFile::parse(text);
+    let connector = file.get("connector.name").unwrap_or_default();
+    let reads_files = FILE_CONNECTORS.contains(&connector) || connector.starts_with("delta");
+    if file.pairs().any(|(_, value)| value.contains(&cache_address()) || value == MAPPING) {
         let message = Message::new(format!("`{name}` reads through Alluxio's S3 interface, which does not run when "));
         let message = message.field(&alluxio::MODE).text(" is `embedded`");
         found.error_at(&NEEDS_ALLUXIO_SERVERS, path.clone(), message, instead());
-    } else if reads_files && name != GENERATED_CATALOG && properties(text).all(|(key, _)| key != SWITCH) {
+    } else if reads_files && name != GENERATED_CATALOG && file.get(SWITCH).is_none() {
         let message = Message::new(format!("`{name}` reads S3 directly, so its data is not cached"));
         found.warn_at(&NOT_CACHED, path.clone(), message, instead());
     }
@@ -127,15 +131,13 @@ pub fn routes_all_catalogs(case: &Case<'_>) -> bool {
     has_one_endpoint && case.plan.template.supports(Feature::Presto) && !is_embedded(case.inputs)
 }
 
-/// Returns keys and values of a property file.
-pub fn properties(text: &str) -> impl Iterator<Item = (&str, &str)> {
-    let lines = text.lines().map(str::trim).filter(|line| !line.starts_with(['#', '!']));
-    lines.filter_map(|line| line.split_once(['=', ':'])).map(|(key, value)| (key.trim(), value.trim()))
+/// Returns whether the engine reads a folder's file as a catalog.
+pub fn is_catalog(name: &str) -> bool {
+    name.starts_with("etc/catalog/") && name.ends_with(".properties")
 }
 
 /// Returns the path and text of each catalog in a folder.
 pub fn catalog_files(entries: &[LocalEntry]) -> impl Iterator<Item = (&str, Cow<'_, str>)> {
-    let files =
-        entries.iter().filter(|entry| entry.name.starts_with("etc/catalog/") && entry.name.ends_with(".properties"));
+    let files = entries.iter().filter(|entry| is_catalog(&entry.name));
     files.map(|entry| (entry.name.as_str(), String::from_utf8_lossy(&entry.content)))
 }

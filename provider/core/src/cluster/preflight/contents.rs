@@ -3,9 +3,10 @@
 
 use starburst_schema::codes::input::CONTENT_NOT_READ;
 
-use crate::cluster::inputs::properties::entries;
+use super::server_config::{CONFIG, config_file};
+use crate::cluster::inputs::properties::{Entry, entries};
 use crate::cluster::validate::Violations;
-use crate::failure::Message;
+use crate::failure::{Message, Violation};
 use crate::nearest::is_one_typo;
 use crate::path::Path;
 use crate::ports::{LocalEntry, Ports};
@@ -75,7 +76,7 @@ pub fn folder(path: &Path, entries: &[LocalEntry], found: &mut Violations) {
         } else if entry.name.ends_with(".json") {
             json(path, entry, found);
         }
-        if entry.name == "etc/config.properties" {
+        if entry.name == CONFIG {
             sizes(path, entry, found);
         }
     }
@@ -97,8 +98,7 @@ fn meant_name(name: &str) -> Option<String> {
 /// Returns whether a property names the file, or its folder. Such files often resemble those that the engine reads.
 fn is_intended(file: &LocalEntry, meant: &str, all: &[LocalEntry]) -> bool {
     let name = file.name.split('/').nth(1).unwrap_or_default();
-    let config = all.iter().find(|entry| entry.name == "etc/config.properties");
-    config.is_some_and(|config| String::from_utf8_lossy(&config.content).contains(&format!("etc/{name}")))
+    config_file(all).pairs().any(|(_, value)| value.contains(&format!("etc/{name}")))
         || meant.starts_with("etc/catalog/") && !meant.ends_with(".properties")
 }
 
@@ -125,8 +125,13 @@ fn lines(path: &Path, entry: &LocalEntry, found: &mut Violations) {
     let why = "has a comment after the value, which Trino treats as part of the value";
     warn(commented.map(|property| property.line), why, "move the comment to a line of its own");
     // The reason can quote a part of a secret.
-    let unreadable = entries(&text).find_map(Result::err).map(|(line, _)| line);
-    warn(unreadable, "has no name, or a \\u that Java cannot read", "write NAME=VALUE, and each backslash twice");
+    if let Some((line, _)) = entries(&text).find_map(Result::err) {
+        let message = format!("line {line} of `{}` has no name, or a \\u that Java cannot read", entry.name);
+        let instead = Message::new("write NAME=VALUE, and each backslash twice");
+        // The engine always reads this file, and does not start then.
+        let make = if entry.name == CONFIG { Violation::error } else { Violation::warning };
+        found.push(make(&CONTENT_NOT_READ, path.clone(), Message::new(message), instead));
+    }
 }
 
 /// Returns whether a value is in quotation marks, straight or typographic.
@@ -154,14 +159,12 @@ pub fn lacks_size_unit(value: &str) -> bool {
     value.trim().strip_suffix(|unit| UNITS.contains(unit)).is_some_and(|number| number.parse::<f64>().is_ok())
 }
 
+/// Unlike the check of a property's type, this holds for every release and package.
 fn sizes(path: &Path, entry: &LocalEntry, found: &mut Violations) {
-    let text = String::from_utf8_lossy(&entry.content);
-    for (at, line) in text.lines().enumerate().filter(|(_, line)| !line.trim_start().starts_with(['#', '!'])) {
-        let Some((key, value)) = line.split_once('=') else { continue };
-        let (key, value) = (key.trim(), value.trim());
+    for Entry { line, name, value } in entries(&String::from_utf8_lossy(&entry.content)).flatten() {
+        let value = value.trim();
         if lacks_size_unit(value) {
-            let message =
-                format!("line {} of `{}` gives `{key}` the size {value}, but Trino needs a unit", at + 1, entry.name);
+            let message = format!("line {line} of `{CONFIG}` gives `{name}` the size {value}, but Trino needs a unit");
             let instead = format!("use {value}B");
             found.error_at(&CONTENT_NOT_READ, path.clone(), Message::new(message), Message::new(instead));
         }

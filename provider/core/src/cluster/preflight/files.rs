@@ -1,7 +1,5 @@
 //! Reads the files and folders that inputs name and runs the checks on them.
 
-use std::collections::BTreeMap;
-
 use starburst_schema::codes::input::{EMPTY_SCRIPT, FOLDER_WITHOUT_ETC, UNREADABLE_FILE};
 use starburst_schema::fields::access::{GROUPS_FILE, RULES};
 use starburst_schema::{FIELDS, Kind};
@@ -10,7 +8,6 @@ use super::{
     Case, access, aws_catalogs, configuration, contents, groups_file, ignored_lines, incomplete_catalogs,
     inline_properties, node_paths, presto_settings, removed, s3_settings, single_machine,
 };
-use crate::cluster::inputs::local_files::local_entries;
 use crate::cluster::validate::Violations;
 use crate::failure::{Failure, Message, Severity, Violation};
 use crate::path::Path;
@@ -26,7 +23,6 @@ const TOP: &str = "etc/";
 pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) -> Result<(), Failure> {
     let Case { prior, inputs, plan, .. } = *case;
     let nodes_differ = case.nodes_differ();
-    let mut shared = BTreeMap::new();
     let computed: Vec<String> = single_machine::computed().map(str::to_owned).collect();
     for field in FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder)) {
         let path = Path::from(*field);
@@ -34,7 +30,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
         if !nodes_differ && prior.is_some_and(|prior| prior.inputs.at(&path) == value) {
             continue;
         }
-        match local_entries(ports, &path, value).await {
+        match case.folders.local(ports, &path, value).await {
             Ok(None) if matches!(field.kind, Kind::Folder) => {
                 // Earlier plugin releases did not read folders in S3, so only what prevents a boot is an error.
                 if let Some(entries) = ignored_lines::read_from_s3(ports, case, &path, found).await {
@@ -62,7 +58,6 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
                 of_any_folder(case, &path, &entries, found);
                 single_machine::rules(plan.template.next_version(), &path, &entries, found);
                 contents::folder(&path, &entries, found);
-                shared.insert(path, single_machine::shared_settings(&entries));
             }
             Ok(Some(entries)) if field.path == RULES.path => {
                 access::rules_file(entries.first().map_or(&[], |entry| &entry.content), found);
@@ -82,13 +77,13 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
             Err(failure) => return Err(failure),
         }
     }
-    single_machine::compare_roles(ports, case, &shared, found).await;
+    single_machine::compare_roles(ports, case, found).await;
     Ok(())
 }
 
 /// Returns the files of a local folder or of an archive in S3, without reporting a failure.
 pub async fn read_folder(ports: Ports<'_>, case: &Case<'_>, path: &Path) -> Option<Vec<LocalEntry>> {
-    match local_entries(ports, path, case.inputs.at(path)).await {
+    match case.folders.local(ports, path, case.inputs.at(path)).await {
         Ok(None) => ignored_lines::read_from_s3(ports, case, path, &mut Violations::default()).await,
         local => local.ok().flatten(),
     }

@@ -1,11 +1,15 @@
-//! Reads each archive in S3 once, however many rules need it.
+//! Reads each local folder and each archive in S3 once, however many rules need it.
 
 use std::collections::BTreeMap;
 
 use futures_util::lock::Mutex;
 use starburst_schema::format::s3_parts;
 
+use crate::cluster::inputs::local_files::local_entries;
+use crate::failure::Failure;
+use crate::path::Path;
 use crate::ports::{LocalEntry, Ports};
+use crate::value::Value;
 
 /// Maximum size of an archive that the preview reads from S3.
 const LARGEST_ARCHIVE: u64 = 64 << 20;
@@ -13,15 +17,32 @@ const LARGEST_ARCHIVE: u64 = 64 << 20;
 /// The files of an archive, or why it cannot be read.
 type Unpacked = Result<Vec<LocalEntry>, String>;
 
-/// The archives that one preflight has read, by URI.
+/// The folders that one preflight has read.
 #[derive(Default)]
-pub struct Archives(Mutex<BTreeMap<String, Unpacked>>);
+pub struct Folders {
+    by_input: Mutex<BTreeMap<Path, Option<Vec<LocalEntry>>>>,
+    by_uri: Mutex<BTreeMap<String, Unpacked>>,
+}
 
-impl Archives {
+impl Folders {
+    /// Returns the [`local_entries`] of the input at `path`.
+    pub async fn local(
+        &self,
+        ports: Ports<'_>,
+        path: &Path,
+        value: &Value,
+    ) -> Result<Option<Vec<LocalEntry>>, Failure> {
+        let mut known = self.by_input.lock().await;
+        if !known.contains_key(path) {
+            known.insert(path.clone(), local_entries(ports, path, value).await?);
+        }
+        Ok(known.get(path).cloned().flatten())
+    }
+
     /// Returns `None` if the URI is not one of S3.
-    pub async fn read(&self, ports: Ports<'_>, uri: &str) -> Option<Unpacked> {
+    pub async fn archive(&self, ports: Ports<'_>, uri: &str) -> Option<Unpacked> {
         let (bucket, key) = s3_parts(uri)?;
-        let mut known = self.0.lock().await;
+        let mut known = self.by_uri.lock().await;
         if !known.contains_key(uri) {
             let unpacked = match ports.objects.content(bucket, key, LARGEST_ARCHIVE).await {
                 Ok(Some(archive)) => ports.files.unpack(uri, &archive),

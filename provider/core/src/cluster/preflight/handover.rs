@@ -4,7 +4,6 @@ use starburst_schema::Role;
 use starburst_schema::codes::input::CHECKS_NOT_USABLE;
 use starburst_schema::fields::presto;
 
-use super::configuration::properties;
 use super::files;
 use super::single_machine::shared_settings;
 use super::{Case, proxy};
@@ -35,7 +34,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
 /// Returns why the new nodes may be unable to query, and the remedy. Must match `blue_green/comparison.py`.
 fn unchecked_switch(case: &Case<'_>, entries: &[LocalEntry]) -> Option<(Message, Message)> {
     let settings = shared_settings(entries);
-    let sets = |property: &str| properties(&settings).any(|(name, _)| name == property);
+    let sets = |property: &str| settings.get(property).is_some();
     if sets("http-server.authentication.type") && !has_login(case.inputs) {
         let why = "the nodes cannot pass this folder's login, so ";
         return Some(if case.inputs.texts(&presto::CHECKS).is_empty() {

@@ -4,7 +4,6 @@ use starburst_schema::codes::input::{LINE_IGNORED, NOT_CHECKED, SET_TWICE};
 use starburst_schema::fields::{access, presto, stack};
 
 use super::Case;
-use super::configuration::properties;
 use super::single_machine::shared_settings;
 use crate::cluster::inputs::access::{has_https, has_login, has_rules};
 use crate::cluster::inputs::effective::Inputs;
@@ -103,7 +102,7 @@ pub async fn read_from_s3(
     found: &mut Violations,
 ) -> Option<Vec<LocalEntry>> {
     let uri = scalar(case.inputs.at(path)).filter(|_| case.plan.template.supports(Feature::LiveAccess))?;
-    let entries = case.archives.read(ports, &uri).await?;
+    let entries = case.folders.archive(ports, &uri).await?;
     if let Err(why) = &entries
         && has_login(case.inputs)
         && *path == Path::from(&presto::COORDINATOR_CONFIGURATION)
@@ -118,6 +117,6 @@ pub async fn read_from_s3(
 fn names(entries: &[LocalEntry]) -> Vec<String> {
     let settings = shared_settings(entries);
     // A discovery URI with HTTPS is part of TLS between nodes, and takes effect.
-    let set = properties(&settings).filter(|(name, value)| *name != "discovery.uri" || !value.contains("https:"));
+    let set = settings.pairs().filter(|(name, value)| *name != "discovery.uri" || !value.contains("https:"));
     entries.iter().map(|entry| entry.name.clone()).chain(set.map(|(name, _)| name.to_owned())).collect()
 }

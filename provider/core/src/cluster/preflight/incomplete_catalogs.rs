@@ -5,10 +5,11 @@ use starburst_schema::codes::input::{CATALOG_INCOMPLETE, CONTENT_NOT_READ};
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::hive_metastore;
 
-use super::configuration::{catalog_files, properties};
+use super::configuration::catalog_files;
 use super::{Case, contents};
 use crate::cluster::inputs::catalogs::Line;
 use crate::cluster::inputs::connectors::connectors;
+use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
@@ -63,8 +64,7 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
         let name = file.trim_start_matches("etc/catalog/").trim_end_matches(".properties");
         let is_generated = name == "hive" && !case.inputs.is(&hive_metastore::TYPE, "none")
             || !case.inputs.at(&Path::from(&CATALOGS).key(name)).is_null();
-        let connector = properties(&text).filter(|(key, _)| *key == "connector.name").last();
-        if connector.map_or(!is_generated, |(_, value)| value.is_empty()) {
+        if PropertyFile::parse(&text).get("connector.name").map_or(!is_generated, str::is_empty) {
             let message = Message::new(format!("`{file}` has no connector.name, so the engine cannot load it"));
             found.warn_at(
                 &CATALOG_INCOMPLETE,

@@ -5,8 +5,7 @@ use starburst_schema::codes::input::SET_TWICE;
 use starburst_schema::fields::presto::{COORDINATOR_CONFIGURATION, WORKER_CONFIGURATION};
 use starburst_schema::fields::settings::{COORDINATOR_PROPERTIES, PROPERTIES, WORKER_PROPERTIES};
 
-use super::configuration::properties;
-use super::server_config::CONFIG;
+use super::server_config::{CONFIG, config_file};
 use super::{Case, access, configuration, contents, ignored_lines, node_paths, presto_settings, removed};
 use crate::cluster::validate::{SET_BY_LIMITS, Violations};
 use crate::failure::{Message, Violation};
@@ -25,7 +24,8 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
     for (field, folder) in INPUTS {
         let folder = Path::from(folder);
         for (name, value) in case.inputs.written(field).as_map().into_iter().flatten() {
-            let line = format!("{name}={}", value.as_text().unwrap_or_default());
+            // As nodes write it.
+            let line = format!("{name}={}", value.as_text().unwrap_or_default().replace('\\', "\\\\"));
             let (entries, mut own) =
                 ([LocalEntry { name: CONFIG.to_owned(), content: line.into_bytes() }], Violations::default());
             configuration::rules(&folder, case, &entries, &mut own);
@@ -51,8 +51,7 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
     for entry in entries {
         conflicts(case, path, &entry.name, found);
     }
-    let Some(config) = entries.iter().find(|entry| entry.name == CONFIG) else { return };
-    for (name, _) in properties(&String::from_utf8_lossy(&config.content)) {
+    for (name, _) in config_file(entries).pairs() {
         conflicts(case, path, name, found);
         if let Some((field, _)) =
             inputs.clone().find(|(field, _)| !case.inputs.at(&Path::from(*field).key(name)).is_null())

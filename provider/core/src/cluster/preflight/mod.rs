@@ -2,7 +2,6 @@
 //! read-only calls, and report all violations together.
 
 mod access;
-mod archives;
 mod aws_catalogs;
 mod bucket_policy;
 mod catalog_permissions;
@@ -17,6 +16,7 @@ mod duration;
 mod duration_tests;
 mod encryption;
 mod files;
+mod folders;
 mod groups_file;
 mod handover;
 mod heap;
@@ -68,7 +68,7 @@ use starburst_schema::codes::input::TYPE_NOT_OFFERED;
 use starburst_schema::codes::refused::NAME_TAKEN;
 use starburst_schema::fields::{alluxio, presto, settings, stack};
 
-use self::archives::Archives;
+use self::folders::Folders;
 use self::reads::Readings;
 use self::scope::Scope;
 use super::api::{Context, Plan, Prior, Replaces, Requester, Settings};
@@ -103,7 +103,7 @@ struct Case<'a> {
     region: String,
     partition: String,
     read: &'a Readings,
-    archives: Archives,
+    folders: Folders,
 }
 
 impl Case<'_> {
@@ -121,6 +121,12 @@ impl Case<'_> {
     /// Returns the release that nodes install, if the engine is known to be Trino.
     fn release(&self) -> Option<u32> {
         self.engine?.trino_release()
+    }
+
+    /// Returns whether the engine has not yet run with this value.
+    fn is_new(&self, path: &Path) -> bool {
+        self.plan.changes_engine
+            || self.prior.is_none_or(|prior| prior.inputs.at(path).exposed() != self.inputs.at(path).exposed())
     }
 
     /// Returns whether an input is added or removed.
@@ -203,7 +209,7 @@ pub async fn preflight(
         region: ports.identity.region(),
         partition: ports.identity.partition(),
         read: &read,
-        archives: Archives::default(),
+        folders: Folders::default(),
     };
     network::rules(&case, scope, &mut found);
     if !is_custom {

@@ -8,10 +8,10 @@ use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::{alluxio, ec2, presto, settings};
 
 use super::Case;
-use super::configuration::properties;
 use super::server_config::has_own_image;
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::marks::shortened;
+use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
@@ -58,7 +58,7 @@ const JAVA_OPTIONS: [&str; 3] = ["-Djavax.net.ssl.keyStore", "-Djavax.net.ssl.tr
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     let files: BTreeSet<&str> = entries.iter().map(|entry| entry.name.as_str()).collect();
     for entry in entries.iter().filter(|entry| entry.name.ends_with(".properties") || entry.name == "etc/jvm.config") {
-        for property in properties(&String::from_utf8_lossy(&entry.content)) {
+        for property in PropertyFile::parse(&String::from_utf8_lossy(&entry.content)).pairs() {
             check(case, path, &format!("`{}`: ", entry.name), property, Some(&files), found);
         }
     }

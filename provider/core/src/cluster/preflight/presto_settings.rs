@@ -5,9 +5,11 @@ use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::presto;
 
 use super::Case;
-use super::configuration::properties;
+use super::configuration::is_catalog;
+use super::server_config::CONFIG;
 use crate::cluster::inputs::access::has_login;
 use crate::cluster::inputs::connectors::connectors;
+use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
@@ -15,7 +17,8 @@ use crate::ports::LocalEntry;
 use crate::template::{Engine, Feature};
 
 /// Prefixes of properties that only Trino has, and what to do instead.
-const OF_TRINO: [(&str, &str); 5] = [
+const OF_TRINO: [(&str, &str); 6] = [
+    ("iceberg.rest-catalog.", "use the property that starts with iceberg.rest."),
     ("fs.", "remove it"),
     ("s3.", "use the property that starts with hive.s3."),
     ("catalog.management", "remove it"),
@@ -47,8 +50,8 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
         && has_login(case.inputs)
         && *path == Path::from(&presto::COORDINATOR_CONFIGURATION);
     for LocalEntry { name, content, .. } in entries {
-        if name == "etc/config.properties" || name.starts_with("etc/catalog/") && name.ends_with(".properties") {
-            for property in properties(&String::from_utf8_lossy(content)) {
+        if name == CONFIG || is_catalog(name) {
+            for property in PropertyFile::parse(&String::from_utf8_lossy(content)).pairs() {
                 check(case, path, &format!("`{name}`"), property, is_final, found);
             }
         } else if needs_login_files && LOGIN_FILES.contains(&name.as_str()) {
@@ -64,7 +67,8 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
 pub fn of_catalogs(case: &Case<'_>, found: &mut Violations) {
     for connector in connectors(case.inputs.at(&Path::from(&CATALOGS))) {
         for key in ["properties", "secretProperties"] {
-            for (name, value) in connector.pairs(key) {
+            // Nodes translate this one.
+            for (name, value) in connector.pairs(key).filter(|(name, _)| *name != "iceberg.rest-catalog.uri") {
                 check(case, &connector.path().key(key).key(name), "the catalog", (name, value), true, found);
             }
         }

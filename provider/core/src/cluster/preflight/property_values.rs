@@ -1,5 +1,7 @@
 //! Checks each property against the engine's configuration classes: its name, its role and the type of its value.
 
+use std::collections::BTreeMap;
+
 use starburst_schema::codes::input::{SETTING_NOT_USABLE, WRONG_PROPERTY_VALUE};
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::{alluxio, ec2, presto, settings};
@@ -16,7 +18,6 @@ use crate::cluster::inputs::properties::entries;
 use crate::cluster::validate::Violations;
 use crate::failure::{Client, Message, Violation};
 use crate::nearest::nearest;
-use crate::path::Path;
 use crate::ports::Ports;
 use crate::template::property_types::{self, Scope};
 use crate::template::{Engine, releases};
@@ -173,7 +174,7 @@ fn of_catalogs(case: &Case<'_>, engine: Engine) -> Vec<Violation> {
         }
         for (name, value) in connector.pairs("properties") {
             let path = connector.path().key("properties").key(name);
-            let is_certain = is_new(case, &path) && case.inputs.is_absent(&presto::PACKAGE_URI);
+            let is_certain = case.is_new(&path) && case.inputs.is_absent(&presto::PACKAGE_URI);
             let setting = Setting { value: value.to_owned(), path, place: String::new() };
             all.extend(wrong_value(engine, Scope::Catalog, name, &setting, is_certain));
         }
@@ -182,20 +183,16 @@ fn of_catalogs(case: &Case<'_>, engine: Engine) -> Vec<Violation> {
 }
 
 fn of_catalog_files(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
-    let is_certain = config.is_certain && is_new(case, &config.folder);
+    let is_certain = config.is_certain && case.is_new(&config.folder);
     let mut all = Vec::new();
     for (file, text) in catalog_files(&config.files) {
-        let mut lines = Vec::from_iter(entries(&text).flatten());
+        // The last value of a name counts.
+        let lines = BTreeMap::from_iter(entries(&text).flatten().map(|entry| (entry.name.clone(), entry)));
         // Without a connector, the file adds to a catalog that nodes generate.
-        let connector = lines.iter().rfind(|entry| entry.name == "connector.name");
-        if connector.is_some_and(|entry| !CONNECTORS.contains(&entry.value.trim())) {
+        if lines.get("connector.name").is_some_and(|entry| !CONNECTORS.contains(&entry.value.trim())) {
             continue;
         }
-        // The last value of a name counts.
-        lines.reverse();
-        lines.sort_by(|one, other| one.name.cmp(&other.name));
-        lines.dedup_by(|one, other| one.name == other.name);
-        for entry in lines {
+        for entry in lines.into_values() {
             let setting = Setting::in_file(&config.folder, file, entry.line, entry.value);
             all.extend(wrong_value(config.engine, Scope::Catalog, &entry.name, &setting, is_certain));
         }
@@ -205,9 +202,4 @@ fn of_catalog_files(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
 
 fn is_removed(engine: Engine, property: &str) -> bool {
     engine.trino_release().is_some_and(|release| releases::removed(property, release).is_some())
-}
-
-fn is_new(case: &Case<'_>, path: &Path) -> bool {
-    case.plan.changes_engine
-        || case.prior.is_none_or(|prior| prior.inputs.at(path).exposed() != case.inputs.at(path).exposed())
 }

@@ -5,8 +5,10 @@ use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::presto;
 
 use super::Case;
-use super::configuration::properties;
+use super::configuration::is_catalog;
+use super::server_config::CONFIG;
 use crate::cluster::inputs::connectors::connectors;
+use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
@@ -41,8 +43,9 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
         let (name, text) = (entry.name.as_str(), String::from_utf8_lossy(&entry.content));
         let problems: Vec<Problem> = if name == "etc/jvm.config" && release >= ON_JAVA_25 {
             of_java(&text)
-        } else if name == "etc/config.properties" || name.starts_with("etc/catalog/") && name.ends_with(".properties") {
-            let all: Vec<_> = properties(&text).collect();
+        } else if name == CONFIG || is_catalog(name) {
+            let file = PropertyFile::parse(&text);
+            let all = Vec::from_iter(file.pairs());
             let switches = Switches::of(&all, name == "etc/catalog/hive.properties");
             all.iter().filter_map(|property| problem(*property, switches, release)).collect()
         } else {
@@ -139,8 +142,6 @@ fn of_java(text: &str) -> Vec<Problem> {
 /// script, or because it is already deployed.
 fn violation(case: &Case<'_>, path: &Path, subject: &str, (what, instead): Problem, is_final: bool) -> Violation {
     let is_trino = !case.plan.template.is_custom() && !case.inputs.is_written(&presto::PACKAGE_URI);
-    let is_new = case.plan.changes_engine
-        || case.prior.is_none_or(|prior| prior.inputs.at(path).exposed() != case.inputs.at(path).exposed());
-    let make = if is_final && is_trino && is_new { Violation::error } else { Violation::warning };
+    let make = if is_final && is_trino && case.is_new(path) { Violation::error } else { Violation::warning };
     make(&PROPERTY_REMOVED, path.clone(), Message::new(format!("{subject} sets {what}")), Message::new(instead))
 }

@@ -7,9 +7,10 @@ use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::{s3, stack};
 
 use super::Case;
-use super::configuration::{catalog_files, properties, routes_all_catalogs};
+use super::configuration::{catalog_files, routes_all_catalogs};
 use crate::cluster::inputs::cache::{CacheMode, preloads};
 use crate::cluster::inputs::connectors::connectors;
+use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::partition;
@@ -59,7 +60,7 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
         let name = file.trim_start_matches("etc/catalog/").trim_end_matches(".properties");
         let of_cluster = if name == "hive" { name } else { "" };
         if is_routed(case, of_inputs.iter().find(|one| one.catalog == name).map_or(of_cluster, |one| one.form)) {
-            for property in without_clusters_encryption(case, properties(&text)) {
+            for property in without_clusters_encryption(case, PropertyFile::parse(&text).pairs()) {
                 check(case, path, &format!("`{file}`"), property, found);
             }
         }

@@ -1,12 +1,13 @@
 //! The properties that the inputs and a folder add to a role's `config.properties`, each with its origin.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use starburst_schema::fields::{ec2, presto, settings};
 use starburst_schema::{Code, Field, Role};
 
 use super::{Case, files, ignored_lines};
-use crate::cluster::inputs::properties::entries;
+use crate::cluster::inputs::properties::{PropertyFile, entries};
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::{LocalEntry, Ports};
@@ -63,9 +64,8 @@ impl ServerConfig {
         let is_complete =
             files.is_some() && ![own, &settings::PROPERTIES].iter().any(|one| inputs.written(one).has_unknown());
         let files = files.unwrap_or_default();
-        let text = files.iter().find(|file| file.name == CONFIG).map(|file| String::from_utf8_lossy(&file.content));
         let mut all = BTreeMap::new();
-        for entry in entries(&text.unwrap_or_default()).flatten() {
+        for entry in entries(&config_text(&files)).flatten() {
             all.insert(entry.name, Setting::in_file(&folder, CONFIG, entry.line, entry.value));
         }
         for field in [&settings::PROPERTIES, own] {
@@ -92,6 +92,15 @@ impl ServerConfig {
     pub fn nodes(&self) -> &'static str {
         if self.role == Role::Worker { "workers" } else { "coordinators" }
     }
+}
+
+/// Returns the properties in a folder's `config.properties`.
+pub fn config_file(files: &[LocalEntry]) -> PropertyFile {
+    PropertyFile::parse(&config_text(files))
+}
+
+fn config_text(files: &[LocalEntry]) -> Cow<'_, str> {
+    files.iter().find(|file| file.name == CONFIG).map(|file| String::from_utf8_lossy(&file.content)).unwrap_or_default()
 }
 
 /// Returns a role's own inline properties, and its folder.

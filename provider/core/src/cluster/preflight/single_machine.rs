@@ -1,15 +1,12 @@
 //! Finds settings copied from a single-machine Trino's `etc` folder that do not suit cluster nodes.
 
-use std::collections::BTreeMap;
-
 use starburst_schema::Field;
 use starburst_schema::codes::input::SET_BY_NODE;
 use starburst_schema::fields::presto::{BOOTSTRAP_SCRIPT, COORDINATOR_CONFIGURATION, WORKER_CONFIGURATION};
 
 use super::Case;
-use super::configuration::properties;
-use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::local_files::local_entries;
+use super::server_config::CONFIG;
+use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
@@ -20,7 +17,7 @@ use crate::template::reserved;
 /// Properties that all nodes must agree on, with their defaults. The secret's default is unknown.
 const SHARED: [(&str, &str); 2] = [("node.environment", "cluster"), ("internal-communication.shared-secret", "")];
 /// The files that contain those properties.
-const FILES: [&str; 2] = ["etc/config.properties", "etc/node.properties"];
+const FILES: [&str; 2] = [CONFIG, "etc/node.properties"];
 
 /// Returns the properties that each node computes.
 pub fn computed() -> impl Iterator<Item = &'static str> {
@@ -45,7 +42,8 @@ pub fn rules(version: u32, path: &Path, entries: &[LocalEntry], found: &mut Viol
             found.warn_at(&SET_BY_NODE, path.clone(), message, Message::new(instead));
         };
         if FILES.contains(&entry.name.as_str()) {
-            let named = properties(&text).filter_map(|(name, value)| match name {
+            let file = PropertyFile::parse(&text);
+            let named = file.pairs().filter_map(|(name, value)| match name {
                 "coordinator" => (value == other_role).then(|| format!("{name}={value}")),
                 _ => (computed().any(|one| one == name) && !value.contains("https:")).then(|| name.to_owned()),
             });
@@ -68,19 +66,17 @@ pub fn rules(version: u32, path: &Path, entries: &[LocalEntry], found: &mut Viol
     }
 }
 
-/// Refuses folders that give coordinators and workers different values of a property that they must share. `read`: the
-/// [`shared_settings`] of the folders that were read already.
-pub async fn compare_roles(ports: Ports<'_>, case: &Case<'_>, read: &BTreeMap<Path, String>, found: &mut Violations) {
+/// Refuses folders that give coordinators and workers different values of a property that they must share.
+pub async fn compare_roles(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
     if case.plan.template.is_custom() {
         return;
     }
-    let Some(coordinators) = settings(ports, case.inputs, &COORDINATOR_CONFIGURATION, read).await else { return };
-    let Some(workers) = settings(ports, case.inputs, &WORKER_CONFIGURATION, read).await else { return };
+    let Some(coordinators) = settings(ports, case, &COORDINATOR_CONFIGURATION).await else { return };
+    let Some(workers) = settings(ports, case, &WORKER_CONFIGURATION).await else { return };
     // A bootstrap script may still correct the files.
     let make = if !case.inputs.is_written(&BOOTSTRAP_SCRIPT) { Violation::error } else { Violation::warning };
     for (name, usual) in SHARED {
-        let [of_coordinators, of_workers] = [&coordinators, &workers]
-            .map(|text| properties(text).filter(|(key, _)| *key == name).last().map_or(usual, |(_, value)| value));
+        let [of_coordinators, of_workers] = [&coordinators, &workers].map(|file| file.get(name).unwrap_or(usual));
         if of_coordinators != of_workers {
             let field = if of_workers == usual { &COORDINATOR_CONFIGURATION } else { &WORKER_CONFIGURATION };
             let message = Message::new(format!("coordinators and workers differ in {name}, so no worker can join"));
@@ -91,19 +87,16 @@ pub async fn compare_roles(ports: Ports<'_>, case: &Case<'_>, read: &BTreeMap<Pa
 }
 
 /// Returns the [`shared_settings`] of a folder; `None` for a folder that is not on this machine.
-async fn settings(ports: Ports<'_>, inputs: &Inputs, field: &Field, read: &BTreeMap<Path, String>) -> Option<String> {
+async fn settings(ports: Ports<'_>, case: &Case<'_>, field: &Field) -> Option<PropertyFile> {
     let path = Path::from(field);
-    if inputs.at(&path).is_null() {
-        return Some(String::new());
+    if case.inputs.at(&path).is_null() {
+        return Some(shared_settings(&[]));
     }
-    match read.get(&path) {
-        Some(text) => Some(text.clone()),
-        None => Some(shared_settings(&local_entries(ports, &path, inputs.at(&path)).await.ok()??)),
-    }
+    Some(shared_settings(&case.folders.local(ports, &path, case.inputs.at(&path)).await.ok()??))
 }
 
-/// Returns the text of a folder's [`FILES`].
-pub fn shared_settings(entries: &[LocalEntry]) -> String {
+/// Returns the properties of a folder's [`FILES`].
+pub fn shared_settings(entries: &[LocalEntry]) -> PropertyFile {
     let files = entries.iter().filter(|entry| FILES.contains(&entry.name.as_str()));
-    files.map(|entry| String::from_utf8_lossy(&entry.content)).collect::<Vec<_>>().join("\n")
+    PropertyFile::parse(&Vec::from_iter(files.map(|entry| String::from_utf8_lossy(&entry.content))).join("\n"))
 }

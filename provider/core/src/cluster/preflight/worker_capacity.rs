@@ -4,13 +4,13 @@ use starburst_schema::Role;
 use starburst_schema::codes::input::{NOT_CHECKED, TASK_MEMORY_OUTDATED, UNEQUAL_WORKERS};
 use starburst_schema::fields::{ec2, presto, settings};
 
-use super::configuration::properties;
+use super::server_config::config_file;
 use super::{Case, files};
 use crate::cluster::validate::Violations;
 use crate::cluster::workers::capacity::{self, TASK_MEMORY, THREADS, inline_property};
 use crate::failure::Message;
 use crate::path::Path;
-use crate::ports::{LocalEntry, Ports};
+use crate::ports::Ports;
 use crate::template::Feature;
 
 /// Applies the rules. Returns the value of [`THREADS`] in the workers' folder, if scaling needs it.
@@ -48,12 +48,7 @@ async fn threads_of_folder(ports: Ports<'_>, case: &Case<'_>, found: &mut Violat
         found.warn(&NOT_CHECKED, field, message, instead);
         return None;
     };
-    property(&entries, THREADS)
-}
-
-fn property(folder: &[LocalEntry], name: &str) -> Option<String> {
-    let text = String::from_utf8_lossy(&folder.iter().find(|entry| entry.name == "etc/config.properties")?.content);
-    properties(&text).filter(|(key, _)| *key == name).last().map(|(_, value)| value.to_owned())
+    config_file(&entries).get(THREADS).map(str::to_owned)
 }
 
 /// Coordinators read the task memory at their boot, and smaller workers do not replace them.
@@ -68,7 +63,7 @@ async fn outdated_task_memory(ports: Ports<'_>, case: &Case<'_>, found: &mut Vio
         return;
     }
     let folder = files::read_folder(ports, case, &Path::from(&presto::COORDINATOR_CONFIGURATION)).await;
-    if property(&folder.unwrap_or_default(), TASK_MEMORY).is_none() {
+    if config_file(&folder.unwrap_or_default()).get(TASK_MEMORY).is_none() {
         let message =
             "the workers get less memory, and can run fewer tasks at once until the coordinators are replaced";
         let instead = Message::new(format!("to replace them now, set `{TASK_MEMORY}` to `{needed}MB` in "))

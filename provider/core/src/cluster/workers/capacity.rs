@@ -116,18 +116,19 @@ impl Memory {
         let percent = inputs.count(&alluxio::WORKER_STORAGE_PERCENT).map_or(DEFAULT_CACHE_PERCENT, u64::from);
         let cache = if inputs.is(&alluxio::WORKER_STORAGE_MEDIUM, "memory") { total * percent / 100 } else { 0 };
         let alluxio_percent = plan.cache_mode.unwrap_or(CacheMode::Tiered).alluxio_percent(inputs);
-        let alluxio = (total / 16 + 512).min(1024 + total / 16 * alluxio_percent / 100);
-        let proxy = (total / 32 + 128).min(512 + total / 32 * alluxio_percent / 100);
-        let servers = if alluxio_percent == 0 { 0 } else { alluxio + proxy };
-        Self::beside(total, cache, servers)
+        Self::beside(total, cache, alluxio_percent)
     }
 
     /// The same for a coordinator.
     pub fn of_coordinator(inputs: &Inputs, total: u64) -> Self {
-        Self::beside(total, 0, if is_embedded(inputs) { 0 } else { total / 16 + 512 + total / 32 + 128 })
+        Self::beside(total, 0, if is_embedded(inputs) { 0 } else { 100 })
     }
 
-    fn beside(total: u64, cache: u64, servers: u64) -> Self {
+    /// The heaps of Alluxio's servers grow with its share of the cache.
+    fn beside(total: u64, cache: u64, alluxio_percent: u64) -> Self {
+        let alluxio = (total / 16 + 512).min(1024 + total / 16 * alluxio_percent / 100);
+        let proxy = (total / 32 + 128).min(512 + total / 32 * alluxio_percent / 100);
+        let servers = if alluxio_percent == 0 { 0 } else { alluxio + proxy };
         let rest = total.saturating_sub(total / 8 + 1024 + cache + servers);
         Self { cache, heap: rest.min(total * LARGEST_HEAP_PERCENT / 100) }
     }
