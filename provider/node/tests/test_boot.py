@@ -80,6 +80,7 @@ class CustomCatalogs(OnNode):
         for module in ("root_mount", "secrets", "versions", "memory", "alluxio", "master", "s3_routes", "machine"):
             self.patch(f"starburst_node.boot.trino.{module}")
         self.patch("starburst_node.boot.trino.iceberg_lengths")
+        self.patch("starburst_node.boot.trino.glue_commits")
         trino.secrets.read.return_value = ""
         self.patch("starburst_node.paths.TRINO_ETC", new=self.home)
         self.patch("starburst_node.boot.trino._find_place", return_value=PLACE)

@@ -16,6 +16,7 @@ mod elastic;
 mod failing;
 mod failover;
 mod glue;
+mod glue_commits;
 mod handover;
 mod hidden_queries;
 mod https;

@@ -16,6 +16,7 @@ from starburst_node.boot import (
     alluxio,
     configuration,
     encryption,
+    glue_commits,
     iceberg_lengths,
     root_mount,
     s3_routes,
@@ -27,6 +28,7 @@ from starburst_node.boot.preparation import Preparation
 from starburst_node.boot.topology import Topology
 from starburst_node.constants import CATALOGS_TAG
 from starburst_node.decide.catalogs import disabled, refused
+from starburst_node.engines.base import Engine
 from starburst_node.facts import Place, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.preload import routes
@@ -78,7 +80,7 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     s3_routes.configure(settings, cluster, keys.access_key)
     encryption.configure_exchange(settings, cluster.engine)
     # Compiles while the proxy and Alluxio start. The steps above can change the plugin's jars.
-    compiled = waiting.in_background(partial(iceberg_lengths.configure, settings, cluster.engine))
+    compiled = waiting.in_background(partial(_extend_iceberg, settings, cluster.engine))
     if isinstance(settings, CoordinatorSettings) and settings.has_relay:
         relay.start(cluster.trino(settings))
     if isinstance(settings, CoordinatorSettings):
@@ -101,6 +103,11 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     else:
         compiled.result()
         start_worker(node, settings, cluster, keys, shares, started, start_engine)
+
+
+def _extend_iceberg(settings: TrinoSettings, engine: Engine) -> None:
+    iceberg_lengths.configure(settings, engine)
+    glue_commits.configure(settings, engine)
 
 
 def start_worker(

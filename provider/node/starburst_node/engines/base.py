@@ -47,6 +47,8 @@ class Engine:
     loads_passwords_late: ClassVar[bool] = False
     # Whether a request with a password must also name its user in a header.
     needs_user_header: ClassVar[bool] = False
+    # Whether it updates an Iceberg table in AWS Glue without checking that the table is unchanged.
+    overwrites_glue_commits: ClassVar[bool] = False
     # The JMX bean with the bytes read from `Cache` or `External`. Empty if OpenMetrics has them.
     cache_bean: ClassVar[str] = ""
     # Whether catalogs that bypass Alluxio keep the defaults of the older S3 file system.

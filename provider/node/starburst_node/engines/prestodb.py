@@ -31,6 +31,7 @@ class PrestoDbEngine(Engine):
     has_one_access_control = True
     loads_passwords_late = True
     needs_user_header = True
+    overwrites_glue_commits = True
     cache_bean = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
 
     @staticmethod
