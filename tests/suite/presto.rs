@@ -142,6 +142,8 @@ fn previews_name_the_risks_of_prestodb() -> Result<()> {
         .with("stack.templateVersion", "5");
     let program = old.with("stack.templateVersion", "6");
     on_both(|client| {
+        client.preview(&program)?.success()?.lacks("SB1171")?;
+        client.preview(&program.with("presto.release", "0.297"))?.shows("give each table one writer")?;
         client.preview(&old)?.shows("give each table one writer")?;
         client.apply(&old)?.success()?;
         client.preview(&program)?.shows("Parquet files by name")?.shows("pause writes during this update")?;
@@ -149,6 +151,8 @@ fn previews_name_the_risks_of_prestodb() -> Result<()> {
         client.preview(&old.with("catalogs.bench.tpch", json!({})))?.shows("until all workers are replaced")?;
         client.preview(&old.with("presto.release", "0.297"))?.refused("the SHA-256 of the old one")?;
         let mapped = json!({ "metastore": "glue", "properties": { "hive.aws.security-mapping.type": "S3" } });
-        client.preview(&program.with("catalogs.sales.hive", mapped))?.shows("all catalogs bypass Alluxio").map(drop)
+        client.preview(&program.with("catalogs.sales.hive", mapped))?.shows("all catalogs bypass Alluxio")?;
+        client.apply(&program)?.success()?;
+        client.preview(&program.with("catalogs.bench.tpch", json!({})))?.success()?.lacks("SB1171").map(drop)
     })
 }

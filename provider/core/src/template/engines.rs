@@ -24,6 +24,8 @@ pub enum Capability {
     Delta,
     /// Iceberg tables in AWS Glue.
     IcebergGlue,
+    /// A client for AWS Glue from version 1 of the AWS SDK, whose commits nodes can make conditional.
+    GlueSdkV1,
     /// Iceberg REST catalogs.
     IcebergRest,
     /// A MySQL driver that checks the server's name.
@@ -62,6 +64,7 @@ impl Capability {
             Self::Oidc => ("capability", "oidc"),
             Self::Delta => ("capability", "delta"),
             Self::IcebergGlue => ("capability", "iceberg-glue"),
+            Self::GlueSdkV1 => ("capability", "glue-sdk-v1"),
             Self::IcebergRest => ("capability", "iceberg-rest"),
             Self::MysqlVerify => ("capability", "mysql-verify"),
             Self::CertificateReload => ("capability", "certificate-reload"),

@@ -83,6 +83,8 @@ pub enum Feature {
     CommentsInChecks,
     /// Hive catalogs of PrestoDB and PrestoSQL find the columns of Parquet files by name.
     ParquetColumnNames,
+    /// Coordinators of PrestoDB commit to an Iceberg table in AWS Glue only if it is unchanged.
+    ConditionalGlueCommits,
 }
 
 impl Feature {
@@ -127,7 +129,8 @@ impl Feature {
             | Self::TaskMemory
             | Self::FourBatches
             | Self::CommentsInChecks
-            | Self::ParquetColumnNames => 6,
+            | Self::ParquetColumnNames
+            | Self::ConditionalGlueCommits => 6,
         }
     }
 

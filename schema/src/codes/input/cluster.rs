@@ -538,9 +538,10 @@ pub static COMMITS_UNSAFE: Code = Code::new(
     1171,
     "a catalog can lose commits",
     "Only one of two writers may commit a version of a table. Alluxio ignores that condition for Delta Lake, and \
-     PrestoDB does not set it for Iceberg tables in AWS Glue.",
-    "Let a Delta Lake catalog use S3 directly, as a `delta` catalog in `catalogs` does. With PrestoDB, give each \
-     table one writer, or use a Hive metastore.",
+     PrestoDB does not set it for Iceberg tables in AWS Glue. Nodes add it for PrestoDB 0.287 to 0.296, from template \
+     version 6 on.",
+    "Let a Delta Lake catalog use S3 directly, as a `delta` catalog in `catalogs` does. With PrestoDB, use such a \
+     release and template version, give each table one writer, or use a Hive metastore.",
 );
 
 /// A placeholder stands for a password that the stack does not have.

@@ -12,9 +12,11 @@ use super::Case;
 use crate::cluster::inputs::catalogs::Line;
 use crate::cluster::inputs::connectors::{Connector, connectors};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::plan::engine::current;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
+use crate::template::{Capability, Engine, Feature};
 
 /// The kind of catalog that a bug affects.
 #[derive(Clone, Copy)]
@@ -66,15 +68,24 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
 }
 
 /// PrestoDB takes no lock in AWS Glue, and sends no `VersionId`. Source: its `GlueHiveMetastore` in 0.287 and 0.294.
-/// Warns of a new catalog, and whenever old and new coordinators run queries side by side.
+/// Where nodes do not add it, warns of a new catalog, and whenever old and new coordinators run queries side by side.
 fn glue_commits(case: &Case<'_>, found: &mut Violations) {
     if !case.engine.is_some_and(|engine| engine.is_prestodb()) {
         return;
     }
+    let is_safe = |engine: Option<Engine>, version: u32| {
+        Feature::ConditionalGlueCommits.is_in(version) && engine.is_some_and(|one| one.supports(Capability::GlueSdkV1))
+    };
+    let was_safe =
+        case.prior.zip(case.plan.template.versions()).is_some_and(|(prior, (old, _))| is_safe(current(prior), old));
     let has_handover = case.plan.rolls.iter().any(|roll| roll.role == Role::Coordinator && roll.floor > 0);
     let overlaps = has_handover || case.plan.is_blue_green();
-    let is_new =
-        |path: &Path| case.plan.changes_engine || case.prior.is_none_or(|prior| prior.inputs.at(path).is_null());
+    if is_safe(case.engine, case.plan.template.next_version()) && (was_safe || !overlaps) {
+        return;
+    }
+    let is_new = |path: &Path| {
+        was_safe || case.plan.changes_engine || case.prior.is_none_or(|prior| prior.inputs.at(path).is_null())
+    };
     let in_glue = Line::Property("iceberg.catalog.type".to_owned(), "glue".to_owned());
     for connector in connectors(case.inputs.written(&CATALOGS)) {
         if connector.lines("").contains(&in_glue) && (overlaps || is_new(&connector.path())) {
