@@ -2,11 +2,13 @@
 
 use anyhow::{Result, ensure};
 use serde_json::{Value as Json, json};
+use starburst_tests::support::deployment::{Program, on_both};
 use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
 
 use crate::parity::both::{Both, Outcome, named_cluster};
 use crate::preview_warnings::{says, with_folder};
+use crate::saved_files::with_files;
 
 #[tokio::test]
 async fn inline_properties_are_checked_like_those_of_a_folder() -> Result<()> {
@@ -129,4 +131,47 @@ async fn a_table_bucket_gets_a_role_for_its_tables_only() -> Result<()> {
     );
     says(&both.parameter("CatalogFiles").to_string(), &["https://s3tables.eu-west-1.amazonaws.com/iceberg"])?;
     says(&both.previewed(&with(program, "/ec2/instanceProfile", json!("own"))).await?, &["s3.iam-role"])
+}
+
+#[test]
+fn all_nodes_must_agree_on_checksums() -> Result<()> {
+    let (program, off) = (Program::default(), json!({ "exchange.data-integrity-verification": "NONE" }));
+    on_both(|client| {
+        client.preview(&program.with("presto.workerProperties", off.clone()))?.refused("so every query fails")?;
+        client.apply(&program)?.success()?;
+        client
+            .preview(&program.with("presto.properties", off.clone()))?
+            .success()?
+            .shows("old and new nodes differ")?;
+        let retry = json!({ "exchange.data-integrity-verification": "RETRY" });
+        client.preview(&program.with("presto.workerProperties", retry))?.success()?.lacks("differ").map(drop)
+    })
+}
+
+#[test]
+fn a_new_environment_is_announced_as_an_outage() -> Result<()> {
+    let of = |name: &str| {
+        let (folder, program) =
+            with_files(&Program::default(), &[("node.properties", &format!("node.environment={name}"))])?;
+        let program = program.with("presto.workerConfiguration", json!(folder.path()));
+        anyhow::Ok((folder, program))
+    };
+    let ((_old, before), (_new, after)) = (of("test")?, of("production")?);
+    on_both(|client| {
+        client.apply(&before)?.success()?;
+        client.preview(&after)?.success()?.shows("old and new nodes differ in node.environment").map(drop)
+    })
+}
+
+#[test]
+fn the_first_preload_must_leave_enough_heap() -> Result<()> {
+    let program = Program::default()
+        .with("ec2.workerInstanceType", "r5.4xlarge")
+        .with("ec2.workerCount", 0)
+        .with("presto.workerProperties", json!({ "query.max-memory-per-node": "44GB" }));
+    on_both(|client| {
+        client.apply(&program)?.success()?;
+        client.preview(&program.with("alluxio.preload", json!(["sales"])))?.refused("workers do not start")?;
+        client.preview(&program.with("ec2.workerInstanceType", "r5.8xlarge"))?.shows("none runs").map(drop)
+    })
 }

@@ -529,8 +529,8 @@ pub static SET_BY_NODE: Code = Code::new(
     1170,
     "your Trino configuration has a node-specific setting",
     "Each node computes its role, its ID, the address of the coordinator and its heap. All nodes need the same \
-     `node.environment` and shared secret.",
-    "Remove the line from the folder.",
+     `node.environment` and shared secret, and must agree on checksums of exchanges.",
+    "Remove the setting, or give all nodes the same value.",
 );
 
 /// A Delta Lake catalog writes through Alluxio.

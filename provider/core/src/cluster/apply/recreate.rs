@@ -57,12 +57,16 @@ async fn revert_all(
     let Some(sent) = main.request.clone() else { return Ok(prior.clone()) };
     let options = options_of_repair(sent);
     let stack = ready_stack(ports, &prior.id, main, &options).await?;
-    let mut changed = roll_parameters::current(ports, prior, &stack).await?;
+    let early =
+        Vec::from_iter(early_parameters(prior, inputs).filter_map(|name| match options.parameters.get(name)? {
+            ParameterValue::Text(text) => Some((name.to_owned(), text.clone())),
+            _ => None,
+        }));
+    let mut with_early = stack.clone();
+    with_early.parameters.extend(early.clone());
+    let mut changed = roll_parameters::current(ports, prior, &with_early).await?;
     changed.extend(builder::client_address(prior).map(|address| (Parameter::ClientAddress.name().to_owned(), address)));
-    changed.extend(early_parameters(prior, inputs).filter_map(|name| match options.parameters.get(name)? {
-        ParameterValue::Text(text) => Some((name.to_owned(), text.clone())),
-        _ => None,
-    }));
+    changed.extend(early);
     let request = deployed::with_parameters(ports, prior, inputs, &stack, options, changed).await?;
     let mut state = prior.private_state.clone();
     DriftChangeSet { ports, inputs: &prior.inputs, stack: &stack, request: Some(&request), deadline }

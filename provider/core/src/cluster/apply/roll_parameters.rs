@@ -7,6 +7,7 @@ use starburst_schema::{DerivedParameter as Parameter, Role};
 
 use crate::cluster::api::Prior;
 use crate::cluster::api::state::ClusterState;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::plan::rolls;
 use crate::cluster::stack_groups;
@@ -17,15 +18,17 @@ use crate::ports::{Ports, Stack};
 /// Returns them for a repair. After a restart, the stack's would replace all nodes at once, and after a resize they
 /// would remove workers.
 pub async fn current(ports: Ports<'_>, prior: &Prior, stack: &Stack) -> Result<BTreeMap<String, String>, Failure> {
-    let (owner, deployed) = (Owner::of(&prior.inputs), inputs_of(stack));
+    let deployed = inputs_of(stack);
+    let inputs = with_bounds_of(&deployed, prior.inputs.clone());
+    let owner = Owner::of(&inputs);
     let count = match stack_groups::workers(ports, stack).await? {
         Some(group) if group.desired > 0 || owner != Owner::Program => owner.within(group.desired.max(1)),
         _ => rolls::nodes(Role::Worker, &deployed),
     };
     let version = prior.private_state.template_version;
-    let workers = rolls::batches_of(Role::Worker, &prior.inputs, version, count, false);
+    let workers = rolls::batches_of(Role::Worker, &inputs, version, count, false);
     let coordinators =
-        rolls::batches_of(Role::Coordinator, &prior.inputs, version, rolls::nodes(Role::Coordinator, &deployed), false);
+        rolls::batches_of(Role::Coordinator, &inputs, version, rolls::nodes(Role::Coordinator, &deployed), false);
     let maximum = stack.parameters.get(Parameter::WorkersMaximum.name()).and_then(|text| text.parse().ok());
     let numbers = [
         (Parameter::WorkersMaximum, workers.max.max(maximum.unwrap_or(0))),
@@ -40,9 +43,34 @@ pub async fn current(ports: Ports<'_>, prior: &Prior, stack: &Stack) -> Result<B
     Ok(changed)
 }
 
+/// After a refresh, the prior inputs can have bounds that the repair reverts.
+fn with_bounds_of(deployed: &Inputs, mut inputs: Inputs) -> Inputs {
+    for bound in [&ec2::AUTO_SCALING_MIN_WORKERS, &ec2::AUTO_SCALING_MAX_WORKERS] {
+        if inputs.is_written(bound) && deployed.count(bound).is_some() {
+            inputs.set(bound, deployed.written(bound).clone());
+        }
+    }
+    inputs
+}
+
 /// Records the update that stored them, so that neither it nor the new maximum counts as drift.
 pub fn record(state: &mut ClusterState, repaired: &Stack) {
     state.last_update = repaired.updated;
     let maximum = repaired.parameters.get_key_value(Parameter::WorkersMaximum.name());
     state.derived.extend(maximum.map(|(name, value)| (name.clone(), value.clone())));
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::{Inputs, Owner, with_bounds_of};
+
+    #[test]
+    fn the_count_stays_within_the_stacks_bounds() {
+        let of =
+            |min, max| Inputs::from(&json!({ "ec2": { "autoScaling": { "minWorkers": min, "maxWorkers": max } } }));
+        let count = |drifted, desired| Owner::of(&with_bounds_of(&of(2, 6), drifted)).within(desired);
+        assert_eq!([count(of(8, 10), 8), count(of(0, 0), 1)], [6, 2]);
+    }
 }

@@ -73,6 +73,7 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     notes.append(engine::notes(prior, inputs, plan));
     let loses_all_workers = Owner::of(inputs) == Owner::Program && rolls::nodes(Role::Worker, inputs) == 0;
     notes.add(outage_if(loses_all_workers), workers::notes::of_change(prior, inputs, plan));
+    notes.add(NoteTopic::Effects, workers::notes::untested(inputs, plan));
     notes.append(of_rolls(prior, inputs, plan, &plan.rolls));
     notes.add(NoteTopic::Effects, order(plan));
     notes.append(coordinator_count::notes(prior, inputs, plan));

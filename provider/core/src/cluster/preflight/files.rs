@@ -77,7 +77,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
             Err(failure) => return Err(failure),
         }
     }
-    single_machine::compare_roles(ports, case, found).await;
+    super::shared_properties::rules(ports, case, found).await;
     Ok(())
 }
 

@@ -48,6 +48,7 @@ mod replaced;
 mod s3_settings;
 mod scope;
 mod server_config;
+mod shared_properties;
 mod single_machine;
 mod snapshots;
 mod storage;

@@ -55,6 +55,7 @@ const OF_WORKERS: &[&Field] = &[
     &presto::WORKER_CONFIGURATION_SHA256,
     &ec2::WORKER_INSTANCE_TYPE,
     &ec2::SPOT_INSTANCE_TYPES,
+    &alluxio::PRELOAD,
     &alluxio::WORKER_STORAGE_MEDIUM,
     &alluxio::WORKER_STORAGE_PERCENT,
     &alluxio::WORKER_STORAGE_ALLUXIO_PERCENT,

@@ -1,22 +1,18 @@
 //! Finds settings copied from a single-machine Trino's `etc` folder that do not suit cluster nodes.
 
-use starburst_schema::Field;
 use starburst_schema::codes::input::SET_BY_NODE;
-use starburst_schema::fields::presto::{BOOTSTRAP_SCRIPT, COORDINATOR_CONFIGURATION, WORKER_CONFIGURATION};
+use starburst_schema::fields::presto::WORKER_CONFIGURATION;
 
-use super::Case;
 use super::server_config::CONFIG;
 use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::validate::Violations;
-use crate::failure::{Message, Violation};
+use crate::failure::Message;
 use crate::path::Path;
-use crate::ports::{LocalEntry, Ports};
+use crate::ports::LocalEntry;
 use crate::template::Feature;
 use crate::template::reserved;
 
-/// Properties that all nodes must agree on, with their defaults. The secret's default is unknown.
-const SHARED: [(&str, &str); 2] = [("node.environment", "cluster"), ("internal-communication.shared-secret", "")];
-/// The files that contain those properties.
+/// The files with the server's properties.
 const FILES: [&str; 2] = [CONFIG, "etc/node.properties"];
 
 /// Returns the properties that each node computes.
@@ -64,35 +60,6 @@ pub fn rules(version: u32, path: &Path, entries: &[LocalEntry], found: &mut Viol
             }
         }
     }
-}
-
-/// Refuses folders that give coordinators and workers different values of a property that they must share.
-pub async fn compare_roles(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
-    if case.plan.template.is_custom() {
-        return;
-    }
-    let Some(coordinators) = settings(ports, case, &COORDINATOR_CONFIGURATION).await else { return };
-    let Some(workers) = settings(ports, case, &WORKER_CONFIGURATION).await else { return };
-    // A bootstrap script may still correct the files.
-    let make = if !case.inputs.is_written(&BOOTSTRAP_SCRIPT) { Violation::error } else { Violation::warning };
-    for (name, usual) in SHARED {
-        let [of_coordinators, of_workers] = [&coordinators, &workers].map(|file| file.get(name).unwrap_or(usual));
-        if of_coordinators != of_workers {
-            let field = if of_workers == usual { &COORDINATOR_CONFIGURATION } else { &WORKER_CONFIGURATION };
-            let message = Message::new(format!("coordinators and workers differ in {name}, so no worker can join"));
-            let instead = Message::new("remove the property, or set the same value in both folders");
-            found.push(make(&SET_BY_NODE, Path::from(field), message, instead));
-        }
-    }
-}
-
-/// Returns the [`shared_settings`] of a folder; `None` for a folder that is not on this machine.
-async fn settings(ports: Ports<'_>, case: &Case<'_>, field: &Field) -> Option<PropertyFile> {
-    let path = Path::from(field);
-    if case.inputs.at(&path).is_null() {
-        return Some(shared_settings(&[]));
-    }
-    Some(shared_settings(&case.folders.local(ports, &path, case.inputs.at(&path)).await.ok()??))
 }
 
 /// Returns the properties of a folder's [`FILES`].

@@ -35,6 +35,7 @@ const SOURCES: &[&Field] = &[
     &presto::WORKER_CONFIGURATION_SHA256,
     &presto::EXCHANGE_URI,
     &alluxio::MODE,
+    &alluxio::PRELOAD,
     &alluxio::WORKER_STORAGE_MEDIUM,
     &alluxio::WORKER_STORAGE_PERCENT,
     &alluxio::WORKER_STORAGE_ALLUXIO_PERCENT,

@@ -77,9 +77,10 @@ impl Scaled {
             // the minimum, and EC2 Auto Scaling rejects a smaller count.
             let scheduled = is_sent.then(|| schedule::coming(inputs, ports.clock.now(), turn)).flatten();
             let workers = group.desired.max(scheduled.unwrap_or_default());
-            // The checks of a new generation need a worker.
+            // The checks of a new generation need workers, and it does not scale before it serves.
             if plan.is_blue_green() {
-                return owner.within(workers.max(1));
+                let awake = if workers == 0 { owner::usual_floor(inputs).unwrap_or_default() } else { workers };
+                return owner.within(awake.max(1));
             }
             // The schedule may allow fewer workers than the template does. Such a count is kept but never sent.
             let is_allowed = schedule::floors(inputs).first().is_some_and(|floor| *floor <= workers);

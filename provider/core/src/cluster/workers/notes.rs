@@ -1,6 +1,7 @@
 //! Messages about the worker count in previews and updates.
 
 use starburst_schema::fields::ec2;
+use starburst_schema::{Effect, Role};
 
 use super::last_change;
 use super::live::Scaled;
@@ -53,6 +54,15 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Message>
     })
 }
 
+/// Returns the note that no worker boots during an update that changes the workers.
+#[must_use]
+pub fn untested(inputs: &Inputs, plan: &Plan) -> Option<Message> {
+    let is_of_workers = |effect| matches!(effect, Effect::Roll(roles) if roles.contains(&Role::Worker));
+    let has_changes = plan.changes.iter().any(|change| is_of_workers(change.effect));
+    (has_changes && owner::written(inputs) == Some(0) && !plan.is_blue_green())
+        .then(|| Message::new("workers: none runs, so this update cannot show whether a worker boots with the changes"))
+}
+
 /// Returns the note about a worker count that differs from the program's. Calls AWS to find out why scaling chose it.
 pub async fn kept(ports: Ports<'_>, prior: &Prior, scaled: &Scaled) -> Option<Message> {
     let Scaled { group, wanted: Some(wanted), stored, .. } = scaled else { return None };
@@ -71,6 +81,8 @@ pub async fn kept(ports: Ports<'_>, prior: &Prior, scaled: &Scaled) -> Option<Me
         "keeps that number".to_owned()
     } else if scaled.is_replaced && (group.desired, *wanted) == (0, 1) {
         "starts one old and one new worker".to_owned()
+    } else if scaled.is_replaced && group.desired == 0 {
+        format!("starts one old and {wanted} new workers")
     } else if stored.is_none() || *wanted == scaled.owner.within(group.desired) {
         format!("changes that to {wanted}")
     } else {
