@@ -3,13 +3,19 @@
 /// (camelCase, snake_case) pairs for names that the general rule would split incorrectly.
 const EXCEPTIONS: &[(&str, &str)] = &[("sizeGiB", "size_gib")];
 
-/// Converts a camelCase path to `snake_case`, for Terraform and Python. Dots are kept.
+/// Converts a camelCase path to `snake_case`, for Terraform. Dots are kept.
 ///
 /// A capital after a lowercase letter or digit starts a word. A run of capitals is one word, except that its last
 /// letter starts the next (`alluxioUIUrl` becomes `alluxio_ui_url`). Digits never start a word.
 #[must_use]
 pub fn snake_case(camel: &str) -> String {
     camel.split('.').map(snake_word).collect::<Vec<_>>().join(".")
+}
+
+/// Returns the name of a camelCase key in the Python SDK, whose generator follows the general rule without exceptions.
+#[must_use]
+pub fn python_name(camel: &str) -> String {
+    derive_snake(camel)
 }
 
 fn snake_word(camel: &str) -> String {

@@ -101,10 +101,14 @@ fn an_empty_text_is_an_absent_one_for_every_optional_field() {
 
 #[test]
 fn a_typo_in_python_gets_both_spellings() {
-    let (requester, inputs) =
-        (Requester::new(Client::Pulumi, "a"), Value::from(&json!({ "ec2": { "worker_cuont": 2 } })));
+    let inputs = json!({
+        "ec2": { "worker_cuont": 2, "rootVolume": { "size_gib": 50 } },
+        "presto": { "limits": { "max_memory_gib": 1 } },
+    });
+    let (requester, inputs) = (Requester::new(Client::Pulumi, "a"), Value::from(&inputs));
     let checked =
         check(&CheckRequest { requester: &requester, inputs: &inputs, prior: None, naming: &StackNaming::Required });
     let shown = String::from_iter(checked.violations.iter().map(|violation| violation.render(Client::Pulumi)));
     assert!(shown.contains("use ec2.workerCount (in Python, `worker_count`)"), "{shown}");
+    assert!(shown.contains("in Python, `size_gi_b`") && shown.contains("in Python, `max_memory_gi_b`"), "{shown}");
 }

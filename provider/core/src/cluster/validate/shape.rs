@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use starburst_schema::codes::input::{UNKNOWN_KEY, WRONG_KIND};
 use starburst_schema::fields::for_parameter_name;
-use starburst_schema::naming::snake_case;
+use starburst_schema::naming::python_name;
 use starburst_schema::{Clients, FIELDS, Field};
 
 use super::leaf;
@@ -123,8 +123,8 @@ fn unknown_key(
     let near = nearest(key, names.keys().copied()).filter(|_| of_parameter.is_none());
     let instead = match (near, of_parameter.or_else(|| elsewhere(current, key))) {
         // Python's SDK passes on a key that it does not know as it was written.
-        (Some(near), _) if key.contains('_') && snake_case(near) != near => {
-            Message::new("use ").path(&path.key(near)).text(format!(" (in Python, `{}`)", snake_case(near)))
+        (Some(near), _) if key.contains('_') && python_name(near) != near => {
+            Message::new("use ").path(&path.key(near)).text(format!(" (in Python, `{}`)", python_name(near)))
         }
         (Some(near), _) => Message::new("use ").path(&path.key(near)),
         (None, Some(field)) => Message::new("use ").field(field),
