@@ -26,6 +26,7 @@ fn summary(topic: NoteTopic, plan: &Plan, is_update: bool) -> Option<&'static st
         NoteTopic::Harm(Harm::Outage) => "This plan causes an outage",
         NoteTopic::Harm(Harm::LostData) => "This plan loses data",
         NoteTopic::Harm(Harm::LostAccess) => "This plan removes access",
+        NoteTopic::OpenAccess => "This plan removes the access control",
         NoteTopic::Unknown => "This plan depends on unknown values",
         NoteTopic::StackStatus => "The stack is not ready",
         NoteTopic::Rollback => "If this update fails",

@@ -26,6 +26,8 @@ impl From<Harm> for NoteTopic {
 pub enum NoteTopic {
     /// Always shown, as a warning.
     Harm(Harm),
+    /// The update removes the last grants or rules, so every user gets full access.
+    OpenAccess,
     /// Inputs that are unknown, and what may follow.
     Unknown,
     /// The stack is not ready, and the apply has to deal with that first.
@@ -71,6 +73,7 @@ impl NoteTopic {
         matches!(
             self,
             Self::Harm(_)
+                | Self::OpenAccess
                 | Self::Unknown
                 | Self::StackStatus
                 | Self::Rollback

@@ -67,8 +67,15 @@ pub fn notes(before: Option<&Inputs>, after: &Inputs) -> Notes {
     {
         lines.push(Message::new(format!("not encrypted: {}", open.join("; "))));
     }
-    notes.add(if is_harm { Harm::LostAccess.into() } else { NoteTopic::Access }, lines);
+    let opens = before.is_some_and(is_restricted) && !is_restricted(after);
+    let topic = if opens { NoteTopic::OpenAccess } else { NoteTopic::Access };
+    notes.add(if is_harm { Harm::LostAccess.into() } else { topic }, lines);
     notes
+}
+
+/// Returns whether grants or rules limit what users may do.
+fn is_restricted(inputs: &Inputs) -> bool {
+    inputs.is_written(&access::GRANTS) || inputs.is_written(&access::RULES)
 }
 
 /// Returns the lines for the members, as group and user, that the group file has before and after a change.
@@ -116,7 +123,7 @@ fn rights(inputs: &Inputs, shown: &[&Field]) -> BTreeSet<Right> {
     if !has_login(inputs) && !has_folder {
         add(&"everybody", "access without a login".to_owned());
     }
-    if !inputs.is_written(&access::GRANTS) && !inputs.is_written(&access::RULES) {
+    if !is_restricted(inputs) {
         let limit = if has_folder { ", as far as the folder allows it" } else { "" };
         add(&EVERY_USER, format!("write *.*.*{limit}"));
     }

@@ -119,6 +119,15 @@ fn files_are_compared_by_content() {
 }
 
 #[test]
+fn removing_the_rules_is_a_warning() {
+    let login = ("presto.authentication.oidc.issuer", json!("https://login.example"));
+    let rules = ("presto.accessControl.rules", json!("s3://my-bucket/rules.json"));
+    let plan = between(with(&[login.clone(), rules]), &with(&[login]));
+    let mut warnings = plan.notes.by_topic().filter(|(topic, _)| topic.is_warning()).flat_map(|(_, notes)| notes);
+    assert!(warnings.any(|note| note.render(Client::Pulumi) == "every user: + write *.*.*"), "{:?}", plan.notes);
+}
+
+#[test]
 fn an_unknown_value_counts_as_changed() {
     let mut after = base();
     after.put(&Path::field("alluxio.properties"), Value::Map([("a.b".to_owned(), Value::Unknown)].into()));
