@@ -44,6 +44,12 @@ impl ProgramFiles {
     pub fn here() -> Self {
         Self::new(".")
     }
+
+    async fn load(&self, path: &str, unpacks: bool) -> Result<Vec<LocalEntry>, String> {
+        let (location, shown) = (self.root.join(home::expanded(path)), path.to_owned());
+        let read = tokio::task::spawn_blocking(move || read(&location, &shown, unpacks)).await;
+        read.unwrap_or_else(|_| Err(format!("{path} cannot be read")))
+    }
 }
 
 #[async_trait]
@@ -53,9 +59,16 @@ impl LocalFiles for ProgramFiles {
     }
 
     async fn raw_entries(&self, path: &str) -> Result<Vec<LocalEntry>, String> {
-        let (location, shown) = (self.root.join(home::expanded(path)), path.to_owned());
-        let read = tokio::task::spawn_blocking(move || read(&location, &shown)).await;
-        read.unwrap_or_else(|_| Err(format!("{path} cannot be read")))
+        self.load(path, true).await
+    }
+
+    async fn entries_without_unpacking(&self, path: &str) -> Result<Vec<LocalEntry>, String> {
+        Ok(normalize(self.load(path, false).await?))
+    }
+
+    async fn is_plain_file(&self, path: &str) -> bool {
+        let location = self.root.join(home::expanded(path));
+        location.is_file() && !has_extension(&location, "zip")
     }
 
     async fn script_syntax_error(&self, script: &[u8]) -> Option<String> {
@@ -132,7 +145,7 @@ impl<'a> Collected<'a> {
     }
 }
 
-fn read(location: &Path, shown: &str) -> Result<Vec<LocalEntry>, String> {
+fn read(location: &Path, shown: &str, unpacks: bool) -> Result<Vec<LocalEntry>, String> {
     let metadata = std::fs::metadata(location).map_err(|error| match error.kind() {
         std::io::ErrorKind::NotFound => format!("{shown} does not exist"),
         _ => format!("{shown} cannot be read: {error}"),
@@ -142,7 +155,7 @@ fn read(location: &Path, shown: &str) -> Result<Vec<LocalEntry>, String> {
         read_folder(location, &mut collected)?;
     } else if !metadata.is_file() {
         return Err(format!("{shown} is neither a file nor a folder"));
-    } else if has_extension(location, "zip") {
+    } else if unpacks && has_extension(location, "zip") {
         read_archive(open(location, shown)?, &mut collected)?;
     } else {
         let name = location.file_name().and_then(|name| name.to_str());

@@ -3,6 +3,7 @@
 
 mod access;
 mod alarms;
+mod assets;
 mod batches;
 mod blue_green;
 mod busy_groups;

@@ -195,6 +195,14 @@ pub trait LocalFiles: Send + Sync {
     async fn raw_entries(&self, path: &str) -> Result<Vec<LocalEntry>, String> {
         self.entries(path).await
     }
+    /// Like [`LocalFiles::entries`], but returns a `.zip` archive as one file.
+    async fn entries_without_unpacking(&self, path: &str) -> Result<Vec<LocalEntry>, String> {
+        self.entries(path).await
+    }
+    /// Returns whether the path is a file other than a `.zip` archive.
+    async fn is_plain_file(&self, _path: &str) -> bool {
+        false
+    }
     /// Returns the syntax error that a shell finds in a script; `None` if it finds none or no shell is available.
     async fn script_syntax_error(&self, _script: &[u8]) -> Option<String> {
         None

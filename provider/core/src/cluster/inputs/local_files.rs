@@ -1,7 +1,9 @@
 //! Hashes the names and contents of local files and folders, so that a content change is an input change. Pulumi assets
 //! come with their own digest, but it also changes with stray files from file managers and editors.
 
-use starburst_schema::codes::input::UNREADABLE_FILE;
+use std::collections::BTreeMap;
+
+use starburst_schema::codes::input::{UNREADABLE_FILE, WRONG_KIND};
 use starburst_schema::{FIELDS, Kind};
 
 use super::effective::Inputs;
@@ -18,6 +20,11 @@ pub async fn digest_local_paths(files: &dyn LocalFiles, prior: Option<&Inputs>, 
     let mut violations = Vec::new();
     for field in FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder)) {
         let path = Path::from(*field);
+        if let Some(prior) = prior
+            && let Some(file) = imported_archive(files, &path, prior.at(&path), inputs.at(&path)).await
+        {
+            put_file(inputs, &path, file);
+        }
         let (local, client_digest) = match inputs.at(&path).peeled() {
             Value::Text(text) if is_local(text) => (text.clone(), None),
             Value::File(FileValue { hash, source: Some(FileSource::Path(local)), .. }) => {
@@ -39,10 +46,7 @@ pub async fn digest_local_paths(files: &dyn LocalFiles, prior: Option<&Inputs>, 
             None => digest(files, &local, known).await,
         };
         match hash {
-            Ok(hash) => {
-                let file = FileValue { archive, hash, source: Some(FileSource::Path(local)) };
-                inputs.put(&path, Value::File(file));
-            }
+            Ok(hash) => put_file(inputs, &path, FileValue { archive, hash, source: Some(FileSource::Path(local)) }),
             // Unreadable assets are reported by the preview.
             Err(_) if client_digest.is_some() => {}
             Err(why) => violations.push(Violation::error(
@@ -54,6 +58,27 @@ pub async fn digest_local_paths(files: &dyn LocalFiles, prior: Option<&Inputs>, 
         }
     }
     marks::hidden(inputs, violations)
+}
+
+/// Replaces a value, and keeps its secret mark.
+fn put_file(inputs: &mut Value, path: &Path, file: FileValue) {
+    let value = if inputs.at(path).is_secret() { Value::File(file).secret() } else { Value::File(file) };
+    inputs.put(path, value);
+}
+
+/// Returns an archive of assets with the digest of its upload, if `before` is the URI of that upload, as after an
+/// import, or already has that digest.
+async fn imported_archive(files: &dyn LocalFiles, path: &Path, before: &Value, value: &Value) -> Option<FileValue> {
+    let Value::File(file @ FileValue { source: Some(FileSource::Assets(_)), .. }) = value.peeled() else { return None };
+    let known = match before.peeled() {
+        Value::Text(uri) => uri,
+        Value::File(stored) if stored.hash != file.hash => &stored.hash,
+        _ => return None,
+    };
+    let entries = from_asset(files, path, file, false).await.ok()??;
+    let content = files.pack(&entries).ok()?;
+    let is_same = known.contains(&uploads::content_digest(&content));
+    is_same.then(|| FileValue { hash: token::digest(&[&content]), ..file.clone() })
 }
 
 /// Returns the digest that the name of an upload starts with, if the local content is the same. An import has only that
@@ -86,44 +111,86 @@ pub(crate) async fn digest(files: &dyn LocalFiles, path: &str, known: Option<&st
 /// Reads the local files that a value refers to; `None` for an S3 URI or an unset value.
 ///
 /// # Errors
-/// Fails if a file cannot be read.
+/// Fails if a file cannot be read, or with [`WRONG_KIND`] if the upload would lose or misplace a file.
 pub async fn local_entries(ports: Ports<'_>, path: &Path, value: &Value) -> Result<Option<Vec<LocalEntry>>, Failure> {
-    let local = match value.peeled() {
+    let file = match value.peeled() {
         Value::Text(text) if text.starts_with("s3://") || text.is_empty() => return Ok(None),
-        Value::Text(text) => text.clone(),
-        Value::File(file) => return from_asset(ports, path, file).await,
+        Value::Text(text) => {
+            let archive = FIELDS.iter().any(|field| matches!(field.kind, Kind::Folder) && Path::from(*field) == *path);
+            FileValue { archive, hash: String::new(), source: Some(FileSource::Path(text.clone())) }
+        }
+        Value::File(file) => file.clone(),
         _ => return Ok(None),
     };
-    ports.files.entries(&local).await.map(Some).map_err(|why| unreadable(path, &why))
+    let Some(entries) = from_asset(ports.files, path, &file, false).await? else { return Ok(None) };
+    // A folder or zip archive with one file stands for that file.
+    if !file.archive && entries.len() != 1 {
+        let why = format!("must be one file, but its path has {} files", entries.len());
+        return Err(wrong_kind(path, &why, "use the path of the file itself"));
+    }
+    Ok(Some(entries))
 }
 
-async fn from_asset(ports: Ports<'_>, path: &Path, file: &FileValue) -> Result<Option<Vec<LocalEntry>>, Failure> {
-    match &file.source {
-        None => Err(unreadable(path, "the client sent only its digest")),
-        Some(FileSource::Uri(uri)) if uri.starts_with("s3://") => Ok(None),
+/// Reads an asset or archive. `is_member`: it is inside another archive.
+async fn from_asset(
+    files: &dyn LocalFiles,
+    path: &Path,
+    file: &FileValue,
+    is_member: bool,
+) -> Result<Option<Vec<LocalEntry>>, Failure> {
+    let local = match &file.source {
+        None => return Err(unreadable(path, "the client sent only its digest")),
+        Some(FileSource::Uri(uri)) if uri.starts_with("s3://") => return Ok(None),
         Some(FileSource::Uri(uri)) => match uri.strip_prefix("file://") {
-            Some(local) => ports.files.entries(local).await.map(Some).map_err(|why| unreadable(path, &why)),
-            None => Err(unreadable(path, "only s3:// URIs and local files can be used")),
+            Some(local) => local,
+            None => return Err(unreadable(path, "only s3:// URIs and local files can be used")),
         },
-        Some(FileSource::Path(local)) => {
-            ports.files.entries(local).await.map(Some).map_err(|why| unreadable(path, &why))
-        }
+        Some(FileSource::Path(local)) => local.as_str(),
         Some(FileSource::Text(text)) => {
-            Ok(Some(vec![LocalEntry { name: "content".to_owned(), content: text.clone().into_bytes() }]))
+            return Ok(Some(vec![LocalEntry { name: "content".to_owned(), content: text.clone().into_bytes() }]));
         }
         Some(FileSource::Assets(assets)) => {
-            let mut entries = Vec::new();
-            for (name, asset) in assets {
-                let Some(inner) = Box::pin(from_asset(ports, path, asset)).await? else { continue };
+            let mut contents = BTreeMap::new();
+            for (key, asset) in assets {
+                let Some(inner) = Box::pin(from_asset(files, path, asset, true)).await? else {
+                    return Err(wrong_kind(path, &format!("has an s3:// URI at `{key}`"), "use a local file there"));
+                };
                 for entry in inner {
-                    let below = if asset.archive { format!("{name}/{}", entry.name) } else { name.clone() };
-                    entries.push(LocalEntry { name: below, content: entry.content });
+                    let name = if asset.archive { format!("{key}/{}", entry.name) } else { key.clone() };
+                    let name = member_name(path, &name)?;
+                    if contents.insert(name.clone(), entry.content).is_some() {
+                        return Err(wrong_kind(path, &format!("contains `{name}` twice"), "keep one of them"));
+                    }
                 }
             }
-            entries.sort_by(|a, b| a.name.cmp(&b.name));
-            Ok(Some(entries))
+            return Ok(Some(contents.into_iter().map(|(name, content)| LocalEntry { name, content }).collect()));
         }
+    };
+    if file.archive && files.is_plain_file(local).await {
+        let why = format!("names {local}, which is neither a folder nor a .zip archive");
+        return Err(wrong_kind(path, &why, "use a folder or a .zip archive with its contents"));
     }
+    let entries = if is_member && !file.archive {
+        files.entries_without_unpacking(local).await
+    } else {
+        files.entries(local).await
+    };
+    entries.map(Some).map_err(|why| unreadable(path, &why))
+}
+
+/// Normalizes a name in an archive as nodes do, so that the preview checks the files that they use.
+fn member_name(path: &Path, name: &str) -> Result<String, Failure> {
+    let parts: Vec<&str> = name.split(['/', '\\']).filter(|part| !matches!(*part, "" | ".")).collect();
+    if parts.is_empty() || parts.contains(&"..") {
+        let why = format!("contains a file named `{name}`");
+        return Err(wrong_kind(path, &why, "use a path without `..`, such as `etc/config.properties`"));
+    }
+    Ok(parts.join("/"))
+}
+
+fn wrong_kind(path: &Path, why: &str, instead: &str) -> Failure {
+    let summary = Message::default().path(path).text(format!(" {why}; {instead}"));
+    Failure::new(FailureKind::Invalid, &WRONG_KIND, summary)
 }
 
 /// Returns the failure of a file or folder that cannot be read.

@@ -11,6 +11,7 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::marks::{self, Leaf};
 use crate::cluster::inputs::passwords::{self, PASSWORD_PARAMETERS, Password};
 use crate::cluster::inputs::web_ports;
+use crate::cluster::validate::local_fields;
 use crate::failure::{Message, Violation};
 use crate::path::{Path, Step};
 use crate::template::Feature;
@@ -19,6 +20,7 @@ use crate::template::Feature;
 pub fn violations(prior: Option<&Prior>, inputs: &Inputs, version: u32) -> Vec<Violation> {
     let hides = Feature::HiddenPasswords.is_in(version);
     let mut found = shown(inputs, hides);
+    found.extend(uploaded(inputs));
     found.extend(placeholders(prior.filter(|_| hides), inputs));
     if let Some(field) = web_ports::exposed_secret_input(inputs).filter(|_| hides) {
         let message =
@@ -62,6 +64,17 @@ fn shown(inputs: &Inputs, hides: bool) -> Vec<Violation> {
         }
     }
     found
+}
+
+/// Warns about each local file or folder that is marked as secret.
+fn uploaded(inputs: &Inputs) -> Vec<Violation> {
+    let marked = local_fields(inputs).map(Path::from).filter(|path| marks::is_marked(inputs, path));
+    let warning = |path: Path| {
+        let message = Message::new("this value is secret, and everybody who may read the bucket can read its upload");
+        let instead = Message::new("keep secrets in Secrets Manager, or restrict who may read ");
+        Violation::warning(&SECRET_SHOWN, path, message, instead.field(&stack::ASSET_BUCKET))
+    };
+    marked.map(warning).collect()
 }
 
 fn reaches_aws(leaf: &Leaf) -> bool {

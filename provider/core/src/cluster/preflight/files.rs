@@ -1,6 +1,6 @@
 //! Reads the files and folders that inputs name and runs the checks on them.
 
-use starburst_schema::codes::input::{EMPTY_SCRIPT, FOLDER_WITHOUT_ETC, UNREADABLE_FILE};
+use starburst_schema::codes::input::{EMPTY_SCRIPT, FOLDER_WITHOUT_ETC, UNREADABLE_FILE, WRONG_KIND};
 use starburst_schema::fields::access::{GROUPS_FILE, RULES};
 use starburst_schema::{FIELDS, Kind};
 
@@ -73,6 +73,13 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
             }
             Err(failure) if failure.code == &UNREADABLE_FILE => {
                 found.error_at(&UNREADABLE_FILE, path, failure.summary, Message::default());
+            }
+            // An unchanged input keeps its upload.
+            Err(failure) if failure.code == &WRONG_KIND && prior.is_some() && !plan.touches(field) => {
+                found.warn_at(&WRONG_KIND, path, failure.summary, Message::default());
+            }
+            Err(failure) if failure.code == &WRONG_KIND => {
+                found.error_at(&WRONG_KIND, path, failure.summary, Message::default());
             }
             Err(failure) => return Err(failure),
         }
