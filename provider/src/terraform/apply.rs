@@ -72,6 +72,7 @@ async fn try_apply(provider: &Provider, request: &wire::Request) -> Result<wire:
         };
     };
     let config = tree::as_planned(&config, &planned, &plan.left_out, &CLUSTER);
+    check::empty_secrets(&config, stored.as_ref())?;
     let change = ApplyRequest { planned, config, private };
     match stored {
         Some(stored) => update(provider, &stored, &change).await,

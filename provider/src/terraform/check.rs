@@ -86,6 +86,26 @@ pub async fn validate(provider: &Provider, request: wire::Request) -> Vec<Diagno
     found
 }
 
+/// Refuses an empty write-only secret that would be sent: for a new cluster, or with a new version. `stored` is the state
+/// of the existing cluster, if any.
+pub fn empty_secrets(config: &Value, stored: Option<&Value>) -> Result<(), Vec<Diagnostic>> {
+    let before = tree::forms(stored.unwrap_or(&Value::Null), &CLUSTER);
+    let mut found = Vec::new();
+    for (was, now) in before.iter().zip(tree::forms(config, &CLUSTER)) {
+        let is_new = !now.version.is_null() && !now.version.is_unknown() && was.version != now.version;
+        if is_new && tree::is_empty_secret(now.write_only) {
+            let name = now.name();
+            let detail = format!(
+                "{name}_wo is empty, but a new cluster or a new {name}_wo_version needs its value. Check the variable \
+                 that sets it, or remove both arguments."
+            );
+            let error = diagnostics::error("A write-only secret is empty", detail);
+            found.push(diagnostics::at(error, &now.sibling(&now.write_only_key), &CLUSTER));
+        }
+    }
+    if found.is_empty() { Ok(()) } else { Err(found) }
+}
+
 /// Checks that each secret is set in at most one form, and that a write-only form has a version and client support.
 fn forms(config: &Value, capabilities: Option<&ClientCapabilities>) -> Vec<Diagnostic> {
     let supported = capabilities.is_some_and(|capabilities| capabilities.write_only_attributes_allowed);

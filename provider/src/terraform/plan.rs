@@ -56,6 +56,7 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
                       Plan once without `-refresh=false`, and with known provider settings.";
         return Err(vec![diagnostics::error("The cluster needs a refresh", detail)]);
     }
+    check::empty_secrets(&config, stored.as_ref())?;
     let inputs = tree::inputs(&config, &CLUSTER);
     let checked = check::checked(provider, inputs, prior.as_ref().map(|prior| &prior.inputs)).await;
     let errors = checked.errors();

@@ -72,6 +72,38 @@ async fn a_write_only_secret_stays_when_something_else_changes() -> Result<()> {
 }
 
 #[tokio::test]
+async fn an_empty_write_only_secret_keeps_the_stored_one_or_is_refused() -> Result<()> {
+    let program = |version: i64, secret: &str| {
+        let properties = if secret.is_empty() { json!({}) } else { json!({ "some.secret.value": secret }) };
+        let mut program = database(version, secret);
+        program["alluxio"]["secret_properties_wo"] = properties;
+        program["alluxio"]["secret_properties_wo_version"] = json!(version);
+        program
+    };
+    let mut bench = TerraformBench::instant().await?;
+    let new_cluster = bench.try_plan(&program(1, " ")).await?.diagnostics;
+    bench.apply(&program(1, SECRET)).await?;
+    let new_version = bench.try_plan(&program(2, "")).await?.diagnostics;
+    let saved = bench.plan(&program(2, SECRET)).await?;
+    let saved_plan = bench.apply_planned(saved, &program(2, "")).await?.diagnostics;
+    for told in [new_cluster, new_version, saved_plan] {
+        for path in ["alluxio.secret_properties_wo", "hive_metastore.password_wo"] {
+            ensure!(errors(&told).iter().any(|one| one.path == path), "{path}: {told:?}");
+        }
+    }
+
+    assert_eq!(bench.plan(&program(1, "")).await?.action, Action::NoOp);
+    bench.apply(&with(program(1, ""), "/ec2/worker_count", json!(4))).await?;
+    let sent = bench.simulator.with(|state| {
+        let stacks = state.places.values().flat_map(|region| region.stacks.values());
+        let found = stacks.filter(|stack| stack.name == STACK).map(|stack| format!("{:?}", stack.config.parameters));
+        found.collect::<String>()
+    });
+    assert_eq!(sent.matches(SECRET).count(), 2, "the stack keeps both secrets");
+    Ok(())
+}
+
+#[tokio::test]
 async fn write_only_secret_is_refused_on_old_clients() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
     bench.capabilities.write_only_attributes_allowed = false;

@@ -101,7 +101,7 @@ pub fn inputs(config: &Value, attributes: &[Attribute]) -> Inputs {
                 let value = value.without_nulls();
                 inputs.set(field, if field.is_secret() { value.secret() } else { value });
             }
-            Part::WriteOnly(field) => inputs.set(field, value.clone().secret()),
+            Part::WriteOnly(field) if !is_empty_secret(value) => inputs.set(field, value.clone().secret()),
             _ => {}
         }
     });
@@ -112,8 +112,15 @@ fn is_empty(value: &Value) -> bool {
     value.as_text().is_some_and(|text| text.trim().is_empty())
 }
 
+/// Returns whether a secret is a blank string, or a map without any other value.
+#[must_use]
+pub fn is_empty_secret(value: &Value) -> bool {
+    is_empty(value) || value.as_map().is_some_and(|map| map.values().all(|one| one.is_null() || is_empty(one)))
+}
+
 /// Recovers the inputs from a stored state, without computed values and with file digests. `config` is the current
-/// configuration: a write-only secret in it counts as unchanged if its version is unchanged.
+/// configuration: a write-only secret in it counts as unchanged if its version is unchanged. An empty one is unset
+/// both here and in [`inputs`], so the stack keeps its value, as after an import.
 #[must_use]
 pub fn prior_inputs(state: &Value, private: &Private, config: Option<&Value>, attributes: &[Attribute]) -> Inputs {
     let mut prior = inputs(&without_absent(state.clone()), attributes);
@@ -135,7 +142,7 @@ pub fn prior_inputs(state: &Value, private: &Private, config: Option<&Value>, at
     let Some(config) = config else { return prior };
     for (was, now) in forms(state, attributes).iter().zip(forms(config, attributes)) {
         let again = !now.write_only.is_null() && private.is_write_only(now.field);
-        if again && was.version == now.version {
+        if again && was.version == now.version && !is_empty_secret(now.write_only) {
             prior.put(&Path::from(now.field), now.write_only.clone().secret());
         }
     }
