@@ -7,7 +7,7 @@ use starburst_schema::codes::refused::NAME_TAKEN;
 use starburst_schema::fields::stack;
 
 use super::run::Run;
-use super::siblings::{self, Fact, Origin};
+use super::siblings::{self, Fact};
 use super::values::diagnostics;
 use super::values::shapes::CLUSTER;
 use super::wire::Diagnostic;
@@ -17,14 +17,14 @@ use super::wire::Diagnostic;
 pub fn record(
     run: &mut Run,
     prior: Option<&Prior>,
-    origin: Origin,
+    origin: &str,
     inputs: &Inputs,
     plan: &Plan,
 ) -> Result<Option<String>, Vec<Diagnostic>> {
     if let Some(prior) = prior.filter(|_| plan.replace.is_empty()) {
         run.kept.insert(prior.id.clone(), prior.clone());
-        siblings::record(Fact::Kept(origin), &prior.id);
-        let error = destroys_kept(run, &prior.id, Fact::Destroyed(origin.other()));
+        siblings::record(Fact::Kept, &prior.id, origin);
+        let error = destroys_kept(run, &prior.id, Fact::Destroyed, origin);
         return error.map_or(Ok(None), |error| Err(vec![error]));
     }
     let Some(stack) = run.new_stack(inputs) else { return Ok(None) };
@@ -42,25 +42,25 @@ pub fn record(
 }
 
 /// Records the plan of a destroy. Returns an error if another object keeps the stack.
-pub fn record_destroy(run: &mut Run, id: &str, origin: Origin) -> Option<Diagnostic> {
+pub fn record_destroy(run: &mut Run, id: &str, origin: &str) -> Option<Diagnostic> {
     run.destroyed.insert(id.to_owned());
-    siblings::record(Fact::Destroyed(origin), id);
-    destroys_kept(run, id, Fact::Kept(origin.other()))
+    siblings::record(Fact::Destroyed, id, origin);
+    destroys_kept(run, id, Fact::Kept, origin)
 }
 
 /// Returns an error if a create has adopted the stack that a resource of another provider instance creates.
 pub fn record_create(id: &str, inputs: &Inputs) -> Result<(), Vec<Diagnostic>> {
-    if siblings::record(Fact::Created, id) { Ok(()) } else { Err(vec![same_name(inputs)]) }
+    if siblings::record(Fact::Created, id, "") { Ok(()) } else { Err(vec![same_name(inputs)]) }
 }
 
 /// One client can keep an object and later destroy it, as in `terraform test`. So only an object of another origin
 /// counts as the `opposite` in other processes.
-fn destroys_kept(run: &Run, id: &str, opposite: Fact) -> Option<Diagnostic> {
+fn destroys_kept(run: &Run, id: &str, opposite: Fact, origin: &str) -> Option<Diagnostic> {
     let detail = format!(
         "Two resources in the state refer to stack {id}. The plan destroys one, which would delete the cluster of the \
          other. Run `terraform state rm ADDRESS` for the one that is no longer in the configuration."
     );
-    (run.destroys_kept(id) || siblings::is_recorded(opposite, id))
+    (run.destroys_kept(id) || siblings::is_recorded_for_other(opposite, id, origin))
         .then(|| diagnostics::error("The cluster is in the state twice", detail))
 }
 

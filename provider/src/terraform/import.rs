@@ -30,7 +30,7 @@ pub fn import(provider: &Provider, request: &import_wire::Request) -> import_wir
         let detail = format!("Set id to the name or the ARN of the stack, or use an identity with {}.", identity::NAME);
         return refused(diagnostics::error("Missing import ID", detail));
     }
-    let (state, private) = id_only_state(&id);
+    let (state, private) = id_only_state(provider, &id);
     let imported = ImportedResource {
         type_name: TYPE.to_owned(),
         state: Some(state),
@@ -46,10 +46,10 @@ pub fn import(provider: &Provider, request: &import_wire::Request) -> import_wir
 }
 
 /// Moves an `aws_cloudformation_stack` in the same state to a cluster. Ignores the source's private state.
-pub fn move_state(request: &move_wire::Request) -> move_wire::Response {
+pub fn move_state(provider: &Provider, request: &move_wire::Request) -> move_wire::Response {
     match source_id(request) {
         Ok(id) => {
-            let (state, private) = id_only_state(&id);
+            let (state, private) = id_only_state(provider, &id);
             move_wire::Response {
                 target_state: Some(state),
                 target_private: private,
@@ -81,8 +81,8 @@ fn source_id(request: &move_wire::Request) -> Result<String, Diagnostic> {
     })
 }
 
-/// Returns a state with only the ID, and an empty private state, which makes the next read fill in the rest.
-fn id_only_state(id: &str) -> (DynamicValue, Vec<u8>) {
+/// Returns a state with only the ID, and a private state without a record, which makes the next read fill in the rest.
+fn id_only_state(provider: &Provider, id: &str) -> (DynamicValue, Vec<u8>) {
     let state = Value::Map(std::iter::once(("id".to_owned(), Value::text(id))).collect());
-    (encode(Some(&state), &CLUSTER), Private::default().to_bytes())
+    (encode(Some(&state), &CLUSTER), Private { import: provider.next_apply(), ..Private::default() }.to_bytes())
 }

@@ -13,7 +13,6 @@ use starburst_schema::codes::input::UNREADABLE_FILE;
 
 use super::planned::StatePlanner;
 use super::provider::{Operation, Provider};
-use super::siblings::Origin;
 use super::values::encode::encode;
 use super::values::private::{Planned, Private};
 use super::values::shapes::CLUSTER;
@@ -76,7 +75,7 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     let replaced_stack = replaced_stack.or(duplicates::record(
         &mut provider.run(),
         prior.as_ref(),
-        Origin::of(&private.apply),
+        &private.origin(),
         &checked.inputs,
         &change,
     )?);
@@ -138,10 +137,10 @@ fn changed_since_refresh(changed: Violation) -> Violation {
 fn plan_destroy(provider: &Provider, stored: Option<&Value>, request: &wire::Request) -> wire::Response {
     let id = stored.and_then(|stored| stored.at(&Path::root().key("id")).as_text()).unwrap_or_default();
     let mut planned_private = request.prior_private.clone();
-    let (mut superseded, mut origin) = (false, Origin::Import);
+    let (mut superseded, mut origin) = (false, Private::default().origin());
     if let Ok(private) = Private::parse(&request.prior_private) {
         provider.run().record_apply(id, &private.apply);
-        origin = Origin::of(&private.apply);
+        origin = private.origin();
         superseded = private.superseded || provider.run().is_superseded(id, &private.apply);
         // A crash in an apply leaves its plan in the state.
         if superseded != private.superseded || private.planned.is_some() {
@@ -152,7 +151,7 @@ fn plan_destroy(provider: &Provider, stored: Option<&Value>, request: &wire::Req
     let found = if superseded {
         Some(diagnostics::warning("The stack will not be deleted", detail))
     } else {
-        duplicates::record_destroy(&mut provider.run(), id, origin)
+        duplicates::record_destroy(&mut provider.run(), id, &origin)
     };
     wire::Response {
         planned_state: Some(encode(None, &CLUSTER)),

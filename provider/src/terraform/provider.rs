@@ -104,7 +104,7 @@ impl Provider {
         if self.run().take_fresh(id) { PreviewUse::Shown } else { PreviewUse::Again }
     }
 
-    /// Returns an apply ID that is unique across processes.
+    /// Returns an ID for an apply or an import that is unique across processes.
     pub(super) fn next_apply(&self) -> String {
         let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let count = self.applies.fetch_add(1, Ordering::Relaxed);

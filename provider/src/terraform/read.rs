@@ -49,7 +49,7 @@ async fn observed(provider: &Provider, request: &wire::Request) -> Result<wire::
         known = tree::with_input_sources(known, &Inputs::default(), None, &CLUSTER);
     }
     let mut prior = request::prior(&stored, &known, None)?;
-    // After an import or move, the private state is empty and only the ID is known.
+    // After an import or move, the private state has no record and only the ID is known.
     let is_import = known.record.is_none() && !was_killed;
     if is_import {
         take_region(&mut prior.inputs, &provider.session.inputs_of_id(&prior.id).await);

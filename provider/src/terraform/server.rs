@@ -173,7 +173,7 @@ impl Service for Provider {
         respond!(
             move_resource_state,
             match known_type(&inner.target_type_name) {
-                Ok(()) => import::move_state(&inner),
+                Ok(()) => import::move_state(self, &inner),
                 Err(diagnostics) => wire::move_resource_state::Response { diagnostics, ..Default::default() },
             }
         )

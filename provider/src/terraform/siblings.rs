@@ -19,54 +19,32 @@ const LIFETIME: Duration = Duration::from_secs(2 * 24 * 3600);
 #[derive(Debug, Clone, Copy)]
 pub enum Fact {
     Created,
-    Kept(Origin),
-    Destroyed(Origin),
+    Kept,
+    Destroyed,
 }
 
-/// How a stack came into an object of the state.
-#[derive(Debug, Clone, Copy)]
-pub enum Origin {
-    Create,
-    Import,
+static FOLDER: LazyLock<Option<PathBuf>> = LazyLock::new(folder);
+
+/// Records a fact about the stack with this ARN, for an object of this origin. Returns `false` if it was already
+/// recorded in this run.
+pub fn record(fact: Fact, stack: &str, origin: &str) -> bool {
+    let Some(run) = FOLDER.as_ref() else { return true };
+    !File::create_new(run.join(file_name(fact, stack, origin)))
+        .is_err_and(|error| error.kind() == ErrorKind::AlreadyExists)
 }
 
-impl Origin {
-    /// `apply` is the ID in the object's private state, which only a create sets.
-    pub fn of(apply: &str) -> Self {
-        if apply.is_empty() { Self::Import } else { Self::Create }
-    }
-
-    pub fn other(self) -> Self {
-        match self {
-            Self::Create => Self::Import,
-            Self::Import => Self::Create,
-        }
-    }
+/// Returns whether a process of this run has recorded a fact for an object of another origin.
+pub fn is_recorded_for_other(fact: Fact, stack: &str, origin: &str) -> bool {
+    let Some(run) = FOLDER.as_ref() else { return false };
+    let (prefix, own) = (file_name(fact, stack, ""), file_name(fact, stack, origin));
+    let mut files = fs::read_dir(run).into_iter().flatten().flatten();
+    files.any(|file| file.file_name().to_str().is_some_and(|name| name.starts_with(&prefix) && name != own))
 }
 
-/// Records a fact about the stack with this ARN. Returns `false` if it was already recorded in this run.
-pub fn record(fact: Fact, stack: &str) -> bool {
-    file(fact, stack)
-        .is_none_or(|file| !File::create_new(file).is_err_and(|error| error.kind() == ErrorKind::AlreadyExists))
-}
-
-/// Returns whether a process of this run has recorded a fact.
-pub fn is_recorded(fact: Fact, stack: &str) -> bool {
-    file(fact, stack).is_some_and(|file| file.exists())
-}
-
-fn file(fact: Fact, stack: &str) -> Option<PathBuf> {
-    static FOLDER: LazyLock<Option<PathBuf>> = LazyLock::new(folder);
-    let kind = match fact {
-        Fact::Created => "created",
-        Fact::Kept(Origin::Create) => "kept",
-        Fact::Kept(Origin::Import) => "kept-import",
-        Fact::Destroyed(Origin::Create) => "destroyed",
-        Fact::Destroyed(Origin::Import) => "destroyed-import",
-    };
+fn file_name(fact: Fact, stack: &str, origin: &str) -> String {
+    let plain = |text: &str| text.replace(|character: char| !character.is_ascii_alphanumeric(), "");
     // The ARN ends in a UUID.
-    let id = stack.rsplit('/').next()?.replace(|character: char| !character.is_ascii_alphanumeric(), "");
-    Some(FOLDER.as_ref()?.join(format!("{kind}-{id}")))
+    format!("{fact:?}-{}-{}", plain(stack.rsplit('/').next().unwrap_or_default()), plain(origin))
 }
 
 /// Creates the folder of this run, and removes those of old runs.

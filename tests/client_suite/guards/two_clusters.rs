@@ -98,6 +98,13 @@ fn provider_aliases_cannot_share_a_stack() -> Result<()> {
         let refused = project.apply(&[])?.failure()?.text();
         ensure!(refused.contains("in the state twice"), "{refused}");
         project.run(&["state", "rm", created.trim()])?.success()?;
+
+        // Now both objects are imported.
+        project.write("main.tf", &with_aliases(&[if other == "a" { "b" } else { "a" }]))?;
+        project.run(&["import", created.trim(), "shared"])?.success()?;
+        let refused = project.plan(&[])?.failure()?.text();
+        ensure!(refused.contains("in the state twice"), "{refused}");
+        project.run(&["state", "rm", &format!("starburst_presto_alluxio_cluster.{other}")])?.success()?;
         project.destroy()?.success().map(drop)
     };
     or_skip([Client::Terraform115, Client::Tofu].into_iter().try_for_each(run))

@@ -29,6 +29,9 @@ pub struct Private {
     /// created before its predecessor was destroyed.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub apply: String,
+    /// ID of the import or move that added this object. Older plugins did not store one.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub import: String,
     /// Whether another object took this one's stack over, so that there is nothing left to destroy.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub superseded: bool,
@@ -89,6 +92,12 @@ impl Private {
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         serde_json::to_vec(&Self { version: VERSION, ..self.clone() }).unwrap_or_default()
+    }
+
+    /// Returns how the stack came into this object. All creates are one origin, because `apply` orders them.
+    #[must_use]
+    pub fn origin(&self) -> String {
+        if self.apply.is_empty() { format!("import{}", self.import) } else { "create".to_owned() }
     }
 
     /// Removes the plan-only data.
