@@ -83,7 +83,11 @@ fn inline_conditions(tree: &Value, node: &Value) -> Value {
             Some(name) => expanded(tree, name),
             None => map.iter().map(|(key, value)| (key.clone(), inline_conditions(tree, value))).collect(),
         },
-        Value::Array(items) => items.iter().map(|item| inline_conditions(tree, item)).collect(),
+        Value::Array(items) => {
+            // The plugin refuses an older version for the clusters where this operand decides (SB1161).
+            let secret_key = json!({ "Fn::Equals": [{ "Ref": "S3SecretKey" }, ""] });
+            items.iter().filter(|item| **item != secret_key).map(|item| inline_conditions(tree, item)).collect()
+        }
         other => other.clone(),
     }
 }

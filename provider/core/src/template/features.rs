@@ -65,6 +65,8 @@ pub enum Feature {
     ExclusiveRules,
     /// Snapshots can fill the volumes of the metastore and of Superset.
     Snapshots,
+    /// The stack stores the S3 secret key even if it is the only secret for the nodes.
+    SecretKeyAlone,
     /// A MySQL catalog without TLS asks the server for its public key.
     MySqlPublicKey,
     /// Alarms can follow the health of the nodes, and metrics also have the dimensions `StackName` and `Role`.
@@ -121,6 +123,7 @@ impl Feature {
             | Self::BlueGreenUpgrades
             | Self::ExclusiveRules
             | Self::Snapshots
+            | Self::SecretKeyAlone
             | Self::MySqlPublicKey
             | Self::HealthAlarms
             | Self::RecordsOrigin

@@ -191,6 +191,14 @@ fn keeps_only_enabled_or_undecidable_resources() {
     assert_eq!(template(&hidden)["Resources"]["MetastorePassword"]["Condition"], "KeepsPassword");
 }
 
+#[test]
+fn each_secret_of_the_nodes_is_stored_without_the_others() {
+    for name in ["S3AccessKey", "S3SecretKey", "AlluxioSecretProperties"] {
+        let condition = &bundled()["Conditions"]["KeepsNodeSecrets"];
+        assert!(condition.to_string().contains(&format!("\"{name}\"")), "{name}");
+    }
+}
+
 /// Collects the argument count of every `Fn::If` below a node.
 fn choices(node: &Value, parts: &mut Vec<usize>) {
     if let Some(choice) = node["Fn::If"].as_array() {

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use starburst_schema::codes::input::{INPUT_NEEDS_VERSION, PASSWORD_UNKNOWN, SECRET_SHOWN, WEB_PORTS_CLOSED};
-use starburst_schema::fields::{alluxio, catalogs, stack};
+use starburst_schema::fields::{alluxio, catalogs, s3, stack};
 use starburst_schema::{Effect, Kind};
 
+use super::template_version::needs_version;
 use crate::cluster::api::Prior;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::marks::{self, Leaf};
@@ -22,6 +23,13 @@ pub fn violations(prior: Option<&Prior>, inputs: &Inputs, version: u32) -> Vec<V
     let mut found = shown(inputs, hides);
     found.extend(uploaded(inputs));
     found.extend(placeholders(prior.filter(|_| hides), inputs));
+    // An imported stack can have secret properties that its inputs do not show.
+    let is_unchanged = prior.is_some_and(|prior| loses_secret_key(&prior.inputs, prior.private_state.template_version));
+    if loses_secret_key(inputs, version) && !is_unchanged {
+        let otherwise = "give both S3 keys as values, or both as ARNs";
+        let path = Path::from(&s3::ACCESS_KEY_SECRET_ARN);
+        found.push(needs_version(path, Feature::SecretKeyAlone.since(), version, otherwise));
+    }
     if let Some(field) = web_ports::exposed_secret_input(inputs).filter(|_| hides) {
         let message =
             "only the nodes reach Alluxio's web ports 19999 and 30000, which could show a secret of this input";
@@ -41,6 +49,15 @@ pub fn violations(prior: Option<&Prior>, inputs: &Inputs, version: u32) -> Vec<V
         });
     }
     found
+}
+
+/// Older templates store the secret key only together with an access key or secret properties of Alluxio.
+fn loses_secret_key(inputs: &Inputs, version: u32) -> bool {
+    version > 0
+        && !Feature::SecretKeyAlone.is_in(version)
+        && inputs.text(&s3::ACCESS_KEY_SECRET_ARN).is_some()
+        && inputs.is_absent(&s3::SECRET_KEY_SECRET_ARN)
+        && inputs.is_absent(&alluxio::SECRET_PROPERTIES)
 }
 
 fn shown(inputs: &Inputs, hides: bool) -> Vec<Violation> {

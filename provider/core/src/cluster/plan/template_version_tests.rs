@@ -123,6 +123,30 @@ fn a_downgrade_to_version_5_announces_a_lasting_outage() {
 }
 
 #[test]
+fn a_secret_key_beside_the_arn_of_an_access_key_needs_version_6() {
+    let mixed = |version: &str, name: &str, value: serde_json::Value| {
+        with(&[
+            ("stack.templateVersion", json!(version)),
+            ("s3.accessKeySecretArn", json!("arn:aws:secretsmanager:eu-central-1:123456789012:secret:s3a-AbCdEf")),
+            ("s3.secretKey", json!("a-secret")),
+            (name, value),
+        ])
+    };
+    let sized = |version: &str, workers: u32| mixed(version, "ec2.workerCount", json!(workers));
+    for (name, before, inputs, is_refused) in [
+        ("a new cluster", None, sized("5", 3), true),
+        ("new keys", Some(at(5, written("5"))), sized("5", 3), true),
+        ("a downgrade", Some(at(6, sized("6", 3))), sized("5", 3), true),
+        ("version 6", None, sized("6", 3), false),
+        ("with secret properties", None, mixed("5", "alluxio.secretProperties", json!({ "a.b": "c" })), false),
+        ("unchanged keys", Some(at(5, sized("5", 3))), sized("5", 4), false),
+    ] {
+        let found = plan(before.as_ref(), &inputs).violations;
+        assert_eq!(found.iter().any(|one| one.path == Path::field("s3.accessKeySecretArn")), is_refused, "{name}");
+    }
+}
+
+#[test]
 fn templates_of_the_users_have_no_version() {
     let own = with(&[("stack.template.body", json!("Resources: {}"))]);
     assert_eq!(template_change(Some(&at(0, own.clone())), &written("latest")).other_version(), None);

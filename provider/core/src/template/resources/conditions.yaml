@@ -127,6 +127,7 @@ KeepsNodeSecrets:
   Fn::Not:
     - Fn::And:
         - {Fn::Equals: [{Ref: S3AccessKey}, ""]}
+        - {Fn::Equals: [{Ref: S3SecretKey}, ""]}
         - {Fn::Equals: [{Ref: AlluxioSecretProperties}, ""]}
 
 # Access. The client address comes from the first slot during creation, and from a parameter afterward.
