@@ -140,12 +140,16 @@ impl Session {
 
     /// Returns the inputs that an import takes from its id: the region of an ARN, unless that is the provider's.
     pub async fn inputs_of_id(&self, id: &str) -> Inputs {
+        self.inputs_in_region(&arn::parse(id).map(|arn| arn.region).unwrap_or_default()).await
+    }
+
+    /// Returns inputs with only this region. They are empty if it is the provider's, or is not the name of a region.
+    pub async fn inputs_in_region(&self, region: &str) -> Inputs {
         let mut inputs = Inputs::default();
-        let is_region = |text: &str| !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
-        let Some(arn) = arn::parse(id).filter(|arn| is_region(&arn.region)) else { return inputs };
+        let is_region = !region.is_empty() && region.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
         // This fails if the provider has no region. Other errors are reported when connecting to the ARN's region.
-        if !self.connection(&inputs).await.is_ok_and(|own| own.region() == arn.region) {
-            inputs.set(&fields::REGION, Value::text(arn.region));
+        if is_region && !self.connection(&inputs).await.is_ok_and(|own| own.region() == region) {
+            inputs.set(&fields::REGION, Value::text(region));
         }
         inputs
     }

@@ -1,6 +1,5 @@
 //! Ephemeral resource for the Superset admin password, which is read on demand and never stored.
 
-use starburst_core::cluster::Inputs;
 use starburst_core::failure::Message;
 use starburst_core::path::Path;
 use starburst_core::stack::diagnosis::call_failure::from_call;
@@ -65,7 +64,8 @@ async fn password(provider: &Provider, request: &wire::Request) -> Result<Dynami
     let path = Path::root().key(SECRET_ARN);
     let arn = config.at(&path).as_text().unwrap_or_default().to_owned();
     let to_diagnostics = |failure| diagnostics::failure(&failure, &ATTRIBUTES);
-    let operation = provider.operation(&Inputs::default()).await.map_err(to_diagnostics)?;
+    let inputs = provider.session.inputs_in_region(arn.split(':').nth(3).unwrap_or_default()).await;
+    let operation = provider.operation(&inputs).await.map_err(to_diagnostics)?;
     let read = operation.ports().secrets.value(&arn).await.map_err(|error| to_diagnostics(from_call(&error)))?;
     let Some(text) = read else {
         let detail = Message::new(format!("secret_arn: there is no secret {arn}, or it has no string value."));

@@ -247,6 +247,9 @@ async fn the_password_of_superset_is_read_when_it_is_needed_and_in_no_state() ->
     let made = bench.apply(&with(three_workers(), "/superset/enabled", json!(true))).await?;
     let arn = made.state["superset_admin_password_secret_arn"].clone();
     ensure!(arn.as_str().is_some_and(|arn| arn.starts_with("arn:aws:secretsmanager:")), "{}", made.state);
+    // The ARN names the region, which need not be the provider's.
+    bench.reconfigure(&json!({ "region": "eu-central-1" }))?;
+    bench.restart().await?;
     let schemas = into_response(bench.provider().get_provider_schema(Request::new(Default::default())).await)?;
     let kind = "starburst_superset_admin_password";
     let shape = attributes(schemas.ephemeral_resource_schemas.get(kind).context("no such resource")?)?;
