@@ -277,7 +277,7 @@ async fn a_provisioned_product_is_imported_and_left_to_service_catalog() -> Resu
     let mut wanted = imported.inputs.clone();
     wanted["ec2"]["workerCount"] = json!(9);
     let apply_failure = failed(bench.update(&imported, &wanted).await?)?;
-    for part in ["SB3015", "pp-4u2wj6rtdb3hm", "update-provisioned-product"] {
+    for part in ["SB3015", "pp-4u2wj6rtdb3hm", "update-provisioned-product", "UsePreviousValue=true"] {
         ensure!(apply_failure.text.contains(part), "no {part} in {}", apply_failure.text);
     }
     let refused = bench.delete(&imported).await.err().context("it was deleted")?;

@@ -8,6 +8,9 @@ config:
   launchRoleArn:
     type: string
     description: The role that launches clusters on behalf of users.
+  boundaryArn:
+    type: string
+    description: The permissions boundary for the roles of the nodes.
   usersArn:
     type: string
     description: The role, group or user that may launch them.

@@ -50,4 +50,17 @@ new aws.servicecatalog.Constraint("launch", {
     parameters: JSON.stringify({ RoleArn: config.require("launchRoleArn") }),
 }, { dependsOn: offered });
 
+// Users can attach policies to the nodes and run scripts there, so the boundary limits what they can do.
+const pinned = { PermissionsBoundary: config.require("boundaryArn"), IamInstanceProfile: "" };
+const assertions = Object.entries(pinned).map(([name, value]) => ({
+    Assert: { "Fn::Equals": [{ Ref: name }, value] },
+    AssertDescription: `${name} must be ${value || "empty"}.`,
+}));
+new aws.servicecatalog.Constraint("boundary", {
+    type: "TEMPLATE",
+    portfolioId: portfolio.id,
+    productId: product.id,
+    parameters: JSON.stringify({ Rules: { NodePermissions: { Assertions: assertions } } }),
+}, { dependsOn: offered });
+
 export const productId = product.id;

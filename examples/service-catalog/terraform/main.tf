@@ -72,6 +72,25 @@ resource "aws_servicecatalog_constraint" "launch" {
   depends_on = [aws_servicecatalog_product_portfolio_association.cluster]
 }
 
+# Users can attach policies to the nodes and run scripts there, so the boundary limits what they can do.
+resource "aws_servicecatalog_constraint" "boundary" {
+  type         = "TEMPLATE"
+  portfolio_id = aws_servicecatalog_portfolio.analytics.id
+  product_id   = aws_servicecatalog_product.cluster.id
+  parameters = jsonencode({
+    Rules = {
+      NodePermissions = {
+        Assertions = [for name, value in { PermissionsBoundary = var.boundary_arn, IamInstanceProfile = "" } : {
+          Assert            = { "Fn::Equals" = [{ Ref = name }, value] }
+          AssertDescription = "${name} must be ${coalesce(value, "empty")}."
+        }]
+      }
+    }
+  })
+
+  depends_on = [aws_servicecatalog_product_portfolio_association.cluster]
+}
+
 output "product_id" {
   value = aws_servicecatalog_product.cluster.id
 }

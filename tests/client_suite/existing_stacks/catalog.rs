@@ -26,7 +26,7 @@ fn folder(language: &str) -> std::path::PathBuf {
     place::workspace().join("examples/service-catalog").join(language)
 }
 
-/// Returns the resources that the TypeScript program creates, by type.
+/// Returns the resources that the TypeScript program creates, by type. Constraints are under their own type.
 fn made() -> Result<Json> {
     let copy = tempfile::TempDir::with_prefix("catalogue-")?;
     for file in ["index.ts", "tsconfig.json"] {
@@ -50,6 +50,12 @@ async fn by_pulumi() -> Result<()> {
     let artifact = &made["aws:servicecatalog/product:Product"]["provisioningArtifactParameters"];
     let url = format!("https://analytics-data.s3.amazonaws.com/{}", object["key"].as_str().context("a key")?);
     assert_eq!(artifact["templateUrl"], url.as_str());
+    let rules = made["TEMPLATE"]["parameters"].as_str().context("a template constraint")?;
+    for pinned in
+        [r#"[{"Ref":"PermissionsBoundary"},"arn:aws:iam::1:policy/b"]"#, r#"[{"Ref":"IamInstanceProfile"},""]"#]
+    {
+        ensure!(rules.contains(pinned), "{rules}");
+    }
     let bench = Bench::new().await?;
     let given = [
         ("VPC", seed::VPC),
@@ -80,10 +86,11 @@ fn by_terraform() -> Result<()> {
     project.set_variables(&json!({
         "bucket": "analytics-data", "launch_role_arn": "arn:aws:iam::123456789012:role/launches-clusters",
         "users_arn": "arn:aws:iam::123456789012:role/analysts",
+        "boundary_arn": "arn:aws:iam::123456789012:policy/starburst-boundary",
     }))?;
     project.validate()?.success()?;
     let plan = project.plan(&[])?.success()?;
-    for part in ["8 to add", "joint-template/v", "starburst:PrestoAlluxioCluster"] {
+    for part in ["9 to add", "IamInstanceProfile must be empty", "joint-template/v", "starburst:PrestoAlluxioCluster"] {
         ensure!(plan.text().contains(part), "no {part:?} in:\n{}", plan.text());
     }
     Ok(())

@@ -8,12 +8,17 @@ test("the product has the plugin's template", async () => {
     const joint = { body: fs.readFileSync("joint.yaml", "utf8"), version: 2, resourceTypes: [], nodePolicy: "{}" };
     await pulumi.runtime.setMocks({
         newResource: (args) => {
-            made[args.type] = args.inputs;
+            made[args.type.endsWith(":Constraint") ? args.inputs.type : args.type] = args.inputs;
             return { id: `${args.name}-id`, state: args.inputs };
         },
         call: (args) => (args.token === "starburst:index:getJointTemplate" ? joint : {}),
     });
-    const settings = { bucket: "analytics-data", launchRoleArn: "arn:aws:iam::1:role/l", usersArn: "arn:aws:iam::1:role/u" };
+    const settings = {
+        bucket: "analytics-data",
+        launchRoleArn: "arn:aws:iam::1:role/l",
+        boundaryArn: "arn:aws:iam::1:policy/b",
+        usersArn: "arn:aws:iam::1:role/u",
+    };
     pulumi.runtime.setAllConfig(Object.fromEntries(Object.entries(settings).map(([key, value]) => [`project:${key}`, value])));
     const program = await import("./index");
     await new Promise((resolve) => program.productId.apply(resolve));
