@@ -244,7 +244,7 @@ derived_parameters! {
         "127.0.0.2/32,127.0.0.3/32,127.0.0.4/32,127.0.0.5/32,127.0.0.6/32,127.0.0.7/32,127.0.0.8/32,127.0.0.9/32,127.0.0.10/32,127.0.0.11/32",
         &[&network::SUBNET_ID, &presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP, &presto::EXTERNAL_ACCESS_CIDRS],
         "Ten networks that can reach Trino: the subnet's, then all external ones except the first, which comes from \
-         ExternalAccessCidrs. Unused entries keep their default loopback networks."),
+         ExternalAccessCidrs. All ten are required: for one network, replace the first entry and keep the other nine."),
     SubnetCidrs(CommaDelimitedList, "127.0.0.8/32,127.0.0.9/32",
         &[&network::SUBNET_ID, &alluxio::EXTERNAL_ACCESS_CIDRS, &superset::EXTERNAL_ACCESS_CIDRS],
         "The subnet's network, twice: for access to the web ports of Alluxio and of Superset. Use a loopback network \
@@ -304,7 +304,7 @@ derived_parameters! {
         "A counter that changes with CatalogPasswords and AlluxioPasswords; while it is empty, nodes get neither.").fixed(),
     AlluxioWebPorts(String, "open", &[&alluxio::PROPERTIES, &alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN, &alluxio::EXTERNAL_ACCESS_CIDRS, &access::OIDC_ISSUER, &access::PASSWORDS, &access::GROUPS, &access::GRANTS, &access::RULES, &access::GROUPS_FILE, &access::LDAP_URL],
         "`open`, or `closed` to everything but the nodes. The ports have no authentication and show every property \
-         that Alluxio does not recognize as a credential, so close them if you set secret properties."),
+         that Alluxio does not recognize as a credential, so close them if you set secret properties or a login."),
     CatalogManagement(String, "static", &[&presto::DISTRIBUTION, &presto::VERSION, &presto::PACKAGE_URI],
         "With `dynamic`, Trino applies changes to CatalogFiles while running. With `static`, they replace the \
          coordinators and workers.").fixed(),
@@ -358,7 +358,7 @@ derived_parameters! {
          be in use until the old coordinator has drained."),
     NodeGeneration(Number, "0", &[],
         "Number of blue/green updates so far. Raising it by one creates new groups of coordinators and workers, which \
-         take over from the old ones. Never lower it.").fixed(),
+         take over from the old ones. Never lower it, and never raise it while AlluxioMode is `cluster`.").fixed(),
     ActiveSlots(String, "blue", &[], "`green` if NodeGeneration is odd, else `blue`.").until(5),
     PublicAddressSlots(String, "blue", &[&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP, &network::SUBNET_AUTO_ASSIGNS_PUBLIC_IP],
         "The value that ActiveSlots had when the cluster got its Elastic IP address.").until(5),

@@ -141,6 +141,17 @@ const OVERRIDES: &[(&str, &str)] = &[
         "`s3://` URI of a JSON file with Trino's system access control rules, instead of `Grants`. Default: none.",
     ),
     (
+        "AlluxioMode",
+        "Where the cache runs: `embedded` in Trino 464 or later, `cluster` in Alluxio's servers, and `tiered` in both, \
+         with Alluxio holding the folders of `AlluxioPreload`. The default, `cluster`, works with every engine, but \
+         allows no blue/green update.",
+    ),
+    (
+        "AlluxioS3RootMount",
+        "Existing S3 location to mount at the root of Alluxio, as `s3://bucket/directory` or `s3://bucket/`. The nodes \
+         read and write there.",
+    ),
+    (
         "AlluxioProperties",
         "Alluxio site properties as KEY=VALUE,KEY=VALUE. Escape a comma in a value as \\u002c. They override the \
          preconfigured properties. Put secret values in `AlluxioSecretProperties`. Default: none.",
