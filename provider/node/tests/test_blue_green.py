@@ -10,6 +10,7 @@ from starburst_node.blue_green import checks, comparison, stage
 from starburst_node.blue_green.handover import Handover
 from starburst_node.blue_green.takeover import Takeover
 from starburst_node.boot import access, run, storage, topology
+from starburst_node.boot.trino import _prepare_handover
 from starburst_node.decide import failover
 from starburst_node.errors import NodeError
 from starburst_node.facts import Slot
@@ -280,6 +281,14 @@ class NewCoordinator(OnNewCoordinator):
         for old, awaits in [([group(OLD[0])], True), ([deleted], False), ([group("a-Metastore-X")], False)]:
             self.aws.answers["describe-auto-scaling-groups"] = {"AutoScalingGroups": [own, *old]}
             self.assertEqual(topology.read(self.aws).awaits_handover, awaits)
+
+    def test_the_cache_mode_cluster_fails_the_boot(self):
+        self.patch("starburst_node.system.aws.Aws.stack")
+        place = replace(PLACE, awaits_handover=True)
+        for mode in ("tiered", "embedded"):
+            _prepare_handover(self.node, replace(COORDINATOR, mode=mode), place)
+        with self.assertRaisesRegex(NodeError, "AlluxioMode"):
+            _prepare_handover(self.node, replace(COORDINATOR, mode="cluster"), place)
 
     def test_a_problem_with_the_login_fails_the_boot(self):
         with self.assertRaisesRegex(NodeError, "passwords.dbt"):

@@ -29,6 +29,7 @@ from starburst_node.boot.topology import Topology
 from starburst_node.constants import CATALOGS_TAG
 from starburst_node.decide.catalogs import disabled, refused
 from starburst_node.engines.base import Engine
+from starburst_node.errors import NodeError
 from starburst_node.facts import Place, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.preload import routes
@@ -203,6 +204,9 @@ def _find_place(node: Node, settings: TrinoSettings, found: Topology) -> Place:
 
 def _prepare_handover(node: Node, settings: TrinoSettings, place: Place) -> None:
     node.begin("preparing the handover")
+    if settings.mode == "cluster":
+        # Each generation has its own Alluxio, so a query could miss a write. Only a manual update gets here.
+        raise NodeError("NodeGeneration cannot be raised while AlluxioMode is cluster")
     if settings.role == "worker":
         worker.redirect_to_own_coordinator(place)
         return
