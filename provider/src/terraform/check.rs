@@ -86,8 +86,8 @@ pub async fn validate(provider: &Provider, request: wire::Request) -> Vec<Diagno
     found
 }
 
-/// Refuses an empty write-only secret that would be sent: for a new cluster, or with a new version. `stored` is the state
-/// of the existing cluster, if any.
+/// Refuses an empty write-only secret that would be sent: for a new cluster, or with a new version. `stored` is the
+/// state of the existing cluster, if any.
 pub fn empty_secrets(config: &Value, stored: Option<&Value>) -> Result<(), Vec<Diagnostic>> {
     let before = tree::forms(stored.unwrap_or(&Value::Null), &CLUSTER);
     let mut found = Vec::new();

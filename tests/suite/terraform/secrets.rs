@@ -99,7 +99,8 @@ async fn an_empty_write_only_secret_keeps_the_stored_one_or_is_refused() -> Resu
         let found = stacks.filter(|stack| stack.name == STACK).map(|stack| format!("{:?}", stack.config.parameters));
         found.collect::<String>()
     });
-    assert_eq!(sent.matches(SECRET).count(), 2, "the stack keeps both secrets");
+    let property = format!("some.secret.value={SECRET}");
+    ensure!(sent.contains(&property) && sent.contains(&format!("\"{SECRET}\"")), "the stack has lost a secret");
     Ok(())
 }
 

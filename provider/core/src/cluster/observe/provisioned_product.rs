@@ -48,8 +48,8 @@ pub fn refuse(stack_arn: &str, action: Action) -> Result<(), Failure> {
     let summary = format!("stack {} belongs to the provisioned product {id} of Service Catalog", arn.name);
     let hint = match action {
         Action::Update => format!(
-            "change it there: {command}, with `Key=NAME,UsePreviousValue=true` for every other parameter; then refresh, \
-             and give the program the same values"
+            "change it there: {command}, with `Key=NAME,UsePreviousValue=true` for every other parameter; then \
+             refresh, and give the program the same values"
         ),
         Action::Delete => {
             format!("terminate it there: {command}; or remove it from the state, which leaves it running")
