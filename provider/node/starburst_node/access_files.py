@@ -23,7 +23,7 @@ from starburst_node.node import Node, tolerated
 from starburst_node.paths import KEYSTORE
 from starburst_node.proxy import service as proxy
 from starburst_node.relay import service as relay
-from starburst_node.render import access, grants, groups, login
+from starburst_node.render import access, grants, groups, login, properties
 from starburst_node.settings import CoordinatorSettings
 from starburst_node.system import certificates, files, login_server, network, rules_check, sealed, secrets
 from starburst_node.system.downloads import UPLOAD, Downloads, long_list
@@ -33,6 +33,8 @@ SAVED = paths.DATA / "access"
 OIDC = "presto.authentication.oidc"
 PASSWORDS = "presto.authentication.passwords"
 CONTROL = "presto.accessControl"
+# The page with the served certificates, for coordinators that join. Security groups can close the HTTPS port to them.
+CHAIN_PAGE = "chain"
 
 
 @dataclass
@@ -76,6 +78,8 @@ class AccessFiles:
         # Template version 4 saved "allow all".
         if self.good.rules == _text(grants.OPEN):
             self.good.rules = self.good.rules_source = ""
+        # During a boot, the chain of the coordinator that serves the clients.
+        self.serving_chain = ""
         self._refused_rules = ("", "")
         # Users who wait to join a group under custom rules. Either order of the two changes could widen their access.
         self._denied: set[str] = set()
@@ -174,15 +178,17 @@ class AccessFiles:
             addresses = f"{' '.join(sorted(network.devices()))}\n" if self._settings.internal_tls else ""
             if self.good.certificate:
                 files.update(KEYSTORE, self.good.certificate + addresses, reader="presto")
+                chain = properties.lines(certificates.CERTIFICATE.findall(self.good.certificate))
+                files.update(self._node.home / "public" / CHAIN_PAGE, chain, reader="")
 
     def _find_users(self, listed: AccessList, users: dict[str, str]) -> None:
-        """Adds each user's secret to `users`. The last good users stay if the list's object is unusable."""
+        """Adds each user's secret to `users`. The last good users stay if the list or its object is rejected."""
         try:
             text = long_list(self._node.aws, PASSWORDS, listed.passwords)
+            users |= login.password_secrets(json.loads(text or "{}"))
         except NodeError:
             users |= {user: secret for user, (secret, _) in self.good.passwords.items()}
             raise
-        users |= {user: one["passwordSecretArn"] for user, one in json.loads(text or "{}").items()}
         users |= {SUPERSET_USER: listed.superset_secret} if listed.superset_secret else {}
 
     def _take_groups_file(self, listed: AccessList) -> None:
@@ -201,7 +207,8 @@ class AccessFiles:
             raise NodeError("this coordinator keeps its groups until it is replaced")
         if listed.ldap:
             good.groups_of_file = ""
-        good.groups = groups.file(json.loads(long_list(self._node.aws, f"{CONTROL}.groups", listed.groups) or "{}"))
+        text = long_list(self._node.aws, f"{CONTROL}.groups", listed.groups)
+        good.groups = groups.file(groups.checked_input(json.loads(text or "{}")))
         is_used = str(login.GROUPS) in files.read(paths.TRINO_ETC / access.GROUP_PROVIDER)
         if good.wanted_groups and not is_used:
             raise NodeError("presto.coordinatorConfiguration also configures a group provider")
@@ -265,8 +272,9 @@ class AccessFiles:
         else:
             pem = certificates.keystore(values.read(listed.certificate_secret))
         flaw = certificates.flaw(pem, listed.name)
-        if not flaw and good.certificate not in ("", pem):
-            flaw = certificates.regression(pem, good.certificate)
+        current = self.serving_chain or good.certificate
+        if not flaw and current not in ("", pem):
+            flaw = certificates.regression(pem, current)
         # A flawed certificate is better than none: clients can choose to accept it.
         if not flaw or not good.certificate:
             proxy.set_certificate(pem)
@@ -296,6 +304,7 @@ class AccessFiles:
                 raise NodeError("presto.coordinatorConfiguration also configures access control")
             if not listed.rules:
                 wanted = json.loads(long_list(self._node.aws, f"{CONTROL}.grants", listed.grants) or "[]")
+                grants.check(wanted)
                 known = set(good.grants)
                 wanted = [one for one in wanted if has_groups or "user" in one or str(one) in known]
                 good.rules, good.grants = _text(grants.rules(wanted)), [str(one) for one in wanted]

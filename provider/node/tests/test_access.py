@@ -15,7 +15,8 @@ from starburst_node.constants import NODE_USER
 from starburst_node.errors import NodeError
 from starburst_node.node import Cluster
 from starburst_node.render import login
-from starburst_node.system import certificates, sealed
+from starburst_node.render.access import GROUP_PROVIDER
+from starburst_node.system import certificates, files, sealed
 from starburst_node.system.trino import Counts
 from starburst_node.watch.leaving import PATIENCE, Coordinator
 from tests.world import COORDINATOR, PLACE, OnNode
@@ -137,6 +138,38 @@ class LastGoodValues(OnCoordinator):
         self.assertIn("PRIVATE KEY", sealed.read(self.home / "SAVED", "shared"))
         self.assertEqual(sealed.read(self.home / "SAVED", "another"), "")
         self.assertNotIn("PRIVATE KEY", (self.home / "SAVED").read_text())
+
+
+class HandWrittenLists(OnCoordinator):
+    """A stack that is launched without the provider has unchecked parameters."""
+
+    def assert_rejected(self, line: str, name: str, values: list[object]) -> None:
+        self.patch("starburst_node.paths.TRINO_ETC", new=self.home)
+        files.write(self.home / GROUP_PROVIDER, str(login.GROUPS))
+        listed = replace(LISTED, grants=SALES, groups=json.dumps({"g": ["ben"]}))
+        self.assertEqual(self.files.take(listed), [])
+        written = (login.RULES, login.GROUPS, login.PASSWORDS)
+        before = [file.read_text() for file in written]
+        for value in values:
+            problems = self.files.take(replace(listed, **{line: json.dumps(value)}))
+            self.assertEqual([problem.partition(":")[0] for problem in problems], [name], value)
+            self.assertEqual([file.read_text() for file in written], before, value)
+
+    def test_grants(self) -> None:
+        grant = {"user": "ada", "tables": "hr.*.*", "allow": "read"}
+        changes = [{"allow": "none"}, {"allow": "WRITE"}, {"group": "g"}, {"columns": "id"}, {"user": 1}]
+        self.assert_rejected("grants", "presto.accessControl.grants", [{}, *([grant | one] for one in changes)])
+
+    def test_groups(self) -> None:
+        members = ["ada", {"ada": False}, ["ada,eve"], ["ada\nadmins:eve"], [1], None]
+        self.assert_rejected(
+            "groups", "presto.accessControl.groups", [[], {"g:a": ["b"]}, *({"g": m} for m in members)]
+        )
+
+    def test_passwords(self) -> None:
+        users = ["ada", {"passwordSecretArn": "ada", "disabled": True}, {"passwordSecretArn": ["ada"]}]
+        values = [[], {"a:b": {"passwordSecretArn": "ada"}}, *({"ada": user} for user in users)]
+        self.assert_rejected("passwords", "presto.authentication.passwords", values)
 
 
 class Revocations(OnCoordinator):

@@ -1,7 +1,10 @@
 """Renewals that clients would reject, and coordinators that join while a setting is rejected."""
 
+import os
 import subprocess
 import time
+from dataclasses import replace
+from unittest import mock
 
 from starburst_node.boot import access
 from starburst_node.errors import NodeError
@@ -10,7 +13,7 @@ from tests.test_access import EC, LISTED, NAME, SECURED, OnCoordinator, certific
 from tests.world import PLACE
 
 
-class Renewals(OnCoordinator):
+class WithAuthority(OnCoordinator):
     def issue(self, name, issuer="", *, days=30, usage="serverAuth", has_key=False):
         """Returns a certificate, and keeps it and its key in files with its name."""
         key = ["-key", f"{name}.key"] if has_key else ["-newkey", *EC, "-nodes", "-keyout", f"{name}.key"]
@@ -34,6 +37,8 @@ class Renewals(OnCoordinator):
         self.assertEqual(self.renew(self.leaf() + self.intermediate), "")
         self.served = (self.home / "KEYSTORE").read_text()
 
+
+class Renewals(WithAuthority):
     def test_a_worse_chain_is_rejected(self):
         short_lived = self.issue("short", "root", days=1)
         clock = self.patch("starburst_node.system.certificates.time", wraps=time)
@@ -56,9 +61,80 @@ class Renewals(OnCoordinator):
         self.assertEqual(self.renew(old + renewed + self.intermediate), "")
         self.assertIn(certificates.days_left((self.home / "KEYSTORE").read_text()), (19, 20))
 
+    def test_the_newest_certificate_of_several_keys_counts(self):
+        old, new = self.leaf(days=1), self.leaf(days=20)
+        for pem in [old + self.intermediate + new, new + old + self.intermediate + certificate("other.example")]:
+            self.assertEqual(self.renew(pem), "")
+            served = (self.home / "KEYSTORE").read_text()
+            self.assertTrue(served.startswith(certificates.CERTIFICATE.findall(new)[0]))
+            self.assertEqual(certificates.KEY.findall(served), certificates.KEY.findall(new))
+            self.assertNotIn(certificates.CERTIFICATE.findall(old)[0], served)
+
+    def test_every_level_of_the_chain_must_stay(self):
+        lower, other = self.issue("lower", "intermediate"), self.issue("other", "intermediate")
+        self.assertEqual(self.renew(self.leaf("lower") + lower + self.intermediate), "")
+        for pem in [self.leaf("lower") + lower, self.leaf("other") + other, self.leaf("other") + lower + self.root]:
+            self.assertIn("store the full chain", self.renew(pem))
+
+    def test_an_issuer_with_the_same_name_and_another_key_is_rejected(self):
+        with_new_key = self.issue("intermediate", "root")
+        self.assertIn("store the full chain", self.renew(self.leaf() + self.intermediate))
+        self.assertEqual(self.renew(self.leaf() + self.intermediate + with_new_key), "")
+
+    def test_a_new_authority_and_a_shorter_path_to_the_root_are_served(self):
+        self.issue("next-root")
+        of_next_root = self.issue("next", "next-root")
+        for pem in [self.leaf("next") + of_next_root, self.leaf("next-root")]:
+            self.assertEqual(self.renew(pem), "")
+
+    def test_a_cross_signed_root_can_be_dropped(self):
+        (self.home / "public-roots").write_text(self.root)
+        self.issue("old-root")
+        cross_signed = self.issue("root", "old-root", has_key=True)
+        for roots, ending in [("public-roots", ""), ("none", self.root)]:
+            with mock.patch.dict(os.environ, SSL_CERT_FILE=str(self.home / roots)):
+                self.assertEqual(self.renew(self.leaf() + self.intermediate + cross_signed), "")
+                self.assertEqual(self.renew(self.leaf() + self.intermediate + ending), "")
+
+    def test_an_expired_cross_signed_root_can_stay_or_go(self):
+        self.issue("old-root")
+        cross_signed = self.issue("root", "old-root", days=1, has_key=True)
+        clock = self.patch("starburst_node.system.certificates.time", wraps=time)
+        clock.time.return_value = time.time() + 2 * certificates.DAY
+        for ending in [cross_signed, ""]:
+            self.assertEqual(self.renew(self.leaf() + self.intermediate + ending), "")
+
+    def test_a_first_certificate_must_be_for_servers(self):
+        (self.home / "SAVED").unlink()
+        self.assertIn("not for server authentication", self.renew(self.leaf(usage="clientAuth") + self.intermediate))
+
+
+class JoiningCoordinator(WithAuthority):
+    def test_it_rejects_what_the_serving_one_rejects(self):
+        published = (self.home / "public/chain").read_text()
+        self.assertEqual(published.split(), "\n".join(certificates.CERTIFICATE.findall(self.served)).split())
+        self.patch("starburst_node.boot.access.LIST_PORT", new=self.serve({"/chain": published}))
+        self.patch("starburst_node.boot.access.PERMISSION_SECONDS", new=0)
+        # The security groups can close the HTTPS port between coordinators.
+        self.patch("starburst_node.system.web.listens", return_value=False)
+        self.patch("starburst_node.access_files.AccessFiles.read_list", return_value=LISTED)
+        added = replace(PLACE, client_address="127.0.0.1")
+        for place in [added, replace(added, coordinators=(added.address,), awaits_handover=True)]:
+            (self.home / "SAVED").unlink()
+            for pem, reason in [(self.leaf(), "full chain"), (self.leaf(usage="clientAuth"), "server authentication")]:
+                self.secrets["tls"] = pem
+                # The next instance gets the same volume.
+                for _ in range(2):
+                    self.assertRaisesRegex(
+                        NodeError, reason, access.take_at_boot, self.node, SECURED, place, self.start()
+                    )
+            self.secrets["tls"] = self.leaf() + self.intermediate
+            access.take_at_boot(self.node, SECURED, place, self.start())
+
 
 class NewSlot(OnCoordinator):
     def boot(self, *, is_other_serving):
+        self.patch("starburst_node.system.web.answer", return_value="")
         self.patch("starburst_node.boot.access.PERMISSION_SECONDS", new=0)
         self.patch("starburst_node.system.web.listens", return_value=is_other_serving)
         self.patch("starburst_node.access_files.AccessFiles.read_list", return_value=LISTED)

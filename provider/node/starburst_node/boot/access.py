@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from starburst_node.access_files import OIDC, AccessFiles
+from starburst_node.access_files import CHAIN_PAGE, OIDC, AccessFiles
+from starburst_node.constants import LIST_PORT
 from starburst_node.errors import NodeError
 from starburst_node.facts import Place
 from starburst_node.node import Node, tolerated
@@ -48,14 +49,17 @@ def ldap_group_provider(node: Node, settings: CoordinatorSettings) -> str:
 def take_at_boot(node: Node, settings: CoordinatorSettings, place: Place, taken: AccessFiles) -> None:
     """A new slot has no last good values, so a problem would lock out users whom another coordinator still serves."""
     is_new_slot = not taken.good.certificate
+    if place.awaits_handover or (is_new_slot and place.coordinators != (place.address,)):
+        taken.serving_chain = web.answer(f"http://{place.client_address}:{LIST_PORT}/{CHAIN_PAGE}", 3)
     has_problems = not take_list(node, taken) or bool(settings.oidc_issuer and not taken.metadata)
-    if place.awaits_handover:
-        require_all_settings(settings, taken)
-    elif is_new_slot and has_problems and web.listens(place.client_address, settings.https_port):
+    if place.awaits_handover or (
+        is_new_slot and has_problems and (taken.serving_chain or web.listens(place.client_address, settings.https_port))
+    ):
         try:
             require_all_settings(settings, taken)
         except NodeError:
-            taken.forget()
+            if is_new_slot:
+                taken.forget()
             raise
 
 

@@ -57,6 +57,19 @@ def patterns(tables: str) -> list[str]:
     ]
 
 
+def check(grants: object) -> None:
+    """Rejects what the provider would. In a stack that was launched without it, the JSON is written by hand."""
+    if not isinstance(grants, list):
+        raise NodeError("the value is not a list")
+    for number, grant in enumerate(grants, 1):
+        if not isinstance(grant, dict) or set(grant) not in ({"user", "tables", "allow"}, {"group", "tables", "allow"}):
+            raise NodeError(f"grant {number} must have only the keys tables, allow, and either user or group")
+        if not all(isinstance(value, str) for value in grant.values()):
+            raise NodeError(f"grant {number} has a value that is not a string")
+        if grant["allow"] not in ("read", "write"):
+            raise NodeError(f"grant {number} must allow read or write")
+
+
 def rules(grants: Iterable[Mapping[str, str]]) -> Rules:
     """Denies all that the grants do not allow."""
     made: Rules = {"catalogs": [], "schemas": [], "tables": [], "procedures": [], "queries": [{"allow": ["execute"]}]}

@@ -30,6 +30,18 @@ def _is_group(line: str) -> bool:
     return bool(colon and group.strip()) and not re.search("[ \t,]#", line) and not NOT_IN_NAMES.search(names)
 
 
+def checked_input(groups: object) -> dict[str, list[str]]:
+    """Rejects JSON that would give other groups or members than it names."""
+    if not isinstance(groups, dict):
+        raise NodeError("the value is not an object")
+    for number, (name, members) in enumerate(groups.items(), 1):
+        if not isinstance(members, list) or not all(isinstance(member, str) for member in members):
+            raise NodeError(f"group {number} is not a list of user names")
+        if ":" in name or re.search("[,\r\n]", "".join([name, *members])):
+            raise NodeError(f"group {number} has a colon in its name, or a comma or line break in any name")
+    return groups
+
+
 def file(groups: Mapping[str, list[str]]) -> str:
     return properties.lines(f"{name}:{','.join(members)}" for name, members in groups.items() if members)
 

@@ -23,6 +23,7 @@ AUTHENTICATOR = f"{OWN_ETC}/passwords.properties"
 # OAuth properties from the user's folder. Trino rejects them until OAuth is enabled.
 OF_FOLDER = f"{OWN_ETC}/oauth2.properties"
 RELAY_PORT = 39997
+SECRET_KEY = "passwordSecretArn"
 RELAY = f"http://127.0.0.1:{RELAY_PORT}"
 # Trino's reload interval for these files and the certificate.
 REFRESH_SECONDS = 2
@@ -54,6 +55,18 @@ def password_hash(shared_secret: str, user: str, password: str) -> str:
     """Returns PBKDF2 in Trino's format. The salt is secret and deterministic, so the file is stable."""
     salt = hmac.digest(shared_secret.encode(), f"salt of {user}".encode(), "sha256")[:16]
     return f"{ITERATIONS}:{salt.hex()}:{hashlib.pbkdf2_hmac('sha1', password.encode(), salt, ITERATIONS).hex()}"
+
+
+def password_secrets(users: object) -> dict[str, str]:
+    """Returns each user's secret from the input's JSON, and rejects any other content."""
+    if not isinstance(users, dict):
+        raise NodeError("the value is not an object")
+    for number, (name, user) in enumerate(users.items(), 1):
+        if not isinstance(user, dict) or [*user] != [SECRET_KEY] or not isinstance(user[SECRET_KEY], str):
+            raise NodeError(f"user {number} must have only the key {SECRET_KEY}, with a string")
+        if re.search("[:\r\n]", name):
+            raise NodeError(f"the name of user {number} has a colon or a line break")
+    return {name: user[SECRET_KEY] for name, user in users.items()}
 
 
 def password_file(hashes: Mapping[str, str]) -> str:

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import re
 import socket
 import ssl
 import tempfile
 import time
+from functools import lru_cache
 from pathlib import Path
 from secrets import token_hex
 
@@ -25,28 +27,24 @@ DAY = 24 * 3600
 def keystore(pem: str, passphrase: str = "") -> str:
     """Returns the chain and its key in the form that Trino reads."""
     pem = normalized(pem)
-    chain, key = CERTIFICATE.findall(pem), KEY.search(pem)
+    chain = CERTIFICATE.findall(pem)
     if not chain:
         raise NodeError("it contains no certificate in PEM format")
-    if not key:
-        raise NodeError("it contains no private key in PEM format")
+    keys = _private_keys(pem, passphrase)
     try:
-        plain = _openssl(key[0], "pkey", "-passin", "env:PASSPHRASE", passphrase=passphrase)
-    except process.ProcessError:
-        raise NodeError("its private key is damaged or has a passphrase") from None
-    try:
-        public_keys = [_openssl(certificate, "x509", "-noout", "-pubkey") for certificate in chain]
+        public_keys = {certificate: _x509(certificate, "-pubkey") for certificate in chain}
     except process.ProcessError:
         raise NodeError("one of its certificates is damaged") from None
-    own = _openssl(plain, "pkey", "-pubout")
-    if own not in public_keys:
+    leaves = [certificate for public in keys for certificate in chain if public_keys[certificate] == public]
+    if not leaves:
         raise NodeError("its private key belongs to another certificate")
-    if not KEY_OF_TRINO.search(_openssl(own, "pkey", "-pubin", "-noout", "-text_pub")):
+    # A renewal may be appended to the old certificate, with or without a new key.
+    leaves = [leaf for leaf in leaves if public_keys[leaf] == public_keys[leaves[0]] or _renews(leaf, leaves[0])]
+    newest = max(leaves, key=lambda leaf: _validity(leaf)[1])
+    if not KEY_OF_TRINO.search(_openssl(public_keys[newest], "pkey", "-pubin", "-noout", "-text_pub")):
         raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
-    # A renewal may be appended to the old certificate of the same key.
-    leaves = [certificate for certificate, public in zip(chain, public_keys) if public == own]
-    newest = max(leaves, key=lambda leaf: _validity(leaf)[1]) if len(leaves) > 1 else leaves[0]
-    return "\n".join([newest, *(certificate for certificate in chain if certificate not in leaves), plain])
+    others = (certificate for certificate in chain if certificate not in leaves)
+    return "\n".join([newest, *others, keys[public_keys[newest]]])
 
 
 def flaw(pem: str, name: str) -> str:
@@ -58,19 +56,26 @@ def flaw(pem: str, name: str) -> str:
         return "the certificate is not valid yet"
     if name and not any(_matches(listed, name.lower().removesuffix(".")) for listed in _names(pem)):
         return f"the certificate is not for {name}"
+    usage = _x509(pem, "-ext", "extendedKeyUsage")
+    if "Usage" in usage and "Server Authentication" not in usage and "Any Extended" not in usage:
+        return "the certificate is not for server authentication"
+    issuers = [certificate for certificate in CERTIFICATE.findall(pem) if _subject(certificate) == _issuer(pem)]
+    if issuers and all(map(_has_expired, issuers)):
+        return "the certificate of its issuer has expired"
     return ""
 
 
 def regression(pem: str, current: str) -> str:
     """Returns why clients that accept the current chain would reject a new one, if they would."""
-    usage = _openssl(pem, "x509", "-noout", "-ext", "extendedKeyUsage")
-    if "Usage" in usage and "Server Authentication" not in usage and "Any Extended" not in usage:
-        return "the certificate is not for server authentication"
-    issuers = _issuers(pem)
-    if issuers and all(_validity(issuer)[1] < time.time() for issuer in issuers):
-        return "the certificate of its issuer has expired"
-    if not issuers and any(len(set(_subject_and_issuer(issuer))) == 2 for issuer in _issuers(current)):
-        return "the certificate of its issuer is missing: store the full chain"
+    new, old = _signed_chain(pem), _signed_chain(current)
+    missing = set(map(_issuer, new)) - set(map(_subject, new))
+    intermediates = {_subject(one) for one in old[1:] if _subject(one) != _issuer(one)}
+    roots = set(map(_issuer, old)) - intermediates
+    # Without any chain, even an unknown issuer is probably an intermediate: CAs alternate between several.
+    is_cut = missing & intermediates or (missing and intermediates and len(new) == 1)
+    # A cross-signed root looks like an intermediate, but clients have it.
+    if is_cut and not missing & roots and not any(map(_is_signed_by_public_root, new)):
+        return "the certificate of an issuer is missing or outdated: store the full chain, with the root"
     return ""
 
 
@@ -114,29 +119,86 @@ def export(aws: Aws, arn: str) -> str:
     )
 
 
+def _private_keys(pem: str, passphrase: str) -> dict[str, str]:
+    """Returns the readable keys by their public keys."""
+    found, keys = KEY.findall(pem), {}
+    if not found:
+        raise NodeError("it contains no private key in PEM format")
+    for key in found:
+        with contextlib.suppress(process.ProcessError):
+            plain = _openssl(key, "pkey", "-passin", "env:PASSPHRASE", passphrase=passphrase)
+            keys[_openssl(plain, "pkey", "-pubout")] = plain
+    if not keys:
+        raise NodeError("its private key is damaged or has a passphrase")
+    return keys
+
+
+def _renews(certificate: str, other: str) -> bool:
+    """A secret can also have the key of a CA, or of another server."""
+    own, others = (_names(one) or [_subject(one)] for one in (certificate, other))
+    return not set(own).isdisjoint(others)
+
+
+def _signed_chain(pem: str) -> list[str]:
+    """Returns the first certificate, and the unexpired ones that sign it directly or through others."""
+    leaf, *others = CERTIFICATE.findall(pem)
+    found = [leaf]
+    # The loop also visits what it appends.
+    for certificate in found:
+        named = [other for other in others if other not in found and _subject(other) == _issuer(certificate)]
+        found += [issuer for issuer in named if not _has_expired(issuer) and _signs(issuer, certificate)]
+    return found
+
+
+def _signs(issuer: str, certificate: str) -> bool:
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "issuer").write_text(issuer)
+        return _verifies(certificate, "-trusted", f"{folder}/issuer", "-partial_chain", "-no_check_time")
+
+
+def _is_signed_by_public_root(certificate: str) -> bool:
+    """Uses the operating system's roots."""
+    return _verifies(certificate, "-verify_depth", "0")
+
+
+def _verifies(certificate: str, *options: str) -> bool:
+    try:
+        _openssl(certificate, "verify", "-ignore_critical", *options)
+    except process.ProcessError:
+        return False
+    return True
+
+
 def _validity(pem: str) -> tuple[float, float]:
-    dates = dict(line.split("=") for line in _openssl(pem, "x509", "-noout", "-dates").splitlines())
+    dates = dict(line.split("=") for line in _x509(pem, "-dates").splitlines())
     return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
 
 
-def _issuers(pem: str) -> list[str]:
-    """Returns the certificates of a chain that have the name of the first one's issuer."""
-    chain = {certificate: _subject_and_issuer(certificate) for certificate in CERTIFICATE.findall(pem)}
-    wanted = next(iter(chain.values()))[1]
-    return [certificate for certificate, (subject, _) in chain.items() if subject == wanted]
+def _has_expired(pem: str) -> bool:
+    return _validity(pem)[1] < time.time()
 
 
-def _subject_and_issuer(pem: str) -> list[str]:
-    return _openssl(pem, "x509", "-noout", "-subject_hash", "-issuer_hash").split()
+def _subject(pem: str) -> str:
+    return _x509(pem, "-subject_hash", "-issuer_hash").split()[0]
+
+
+def _issuer(pem: str) -> str:
+    return _x509(pem, "-subject_hash", "-issuer_hash").split()[1]
 
 
 def _names(pem: str) -> list[str]:
     """Clients no longer look at the common name."""
-    return re.findall(r"DNS:([^,\s]+)", _openssl(pem, "x509", "-noout", "-ext", "subjectAltName"))
+    return re.findall(r"DNS:([^,\s]+)", _x509(pem, "-ext", "subjectAltName"))
 
 
 def _matches(listed: str, name: str) -> bool:
     return listed.lower() in (name, f"*.{name.partition('.')[2]}")
+
+
+@lru_cache(maxsize=256)
+def _x509(pem: str, *options: str) -> str:
+    """Shows fields of the first certificate. Each poll asks for the same ones."""
+    return _openssl(pem, "x509", "-noout", *options)
 
 
 def _openssl(stdin: str, *arguments: str, passphrase: str = "") -> str:
