@@ -60,7 +60,7 @@ pub static ACCESS_NOT_APPLIED: Code = Code::new(
     "the coordinators did not apply an access setting",
     "The stack was updated, but a certificate, password or rules file is invalid, or the coordinators could not read \
      it. They keep the last good value of that input, or deny all tables if they had no rules before. Every update \
-     fails until the problem is solved.",
+     fails until the problem is solved, and a replacement is refused.",
     "Correct the secret or the input that the message names. Coordinators pick up a corrected secret automatically.",
 );
 

@@ -9,7 +9,7 @@ use starburst_tests::support::pulumi::{REGION, STACK, updated};
 use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
 
-use super::{UPDATED, made, secured};
+use super::{UPDATED, made, secret, secured};
 use crate::parity::both::{Both, Outcome};
 use crate::preview_warnings::says;
 use crate::rolling::world::planned;
@@ -78,6 +78,34 @@ async fn every_update_fails_until_a_refusal_is_resolved() -> Result<()> {
         assert_eq!(both.apply(&operational).await?, UNCHANGED);
         assert_eq!(nodes(&both.pulumi.simulator), before);
     }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_replacement_is_refused_while_it_would_get_a_rejected_setting() -> Result<()> {
+    const REFUSAL: &str = "a new cluster has no last good value";
+    let mut both = made(&secured()).await?;
+    let replaced = with(secured(), "/ec2/rolePath", json!("/analytics/"));
+    let keyless = "presto.https.certificateSecretArn: it contains no private key in PEM format";
+    let other_name = "presto.https.certificateSecretArn: the certificate is not for trino.corp.example";
+    let password = "presto.authentication.passwords.dbt: its secret does not exist";
+    let name = json!("sql.corp.example");
+    for (problem, input, value, is_refused) in [
+        (keyless, "/presto/https/certificateSecretArn", secret("next"), false),
+        (other_name, "/presto/dns/name", name.clone(), false),
+        (password, "/presto/authentication/passwords/dbt/passwordSecretArn", secret("next"), false),
+        (password, "/presto/authentication/passwords/ben", json!({ "passwordSecretArn": secret("ben") }), true),
+        ("presto.authentication.oidc.issuer: no answer", "/presto/dns/name", name.clone(), false),
+        (keyless, "/presto/dns/name", name, true),
+    ] {
+        report(&both, problem, "");
+        both.refresh().await?;
+        let shown = both.previewed(&with(replaced.clone(), input, value)).await?;
+        ensure!(shown.contains(REFUSAL) == is_refused, "{problem}, {input}: {shown}");
+    }
+    let outcome = both.apply(&replaced).await?;
+    ensure!(matches!(&outcome, Outcome::Failed(codes) if codes.contains("SB4007")), "{outcome:?}");
+    assert_eq!(both.changes(), Vec::<String>::new());
     Ok(())
 }
 

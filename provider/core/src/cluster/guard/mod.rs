@@ -7,6 +7,7 @@
 //! | ownership: a taken name, Service Catalog | yes | yes | yes | yes | |
 //! | `stack.preventReplacement` | | another template | yes | | |
 //! | termination protection | | | yes | yes | |
+//! | access settings that the coordinators reject | | | yes | | |
 //! | rules of other security groups, policies that others attached | | | a warning | yes | |
 //! | the plan's errors, and preflight | yes | yes | of the new cluster | | |
 //! | [files changed since a saved plan](PlannedFiles) | yes | yes | yes | | |
@@ -18,6 +19,7 @@ mod files;
 mod launches;
 mod protection;
 mod referenced_groups;
+mod rejected_access;
 pub(super) mod request;
 mod shortened;
 mod successor;
@@ -98,12 +100,13 @@ pub(super) async fn replacement(
     }
     may_change(context, prior, Action::Delete).await?;
     let old = existing_stack(context.prior_ports, &prior.id).await?;
-    let protections = old.map(|stack| protection::of_replacement(&stack, inputs, &change.replace)).unwrap_or_default();
+    let mut errors = old.map(|stack| protection::of_replacement(&stack, inputs, &change.replace)).unwrap_or_default();
+    errors.extend(rejected_access::of_replacement(prior, inputs));
     let requester = Requester { replaces: Replaces::Only([prior.id.clone()].into()), ..context.requester.clone() };
     match new_cluster(Context { requester: &requester, ..context }, inputs).await {
-        Ok(facts) => refuse(protections).map(|()| facts),
-        Err(failure) if protections.is_empty() => Err(failure),
-        Err(failure) => Err(Failure::invalid([protections, failure.violations].concat())),
+        Ok(facts) => refuse(errors).map(|()| facts),
+        Err(failure) if errors.is_empty() => Err(failure),
+        Err(failure) => Err(Failure::invalid([errors, failure.violations].concat())),
     }
 }
 
