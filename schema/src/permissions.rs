@@ -132,8 +132,14 @@ pub static PLUGIN: &[Permission] = &[
     },
     need(
         "References",
-        "checking that the configured certificate, hosted zone, KMS keys and managed policies exist",
-        &["acm:DescribeCertificate", "iam:GetPolicy", "kms:DescribeKey", "route53:GetHostedZone"],
+        "checking that the configured certificate, hosted zone, KMS keys and managed policies can be used",
+        &[
+            "acm:DescribeCertificate",
+            "iam:GetPolicy",
+            "kms:DescribeKey",
+            "route53:GetHostedZone",
+            "route53:ListResourceRecordSets",
+        ],
     ),
     need(
         "Roles",

@@ -43,6 +43,7 @@ const ELSEWHERE: &[(&str, &str)] = &[
     ("logs:FilterLogEvents", "the commands logs and queries"),
     ("route53:GetHostedZone", "first_cluster"),
     ("route53:ListHostedZonesByVPC", "company"),
+    ("route53:ListResourceRecordSets", "replacement"),
     ("s3:DeleteObject", "template_delivery: a template from a bucket"),
     ("s3:GetObject", "template_delivery: a template from a bucket"),
     ("s3:PutObject", "template_delivery: a template from a bucket"),

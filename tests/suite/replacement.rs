@@ -4,9 +4,10 @@ use anyhow::{Result, ensure};
 use fake_aws::seed;
 use serde_json::{Value as Json, json};
 use starburst_tests::support::pulumi::{Bench, REGION, created};
+use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
 
-use crate::parity::both::{Both, isolated, named_cluster};
+use crate::parity::both::{Both, Outcome, isolated, named_cluster};
 use crate::parity::rows::OWN_TEMPLATE;
 use crate::preview_warnings::says;
 
@@ -57,6 +58,37 @@ async fn the_old_cluster_goes_first_where_both_would_collide() -> Result<()> {
         let (deletes_first, output) = order(&before, &after).await?;
         ensure!(deletes_first, "{reason}");
         says(&output, &["the old one is deleted first", reason])?;
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_record_of_the_user_stops_a_replacement_but_that_of_the_stack_does_not() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let set_records = |both: &Both, records: &[(&str, &str)]| {
+        for simulator in both.simulators() {
+            simulator.with(|state| {
+                for zone in state.zones.values_mut() {
+                    let keys = records.iter().map(|(name, kind)| (format!("{name}.corp.example."), (*kind).to_owned()));
+                    zone.records = keys.map(|key| (key, Vec::new())).collect();
+                }
+            });
+        }
+    };
+    let named = with(named_cluster(), "/presto/dns", json!({ "name": "trino.corp.example" }));
+    both.apply(&named).await?;
+    let with_zone = with(named, "/presto/dns/hostedZoneId", json!(seed::HOSTED_ZONE));
+    let replaced = with(with_zone.clone(), "/ec2/rolePath", json!("/analytics/"));
+    set_records(&both, &[("trino", "CNAME")]);
+    says(&both.previewed(&with_zone).await?, &["SB1199", "a record of type CNAME for trino.corp.example"])?;
+    set_records(&both, &[("trino", "A")]);
+    assert_eq!(both.apply(&replaced).await?, Outcome::failed("SB1199"));
+
+    set_records(&both, &[("trino", "TXT"), ("www", "A")]);
+    assert_eq!(both.apply(&replaced).await?, Outcome::Done(Action::Replace));
+    for program in [with(with_zone, "/ec2/rolePath", json!("/data/")), renamed(&replaced)] {
+        let shown = both.previewed(&program).await?;
+        ensure!(shown.contains("a new stack replaces") && !shown.contains("SB1199"), "{shown}");
     }
     Ok(())
 }

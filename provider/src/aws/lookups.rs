@@ -15,6 +15,8 @@ use super::{AwsConfig, Redactor};
 
 /// A page has 100 hosted zones.
 const MAX_ZONE_PAGES: usize = 100;
+/// Route 53 lists the records from a name on, sorted by type. So the first ones include any A or CNAME record.
+const MAX_RECORDS: i32 = 10;
 
 /// Certificate Manager, Route 53, KMS and IAM.
 pub struct LookupClients {
@@ -73,6 +75,16 @@ impl Lookups for LookupClients {
         let client = route53(&sdk);
         let response = client.get_hosted_zone().id(id).send().await.map_err(|error| failures.call(ACTION, &error))?;
         response.hosted_zone.map(|zone| zone.name).ok_or_else(|| failures.incomplete(ACTION, "hosted zone"))
+    }
+
+    async fn record_types(&self, zone_id: &str, name: &str) -> CallResult<Vec<String>> {
+        let Some((sdk, failures)) = self.service("route53") else { return NoLookups.record_types(zone_id, name).await };
+        let client = route53(&sdk);
+        let call = client.list_resource_record_sets().hosted_zone_id(zone_id).start_record_name(name);
+        let page = call.max_items(MAX_RECORDS).send().await;
+        let records = page.map_err(|error| failures.call("ListResourceRecordSets", &error))?.resource_record_sets;
+        let named = records.iter().filter(|record| record.name.trim_end_matches('.').eq_ignore_ascii_case(name));
+        Ok(named.map(|record| record.r#type.as_str().to_owned()).collect())
     }
 
     async fn private_zones(&self, vpc_id: &str) -> CallResult<Vec<String>> {

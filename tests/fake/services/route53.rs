@@ -4,13 +4,19 @@ use serde_json::{Value, json};
 
 use crate::company::{CENTRAL_ZONES, PLATFORM_ACCOUNT};
 use crate::error::{Answer, ApiError};
+use crate::resources::records::Zone;
 use crate::stacks::checks::get;
 use crate::state::{AccountRegion, State};
 
 /// Handles a call.
 pub fn call(w: &mut State, place: &AccountRegion, action: &str, p: &Value) -> Answer {
     if action == "GetHostedZone" {
-        return zone(w, p);
+        let id = get(p, "Id");
+        let name = &zone(w, &id)?.name;
+        return Ok(json!({ "HostedZone": { "Id": format!("/hostedzone/{id}"), "Name": name, "CallerReference": id } }));
+    }
+    if action == "ListResourceRecordSets" {
+        return records(w, p);
     }
     let region = w.region(&AccountRegion { region: get(p, "vpcregion"), ..place.clone() });
     let vpc = get(p, "vpcid");
@@ -22,9 +28,20 @@ pub fn call(w: &mut State, place: &AccountRegion, action: &str, p: &Value) -> An
     Ok(json!({ "HostedZoneSummaries": Vec::from_iter(summaries), "MaxItems": 100 }))
 }
 
-fn zone(w: &State, p: &Value) -> Answer {
-    let id = get(p, "Id");
-    let missing = || ApiError::new(404, "NoSuchHostedZone", format!("No hosted zone found with ID: {id}"));
-    let zone = w.zones.get(&id).ok_or_else(missing)?;
-    Ok(json!({ "HostedZone": { "Id": format!("/hostedzone/{id}"), "Name": zone.name, "CallerReference": id } }))
+fn zone<'a>(w: &'a State, id: &str) -> Result<&'a Zone, ApiError> {
+    w.zones.get(id).ok_or_else(|| ApiError::new(404, "NoSuchHostedZone", format!("No hosted zone found with ID: {id}")))
+}
+
+/// Returns the text by which Route 53 sorts a name, such as `example.corp.trino.`.
+fn reversed(name: &str) -> String {
+    let labels: Vec<&str> = name.trim_end_matches('.').rsplit('.').collect();
+    format!("{}.", labels.join(".").to_lowercase())
+}
+
+fn records(w: &State, p: &Value) -> Answer {
+    let (start, most) = (reversed(&get(p, "name")), get(p, "maxitems").parse::<usize>().unwrap_or(300));
+    let mut keys = Vec::from_iter(zone(w, &get(p, "Id"))?.records.keys().filter(|(name, _)| reversed(name) >= start));
+    keys.sort_by_key(|(name, _)| reversed(name));
+    let sets = Vec::from_iter(keys.iter().take(most).map(|(name, kind)| json!({ "Name": name, "Type": kind })));
+    Ok(json!({ "ResourceRecordSets": sets, "IsTruncated": keys.len() > most, "MaxItems": most }))
 }

@@ -122,6 +122,11 @@ pub async fn handle(
             let params = query::parse(parts.uri.query().unwrap_or_default().as_bytes());
             Call { service, action: "ListHostedZonesByVPC".to_owned(), params, caller }
         }
+        None if service == "route53" && parts.uri.path().ends_with("/rrset") => {
+            let mut params = query::parse(parts.uri.query().unwrap_or_default().as_bytes());
+            params["Id"] = serde_json::json!(parts.uri.path().rsplit('/').nth(1));
+            Call { service, action: "ListResourceRecordSets".to_owned(), params, caller }
+        }
         None if service == "route53" => {
             let params = serde_json::json!({ "Id": parts.uri.path().rsplit('/').next() });
             Call { service, action: "GetHostedZone".to_owned(), params, caller }

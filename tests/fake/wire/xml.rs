@@ -80,7 +80,11 @@ pub fn query_error(error: &ApiError, namespace: &str, request: &str) -> String {
 /// Returns the response of a REST service.
 #[must_use]
 pub fn rest(root: &str, answer: &Value) -> String {
-    let item = if root == "ListHostedZonesByVPCResponse" { "HostedZoneSummary" } else { "member" };
+    let item = match root {
+        "ListHostedZonesByVPCResponse" => "HostedZoneSummary",
+        "ListResourceRecordSetsResponse" => "ResourceRecordSet",
+        _ => "member",
+    };
     format!("<{root}>{}</{root}>", members(answer, item))
 }
 

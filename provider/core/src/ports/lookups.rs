@@ -44,6 +44,10 @@ pub trait Lookups: Send + Sync {
     async fn zone_name(&self, _id: &str) -> CallResult<String> {
         unsupported("route53:GetHostedZone")
     }
+    /// Returns the types of the records with this name in a hosted zone, such as `A`. The name has no final dot.
+    async fn record_types(&self, _zone_id: &str, _name: &str) -> CallResult<Vec<String>> {
+        unsupported("route53:ListResourceRecordSets")
+    }
     /// Returns the domains of a VPC's private hosted zones, in any account. Those of AWS services are left out.
     async fn private_zones(&self, _vpc_id: &str) -> CallResult<Vec<String>> {
         unsupported("route53:ListHostedZonesByVPC")

@@ -235,7 +235,7 @@ pub async fn preflight(
         property_values::rules(ports, &case, &mut found).await;
         quotas::rules(&case, &mut found);
         user_data::rules(&case, &mut found);
-        references::rules(ports, &case, &mut found).await;
+        references::rules(context, &case, &mut found).await;
         other_clusters::rules(ports, &case, requester, &mut found).await;
         nat::rules(ports, &case, &mut found).await;
         known_bugs::rules(&case, &mut found);

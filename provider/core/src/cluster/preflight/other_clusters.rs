@@ -60,7 +60,8 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, requester: &Requester, fou
     }
 }
 
-fn record_of(inputs: &Inputs) -> Option<(String, String)> {
+/// Returns the hosted zone and the name of the record that a cluster creates.
+pub fn record_of(inputs: &Inputs) -> Option<(String, String)> {
     Some((inputs.text(&DNS_HOSTED_ZONE_ID)?, domain(&inputs.text(&DNS_NAME)?)))
 }
 

@@ -10,10 +10,13 @@ use starburst_schema::fields::{ec2, presto, s3};
 use starburst_schema::{FIELDS, Field};
 
 use super::Case;
+use super::other_clusters::record_of;
 use super::reads::CONCURRENT_CALLS;
-use crate::cluster::Inputs;
+use crate::cluster::api::{Context, Replaces};
+use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::inputs::{marks, passwords};
 use crate::cluster::validate::Violations;
+use crate::cluster::{Inputs, account};
 use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::{CallErrorKind, CallResult, Certificate, Key, Ports};
@@ -27,7 +30,8 @@ type Problem = (String, &'static str);
 type Checked = (Path, CallResult<Option<Problem>>);
 
 /// Checks the references that this change adds.
-pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
+pub async fn rules(context: Context<'_>, case: &Case<'_>, found: &mut Violations) {
+    let ports = context.ports;
     let name = case.inputs.text(&presto::DNS_NAME).map(|name| domain(&name));
     let changed = |field: &Field| {
         case.inputs.text(field).filter(|_| case.plan.touches(field) || case.plan.touches(&presto::DNS_NAME))
@@ -38,7 +42,11 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
     };
     let zone = async {
         let read = ports.lookups.zone_name(&changed(&presto::DNS_HOSTED_ZONE_ID)?).await;
-        Some((Path::from(&presto::DNS_HOSTED_ZONE_ID), read.map(|zone| of_zone(&domain(&zone), name.as_deref()?))))
+        let problem = match read.map(|zone| of_zone(&domain(&zone), name.as_deref()?)) {
+            Ok(None) => existing_record(context, case).await,
+            other => other,
+        };
+        Some((Path::from(&presto::DNS_HOSTED_ZONE_ID), problem))
     };
     let keys = join_all([&ec2::KMS_KEY_ID, &s3::SERVER_SIDE_ENCRYPTION].map(|field| key(ports, case, field)));
     let (secrets, certificate, zone, keys, policies) =
@@ -61,6 +69,50 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
         };
         found.warn_at(code, path, Message::new(message), Message::new(instead));
     }
+}
+
+/// Finds a record that is in the way of the cluster's. CloudFormation does not overwrite one.
+async fn existing_record(context: Context<'_>, case: &Case<'_>) -> CallResult<Option<Problem>> {
+    let Some(record) = record_of(case.inputs) else { return Ok(None) };
+    let (zone_id, name) = &record;
+    let types = context.ports.lookups.record_types(zone_id, name).await?;
+    let Some(kind) = types.into_iter().find(|kind| kind == "A" || kind == "CNAME") else { return Ok(None) };
+    // The stack that is updated, or the one with this name: a create resumes or replaces it, or is refused.
+    let own = case.prior.map(|prior| &prior.id).or(case.read.existing_stack.as_ref().map(|stack| &stack.id));
+    if let Some(id) = own
+        && may_own(context.ports, id, &record).await
+    {
+        return Ok(None);
+    }
+    if let Replaces::Only(replaced) = &context.requester.replaces {
+        for id in replaced {
+            if may_own(context.prior_ports, id, &record).await {
+                return Ok(None);
+            }
+        }
+    }
+    Ok(Some((
+        format!("the zone already has a record of type {kind} for {name}, so the stack cannot create its own"),
+        "delete that record first, or leave out the hosted zone",
+    )))
+}
+
+/// Returns whether a record may belong to this stack. It may if the stack cannot be read.
+async fn may_own(ports: Ports<'_>, stack_id: &str, record: &(String, String)) -> bool {
+    if account::same_region(ports, stack_id).is_err() {
+        return true;
+    }
+    let stack = match ports.cloud_formation.describe_stack(stack_id).await {
+        Ok(Some(stack)) => stack,
+        Ok(None) => return false,
+        Err(_) => return true,
+    };
+    if let Some(own) = record_of(&inputs_of(&stack)) {
+        return own == *record;
+    }
+    // A custom template can create records without those parameters.
+    let Ok(resources) = ports.cloud_formation.stack_resources(stack_id).await else { return true };
+    resources.iter().any(|resource| resource.resource_type.starts_with("AWS::Route53::RecordSet"))
 }
 
 async fn key(ports: Ports<'_>, case: &Case<'_>, field: &Field) -> Option<Checked> {
