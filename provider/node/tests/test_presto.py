@@ -40,19 +40,21 @@ class Presto(unittest.TestCase):
         )
         self.assertEqual(PRESTODB.caches(catalogs.parse(listed)), {"a": "hive", "b": "hive"})
 
+    def test_a_catalog_that_enables_the_cache_keeps_its_settings(self):
+        for own, expected in [
+            (["cache.enabled=true"], True),
+            (["cache.type=ALLUXIO"], True),
+            (["cache.enabled=FALSE"], False),
+            (["cache.enabled=true", "cache.type=FILE_MERGE"], False),
+            (["cache.enabled=true", "hive.s3.iam-role=arn"], False),
+        ]:
+            config = properties.read(catalogs.file(context("tiered"), "a", ["connector.name=hive", "!s3", *own]))
+            self.assertEqual({"cache.type", "cache.base-directory"} <= config.keys(), expected, own)
+
     def test_the_users_restrictions_stay(self):
         hive = {"connector.name": "hive"}
         self.assertEqual(PRESTODB.catalog(hive | {"hive.allow-drop-table": "false"})["hive.allow-drop-table"], "false")
         self.assertNotIn("hive.allow-drop-table", PRESTODB.catalog(hive | {"hive.security": "read-only"}))
-
-    def test_only_hive_reads_parquet_by_column_name(self):
-        name = "hive.parquet.use-column-names"
-        for config, expected in [
-            ({"connector.name": "hive", "hive.security": "read-only"}, "true"),
-            ({"connector.name": "hive", name: "false"}, "false"),
-            ({"connector.name": "iceberg"}, None),
-        ]:
-            self.assertEqual(PRESTODB.catalog(config).get(name), expected)
 
     def test_custom_access_control_overrides_conflicting_defaults(self):
         name, text = "catalog/hive.properties", catalogs.file(context("tiered"), "hive", ["connector.name=hive", "!s3"])

@@ -2,12 +2,12 @@
 
 from dataclasses import replace
 
-from starburst_node import paths, releases
+from starburst_node import engines, paths, releases
 from starburst_node.boot import s3_routes
 from starburst_node.errors import NodeError
 from starburst_node.node import Cluster
 from starburst_node.preload import routes
-from starburst_node.render import catalogs
+from starburst_node.render import catalogs, properties
 from starburst_node.system import files
 from starburst_node.system.process import ProcessError
 from tests.test_presto import PRESTODB
@@ -34,6 +34,24 @@ class OwnSettings(OnNode):
         files.write(self.home / "catalog/lake.properties", text)
         s3_routes.configure(SETTINGS, Cluster(PLACE, engine, [], has_keys=True), "key")
         return files.read(self.home / "catalog/lake.properties")
+
+    def test_every_hive_catalog_of_presto_gets_the_safe_defaults(self):
+        names = ("hive.parquet.use-column-names", "hive.ignore-table-bucketing")
+        generated = catalogs.file(
+            replace(CONTEXT, engine=PRESTODB), "lake", ["connector.name=hive", "hive.security=read-only"]
+        )
+        of_folder = "connector.name = hive-hadoop2 "
+        for engine, text, expected in [
+            (PRESTODB, generated, ["true", "true"]),
+            (PRESTODB, of_folder, ["true", "true"]),
+            (PRESTODB, f"{generated}{names[0]}=false\n", ["false", "true"]),
+            (PRESTODB, f"{of_folder}\n{names[1]}: false\n", ["true", "false"]),
+            (PRESTODB, "connector.name=iceberg\n", [None, None]),
+            (engines.create("prestosql", 350), of_folder, ["true", None]),
+            (releases.trino(435), of_folder, [None, None]),
+        ]:
+            config = properties.read(self.after_boot(text, engine))
+            self.assertEqual([config.get(name) for name in names], expected, text)
 
     def test_catalog_with_own_s3_settings_bypasses_alluxio(self):
         for line in [KMS, "s3.aws-access-key=own\n", "s3.endpoint=https://own\n", "s3.canned-acl=PRIVATE\n"]:

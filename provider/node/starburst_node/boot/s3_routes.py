@@ -1,4 +1,4 @@
-"""Decides how catalogs reach S3 and Alluxio, once the user's folder and script have changed their files."""
+"""Adds defaults and the routes to S3 and Alluxio to catalogs, once the user's folder and script have changed them."""
 
 from __future__ import annotations
 
@@ -30,7 +30,8 @@ def configure(settings: TrinoSettings, cluster: Cluster, access_key: str) -> Non
         jar.unlink()
     texts = {file: files.read(file) for file in paths.TRINO_ETC.glob("catalog/*.properties")}
     for file, text in texts.items():
-        texts[file] = encryption.for_catalog(settings, cluster.engine, text)
+        with_defaults = catalogs.with_hive_defaults(cluster.engine, text)
+        texts[file] = encryption.for_catalog(settings, cluster.engine, with_defaults)
         if texts[file] != text:
             files.write_as("presto", file, texts[file])
     if not settings.has_alluxio:

@@ -82,8 +82,6 @@ class Engine:
         connector, translated = config.get("connector.name"), dict(config)
         if connector == "hive":
             translated["connector.name"] = "hive-hadoop2"
-            # By position, a file with another order of columns gives wrong values. Trino and Hive use the names.
-            translated.setdefault("hive.parquet.use-column-names", "true")
             if config.get("hive.security", "legacy") == "legacy":
                 return {f"hive.allow-{change}": "true" for change in HIVE_CHANGES} | translated
         if connector == "mysql":
@@ -91,6 +89,11 @@ class Engine:
             if mode in MYSQL_TLS:
                 translated["connection-url"] += MYSQL_TLS[mode]
         return ({"allow-drop-table": "true"} if connector in ("mysql", "postgresql") else {}) | translated
+
+    def hive_defaults(self) -> dict[str, str]:
+        """Returns the properties that prevent wrong results in a catalog of the connector `hive-hadoop2`."""
+        # By position, a file with another order of columns gives wrong values. Trino and Hive use the names.
+        return {"hive.parquet.use-column-names": "true"}
 
     def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
         """Returns the name of the cache that each cached catalog uses inside the engine."""

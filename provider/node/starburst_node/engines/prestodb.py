@@ -64,6 +64,11 @@ class PrestoDbEngine(Engine):
             translated["iceberg.rest.uri"] = uri
         return translated
 
+    def hive_defaults(self) -> dict[str, str]:
+        # It lacks the hash of `bucketing_version=2`, Hive 3's default, so filters and joins would miss most rows
+        # (github.com/prestodb/presto/issues/25148). This property does not change what it writes.
+        return super().hive_defaults() | {"hive.ignore-table-bucketing": "true"}
+
     def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
         return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}
 

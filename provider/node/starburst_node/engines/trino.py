@@ -28,6 +28,9 @@ class TrinoEngine(Engine):
     def catalog(self, config: Mapping[str, str]) -> dict[str, str]:
         return dict(config)
 
+    def hive_defaults(self) -> dict[str, str]:
+        return {}
+
     def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
         is_shared = self.supports("shared-file-cache")
         return {name: "" if is_shared else name for name, lines in catalogs.items() if trino_cache.is_cached(lines)}

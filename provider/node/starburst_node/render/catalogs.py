@@ -132,6 +132,14 @@ def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
     return encryption.for_catalog(context.settings, context.engine, properties.write(context.engine.catalog(config)))
 
 
+def with_hive_defaults(engine: Engine, text: str) -> str:
+    """Adds the defaults that a catalog's final file does not set, wherever the file came from."""
+    config = properties.read(text)
+    missing = {name: value for name, value in engine.hive_defaults().items() if name not in config}
+    is_hive = config.get("connector.name", "").strip() == "hive-hadoop2"
+    return properties.replaced(text, missing) if is_hive and missing else text
+
+
 def _s3_tables(engine: Engine) -> dict[str, str]:
     signing = {"security": "SIGV4"} if engine.supports("sigv4-security") else {"sigv4-enabled": "true"}
     rest = {**signing, "signing-name": "s3tables", "view-endpoints-enabled": "false"}

@@ -6,6 +6,7 @@ Listings, metastore entries and ORC footers are not cached, because changes by o
 from __future__ import annotations
 
 from starburst_node import paths
+from starburst_node.render import properties
 
 CONNECTORS = ("hive", "iceberg")
 # The cache would serve these catalogs the files that others have read.
@@ -14,7 +15,10 @@ OWN_ACCESS = ("hive.s3.iam-role", "hive.s3.aws-access-key", "hive.s3.security-ma
 
 def name_for(lines: list[str]) -> str:
     """Returns the cache of a catalog, if any. All catalogs of one connector share it."""
-    if "!s3" not in lines or any(line.startswith(("cache.enabled=", *OWN_ACCESS)) for line in lines):
+    own = properties.read(properties.lines(lines))
+    enabled = own.get("cache.enabled", "").strip().lower()
+    opts_out = enabled == "false" or (enabled == "true" and "cache.type" in own)
+    if "!s3" not in lines or opts_out or any(name.startswith(OWN_ACCESS) for name in own):
         return ""
     return next((name for name in CONNECTORS if f"connector.name={name}" in lines), "")
 
