@@ -51,7 +51,9 @@ async fn a_change_of_the_distribution_is_a_restart_in_both_directions() -> Resul
         (named_cluster(), "from PrestoDB 0.287 to Trino 483", json!(483)),
     ] {
         let program = with_superset(program);
-        says(&both.previewed(&program).await?, &["the whole cluster restarts", change, "Superset"])?;
+        let preview = both.previewed(&program).await?;
+        says(&preview, &["the whole cluster restarts", change, "Superset"])?;
+        assert_eq!(preview.contains("(ACID) Hive tables appear empty"), version.is_null(), "{preview}");
         assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Update));
         assert_eq!(both.state()?["presto"]["version"], version);
         assert_eq!(both.parameter("CatalogManagement") == "dynamic", !version.is_null());
@@ -133,6 +135,71 @@ async fn only_older_templates_hide_tables_outside_the_root_mount() -> Result<()>
     Ok(())
 }
 
+/// Returns a cluster on a release of PrestoDB, with AWS Glue as its metastore and one catalog.
+fn with_catalog(release: &str, catalog: &Json) -> Json {
+    let presto = json!({ "distribution": "prestodb", "release": release, "packageSha256": "a".repeat(64) });
+    let program = with(with_engine(presto), "/hiveMetastore", json!({ "type": "glue" }));
+    with(program, "/catalogs", json!({ "lake": catalog }))
+}
+
+#[tokio::test]
+async fn wrong_results_of_delta_tables_are_reported_by_release() -> Result<()> {
+    let (typed, by_name) = (json!({ "delta": {} }), json!({ "connector": { "name": "delta" } }));
+    let mut both = Both::instant().await?;
+    for (release, catalog, expected) in [
+        ("0.288", &typed, [false, false]),
+        ("0.289", &typed, [true, true]),
+        ("0.297", &by_name, [true, true]),
+        ("0.298", &typed, [true, false]),
+    ] {
+        let preview = both.previewed(&with_catalog(release, catalog)).await?;
+        let found = ["prestodb/presto#27435", "prestodb/presto#27483"].map(|issue| preview.contains(issue));
+        assert_eq!(found, expected, "{release}: {preview}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn every_iceberg_catalog_that_can_lose_commits_is_reported() -> Result<()> {
+    let on_prestodb = |iceberg: Json| with_catalog("0.297", &json!({ "iceberg": iceberg }));
+    let in_hive = on_prestodb(json!({ "metastore": "thrift://metastore.example.com:9083" }));
+    let prestosql =
+        json!({ "distribution": "prestosql", "packageUri": "s3://analytics-data/presto-server-350.tar.gz" });
+    let mut both = Both::instant().await?;
+    for (program, warns) in [
+        (on_prestodb(json!({})), true),
+        (on_prestodb(json!({ "properties": { "hive.metastore": "glue" } })), true),
+        (on_prestodb(json!({ "properties": { "iceberg.catalog.type": "HIVE", "hive.metastore": "glue" } })), true),
+        (with_catalog("0.297", &json!({ "hive": {} })), false),
+        (with(in_hive.clone(), "/presto", prestosql), true),
+        (in_hive, false),
+    ] {
+        let preview = both.previewed(&program).await?;
+        assert_eq!(preview.contains("SB1171"), warns, "{program}: {preview}");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn the_preview_explains_the_cache_switch_of_prestodb() -> Result<()> {
+    let hive =
+        |release: &str, properties: Json| with_catalog(release, &json!({ "hive": { "properties": properties } }));
+    let mut both = Both::instant().await?;
+    let of_trino = hive("0.296", json!({ "fs.cache.enabled": "false" }));
+    says(&both.previewed(&of_trino).await?, &["set cache.enabled to false"])?;
+    let role = "arn:aws:iam::210987654321:role/lake";
+    for (program, warns) in [
+        (hive("0.296", json!({ "cache.enabled": "true" })), false),
+        (hive("0.296", json!({ "cache.enabled": "true", "hive.s3.iam-role": role })), true),
+        (hive("0.288", json!({ "cache.enabled": "false", "hive.s3.iam-role": role })), false),
+        (with(hive("0.296", json!({ "cache.enabled": "true" })), "/alluxio/mode", json!("cluster")), true),
+    ] {
+        let preview = both.previewed(&program).await?;
+        assert_eq!(preview.contains("its reads fail"), warns, "{program}: {preview}");
+    }
+    Ok(())
+}
+
 #[test]
 fn previews_name_the_risks_of_prestodb() -> Result<()> {
     let old = Program::default()
@@ -146,7 +213,11 @@ fn previews_name_the_risks_of_prestodb() -> Result<()> {
         client.preview(&program.with("presto.release", "0.297"))?.shows("give each table one writer")?;
         client.preview(&old)?.shows("give each table one writer")?;
         client.apply(&old)?.success()?;
-        client.preview(&program)?.shows("Parquet files by name")?.shows("pause writes during this update")?;
+        client
+            .preview(&program)?
+            .shows("Parquet files by name")?
+            .shows("now ignore buckets")?
+            .shows("pause writes during this update")?;
         client.preview(&old.with("ec2.workerCount", 3))?.success()?.lacks("SB1171")?;
         client.preview(&old.with("catalogs.bench.tpch", json!({})))?.shows("until all workers are replaced")?;
         client.preview(&old.with("presto.release", "0.297"))?.refused("the SHA-256 of the old one")?;

@@ -127,7 +127,8 @@ impl Engine {
     }
 
     /// Returns its release number, or 0 if that is unknown.
-    pub(super) const fn release(self) -> u32 {
+    #[must_use]
+    pub const fn release(self) -> u32 {
         self.release
     }
 

@@ -83,6 +83,8 @@ pub enum Feature {
     FourBatches,
     /// Nodes skip comments and quoted text when they decide whether a check only reads.
     CommentsInChecks,
+    /// Hive catalogs of PrestoDB ignore buckets when they read.
+    IgnoresBuckets,
     /// Hive catalogs of PrestoDB and PrestoSQL find the columns of Parquet files by name.
     ParquetColumnNames,
     /// Coordinators of PrestoDB commit to an Iceberg table in AWS Glue only if it is unchanged.
@@ -132,6 +134,7 @@ impl Feature {
             | Self::TaskMemory
             | Self::FourBatches
             | Self::CommentsInChecks
+            | Self::IgnoresBuckets
             | Self::ParquetColumnNames
             | Self::ConditionalGlueCommits => 6,
         }

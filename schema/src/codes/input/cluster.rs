@@ -539,9 +539,10 @@ pub static COMMITS_UNSAFE: Code = Code::new(
     "a catalog can lose commits",
     "Only one of two writers may commit a version of a table. Alluxio ignores that condition for Delta Lake, and \
      PrestoDB does not set it for Iceberg tables in AWS Glue. Nodes add it for PrestoDB 0.287 to 0.296, from template \
-     version 6 on.",
+     version 6 on. PrestoSQL takes no lock for any Iceberg table.",
     "Let a Delta Lake catalog use S3 directly, as a `delta` catalog in `catalogs` does. With PrestoDB, use such a \
-     release and template version, give each table one writer, or use a Hive metastore.",
+     release and template version, give each table one writer, or use a Hive metastore. With PrestoSQL, run one write \
+     to each table at a time.",
 );
 
 /// A placeholder stands for a password that the stack does not have.
@@ -562,13 +563,13 @@ pub static LONG_COORDINATOR_DRAIN: Code = Code::new(
     "Run the update while no long query runs, or use a shorter drain timeout for it.",
 );
 
-/// A known bug in the Trino release can affect a catalog.
+/// A known bug in the engine's release can affect a catalog.
 pub static TRINO_FAULT: Code = Code::new(
     1191,
-    "the Trino release has a known bug that can affect this catalog",
-    "A later release fixes a bug that loses, duplicates or exposes data. The warning appears when the catalog is new, \
-     or when the release or `presto.exchangeUri` changes. It covers only the most serious bugs in the release notes.",
-    "Read the issue in the warning. If it affects your tables, set `presto.version` to a release that fixes it.",
+    "the engine's release has a known bug that can affect this catalog",
+    "The bug loses, duplicates, misreads or exposes data. The warning appears when the catalog is new, or when the \
+     release or `presto.exchangeUri` changes. It covers only the most serious bugs.",
+    "Read the issue in the warning. If it affects your tables, use a release or an engine without the bug.",
 );
 
 /// All ports are open between the nodes.

@@ -74,12 +74,19 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
                        older files; to read by position as before, set hive.parquet.use-column-names to false";
         let reads_by_name = after.trino_release().is_none() && plan.template.adds(Feature::ParquetColumnNames);
         notes.add(NoteTopic::Defaults, reads_by_name.then(|| Message::new(by_name)));
+        let no_buckets = "Hive catalogs now ignore buckets when they read, because PrestoDB misreads those of Hive 3; \
+                          queries of the column $bucket fail unless you set hive.ignore-table-bucketing to false";
+        let ignores_buckets = after.is_prestodb() && plan.template.adds(Feature::IgnoresBuckets);
+        notes.add(NoteTopic::Defaults, ignores_buckets.then(|| Message::new(no_buckets)));
         return notes;
     }
     let drivers = format!(
         "the engine changes from {before} to {after}: clients need its driver, and views may have to be created again"
     );
     notes.add(Harm::LostAccess, [Message::new(drivers)]);
+    let hive_tables = "on PrestoDB, transactional (ACID) Hive tables appear empty, and an insert into a table with \
+                       bucketing_version=2 writes rows to the wrong buckets";
+    notes.add(NoteTopic::Effects, after.is_prestodb().then(|| Message::new(hive_tables)));
     let files = [&presto::COORDINATOR_CONFIGURATION, &presto::WORKER_CONFIGURATION, &presto::BOOTSTRAP_SCRIPT];
     let kept = files.into_iter().filter(|field| inputs.is_written(field) && !plan.touches(field)).map(Path::from);
     let catalogs = inputs.value(&CATALOGS);

@@ -248,7 +248,7 @@ const BUGS: [(RangeInclusive<u32>, &str); 21] = [
     (1..=5, "a full or damaged Alluxio journal keeps every new coordinator from booting"),
     (5..=5, "a read of a preloaded Hive table can fail while it is written"),
     (1..=5, "with a metastore node, a crash during a commit can lock an Iceberg table forever"),
-    (5..=5, "PrestoDB reads the columns of Parquet files by position, which can give wrong values"),
+    (5..=5, "PrestoDB reads Parquet columns by position and misreads Hive 3's buckets, which gives wrong results"),
 ];
 
 /// Warns that the stack stays on an older version, and lists the bugs that an upgrade fixes.

@@ -1,6 +1,6 @@
 //! Finds settings, in folders and in `catalogs`, that belong to another distribution.
 
-use starburst_schema::codes::input::UNSUPPORTED_BY_ENGINE;
+use starburst_schema::codes::input::{CATALOG_INCOMPLETE, UNSUPPORTED_BY_ENGINE};
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::presto;
 
@@ -8,7 +8,8 @@ use super::Case;
 use super::configuration::is_catalog;
 use super::server_config::CONFIG;
 use crate::cluster::inputs::access::has_login;
-use crate::cluster::inputs::connectors::connectors;
+use crate::cluster::inputs::cache::CacheMode;
+use crate::cluster::inputs::connectors::{Connector, connectors};
 use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
@@ -16,9 +17,10 @@ use crate::path::Path;
 use crate::ports::LocalEntry;
 use crate::template::{Engine, Feature};
 
-/// Prefixes of properties that only Trino has, and what to do instead.
-const OF_TRINO: [(&str, &str); 6] = [
+/// Prefixes of properties that only Trino has, and what to do instead. The first match counts.
+const OF_TRINO: [(&str, &str); 7] = [
     ("iceberg.rest-catalog.", "use the property that starts with iceberg.rest."),
+    ("fs.cache.enabled", "remove it; to exclude a catalog from PrestoDB's cache, set cache.enabled to false"),
     ("fs.", "remove it"),
     ("s3.", "use the property that starts with hive.s3."),
     ("catalog.management", "remove it"),
@@ -34,6 +36,9 @@ const OF_PRESTODB: [(&str, &str); 4] = [
 ];
 /// Trino's names of connectors, and Presto's. Nodes translate those of `catalogs`.
 const CONNECTORS: [(&str, &str); 2] = [("hive", "hive-hadoop2"), ("delta_lake", "delta")];
+/// Prefixes of the properties with which a catalog of PrestoDB gets no cache. Must match `render/prestodb_cache.py`.
+const OWN_ACCESS: [&str; 4] =
+    ["hive.s3.iam-role", "hive.s3.aws-access-key", "hive.s3.security-mapping", "hive.aws.security-mapping"];
 /// PrestoDB reads only one of each, and passwords need both.
 const LOGIN_FILES: [&str; 2] = ["etc/password-authenticator.properties", "etc/access-control.properties"];
 
@@ -72,6 +77,25 @@ pub fn of_catalogs(case: &Case<'_>, found: &mut Violations) {
                 check(case, &connector.path().key(key).key(name), "the catalog", (name, value), true, found);
             }
         }
+        cache_without_type(case, &connector, found);
+    }
+}
+
+/// Warns of a catalog that enables PrestoDB's cache where nodes set up none.
+fn cache_without_type(case: &Case<'_>, connector: &Connector<'_>, found: &mut Violations) {
+    let is_enabled = connector
+        .pairs("properties")
+        .any(|(name, value)| name == "cache.enabled" && value.eq_ignore_ascii_case("true"));
+    let has_own_access = connector
+        .pairs("properties")
+        .chain(connector.pairs("secretProperties"))
+        .any(|(name, _)| OWN_ACCESS.iter().any(|prefix| name.starts_with(prefix)));
+    let gets_none = has_own_access || case.plan.cache_mode == Some(CacheMode::Cluster);
+    if case.engine.is_some_and(Engine::is_prestodb) && is_enabled && gets_none && !connector.sets("cache.type") {
+        let message =
+            Message::new("nodes give this catalog no cache inside PrestoDB, so with cache.enabled its reads fail");
+        let path = connector.path().key("properties").key("cache.enabled");
+        found.warn_at(&CATALOG_INCOMPLETE, path, message, Message::new("remove this property"));
     }
 }
 
