@@ -20,6 +20,7 @@ OIDC = replace(
 )
 METADATA = {f"{name}_endpoint": f"https://login.example/{name}" for name in ("authorization", "token", "userinfo")}
 PATTERN = f"{login.OAUTH}.user-mapping.pattern"
+IS_OF_ACCESS = re.compile("authenticat|access-control")
 
 
 class Grants(OnNode):
@@ -98,6 +99,29 @@ class Logins(OnNode):
             else:
                 value = self.config(line)[name]
                 self.assertTrue("mine" in value if name in extended else value == "mine", name)
+
+    def test_a_system_property_counts_like_a_line_of_config_properties(self) -> None:
+        """Trino prefers system properties, which the launcher takes from these files."""
+        for name in filter(IS_OF_ACCESS.search, self.config()):
+            expected = self.config(f"{name}=mi\\\\ne\n")[name]
+            for file, line in [("node.properties", f"{name}=mi\\\\ne\n"), ("jvm.config", f" -D{name}=mi\\ne\n")]:
+                etc = self.etc({file: line})
+                self.assertNotIn(name, etc[file])
+                self.assertEqual(properties.read(etc["config.properties"])[name], expected, name)
+
+    def test_node_properties_win_and_other_java_options_stay(self) -> None:
+        name, others = "access-control.config-files", "-Xss2M\n-Dother=1\n"
+        etc = self.etc({"node.properties": f"{name}=first\n", "jvm.config": f"-D{name}=second\n{others}"})
+        self.assertEqual(etc["jvm.config"], others)
+        self.assertRegex(properties.read(etc["config.properties"])[name], "^first,.*/node-rules.properties$")
+
+    def test_a_listener_in_a_system_property_keeps_the_query_log(self) -> None:
+        name = "event-listener.config-files"
+        self.patch("starburst_node.relay.service.prepare", return_value="key")
+        of_folder = {"config.properties": "", "jvm.config": f"-D{name}=mine\n"}
+        etc = access.etc_files(replace(COORDINATOR, query_log="group"), of_folder, None, "shared")
+        self.assertNotIn(name, etc["jvm.config"])
+        self.assertRegex(properties.read(etc["config.properties"])[name], "^mine,.*/query-log.properties$")
 
     def test_each_file_of_a_folder_takes_effect_or_is_reserved(self) -> None:
         for name in {*self.etc({}), "rules.json", "passwords", "groups"} - {"config.properties"}:

@@ -10,7 +10,7 @@ from starburst_node.errors import NodeError
 from starburst_node.facts import Place
 from starburst_node.node import Node, tolerated
 from starburst_node.relay import service as relay
-from starburst_node.render import access, limits, login, query_log
+from starburst_node.render import access, limits, login, query_log, server_properties
 from starburst_node.settings import CoordinatorSettings
 from starburst_node.system import secrets, waiting, web
 
@@ -22,7 +22,7 @@ def etc_files(
     settings: CoordinatorSettings, etc: Mapping[str, str], taken: AccessFiles | None, shared_secret: str
 ) -> dict[str, str]:
     """Returns all of `etc`. Runs after the user's folder is merged, so that cannot disable the login."""
-    files = {**etc, **limits.files(settings)}
+    files = server_properties.moved_to_config(etc, _extended_properties(settings)) | limits.files(settings)
     relay_key = relay.prepare() if settings.has_relay else ""
     if taken and settings.login:
         files["config.properties"] = login.with_passwords(files["config.properties"], shared_secret)
@@ -36,6 +36,13 @@ def etc_files(
             files["config.properties"] = login.with_oidc(files["config.properties"], oauth)
     files |= access.of_coordinator(settings, files)
     return files | (query_log.files(files, relay_key) if settings.query_log else {})
+
+
+def _extended_properties(settings: CoordinatorSettings) -> tuple[str, ...]:
+    """Returns the prefixes of the folder's properties that the node reads or extends in config.properties."""
+    # Trino rejects OAuth properties in that file unless OAuth is enabled.
+    oauth = [f"{login.OAUTH}."] if settings.oidc_issuer else []
+    return (access.CONFIG_FILES, query_log.LISTENERS, "http-server.authentication.type", *oauth)
 
 
 def ldap_group_provider(node: Node, settings: CoordinatorSettings) -> str:

@@ -10,15 +10,12 @@ from fnmatch import fnmatchcase
 from starburst_node import tables
 from starburst_node.errors import NodeError
 from starburst_node.paths import S3_MAPPING
-from starburst_node.render import encryption, prestodb_cache, properties
+from starburst_node.render import encryption, prestodb_cache, properties, server_properties
 from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
 from starburst_node.render.catalogs import METASTORE_TIMEOUT_NAME, OLD_METASTORE_TIMEOUT_NAME
 from starburst_node.render.limits import ANY_MEMORY
 from starburst_node.render.trino_cache import SECURITY_MAPPING
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
-
-# Trino's server property files.
-OF_SERVER = ("config.properties", "node.properties")
 
 
 def ignored(settings: TrinoSettings, folder: Mapping[str, str]) -> list[str]:
@@ -27,7 +24,7 @@ def ignored(settings: TrinoSettings, folder: Mapping[str, str]) -> list[str]:
     if isinstance(settings, CoordinatorSettings):
         applies |= {"https": settings.has_https, "login": settings.login, "oidc": bool(settings.oidc_issuer)}
     reserved = [name for when, _, *names in tables.rows("reserved") if applies.get(when) for name in names]
-    written = {name: value for file in OF_SERVER for name, value in properties.read(folder.get(file, "")).items()}
+    written = server_properties.effective(folder)
     # A discovery URI with HTTPS stays: it is part of TLS between nodes.
     if "https:" in written.get("discovery.uri", ""):
         del written["discovery.uri"]
@@ -56,7 +53,7 @@ def merge(settings: TrinoSettings, own: Mapping[str, str], folder: Mapping[str, 
     """The user's properties win name by name, lines of jvm.config are added, and other files replace the node's."""
     left_out = ignored(settings, folder)
     kept = {name: text for name, text in folder.items() if f"etc/{name}" not in left_out}
-    kept |= {name: properties.without(kept[name], left_out) for name in OF_SERVER if name in kept}
+    kept = server_properties.without(kept, left_out)
     own = {
         name: _without_conflicting_cache(text, kept.get(name, ""), has_own_mapping=S3_MAPPING.name in kept)
         for name, text in own.items()
