@@ -53,6 +53,36 @@ fn a_misnamed_file_is_reported() -> Result<()> {
     })
 }
 
+#[test]
+fn a_path_that_trino_needs_to_start_is_an_error() -> Result<()> {
+    on_both(|client| {
+        for (name, text, words) in [
+            ("node.properties", "plugin.dir=/usr/lib/trino/plugin", "names /usr/lib/trino/plugin"),
+            ("access-control.properties", "security.config-file=etc/rules.json", "names etc/rules.json"),
+            ("resource-groups.properties", "resource-groups.config-file=etc/queues", "is not valid JSON"),
+        ] {
+            let (_folder, program) = with_files(&Program::default(), &[(name, text), ("queues", "{},")])?;
+            client.preview(&program)?.refused(words)?;
+            client.preview(&program.with("presto.bootstrapScript", "s3://analytics-data/boot.sh"))?.success()?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn the_group_file_of_a_folder_is_checked_and_compared() -> Result<()> {
+    let provider = ("group-provider.properties", "group-provider.name=file\nfile.group-file=etc/teams.txt");
+    let with_teams = |text: &str| with_files(&Program::default(), &[provider, ("teams.txt", text)]);
+    let (_first, first) = with_teams("bi:ada,ben")?;
+    let (_wrong, wrong) = with_teams("# teams\nbi:ada;ben")?;
+    let (_next, next) = with_teams("bi:ada")?;
+    on_both(|client| {
+        client.apply(&first)?.success()?;
+        client.preview(&wrong)?.refused("`etc/teams.txt`: line 2 has a semicolon")?;
+        client.preview(&next)?.success()?.shows("bi: - member ben").map(drop)
+    })
+}
+
 fn with_groups(folder: &TempDir, text: &str) -> Result<Program> {
     let file = folder.path().join("groups.txt");
     fs::write(&file, text)?;
@@ -79,7 +109,11 @@ fn a_wrong_line_of_a_group_file_is_named() -> Result<()> {
         for (text, warning) in [("", "puts no user"), ("bi:ada ben", "with a space"), ("bi:x:7:ada", "/etc/group")] {
             client.preview(&with_groups(&folder, text)?)?.success()?.shows(warning)?;
         }
-        Ok(())
+        let doubtful = "bi:\u{200b}ada\n\u{feff}bi:ada\nbi:'ada'\nbi:[ada, ben]\nbi:ada\u{ff0c}ben\nbi:ben#sales\n";
+        let preview = client.preview(&with_groups(&folder, doubtful)?)?.success()?;
+        let preview = preview.shows("line 1 has an invisible")?.shows("also line 2")?;
+        let preview = preview.shows("line 3 has quotation marks or brackets")?.shows("also line 4")?;
+        preview.shows("line 5 has a separator")?.shows("line 6 has a #").map(drop)
     })
 }
 
@@ -95,6 +129,7 @@ fn the_preview_names_who_leaves_a_group_file() -> Result<()> {
             .shows("bi: + member dan")?
             .shows("ops: - member cleo")?
             .lacks("member eve")?;
+        client.preview(&with_groups(&folder, "bi:\u{200b}ada\n")?)?.shows(r"bi: + member \u200bada")?;
         client.preview(&with_groups(&folder, "ops:cleo\nbi:eve,ben,ada\n")?)?.shows("the same members")?;
         let removed = with_groups(&folder, "")?.with(GROUPS_FILE, Json::Null);
         client.preview(&removed)?.shows("bi: - member ada").map(drop)

@@ -5,13 +5,14 @@ use anyhow::{Result, anyhow, ensure};
 use fake_aws::seed;
 use serde_json::{Value as Json, json};
 use starburst_core::ports::{LocalEntry, LocalFiles as _};
+use starburst_core::stack::token::sha256;
 use starburst_core::template::reserved;
 use starburst_provider::files::ProgramFiles;
 use starburst_tests::support::pulumi::REGION;
 use starburst_tests::support::with;
 
-use super::{made, secured};
-use crate::parity::both::{Both, named_cluster};
+use super::{UPDATED, made, secured};
+use crate::parity::both::{Both, Outcome, named_cluster};
 use crate::preview_warnings::{says, with_folder};
 
 const PATTERN: &str = "http-server.authentication.oauth2.user-mapping.pattern";
@@ -23,6 +24,21 @@ fn with_local(program: Json, files: &[(&str, &str)]) -> Result<(tempfile::TempDi
     Ok((folder, with(program, "/stack/assetBucket", json!(seed::BUCKET))))
 }
 
+/// Stores an archive of these files, and returns its checksum.
+fn upload(both: &Both, files: &[(&str, &str)]) -> Result<String> {
+    let entry =
+        |(name, text): &(&str, &str)| LocalEntry { name: (*name).to_owned(), content: text.as_bytes().to_vec() };
+    let archive = ProgramFiles::here().pack(&Vec::from_iter(files.iter().map(entry))).map_err(|why| anyhow!(why))?;
+    for simulator in both.simulators() {
+        simulator.put_object(REGION, seed::BUCKET, "etc.zip", &archive);
+    }
+    Ok(sha256(&archive))
+}
+
+fn with_archive(program: Json, key: &str) -> Json {
+    with(program, "/presto/coordinatorConfiguration", json!(format!("s3://{}/{key}", seed::BUCKET)))
+}
+
 fn pinned(program: Json, version: &str) -> Json {
     with(program, "/stack/templateVersion", json!(version))
 }
@@ -31,17 +47,65 @@ fn pinned(program: Json, version: &str) -> Json {
 async fn each_reserved_line_and_file_is_named_in_a_folder_at_s3() -> Result<()> {
     let mut both = Both::instant().await?;
     let names: Vec<String> = reserved::all().map(|one| one.name.replace('*', "x")).collect();
-    let (files, properties): (Vec<_>, Vec<_>) = names.iter().partition(|name| name.starts_with("etc/"));
-    let config: String = properties.iter().map(|name| format!("{name}=false\n")).collect();
-    let files = files.into_iter().map(String::as_str).chain(["etc/config.properties"]);
-    let entries: Vec<_> = files.map(|name| LocalEntry { name: name.into(), content: config.clone().into() }).collect();
-    let archive = ProgramFiles::here().pack(&entries).map_err(|why| anyhow!(why))?;
-    both.terraform.simulator.put_object(REGION, seed::BUCKET, "etc.zip", archive);
+    let mut unnamed = Vec::from_iter(names.iter().map(String::as_str));
+    // The first preview refuses some names. Only the second, without those, shows the warnings.
+    for code in ["SB1183", "SB1194"] {
+        let (files, properties): (Vec<&str>, Vec<&str>) =
+            unnamed.iter().copied().partition(|name| name.starts_with("etc/"));
+        let config: String = properties.iter().map(|name| format!("{name}=false\n")).collect();
+        let files = files.into_iter().chain(["etc/config.properties"]);
+        upload(&both, &Vec::from_iter(files.map(|name| (name, config.as_str()))))?;
+        let output = both.previewed(&with_archive(secured(), "etc.zip")).await?;
+        says(&output, &[code])?;
+        if code == "SB1183" {
+            unnamed.retain(|name| !output.contains(&format!("`{name}`")));
+        } else {
+            says(&output, &unnamed)?;
+        }
+    }
+    let output = both.previewed(&with_archive(secured(), "absent.zip")).await?;
+    says(&output, &["was not checked for lines that the login overrides"])
+}
 
-    let at =
-        |key: &str| with(secured(), "/presto/coordinatorConfiguration", json!(format!("s3://{}/{key}", seed::BUCKET)));
-    says(&both.previewed(&at("etc.zip")).await?, &names.iter().map(String::as_str).collect::<Vec<_>>())?;
-    says(&both.previewed(&at("absent.zip")).await?, &["was not checked for lines that the login overrides"])
+#[tokio::test]
+async fn an_archive_in_s3_is_refused_like_a_local_folder() -> Result<()> {
+    let mut both = Both::instant().await?;
+    let program = with_archive(secured(), "etc.zip");
+    for (name, text, code) in [
+        ("etc/access-control.properties", "access-control.name=allow-all", "SB1183"),
+        ("etc/group-provider.properties", "group-provider.name=ldap", "SB1183"),
+        ("etc/node.properties", "access-control.config-files=open", "SB1183"),
+        ("etc/jvm.config", "-Xss2M\n -Daccess-control.config-files=open", "SB1183"),
+        ("etc/jvm.config", "-Dhttp-server.authentication.type=insecure", "SB1183"),
+        ("etc/config.properties", "http-server.http.port=8889", "SB1151"),
+        ("etc/config.properties", "query.max-memory=5G", "SB1103"),
+    ] {
+        upload(&both, &[(name, text)])?;
+        assert_eq!(both.apply(&program).await?, Outcome::failed(code), "{text}");
+    }
+    // The same apply may still replace an archive that has another checksum.
+    let replaced = with(program, "/presto/coordinatorConfigurationSha256", json!("0".repeat(64)));
+    says(&both.previewed(&replaced).await?, &["does not match its checksum"])
+}
+
+#[tokio::test]
+async fn the_archive_of_a_running_cluster_is_refused_only_for_a_new_conflict() -> Result<()> {
+    let program = with(with_archive(secured(), "etc.zip"), "/presto/accessControl/groups", Json::Null);
+    let grants = json!([{ "user": "dbt", "tables": "lake.*.*", "allow": "read" }]);
+    let program = with(program, "/presto/accessControl/grants", grants);
+    // Like an earlier plugin, the create does not see the archive.
+    let mut both = made(&program).await?;
+    let checksum = upload(&both, &[("etc/access-control.properties", ""), ("etc/group-provider.properties", "")])?;
+    for (input, value) in [
+        ("/presto/accessControl/groups", json!({ "analysts": ["dbt"] })),
+        ("/presto/coordinatorConfigurationSha256", json!(checksum)),
+    ] {
+        assert_eq!(both.apply(&with(program.clone(), input, value)).await?, Outcome::failed("SB1183"), "{input}");
+    }
+    let unrelated = with(program, "/presto/properties", json!({ "query.max-history": "5" }));
+    says(&both.previewed(&unrelated).await?, &["SB1183", "`etc/access-control.properties`"])?;
+    assert_eq!(both.apply(&unrelated).await?, UPDATED);
+    Ok(())
 }
 
 #[tokio::test]

@@ -3,6 +3,17 @@
 
 use std::collections::BTreeSet;
 
+use super::local_files::named_file;
+use super::properties::PropertyFile;
+use crate::ports::LocalEntry;
+
+/// Returns a configuration folder's own group file.
+pub fn in_folder(entries: &[LocalEntry]) -> Option<&LocalEntry> {
+    let provider = named_file(entries, "etc/group-provider.properties")?;
+    let provider = PropertyFile::parse(&String::from_utf8_lossy(&provider.content));
+    named_file(entries, provider.get("file.group-file")?)
+}
+
 /// Returns the lines with content, and their numbers.
 pub fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let all = (1..).zip(text.trim_start_matches('\u{feff}').lines().map(str::trim));
@@ -34,16 +45,44 @@ pub fn mistake(line: &str) -> Option<&'static str> {
 
 /// Returns why a line may be wrong, although such names exist.
 pub fn doubt(line: &str) -> Option<&'static str> {
-    let (_, list) = line.split_once(':')?;
+    let (group, list) = line.split_once(':')?;
+    let names = || std::iter::once(group.trim()).chain(users(list));
     let is_of_unix =
         list.split(':').nth(1).is_some_and(|id| id.parse::<u32>().is_ok()) && list.starts_with(['x', '*', ':']);
     if is_of_unix {
         Some("looks like a line of /etc/group, but Trino reads all after the first colon as users")
+    } else if names().any(|name| name.contains(is_invisible)) {
+        Some("has an invisible character, which Trino reads as part of a name")
+    } else if names().any(|name| name.starts_with(['\'', '‘', '‚', '`', '«', '[', '{', '(', '<'])) {
+        Some("has quotation marks or brackets, which Trino reads as part of a name")
+    } else if list.contains(['\u{ff0c}', '\u{ff1b}', '\u{3001}', '\u{60c}']) {
+        Some("has a separator that is not an ASCII comma, which Trino reads as part of a name")
+    } else if list.to_uppercase().replace("#EXT#", "").contains('#') {
+        // The names of guests in Microsoft Entra ID contain `#EXT#`.
+        Some("has a # in a user name, where it starts no comment")
     } else if users(list).any(|user| user.contains(char::is_whitespace)) {
         Some("has a user name with a space, and only commas separate users")
     } else {
         None
     }
+}
+
+/// Returns whether a character shows as nothing, or as a space although it is none.
+pub fn is_invisible(char: char) -> bool {
+    const WITHOUT_WIDTH: [(char, char); 9] = [
+        ('\u{ad}', '\u{ad}'),
+        ('\u{34f}', '\u{34f}'),
+        ('\u{61c}', '\u{61c}'),
+        ('\u{180e}', '\u{180e}'),
+        ('\u{200b}', '\u{200f}'),
+        ('\u{202a}', '\u{202e}'),
+        ('\u{2060}', '\u{206f}'),
+        ('\u{fe00}', '\u{fe0f}'),
+        ('\u{feff}', '\u{feff}'),
+    ];
+    char.is_control()
+        || char.is_whitespace() && char != ' '
+        || WITHOUT_WIDTH.into_iter().any(|(first, last)| (first..=last).contains(&char))
 }
 
 fn users(list: &str) -> impl Iterator<Item = &str> {

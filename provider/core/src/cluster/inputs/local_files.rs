@@ -14,6 +14,9 @@ use crate::ports::{LocalEntry, LocalFiles, Ports};
 use crate::stack::token;
 use crate::value::{FileSource, FileValue, Value};
 
+/// The directory on nodes that contains a configuration folder's `etc`.
+pub const ENGINE_HOME: &str = "/opt/starburst/presto/";
+
 /// Adds a digest to every local path in a file or folder input, and reports unreadable paths as violations. If the
 /// files are unchanged, the digest from `prior`, the inputs of the last run, is kept.
 pub async fn digest_local_paths(files: &dyn LocalFiles, prior: Option<&Inputs>, inputs: &mut Value) -> Vec<Violation> {
@@ -93,6 +96,13 @@ async fn digest_of_upload(files: &dyn LocalFiles, path: &str, is_folder: bool, u
 #[must_use]
 pub fn is_local(text: &str) -> bool {
     !text.is_empty() && !text.contains("://")
+}
+
+/// Returns the file of a configuration folder that a property's value names.
+#[must_use]
+pub fn named_file<'a>(entries: &'a [LocalEntry], value: &str) -> Option<&'a LocalEntry> {
+    let name = value.strip_prefix(ENGINE_HOME).unwrap_or(value).trim_start_matches("./");
+    entries.iter().find(|entry| entry.name == name)
 }
 
 /// Returns the digest of a file or folder: `known`, if that stands for the same content.

@@ -15,7 +15,9 @@ use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::equality::same;
+use crate::cluster::inputs::groups_file::is_invisible;
 use crate::cluster::inputs::marks;
+use crate::cluster::inputs::properties::escape;
 use crate::failure::Message;
 use crate::path::Path;
 
@@ -92,9 +94,8 @@ pub fn of_groups_file(
         });
     }
     let rights = |members: BTreeSet<(String, String)>| -> BTreeSet<Right> {
-        let plain = |name: &str| name.replace(char::is_control, "\u{fffd}");
         let right = |(group, user): (String, String)| {
-            (Grantee::Group(&plain(&group)).to_string(), format!("{MEMBER}{}", plain(&user)))
+            (Grantee::Group(&visible(&group)).to_string(), format!("{MEMBER}{}", visible(&user)))
         };
         members.into_iter().map(right).collect()
     };
@@ -104,6 +105,11 @@ pub fn of_groups_file(
     unchanged.retain(|(_, what)| what.starts_with("write "));
     let lines = access_summary::lines(&(&had | &unchanged), &(&has | &unchanged), !after.is_written(&access::GRANTS));
     if lines.is_empty() { vec![Message::new("the new file has the same members")] } else { lines }
+}
+
+/// Escapes invisible characters, so that different names look different.
+fn visible(name: &str) -> String {
+    name.chars().map(|char| if is_invisible(char) { escape(char) } else { char.to_string() }).collect()
 }
 
 /// Returns whether the names in a field are unknown. An unknown secret ARN does not count: the user name is known.
@@ -135,7 +141,7 @@ fn rights(inputs: &Inputs, shown: &[&Field]) -> BTreeSet<Right> {
     }
     for (group, members) in groups(inputs).into_iter().filter(|_| is_shown(&access::GROUPS)) {
         for member in members {
-            add(&Grantee::Group(group), format!("{MEMBER}{member}"));
+            add(&Grantee::Group(group), format!("{MEMBER}{}", visible(member)));
         }
     }
     for grant in grants(inputs).filter(|_| is_shown(&access::GRANTS)) {

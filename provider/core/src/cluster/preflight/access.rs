@@ -9,11 +9,11 @@ use starburst_schema::fields::{access, alluxio, network, presto};
 use starburst_schema::{Field, Role};
 
 use super::Case;
-use super::server_config::config_file;
-use super::single_machine::shared_settings;
+use super::server_config::CONFIG;
 use crate::cluster::inputs::access::{CONTROLS, LOGINS, has_https, has_login};
 use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::inputs::web_ports;
 use crate::cluster::observe::shared_endpoints::service;
 use crate::cluster::plan::{isolation, rolls};
@@ -44,7 +44,7 @@ const SECTIONS: [&str; 12] = [
 /// Maximum size of the rules file, about five thousand rules. Trino parses the file every two seconds.
 const MAX_RULES_BYTES: usize = 1 << 20;
 
-/// Inputs, with the files and `config.properties` key prefixes that they set. A folder must not set these too.
+/// Inputs, with the files and the prefixes of the properties that they set. A folder must not set these too.
 static SET_BY_INPUTS: [(&[&Field], &[&str]); 6] = [
     (
         &LOGINS,
@@ -163,10 +163,24 @@ fn acm(case: &Case<'_>, found: &mut Violations) {
     }
 }
 
+/// Returns the server's properties in a folder. The launcher turns the `-D` lines of `jvm.config` and then
+/// `node.properties` into system properties, which the engine prefers. Must agree with `render/server_properties.py`.
+pub fn effective_settings(entries: &[LocalEntry]) -> PropertyFile {
+    let text = |name: &str| {
+        let file = entries.iter().find(|entry| entry.name == name);
+        file.map(|entry| String::from_utf8_lossy(&entry.content).into_owned()).unwrap_or_default()
+    };
+    // Java's options have no escapes.
+    let options = text("etc/jvm.config").replace('\\', "\\\\");
+    let of_options = Vec::from_iter(options.lines().filter_map(|line| line.trim().strip_prefix("-D"))).join("\n");
+    // An empty line ends a continued value.
+    PropertyFile::parse(&[text(CONFIG), of_options, text("etc/node.properties")].join("\n\n"))
+}
+
 /// Warns of ports that a folder's login leaves open, and of an HTTPS port that no security group opens.
 pub fn ports_of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     let (inputs, version) = (case.inputs, case.plan.template.next_version());
-    let settings = shared_settings(entries);
+    let settings = effective_settings(entries);
     let are_open = || case.derived(inputs).get(web_ports::PARAMETER).is_some_and(|ports| ports == "open");
     if *path == Path::from(&presto::WORKER_CONFIGURATION) {
         let port = inputs.integer(&presto::HTTPS_PORT).unwrap_or_default().to_string();
@@ -194,9 +208,9 @@ pub fn ports_of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], fou
 /// Applies the rules of a configuration folder. Returns the names of the files and properties that it refuses.
 pub fn folder(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut Violations) -> Vec<String> {
     let mut refused = Vec::new();
-    let config = config_file(entries);
+    let settings = effective_settings(entries);
     let names: Vec<&str> =
-        entries.iter().map(|entry| entry.name.as_str()).chain(config.pairs().map(|(name, _)| name)).collect();
+        entries.iter().map(|entry| entry.name.as_str()).chain(settings.pairs().map(|(name, _)| name)).collect();
     let is_coordinator = *path == Path::from(&presto::COORDINATOR_CONFIGURATION);
     let is_set = |field: &&&Field| inputs.is_written(field) && inputs.flag(field) != Some(false);
     for (fields, prefixes) in SET_BY_INPUTS {

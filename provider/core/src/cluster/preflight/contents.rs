@@ -73,8 +73,10 @@ pub fn folder(path: &Path, entries: &[LocalEntry], found: &mut Violations) {
         }
         if entry.name.ends_with(".properties") {
             lines(path, entry, found);
-        } else if entry.name.ends_with(".json") {
-            json(path, entry, found);
+        } else if entry.name.ends_with(".json")
+            && let Some((message, instead)) = json_problem(entry)
+        {
+            found.warn_at(&CONTENT_NOT_READ, path.clone(), message, instead);
         }
         if entry.name == CONFIG {
             sizes(path, entry, found);
@@ -144,14 +146,14 @@ pub fn is_in_quotes(value: &str) -> bool {
     value.strip_prefix(MARKS).is_some_and(|rest| rest.ends_with(MARKS))
 }
 
-/// Finds typographic quotation marks, which editors and web pages put in place of straight ones.
-fn json(path: &Path, entry: &LocalEntry, found: &mut Violations) {
-    let Err(error) = serde_json::from_slice::<serde::de::IgnoredAny>(&entry.content) else { return };
+/// Returns why a file is not JSON, and the fix. Editors and web pages replace straight quotation marks.
+pub fn json_problem(entry: &LocalEntry) -> Option<(Message, Message)> {
+    let error = serde_json::from_slice::<serde::de::IgnoredAny>(&entry.content).err()?;
     let is_typographic = String::from_utf8_lossy(&entry.content).contains(['“', '”', '„']);
     let instead =
         if is_typographic { "replace its typographic quotation marks with straight ones" } else { "correct it" };
     let message = Message::new(format!("`{}` is not valid JSON: {error}", entry.name));
-    found.warn_at(&CONTENT_NOT_READ, path.clone(), message, Message::new(instead));
+    Some((message, Message::new(instead)))
 }
 
 /// Returns whether a value is a size without its `B`, such as `4G`.

@@ -4,6 +4,7 @@ use starburst_schema::codes::input::{EMPTY_SCRIPT, FOLDER_WITHOUT_ETC, UNREADABL
 use starburst_schema::fields::access::{GROUPS_FILE, RULES};
 use starburst_schema::{FIELDS, Kind};
 
+use super::folders::Folders;
 use super::{
     Case, access, aws_catalogs, configuration, contents, groups_file, ignored_lines, incomplete_catalogs,
     inline_properties, node_paths, presto_settings, removed, s3_settings, single_machine,
@@ -21,43 +22,28 @@ const TOP: &str = "etc/";
 /// # Errors
 /// An internal error. An unreadable file is reported as a violation instead.
 pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) -> Result<(), Failure> {
-    let Case { prior, inputs, plan, .. } = *case;
     let nodes_differ = case.nodes_differ();
-    let computed: Vec<String> = single_machine::computed().map(str::to_owned).collect();
     for field in FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder)) {
         let path = Path::from(*field);
-        let value = inputs.at(&path);
-        if !nodes_differ && prior.is_some_and(|prior| prior.inputs.at(&path) == value) {
+        let value = case.inputs.at(&path);
+        if !nodes_differ && !case.changes(&path) {
             continue;
         }
         match case.folders.local(ports, &path, value).await {
             Ok(None) if matches!(field.kind, Kind::Folder) => {
-                // Earlier plugin releases did not read folders in S3, so only what prevents a boot is an error.
                 if let Some(entries) = ignored_lines::read_from_s3(ports, case, &path, found).await {
-                    of_any_folder(case, &path, &entries, found);
-                    single_machine::rules(plan.template.next_version(), &path, &entries, found);
-                    access::ports_of_folder(case, &path, &entries, found);
-                    ignored_lines::rules(case, &path, &entries, &computed, found);
-                    let mut of_contents = Violations::default();
-                    removed::of_folder(case, &path, &entries, &mut of_contents);
-                    contents::folder(&path, &entries, &mut of_contents);
-                    for violation in of_contents.into_found() {
-                        found.push(Violation { severity: Severity::Warning, ..violation });
+                    // Nodes accept an archive with an empty `etc/`.
+                    if !entries.is_empty() {
+                        top_folder(&path, &entries, found);
                     }
+                    folder(case, &path, &entries, found);
                 }
             }
             Ok(None) if field.path == GROUPS_FILE.path => groups_file::of_object(ports, value, found).await,
             Ok(None) => {}
             Ok(Some(entries)) if matches!(field.kind, Kind::Folder) => {
-                folder(&path, &entries, found);
-                configuration::rules(&path, case, &entries, found);
-                let refused = access::folder(&path, inputs, &entries, found);
-                access::ports_of_folder(case, &path, &entries, found);
-                ignored_lines::rules(case, &path, &entries, &[refused, computed.clone()].concat(), found);
-                removed::of_folder(case, &path, &entries, found);
-                of_any_folder(case, &path, &entries, found);
-                single_machine::rules(plan.template.next_version(), &path, &entries, found);
-                contents::folder(&path, &entries, found);
+                top_folder(&path, &entries, found);
+                folder(case, &path, &entries, found);
             }
             Ok(Some(entries)) if field.path == RULES.path => {
                 access::rules_file(entries.first().map_or(&[], |entry| &entry.content), found);
@@ -75,7 +61,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
                 found.error_at(&UNREADABLE_FILE, path, failure.summary, Message::default());
             }
             // An unchanged input keeps its upload.
-            Err(failure) if failure.code == &WRONG_KIND && prior.is_some() && !plan.touches(field) => {
+            Err(failure) if failure.code == &WRONG_KIND && case.prior.is_some() && !case.plan.touches(field) => {
                 found.warn_at(&WRONG_KIND, path, failure.summary, Message::default());
             }
             Err(failure) if failure.code == &WRONG_KIND => {
@@ -96,8 +82,40 @@ pub async fn read_folder(ports: Ports<'_>, case: &Case<'_>, path: &Path) -> Opti
     }
 }
 
-/// Applies the rules that local folders and archives in S3 share.
-fn of_any_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
+/// Checks a local folder or an archive in S3. Earlier plugin releases checked less, and did not read archives at all,
+/// so a problem that the running cluster already has is only a warning.
+fn folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
+    let (mut all, deployed) = (Violations::default(), deployed_problems(case, path, entries));
+    folder_rules(case, path, entries, &mut all);
+    for violation in all.into_found() {
+        let severity = if deployed.contains(&violation) { Severity::Warning } else { violation.severity };
+        found.push(Violation { severity, ..violation });
+    }
+}
+
+/// Returns the violations of an unchanged folder under the inputs of the running cluster.
+fn deployed_problems(case: &Case<'_>, path: &Path, entries: &[LocalEntry]) -> Vec<Violation> {
+    let Some(prior) = case.prior.filter(|_| !case.changes(path)) else { return Vec::new() };
+    let (template, mut found) = (&case.plan.template, Violations::default());
+    if case.plan.changes_engine || template.other_version().is_some() || template.leaves_custom() {
+        // The other rules can depend on the engine and the template.
+        access::folder(path, &prior.inputs, entries, &mut found);
+    } else {
+        let (region, partition) = (case.region.clone(), case.partition.clone());
+        let before = Case { inputs: &prior.inputs, region, partition, folders: Folders::default(), ..*case };
+        folder_rules(&before, path, entries, &mut found);
+    }
+    found.into_found()
+}
+
+fn folder_rules(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
+    configuration::rules(path, case, entries, found);
+    let mut reported = access::folder(path, case.inputs, entries, found);
+    let shared = single_machine::shared_settings(entries);
+    reported.extend(single_machine::computed().filter(|name| shared.get(name).is_some()).map(str::to_owned));
+    access::ports_of_folder(case, path, entries, found);
+    ignored_lines::rules(case, path, entries, &reported, found);
+    removed::of_folder(case, path, entries, found);
     presto_settings::of_folder(case, path, entries, found);
     s3_settings::of_folder(case, path, entries, found);
     if !case.plan.template.is_custom() {
@@ -106,9 +124,12 @@ fn of_any_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
         incomplete_catalogs::of_folder(case, path, entries, found);
         aws_catalogs::of_folder(case, path, entries, found);
     }
+    single_machine::rules(case.plan.template.next_version(), path, entries, found);
+    contents::folder(path, entries, found);
+    groups_file::of_folder(case, path, entries, found);
 }
 
-fn folder(path: &Path, entries: &[LocalEntry], found: &mut Violations) {
+fn top_folder(path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     if entries.iter().any(|entry| entry.name.starts_with(TOP)) {
         return;
     }

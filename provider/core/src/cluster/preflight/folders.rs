@@ -3,12 +3,15 @@
 use std::collections::BTreeMap;
 
 use futures_util::lock::Mutex;
+use starburst_schema::Field;
+use starburst_schema::fields::presto;
 use starburst_schema::format::s3_parts;
 
 use crate::cluster::inputs::local_files::local_entries;
 use crate::failure::Failure;
 use crate::path::Path;
 use crate::ports::{LocalEntry, Ports};
+use crate::stack::token::sha256;
 use crate::value::Value;
 
 /// Maximum size of an archive that the preview reads from S3.
@@ -21,7 +24,18 @@ type Unpacked = Result<Vec<LocalEntry>, String>;
 #[derive(Default)]
 pub struct Folders {
     by_input: Mutex<BTreeMap<Path, Option<Vec<LocalEntry>>>>,
-    by_uri: Mutex<BTreeMap<String, Unpacked>>,
+    by_uri_and_checksum: Mutex<BTreeMap<(String, Option<String>), Unpacked>>,
+}
+
+/// Returns the input with the checksum of the archive at `path`, if that is a configuration folder.
+pub fn checksum_field(path: &Path) -> Option<&'static Field> {
+    if *path == Path::from(&presto::COORDINATOR_CONFIGURATION) {
+        Some(&presto::COORDINATOR_CONFIGURATION_SHA256)
+    } else if *path == Path::from(&presto::WORKER_CONFIGURATION) {
+        Some(&presto::WORKER_CONFIGURATION_SHA256)
+    } else {
+        None
+    }
 }
 
 impl Folders {
@@ -39,18 +53,23 @@ impl Folders {
         Ok(known.get(path).cloned().flatten())
     }
 
-    /// Returns `None` if the URI is not one of S3.
-    pub async fn archive(&self, ports: Ports<'_>, uri: &str) -> Option<Unpacked> {
+    /// Returns `None` if the URI is not one of S3. An archive with another checksum is not unpacked: the same apply may
+    /// still replace it.
+    pub async fn archive(&self, ports: Ports<'_>, uri: &str, checksum: Option<&str>) -> Option<Unpacked> {
         let (bucket, key) = s3_parts(uri)?;
-        let mut known = self.by_uri.lock().await;
-        if !known.contains_key(uri) {
+        let mut known = self.by_uri_and_checksum.lock().await;
+        let wanted = (uri.to_owned(), checksum.map(str::to_owned));
+        if !known.contains_key(&wanted) {
             let unpacked = match ports.objects.content(bucket, key, LARGEST_ARCHIVE).await {
+                Ok(Some(archive)) if checksum.is_some_and(|sum| !sum.eq_ignore_ascii_case(&sha256(&archive))) => {
+                    Err(format!("{uri} does not match its checksum"))
+                }
                 Ok(Some(archive)) => ports.files.unpack(uri, &archive),
                 Ok(None) => Err(format!("{uri} does not exist or has more than {} MiB", LARGEST_ARCHIVE >> 20)),
                 Err(error) => Err(error.message),
             };
-            known.insert(uri.to_owned(), unpacked);
+            known.insert(wanted.clone(), unpacked);
         }
-        known.get(uri).cloned()
+        known.get(&wanted).cloned()
     }
 }

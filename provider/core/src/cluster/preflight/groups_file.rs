@@ -2,25 +2,51 @@
 
 use starburst_schema::codes::input::CONTENT_NOT_READ;
 use starburst_schema::fields::access::GROUPS_FILE;
+use starburst_schema::fields::presto;
 use starburst_schema::format::s3_parts;
 
-use crate::cluster::inputs::groups_file::{doubt, lines, members, mistake};
+use super::Case;
+use crate::cluster::inputs::groups_file::{doubt, in_folder, lines, members, mistake};
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Severity, Violation};
-use crate::ports::Ports;
+use crate::path::Path;
+use crate::ports::{LocalEntry, Ports};
 use crate::template::MAX_LIST_BYTES;
 use crate::value::Value;
 
 /// A file that a program wrote can have the same mistake in thousands of lines.
 const MAX_NAMED_LINES: usize = 5;
 
-/// Reports each kind of mistake once, with its lines.
+/// Checks the content of the input.
 pub fn rules(content: &[u8], found: &mut Violations) {
-    let form = || Message::new("use one GROUP:USER,USER per line");
     if content.len() > MAX_LIST_BYTES {
         let message = Message::new(format!("the file has {} bytes, but the limit is {MAX_LIST_BYTES}", content.len()));
         return found.error(&CONTENT_NOT_READ, &GROUPS_FILE, message, form());
     }
+    of_lines(content, found);
+}
+
+/// Checks the coordinators' own group file. Trino reads it directly, so it has no size limit.
+pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
+    let is_of_coordinators = *path == Path::from(&presto::COORDINATOR_CONFIGURATION);
+    let Some(file) = in_folder(entries).filter(|_| is_of_coordinators) else { return };
+    // A bootstrap script may still correct the file.
+    let is_refused = case.changes(path) && case.inputs.is_absent(&presto::BOOTSTRAP_SCRIPT);
+    let mut own = Violations::default();
+    of_lines(&file.content, &mut own);
+    for one in own.into_found() {
+        let severity = if is_refused { one.severity } else { Severity::Warning };
+        let message = Message::new(format!("`{}`: ", file.name)).then(one.message);
+        found.push(Violation { code: one.code, severity, path: path.clone(), message, instead: one.instead });
+    }
+}
+
+fn form() -> Message {
+    Message::new("use one GROUP:USER,USER per line")
+}
+
+/// Reports each kind of mistake once, with its lines.
+fn of_lines(content: &[u8], found: &mut Violations) {
     let text = match std::str::from_utf8(content) {
         Ok(text) => text,
         Err(error) => {

@@ -4,7 +4,8 @@ use starburst_schema::codes::input::{LINE_IGNORED, NOT_CHECKED, SET_TWICE};
 use starburst_schema::fields::{access, presto, stack};
 
 use super::Case;
-use super::single_machine::shared_settings;
+use super::access::effective_settings;
+use super::folders::checksum_field;
 use crate::cluster::inputs::access::{has_https, has_login, has_rules};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::scalar;
@@ -102,7 +103,9 @@ pub async fn read_from_s3(
     found: &mut Violations,
 ) -> Option<Vec<LocalEntry>> {
     let uri = scalar(case.inputs.at(path)).filter(|_| case.plan.template.supports(Feature::LiveAccess))?;
-    let entries = case.folders.archive(ports, &uri).await?;
+    // With an unknown checksum, the same apply may still replace the archive.
+    let checksum = Some(case.inputs.written(checksum_field(path)?)).filter(|checksum| !checksum.is_unknown())?;
+    let entries = case.folders.archive(ports, &uri, checksum.as_text()).await?;
     if let Err(why) = &entries
         && has_login(case.inputs)
         && *path == Path::from(&presto::COORDINATOR_CONFIGURATION)
@@ -115,7 +118,7 @@ pub async fn read_from_s3(
 
 /// Returns the names of a folder's files, and of the properties of Trino's server that it sets.
 fn names(entries: &[LocalEntry]) -> Vec<String> {
-    let settings = shared_settings(entries);
+    let settings = effective_settings(entries);
     // A discovery URI with HTTPS is part of TLS between nodes, and takes effect.
     let set = settings.pairs().filter(|(name, value)| *name != "discovery.uri" || !value.contains("https:"));
     entries.iter().map(|entry| entry.name.clone()).chain(set.map(|(name, _)| name.to_owned())).collect()

@@ -126,8 +126,15 @@ impl Case<'_> {
 
     /// Returns whether the engine has not yet run with this value.
     fn is_new(&self, path: &Path) -> bool {
-        self.plan.changes_engine
-            || self.prior.is_none_or(|prior| prior.inputs.at(path).exposed() != self.inputs.at(path).exposed())
+        self.plan.changes_engine || self.changes(path)
+    }
+
+    /// Returns whether a value differs from that of the running cluster. An archive also changes with its checksum.
+    fn changes(&self, path: &Path) -> bool {
+        let differs = |path: &Path| {
+            self.prior.is_none_or(|prior| prior.inputs.at(path).exposed() != self.inputs.at(path).exposed())
+        };
+        differs(path) || folders::checksum_field(path).is_some_and(|field| differs(&Path::from(field)))
     }
 
     /// Returns whether an input is added or removed.

@@ -3,21 +3,22 @@
 
 use std::collections::BTreeSet;
 
-use starburst_schema::codes::input::PATH_NOT_ON_NODES;
+use starburst_schema::codes::input::{CONTENT_NOT_READ, PATH_NOT_ON_NODES};
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::{alluxio, ec2, presto, settings};
 
-use super::Case;
+use super::access::effective_settings;
 use super::server_config::has_own_image;
+use super::{Case, contents};
 use crate::cluster::inputs::connectors::connectors;
+use crate::cluster::inputs::local_files::{ENGINE_HOME, named_file};
 use crate::cluster::inputs::marks::shortened;
 use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::validate::Violations;
-use crate::failure::{Message, Violation};
+use crate::failure::{Message, Severity, Violation};
 use crate::path::Path;
 use crate::ports::LocalEntry;
 
-const HOME: &str = "/opt/starburst/presto/";
 /// Directories that every node has, and whose content the preview cannot know.
 const ON_NODES: [&str; 10] = [
     "/opt/starburst",
@@ -53,15 +54,53 @@ const SUFFIXES: [&str; 13] = [
 const EXEMPT: [&str; 3] =
     ["node.data-dir", "hive.temporary-staging-directory-path", "hive.metastore.glue.default-warehouse-dir"];
 const JAVA_OPTIONS: [&str; 3] = ["-Djavax.net.ssl.keyStore", "-Djavax.net.ssl.trustStore", "-Djava.security.krb5.conf"];
+/// Files, each with a property whose path Trino needs to start. Those that end in `config-file` name a JSON file.
+const NEEDED: [(&str, &str); 4] = [
+    ("etc/node.properties", "plugin.dir"),
+    ("etc/access-control.properties", "security.config-file"),
+    ("etc/group-provider.properties", "file.group-file"),
+    ("etc/resource-groups.properties", "resource-groups.config-file"),
+];
 
 /// Checks the property files and Java options of a folder.
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     let files: BTreeSet<&str> = entries.iter().map(|entry| entry.name.as_str()).collect();
     for entry in entries.iter().filter(|entry| entry.name.ends_with(".properties") || entry.name == "etc/jvm.config") {
-        for property in PropertyFile::parse(&String::from_utf8_lossy(&entry.content)).pairs() {
-            check(case, path, &format!("`{}`: ", entry.name), property, Some(&files), found);
+        let file = PropertyFile::parse(&String::from_utf8_lossy(&entry.content));
+        for (name, value) in file.pairs() {
+            let mut own = Violations::default();
+            check(case, path, &format!("`{}`: ", entry.name), (name, value), Some(&files), &mut own);
+            let is_fatal = NEEDED.contains(&(entry.name.as_str(), name))
+                && file.get(name) == Some(value)
+                && is_read_as_written(case, path, entries, (name, value));
+            for violation in own.into_found() {
+                let severity = if is_fatal { Severity::Error } else { violation.severity };
+                found.push(Violation { severity, ..violation });
+            }
+            if is_fatal
+                && name.ends_with("config-file")
+                && let Some((message, instead)) = named_file(entries, value).and_then(contents::json_problem)
+            {
+                found.error_at(&CONTENT_NOT_READ, path.clone(), message, instead);
+            }
         }
     }
+}
+
+/// Returns whether Trino certainly reads a [`NEEDED`] path, and nothing but the folder can provide it.
+fn is_read_as_written(case: &Case<'_>, path: &Path, entries: &[LocalEntry], (name, value): (&str, &str)) -> bool {
+    let is_as_published = case.release().is_some()
+        && case.inputs.is_absent(&presto::PACKAGE_URI)
+        && case.inputs.is_absent(&presto::BOOTSTRAP_SCRIPT)
+        && !has_own_image(case);
+    let is_plain = !["${", ",", "./", "//", "etc/starburst-node"].into_iter().any(|part| value.contains(part));
+    let is_read = match name {
+        "plugin.dir" => true,
+        _ if *path != Path::from(&presto::COORDINATOR_CONFIGURATION) => false,
+        "security.config-file" => effective_settings(entries).get("access-control.config-files").is_none(),
+        _ => true,
+    };
+    is_as_published && is_plain && is_read
 }
 
 /// Checks the properties of `catalogs`.
@@ -95,7 +134,7 @@ fn check(
     }
     for place in value.split(',').map(|place| place.trim().trim_start_matches("file://").trim_end_matches('/')) {
         let has_volume = *path != Path::from(&presto::COORDINATOR_CONFIGURATION) && is_on_volume(case, place);
-        if has_volume || may_exist(place.strip_prefix(HOME).unwrap_or(place), files) {
+        if has_volume || may_exist(place.strip_prefix(ENGINE_HOME).unwrap_or(place), files) {
             continue;
         }
         if is_on_volume(case, place) {

@@ -102,7 +102,9 @@ impl Scope {
             data: any(&[&s3::DATA_BUCKETS, &presto::EXCHANGE_URI, &s3::ENDPOINT, &s3::SERVER_SIDE_ENCRYPTION]),
             assets: any(&[
                 &presto::COORDINATOR_CONFIGURATION,
+                &presto::COORDINATOR_CONFIGURATION_SHA256,
                 &presto::WORKER_CONFIGURATION,
+                &presto::WORKER_CONFIGURATION_SHA256,
                 &presto::BOOTSTRAP_SCRIPT,
                 &access::RULES,
                 &access::GROUPS_FILE,

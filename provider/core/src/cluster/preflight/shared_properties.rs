@@ -97,7 +97,7 @@ async fn running(ports: Ports<'_>, case: &Case<'_>) -> Option<Shared> {
         Vec::new()
     } else {
         let uri = prior.private_state.uploaded.get(folder.path).cloned().or_else(|| prior.inputs.text(folder))?;
-        case.folders.archive(ports, &uri).await?.ok()?
+        case.folders.archive(ports, &uri, None).await?.ok()?
     };
     Some(Shared::of(&prior.inputs, Role::Worker, &files))
 }
