@@ -122,6 +122,19 @@ class Folder(unittest.TestCase):
     def test_an_empty_file_changes_nothing(self) -> None:
         self.assertEqual(self.merged("")["a"], "1")
 
+    def options(self, text: str) -> list[str]:
+        usual = trino.jvm_config(releases.trino(483), 1024)
+        own = {"config.properties": "http-server.http.port=8080\n", "jvm.config": usual}
+        return folder.merge(WORKER, own, {"jvm.config": text})["jvm.config"].splitlines()
+
+    def test_another_collector_replaces_g1(self) -> None:
+        self.assertEqual([option for option in self.options("-XX:+UseZGC \n") if "G1" in option], [])
+        for text in ("# -XX:+UseZGC", "-XX:-UseZGC", "-XX:+UseMaximumCompactionOnSystemGC"):
+            self.assertIn("-XX:+UseG1GC", self.options(text))
+
+    def test_java_options_are_trimmed(self) -> None:
+        self.assertEqual(self.options(" -Xss2M \n-Da=b c\t")[-2:], ["-Xss2M", "-Da=b c"])
+
     def test_reserved_properties_are_rejected(self) -> None:
         for text in ("http-server.http.port=1", "http-server.http.enabled=false", "access-control.config-files=x"):
             self.assertRaisesRegex(NodeError, "presto.workerConfiguration sets", self.merged, text)

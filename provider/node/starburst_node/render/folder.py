@@ -82,7 +82,7 @@ def merge(settings: TrinoSettings, own: Mapping[str, str], folder: Mapping[str, 
 
 def _merge_file(name: str, own: str, text: str) -> str:
     if name == "jvm.config":
-        return own + text
+        return _merge_jvm_config(own, text)
     if not name.endswith(".properties"):
         return text
     if properties.read(text).get("hive.security", "legacy").strip().lower() != "legacy":
@@ -92,6 +92,14 @@ def _merge_file(name: str, own: str, text: str) -> str:
         # Trino rejects a property set under both names.
         own = properties.without(own, [METASTORE_TIMEOUT_NAME])
     return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
+
+
+def _merge_jvm_config(own: str, text: str) -> str:
+    """Java refuses a second garbage collector, and a space after an option, which Trino's launcher keeps."""
+    added = [line.strip() for line in text.splitlines()]
+    other_collector = re.compile(r"-XX:\+Use(ConcMarkSweep|Epsilon|Parallel|ParallelOld|Serial|Shenandoah|Z)GC")
+    of_g1 = ("-XX:+UseG1GC", "-XX:G1") if any(map(other_collector.fullmatch, added)) else ()
+    return properties.lines([*(line for line in own.splitlines() if not line.startswith(of_g1)), *added])
 
 
 def _without_conflicting_cache(own: str, of_user: str, *, has_own_mapping: bool) -> str:
