@@ -37,6 +37,20 @@ fn expect_all(program: &Program, rows: &[(&str, Json, Expected)]) -> Result<()> 
     })
 }
 
+/// Previews a coordinator's folder with this file, once for each text.
+fn expect_file(program: &Program, file: &str, rows: &[(&str, Expected)]) -> Result<()> {
+    on_both(|client| {
+        rows.iter().try_for_each(|(text, expected)| {
+            let (_folder, program) = with_files(program, &[(file, *text)])?;
+            expect(client, &program, *expected).map_err(|error| error.context((*text).to_owned()))
+        })
+    })
+}
+
+fn prestodb() -> Program {
+    cluster().with("presto.distribution", "prestodb")
+}
+
 #[test]
 fn trino_values_have_their_types() -> Result<()> {
     let rows = [
@@ -50,7 +64,10 @@ fn trino_values_have_their_types() -> Result<()> {
         ("query.max-lenght", "5", Refused("use query.max-length")),
         ("optimizer.join-reordering-strategy", "eliminate-cross-joins", Accepted),
         ("task.max-worker-threads", "2C", Accepted),
-        ("query.max-length", "${ENV:LENGTH}", Accepted),
+        ("query.max-length", "${ENV:LENGTH}", Warning("nodes do not set the variable LENGTH")),
+        ("query.max-memory", "${ENV:CACHE_SHARE_1}", Accepted),
+        ("query.retry-policy", "QUERY", Refused("use retry-policy")),
+        ("http-client.request-timeout", "1m", Refused("use exchange.http-client.request-timeout")),
     ];
     expect_all(&cluster(), &rows.map(|(name, value, expected)| ("properties", json!({ name: value }), expected)))
 }
@@ -163,4 +180,111 @@ fn catalog_values_have_their_types() -> Result<()> {
             Refused("line 3 of `etc/catalog/lake.properties`: hive.max-split-size must be a size"),
         )
     })
+}
+
+#[test]
+fn each_line_that_stops_java_is_named() -> Result<()> {
+    let lines = [
+        "-server -XX:+UseG1GC",
+        "\u{2013}Duser.timezone=UTC",
+        "-Xmx16G # half of the memory",
+        "-Xlog:gc*:file=/var/log/trino/gc.log:time",
+        "-XX:+CMSClassUnloadingEnabled",
+        "-XX:G1NewSizePercent=30",
+        "-XX:+UseAESCTRIntrinsics",
+        "-XX:ReservedCodeCacheSize=512MB",
+        "-XX:AlwaysPreTouch=true",
+    ];
+    let (_folder, program) = with_files(&cluster(), &[("jvm.config", &lines.join("\n"))])?;
+    on_both(|client| {
+        let preview = client.preview(&program)?.refused("add the line -XX:+UnlockExperimentalVMOptions")?;
+        let named = |line: usize| format!("line {line} of `etc/jvm.config`");
+        (1..=lines.len()).try_fold(preview, |preview, line| preview.shows(&named(line))).map(drop)
+    })
+}
+
+#[test]
+fn java_options_fit_the_release_the_template_and_the_memory() -> Result<()> {
+    let valid = "# -XX:-UseBiasedLocking\n-XX:+UseZGC \n-XX:+UnlockDiagnosticVMOptions\n-XX:+UseAESCTRIntrinsics\n\
+                 -XX:MaxRAMPercentage=80.5\n-XX:OnOutOfMemoryError=kill -9 %p\n-Xlog:gc:file=/tmp/gc.log\n\
+                 --add-opens\njava.base/java.io=ALL-UNNAMED\n-XX:StartFlightRecording:filename=/tmp/a.jfr\n";
+    let rows = [
+        (valid, Accepted),
+        ("-XX:+UseZGC\n-XX:+UseG1GC", Refused("both UseG1GC and UseZGC")),
+        ("-XX:+AlwaysPreTuoch", Warning("use AlwaysPreTouch")),
+        ("-Dfile.encoding=UTF-8 # was -XX:-UseBiasedLocking", Warning("the rest of the line")),
+        ("-Xmx900G\n-Xms900G", Refused("the heap is larger than")),
+    ];
+    expect_file(&cluster(), "jvm.config", &rows)?;
+    let rows = [("-XX:+UseZGC", Refused("add the line -XX:-UseG1GC")), ("-Xss2M \n", Refused("no comment or space"))];
+    expect_file(&cluster().with("stack.templateVersion", "5"), "jvm.config", &rows)?;
+    let rows = [("-XX:+PrintGCDateStamps", Refused("Java 11 does not start")), ("-XX:-UseBiasedLocking", Accepted)];
+    expect_file(&prestodb(), "jvm.config", &rows)
+}
+
+#[test]
+fn the_properties_of_a_feature_need_the_feature() -> Result<()> {
+    let rows = [
+        ("http-server.authentication.jwt.principal-field=a", Refused("without http-server.authentication.type=jwt")),
+        ("http-server.https.port=8443", Refused("without http-server.https.enabled=true")),
+        ("tracing.exporter.endpoint=http://jaeger:4317", Refused("without tracing.enabled=true")),
+        ("protocol.spooling.enabled=true", Refused("without protocol.spooling.shared-secret-key")),
+        ("web-ui.user=ada", Refused("without web-ui.authentication.type=fixed")),
+        ("web-ui.user=ada\nweb-ui.authentication.type=FIXED", Accepted),
+    ];
+    expect_file(&cluster(), "config.properties", &rows)
+}
+
+#[test]
+fn the_properties_of_a_login_need_its_inputs() -> Result<()> {
+    let secret = |name: &str| format!("arn:aws:secretsmanager:us-east-1:123456789012:secret:{name}-AbCdEf");
+    let mapping = |kind: &str| json!({ format!("http-server.authentication.{kind}.user-mapping.pattern"): "(.*)@a" });
+    let oidc =
+        json!({ "issuer": "https://login.corp.example", "clientId": "trino", "clientSecretArn": secret("oidc") });
+    let passwords = cluster()
+        .with("presto.https.certificateSecretArn", secret("tls"))
+        .with("presto.dns.name", "trino.corp.example")
+        .with("presto.authentication.passwords.dbt.passwordSecretArn", secret("dbt"));
+    let without_oidc = passwords.with("presto.coordinatorProperties", mapping("oauth2"));
+    let with_oidc = without_oidc.with("presto.authentication.oidc", oidc);
+    on_both(|client| {
+        let on_workers = passwords.with("presto.properties", mapping("password"));
+        client.preview(&on_workers)?.refused("workers do not start")?.lacks("coordinators do not start")?;
+        client.apply(&with_oidc)?.success()?;
+        client.preview(&without_oidc)?.refused("without http-server.authentication.type=oauth2")?;
+        let timeout = with_oidc.with("presto.coordinatorProperties", json!({ "web-ui.session-timeout": "1h" }));
+        client.preview(&timeout)?.refused("with OpenID Connect").map(drop)
+    })
+}
+
+#[test]
+fn log_levels_and_node_properties_are_checked() -> Result<()> {
+    let rows = [("io.trino=WARNING", Refused("use one of OFF")), ("io.trino=warn \n", Accepted)];
+    expect_file(&cluster(), "log.properties", &rows)?;
+    let rows = [
+        ("node.environment=Prod-EU", Refused("node.environment must match")),
+        ("# cluster\nnode.environment: cluster", Refused("line 2 of `etc/node.properties`: PrestoDB's launcher")),
+    ];
+    expect_file(&prestodb(), "node.properties", &rows)
+}
+
+#[test]
+fn the_names_in_a_catalog_are_checked() -> Result<()> {
+    let rows = [
+        ("connector.name=postgres", Refused("use postgresql")),
+        ("connector.name=postgresql \nconnection-username=a", Warning("use connection-user")),
+        ("connector.name=postgresql\nconnection-user=${ENV:PG_USER}", Warning("the variable PG_USER")),
+        ("connector.name=mariadb\nmariadb.any=a", Accepted),
+    ];
+    expect_file(&cluster(), "catalog/crm.properties", &rows)?;
+    let rows = [("connector.name=postgresql \n", Refused("remove the space after the value"))];
+    expect_file(&prestodb(), "catalog/crm.properties", &rows)?;
+    let catalog = json!({ "metastore": "glue", "properties": { "hive.metastore.glue.regoin": "eu-west-1" } });
+    let program = cluster().with("catalogs.lake.hive", catalog);
+    on_both(|client| expect(client, &program, Warning("use hive.metastore.glue.region")))
+}
+
+#[test]
+fn an_unknown_property_without_a_dot_is_not_taken_for_a_comment() -> Result<()> {
+    expect_file(&cluster(), "config.properties", &[("graceful-shutdown-timeout=0s", Refused("remove it, or move it"))])
 }

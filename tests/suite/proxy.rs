@@ -44,7 +44,7 @@ async fn a_folder_that_bypasses_the_proxy_is_named_whenever_coordinators_are_rep
         ("http-server.authentication.type=PASSWORD", false),
         ("http-server.https.enabled=true", false),
         ("http-server.authentication.type=Certificate", true),
-        ("http-server.https.included-cipher=TLS_AES_256_GCM_SHA384", true),
+        ("http-server.https.enabled=true\nhttp-server.https.included-cipher=TLS_AES_256_GCM_SHA384", true),
     ] {
         let (_folder, program) = with_folder(&[("config.properties", line)])?;
         let program = with(program, "/presto/https/certificateSecretArn", json!(secret));

@@ -155,6 +155,7 @@ async fn folder_login_closes_alluxio_ports_or_warns() -> Result<()> {
 
 #[tokio::test]
 async fn another_https_port_of_the_workers_is_named() -> Result<()> {
-    let (_folder, program) = with_folder(&[("config.properties", "http-server.https.port=9443")])?;
+    let config = "http-server.https.enabled=true\nhttp-server.https.port=9443";
+    let (_folder, program) = with_folder(&[("config.properties", config)])?;
     says(&Both::instant().await?.previewed(&program).await?, &["HTTPS port 9443", "network.security_group_ids"])
 }

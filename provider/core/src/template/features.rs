@@ -77,6 +77,8 @@ pub enum Feature {
     TaggedLaunchTemplates,
     /// VPC endpoints have the right names in China.
     ChinaEndpoints,
+    /// Nodes trim the lines of a folder's `jvm.config`, and leave G1 out if it chooses another garbage collector.
+    MergesJvmOptions,
     /// Coordinators size fault-tolerant tasks for the workers' memory.
     TaskMemory,
     /// The default batch is a quarter of the workers, if new ones can boot before old ones leave.
@@ -131,6 +133,7 @@ impl Feature {
             | Self::RecordsOrigin
             | Self::TaggedLaunchTemplates
             | Self::ChinaEndpoints
+            | Self::MergesJvmOptions
             | Self::TaskMemory
             | Self::FourBatches
             | Self::CommentsInChecks

@@ -10,6 +10,7 @@ pub(crate) mod expected;
 mod features;
 mod for_request;
 pub(crate) mod impact;
+pub(crate) mod java_flags;
 pub(crate) mod joint_template;
 pub mod launch_tags;
 mod node_constants;

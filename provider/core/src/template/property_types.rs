@@ -13,6 +13,14 @@ use crate::nearest::nearest;
 const TABLE: &str = include_str!("config_classes.txt");
 /// The server binds these properties with the name of each client in front.
 const HTTP_CLIENT: &str = "http-client.";
+/// The HTTP clients of the tested releases. Source: the calls of `bindHttpClient` in their servers' modules.
+const CLIENTS_OF_TRINO: &str = "announcer catalog-prune discovery dynamic exchange failure-detector jwk memory-manager \
+                                node-manager oauth2-jwk scheduler worker-info";
+const CLIENTS_OF_PRESTODB: &str = "discovery dynamic event exchange failure-detector memoryManager \
+                                   native-function-registry node-manager oauth2-jwk resourceManager scheduler \
+                                   workerInfo";
+/// How the other properties start that the server binds with a prefix: those of discovery and of Thrift.
+const PREFIXED: [&str; 4] = ["db.location", "pool", "store.", "thrift."];
 const SIZE_UNITS: [&str; 7] = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
 /// Each unit, and its seconds.
 const TIME_UNITS: [(&str, f64); 7] =
@@ -173,13 +181,56 @@ pub fn names(engine: Engine, scope: Scope) -> impl Iterator<Item = &'static str>
     ROWS.iter().filter(move |(_, rows)| rows.iter().any(&has)).map(|(name, _)| *name)
 }
 
+/// Returns the properties of catalogs in any tested release of this engine. Not every release had every plugin.
+pub fn catalog_names(engine: Engine) -> impl Iterator<Item = &'static str> {
+    let releases = Vec::from_iter(tested(engine));
+    let has = move |row: &Row| row.kind == "catalog" && releases.iter().any(|release| row.is_of(*release));
+    ROWS.iter().filter(move |(_, rows)| rows.iter().any(&has)).map(|(name, _)| *name)
+}
+
+/// Returns whether a name is one of the [`catalog_names`].
+#[must_use]
+pub fn is_catalog_property(engine: Engine, name: &str) -> bool {
+    rows("catalog", name).any(|row| tested(engine).any(|release| row.is_of(release)))
+}
+
 /// Returns whether the server may have a property. Some classes are bound with a prefix, which the table lacks.
 #[must_use]
 pub fn is_server_property(engine: Engine, name: &str) -> bool {
+    if let Some((client, rest)) = name.split_once(HTTP_CLIENT) {
+        let is_client = client.strip_suffix('.').is_some_and(|client| clients(engine).any(|known| known == client));
+        return is_client && is_listed(engine, &format!("{HTTP_CLIENT}{rest}"));
+    }
+    let prefixed = endings(name).filter(|ending| PREFIXED.iter().any(|start| ending.starts_with(start)));
+    std::iter::once(name).chain(prefixed).any(|one| is_listed(engine, one))
+}
+
+/// Returns the server's property that an unknown name probably stands for.
+#[must_use]
+pub fn meant_server_property(engine: Engine, name: &str) -> Option<String> {
+    let known = names(engine, Scope::Server);
+    if let Some((client, rest)) = name.split_once(HTTP_CLIENT) {
+        let client = nearest(client.trim_end_matches('.'), clients(engine)).unwrap_or("exchange");
+        let rest = nearest(rest, known.filter_map(|one| one.strip_prefix(HTTP_CLIENT)))?;
+        return Some(format!("{client}.{HTTP_CLIENT}{rest}"));
+    }
+    let without_prefix = endings(name).find(|ending| is_listed(engine, ending)).map(str::to_owned);
+    without_prefix.or_else(|| nearest(name, known.filter(|one| !one.starts_with(HTTP_CLIENT))).map(str::to_owned))
+}
+
+fn is_listed(engine: Engine, name: &str) -> bool {
     let compared = neighbours(engine);
-    let endings = name.match_indices('.').filter_map(|(at, _)| name.get(at + 1..));
-    let mut known = std::iter::once(name).chain(endings).flat_map(|ending| rows("server", ending));
-    known.any(|row| compared.iter().any(|release| row.is_of(*release)))
+    rows("server", name).any(|row| compared.iter().any(|release| row.is_of(*release)))
+}
+
+/// Returns what follows each dot of a name.
+fn endings(name: &str) -> impl Iterator<Item = &str> {
+    name.match_indices('.').filter_map(move |(at, _)| name.get(at + 1..))
+}
+
+fn clients(engine: Engine) -> impl Iterator<Item = &'static str> {
+    let all = if engine.is_prestodb() { CLIENTS_OF_PRESTODB } else { CLIENTS_OF_TRINO };
+    all.split(' ')
 }
 
 /// Returns the role that takes a property, if the other one does not start with it.
@@ -288,6 +339,34 @@ mod tests {
         ] {
             let wrong = of_server(Engine::trino(483), name, value);
             assert_eq!(wrong.and_then(|wrong| wrong.suggestion).as_deref(), Some(meant), "{name}");
+        }
+    }
+
+    #[test]
+    fn only_real_prefixes_are_accepted() {
+        let (trino, prestodb) = (Engine::trino(483), Engine::prestodb(287));
+        for (engine, name, meant) in [
+            (trino, "query.retry-policy", "retry-policy"),
+            (trino, "optimizer.join-distribution-type", "join-distribution-type"),
+            (trino, "exchnage.http-client.idle-timeout", "exchange.http-client.idle-timeout"),
+            (trino, "http-client.request-timeout", "exchange.http-client.request-timeout"),
+            (trino, "memoryManager.http-client.idle-timeuot", "memory-manager.http-client.idle-timeout"),
+            (prestodb, "hive.scale-writers", "scale-writers"),
+        ] {
+            assert!(!is_server_property(engine, name) && is_server_property(engine, meant), "{name}");
+            assert_eq!(meant_server_property(engine, name).as_deref(), Some(meant));
+        }
+        assert!(is_server_property(Engine::trino(476), "dynamic.store.gc-interval"));
+        assert!(is_server_property(prestodb, "discovery.presto.pool"));
+    }
+
+    #[test]
+    fn every_client_of_one_role_is_known() {
+        for (name, rows) in ROWS.iter() {
+            let Some(client) = name.strip_suffix(".http-client.*") else { continue };
+            for release in rows.iter().flat_map(|row| row.releases.split(',')) {
+                assert!(clients(engine_of(release)).any(|known| known == client), "{name}");
+            }
         }
     }
 

@@ -60,7 +60,7 @@ impl Change {
         };
         let broken = |path: &str| {
             let mut properties = deployment.input(path);
-            // The preview cannot know that the nodes lack this variable.
+            // The preview only warns that the nodes lack this variable.
             properties["query.max-length"] = "${ENV:NO_SUCH_VARIABLE}".into();
             program.clone().with(path, properties)
         };

@@ -1,19 +1,19 @@
 //! Checks that the memory settings of a role fit into the heap that its instance types leave.
 //! Source: `NodeMemoryConfig` and `LocalMemoryManager` of Trino 483 and PrestoDB 0.296.
 
-use starburst_schema::codes::input::{MEMORY_DOES_NOT_FIT, WRONG_PROPERTY_VALUE};
+use starburst_schema::codes::input::MEMORY_DOES_NOT_FIT;
 use starburst_schema::fields::ec2;
 use starburst_schema::{Field, Role};
 
-use super::Case;
 use super::nodes::KERNEL_PERCENT;
 use super::server_config::{ServerConfig, Setting};
+use super::{Case, jvm_options};
 use crate::cluster::workers::capacity::{self, Memory};
 use crate::failure::{Message, Violation};
+use crate::ports::InstanceType;
 use crate::template::Feature;
 use crate::template::property_types::{bytes, share_of_heap};
 
-const JVM_CONFIG: &str = "etc/jvm.config";
 const PER_NODE: &str = "query.max-memory-per-node";
 /// Only PrestoDB has it. Its default is twice [`PER_NODE`].
 const TOTAL_PER_NODE: &str = "query.max-total-memory-per-node";
@@ -33,14 +33,10 @@ struct Heap {
 
 /// Returns the memory settings with which a node does not start, or may not.
 pub fn violations(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
-    let (largest, initial) = (jvm_option(config, "-Xmx"), jvm_option(config, "-Xms"));
-    let unreadable = [&largest, &initial].into_iter().flatten().filter(|option| jvm_bytes(&option.value).is_none());
-    let mut all = Vec::from_iter(unreadable.map(|option| {
-        let instead = Message::new("write a whole number with k, m or g and nothing after it, such as 16G");
-        option.violation(&WRONG_PROPERTY_VALUE, config.is_certain, "Java cannot read this size", instead)
-    }));
+    let (largest, initial) = (jvm_options::last(config, "-Xmx"), jvm_options::last(config, "-Xms"));
+    let mut all = Vec::from_iter(largest.as_ref().and_then(|one| beyond_memory(case, config, one, initial.as_ref())));
     let heap = match &largest {
-        Some(option) => jvm_bytes(&option.value).map(|size| Heap {
+        Some(option) => jvm_options::bytes(&option.value).map(|size| Heap {
             most: size,
             least: size,
             origin: "-Xmx".to_owned(),
@@ -64,7 +60,8 @@ pub fn violations(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
         all.push(setting.violation(&MEMORY_DOES_NOT_FIT, is_refused, &problem, instead));
     };
     let heap_of = |size: f64| format!("the heap of {} ({})", mib(size), heap.origin);
-    if let Some((option, size)) = initial.as_ref().and_then(|option| Some((option, jvm_bytes(&option.value)?))) {
+    if let Some((option, size)) = initial.as_ref().and_then(|option| Some((option, jvm_options::bytes(&option.value)?)))
+    {
         check(option, &|heap| (size > heap).then(|| format!("-Xms is larger than {}", heap_of(heap))));
     }
     if let Some(setting) = [TOTAL_PER_NODE, PER_NODE, HEADROOM].iter().find_map(|name| config.get(name)) {
@@ -95,37 +92,42 @@ fn excess(config: &ServerConfig, heap: f64, heap_text: &str) -> Option<String> {
         .then(|| format!("{name} ({}) and {HEADROOM} ({}) exceed {heap_text}", mib(limit), mib(headroom)))
 }
 
-fn of_instance_types(case: &Case<'_>, role: Role) -> Option<Heap> {
-    let known = &case.read.facts.instance_types;
-    let (field, kind) = if role == Role::Worker {
-        capacity::types(case.inputs, known).min_by_key(|(_, kind)| kind.memory_mib)?
-    } else {
-        (&ec2::COORDINATOR_INSTANCE_TYPE, known.get(&case.inputs.text(&ec2::COORDINATOR_INSTANCE_TYPE)?)?)
+/// Java allocates the initial heap at its start, and the rest as it needs it.
+fn beyond_memory(
+    case: &Case<'_>,
+    config: &ServerConfig,
+    largest: &Setting,
+    initial: Option<&Setting>,
+) -> Option<Violation> {
+    let (field, kind) = smallest_type(case, config.role)?;
+    let memory = kind.memory_mib as f64 * MIB;
+    let exceeds = |option: &&Setting| jvm_options::bytes(&option.value).is_some_and(|size| size > memory);
+    let (option, outcome, is_refused) = match initial.filter(exceeds) {
+        Some(option) => (option, "do not start", config.is_untried),
+        None => (Some(largest).filter(exceeds)?, "can run out of memory", false),
     };
+    let problem = format!("{} {outcome}: the heap is larger than the {} of {}", config.nodes(), mib(memory), kind.name);
+    let instead = Message::new("lower it, or use a larger type in ").field(field);
+    Some(option.violation(&MEMORY_DOES_NOT_FIT, is_refused, &problem, instead))
+}
+
+fn smallest_type<'a>(case: &Case<'a>, role: Role) -> Option<(&'static Field, &'a InstanceType)> {
+    let known = &case.read.facts.instance_types;
+    if role == Role::Worker {
+        capacity::types(case.inputs, known).min_by_key(|(_, kind)| kind.memory_mib)
+    } else {
+        Some((&ec2::COORDINATOR_INSTANCE_TYPE, known.get(&case.inputs.text(&ec2::COORDINATOR_INSTANCE_TYPE)?)?))
+    }
+}
+
+fn of_instance_types(case: &Case<'_>, role: Role) -> Option<Heap> {
+    let (field, kind) = smallest_type(case, role)?;
     let heap = |total: u64| match role {
         Role::Worker => Memory::of(case.inputs, case.plan, total).heap as f64 * MIB,
         _ => Memory::of_coordinator(case.inputs, total).heap as f64 * MIB,
     };
     let (most, least) = (heap(kind.memory_mib), heap(kind.memory_mib * (100 - KERNEL_PERCENT) / 100));
     Some(Heap { most, least, origin: format!("on {}", kind.name), field: Some(field) })
-}
-
-/// Returns the last line of `jvm.config` with this option, without the option's name.
-fn jvm_option(config: &ServerConfig, name: &str) -> Option<Setting> {
-    let text = String::from_utf8_lossy(&config.files.iter().find(|file| file.name == JVM_CONFIG)?.content);
-    let lines = text.lines().enumerate();
-    let (index, value) = lines.filter_map(|(index, line)| Some((index, line.trim().strip_prefix(name)?))).last()?;
-    // Some launchers remove a comment after an option.
-    let value = value.split('#').next().unwrap_or_default().trim_end();
-    Some(Setting::in_file(&config.folder, JVM_CONFIG, index + 1, value.to_owned()))
-}
-
-/// Source: the manual of `java`, option `-Xmx`.
-fn jvm_bytes(text: &str) -> Option<f64> {
-    let digits = text.trim_end_matches(|character: char| character.is_ascii_alphabetic());
-    let unit = text.get(digits.len()..)?.to_lowercase();
-    let (power, _) = (0..).zip(["", "k", "m", "g", "t"]).find(|(_, own)| *own == unit)?;
-    Some(digits.parse::<u64>().ok()? as f64 * 1024_f64.powi(power))
 }
 
 fn mib(size: f64) -> String {

@@ -4,6 +4,7 @@
 mod access;
 mod aws_catalogs;
 mod bucket_policy;
+mod catalog_names;
 mod catalog_permissions;
 mod configuration;
 mod contents;
@@ -24,6 +25,7 @@ mod identity_providers;
 mod ignored_lines;
 mod incomplete_catalogs;
 mod inline_properties;
+mod jvm_options;
 mod known_bugs;
 mod nat;
 mod network;
@@ -31,6 +33,7 @@ mod node_paths;
 mod nodes;
 mod objects;
 mod other_clusters;
+mod other_files;
 mod outbound;
 pub mod planned_resources;
 mod policy_size;
@@ -54,6 +57,7 @@ mod snapshots;
 mod storage;
 mod tags;
 mod user_data;
+mod variables;
 mod worker_capacity;
 
 #[cfg(test)]

@@ -1,23 +1,22 @@
 //! Checks each property against the engine's configuration classes: its name, its role and the type of its value.
 
-use std::collections::BTreeMap;
-
 use starburst_schema::codes::input::{SETTING_NOT_USABLE, WRONG_PROPERTY_VALUE};
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::{alluxio, ec2, presto, settings};
 use starburst_schema::{Field, Role};
 
-use super::configuration::catalog_files;
-use super::server_config::{CONFIG, ServerConfig, Setting, fields_of, has_own_image};
-use super::{Case, contents, heap, presto_settings, related_properties};
+use super::catalog_names::{self, CONNECTORS};
+use super::configuration::is_catalog;
+use super::server_config::{CONFIG, ServerConfig, Setting, fields_of, has_own_image, is_downgrade};
+use super::{Case, contents, heap, jvm_options, other_files, presto_settings, related_properties, variables};
 use crate::cluster::api::Plan;
+use crate::cluster::inputs::access::{CERTIFICATES, LOGINS};
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::marks::shortened;
-use crate::cluster::inputs::properties::entries;
 use crate::cluster::validate::Violations;
 use crate::failure::{Client, Message, Violation};
-use crate::nearest::nearest;
+use crate::path::Path;
 use crate::ports::Ports;
 use crate::template::property_types::{self, Scope};
 use crate::template::{Engine, releases};
@@ -25,8 +24,7 @@ use crate::template::{Engine, releases};
 const ROLES: [Role; 2] = [Role::Coordinator, Role::Worker];
 /// A file with more mistakes is some other file.
 const MAX_MISTAKES: usize = 50;
-/// The connectors whose properties are in the table.
-const CONNECTORS: [&str; 7] = ["hive", "hive-hadoop2", "iceberg", "delta", "delta_lake", "postgresql", "mysql"];
+const CONNECTOR: &str = "connector.name";
 /// Prefixes of properties that belong in a file of their own.
 const OWN_FILES: [(&str, &str); 7] = [
     ("access-control.name", "access-control"),
@@ -43,6 +41,7 @@ const RELATED: &[&Field] = &[
     &settings::MAX_MEMORY_GIB,
     &presto::BOOTSTRAP_SCRIPT,
     &presto::EXCHANGE_URI,
+    &presto::INTERNAL_TLS,
     &alluxio::MODE,
 ];
 const OF_COORDINATORS: &[&Field] = &[
@@ -84,13 +83,19 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
     let Some(engine) = case.engine else { return };
     let mut all = of_catalogs(case, engine);
     for role in ROLES {
-        if has_settings(case.inputs, role) && (case.prior.is_none() || changes(case.plan, role)) {
+        let switches_login =
+            role == Role::Coordinator && LOGINS.iter().chain(&CERTIFICATES).any(|field| case.switches(field));
+        let is_due = case.prior.is_none() || changes(case.plan, role) || switches_login || is_downgrade(case);
+        if has_settings(case.inputs, role) && is_due {
             let config = ServerConfig::read(ports, case, role, engine).await;
             let own = config.settings.iter().filter_map(|(name, setting)| of_server(case, &config, name, setting));
             all.extend(own.take(MAX_MISTAKES));
             all.extend(of_catalog_files(case, &config));
             all.extend(related_properties::violations(case, &config));
             all.extend(heap::violations(case, &config));
+            all.extend(jvm_options::violations(case, &config));
+            all.extend(other_files::violations(case, &config));
+            all.extend(variables::violations(case, &config));
         }
     }
     // `presto.properties` was checked for both roles.
@@ -114,8 +119,7 @@ fn of_server(case: &Case<'_>, config: &ServerConfig, name: &str, setting: &Setti
         let instead = Message::new(format!("move it to `etc/{file}.properties` in a configuration folder"));
         return Some(setting.violation(&SETTING_NOT_USABLE, is_certain, &problem, instead));
     }
-    let is_published = property_types::is_covered(engine) && case.inputs.is_absent(&presto::PACKAGE_URI);
-    if is_published && !property_types::is_server_property(engine, name) {
+    if is_published(case, engine) && !property_types::is_server_property(engine, name) {
         return Some(unknown(engine, name, setting, is_certain && property_types::is_tested(engine)));
     }
     if let Some(role) = property_types::only_role(engine, name).filter(|role| *role != config.role) {
@@ -129,14 +133,16 @@ fn of_server(case: &Case<'_>, config: &ServerConfig, name: &str, setting: &Setti
 
 /// A line that is no property at all may be part of a secret, so only a known name is repeated.
 fn unknown(engine: Engine, name: &str, setting: &Setting, is_refused: bool) -> Violation {
-    let is_of_catalogs = property_types::names(engine, Scope::Catalog).any(|known| known == name);
+    // The table has the properties of HTTP clients for catalogs too.
+    let is_of_catalogs =
+        !name.starts_with("http-client.") && property_types::names(engine, Scope::Catalog).any(|known| known == name);
     // The search for a similar name takes time in proportion to the length.
     let near = Some(name).filter(|name| name.len() < 200 && !is_of_catalogs);
-    let instead = match near.and_then(|name| nearest(name, property_types::names(engine, Scope::Server))) {
+    let is_property = setting.is_inline() || name.trim_matches('-').contains(['.', '-']);
+    let instead = match near.and_then(|name| property_types::meant_server_property(engine, name)) {
         Some(near) => format!("use {near}"),
-        None if name.contains('.') || setting.is_inline() => {
-            "a connector's properties belong in its catalog".to_owned()
-        }
+        None if is_of_catalogs => "a connector's properties belong in its catalog".to_owned(),
+        None if is_property => "remove it, or move it to its catalog if it is a connector's property".to_owned(),
         None => "write NAME=VALUE, or start a comment with #".to_owned(),
     };
     let problem = format!("{engine} has no such property for its server, and does not start with it");
@@ -169,36 +175,72 @@ fn wrong_value(engine: Engine, scope: Scope, name: &str, setting: &Setting, is_c
 fn of_catalogs(case: &Case<'_>, engine: Engine) -> Vec<Violation> {
     let mut all = Vec::new();
     for connector in connectors(case.inputs.written(&CATALOGS)) {
-        let named = case.inputs.at(&connector.path().key("name")).as_text();
-        if !CONNECTORS.contains(&named.unwrap_or(connector.form)) {
-            continue;
+        let is_certain = |path: &Path| case.is_new(path) && case.inputs.is_absent(&presto::PACKAGE_URI);
+        let inline = |path: Path, value: &str| Setting { value: value.to_owned(), path, place: String::new() };
+        let path = connector.path().key("name");
+        let named = case.inputs.at(&path).as_text();
+        if let Some(name) = named.filter(|_| is_certain(&path) && is_published(case, engine)) {
+            let has_no_plugins = case.inputs.is_absent(&presto::BOOTSTRAP_SCRIPT) && !has_own_image(case);
+            all.extend(of_connector(engine, &inline(path.clone(), name), has_no_plugins));
         }
+        let kind = named.unwrap_or(connector.form);
         for (name, value) in connector.pairs("properties") {
-            let path = connector.path().key("properties").key(name);
-            let is_certain = case.is_new(&path) && case.inputs.is_absent(&presto::PACKAGE_URI);
-            let setting = Setting { value: value.to_owned(), path, place: String::new() };
-            all.extend(wrong_value(engine, Scope::Catalog, name, &setting, is_certain));
+            let setting = inline(connector.path().key("properties").key(name), value);
+            let is_new = case.is_new(&setting.path);
+            if CONNECTORS.contains(&kind) {
+                all.extend(wrong_value(engine, Scope::Catalog, name, &setting, is_certain(&setting.path)));
+            }
+            if is_new {
+                all.extend(unknown_in_catalog(case, engine, kind, name, &setting));
+            }
+            // A folder may set variables.
+            if is_new && case.inputs.is_absent(&presto::COORDINATOR_CONFIGURATION) {
+                all.extend(variables::of_setting(case, &setting));
+            }
         }
     }
     all
 }
 
 fn of_catalog_files(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
-    let is_certain = config.is_certain && case.is_new(&config.folder);
+    let (engine, is_certain) = (config.engine, config.is_certain && case.is_new(&config.folder));
     let mut all = Vec::new();
-    for (file, text) in catalog_files(&config.files) {
-        // The last value of a name counts.
-        let lines = BTreeMap::from_iter(entries(&text).flatten().map(|entry| (entry.name.clone(), entry)));
+    for file in config.files.iter().map(|file| file.name.as_str()).filter(|name| is_catalog(name)) {
+        let lines = config.properties(file);
+        let named = lines.get(CONNECTOR);
+        if let Some(setting) = named.filter(|_| is_published(case, engine)) {
+            all.extend(of_connector(engine, setting, is_certain && !has_own_image(case)));
+        }
         // Without a connector, the file adds to a catalog that nodes generate.
-        if lines.get("connector.name").is_some_and(|entry| !CONNECTORS.contains(&entry.value.trim())) {
+        let generated = (file == "etc/catalog/hive.properties").then_some("hive");
+        let kind = named.map(|setting| setting.value.trim()).or(generated);
+        if kind.is_some_and(|kind| !CONNECTORS.contains(&kind)) {
             continue;
         }
-        for entry in lines.into_values() {
-            let setting = Setting::in_file(&config.folder, file, entry.line, entry.value);
-            all.extend(wrong_value(config.engine, Scope::Catalog, &entry.name, &setting, is_certain));
-        }
+        let violations = lines.iter().filter_map(|(name, setting)| {
+            wrong_value(engine, Scope::Catalog, name, setting, is_certain)
+                .or_else(|| unknown_in_catalog(case, engine, kind?, name, setting))
+        });
+        all.extend(violations.take(MAX_MISTAKES));
     }
     all
+}
+
+fn of_connector(engine: Engine, setting: &Setting, is_certain: bool) -> Option<Violation> {
+    catalog_names::of_connector(engine, setting, is_certain)
+        .filter(|_| !is_removed(engine, &format!("{CONNECTOR}={}", setting.value.trim())))
+}
+
+fn unknown_in_catalog(case: &Case<'_>, engine: Engine, kind: &str, name: &str, setting: &Setting) -> Option<Violation> {
+    if name == CONNECTOR || !CONNECTORS.contains(&kind) || !is_published(case, engine) {
+        return None;
+    }
+    catalog_names::of_property(engine, kind, name, setting).filter(|_| !is_removed(engine, name))
+}
+
+/// Returns whether nodes install a published release whose properties the table covers.
+fn is_published(case: &Case<'_>, engine: Engine) -> bool {
+    property_types::is_covered(engine) && case.inputs.is_absent(&presto::PACKAGE_URI)
 }
 
 fn is_removed(engine: Engine, property: &str) -> bool {

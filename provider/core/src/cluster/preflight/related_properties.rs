@@ -1,11 +1,12 @@
 //! Checks properties that are right alone, but contradict another property or input.
 
-use starburst_schema::Role;
 use starburst_schema::codes::input::PROPERTIES_CONFLICT;
-use starburst_schema::fields::{ec2, presto, settings};
+use starburst_schema::fields::{access, ec2, presto, settings};
+use starburst_schema::{Field, Role};
 
 use super::Case;
-use super::server_config::{ServerConfig, Setting};
+use super::server_config::{JVM_CONFIG, NODE_PROPERTIES, ServerConfig, Setting, has_own_image};
+use crate::cluster::inputs::access::{CERTIFICATES, LOGINS};
 use crate::cluster::workers::owner::{self, Owner};
 use crate::failure::{Message, Violation};
 use crate::template::property_types::bytes;
@@ -29,6 +30,35 @@ const TOGETHER: [(&str, &str); 2] = [
     ("sql.default-function-catalog", "sql.default-function-schema"),
     ("http-server.max-heap-memory", "http-server.max-direct-memory"),
 ];
+const LOGIN: &str = "http-server.authentication.type";
+const WEB_UI_LOGIN: &str = "web-ui.authentication.type";
+const HTTPS: &str = "http-server.https.enabled";
+const SPOOLING: &str = "protocol.spooling.enabled";
+const SPOOLING_KEY: &str = "protocol.spooling.shared-secret-key";
+/// Prefixes of properties, and the property and value without which Trino refuses them as not used.
+const SWITCHED: [(&str, &str, &str); 11] = [
+    ("http-server.authentication.certificate.", LOGIN, "certificate"),
+    ("http-server.authentication.header.", LOGIN, "header"),
+    ("http-server.authentication.jwt.", LOGIN, "jwt"),
+    ("http-server.authentication.krb5.", LOGIN, "kerberos"),
+    ("http-server.authentication.oauth2.", LOGIN, "oauth2"),
+    ("http-server.authentication.password.", LOGIN, "password"),
+    ("http-server.https.", HTTPS, "true"),
+    ("otel.exporter.", "tracing.enabled", "true"),
+    ("protocol.spooling.", SPOOLING, "true"),
+    ("tracing.exporter.", "tracing.enabled", "true"),
+    ("web-ui.user", WEB_UI_LOGIN, "fixed"),
+];
+/// The exceptions, which Trino 476 or 483 always takes.
+const NOT_SWITCHED: [&str; 6] = [
+    HTTPS,
+    "http-server.https.acceptor-threads",
+    "http-server.https.selector-threads",
+    SPOOLING,
+    "protocol.spooling.encoding.",
+    "protocol.spooling.unsupported-warning.",
+];
+static OIDC: [&Field; 1] = [&access::OIDC_ISSUER];
 
 /// Returns the contradictions in a role's settings.
 pub fn violations(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
@@ -36,6 +66,10 @@ pub fn violations(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
     if config.is_complete {
         all.extend(pairs(config));
         all.extend([spill_path(config), revoking(config)].into_iter().flatten());
+    }
+    if config.is_complete && config.engine.trino_release().is_some() {
+        all.extend(config.settings.iter().filter_map(|(name, setting)| switched_off(case, config, name, setting)));
+        all.extend([spooling_key(config), session_timeout(case, config)].into_iter().flatten());
     }
     if config.role == Role::Coordinator {
         all.extend(
@@ -75,6 +109,64 @@ fn pairs(config: &ServerConfig) -> Vec<Violation> {
         Some(conflict(setting, config.is_certain, &format!("{one} needs {other}"), "set both, or neither"))
     };
     TOGETHER.into_iter().flat_map(|(one, other)| [(one, other), (other, one)]).filter_map(violation).collect()
+}
+
+fn switched_off(case: &Case<'_>, config: &ServerConfig, name: &str, setting: &Setting) -> Option<Violation> {
+    let (_, switch, value) = SWITCHED.into_iter().find(|(prefix, ..)| name.starts_with(prefix))?;
+    if NOT_SWITCHED.iter().any(|prefix| name.starts_with(prefix)) || may_be_on(case, config, switch, value) {
+        return None;
+    }
+    let instead = match switching_inputs(switch, value).last() {
+        Some(_) if config.role == Role::Worker => Message::new("set it only for coordinators"),
+        Some(field) => Message::new("remove it, or set ").field(field),
+        None => Message::new("set that too, or remove this property"),
+    };
+    let problem = format!("without {switch}={value}, {} do not start with this property", config.nodes());
+    Some(setting.violation(&PROPERTIES_CONFLICT, config.is_certain && !has_own_image(case), &problem, instead))
+}
+
+/// Returns the inputs with which coordinators set the property to this value themselves.
+fn switching_inputs(switch: &str, value: &str) -> &'static [&'static Field] {
+    match (switch, value) {
+        (HTTPS, _) => &CERTIFICATES,
+        (LOGIN, "password") => &LOGINS,
+        (LOGIN, "oauth2") => &OIDC,
+        _ => &[],
+    }
+}
+
+fn may_be_on(case: &Case<'_>, config: &ServerConfig, switch: &str, value: &str) -> bool {
+    let lists = |name: &str, wanted: &str| {
+        let mut values = config.get(name).into_iter().flat_map(|setting| setting.value.split(','));
+        values.any(|one| one.contains("${") || one.trim().eq_ignore_ascii_case(wanted))
+    };
+    let is_set = |field: &Field| case.inputs.is_written(field) && case.inputs.flag(field) != Some(false);
+    lists(switch, value)
+        || may_be_system_property(config, switch)
+        || switch == LOGIN && lists(WEB_UI_LOGIN, if value == "password" { "form" } else { value })
+        || switch == HTTPS && is_set(&presto::INTERNAL_TLS)
+        || config.role == Role::Coordinator && switching_inputs(switch, value).iter().copied().any(is_set)
+}
+
+/// The engine reads Java's system properties too, which these files set.
+fn may_be_system_property(config: &ServerConfig, name: &str) -> bool {
+    [JVM_CONFIG, NODE_PROPERTIES].into_iter().any(|file| config.text(file).contains(name))
+}
+
+/// Source: Trino 476 and 483, `SpoolingConfig`.
+fn spooling_key(config: &ServerConfig) -> Option<Violation> {
+    let setting = config.get(SPOOLING).filter(|setting| is(setting, "true"))?;
+    (config.get(SPOOLING_KEY).is_none() && !may_be_system_property(config, SPOOLING_KEY)).then(|| {
+        let problem = format!("without {SPOOLING_KEY}, {} do not start", config.nodes());
+        conflict(setting, config.is_certain, &problem, "set the key in the configuration folder")
+    })
+}
+
+/// The timeout belongs to the web UI's login form, which OpenID Connect replaces.
+fn session_timeout(case: &Case<'_>, config: &ServerConfig) -> Option<Violation> {
+    let setting = config.get("web-ui.session-timeout").filter(|_| config.role == Role::Coordinator)?;
+    let problem = "with OpenID Connect, coordinators do not start with web-ui.session-timeout";
+    case.inputs.is_written(&access::OIDC_ISSUER).then(|| conflict(setting, config.is_certain, problem, "remove it"))
 }
 
 /// PrestoDB has the properties of spilling under this prefix.

@@ -1,4 +1,4 @@
-//! Finds properties and JVM options, in folders and in `catalogs`, that the installed Trino no longer accepts.
+//! Finds properties, in folders and in `catalogs`, that the installed Trino no longer accepts.
 
 use starburst_schema::codes::input::PROPERTY_REMOVED;
 use starburst_schema::fields::catalogs::CATALOGS;
@@ -17,42 +17,18 @@ use crate::template::{Capability, Engine, releases};
 
 /// The release that removed the Hadoop file systems for object storage. Before it, they had to be enabled.
 const WITHOUT_HADOOP: u32 = 481;
-/// The first release that nodes run on Java 25.
-const ON_JAVA_25: u32 = 447;
-/// Options with which Java 25 does not start; each was tried with 25.0.3.
-const JAVA_OPTIONS: [&str; 11] = [
-    "AggressiveOpts",
-    "G1UsePreventiveGC",
-    "GCLockerRetryAllocationCount",
-    "MaxPermSize",
-    "PrintGCApplicationStoppedTime",
-    "PrintGCDateStamps",
-    "PrintGCTimeStamps",
-    "UseBiasedLocking",
-    "UseConcMarkSweepGC",
-    "UseGCLogFileRotation",
-    "java.security.manager=allow",
-];
 
 /// Applies the rules to the files of a configuration folder.
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     let Some(release) = case.release() else { return };
     // A bootstrap script may still correct the files.
     let is_final = !case.inputs.is_written(&presto::BOOTSTRAP_SCRIPT);
-    for entry in entries {
-        let (name, text) = (entry.name.as_str(), String::from_utf8_lossy(&entry.content));
-        let problems: Vec<Problem> = if name == "etc/jvm.config" && release >= ON_JAVA_25 {
-            of_java(&text)
-        } else if name == CONFIG || is_catalog(name) {
-            let file = PropertyFile::parse(&text);
-            let all = Vec::from_iter(file.pairs());
-            let switches = Switches::of(&all, name == "etc/catalog/hive.properties");
-            all.iter().filter_map(|property| problem(*property, switches, release)).collect()
-        } else {
-            continue;
-        };
-        for problem in problems {
-            found.push(violation(case, path, &format!("`{name}`"), problem, is_final));
+    for entry in entries.iter().filter(|entry| entry.name == CONFIG || is_catalog(&entry.name)) {
+        let file = PropertyFile::parse(&String::from_utf8_lossy(&entry.content));
+        let all = Vec::from_iter(file.pairs());
+        let switches = Switches::of(&all, entry.name == "etc/catalog/hive.properties");
+        for problem in all.iter().filter_map(|property| problem(*property, switches, release)) {
+            found.push(violation(case, path, &format!("`{}`", entry.name), problem, is_final));
         }
     }
 }
@@ -126,16 +102,6 @@ fn problem((name, value): (&str, &str), switches: Switches, release: u32) -> Opt
         None => "remove the property".to_owned(),
     };
     Some((format!("{what}, which Trino {why}"), instead))
-}
-
-fn of_java(text: &str) -> Vec<Problem> {
-    let options = || text.lines().map(str::trim).filter(|line| line.starts_with('-'));
-    let ignores = options().any(|line| line == "-XX:+IgnoreUnrecognizedVMOptions");
-    let read = options().filter(|line| !(ignores && line.starts_with("-XX:")));
-    let refused = read.filter_map(|line| JAVA_OPTIONS.iter().find(|option| line.contains(**option)));
-    refused
-        .map(|option| (format!("{option}, with which Java 25 does not start"), "remove the line".to_owned()))
-        .collect()
 }
 
 /// Returns an error, or a warning if the setting may still work: with a custom package or template, after a bootstrap

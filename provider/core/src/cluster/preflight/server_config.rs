@@ -14,6 +14,8 @@ use crate::ports::{LocalEntry, Ports};
 use crate::template::{Engine, property_types};
 
 pub const CONFIG: &str = "etc/config.properties";
+pub const JVM_CONFIG: &str = "etc/jvm.config";
+pub const NODE_PROPERTIES: &str = "etc/node.properties";
 
 /// A property or a JVM option that the program sets.
 pub struct Setting {
@@ -46,6 +48,8 @@ pub struct ServerConfig {
     pub engine: Engine,
     /// Whether nodes run a covered release as published, with exactly these settings.
     pub is_certain: bool,
+    /// Whether nodes run a published release with exactly this folder, and have not started with it yet.
+    pub is_untried: bool,
     /// Without those that nodes ignore.
     pub settings: BTreeMap<String, Setting>,
     pub folder: Path,
@@ -64,10 +68,7 @@ impl ServerConfig {
         let is_complete =
             files.is_some() && ![own, &settings::PROPERTIES].iter().any(|one| inputs.written(one).has_unknown());
         let files = files.unwrap_or_default();
-        let mut all = BTreeMap::new();
-        for entry in entries(&config_text(&files)).flatten() {
-            all.insert(entry.name, Setting::in_file(&folder, CONFIG, entry.line, entry.value));
-        }
+        let mut all = properties_of(&folder, &files, CONFIG);
         for field in [&settings::PROPERTIES, own] {
             for (name, value) in inputs.written(field).as_map().into_iter().flatten() {
                 all.remove(name);
@@ -81,11 +82,23 @@ impl ServerConfig {
         // A bootstrap script may still correct the files.
         let is_as_published = inputs.is_absent(&presto::PACKAGE_URI) && inputs.is_absent(&presto::BOOTSTRAP_SCRIPT);
         let is_certain = is_as_published && property_types::is_covered(engine);
-        Self { role, engine, is_certain, settings: all, folder, files, is_complete }
+        let is_new = case.is_new(&folder) || case.switches(&presto::BOOTSTRAP_SCRIPT) || is_downgrade(case);
+        let is_untried = is_as_published && is_new;
+        Self { role, engine, is_certain, is_untried, settings: all, folder, files, is_complete }
     }
 
     pub fn get(&self, name: &str) -> Option<&Setting> {
         self.settings.get(name)
+    }
+
+    /// Returns the text of a file in the folder. Empty if there is no such file.
+    pub fn text(&self, file: &str) -> Cow<'_, str> {
+        text_of(&self.files, file)
+    }
+
+    /// Returns the properties of a file in the folder, each with its last value.
+    pub fn properties(&self, file: &str) -> BTreeMap<String, Setting> {
+        properties_of(&self.folder, &self.files, file)
     }
 
     /// Returns the role's name in messages.
@@ -96,11 +109,21 @@ impl ServerConfig {
 
 /// Returns the properties in a folder's `config.properties`.
 pub fn config_file(files: &[LocalEntry]) -> PropertyFile {
-    PropertyFile::parse(&config_text(files))
+    PropertyFile::parse(&text_of(files, CONFIG))
 }
 
-fn config_text(files: &[LocalEntry]) -> Cow<'_, str> {
-    files.iter().find(|file| file.name == CONFIG).map(|file| String::from_utf8_lossy(&file.content)).unwrap_or_default()
+fn text_of<'a>(files: &'a [LocalEntry], name: &str) -> Cow<'a, str> {
+    files.iter().find(|file| file.name == name).map(|file| String::from_utf8_lossy(&file.content)).unwrap_or_default()
+}
+
+fn properties_of(folder: &Path, files: &[LocalEntry], name: &str) -> BTreeMap<String, Setting> {
+    let all = entries(&text_of(files, name)).flatten();
+    all.map(|entry| (entry.name, Setting::in_file(folder, name, entry.line, entry.value))).collect()
+}
+
+/// Returns whether nodes get an older version of the template, which may read a folder differently.
+pub fn is_downgrade(case: &Case<'_>) -> bool {
+    case.plan.template.versions().is_some_and(|(before, after)| after < before)
 }
 
 /// Returns a role's own inline properties, and its folder.
