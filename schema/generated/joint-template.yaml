@@ -640,14 +640,14 @@ Parameters:
   AlluxioMode:
     Description: >-
       Where the cache runs: `embedded` in Trino 464 or later, `cluster` in Alluxio's servers, and `tiered` in both,
-      with Alluxio holding the folders of `AlluxioPreload`. If unset, a new cluster gets `tiered` if its engine
-      supports it and otherwise `cluster`, and then keeps that mode.
+      with Alluxio holding the folders of `AlluxioPreload`. The default, `cluster`, works with every engine, but
+      allows no blue/green update.
     AllowedValues: ["tiered","cluster","embedded"]
     Default: "cluster"
     Type: "String"
   AlluxioS3RootMount:
     Description: >-
-      Existing S3 location to mount at the root of Alluxio, as `s3://bucket/directory` or `s3://bucket`. The nodes
+      Existing S3 location to mount at the root of Alluxio, as `s3://bucket/directory` or `s3://bucket/`. The nodes
       read and write there.
     AllowedPattern: "s3://[^/\\s]+/.*"
     Type: "String"
@@ -934,7 +934,7 @@ Parameters:
   AccessCidrs:
     Description: >-
       Ten networks that can reach Trino: the subnet's, then all external ones except the first, which comes from
-      ExternalAccessCidrs. Unused entries keep their default loopback networks.
+      ExternalAccessCidrs. All ten are required: for one network, replace the first entry and keep the other nine.
     Default: "127.0.0.2/32,127.0.0.3/32,127.0.0.4/32,127.0.0.5/32,127.0.0.6/32,127.0.0.7/32,127.0.0.8/32,127.0.0.9/32,127.0.0.10/32,127.0.0.11/32"
     Type: "CommaDelimitedList"
   SubnetCidrs:
@@ -1047,7 +1047,7 @@ Parameters:
   AlluxioWebPorts:
     Description: >-
       `open`, or `closed` to everything but the nodes. The ports have no authentication and show every property that
-      Alluxio does not recognize as a credential, so close them if you set secret properties.
+      Alluxio does not recognize as a credential, so close them if you set secret properties or a login.
     Default: "open"
     Type: "String"
   CatalogManagement:
@@ -1178,7 +1178,7 @@ Parameters:
   NodeGeneration:
     Description: >-
       Number of blue/green updates so far. Raising it by one creates new groups of coordinators and workers, which
-      take over from the old ones. Never lower it.
+      take over from the old ones. Never lower it, and never raise it while AlluxioMode is `cluster`.
     Default: 0
     Type: "Number"
   SlotSets:
@@ -1330,12 +1330,12 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 8799513cadbab349f2fec351ff32b43dc6c9dad021a7308040d27619c74075bd && exec bash node.sh boot
+        sha256sum node.sh | grep -q 96af454d1df50bf5c63f67a42a672c0fb31d569ef1b8525beed5315bbb249262 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
-        [ "$plain" ] || start PackedNodeScript6{A..E} || plain=1
-        [ "$plain" ] && ! start NodeScript6{A..U} && plain=
+        [ "$plain" ] || start PackedNodeScript6{A..F} || plain=1
+        [ "$plain" ] && ! start NodeScript6{A..V} && plain=
         sleep $((RANDOM%20))
         done
         cat errors
@@ -1475,6 +1475,7 @@ Conditions:
     Fn::Not:
       - Fn::And:
           - {Fn::Equals: [{Ref: S3AccessKey}, ""]}
+          - {Fn::Equals: [{Ref: S3SecretKey}, ""]}
           - {Fn::Equals: [{Ref: AlluxioSecretProperties}, ""]}
 
   # Access. The client address comes from the first slot during creation, and from a parameter afterward.
@@ -3454,7 +3455,7 @@ Resources:
         from starburst_node.paths import KEYSTORE
         from starburst_node.proxy import service as proxy
         from starburst_node.relay import service as relay
-        from starburst_node.render import access, grants, groups, login
+        from starburst_node.render import access, grants, groups, login, properties
         from starburst_node.settings import CoordinatorSettings
         from starburst_node.system import certificates, files, login_server, network, rules_check, sealed, secrets
         from starburst_node.system.downloads import UPLOAD, Downloads, long_list
@@ -3464,6 +3465,8 @@ Resources:
         OIDC = "presto.authentication.oidc"
         PASSWORDS = "presto.authentication.passwords"
         CONTROL = "presto.accessControl"
+
+        CHAIN_PAGE = "chain"
 
 
         @dataclass
@@ -3507,6 +3510,8 @@ Resources:
 
                 if self.good.rules == _text(grants.OPEN):
                     self.good.rules = self.good.rules_source = ""
+
+                self.serving_chain = ""
                 self._refused_rules = ("", "")
 
                 self._denied: set[str] = set()
@@ -3605,15 +3610,17 @@ Resources:
                     addresses = f"{' '.join(sorted(network.devices()))}\n" if self._settings.internal_tls else ""
                     if self.good.certificate:
                         files.update(KEYSTORE, self.good.certificate + addresses, reader="presto")
+                        chain = properties.lines(certificates.CERTIFICATE.findall(self.good.certificate))
+                        files.update(self._node.home / "public" / CHAIN_PAGE, chain, reader="")
 
             def _find_users(self, listed, users):
 
                 try:
                     text = long_list(self._node.aws, PASSWORDS, listed.passwords)
+                    users |= login.password_secrets(json.loads(text or "{}"))
                 except NodeError:
                     users |= {user: secret for user, (secret, _) in self.good.passwords.items()}
                     raise
-                users |= {user: one["passwordSecretArn"] for user, one in json.loads(text or "{}").items()}
                 users |= {SUPERSET_USER: listed.superset_secret} if listed.superset_secret else {}
 
             def _take_groups_file(self, listed):
@@ -3632,7 +3639,8 @@ Resources:
                     raise NodeError("this coordinator keeps its groups until it is replaced")
                 if listed.ldap:
                     good.groups_of_file = ""
-                good.groups = groups.file(json.loads(long_list(self._node.aws, f"{CONTROL}.groups", listed.groups) or "{}"))
+                text = long_list(self._node.aws, f"{CONTROL}.groups", listed.groups)
+                good.groups = groups.file(groups.checked_input(json.loads(text or "{}")))
                 is_used = str(login.GROUPS) in files.read(paths.TRINO_ETC / access.GROUP_PROVIDER)
                 if good.wanted_groups and not is_used:
                     raise NodeError("presto.coordinatorConfiguration also configures a group provider")
@@ -3696,8 +3704,9 @@ Resources:
                 else:
                     pem = certificates.keystore(values.read(listed.certificate_secret))
                 flaw = certificates.flaw(pem, listed.name)
-                if not flaw and good.certificate not in ("", pem):
-                    flaw = certificates.regression(pem, good.certificate)
+                current = self.serving_chain or good.certificate
+                if not flaw and current not in ("", pem):
+                    flaw = certificates.regression(pem, current)
 
                 if not flaw or not good.certificate:
                     proxy.set_certificate(pem)
@@ -3727,6 +3736,7 @@ Resources:
                         raise NodeError("presto.coordinatorConfiguration also configures access control")
                     if not listed.rules:
                         wanted = json.loads(long_list(self._node.aws, f"{CONTROL}.grants", listed.grants) or "[]")
+                        grants.check(wanted)
                         known = set(good.grants)
                         wanted = [one for one in wanted if has_groups or "user" in one or str(one) in known]
                         good.rules, good.grants = _text(grants.rules(wanted)), [str(one) for one in wanted]
@@ -4755,12 +4765,13 @@ Resources:
 
         from collections.abc import Mapping
 
-        from starburst_node.access_files import OIDC, AccessFiles
+        from starburst_node.access_files import CHAIN_PAGE, OIDC, AccessFiles
+        from starburst_node.constants import LIST_PORT
         from starburst_node.errors import NodeError
         from starburst_node.facts import Place
         from starburst_node.node import Node, tolerated
         from starburst_node.relay import service as relay
-        from starburst_node.render import access, limits, login, query_log
+        from starburst_node.render import access, limits, login, query_log, server_properties
         from starburst_node.settings import CoordinatorSettings
         from starburst_node.system import secrets, waiting, web
 
@@ -4772,7 +4783,7 @@ Resources:
             settings, etc, taken, shared_secret
         ):
 
-            files = {**etc, **limits.files(settings)}
+            files = server_properties.moved_to_config(etc, _extended_properties(settings)) | limits.files(settings)
             relay_key = relay.prepare() if settings.has_relay else ""
             if taken and settings.login:
                 files["config.properties"] = login.with_passwords(files["config.properties"], shared_secret)
@@ -4788,6 +4799,13 @@ Resources:
             return files | (query_log.files(files, relay_key) if settings.query_log else {})
 
 
+        def _extended_properties(settings):
+
+
+            oauth = [f"{login.OAUTH}."] if settings.oidc_issuer else []
+            return (access.CONFIG_FILES, query_log.LISTENERS, "http-server.authentication.type", *oauth)
+
+
         def ldap_group_provider(node, settings):
             try:
                 password = waiting.retry(lambda: secrets.read(node.aws, settings.ldap_secret, "password"), PERMISSION_SECONDS)
@@ -4799,14 +4817,17 @@ Resources:
         def take_at_boot(node, settings, place, taken):
 
             is_new_slot = not taken.good.certificate
+            if place.awaits_handover or (is_new_slot and place.coordinators != (place.address,)):
+                taken.serving_chain = web.answer(f"http://{place.client_address}:{LIST_PORT}/{CHAIN_PAGE}", 3)
             has_problems = not take_list(node, taken) or bool(settings.oidc_issuer and not taken.metadata)
-            if place.awaits_handover:
-                require_all_settings(settings, taken)
-            elif is_new_slot and has_problems and web.listens(place.client_address, settings.https_port):
+            if place.awaits_handover or (
+                is_new_slot and has_problems and (taken.serving_chain or web.listens(place.client_address, settings.https_port))
+            ):
                 try:
                     require_all_settings(settings, taken)
                 except NodeError:
-                    taken.forget()
+                    if is_new_slot:
+                        taken.forget()
                     raise
 
 
@@ -5206,6 +5227,31 @@ Resources:
         def _resource(encryption):
             return {"starburst-encryption.properties": properties.write({"sse": encryption})}
         EOF
+        cat >starburst_node/boot/glue_commits.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        from starburst_node import paths
+        from starburst_node.engines.base import Engine
+        from starburst_node.node import tolerated
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import java
+
+        HANDLER = "GlueCommits"
+
+
+        def configure(settings, engine):
+
+            jar = paths.TRINO / "plugin/iceberg/starburst-glue-commits.jar"
+
+            jar.unlink(missing_ok=True)
+            if settings.role != "coordinator" or not engine.overwrites_glue_commits:
+                return
+            with tolerated("concurrent commits to an Iceberg table in AWS Glue can overwrite each other"):
+                classes = java.compile_classes(engine.java, jar.parent.glob("*.jar"), HANDLER)
+                java.add_to_jar(jar, {**classes, java.HANDLERS: HANDLER})
+        EOF
         cat >starburst_node/boot/iceberg_lengths.py <<'EOF'
 
 
@@ -5231,6 +5277,10 @@ Resources:
                 classes = java.compile_classes(engine.java, jar.parent.glob("*.jar"), INTERCEPTOR)
                 java.add_to_jar(jar, {**classes, java.INTERCEPTORS: INTERCEPTOR})
         EOF
+  NodeScript6D:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/metastore.py <<'EOF'
 
 
@@ -5358,10 +5408,6 @@ Resources:
                 output.seek(0)
                 return output.read()
         EOF
-  NodeScript6D:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/preparation.py <<'EOF'
 
 
@@ -5600,7 +5646,8 @@ Resources:
                 jar.unlink()
             texts = {file: files.read(file) for file in paths.TRINO_ETC.glob("catalog/*.properties")}
             for file, text in texts.items():
-                texts[file] = encryption.for_catalog(settings, cluster.engine, text)
+                with_defaults = catalogs.with_hive_defaults(cluster.engine, text)
+                texts[file] = encryption.for_catalog(settings, cluster.engine, with_defaults)
                 if texts[file] != text:
                     files.write_as("presto", file, texts[file])
             if not settings.has_alluxio:
@@ -5857,6 +5904,10 @@ Resources:
                 shutil.chown(mounts[0], "presto")
             return folders
         EOF
+  NodeScript6E:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/superset.py <<'EOF'
 
 
@@ -6077,10 +6128,6 @@ Resources:
 
         TrinoDialect.get_indexes = _indexes
         EOF
-  NodeScript6E:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/topology.py <<'EOF'
 
 
@@ -6146,6 +6193,7 @@ Resources:
             alluxio,
             configuration,
             encryption,
+            glue_commits,
             iceberg_lengths,
             root_mount,
             s3_routes,
@@ -6157,6 +6205,8 @@ Resources:
         from starburst_node.boot.topology import Topology
         from starburst_node.constants import CATALOGS_TAG
         from starburst_node.decide.catalogs import disabled, refused
+        from starburst_node.engines.base import Engine
+        from starburst_node.errors import NodeError
         from starburst_node.facts import Place, S3Secrets
         from starburst_node.node import Cluster, Node, tolerated
         from starburst_node.preload import routes
@@ -6208,7 +6258,7 @@ Resources:
             s3_routes.configure(settings, cluster, keys.access_key)
             encryption.configure_exchange(settings, cluster.engine)
 
-            compiled = waiting.in_background(partial(iceberg_lengths.configure, settings, cluster.engine))
+            compiled = waiting.in_background(partial(_extend_iceberg, settings, cluster.engine))
             if isinstance(settings, CoordinatorSettings) and settings.has_relay:
                 relay.start(cluster.trino(settings))
             if isinstance(settings, CoordinatorSettings):
@@ -6231,6 +6281,11 @@ Resources:
             else:
                 compiled.result()
                 start_worker(node, settings, cluster, keys, shares, started, start_engine)
+
+
+        def _extend_iceberg(settings, engine):
+            iceberg_lengths.configure(settings, engine)
+            glue_commits.configure(settings, engine)
 
 
         def start_worker(
@@ -6326,6 +6381,9 @@ Resources:
 
         def _prepare_handover(node, settings, place):
             node.begin("preparing the handover")
+            if settings.mode == "cluster":
+
+                raise NodeError("NodeGeneration cannot be raised while AlluxioMode is cluster")
             if settings.role == "worker":
                 worker.redirect_to_own_coordinator(place)
                 return
@@ -6466,6 +6524,10 @@ Resources:
             files.link(paths.CACHE, folder)
             return size - settings.share_of_alluxio(size)
         EOF
+  NodeScript6F:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/catalog_files.py <<'EOF'
 
 
@@ -6873,10 +6935,6 @@ Resources:
             expected = seen.booting if seen.has_new_node else 0
             return max(0, seen.desired - seen.healthy - expected)
         EOF
-  NodeScript6F:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/decide/catalogs.py <<'EOF'
 
 
@@ -7410,6 +7468,10 @@ Resources:
                     return create(distribution, int(found[1]))
             raise NodeError("presto.packageUri is not a package of Trino, Starburst, PrestoSQL or PrestoDB")
         EOF
+  NodeScript6G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/engines/base.py <<'EOF'
 
 
@@ -7461,6 +7523,8 @@ Resources:
 
             needs_user_header: ClassVar[bool] = False
 
+            overwrites_glue_commits: ClassVar[bool] = False
+
             cache_bean: ClassVar[str] = ""
 
             keeps_hadoop_s3_defaults: ClassVar[bool] = False
@@ -7493,8 +7557,6 @@ Resources:
                 connector, translated = config.get("connector.name"), dict(config)
                 if connector == "hive":
                     translated["connector.name"] = "hive-hadoop2"
-
-                    translated.setdefault("hive.parquet.use-column-names", "true")
                     if config.get("hive.security", "legacy") == "legacy":
                         return {f"hive.allow-{change}": "true" for change in HIVE_CHANGES} | translated
                 if connector == "mysql":
@@ -7502,6 +7564,11 @@ Resources:
                     if mode in MYSQL_TLS:
                         translated["connection-url"] += MYSQL_TLS[mode]
                 return ({"allow-drop-table": "true"} if connector in ("mysql", "postgresql") else {}) | translated
+
+            def hive_defaults(self):
+
+
+                return {"hive.parquet.use-column-names": "true"}
 
             def caches(self, catalogs):
 
@@ -7604,6 +7671,7 @@ Resources:
             has_one_access_control = True
             loads_passwords_late = True
             needs_user_header = True
+            overwrites_glue_commits = True
             cache_bean = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
 
             @staticmethod
@@ -7635,6 +7703,11 @@ Resources:
                 if uri := translated.pop("iceberg.rest-catalog.uri", ""):
                     translated["iceberg.rest.uri"] = uri
                 return translated
+
+            def hive_defaults(self):
+
+
+                return super().hive_defaults() | {"hive.ignore-table-bucketing": "true"}
 
             def caches(self, catalogs):
                 return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}
@@ -7685,6 +7758,9 @@ Resources:
 
             def catalog(self, config):
                 return dict(config)
+
+            def hive_defaults(self):
+                return {}
 
             def caches(self, catalogs):
                 is_shared = self.supports("shared-file-cache")
@@ -7825,10 +7901,6 @@ Resources:
 
                 return self.uri.partition("?")[0].rpartition("/")[2]
         EOF
-  NodeScript6G:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/node.py <<'EOF'
 
 
@@ -8162,6 +8234,8 @@ Resources:
         capability iceberg-rest trino prestodb:288-
         # MySQL Connector/J 5.1 does not check the server's name.
         capability mysql-verify trino
+        # Nodes can make these releases' commits to AWS Glue conditional. PrestoDB 0.297 has version 2 of the SDK for Glue.
+        capability glue-sdk-v1 prestodb:287-296
 
         # Capabilities that change the configuration or the calls of a node.
         capability openmetrics trino
@@ -8222,6 +8296,10 @@ Resources:
         https://files.pythonhosted.org/packages/f6/ec/5c658b3a4d99a6d9145030cc8e003c3f7efc668d866e88544812ab0af310/PyHive-0.7.0.tar.gz 585beff9578a61b99aed47140fec97e26323e8c685a5b5d0c8550a8ebf8a24e0
         https://files.pythonhosted.org/packages/da/71/ae30dadffc90b9006d77af76b393cb9dfbfc9629f339fc1574a1c52e6806/future-1.0.0-py3-none-any.whl 929292d34f5872e70396626ef385ec22355a1fae8ad29e1a734c3e43f9fbc216
         EOF
+  NodeScript6H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/packages/reserved.txt <<'EOF'
         # Properties and files that a configuration folder cannot override. The preview lists those that a folder sets.
         # All its other lines take effect.
@@ -8461,10 +8539,6 @@ Resources:
         cat >starburst_node/preload/__init__.py <<'EOF'
 
         EOF
-  NodeScript6H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/preload/loader.py <<'EOF'
 
 
@@ -8953,6 +9027,10 @@ Resources:
                 return str(error)
             return ""
         EOF
+  NodeScript6I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/proxy/config.py <<'EOF'
 
 
@@ -9210,10 +9288,6 @@ Resources:
 
                     proxy.hold_new_queries(hold=False)
         EOF
-  NodeScript6I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/proxy/service.py <<'EOF'
 
 
@@ -9753,6 +9827,10 @@ Resources:
         def answers():
             return bool(web.answer(f"{RELAY}/alive"))
         EOF
+  NodeScript6J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/relay/tokens.py <<'EOF'
 
 
@@ -9950,10 +10028,6 @@ Resources:
         cat >starburst_node/render/__init__.py <<'EOF'
 
         EOF
-  NodeScript6J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/access.py <<'EOF'
 
 
@@ -10291,6 +10365,10 @@ Resources:
 
             return properties.lines(pair for pair in pairs.split(",") if pair)
         EOF
+  NodeScript6K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/catalogs.py <<'EOF'
 
 
@@ -10424,6 +10502,14 @@ Resources:
             if uses_thrift and context.engine.supports("metastore-read-timeout") and OLD_METASTORE_TIMEOUT_NAME not in config:
                 config.setdefault(METASTORE_TIMEOUT_NAME, METASTORE_TIMEOUT)
             return encryption.for_catalog(context.settings, context.engine, properties.write(context.engine.catalog(config)))
+
+
+        def with_hive_defaults(engine, text):
+
+            config = properties.read(text)
+            missing = {name: value for name, value in engine.hive_defaults().items() if name not in config}
+            is_hive = config.get("connector.name", "").strip() == "hive-hadoop2"
+            return properties.replaced(text, missing) if is_hive and missing else text
 
 
         def _s3_tables(engine):
@@ -10639,10 +10725,6 @@ Resources:
         def own_settings(config):
             return {name: properties.unescape(value).strip() for name, value in config.items() if name.startswith(OWN)}
         EOF
-  NodeScript6K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/folder.py <<'EOF'
 
 
@@ -10656,15 +10738,12 @@ Resources:
         from starburst_node import tables
         from starburst_node.errors import NodeError
         from starburst_node.paths import S3_MAPPING
-        from starburst_node.render import encryption, prestodb_cache, properties
+        from starburst_node.render import encryption, prestodb_cache, properties, server_properties
         from starburst_node.render.access import ACCESS_CONTROL, CONFIG_FILES
         from starburst_node.render.catalogs import METASTORE_TIMEOUT_NAME, OLD_METASTORE_TIMEOUT_NAME
         from starburst_node.render.limits import ANY_MEMORY
         from starburst_node.render.trino_cache import SECURITY_MAPPING
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
-
-
-        OF_SERVER = ("config.properties", "node.properties")
 
 
         def ignored(settings, folder):
@@ -10673,7 +10752,7 @@ Resources:
             if isinstance(settings, CoordinatorSettings):
                 applies |= {"https": settings.has_https, "login": settings.login, "oidc": bool(settings.oidc_issuer)}
             reserved = [name for when, _, *names in tables.rows("reserved") if applies.get(when) for name in names]
-            written = {name: value for file in OF_SERVER for name, value in properties.read(folder.get(file, "")).items()}
+            written = server_properties.effective(folder)
 
             if "https:" in written.get("discovery.uri", ""):
                 del written["discovery.uri"]
@@ -10702,7 +10781,7 @@ Resources:
 
             left_out = ignored(settings, folder)
             kept = {name: text for name, text in folder.items() if f"etc/{name}" not in left_out}
-            kept |= {name: properties.without(kept[name], left_out) for name in OF_SERVER if name in kept}
+            kept = server_properties.without(kept, left_out)
             own = {
                 name: _without_conflicting_cache(text, kept.get(name, ""), has_own_mapping=S3_MAPPING.name in kept)
                 for name, text in own.items()
@@ -10731,7 +10810,7 @@ Resources:
 
         def _merge_file(name, own, text):
             if name == "jvm.config":
-                return own + text
+                return _merge_jvm_config(own, text)
             if not name.endswith(".properties"):
                 return text
             if properties.read(text).get("hive.security", "legacy").strip().lower() != "legacy":
@@ -10741,6 +10820,14 @@ Resources:
 
                 own = properties.without(own, [METASTORE_TIMEOUT_NAME])
             return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
+
+
+        def _merge_jvm_config(own, text):
+
+            added = [line.strip() for line in text.splitlines()]
+            other_collector = re.compile(r"-XX:\+Use(ConcMarkSweep|Epsilon|Parallel|ParallelOld|Serial|Shenandoah|Z)GC")
+            of_g1 = ("-XX:+UseG1GC", "-XX:G1") if any(map(other_collector.fullmatch, added)) else ()
+            return properties.lines([*(line for line in own.splitlines() if not line.startswith(of_g1)), *added])
 
 
         def _without_conflicting_cache(own, of_user, *, has_own_mapping):
@@ -10822,6 +10909,19 @@ Resources:
                 literal(part[1:-1].replace('""', '"')) if part[0] == '"' else ANY.join(map(literal, re.split(r"\*+", part)))
                 for part in found.groups()
             ]
+
+
+        def check(grants):
+
+            if not isinstance(grants, list):
+                raise NodeError("the value is not a list")
+            for number, grant in enumerate(grants, 1):
+                if not isinstance(grant, dict) or set(grant) not in ({"user", "tables", "allow"}, {"group", "tables", "allow"}):
+                    raise NodeError(f"grant {number} must have only the keys tables, allow, and either user or group")
+                if not all(isinstance(value, str) for value in grant.values()):
+                    raise NodeError(f"grant {number} has a value that is not a string")
+                if grant["allow"] not in ("read", "write"):
+                    raise NodeError(f"grant {number} must allow read or write")
 
 
         def rules(grants):
@@ -10919,6 +11019,18 @@ Resources:
             return bool(colon and group.strip()) and not re.search("[ \t,]#", line) and not NOT_IN_NAMES.search(names)
 
 
+        def checked_input(groups):
+
+            if not isinstance(groups, dict):
+                raise NodeError("the value is not an object")
+            for number, (name, members) in enumerate(groups.items(), 1):
+                if not isinstance(members, list) or not all(isinstance(member, str) for member in members):
+                    raise NodeError(f"group {number} is not a list of user names")
+                if ":" in name or re.search("[,\r\n]", "".join([name, *members])):
+                    raise NodeError(f"group {number} has a colon in its name, or a comma or line break in any name")
+            return groups
+
+
         def file(groups):
             return properties.lines(f"{name}:{','.join(members)}" for name, members in groups.items() if members)
 
@@ -10956,6 +11068,10 @@ Resources:
 
         OPENS = opens("java.lang java.nio java.util sun.nio.ch")
         EOF
+  NodeScript6L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/limits.py <<'EOF'
 
 
@@ -11088,6 +11204,7 @@ Resources:
 
         OF_FOLDER = f"{OWN_ETC}/oauth2.properties"
         RELAY_PORT = 39997
+        SECRET_KEY = "passwordSecretArn"
         RELAY = f"http://127.0.0.1:{RELAY_PORT}"
 
         REFRESH_SECONDS = 2
@@ -11119,6 +11236,18 @@ Resources:
 
             salt = hmac.digest(shared_secret.encode(), f"salt of {user}".encode(), "sha256")[:16]
             return f"{ITERATIONS}:{salt.hex()}:{hashlib.pbkdf2_hmac('sha1', password.encode(), salt, ITERATIONS).hex()}"
+
+
+        def password_secrets(users):
+
+            if not isinstance(users, dict):
+                raise NodeError("the value is not an object")
+            for number, (name, user) in enumerate(users.items(), 1):
+                if not isinstance(user, dict) or [*user] != [SECRET_KEY] or not isinstance(user[SECRET_KEY], str):
+                    raise NodeError(f"user {number} must have only the key {SECRET_KEY}, with a string")
+                if re.search("[:\r\n]", name):
+                    raise NodeError(f"the name of user {number} has a colon or a line break")
+            return {name: user[SECRET_KEY] for name, user in users.items()}
 
 
         def password_file(hashes):
@@ -11277,10 +11406,6 @@ Resources:
                 )
             return Shares(trino, alluxio, proxy, cache)
         EOF
-  NodeScript6L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/metastore.py <<'EOF'
 
 
@@ -11518,6 +11643,7 @@ Resources:
         from __future__ import annotations
 
         from starburst_node import paths
+        from starburst_node.render import properties
 
         CONNECTORS = ("hive", "iceberg")
 
@@ -11526,7 +11652,10 @@ Resources:
 
         def name_for(lines):
 
-            if "!s3" not in lines or any(line.startswith(("cache.enabled=", *OWN_ACCESS)) for line in lines):
+            own = properties.read(properties.lines(lines))
+            enabled = own.get("cache.enabled", "").strip().lower()
+            opts_out = enabled == "false" or (enabled == "true" and "cache.type" in own)
+            if "!s3" not in lines or opts_out or any(name.startswith(OWN_ACCESS) for name in own):
                 return ""
             return next((name for name in CONNECTORS if f"connector.name={name}" in lines), "")
 
@@ -11637,6 +11766,10 @@ Resources:
             units = re.sub(r"\\(?:u(....)|(.))", lambda found: found[2] or chr(int(found[1], 16)), value)
             return units.encode("utf-16", "surrogatepass").decode("utf-16")
         EOF
+  NodeScript6M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/query_log.py <<'EOF'
 
 
@@ -11791,6 +11924,55 @@ Resources:
         def _values(text):
             values = properties.read(text).items()
             return {name: properties.unescape(value).strip() for name, value in values if "s3." in name or "aws." in name}
+        EOF
+        cat >starburst_node/render/server_properties.py <<'EOF'
+
+
+
+
+        from __future__ import annotations
+
+        import re
+        from collections.abc import Collection, Mapping
+
+        from starburst_node.render import properties
+
+        CONFIG, JVM, NODE = "config.properties", "jvm.config", "node.properties"
+
+
+        def effective(etc):
+
+            return properties.read(etc.get(CONFIG, "")) | _of_system(etc)
+
+
+        def without(etc, names):
+
+            changed = {file: properties.without(etc[file], names) for file in (CONFIG, NODE) if file in etc}
+            if JVM in etc:
+                changed[JVM] = properties.lines(
+                    line for line in etc[JVM].splitlines() if _option(line).keys().isdisjoint(names)
+                )
+            return {**etc, **changed}
+
+
+        def moved_to_config(etc, prefixes):
+
+            moved = {name: value for name, value in _of_system(etc).items() if name.startswith(prefixes)}
+            if not moved:
+                return dict(etc)
+            rest = without(etc, moved)
+            return rest | {CONFIG: properties.write(moved) + rest[CONFIG]}
+
+
+        def _of_system(etc):
+            options = {name: value for line in etc.get(JVM, "").splitlines() for name, value in _option(line).items()}
+            return options | properties.read(etc.get(NODE, ""))
+
+
+        def _option(line):
+
+            found = re.match(r"\s*-D([^=\s]+)=?(.*)", line)
+            return {found[1]: found[2].replace("\\", "\\\\")} if found else {}
         EOF
         cat >starburst_node/render/superset.py <<'EOF'
 
@@ -12058,10 +12240,6 @@ Resources:
             }
             return dict(zip(MANAGERS, (properties.write(shared), "cache-manager.name=memory\n")))
         EOF
-  NodeScript6M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/unit.py <<'EOF'
 
 
@@ -12422,6 +12600,10 @@ Resources:
             }
         }
         EOF
+  NodeScript6N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/AlluxioListings.java <<'EOF'
         import java.net.URI;
         import java.util.ArrayList;
@@ -12710,10 +12892,6 @@ Resources:
             }
         }
         EOF
-  NodeScript6N:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/AlluxioRoutes.java <<'EOF'
         import com.amazonaws.AmazonWebServiceRequest;
         import com.amazonaws.Request;
@@ -12948,6 +13126,111 @@ Resources:
                 try (var backup = new GZIPOutputStream(new FileOutputStream(arguments[0]))) {
                     JournalEntry.newBuilder().setBlockContainerIdGenerator(ids).build().writeDelimitedTo(backup);
                     root.toJournalEntry().writeDelimitedTo(backup);
+                }
+            }
+        }
+        EOF
+  NodeScript6O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/system/GlueCommits.java <<'EOF'
+        import com.amazonaws.AmazonServiceException;
+        import com.amazonaws.AmazonWebServiceRequest;
+        import com.amazonaws.Request;
+        import com.amazonaws.Response;
+        import com.amazonaws.handlers.HandlerAfterAttemptContext;
+        import com.amazonaws.handlers.HandlerContextKey;
+        import com.amazonaws.handlers.RequestHandler2;
+        import com.amazonaws.protocol.json.JsonClientMetadata;
+        import com.amazonaws.protocol.json.SdkJsonProtocolFactory;
+        import com.amazonaws.services.glue.model.ConcurrentModificationException;
+        import com.amazonaws.services.glue.model.GetTableRequest;
+        import com.amazonaws.services.glue.model.GetTableResult;
+        import com.amazonaws.services.glue.model.Table;
+        import com.amazonaws.services.glue.model.UpdateTableRequest;
+        import com.amazonaws.services.glue.model.transform.GetTableRequestProtocolMarshaller;
+        import java.util.Map;
+        import org.apache.iceberg.exceptions.CommitFailedException;
+        import org.apache.iceberg.exceptions.CommitStateUnknownException;
+
+        /**
+         * A request handler for version 1 of the AWS SDK. It lets AWS Glue update an Iceberg table only if the table is
+         * unchanged since the thread read it. After a CommitFailedException, Iceberg commits again or deletes the commit's
+         * files, so that exception is only for a commit that Glue cannot have stored.
+         */
+        public class GlueCommits extends RequestHandler2 {
+            private static final String LOCATION = "metadata_location";
+            private static final ThreadLocal<Table> LAST_READ = new ThreadLocal<>();
+            private static final HandlerContextKey<Boolean> IS_COMMIT = new HandlerContextKey<>("GlueCommit");
+            private static final HandlerContextKey<Boolean> IS_REDUNDANT = new HandlerContextKey<>("GlueRedundant");
+            private static final HandlerContextKey<Boolean> MAY_BE_STORED = new HandlerContextKey<>("GlueMayBeStored");
+
+            @Override
+            public void afterResponse(Request<?> request, Response<?> response) {
+                if (response.getAwsResponse() instanceof GetTableResult) {
+                    LAST_READ.set(((GetTableResult) response.getAwsResponse()).getTable());
+                }
+            }
+
+            @Override
+            public AmazonWebServiceRequest beforeExecution(AmazonWebServiceRequest request) {
+                if (!(request instanceof UpdateTableRequest)) {
+                    return request;
+                }
+                var update = (UpdateTableRequest) request;
+                String name = update.getTableInput().getName();
+                Map<String, String> written = update.getTableInput().getParameters();
+                // Views have `table_type` too.
+                if (written == null || !written.containsKey(LOCATION)) {
+                    return request;
+                }
+                Table read = LAST_READ.get();
+                boolean isRead = read != null && read.getName().equals(name) && read.getParameters() != null;
+                String base = isRead ? read.getParameters().get(LOCATION) : null;
+                if (written.get(LOCATION).equals(base)) {
+                    // An update of the statistics, which always reads the table first.
+                    update.addHandlerContext(IS_REDUNDANT, written.equals(read.getParameters()));
+                } else if (base != null && base.equals(written.get("previous_" + LOCATION))) {
+                    update.addHandlerContext(IS_COMMIT, true);
+                } else {
+                    // If the table came from the engine's cache, this failure also evicts it.
+                    throw new CommitFailedException("The table %s may have changed in AWS Glue", name);
+                }
+                return update.withVersionId(read.getVersionId());
+            }
+
+            // PrestoDB 0.287 writes the same statistics again after a commit, and a conflict there would fail a statement that
+            // has succeeded. A handler cannot skip a request, so this one becomes a read.
+            @Override
+            public void beforeRequest(Request<?> request) {
+                if (Boolean.TRUE.equals(request.getHandlerContext(IS_REDUNDANT))) {
+                    var update = (UpdateTableRequest) request.getOriginalRequest();
+                    var get = new GetTableRequest().withCatalogId(update.getCatalogId()).withDatabaseName(update.getDatabaseName());
+                    var json = new SdkJsonProtocolFactory(new JsonClientMetadata().withProtocolVersion("1.1"));
+                    var read = new GetTableRequestProtocolMarshaller(json).marshall(get.withName(update.getTableInput().getName()));
+                    request.getHeaders().putAll(read.getHeaders());
+                    request.setContent(read.getContent());
+                }
+            }
+
+            @Override
+            public void afterAttempt(HandlerAfterAttemptContext attempt) {
+                Exception error = attempt.getException();
+                boolean isRefused = error instanceof AmazonServiceException && ((AmazonServiceException) error).getStatusCode() < 500;
+                if (!isRefused && attempt.getRequest().getHandlerContext(IS_COMMIT) != null) {
+                    attempt.getRequest().addHandlerContext(MAY_BE_STORED, true);
+                }
+            }
+
+            @Override
+            public void afterError(Request<?> request, Response<?> response, Exception error) {
+                // The SDK's retry may have conflicted with its own first attempt.
+                if (request.getHandlerContext(MAY_BE_STORED) != null) {
+                    throw new CommitStateUnknownException(error);
+                }
+                if (request.getHandlerContext(IS_COMMIT) != null && error instanceof ConcurrentModificationException) {
+                    throw new CommitFailedException(error, "Another writer has changed the table in AWS Glue");
                 }
             }
         }
@@ -13248,10 +13531,6 @@ Resources:
         cat >starburst_node/system/__init__.py <<'EOF'
 
         EOF
-  NodeScript6O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/alluxio.py <<'EOF'
 
 
@@ -13416,6 +13695,10 @@ Resources:
                 except NodeError as error:
                     log.info("the abandoned upload of %s was not aborted: %s", key, error)
         EOF
+  NodeScript6P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/aws.py <<'EOF'
 
 
@@ -13665,11 +13948,13 @@ Resources:
 
         from __future__ import annotations
 
+        import contextlib
         import re
         import socket
         import ssl
         import tempfile
         import time
+        from functools import lru_cache
         from pathlib import Path
         from secrets import token_hex
 
@@ -13688,28 +13973,24 @@ Resources:
         def keystore(pem, passphrase= ""):
 
             pem = normalized(pem)
-            chain, key = CERTIFICATE.findall(pem), KEY.search(pem)
+            chain = CERTIFICATE.findall(pem)
             if not chain:
                 raise NodeError("it contains no certificate in PEM format")
-            if not key:
-                raise NodeError("it contains no private key in PEM format")
+            keys = _private_keys(pem, passphrase)
             try:
-                plain = _openssl(key[0], "pkey", "-passin", "env:PASSPHRASE", passphrase=passphrase)
-            except process.ProcessError:
-                raise NodeError("its private key is damaged or has a passphrase") from None
-            try:
-                public_keys = [_openssl(certificate, "x509", "-noout", "-pubkey") for certificate in chain]
+                public_keys = {certificate: _x509(certificate, "-pubkey") for certificate in chain}
             except process.ProcessError:
                 raise NodeError("one of its certificates is damaged") from None
-            own = _openssl(plain, "pkey", "-pubout")
-            if own not in public_keys:
+            leaves = [certificate for public in keys for certificate in chain if public_keys[certificate] == public]
+            if not leaves:
                 raise NodeError("its private key belongs to another certificate")
-            if not KEY_OF_TRINO.search(_openssl(own, "pkey", "-pubin", "-noout", "-text_pub")):
-                raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
 
-            leaves = [certificate for certificate, public in zip(chain, public_keys) if public == own]
-            newest = max(leaves, key=lambda leaf: _validity(leaf)[1]) if len(leaves) > 1 else leaves[0]
-            return "\n".join([newest, *(certificate for certificate in chain if certificate not in leaves), plain])
+            leaves = [leaf for leaf in leaves if public_keys[leaf] == public_keys[leaves[0]] or _renews(leaf, leaves[0])]
+            newest = max(leaves, key=lambda leaf: _validity(leaf)[1])
+            if not KEY_OF_TRINO.search(_openssl(public_keys[newest], "pkey", "-pubin", "-noout", "-text_pub")):
+                raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
+            others = (certificate for certificate in chain if certificate not in leaves)
+            return "\n".join([newest, *others, keys[public_keys[newest]]])
 
 
         def flaw(pem, name):
@@ -13721,19 +14002,26 @@ Resources:
                 return "the certificate is not valid yet"
             if name and not any(_matches(listed, name.lower().removesuffix(".")) for listed in _names(pem)):
                 return f"the certificate is not for {name}"
+            usage = _x509(pem, "-ext", "extendedKeyUsage")
+            if "Usage" in usage and "Server Authentication" not in usage and "Any Extended" not in usage:
+                return "the certificate is not for server authentication"
+            issuers = [certificate for certificate in CERTIFICATE.findall(pem) if _subject(certificate) == _issuer(pem)]
+            if issuers and all(map(_has_expired, issuers)):
+                return "the certificate of its issuer has expired"
             return ""
 
 
         def regression(pem, current):
 
-            usage = _openssl(pem, "x509", "-noout", "-ext", "extendedKeyUsage")
-            if "Usage" in usage and "Server Authentication" not in usage and "Any Extended" not in usage:
-                return "the certificate is not for server authentication"
-            issuers = _issuers(pem)
-            if issuers and all(_validity(issuer)[1] < time.time() for issuer in issuers):
-                return "the certificate of its issuer has expired"
-            if not issuers and any(len(set(_subject_and_issuer(issuer))) == 2 for issuer in _issuers(current)):
-                return "the certificate of its issuer is missing: store the full chain"
+            new, old = _signed_chain(pem), _signed_chain(current)
+            missing = set(map(_issuer, new)) - set(map(_subject, new))
+            intermediates = {_subject(one) for one in old[1:] if _subject(one) != _issuer(one)}
+            roots = set(map(_issuer, old)) - intermediates
+
+            is_cut = missing & intermediates or (missing and intermediates and len(new) == 1)
+
+            if is_cut and not missing & roots and not any(map(_is_signed_by_public_root, new)):
+                return "the certificate of an issuer is missing or outdated: store the full chain, with the root"
             return ""
 
 
@@ -13777,29 +14065,86 @@ Resources:
             )
 
 
+        def _private_keys(pem, passphrase):
+
+            found, keys = KEY.findall(pem), {}
+            if not found:
+                raise NodeError("it contains no private key in PEM format")
+            for key in found:
+                with contextlib.suppress(process.ProcessError):
+                    plain = _openssl(key, "pkey", "-passin", "env:PASSPHRASE", passphrase=passphrase)
+                    keys[_openssl(plain, "pkey", "-pubout")] = plain
+            if not keys:
+                raise NodeError("its private key is damaged or has a passphrase")
+            return keys
+
+
+        def _renews(certificate, other):
+
+            own, others = (_names(one) or [_subject(one)] for one in (certificate, other))
+            return not set(own).isdisjoint(others)
+
+
+        def _signed_chain(pem):
+
+            leaf, *others = CERTIFICATE.findall(pem)
+            found = [leaf]
+
+            for certificate in found:
+                named = [other for other in others if other not in found and _subject(other) == _issuer(certificate)]
+                found += [issuer for issuer in named if not _has_expired(issuer) and _signs(issuer, certificate)]
+            return found
+
+
+        def _signs(issuer, certificate):
+            with tempfile.TemporaryDirectory() as folder:
+                Path(folder, "issuer").write_text(issuer)
+                return _verifies(certificate, "-trusted", f"{folder}/issuer", "-partial_chain", "-no_check_time")
+
+
+        def _is_signed_by_public_root(certificate):
+
+            return _verifies(certificate, "-verify_depth", "0")
+
+
+        def _verifies(certificate, *options):
+            try:
+                _openssl(certificate, "verify", "-ignore_critical", *options)
+            except process.ProcessError:
+                return False
+            return True
+
+
         def _validity(pem):
-            dates = dict(line.split("=") for line in _openssl(pem, "x509", "-noout", "-dates").splitlines())
+            dates = dict(line.split("=") for line in _x509(pem, "-dates").splitlines())
             return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
 
 
-        def _issuers(pem):
-
-            chain = {certificate: _subject_and_issuer(certificate) for certificate in CERTIFICATE.findall(pem)}
-            wanted = next(iter(chain.values()))[1]
-            return [certificate for certificate, (subject, _) in chain.items() if subject == wanted]
+        def _has_expired(pem):
+            return _validity(pem)[1] < time.time()
 
 
-        def _subject_and_issuer(pem):
-            return _openssl(pem, "x509", "-noout", "-subject_hash", "-issuer_hash").split()
+        def _subject(pem):
+            return _x509(pem, "-subject_hash", "-issuer_hash").split()[0]
+
+
+        def _issuer(pem):
+            return _x509(pem, "-subject_hash", "-issuer_hash").split()[1]
 
 
         def _names(pem):
 
-            return re.findall(r"DNS:([^,\s]+)", _openssl(pem, "x509", "-noout", "-ext", "subjectAltName"))
+            return re.findall(r"DNS:([^,\s]+)", _x509(pem, "-ext", "subjectAltName"))
 
 
         def _matches(listed, name):
             return listed.lower() in (name, f"*.{name.partition('.')[2]}")
+
+
+        @lru_cache(maxsize=256)
+        def _x509(pem, *options):
+
+            return _openssl(pem, "x509", "-noout", *options)
 
 
         def _openssl(stdin, *arguments, passphrase= ""):
@@ -13856,10 +14201,6 @@ Resources:
             if not process.succeeds("mountpoint", "-q", folder):
                 process.run("mount", *source, folder)
         EOF
-  NodeScript6P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/downloads.py <<'EOF'
 
 
@@ -14131,6 +14472,10 @@ Resources:
         with gzip.open(sys.stdin.buffer) as archive:
             shutil.copyfileobj(archive, sys.stdout.buffer, 2**20)
         EOF
+  NodeScript6Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/java.py <<'EOF'
 
 
@@ -14749,10 +15094,6 @@ Resources:
                 except process.ProcessError as error:
                     raise NodeError(f"the rules cannot be checked: {error}") from None
         EOF
-  NodeScript6Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/s3.py <<'EOF'
 
 
@@ -14999,6 +15340,10 @@ Resources:
                 properties.strip(),
             )
         EOF
+  NodeScript6R:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/trino.py <<'EOF'
 
 
@@ -15505,10 +15850,6 @@ Resources:
             if errors:
                 raise errors[min(errors)]
         EOF
-  NodeScript6R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/web.py <<'EOF'
 
 
@@ -15704,6 +16045,10 @@ Resources:
                 cache = {"fs.cache.directories": self.folder / "data" / f"{connector}-cache", "fs.cache.max-sizes": "64MB"}
                 return properties.replaced(text, cache) if context.divides_cache else text
         EOF
+  NodeScript6S:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/warm_up/run.py <<'EOF'
 
 
@@ -16202,10 +16547,6 @@ Resources:
                     return all("alluxio" in problem.lower() for problem in status.split("; "))
                 return status == READY
         EOF
-  NodeScript6S:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/cache.py <<'EOF'
 
 
@@ -16262,6 +16603,10 @@ Resources:
 
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         EOF
+  NodeScript6T:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/catalogs.py <<'EOF'
 
 
@@ -16857,7 +17202,7 @@ Resources:
                     self._has_reported = False
                 return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
         EOF
-  NodeScript6T:
+  NodeScript6U:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -17570,7 +17915,7 @@ Resources:
             alluxio.abort_uploads(bucket, ABANDONED_AFTER)
             return PollResult("the open uploads", "abort uploads that are older than a day", 3600)
         EOF
-  NodeScript6U:
+  NodeScript6V:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
