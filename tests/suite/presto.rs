@@ -223,6 +223,7 @@ fn previews_name_the_risks_of_prestodb() -> Result<()> {
         client.preview(&old.with("presto.release", "0.297"))?.refused("the SHA-256 of the old one")?;
         let mapped = json!({ "metastore": "glue", "properties": { "hive.aws.security-mapping.type": "S3" } });
         client.preview(&program.with("catalogs.sales.hive", mapped))?.shows("all catalogs bypass Alluxio")?;
+        client.preview(&program)?;
         client.apply(&program)?.success()?;
         client.preview(&program.with("catalogs.bench.tpch", json!({})))?.success()?.lacks("SB1171").map(drop)
     })
