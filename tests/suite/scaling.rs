@@ -10,7 +10,7 @@ use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::cluster::{self as nodes, Clients, Load};
 use fake_aws::settings::Opposite;
 use fake_aws::state::AccountRegion;
-use fake_aws::{ACCOUNT, World};
+use fake_aws::{ACCOUNT, Timestamp, World};
 use serde_json::{Value as Json, json};
 use starburst_provider::pulumi::wire::diff_response::DiffChanges;
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, Stored, failed, three_workers};
@@ -25,7 +25,7 @@ const LOOK: i64 = 10;
 
 /// Seconds between Spot interruptions.
 const RECLAIMED: i64 = 600;
-/// Hours that are simulated. They differ in how long their splits take.
+/// Hours that are simulated. They differ in how long their splits take, and in the second at which they start.
 const HOURS: u64 = 9;
 
 /// Returns a cluster that scales from one to eight workers.
@@ -145,6 +145,9 @@ fn reclaim(simulator: &World) -> Result<bool> {
 fn hour(bench: &Bench, stack: &str, seed: u64) -> Result<Hour> {
     let simulator = &bench.simulator;
     simulator.with(|w| nodes::of(w, stack).seed(seed));
+    // Alarms read whole minutes. Without this, all hours would start at the second at which the create happened to end.
+    let minute = (simulator.now().0 / 60_000 + 1) * 60_000;
+    simulator.advance_to(Timestamp(minute + i64::try_from((seed - 1) * 60_000 / HOURS)?));
     let mut hour = Hour::default();
     let (mut serving, mut waited, mut before, mut grows) = (0, 0, desired(simulator)?, true);
     simulator.observe(REGION, STACK);
@@ -230,7 +233,7 @@ async fn scaling_follows_load_without_failed_queries() -> Result<()> {
         ensure!(hour.longest_wait <= 120, "a query waits for {} s", hour.longest_wait);
     }
     let share = |hours: &[Hour]| spread(hours, Hour::share)[1];
-    ensure!(share(&on_demand) <= 0.6, "{:.0} % of the worker-hours", 100.0 * share(&on_demand));
+    ensure!(share(&on_demand) <= 0.6, "{:.1} % of the worker-hours", 100.0 * share(&on_demand));
     // An interrupted worker is counted along with its replacement until it terminates.
     ensure!(share(&spot) < share(&cpu), "{:.0} % of the worker-hours with Spot Instances", 100.0 * share(&spot));
     // The load reverses once. A second reversal means that the group grew again after shrinking.
