@@ -1,10 +1,12 @@
 """Renewals that clients would reject, and coordinators that join while a setting is rejected."""
 
 import os
+import shutil
 import subprocess
 import time
 from dataclasses import replace
-from unittest import mock
+from pathlib import Path
+from unittest import mock, skipUnless
 
 from starburst_node.boot import access
 from starburst_node.errors import NodeError
@@ -69,6 +71,21 @@ class Renewals(WithAuthority):
             self.assertTrue(served.startswith(certificates.CERTIFICATE.findall(new)[0]))
             self.assertEqual(certificates.KEY.findall(served), certificates.KEY.findall(new))
             self.assertNotIn(certificates.CERTIFICATE.findall(old)[0], served)
+
+    @skipUnless(shutil.which("javac"), "needs a JDK")
+    def test_java_accepts_an_appended_chain(self):
+        old = self.leaf(days=1) + self.intermediate + self.root
+        with_new_key = self.issue("intermediate", "root")
+        self.assertEqual(self.renew(old + self.leaf() + with_new_key + self.root), "")
+        chain = "\n".join(certificates.CERTIFICATE.findall((self.home / "KEYSTORE").read_text()))
+        command = ["java", Path(__file__).with_name("CheckChain.java"), self.home / "root.pem"]
+        result = subprocess.run(command, input=chain, capture_output=True, text=True, check=False)
+        self.assertEqual(result.returncode, 0, result.stderr)
+
+    def test_a_renewed_issuer_replaces_the_one_that_expires_first(self):
+        leaf, renewed = self.leaf(), self.issue("intermediate", "root", days=90, has_key=True)
+        served = certificates.keystore(self.root + leaf + self.intermediate + renewed)
+        self.assertEqual(*map(certificates.CERTIFICATE.findall, (served, leaf + renewed + self.root)))
 
     def test_every_level_of_the_chain_must_stay(self):
         lower, other = self.issue("lower", "intermediate"), self.issue("other", "intermediate")

@@ -43,8 +43,8 @@ def keystore(pem: str, passphrase: str = "") -> str:
     newest = max(leaves, key=lambda leaf: _validity(leaf)[1])
     if not KEY_OF_TRINO.search(_openssl(public_keys[newest], "pkey", "-pubin", "-noout", "-text_pub")):
         raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
-    others = (certificate for certificate in chain if certificate not in leaves)
-    return "\n".join([newest, *others, keys[public_keys[newest]]])
+    others = [certificate for certificate in chain if certificate not in leaves]
+    return "\n".join([*_in_order(newest, others), keys[public_keys[newest]]])
 
 
 def flaw(pem: str, name: str) -> str:
@@ -137,6 +137,16 @@ def _renews(certificate: str, other: str) -> bool:
     """A secret can also have the key of a CA, or of another server."""
     own, others = (_names(one) or [_subject(one)] for one in (certificate, other))
     return not set(own).isdisjoint(others)
+
+
+def _in_order(leaf: str, others: list[str]) -> list[str]:
+    """Puts the leaf's issuers first, and drops those that they replace. Java tries no other path if the names of a
+    chain lead to a root, even with a wrong key or an expired certificate."""
+    best_first = sorted(others, key=lambda one: (_validity(one)[0] > time.time(), -_validity(one)[1]))
+    by_names: dict[tuple[str, str], str] = {}
+    for issuer in _signed_chain("\n".join([leaf, *best_first]))[1:]:
+        by_names.setdefault((_subject(issuer), _issuer(issuer)), issuer)
+    return [leaf, *by_names.values(), *(one for one in others if (_subject(one), _issuer(one)) not in by_names)]
 
 
 def _signed_chain(pem: str) -> list[str]:
