@@ -11,6 +11,8 @@ use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::terraform::schema::Attribute;
 use starburst_tests::support::terraform::{changes, three_workers};
 
+use crate::parity::rows::BODY;
+
 const SECRET: &str = "correct-horse-battery";
 
 fn database(version: i64, password: &str) -> Json {
@@ -24,6 +26,15 @@ fn database(version: i64, password: &str) -> Json {
     )
 }
 
+/// Returns the stack's parameters, including the secret ones.
+fn parameters(bench: &TerraformBench) -> String {
+    bench.simulator.with(|state| {
+        let stacks = state.places.values().flat_map(|region| region.stacks.values());
+        let found = stacks.filter(|stack| stack.name == STACK).map(|stack| format!("{:?}", stack.config.parameters));
+        found.collect::<String>()
+    })
+}
+
 #[tokio::test]
 async fn a_write_only_secret_is_in_no_plan_and_no_state_and_reaches_the_stack() -> Result<()> {
     let mut bench = TerraformBench::new().await?;
@@ -33,11 +44,7 @@ async fn a_write_only_secret_is_in_no_plan_and_no_state_and_reaches_the_stack() 
     let stored = bench.stored().context("it is stored")?;
     ensure!(!stored.attributes.contains(SECRET), "the state holds it");
     ensure!(!String::from_utf8_lossy(&stored.private).contains(SECRET), "the private state holds it");
-    let sent = bench.simulator.with(|state| {
-        let stacks = state.places.values().flat_map(|region| region.stacks.values());
-        let found = stacks.filter(|stack| stack.name == STACK).map(|stack| format!("{:?}", stack.config.parameters));
-        found.collect::<String>()
-    });
+    let sent = parameters(&bench);
     ensure!(sent.contains(SECRET), "the stack has it");
     Ok(())
 }
@@ -94,13 +101,60 @@ async fn an_empty_write_only_secret_keeps_the_stored_one_or_is_refused() -> Resu
 
     assert_eq!(bench.plan(&program(1, "")).await?.action, Action::NoOp);
     bench.apply(&with(program(1, ""), "/ec2/worker_count", json!(4))).await?;
-    let sent = bench.simulator.with(|state| {
-        let stacks = state.places.values().flat_map(|region| region.stacks.values());
-        let found = stacks.filter(|stack| stack.name == STACK).map(|stack| format!("{:?}", stack.config.parameters));
-        found.collect::<String>()
-    });
+    let sent = parameters(&bench);
     let property = format!("some.secret.value={SECRET}");
     ensure!(sent.contains(&property) && sent.contains(&format!("\"{SECRET}\"")), "the stack has lost a secret");
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_removed_write_only_secret_leaves_the_stack() -> Result<()> {
+    let keys = json!({
+        "access_key_wo": "AKIA", "access_key_wo_version": 1, "secret_key_wo": SECRET, "secret_key_wo_version": 1,
+    });
+    let properties = with(three_workers(), "/alluxio/secret_properties_wo", json!({ "some.secret.value": SECRET }));
+    for program in [
+        with(three_workers(), "/s3", keys),
+        with(properties, "/alluxio/secret_properties_wo_version", json!(1)),
+        database(1, SECRET),
+    ] {
+        let mut bench = TerraformBench::instant().await?;
+        bench.apply(&program).await?;
+        let shown = format!("{:?}", bench.plan(&three_workers()).await?.diagnostics);
+        ensure!(shown.contains("workers"), "the plan replaces no node: {shown}");
+        bench.apply(&three_workers()).await?;
+        ensure!(!parameters(&bench).contains(SECRET), "the stack keeps the secret of {program}");
+        assert_eq!(bench.plan(&three_workers()).await?.action, Action::NoOp);
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_removed_write_only_parameter_gets_its_default() -> Result<()> {
+    let plain = with(three_workers(), "/stack/template/body", serde_json::from_str(BODY)?);
+    let program = |version: i64, secrets: Json| {
+        let program = with(plain.clone(), "/stack/template/secret_parameters_wo", secrets);
+        with(program, "/stack/template/secret_parameters_wo_version", json!(version))
+    };
+    let other = json!({ "EnableFips": "yes" });
+    for last in [program(2, other.clone()), plain.clone()] {
+        let mut bench = TerraformBench::instant().await?;
+        bench.apply(&program(1, json!({ "Password": SECRET, "EnableFips": "yes" }))).await?;
+        bench.apply(&with(program(1, other.clone()), "/ec2/worker_count", json!(4))).await?;
+        ensure!(parameters(&bench).contains(SECRET), "the secret is gone without a new version");
+        bench.apply(&last).await?;
+        ensure!(!parameters(&bench).contains(SECRET), "the stack keeps the secret");
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_write_only_password_that_is_needed_cannot_be_removed() -> Result<()> {
+    let mut bench = TerraformBench::instant().await?;
+    bench.apply(&database(1, SECRET)).await?;
+    let without = with(database(1, SECRET), "/hive_metastore/password_wo", Json::Null);
+    let planned = bench.try_plan(&with(without, "/hive_metastore/password_wo_version", Json::Null)).await?;
+    ensure!(errors(&planned.diagnostics).iter().any(|one| one.text().contains("needs the password")));
     Ok(())
 }
 

@@ -25,6 +25,9 @@ pub struct Private {
     /// Dotted paths of secrets that were given in their write-only form.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub write_only: Vec<String>,
+    /// Older plugins did not store these.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub write_only_parameters: Option<WriteOnlyParameters>,
     /// ID of the apply that created this object. Distinguishes two objects for the same stack when a replacement was
     /// created before its predecessor was destroyed.
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -42,6 +45,15 @@ pub struct Private {
     /// Set only between plan and apply, never in a stored state.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub planned: Option<Planned>,
+}
+
+/// The parameters of a custom template that got write-only values.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WriteOnlyParameters {
+    /// The version with which the values were sent.
+    pub version: i64,
+    /// The parameters' names.
+    pub names: Vec<String>,
 }
 
 /// Data from the plan that the client would not otherwise pass to the apply.

@@ -5,10 +5,14 @@ use starburst_core::cluster::inputs::equality::without_absent;
 use starburst_core::cluster::{Inputs, same};
 use starburst_core::path::{Casing, Path};
 use starburst_core::value::{FileSource, FileValue, Value};
+use starburst_schema::fields::stack::TEMPLATE_SECRET_PARAMETERS;
 use starburst_schema::terraform::{Attribute, Part};
 use starburst_schema::{FIELDS, Field, Kind, OUTPUTS, Output};
 
-use super::private::Private;
+use super::private::{Private, WriteOnlyParameters};
+
+/// Stands for an earlier write-only value, which nothing stores.
+const EARLIER_SECRET: &str = "(earlier write-only value)";
 
 /// Calls `each` with every attribute and its value, parents first. The children of a null value are null, and those of
 /// an unknown value are unknown.
@@ -141,12 +145,27 @@ pub fn prior_inputs(state: &Value, private: &Private, config: Option<&Value>, at
     });
     let Some(config) = config else { return prior };
     for (was, now) in forms(state, attributes).iter().zip(forms(config, attributes)) {
-        let again = !now.write_only.is_null() && private.is_write_only(now.field);
-        if again && was.version == now.version && !is_empty_secret(now.write_only) {
+        if !private.is_write_only(now.field) {
+            continue;
+        }
+        if was.version != now.version {
+            prior.put(&Path::from(now.field), earlier_secret(now.field, private));
+        } else if !now.write_only.is_null() && !is_empty_secret(now.write_only) {
             prior.put(&Path::from(now.field), now.write_only.clone().secret());
         }
     }
     prior
+}
+
+/// Returns a placeholder, so that a secret or a parameter that the configuration no longer has counts as removed.
+fn earlier_secret(field: &Field, private: &Private) -> Value {
+    let placeholder = Value::text(EARLIER_SECRET);
+    if !matches!(field.kind, Kind::Map) {
+        return placeholder.secret();
+    }
+    let sent = private.write_only_parameters.clone().filter(|_| field.path == TEMPLATE_SECRET_PARAMETERS.path);
+    let names = sent.map_or_else(|| vec![EARLIER_SECRET.to_owned()], |sent| sent.names);
+    Value::Map(names.into_iter().map(|name| (name, placeholder.clone())).collect()).secret()
 }
 
 /// Returns the dotted paths of the fields that are unset in the configuration but have a value in the planned state.
@@ -299,10 +318,21 @@ pub fn with_input_sources(
 ) -> Private {
     let left = FIELDS.iter().filter(|field| field.computed && !inputs.is_written(field));
     let filled = left.map(|field| field.path.to_owned()).collect();
-    let given = |config| {
-        let forms = forms(config, attributes).into_iter().filter(|form| !form.write_only.is_null());
-        forms.map(|form| form.field.path.to_owned()).collect()
-    };
-    let write_only = config.map_or_else(|| private.write_only.clone(), given);
-    Private { filled, write_only, ..private }
+    let Some(config) = config else { return Private { filled, ..private } };
+    let given = Vec::from_iter(forms(config, attributes).into_iter().filter(|form| !form.write_only.is_null()));
+    let of_template = given.iter().find(|form| form.field.path == TEMPLATE_SECRET_PARAMETERS.path);
+    Private {
+        filled,
+        write_only: given.iter().map(|form| form.field.path.to_owned()).collect(),
+        write_only_parameters: of_template.and_then(|form| sent_parameters(form, &private)),
+        ..private
+    }
+}
+
+/// Only a new version sends the values.
+fn sent_parameters(form: &Forms<'_>, private: &Private) -> Option<WriteOnlyParameters> {
+    let version = form.version.as_integer()?;
+    let known = private.write_only_parameters.clone().filter(|known| known.version == version);
+    let values = form.write_only.as_map().filter(|values| !values.is_empty());
+    known.or_else(|| Some(WriteOnlyParameters { version, names: values?.keys().cloned().collect() }))
 }
