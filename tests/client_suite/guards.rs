@@ -2,6 +2,7 @@
 
 pub mod files;
 mod live_stack;
+mod old_cluster;
 mod rolls;
 mod two_clusters;
 

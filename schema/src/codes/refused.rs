@@ -215,6 +215,15 @@ pub static POLICY_ATTACHED: Code = Code::new(
      apply that first.",
 );
 
+/// A replacement would lose a secret or a file.
+pub static LOST_IN_REPLACEMENT: Code = Code::new(
+    3022,
+    "the new cluster would lack a secret or a file of the old one",
+    "An import cannot read secrets, so they can exist only in the old stack. They are deleted with it, and so are the \
+     uploads of local files. The replacement was not started.",
+    "Set the secret or the local file in the program. To do without the secret, destroy the cluster and create it again.",
+);
+
 /// All codes of this file, ascending.
 pub static CODES: &[&Code] = &[
     &DENIED,
@@ -242,4 +251,5 @@ pub static CODES: &[&Code] = &[
     &UNPLANNED,
     &PROCESS_SUSPENDED,
     &POLICY_ATTACHED,
+    &LOST_IN_REPLACEMENT,
 ];

@@ -73,6 +73,8 @@ pub const WORKER_LAUNCH_TEMPLATE: &str = node_groups::WORKERS.launch_template;
 pub const NODE_TO_NODE: &str = "NodeToNode";
 /// Logical id of the secret with the access settings.
 pub const ACCESS_LIST: &str = "AccessList";
+/// The secret with the S3 keys and the secret properties of Alluxio.
+pub const NODE_SECRETS: &str = "NodeSecrets";
 /// Logical id of the secret with the catalogs.
 pub const CATALOG_LIST: &str = "CatalogList";
 /// The tag with the stack's ARN on its volumes and network interfaces.

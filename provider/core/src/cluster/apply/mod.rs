@@ -300,6 +300,9 @@ pub async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> 
     let keys =
         if bucket.is_empty() { None } else { until_cancelled(ports, ports.objects.keys(&bucket, &prefix)).await };
     let keys = keys.into_iter().flatten().flatten().filter(|key| assets::is_asset(key, &prefix));
+    // Without a local file, a new cluster of this program could not upload these again.
+    let named = assets::named_uploads(&prior.inputs, &prior.inputs);
+    let keys = keys.filter(|key| named.iter().all(|(_, kept)| kept != key));
     let (templates, others): (Vec<_>, Vec<_>) = keys.partition(|key| key[prefix.len()..].starts_with(assets::TEMPLATE));
     until_cancelled(ports, remove_assets(ports, &bucket, templates)).await;
     let deleted_volumes = DeletedVolumes::read(ports, prior, None).await;
@@ -312,6 +315,10 @@ pub async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> 
         _ => {
             deleted_volumes.report(ports).await;
             until_cancelled(ports, remove_assets(ports, &bucket, others)).await;
+            for (field, key) in named {
+                let kept = Message::new(format!("s3://{bucket}/{key} is kept, because its URI is in ")).field(field);
+                ports.progress.report(Progress::Warning(kept));
+            }
             if prior
                 .private_state
                 .derived

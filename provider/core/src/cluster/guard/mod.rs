@@ -8,6 +8,7 @@
 //! | `stack.preventReplacement` | | another template | yes | | |
 //! | termination protection | | | yes | yes | |
 //! | access settings that the coordinators reject | | | yes | | |
+//! | secrets and uploads that only the old cluster has | | | yes | | |
 //! | rules of other security groups, policies that others attached | | | a warning | yes | |
 //! | the plan's errors, and preflight | yes | yes | of the new cluster | | |
 //! | [files changed since a saved plan](PlannedFiles) | yes | yes | yes | | |
@@ -17,6 +18,7 @@ mod attached_policies;
 mod blockers;
 mod files;
 mod launches;
+mod old_cluster;
 mod protection;
 mod referenced_groups;
 mod rejected_access;
@@ -28,6 +30,7 @@ mod unplanned;
 use starburst_schema::codes::input::{OBJECT_MISSING, REFERENCE_UNUSABLE};
 use starburst_schema::codes::refused::NAME_TAKEN;
 use starburst_schema::fields::REGION;
+use starburst_schema::fields::stack::NAME;
 
 pub(super) use self::blockers::blockers;
 pub use self::files::PlannedFiles;
@@ -36,6 +39,7 @@ pub use self::successor::Successor;
 use super::account;
 use super::api::{CheckRequest, Context, Plan, Prior, Replaces, Requester, Settings, StackNaming};
 use super::inputs::effective::Inputs;
+use super::inputs::parameters::inputs_of;
 use super::interruption::unless_cancelled;
 use super::observe::facts::Facts;
 use super::observe::provisioned_product::{self, Action};
@@ -46,7 +50,9 @@ use super::request::assets::Upload;
 use super::request::builder::RequestBuilder;
 use super::validate::check::check;
 use crate::failure::{Advice, Failure, Severity, Violation};
-use crate::ports::Ports;
+use crate::path::Path;
+use crate::ports::{Ports, Stack};
+use crate::value::Value;
 
 /// Applies the guards that need no AWS call.
 ///
@@ -62,8 +68,12 @@ pub(super) async fn create(context: Context<'_>, inputs: &Inputs, plan: &Plan) -
     allowed_account(context.ports, context.settings).await?;
     let facts = preflight(context, None, inputs, plan).await?;
     // If a stack has the name, the create can only succeed as part of a replacement.
-    let errors = |stack| [protection::of_replacement(stack, inputs, &[]), missing_resources(&facts)].concat();
-    if let Some(errors) = facts.maybe_replaced.as_ref().map(errors).filter(|found| !found.is_empty()) {
+    let Some(stack) = &facts.maybe_replaced else { return Ok(facts) };
+    let mut before = inputs_of(stack);
+    before.set(&NAME, Value::text(stack.name.as_str()));
+    let mut errors = old_stack(context.ports, stack, &before, inputs, &[]).await?;
+    errors.extend(missing_resources(&facts));
+    if !errors.is_empty() {
         let taken = facts.warnings.iter().filter(|warning| *warning.code == NAME_TAKEN);
         refuse(taken.map(|taken| Violation { severity: Severity::Error, ..taken.clone() }).chain(errors))?;
     }
@@ -99,15 +109,30 @@ pub(super) async fn replacement(
         account::same_region(context.ports, &prior.id)?;
     }
     may_change(context, prior, Action::Delete).await?;
-    let old = existing_stack(context.prior_ports, &prior.id).await?;
-    let mut errors = old.map(|stack| protection::of_replacement(&stack, inputs, &change.replace)).unwrap_or_default();
-    errors.extend(rejected_access::of_replacement(prior, inputs));
+    let mut errors = old_cluster::lost_uploads(&prior.inputs, inputs);
+    if let Some(stack) = existing_stack(context.prior_ports, &prior.id).await? {
+        errors.extend(old_stack(context.prior_ports, &stack, &prior.inputs, inputs, &change.replace).await?);
+    }
     let requester = Requester { replaces: Replaces::Only([prior.id.clone()].into()), ..context.requester.clone() };
     match new_cluster(Context { requester: &requester, ..context }, inputs).await {
         Ok(facts) => refuse(errors).map(|()| facts),
         Err(failure) if errors.is_empty() => Err(failure),
         Err(failure) => Err(Failure::invalid([errors, failure.violations].concat())),
     }
+}
+
+/// Returns the reasons not to replace a stack that has the inputs `before`.
+async fn old_stack(
+    ports: Ports<'_>,
+    stack: &Stack,
+    before: &Inputs,
+    inputs: &Inputs,
+    causes: &[Path],
+) -> Result<Vec<Violation>, Failure> {
+    let mut errors = protection::of_replacement(stack, inputs, causes);
+    errors.extend(rejected_access::of_replacement(ports, stack, before, inputs).await?);
+    errors.extend(old_cluster::lost_secrets(ports, stack, before, inputs).await?);
+    Ok(errors)
 }
 
 /// Checks the inputs as those of a new cluster, which keeps no value of the old one.

@@ -88,36 +88,46 @@ impl Reports {
     }
 
     /// Returns the version and the problems of each coordinator that has the tag.
-    fn parsed_tags(&self, topic: &Topic) -> impl Iterator<Item = (&str, &str)> {
-        let tags = self.tags.iter().filter_map(|tags| tags.get(topic.tag));
+    fn parsed_tags(&self, key: &'static str) -> impl Iterator<Item = (&str, &str)> {
+        let tags = self.tags.iter().filter_map(move |tags| tags.get(key));
         tags.map(|tag| tag.split_once(": ").unwrap_or((tag, "")))
     }
 
     /// Returns the text after the version from the first coordinator that reports it, without control characters.
     pub fn text(&self, topic: &Topic) -> Option<String> {
-        let (_, text) = self.parsed_tags(topic).find(|(version, _)| *version == topic.version)?;
+        let (_, text) = self.parsed_tags(topic.tag).find(|(version, _)| *version == topic.version)?;
         Some(text.replace(char::is_control, " "))
     }
 
     /// Returns whether all coordinators report the version.
     pub fn are_complete(&self, topic: &Topic) -> bool {
-        let current = self.parsed_tags(topic).filter(|(version, _)| *version == topic.version);
+        let current = self.parsed_tags(topic.tag).filter(|(version, _)| *version == topic.version);
         !self.tags.is_empty() && current.count() == self.tags.len()
+    }
+
+    /// Returns the access settings that coordinators reject, in any version.
+    pub fn rejected_access(&self) -> BTreeSet<String> {
+        problems_in(self.parsed_tags(ACCESS_TAG), &[]).unwrap_or_default()
     }
 
     /// Returns whether a coordinator reports another version.
     pub fn has_other_version(&self, topic: &Topic) -> bool {
-        self.parsed_tags(topic).any(|(version, _)| version != topic.version)
+        self.parsed_tags(topic.tag).any(|(version, _)| version != topic.version)
     }
 
     /// Returns the problems of the coordinators that report the version; `None` if none does.
     pub fn problems(&self, topic: &Topic) -> Option<BTreeSet<String>> {
-        let mut current = self.parsed_tags(topic).filter(|(version, _)| *version == topic.version).peekable();
-        current.peek()?;
-        let lines = current.flat_map(|(_, problems)| split_problems(problems, &topic.names));
-        // Anyone who can tag the instance controls this text, so strip control characters.
-        Some(lines.map(|line| line.replace(char::is_control, " ")).collect())
+        problems_in(self.parsed_tags(topic.tag).filter(|(version, _)| *version == topic.version), &topic.names)
     }
+}
+
+/// Returns `None` if there are no tags.
+fn problems_in<'a>(tags: impl Iterator<Item = (&'a str, &'a str)>, names: &[String]) -> Option<BTreeSet<String>> {
+    let mut tags = tags.peekable();
+    tags.peek()?;
+    let lines = tags.flat_map(|(_, problems)| split_problems(problems, names));
+    // Anyone who can tag the instance controls this text, so strip control characters.
+    Some(lines.map(|line| line.replace(char::is_control, " ")).collect())
 }
 
 /// Returns the names of the catalogs, in the order of the nodes' list.

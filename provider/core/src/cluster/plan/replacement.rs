@@ -64,6 +64,9 @@ pub fn harms(old: &Inputs, new: &Inputs, outage: Message) -> Notes {
     if old.is_on(&superset::ENABLED) {
         lost.push("Superset's dashboards and users (a snapshot of their volume stays)");
     }
+    if old.uses_custom_template() {
+        lost.push("the values of `NoEcho` parameters that the program does not set");
+    }
     let mut notes = Notes::default();
     notes.add(Harm::Outage, [outage]);
     notes.add(Harm::LostData, [Message::new(format!("lost with the old stack: {}", lost.join("; ")))]);

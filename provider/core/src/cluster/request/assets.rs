@@ -9,7 +9,7 @@ use starburst_schema::{FIELDS, Field, Kind, fields};
 use crate::cluster::custom_template::{Source, url_of};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::local_files::{local_entries, unreadable};
-use crate::cluster::inputs::parameters::Uploaded;
+use crate::cluster::inputs::parameters::{Uploaded, scalar};
 use crate::cluster::inputs::recorded;
 use crate::cluster::inputs::uploads::{self, bucket, content_digest, prefix};
 use crate::cluster::observe::facts::Facts;
@@ -136,6 +136,17 @@ pub fn is_asset(key: &str, prefix: &str) -> bool {
     let name = key.strip_prefix(prefix).filter(|name| !name.contains('/')).unwrap_or_default();
     let (_, digest) = name.split('.').next().unwrap_or_default().rsplit_once('-').unwrap_or_default();
     digest.len() == UPLOAD_DIGEST_LENGTH && digest.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+/// Returns the inputs that name an upload of the cluster `owner` by its URI, as after an import, each with its key.
+pub fn named_uploads(inputs: &Inputs, owner: &Inputs) -> Vec<(&'static Field, String)> {
+    let (own_bucket, prefix) = (bucket(owner).unwrap_or_default(), format!("{}/", prefix(owner)));
+    let upload = |field: &'static Field| {
+        let uri = scalar(inputs.written(field))?;
+        let (bucket, key) = s3_parts(&uri)?;
+        (bucket == own_bucket && is_asset(key, &prefix)).then(|| (field, key.to_owned()))
+    };
+    FIELDS.iter().copied().filter_map(upload).collect()
 }
 
 /// Name prefix of uploaded copies of the bundled template.
