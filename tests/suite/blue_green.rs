@@ -160,6 +160,24 @@ async fn the_new_group_keeps_the_size_that_scaling_or_operators_chose() -> Resul
     Ok(())
 }
 
+/// The update takes the old worker's permission to read its script.
+#[tokio::test]
+async fn an_idle_cluster_boots_its_old_worker_before_the_update() -> Result<()> {
+    let program = with(old(), "/ec2/autoScaling", json!({ "minWorkers": 1, "maxWorkers": 9, "idleStop": "30m" }));
+    let mut both = created(&upgraded(&program, 476)).await?;
+    for simulator in both.simulators() {
+        simulator.set_group_size(REGION, "Workers", 0, 0, 9);
+        pass(&simulator, 3 * MINUTE);
+    }
+    succeeds(&mut both, &upgraded(&program, 483)).await?;
+    let calls = both.terraform.calls();
+    let time_of =
+        |action| calls.iter().rfind(|(_, call)| call.action == action).map(|(_, call)| call.at.0).expect(action);
+    let waited = time_of("UpdateStack") - time_of("UpdateAutoScalingGroup");
+    ensure!((100_000..4 * MINUTE).contains(&waited), "the update waited {waited} ms for a boot of 100 s");
+    Ok(())
+}
+
 #[tokio::test]
 async fn change_sets_hosted_templates_secrets_and_standbys_work_too() -> Result<()> {
     for (pointer, value) in [

@@ -21,6 +21,7 @@ GENERATION_SUFFIX = "-generation-"
 REMOVING_STATUS = "removing the old nodes"
 # The status of a node that runs queries, but has the problem that follows.
 DEGRADED_STATUS = "ready, but "
+BOOT_FAILED_STATUS = "boot failed"
 # The statements that `presto.checks` allows, and the time for all checks together.
 CHECK_KEYWORDS = "SELECT, WITH, VALUES, SHOW, DESCRIBE"
 CHECK_SECONDS = 300

@@ -27,6 +27,8 @@ pub const GENERATION_SUFFIX: &str = string("GENERATION_SUFFIX");
 pub const REMOVING_STATUS: &str = string("REMOVING_STATUS");
 /// The beginning of the status of a node that runs queries, but has a problem.
 pub const DEGRADED_STATUS: &str = string("DEGRADED_STATUS");
+/// The beginning of the status of a node whose boot failed.
+pub const BOOT_FAILED_STATUS: &str = string("BOOT_FAILED_STATUS");
 /// The keywords that a check may start with, separated by a comma and a space.
 pub const CHECK_KEYWORDS: &str = string("CHECK_KEYWORDS");
 /// The user as whom a coordinator changes catalogs.

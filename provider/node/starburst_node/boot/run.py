@@ -6,7 +6,7 @@ import time
 from starburst_node import paths, settings
 from starburst_node.boot import metastore, services, superset, trino
 from starburst_node.boot.preparation import Preparation
-from starburst_node.constants import CACHE_PORT, PROXY_FIRST_PORT
+from starburst_node.constants import BOOT_FAILED_STATUS, CACHE_PORT, PROXY_FIRST_PORT
 from starburst_node.errors import NodeError, ServiceError
 from starburst_node.node import BOOTED_FILE, BOOTING, CLUSTER_FILE, Node, tolerated
 from starburst_node.render import agent, log_excerpt
@@ -32,7 +32,7 @@ def run(node: Node, text: str) -> int:
         if not isinstance(error, NodeError):
             log.exception("unexpected error during the boot")
         of_node = files.tail(node.home / "node.log", log_excerpt.LOG_BYTES)
-        node.report(f"boot failed: {node.step}: {error}")
+        node.report(f"{BOOT_FAILED_STATUS}: {node.step}: {error}")
         node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)
         if not node.signal_boot("FAILURE"):
             time.sleep(PAUSE_BEFORE_REPLACEMENT)

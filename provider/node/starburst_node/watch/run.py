@@ -14,6 +14,7 @@ from starburst_node.alluxio_servers.worker import Worker
 from starburst_node.blue_green import stage, worker
 from starburst_node.blue_green.handover import Handover
 from starburst_node.blue_green.takeover import Takeover
+from starburst_node.constants import BOOT_FAILED_STATUS
 from starburst_node.facts import Place
 from starburst_node.node import BOOTED_FILE, CLUSTER_FILE, Cluster, Node, tolerated
 from starburst_node.own_queries import OwnQueries
@@ -88,7 +89,7 @@ def _report_reboot(node: Node) -> None:
     if (node.home / BOOTED_FILE).exists() and not node.is_booted:
         # This is the first start of an image that was made from another node.
         return
-    node.report(f"{'unhealthy' if node.is_booted else 'boot failed'}: the machine restarted")
+    node.report(f"{'unhealthy' if node.is_booted else BOOT_FAILED_STATUS}: the machine restarted")
     if node.is_booted or not node.signal_boot("FAILURE"):
         (paths.RUN / REBOOTED).touch()
 

@@ -11,6 +11,7 @@ mod leftover_versions;
 mod live_plan;
 mod live_settings;
 mod old_nodes;
+mod old_worker;
 pub(crate) mod preload;
 pub(crate) mod preview;
 mod recreate;

@@ -6,19 +6,19 @@ use std::collections::BTreeMap;
 
 use starburst_schema::fields::ec2::ROLLING_UPDATE_STRATEGY;
 
-use super::stack_is_gone;
 use super::undo_log::UndoLog;
+use super::{old_worker, stack_is_gone};
 use crate::cluster::api::{Plan, Prior};
 use crate::cluster::guard;
 use crate::cluster::inputs::generation::{self, BLUE_GREEN};
-use crate::cluster::interruption::unless_cancelled;
+use crate::cluster::interruption::{interrupted, unless_cancelled};
 use crate::cluster::observe::live_stack::LiveStack;
 use crate::cluster::plan::blue_green;
 use crate::cluster::request::builder::RequestBuilder;
 use crate::cluster::request::deployed;
 use crate::cluster::request::rollback::Rollback;
 use crate::failure::{Failure, Message};
-use crate::ports::Progress;
+use crate::ports::{Progress, until_cancelled};
 use crate::stack::diagnosis::failures;
 use crate::stack::{self, ChangeSetUse, OnConflict, Operation, Outcome, StopWhenReady};
 
@@ -41,6 +41,11 @@ pub async fn update(
     };
     let (mut live, mut operation) = (Cow::Borrowed(live), main.clone());
     let deadline = ports.clock.now() + main.timeout;
+    if let Some(scaled) = update.scaled.filter(|scaled| scaled.needs_old_worker()) {
+        let booted = until_cancelled(ports, old_worker::wait(ports, prior, &scaled.group.name, deadline)).await;
+        booted.ok_or_else(|| interrupted("the run was cancelled while a worker booted; the stack was not changed"))?;
+        operation.timeout = deadline - ports.clock.now();
+    }
     for _ in 0..MAX_WAITS {
         let (purpose, changed) = match green_slots(prior, plan, &live) {
             Some(changed) => ("adding interfaces and volumes for the new coordinators", changed),

@@ -11,7 +11,7 @@ use crate::cluster::plan::rolls;
 use crate::cluster::workers::owner::{Owner, scales_to_zero};
 use crate::ports::{Group, GroupInstance, Instance, Ports, Stack};
 use crate::stack::status::StackStatus;
-use crate::template::{DEGRADED_STATUS, REMOVING_STATUS, STATUS_TAG};
+use crate::template::{BOOT_FAILED_STATUS, DEGRADED_STATUS, REMOVING_STATUS, STATUS_TAG};
 use crate::time::Millis;
 
 /// Auto Scaling's tag with the group of an instance. EC2 lists a terminated instance for about an hour.
@@ -19,7 +19,6 @@ const GROUP_TAG: &str = "aws:autoscaling:groupName";
 /// A group needs these processes to replace a node that has failed.
 const REPLACING_PROCESSES: [&str; 3] = ["HealthCheck", "ReplaceUnhealthy", "Terminate"];
 const BOOTING: [&str; 2] = ["booting", "waiting for the checks"];
-const BOOT_FAILED: &str = "boot failed";
 
 /// The nodes of one role.
 #[derive(Debug, Serialize)]
@@ -164,7 +163,7 @@ impl Cluster<'_> {
         let is_late = age.zip(self.boot_timeout()).is_some_and(|(age, limit)| age > limit);
         let state = &member.lifecycle_state;
         match instance.and_then(status_of) {
-            Some(status) if status.starts_with(BOOT_FAILED) => Some(status.to_owned()),
+            Some(status) if status.starts_with(BOOT_FAILED_STATUS) => Some(status.to_owned()),
             _ if member.health != "Healthy" => Some("unhealthy".to_owned()),
             _ if state != "InService" && !state.starts_with("Pending") => Some(format!("in the state {state}")),
             Some(status) if status == "ready" || BOOTING.contains(&status) => {
@@ -187,7 +186,7 @@ impl Cluster<'_> {
         let own = instances.filter(|instance| instance.tags.get(GROUP_TAG) == Some(&group.name));
         let booted = own.filter_map(|one| Some((one, status_of(one).filter(|status| !BOOTING.contains(status))?)));
         let (newest, status) = booted.max_by_key(|(instance, _)| instance.launched)?;
-        status.starts_with(BOOT_FAILED).then(|| format!("{}: {status}", newest.id))
+        status.starts_with(BOOT_FAILED_STATUS).then(|| format!("{}: {status}", newest.id))
     }
 
     async fn failed_launch(&self, group: &Group) -> Option<String> {

@@ -120,6 +120,12 @@ impl Scaled {
         request.parameters.insert(parameter.name.to_owned(), ParameterValue::Text(size));
     }
 
+    /// Returns whether [`Self::widened_bounds`] keeps at least one worker in a group that is about to be replaced.
+    #[must_use]
+    pub fn needs_old_worker(&self) -> bool {
+        self.is_replaced && self.owner != Owner::Operators && !self.busy
+    }
+
     /// Returns wider bounds to set before the update, if those set by the schedule or operators would block it.
     /// CloudFormation sends only changed values, and EC2 Auto Scaling rejects inconsistent sizes.
     #[must_use]

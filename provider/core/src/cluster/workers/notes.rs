@@ -79,10 +79,9 @@ pub async fn kept(ports: Ports<'_>, prior: &Prior, scaled: &Scaled) -> Option<Me
     let why = change.map(|change| format!(" ({change})")).unwrap_or_default();
     let then = if *wanted == group.desired {
         "keeps that number".to_owned()
-    } else if scaled.is_replaced && (group.desired, *wanted) == (0, 1) {
-        "starts one old and one new worker".to_owned()
     } else if scaled.is_replaced && group.desired == 0 {
-        format!("starts one old and {wanted} new workers")
+        let new = if *wanted == 1 { "one new worker".to_owned() } else { format!("{wanted} new workers") };
+        format!("starts one old and {new}; it first waits for the old one to boot")
     } else if stored.is_none() || *wanted == scaled.owner.within(group.desired) {
         format!("changes that to {wanted}")
     } else {
