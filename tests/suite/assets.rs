@@ -77,7 +77,25 @@ async fn an_archive_of_assets_is_uploaded_as_written_and_recognized_after_an_imp
     }
     write(folder.path(), "conf/etc/notes.txt", "new")?;
     let changed = bench.checked(Some(&second), &program.inputs).await?;
-    assert_eq!(changed["presto"]["coordinatorConfiguration"]["hash"], "aa");
+    let as_new = bench.checked(None, &program.inputs).await?;
+    assert_ne!(changed["presto"]["coordinatorConfiguration"]["hash"], json!(digest));
+    assert_eq!(changed["presto"]["coordinatorConfiguration"], as_new["presto"]["coordinatorConfiguration"]);
+    Ok(())
+}
+
+/// Pulumi's own digest skips linked folders.
+#[cfg(unix)]
+#[test]
+fn an_edit_below_a_linked_folder_is_a_change() -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    write(folder.path(), "shared/catalog/tpch.properties", "connector.name=tpch\n")?;
+    std::os::unix::fs::symlink(folder.path().join("shared"), folder.path().join("etc"))?;
+    let program = program(FOLDER, archive_of(json!({ "etc": at(ARCHIVE, &folder.path().join("etc")) })));
+    let mut pulumi = Tool::PulumiBench.start()?;
+    pulumi.apply(&program)?.success()?;
+    pulumi.preview(&program)?.empty()?;
+    write(folder.path(), "shared/catalog/tpch.properties", "connector.name=tpcds\n")?;
+    ensure!(pulumi.preview(&program)?.success()?.has_changes);
     Ok(())
 }
 

@@ -23,9 +23,8 @@ pub async fn digest_local_paths(files: &dyn LocalFiles, prior: Option<&Inputs>, 
     let mut violations = Vec::new();
     for field in FIELDS.iter().filter(|field| matches!(field.kind, Kind::File | Kind::Folder)) {
         let path = Path::from(*field);
-        if let Some(prior) = prior
-            && let Some(file) = imported_archive(files, &path, prior.at(&path), inputs.at(&path)).await
-        {
+        let before = prior.map_or(&Value::Null, |prior| prior.at(&path));
+        if let Some(file) = archive_with_own_digest(files, &path, before, inputs.at(&path)).await {
             put_file(inputs, &path, file);
         }
         let (local, client_digest) = match inputs.at(&path).peeled() {
@@ -69,19 +68,31 @@ fn put_file(inputs: &mut Value, path: &Path, file: FileValue) {
     inputs.put(path, value);
 }
 
-/// Returns an archive of assets with the digest of its upload, if `before` is the URI of that upload, as after an
-/// import, or already has that digest.
-async fn imported_archive(files: &dyn LocalFiles, path: &Path, before: &Value, value: &Value) -> Option<FileValue> {
-    let Value::File(file @ FileValue { source: Some(FileSource::Assets(_)), .. }) = value.peeled() else { return None };
+/// Returns an archive of assets with another digest than Pulumi's, unless `before` has that one.
+///
+/// After an import, it is the digest of the upload with the same content. Otherwise an archive that contains others gets
+/// that of its files, because Pulumi's skips linked folders.
+async fn archive_with_own_digest(
+    files: &dyn LocalFiles,
+    path: &Path,
+    before: &Value,
+    value: &Value,
+) -> Option<FileValue> {
+    let Value::File(file @ FileValue { source: Some(FileSource::Assets(members)), .. }) = value.peeled() else {
+        return None;
+    };
     let known = match before.peeled() {
-        Value::Text(uri) => uri,
-        Value::File(stored) if stored.hash != file.hash => &stored.hash,
-        _ => return None,
+        Value::File(stored) if stored.hash == file.hash => return None,
+        Value::File(stored) => Some(stored.hash.as_str()),
+        other => other.as_text(),
     };
     let entries = from_asset(files, path, file, false).await.ok()??;
-    let content = files.pack(&entries).ok()?;
-    let is_same = known.contains(&uploads::content_digest(&content));
-    is_same.then(|| FileValue { hash: token::digest(&[&content]), ..file.clone() })
+    let own = members.values().any(|member| member.archive).then(|| digest_of_entries(&entries));
+    let of_upload = known.filter(|_| known != own.as_deref()).and_then(|known| {
+        let content = files.pack(&entries).ok()?;
+        known.contains(&uploads::content_digest(&content)).then(|| token::digest(&[&content]))
+    });
+    Some(FileValue { hash: of_upload.or(own)?, ..file.clone() })
 }
 
 /// Returns the digest that the name of an upload starts with, if the local content is the same. An import has only that
@@ -108,14 +119,17 @@ pub fn named_file<'a>(entries: &'a [LocalEntry], value: &str) -> Option<&'a Loca
 /// Returns the digest of a file or folder: `known`, if that stands for the same content.
 pub(crate) async fn digest(files: &dyn LocalFiles, path: &str, known: Option<&str>) -> Result<String, String> {
     let entries = files.entries(path).await?;
-    let parts = entries.iter().flat_map(|entry| [entry.name.as_bytes(), entry.content.as_slice()]);
-    let digest = token::digest(&parts.collect::<Vec<_>>());
+    let digest = digest_of_entries(&entries);
     let Some(known) = known.filter(|known| *known != digest) else { return Ok(digest) };
     // Earlier provider versions hashed an archive of the files exactly as they were on disk.
     let packed = |entries: &[LocalEntry]| Ok::<_, String>(token::digest(&[&files.pack(entries)?]));
     let is_upload = matches!(&entries[..], [file] if known == token::digest(&[&file.content]));
     let is_known = is_upload || known == packed(&entries)? || known == packed(&files.raw_entries(path).await?)?;
     Ok(if is_known { known.to_owned() } else { digest })
+}
+
+fn digest_of_entries(entries: &[LocalEntry]) -> String {
+    token::digest(&Vec::from_iter(entries.iter().flat_map(|entry| [entry.name.as_bytes(), entry.content.as_slice()])))
 }
 
 /// Reads the local files that a value refers to; `None` for an S3 URI or an unset value.
