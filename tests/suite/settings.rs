@@ -149,6 +149,33 @@ fn all_nodes_must_agree_on_checksums() -> Result<()> {
 }
 
 #[test]
+fn system_properties_are_checked_like_other_properties() -> Result<()> {
+    let base = Program::default().with("presto.properties", json!({ "query.max-history": "5" }));
+    on_both(|client| {
+        for (property, is_refused, words) in [
+            ("exchange.data-integrity-verification=NONE", true, "so every query fails"),
+            ("internal-communication.shared-secret=canary", true, "no worker can join"),
+            ("http-server.http.port=8889", true, "the port has its own input"),
+            ("http-server.http.enabled=FALSE", true, "without HTTP"),
+            ("query.max-history=7", true, "sets `query.max-history` too"),
+            ("query.max-stage-count=many", false, "query.max-stage-count must be"),
+            ("http-server.https.enabled=true", false, "HTTPS bypasses the proxy"),
+        ] {
+            for file in [("jvm.config", format!("-D{property}").as_str()), ("node.properties", property)] {
+                let (_folder, program) = with_files(&base, &[file])?;
+                let preview = client.preview(&program)?.shows(words)?.lacks("canary")?;
+                ensure!(preview.passed != is_refused, "{file:?}: {}", preview.text);
+            }
+        }
+        let (folder, program) = with_files(&base, &[("jvm.config", "-Daccess-control.config-files=etc/jvm.config")])?;
+        client.preview(&program.with("presto.workerConfiguration", json!(folder.path())))?.refused("draining")?;
+        // The engine ignores an unknown system property, and the node's own `node.properties` overrides this one.
+        let (_folder, program) = with_files(&base, &[("jvm.config", "-Dmy.flag=1\n-Dnode.environment=test")])?;
+        client.preview(&program)?.success().map(drop)
+    })
+}
+
+#[test]
 fn a_new_environment_is_announced_as_an_outage() -> Result<()> {
     let of = |name: &str| {
         let (folder, program) =

@@ -14,9 +14,9 @@ from starburst_node.constants import DEGRADED_STATUS, LOG_TAG_COUNT, LOG_TAG_PRE
 from starburst_node.engines.base import Engine
 from starburst_node.errors import NodeError
 from starburst_node.facts import Place, Slot
-from starburst_node.render import log_excerpt, properties
+from starburst_node.render import log_excerpt
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
-from starburst_node.system import files, waiting
+from starburst_node.system import files, launcher, waiting
 from starburst_node.system.aws import Aws
 from starburst_node.system.log import log, redact
 from starburst_node.system.metadata import Metadata
@@ -170,8 +170,8 @@ class Cluster:
         return Cluster(place, engine, slots, saved["has_keys"])
 
     def trino(self, settings: TrinoSettings) -> Trino:
-        """Takes the shared secret from Trino's file, where the user's folder or script may have changed it."""
-        config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+        """Takes the shared secret from Trino's files, where the user's folder or script may have changed it."""
+        config = launcher.effective_properties()
         secret = config.get("internal-communication.shared-secret", "").strip()
         has_login = isinstance(settings, CoordinatorSettings) and settings.login
         https = (settings.https_port, settings.internal_tls, has_login)

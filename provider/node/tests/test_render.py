@@ -108,9 +108,9 @@ class Trino(unittest.TestCase):
 
 
 class Folder(unittest.TestCase):
-    def merged(self, text: str) -> dict[str, str]:
+    def merged(self, text: str, file: str = "config.properties") -> dict[str, str]:
         own = {"config.properties": "coordinator=false\nhttp-server.http.port=8080\na=1\n", **access.of_worker("x")}
-        return properties.read(folder.merge(WORKER, own, {"config.properties": text})["config.properties"])
+        return properties.read(folder.merge(WORKER, own, {file: text})["config.properties"])
 
     def test_user_properties_override_all_but_computed_ones(self) -> None:
         for text in ("a=2", " a : 2\r\n", "a 2\ncoordinator=true\n", "a=\\\n  2\n"):
@@ -138,6 +138,8 @@ class Folder(unittest.TestCase):
     def test_reserved_properties_are_rejected(self) -> None:
         for text in ("http-server.http.port=1", "http-server.http.enabled=false", "access-control.config-files=x"):
             self.assertRaisesRegex(NodeError, "presto.workerConfiguration sets", self.merged, text)
+            self.assertRaisesRegex(NodeError, "presto.workerConfiguration sets", self.merged, text, "node.properties")
+            self.assertRaisesRegex(NodeError, "presto.workerConfiguration sets", self.merged, f"-D{text}", "jvm.config")
 
 
 class Alluxio(unittest.TestCase):

@@ -12,7 +12,7 @@ from starburst_node.catalog_statements import Execute, error_of, list_schemas
 from starburst_node.constants import LIST_PORT, NODE_USER
 from starburst_node.render import catalogs, properties
 from starburst_node.settings import TrinoSettings
-from starburst_node.system import files, waiting, web
+from starburst_node.system import files, launcher, waiting, web
 from starburst_node.system.log import log
 from starburst_node.system.trino import TIMED_OUT, Trino
 from starburst_node.watch.successor import WARM_UP
@@ -35,7 +35,7 @@ def _own_catalogs() -> set[str]:
 
 def first_failure(trino: Trino, settings: TrinoSettings, old_coordinators: Sequence[str]) -> str:
     """Returns "" if the new nodes are no worse. Each statement gets two attempts, because a cold engine is slow."""
-    config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+    config = launcher.effective_properties()
     error = _query_error(trino.execute) and _query_error(trino.execute)
     if error and not trino.has_login and "http-server.authentication.type" in config:
         log.info("skipping the comparison with the old nodes: this node cannot pass the custom login")

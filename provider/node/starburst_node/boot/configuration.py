@@ -16,7 +16,7 @@ from starburst_node.errors import NodeError
 from starburst_node.facts import Download, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.paths import S3_MAPPING, TRINO_DATA, TRINO_ETC, TRINO_UPLOADS
-from starburst_node.render import access, catalogs, folder, prestodb_login, properties, trino, trino_cache
+from starburst_node.render import access, catalogs, folder, prestodb_login, properties, server_properties, trino, trino_cache
 from starburst_node.render.memory import Shares
 from starburst_node.render.text import tidy
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
@@ -68,7 +68,7 @@ def write(
         etc |= {name: catalog_files.with_secrets(etc[name], variables) for name in etc if name.startswith("catalog/")}
     taken = None
     if isinstance(settings, CoordinatorSettings):
-        shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
+        shared_secret = server_properties.effective(etc)["internal-communication.shared-secret"].strip()
         taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
         if settings.ldap_url:
             etc[access.GROUP_PROVIDER] = access_settings.ldap_group_provider(node, settings)

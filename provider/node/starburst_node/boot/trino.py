@@ -36,7 +36,7 @@ from starburst_node.preload import routes
 from starburst_node.proxy import service as proxy
 from starburst_node.proxy.client_path import ClientPath
 from starburst_node.relay import service as relay
-from starburst_node.render import catalogs, log_excerpt, memory, properties
+from starburst_node.render import catalogs, log_excerpt, memory
 from starburst_node.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
 from starburst_node.system import files, launcher, machine, network, secrets, versions, waiting, web
 from starburst_node.system.trino import NO_ANSWER
@@ -87,7 +87,7 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     if isinstance(settings, CoordinatorSettings):
         comparison.publish_custom_catalogs(node.home, settings, loaded.texts)
         node.begin("starting the proxy")
-        engine_config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+        engine_config = launcher.effective_properties()
         proxy.start(settings, place, engine_config, files.read(paths.KEYSTORE))
         ClientPath(settings, place).wait()
     cluster.save(node.home)

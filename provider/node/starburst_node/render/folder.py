@@ -62,14 +62,14 @@ def merge(settings: TrinoSettings, own: Mapping[str, str], folder: Mapping[str, 
         if encryption.own_settings(properties.read(kept[name])):
             own[name] = encryption.without_clusters(settings, own[name])
     merged = {**own, **{name: _merge_file(name, own.get(name, ""), text) for name, text in kept.items()}}
-    config = properties.read(merged["config.properties"])
+    config = server_properties.effective(merged)
     if config.get("query.max-memory") == ANY_MEMORY and (total := config.get("query.max-total-memory")):
         # Trino does not start if the first is greater.
         merged["config.properties"] = merged["config.properties"].replace(
             f"max-memory={ANY_MEMORY}", f"max-memory={total}"
         )
     name = f"presto.{settings.role}Configuration"
-    if config.get("http-server.http.enabled", "").strip() == "false":
+    if config.get("http-server.http.enabled", "").strip().lower() == "false":
         raise NodeError(f"{name} sets http-server.http.enabled=false, but health checks need HTTP")
     if config["http-server.http.port"].strip() != str(settings.port):
         raise NodeError(f"{name} sets http-server.http.port: set presto.httpPort instead")

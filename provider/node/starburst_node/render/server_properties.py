@@ -10,10 +10,11 @@ from collections.abc import Collection, Mapping
 from starburst_node.render import properties
 
 CONFIG, JVM, NODE = "config.properties", "jvm.config", "node.properties"
+FILES = (CONFIG, JVM, NODE)
 
 
 def effective(etc: Mapping[str, str]) -> dict[str, str]:
-    """Returns the properties with their escapes. Must agree with `effective_settings` in `preflight/access.rs`."""
+    """Returns the properties with their escapes. Must agree with `preflight/server_config.rs`."""
     return properties.read(etc.get(CONFIG, "")) | _of_system(etc)
 
 

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from starburst_node import paths
 from starburst_node.engines.base import Engine
+from starburst_node.render import server_properties
 from starburst_node.system import files, machine
 
 
@@ -30,3 +31,12 @@ def environment(engine: Engine) -> dict[str, str]:
     commands.mkdir(exist_ok=True)
     files.link(commands / "python", Path(sys.executable))
     return {"JAVA_HOME": str(java), "PATH": f"{java}/bin:{commands}:/usr/bin:/bin", "LANG": "C.UTF-8"}
+
+
+def server_files() -> dict[str, str]:
+    """Returns the files with the server's properties, as the user's folder and script have left them."""
+    return {name: files.read(paths.TRINO_ETC / name) for name in server_properties.FILES}
+
+
+def effective_properties() -> dict[str, str]:
+    return server_properties.effective(server_files())

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from starburst_node.facts import tls_host
-from starburst_node.render import access, catalogs, properties, trino
+from starburst_node.render import access, catalogs, properties, server_properties, trino
 from starburst_node.system.trino import LOCAL
 
 # The connectors whose first scan is slow, with the lines that make their tables independent of any server.
@@ -57,7 +57,7 @@ class Coordinator:
         rules = {"queries": [{"user": self.user, "allow": ["execute", "view", "kill"]}]}
         return {
             "node.properties": properties.write(node),
-            "config.properties": properties.write(self._config(properties.read(of_worker["config.properties"]))),
+            "config.properties": properties.write(self._config(server_properties.effective(of_worker))),
             "jvm.config": properties.lines([*JVM_OPTIONS, *self.context.engine.jvm_options(), *trust]),
             "log.properties": trino.QUIET_START,
             "rules.json": json.dumps(rules),

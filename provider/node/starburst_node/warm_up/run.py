@@ -32,7 +32,7 @@ SEARCH_SECONDS = 15
 
 def is_possible(settings: TrinoSettings) -> bool:
     """The worker must take catalogs from a coordinator. A folder's own TLS between nodes cannot be repeated."""
-    config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+    config = launcher.effective_properties()
     has_own_tls = config.get("discovery.uri", "").startswith("https:") and not settings.internal_tls
     return settings.catalog_management == "dynamic" and not has_own_tls
 
@@ -97,9 +97,8 @@ class WarmUp:
         network.refuse_outgoing(self._cluster.place.client_address, port, refuse=is_hidden)
 
     def _write_files(self) -> None:
-        names = ("node.properties", "config.properties", "jvm.config")
         files.remove(FOLDER)
-        for name, text in self._coordinator.etc({name: files.read(paths.TRINO_ETC / name) for name in names}).items():
+        for name, text in self._coordinator.etc(launcher.server_files()).items():
             files.write(FOLDER / "etc" / name, text, reader="presto")
         (FOLDER / "plugins").mkdir()
         for connector in self._coordinator.connectors:

@@ -9,11 +9,10 @@ use starburst_schema::fields::{access, alluxio, network, presto};
 use starburst_schema::{Field, Role};
 
 use super::Case;
-use super::server_config::CONFIG;
+use super::server_config::effective_settings;
 use crate::cluster::inputs::access::{CONTROLS, LOGINS, has_https, has_login};
 use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::inputs::web_ports;
 use crate::cluster::observe::shared_endpoints::service;
 use crate::cluster::plan::{isolation, rolls};
@@ -161,20 +160,6 @@ fn acm(case: &Case<'_>, found: &mut Violations) {
         let instead = Message::new("create that endpoint, or use ").field(&presto::HTTPS_CERTIFICATE_SECRET_ARN);
         found.error(&ACCESS_UNREACHABLE, &presto::HTTPS_CERTIFICATE_ARN, message, instead);
     }
-}
-
-/// Returns the server's properties in a folder. The launcher turns the `-D` lines of `jvm.config` and then
-/// `node.properties` into system properties, which the engine prefers. Must agree with `render/server_properties.py`.
-pub fn effective_settings(entries: &[LocalEntry]) -> PropertyFile {
-    let text = |name: &str| {
-        let file = entries.iter().find(|entry| entry.name == name);
-        file.map(|entry| String::from_utf8_lossy(&entry.content).into_owned()).unwrap_or_default()
-    };
-    // Java's options have no escapes.
-    let options = text("etc/jvm.config").replace('\\', "\\\\");
-    let of_options = Vec::from_iter(options.lines().filter_map(|line| line.trim().strip_prefix("-D"))).join("\n");
-    // An empty line ends a continued value.
-    PropertyFile::parse(&[text(CONFIG), of_options, text("etc/node.properties")].join("\n\n"))
 }
 
 /// Warns of ports that a folder's login leaves open, and of an HTTPS port that no security group opens.

@@ -6,7 +6,7 @@ use starburst_schema::codes::input::{COMMITS_UNSAFE, CONFIGURATION_NEEDED, NEEDS
 use starburst_schema::fields::{alluxio, catalogs::CATALOGS, presto};
 
 use super::Case;
-use super::server_config::CONFIG;
+use super::server_config::{SERVER_FILES, settings_in};
 use crate::cluster::inputs::cache::{CacheMode, SWITCH, is_embedded};
 use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::validate::Violations;
@@ -35,10 +35,12 @@ pub fn rules(path: &Path, case: &Case<'_>, entries: &[LocalEntry], found: &mut V
     for entry in entries {
         let text = String::from_utf8_lossy(&entry.content);
         match entry.name.as_str() {
-            CONFIG => {
-                for (key, value) in PropertyFile::parse(&text).pairs() {
+            name if SERVER_FILES.contains(&name) => {
+                for (key, value) in settings_in(entries, name).pairs() {
                     let why = match key {
-                        "http-server.http.enabled" if value == "false" => "without HTTP the node cannot monitor Trino",
+                        "http-server.http.enabled" if value.eq_ignore_ascii_case("false") => {
+                            "without HTTP the node cannot monitor Trino"
+                        }
                         "http-server.http.port" if value != port => "the port has its own input",
                         "access-control.config-files" if worker => "it replaces the rule that permits draining",
                         _ => continue,

@@ -3,7 +3,7 @@
 
 use starburst_schema::codes::input::CONTENT_NOT_READ;
 
-use super::server_config::{CONFIG, config_file};
+use super::server_config::{CONFIG, effective_settings};
 use crate::cluster::inputs::properties::{Entry, entries};
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
@@ -100,7 +100,7 @@ fn meant_name(name: &str) -> Option<String> {
 /// Returns whether a property names the file, or its folder. Such files often resemble those that the engine reads.
 fn is_intended(file: &LocalEntry, meant: &str, all: &[LocalEntry]) -> bool {
     let name = file.name.split('/').nth(1).unwrap_or_default();
-    config_file(all).pairs().any(|(_, value)| value.contains(&format!("etc/{name}")))
+    effective_settings(all).pairs().any(|(_, value)| value.contains(&format!("etc/{name}")))
         || meant.starts_with("etc/catalog/") && !meant.ends_with(".properties")
 }
 

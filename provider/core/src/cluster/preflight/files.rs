@@ -5,6 +5,7 @@ use starburst_schema::fields::access::{GROUPS_FILE, RULES};
 use starburst_schema::{FIELDS, Kind};
 
 use super::folders::Folders;
+use super::server_config::effective_settings;
 use super::{
     Case, access, aws_catalogs, configuration, contents, groups_file, ignored_lines, incomplete_catalogs,
     inline_properties, node_paths, presto_settings, removed, s3_settings, single_machine,
@@ -111,8 +112,8 @@ fn deployed_problems(case: &Case<'_>, path: &Path, entries: &[LocalEntry]) -> Ve
 fn folder_rules(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     configuration::rules(path, case, entries, found);
     let mut reported = access::folder(path, case.inputs, entries, found);
-    let shared = single_machine::shared_settings(entries);
-    reported.extend(single_machine::computed().filter(|name| shared.get(name).is_some()).map(str::to_owned));
+    let settings = effective_settings(entries);
+    reported.extend(single_machine::computed().filter(|name| settings.get(name).is_some()).map(str::to_owned));
     access::ports_of_folder(case, path, entries, found);
     ignored_lines::rules(case, path, entries, &reported, found);
     removed::of_folder(case, path, entries, found);

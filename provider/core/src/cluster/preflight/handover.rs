@@ -5,7 +5,7 @@ use starburst_schema::codes::input::CHECKS_NOT_USABLE;
 use starburst_schema::fields::presto;
 
 use super::files;
-use super::single_machine::shared_settings;
+use super::server_config::effective_settings;
 use super::{Case, proxy};
 use crate::cluster::inputs::access::has_login;
 use crate::cluster::validate::Violations;
@@ -33,7 +33,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
 
 /// Returns why the new nodes may be unable to query, and the remedy. Must match `blue_green/comparison.py`.
 fn unchecked_switch(case: &Case<'_>, entries: &[LocalEntry]) -> Option<(Message, Message)> {
-    let settings = shared_settings(entries);
+    let settings = effective_settings(entries);
     let sets = |property: &str| settings.get(property).is_some();
     if sets("http-server.authentication.type") && !has_login(case.inputs) {
         let why = "the nodes cannot pass this folder's login, so ";

@@ -4,8 +4,8 @@ use starburst_schema::codes::input::{LINE_IGNORED, NOT_CHECKED, SET_TWICE};
 use starburst_schema::fields::{access, presto, stack};
 
 use super::Case;
-use super::access::effective_settings;
 use super::folders::checksum_field;
+use super::server_config::effective_settings;
 use crate::cluster::inputs::access::{has_https, has_login, has_rules};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::scalar;

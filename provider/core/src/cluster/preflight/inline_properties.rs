@@ -5,7 +5,7 @@ use starburst_schema::codes::input::SET_TWICE;
 use starburst_schema::fields::presto::{COORDINATOR_CONFIGURATION, WORKER_CONFIGURATION};
 use starburst_schema::fields::settings::{COORDINATOR_PROPERTIES, PROPERTIES, WORKER_PROPERTIES};
 
-use super::server_config::{CONFIG, config_file};
+use super::server_config::{CONFIG, effective_settings};
 use super::{Case, access, configuration, contents, ignored_lines, node_paths, presto_settings, removed};
 use crate::cluster::validate::{SET_BY_LIMITS, Violations};
 use crate::failure::{Message, Violation};
@@ -51,7 +51,7 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
     for entry in entries {
         conflicts(case, path, &entry.name, found);
     }
-    for (name, _) in config_file(entries).pairs() {
+    for (name, _) in effective_settings(entries).pairs() {
         conflicts(case, path, name, found);
         if let Some((field, _)) =
             inputs.clone().find(|(field, _)| !case.inputs.at(&Path::from(*field).key(name)).is_null())

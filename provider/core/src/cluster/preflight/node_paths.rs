@@ -7,8 +7,7 @@ use starburst_schema::codes::input::{CONTENT_NOT_READ, PATH_NOT_ON_NODES};
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::{alluxio, ec2, presto, settings};
 
-use super::access::effective_settings;
-use super::server_config::has_own_image;
+use super::server_config::{JVM_CONFIG, NODE_PROPERTIES, effective_settings, has_own_image};
 use super::{Case, contents};
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::local_files::{ENGINE_HOME, named_file};
@@ -56,7 +55,7 @@ const EXEMPT: [&str; 3] =
 const JAVA_OPTIONS: [&str; 3] = ["-Djavax.net.ssl.keyStore", "-Djavax.net.ssl.trustStore", "-Djava.security.krb5.conf"];
 /// Files, each with a property whose path Trino needs to start. Those that end in `config-file` name a JSON file.
 const NEEDED: [(&str, &str); 4] = [
-    ("etc/node.properties", "plugin.dir"),
+    (NODE_PROPERTIES, "plugin.dir"),
     ("etc/access-control.properties", "security.config-file"),
     ("etc/group-provider.properties", "file.group-file"),
     ("etc/resource-groups.properties", "resource-groups.config-file"),
@@ -65,7 +64,7 @@ const NEEDED: [(&str, &str); 4] = [
 /// Checks the property files and Java options of a folder.
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     let files: BTreeSet<&str> = entries.iter().map(|entry| entry.name.as_str()).collect();
-    for entry in entries.iter().filter(|entry| entry.name.ends_with(".properties") || entry.name == "etc/jvm.config") {
+    for entry in entries.iter().filter(|entry| entry.name.ends_with(".properties") || entry.name == JVM_CONFIG) {
         let file = PropertyFile::parse(&String::from_utf8_lossy(&entry.content));
         for (name, value) in file.pairs() {
             let mut own = Violations::default();

@@ -90,6 +90,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
             let config = ServerConfig::read(ports, case, role, engine).await;
             let own = config.settings.iter().filter_map(|(name, setting)| of_server(case, &config, name, setting));
             all.extend(own.take(MAX_MISTAKES));
+            all.extend(of_system_properties(&config));
             all.extend(of_catalog_files(case, &config));
             all.extend(related_properties::violations(case, &config));
             all.extend(heap::violations(case, &config));
@@ -129,6 +130,13 @@ fn of_server(case: &Case<'_>, config: &ServerConfig, name: &str, setting: &Setti
         return Some(setting.violation(&SETTING_NOT_USABLE, is_certain, &problem, instead));
     }
     wrong_value(engine, Scope::Server, name, setting, config.is_certain)
+}
+
+/// These are warnings, because the engine reads a system property only if this role uses it.
+fn of_system_properties(config: &ServerConfig) -> Vec<Violation> {
+    let all = config.system_properties.iter();
+    let wrong = all.filter_map(|(name, setting)| wrong_value(config.engine, Scope::Server, name, setting, false));
+    wrong.take(MAX_MISTAKES).collect()
 }
 
 /// A line that is no property at all may be part of a secret, so only a known name is repeated.

@@ -4,7 +4,7 @@ use starburst_schema::codes::input::HTTPS_WITHOUT_PROXY;
 use starburst_schema::fields::{ec2, presto};
 
 use super::Case;
-use super::single_machine::shared_settings;
+use super::server_config::effective_settings;
 use crate::cluster::inputs::access::has_https;
 use crate::cluster::validate::{Violations, port_in_use};
 use crate::failure::Message;
@@ -34,7 +34,7 @@ pub fn of_folder(case: &Case<'_>, entries: &[LocalEntry], found: &mut Violations
         Some(setting) => !usual.contains(&(setting, value)),
         None => name.ends_with("authentication.type") && value.to_lowercase().contains("certificate"),
     };
-    if let Some((name, _)) = shared_settings(entries).pairs().find(is_own) {
+    if let Some((name, _)) = effective_settings(entries).pairs().find(is_own) {
         let message = Message::new(format!(
             "the folder sets `{name}`, so HTTPS bypasses the proxy: while a coordinator drains, new queries can fail \
              for up to "

@@ -5,7 +5,7 @@ use starburst_schema::fields::{access, ec2, presto, settings};
 use starburst_schema::{Field, Role};
 
 use super::Case;
-use super::server_config::{JVM_CONFIG, NODE_PROPERTIES, ServerConfig, Setting, has_own_image};
+use super::server_config::{ServerConfig, Setting, has_own_image};
 use crate::cluster::inputs::access::{CERTIFICATES, LOGINS};
 use crate::cluster::workers::owner::{self, Owner};
 use crate::failure::{Message, Violation};
@@ -142,21 +142,15 @@ fn may_be_on(case: &Case<'_>, config: &ServerConfig, switch: &str, value: &str) 
     };
     let is_set = |field: &Field| case.inputs.is_written(field) && case.inputs.flag(field) != Some(false);
     lists(switch, value)
-        || may_be_system_property(config, switch)
         || switch == LOGIN && lists(WEB_UI_LOGIN, if value == "password" { "form" } else { value })
         || switch == HTTPS && is_set(&presto::INTERNAL_TLS)
         || config.role == Role::Coordinator && switching_inputs(switch, value).iter().copied().any(is_set)
 }
 
-/// The engine reads Java's system properties too, which these files set.
-fn may_be_system_property(config: &ServerConfig, name: &str) -> bool {
-    [JVM_CONFIG, NODE_PROPERTIES].into_iter().any(|file| config.text(file).contains(name))
-}
-
 /// Source: Trino 476 and 483, `SpoolingConfig`.
 fn spooling_key(config: &ServerConfig) -> Option<Violation> {
     let setting = config.get(SPOOLING).filter(|setting| is(setting, "true"))?;
-    (config.get(SPOOLING_KEY).is_none() && !may_be_system_property(config, SPOOLING_KEY)).then(|| {
+    config.get(SPOOLING_KEY).is_none().then(|| {
         let problem = format!("without {SPOOLING_KEY}, {} do not start", config.nodes());
         conflict(setting, config.is_certain, &problem, "set the key in the configuration folder")
     })
@@ -164,7 +158,7 @@ fn spooling_key(config: &ServerConfig) -> Option<Violation> {
 
 /// The timeout belongs to the web UI's login form, which OpenID Connect replaces.
 fn session_timeout(case: &Case<'_>, config: &ServerConfig) -> Option<Violation> {
-    let setting = config.get("web-ui.session-timeout").filter(|_| config.role == Role::Coordinator)?;
+    let setting = config.settings.get("web-ui.session-timeout").filter(|_| config.role == Role::Coordinator)?;
     let problem = "with OpenID Connect, coordinators do not start with web-ui.session-timeout";
     case.inputs.is_written(&access::OIDC_ISSUER).then(|| conflict(setting, config.is_certain, problem, "remove it"))
 }

@@ -16,6 +16,9 @@ use crate::template::{Engine, property_types};
 pub const CONFIG: &str = "etc/config.properties";
 pub const JVM_CONFIG: &str = "etc/jvm.config";
 pub const NODE_PROPERTIES: &str = "etc/node.properties";
+/// The files with the server's properties; a later one wins. The launcher turns the `-D` lines of `jvm.config` and all
+/// of `node.properties` into system properties.
+pub const SERVER_FILES: [&str; 3] = [CONFIG, JVM_CONFIG, NODE_PROPERTIES];
 
 /// A property or a JVM option that the program sets.
 pub struct Setting {
@@ -52,6 +55,8 @@ pub struct ServerConfig {
     pub is_untried: bool,
     /// Without those that nodes ignore.
     pub settings: BTreeMap<String, Setting>,
+    /// These override `settings`. The engine ignores those that it does not use.
+    pub system_properties: BTreeMap<String, Setting>,
     pub folder: Path,
     pub files: Vec<LocalEntry>,
     /// Whether every value is known, and the folder was read.
@@ -78,17 +83,22 @@ impl ServerConfig {
                 }
             }
         }
-        all.retain(|name, _| ignored_lines::reservation(inputs, &folder, name).is_none());
+        let mut system_properties = properties_of(&folder, &files, JVM_CONFIG);
+        system_properties.extend(properties_of(&folder, &files, NODE_PROPERTIES));
+        for settings in [&mut all, &mut system_properties] {
+            settings.retain(|name, _| ignored_lines::reservation(inputs, &folder, name).is_none());
+        }
         // A bootstrap script may still correct the files.
         let is_as_published = inputs.is_absent(&presto::PACKAGE_URI) && inputs.is_absent(&presto::BOOTSTRAP_SCRIPT);
         let is_certain = is_as_published && property_types::is_covered(engine);
         let is_new = case.is_new(&folder) || case.switches(&presto::BOOTSTRAP_SCRIPT) || is_downgrade(case);
         let is_untried = is_as_published && is_new;
-        Self { role, engine, is_certain, is_untried, settings: all, folder, files, is_complete }
+        Self { role, engine, is_certain, is_untried, settings: all, system_properties, folder, files, is_complete }
     }
 
+    /// Returns the setting that takes effect.
     pub fn get(&self, name: &str) -> Option<&Setting> {
-        self.settings.get(name)
+        self.system_properties.get(name).or_else(|| self.settings.get(name))
     }
 
     /// Returns the text of a file in the folder. Empty if there is no such file.
@@ -107,9 +117,27 @@ impl ServerConfig {
     }
 }
 
-/// Returns the properties in a folder's `config.properties`.
-pub fn config_file(files: &[LocalEntry]) -> PropertyFile {
-    PropertyFile::parse(&text_of(files, CONFIG))
+/// Returns the server's properties in a folder. Must agree with `render/server_properties.py`.
+pub fn effective_settings(files: &[LocalEntry]) -> PropertyFile {
+    // An empty line ends a continued value.
+    PropertyFile::parse(&SERVER_FILES.map(|name| as_properties(files, name)).join("\n\n"))
+}
+
+/// Returns the properties of one file in a folder.
+pub fn settings_in(files: &[LocalEntry], name: &str) -> PropertyFile {
+    PropertyFile::parse(&as_properties(files, name))
+}
+
+/// Returns a file in the format of properties, with the same line numbers.
+fn as_properties<'a>(files: &'a [LocalEntry], name: &str) -> Cow<'a, str> {
+    let text = text_of(files, name);
+    if name != JVM_CONFIG {
+        return text;
+    }
+    let lines =
+        text.trim_start_matches('\u{feff}').lines().map(|line| line.trim().strip_prefix("-D").unwrap_or_default());
+    // Java's options have no escapes.
+    Vec::from_iter(lines).join("\n").replace('\\', "\\\\").into()
 }
 
 fn text_of<'a>(files: &'a [LocalEntry], name: &str) -> Cow<'a, str> {
@@ -117,7 +145,7 @@ fn text_of<'a>(files: &'a [LocalEntry], name: &str) -> Cow<'a, str> {
 }
 
 fn properties_of(folder: &Path, files: &[LocalEntry], name: &str) -> BTreeMap<String, Setting> {
-    let all = entries(&text_of(files, name)).flatten();
+    let all = entries(&as_properties(files, name)).flatten();
     all.map(|entry| (entry.name, Setting::in_file(folder, name, entry.line, entry.value))).collect()
 }
 

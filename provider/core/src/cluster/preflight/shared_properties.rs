@@ -4,8 +4,7 @@ use starburst_schema::Role;
 use starburst_schema::codes::input::SET_BY_NODE;
 use starburst_schema::fields::{presto, settings};
 
-use super::server_config::fields_of;
-use super::single_machine::shared_settings;
+use super::server_config::{NODE_PROPERTIES, effective_settings, fields_of, settings_in};
 use super::{Case, files};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::validate::Violations;
@@ -29,10 +28,11 @@ struct Shared {
 
 impl Shared {
     fn of(inputs: &Inputs, role: Role, folder: &[LocalEntry]) -> Self {
-        let file = shared_settings(folder);
+        let file = effective_settings(folder);
         let checksums = inline_property(inputs, fields_of(role).0, CHECKSUMS).or(file.get(CHECKSUMS));
         Self {
-            environment: file.get(ENVIRONMENT).unwrap_or("cluster").to_owned(),
+            // The node's own line in that file overrides the other files.
+            environment: settings_in(folder, NODE_PROPERTIES).get(ENVIRONMENT).unwrap_or("cluster").to_owned(),
             secret: file.get(SECRET).unwrap_or_default().to_owned(),
             has_checksums: !checksums.is_some_and(|value| value.trim().eq_ignore_ascii_case("none")),
         }

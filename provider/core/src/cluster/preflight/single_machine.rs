@@ -3,17 +3,13 @@
 use starburst_schema::codes::input::SET_BY_NODE;
 use starburst_schema::fields::presto::WORKER_CONFIGURATION;
 
-use super::server_config::CONFIG;
-use crate::cluster::inputs::properties::PropertyFile;
+use super::server_config::{JVM_CONFIG, SERVER_FILES, settings_in};
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::LocalEntry;
 use crate::template::Feature;
 use crate::template::reserved;
-
-/// The files with the server's properties.
-const FILES: [&str; 2] = [CONFIG, "etc/node.properties"];
 
 /// Returns the properties that each node computes.
 pub fn computed() -> impl Iterator<Item = &'static str> {
@@ -37,8 +33,8 @@ pub fn rules(version: u32, path: &Path, entries: &[LocalEntry], found: &mut Viol
             let message = Message::new(format!("`{}` sets {what}", entry.name));
             found.warn_at(&SET_BY_NODE, path.clone(), message, Message::new(instead));
         };
-        if FILES.contains(&entry.name.as_str()) {
-            let file = PropertyFile::parse(&text);
+        if SERVER_FILES.contains(&entry.name.as_str()) {
+            let file = settings_in(entries, &entry.name);
             let named = file.pairs().filter_map(|(name, value)| match name {
                 "coordinator" => (value == other_role).then(|| format!("{name}={value}")),
                 _ => (computed().any(|one| one == name) && !value.contains("https:")).then(|| name.to_owned()),
@@ -47,7 +43,8 @@ pub fn rules(version: u32, path: &Path, entries: &[LocalEntry], found: &mut Viol
             if !names.is_empty() {
                 warn(format!("{names}, which each node computes: {outcome}"), "remove these lines");
             }
-        } else if entry.name == "etc/jvm.config" {
+        }
+        if entry.name == JVM_CONFIG {
             for option in text.lines().filter_map(|line| line.trim().split('=').next()) {
                 if option.starts_with("-Xmx") {
                     warn(
@@ -60,10 +57,4 @@ pub fn rules(version: u32, path: &Path, entries: &[LocalEntry], found: &mut Viol
             }
         }
     }
-}
-
-/// Returns the properties of a folder's [`FILES`].
-pub fn shared_settings(entries: &[LocalEntry]) -> PropertyFile {
-    let files = entries.iter().filter(|entry| FILES.contains(&entry.name.as_str()));
-    PropertyFile::parse(&Vec::from_iter(files.map(|entry| String::from_utf8_lossy(&entry.content))).join("\n"))
 }

@@ -4,7 +4,7 @@ use starburst_schema::Role;
 use starburst_schema::codes::input::{NOT_CHECKED, TASK_MEMORY_OUTDATED, UNEQUAL_WORKERS};
 use starburst_schema::fields::{ec2, presto, settings};
 
-use super::server_config::config_file;
+use super::server_config::effective_settings;
 use super::{Case, files};
 use crate::cluster::validate::Violations;
 use crate::cluster::workers::capacity::{self, TASK_MEMORY, THREADS, inline_property};
@@ -48,7 +48,7 @@ async fn threads_of_folder(ports: Ports<'_>, case: &Case<'_>, found: &mut Violat
         found.warn(&NOT_CHECKED, field, message, instead);
         return None;
     };
-    config_file(&entries).get(THREADS).map(str::to_owned)
+    effective_settings(&entries).get(THREADS).map(str::to_owned)
 }
 
 /// Coordinators read the task memory at their boot, and smaller workers do not replace them.
@@ -63,7 +63,7 @@ async fn outdated_task_memory(ports: Ports<'_>, case: &Case<'_>, found: &mut Vio
         return;
     }
     let folder = files::read_folder(ports, case, &Path::from(&presto::COORDINATOR_CONFIGURATION)).await;
-    if config_file(&folder.unwrap_or_default()).get(TASK_MEMORY).is_none() {
+    if effective_settings(&folder.unwrap_or_default()).get(TASK_MEMORY).is_none() {
         let message =
             "the workers get less memory, and can run fewer tasks at once until the coordinators are replaced";
         let instead = Message::new(format!("to replace them now, set `{TASK_MEMORY}` to `{needed}MB` in "))
