@@ -1,8 +1,14 @@
 //! Fuzzy matching for "did you mean" suggestions.
 
+/// The search takes time in proportion to the length, and no name is longer.
+const MAX_BYTES: usize = 255;
+
 /// Returns the candidate closest to `written`, or `None` if none is close enough.
 #[must_use]
 pub fn nearest<'a>(written: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    if written.len() > MAX_BYTES {
+        return None;
+    }
     let plain = normalized(written);
     let max_distance = plain.chars().count().max(3) / 3;
     candidates

@@ -64,3 +64,5 @@ UPLOAD_DIGEST_LENGTH = 32
 TRINO_DOWNLOADS = "https://github.com/trinodb/trino/releases/download"
 PRESTODB_DOWNLOADS = "https://repo1.maven.org/maven2/com/facebook/presto/presto-server"
 SUPERSET_ARCHIVE = "superset-6.1.0-wheels.tar"
+# Prefixes of the properties with which a catalog of PrestoDB has its own access to S3.
+OWN_S3_ACCESS = "hive.s3.iam-role hive.s3.aws-access-key hive.s3.security-mapping hive.aws.security-mapping"

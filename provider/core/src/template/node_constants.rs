@@ -29,6 +29,8 @@ pub const REMOVING_STATUS: &str = string("REMOVING_STATUS");
 pub const DEGRADED_STATUS: &str = string("DEGRADED_STATUS");
 /// The beginning of the status of a node whose boot failed.
 pub const BOOT_FAILED_STATUS: &str = string("BOOT_FAILED_STATUS");
+/// Prefixes of the properties with which a catalog of PrestoDB gets no cache, separated by spaces.
+pub const OWN_S3_ACCESS: &str = string("OWN_S3_ACCESS");
 /// The keywords that a check may start with, separated by a comma and a space.
 pub const CHECK_KEYWORDS: &str = string("CHECK_KEYWORDS");
 /// The user as whom a coordinator changes catalogs.

@@ -16,7 +16,16 @@ from starburst_node.errors import NodeError
 from starburst_node.facts import Download, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
 from starburst_node.paths import S3_MAPPING, TRINO_DATA, TRINO_ETC, TRINO_UPLOADS
-from starburst_node.render import access, catalogs, folder, prestodb_login, properties, server_properties, trino, trino_cache
+from starburst_node.render import (
+    access,
+    catalogs,
+    folder,
+    prestodb_login,
+    properties,
+    server_properties,
+    trino,
+    trino_cache,
+)
 from starburst_node.render.memory import Shares
 from starburst_node.render.text import tidy
 from starburst_node.settings import CoordinatorSettings, TrinoSettings

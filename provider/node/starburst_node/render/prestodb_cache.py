@@ -6,11 +6,12 @@ Listings, metastore entries and ORC footers are not cached, because changes by o
 from __future__ import annotations
 
 from starburst_node import paths
+from starburst_node.constants import OWN_S3_ACCESS
 from starburst_node.render import properties
 
 CONNECTORS = ("hive", "iceberg")
 # The cache would serve these catalogs the files that others have read.
-OWN_ACCESS = ("hive.s3.iam-role", "hive.s3.aws-access-key", "hive.s3.security-mapping", "hive.aws.security-mapping")
+OWN_ACCESS = tuple(OWN_S3_ACCESS.split())
 
 
 def name_for(lines: list[str]) -> str:

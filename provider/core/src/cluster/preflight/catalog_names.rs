@@ -45,8 +45,7 @@ pub fn of_property(engine: Engine, connector: &str, name: &str, setting: &Settin
     {
         return None;
     }
-    // The search for a similar name takes time in proportion to the length.
-    let near = (name.len() < 200).then(|| nearest(name, property_types::catalog_names(engine))).flatten();
+    let near = nearest(name, property_types::catalog_names(engine));
     let instead = near.map_or_else(|| "check its name".to_owned(), |near| format!("use {near}"));
     let problem = "the connector may not have this property, and the engine refuses the catalog then";
     Some(setting.violation(&SETTING_NOT_USABLE, false, problem, Message::new(instead)))

@@ -155,8 +155,7 @@ fn of_flag(option: &str, before: &[&str], java: &'static str) -> Option<Problem>
 fn unknown(name: &str, java: &'static str) -> Option<Problem> {
     java_flags::all(java).next()?;
     let known = java_flags::all(java).filter(|flag| flag.form != "-").map(|flag| flag.name);
-    // The search for a similar name takes time in proportion to the length.
-    let near = Some(name).filter(|name| name.len() < 100).and_then(|name| nearest(name, known));
+    let near = nearest(name, known);
     Some(Problem {
         code: &PROPERTY_REMOVED,
         is_refused: false,

@@ -15,7 +15,7 @@ use crate::cluster::validate::Violations;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::LocalEntry;
-use crate::template::{Engine, Feature};
+use crate::template::{Engine, Feature, OWN_S3_ACCESS};
 
 /// Prefixes of properties that only Trino has, and what to do instead. The first match counts.
 const OF_TRINO: [(&str, &str); 7] = [
@@ -36,9 +36,6 @@ const OF_PRESTODB: [(&str, &str); 4] = [
 ];
 /// Trino's names of connectors, and Presto's. Nodes translate those of `catalogs`.
 const CONNECTORS: [(&str, &str); 2] = [("hive", "hive-hadoop2"), ("delta_lake", "delta")];
-/// Prefixes of the properties with which a catalog of PrestoDB gets no cache. Must match `render/prestodb_cache.py`.
-const OWN_ACCESS: [&str; 4] =
-    ["hive.s3.iam-role", "hive.s3.aws-access-key", "hive.s3.security-mapping", "hive.aws.security-mapping"];
 /// PrestoDB reads only one of each, and passwords need both.
 const LOGIN_FILES: [&str; 2] = ["etc/password-authenticator.properties", "etc/access-control.properties"];
 
@@ -89,7 +86,7 @@ fn cache_without_type(case: &Case<'_>, connector: &Connector<'_>, found: &mut Vi
     let has_own_access = connector
         .pairs("properties")
         .chain(connector.pairs("secretProperties"))
-        .any(|(name, _)| OWN_ACCESS.iter().any(|prefix| name.starts_with(prefix)));
+        .any(|(name, _)| OWN_S3_ACCESS.split(' ').any(|prefix| name.starts_with(prefix)));
     let gets_none = has_own_access || case.plan.cache_mode == Some(CacheMode::Cluster);
     if case.engine.is_some_and(Engine::is_prestodb) && is_enabled && gets_none && !connector.sets("cache.type") {
         let message =

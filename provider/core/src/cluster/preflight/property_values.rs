@@ -144,8 +144,7 @@ fn unknown(engine: Engine, name: &str, setting: &Setting, is_refused: bool) -> V
     // The table has the properties of HTTP clients for catalogs too.
     let is_of_catalogs =
         !name.starts_with("http-client.") && property_types::names(engine, Scope::Catalog).any(|known| known == name);
-    // The search for a similar name takes time in proportion to the length.
-    let near = Some(name).filter(|name| name.len() < 200 && !is_of_catalogs);
+    let near = Some(name).filter(|_| !is_of_catalogs);
     let is_property = setting.is_inline() || name.trim_matches('-').contains(['.', '-']);
     let instead = match near.and_then(|name| property_types::meant_server_property(engine, name)) {
         Some(near) => format!("use {near}"),
