@@ -56,6 +56,15 @@ fn all_groups_come_back_with_every_template() -> Result<()> {
 }
 
 #[test]
+fn a_deleted_group_gets_new_settings_after_its_repair() -> Result<()> {
+    let changed = Program::default().with("presto.workerProperties", json!({ "task.concurrency": "8" }));
+    with_cluster(&Program::default(), |client, outside| {
+        outside.delete("Workers")?;
+        repair(client, &changed)?.shows("first comes back with its old script and settings").map(drop)
+    })
+}
+
+#[test]
 fn an_older_template_only_warns_of_an_added_rule() -> Result<()> {
     let program = Program::default().with("stack.templateVersion", "5");
     with_cluster(&program, |client, outside| {

@@ -34,6 +34,11 @@ pub fn add_effects(prior: &Prior, inputs: &Inputs, plan: &mut Plan) {
     let mut added = Notes::default();
     added.add(NoteTopic::Drift, repair.pending.iter().map(|line| Message::new(format!("repairs drift: {line}"))));
     added.append(notes::of_rolls(prior, inputs, plan, &plan.repair_rolls));
+    let recreated = NODE_GROUPS.iter().filter(|group| repair.deleted.contains(group.logical_id));
+    if recreated.map(|group| group.role).any(|role| plan.replaces(role)) {
+        let note = "a deleted group first comes back with its old script and settings, and gets the changes afterwards";
+        added.add(NoteTopic::Drift, [Message::new(note)]);
+    }
     if repair.removes_rules {
         let note = Message::new(
             "rules that were added to the stack's security groups are removed, even if another resource manages them: \
