@@ -364,7 +364,7 @@ derived_parameters! {
         "The value that ActiveSlots had when the cluster got its Elastic IP address.").until(5),
     SlotSets(CommaDelimitedList, "blue,blue", &[],
         "First `green` if NodeGeneration is odd, else `blue`. Then the value that this had when the cluster got its \
-         Elastic IP address.").fixed(),
+         Elastic IP address, or the ID of the network interface that had the client address then.").fixed(),
     BootTimeout(String, "PT15M", &[&ec2::ROLLING_UPDATE_BOOT_TIMEOUT],
         "How long a node may take to boot, as ISO 8601 duration."),
     DrainTimeout(Number, "1800", &[&ec2::ROLLING_UPDATE_DRAIN_TIMEOUT],

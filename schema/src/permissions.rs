@@ -71,6 +71,7 @@ pub static PLUGIN: &[Permission] = &[
             "ec2:DescribeInstanceTypes",
             "ec2:DescribeKeyPairs",
             "ec2:DescribeLaunchTemplateVersions",
+            "ec2:DescribeNetworkInterfaces",
             "ec2:DescribeRouteTables",
             "ec2:DescribeSecurityGroups",
             "ec2:DescribeSnapshots",

@@ -42,6 +42,7 @@ mod progress;
 mod properties;
 mod property_values;
 mod proxy;
+mod public_address;
 mod recorded;
 mod regions;
 mod replacement;

@@ -37,6 +37,7 @@ const ELSEWHERE: &[(&str, &str)] = &[
     ("ec2:CreateTags", "parity::tags: tags of running nodes"),
     ("ec2:DeleteLaunchTemplateVersions", "drift: an update that replaces nodes and fails"),
     ("ec2:DescribeInstances", "the command status"),
+    ("ec2:DescribeNetworkInterfaces", "public_address"),
     ("iam:GetPolicy", "company"),
     ("iam:PassRole", "stack.roleArn: no call of its own"),
     ("kms:DescribeKey", "first_cluster"),

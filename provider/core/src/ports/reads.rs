@@ -329,6 +329,10 @@ pub trait Compute: Send + Sync {
     async fn stack_instances(&self, _stack_id: &str) -> CallResult<Vec<Instance>> {
         unsupported("ec2:DescribeInstances")
     }
+    /// Returns the ID of a stack's network interface that has this private address.
+    async fn interface_with(&self, _stack_id: &str, _address: &str) -> CallResult<Option<String>> {
+        unsupported("ec2:DescribeNetworkInterfaces")
+    }
     /// Returns the CIDR blocks of a customer-managed prefix list.
     async fn prefix_list(&self, _id: &str) -> CallResult<Vec<String>> {
         unsupported("ec2:GetManagedPrefixListEntries")

@@ -91,6 +91,8 @@ pub enum Feature {
     ParquetColumnNames,
     /// Coordinators of PrestoDB commit to an Iceberg table in AWS Glue only if it is unchanged.
     ConditionalGlueCommits,
+    /// The Elastic IP address can start at any coordinator's network interface.
+    AnyPublicInterface,
 }
 
 impl Feature {
@@ -139,7 +141,8 @@ impl Feature {
             | Self::CommentsInChecks
             | Self::IgnoresBuckets
             | Self::ParquetColumnNames
-            | Self::ConditionalGlueCommits => 6,
+            | Self::ConditionalGlueCommits
+            | Self::AnyPublicInterface => 6,
         }
     }
 

@@ -234,6 +234,14 @@ impl Compute for Ec2Client {
         Ok(reservations.into_iter().filter_map(|one| one.instances).flatten().map(convert::instance).collect())
     }
 
+    async fn interface_with(&self, stack_id: &str, address: &str) -> CallResult<Option<String>> {
+        // CloudFormation does not always add its own tags to an interface.
+        let call = self.client.describe_network_interfaces().filters(only("tag:starburst", stack_id));
+        let call = call.filters(only("addresses.private-ip-address", address));
+        let found = self.call_result("DescribeNetworkInterfaces", call.send().await)?;
+        Ok(found.network_interfaces.into_iter().flatten().find_map(|interface| interface.network_interface_id))
+    }
+
     async fn prefix_list(&self, id: &str) -> CallResult<Vec<String>> {
         let pages = self.client.get_managed_prefix_list_entries().prefix_list_id(id).into_paginator();
         let entries = self.call_result("GetManagedPrefixListEntries", pages.items().send().try_collect().await)?;

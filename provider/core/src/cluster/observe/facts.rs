@@ -58,6 +58,8 @@ pub struct Facts {
     pub live: Option<LiveStack>,
     /// The same with all parameters, if its template has generations.
     pub stack: Option<Stack>,
+    /// The network interface for the Elastic IP address that an update adds.
+    pub public_interface: Option<String>,
     /// A note for each snapshot that is restored.
     pub restores: Vec<Message>,
     /// Nonfatal violations, including rules that could not be checked.

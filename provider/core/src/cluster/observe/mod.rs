@@ -12,6 +12,7 @@ pub(crate) mod named_secrets;
 pub(crate) mod network;
 pub(crate) mod newer_image;
 pub(crate) mod provisioned_product;
+pub(crate) mod public_address;
 pub(crate) mod read;
 pub(crate) mod shared_endpoints;
 pub(crate) mod status_notice;

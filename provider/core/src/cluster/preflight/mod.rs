@@ -87,7 +87,7 @@ use crate::cluster::inputs::ownership::{OWNER_TAG, owner_tag};
 use crate::cluster::inputs::uploads;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::live_stack::LiveStack;
-use crate::cluster::observe::shared_endpoints;
+use crate::cluster::observe::{public_address, shared_endpoints};
 use crate::cluster::request::inline_policies::predicted_stack;
 use crate::cluster::workers::capacity;
 use crate::failure::{Advice, Client, Failure, Message, Severity, Violation};
@@ -198,6 +198,11 @@ pub async fn preflight(
     if let Some(version) = current.filter(|version| Feature::BlueGreen.is_in(version.number)) {
         read.facts.stack = read.facts.live.as_ref().map(|live| live.stack.clone());
         read.facts.stack.iter_mut().for_each(|stack| version.add_left_out(&mut stack.parameters));
+    }
+    if let Some(live) = read.facts.live.as_ref().filter(|live| public_address::may_be_added(&live.stack, inputs, plan))
+    {
+        read.facts.public_interface =
+            public_address::interface(ports, &live.stack, plan.template.next_version()).await?;
     }
     let mut found = Violations::default();
     if !is_custom {

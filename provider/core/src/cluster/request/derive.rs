@@ -18,6 +18,7 @@ use crate::cluster::inputs::long_lists;
 use crate::cluster::inputs::parameters::{Uploaded, canonical_network, encode, inputs_of, plain_json};
 use crate::cluster::inputs::{access, catalog_permissions, catalogs, generation, passwords, web_ports};
 use crate::cluster::observe::facts::Facts;
+use crate::cluster::observe::public_address;
 use crate::cluster::plan::{self, endpoints, engine, isolation, rolls};
 use crate::cluster::request::next_generation;
 use crate::cluster::workers::owner::{self, Owner};
@@ -210,6 +211,7 @@ impl<'a> DeriveContext<'a> {
                     || self.plan.template.leaves_custom() && !derived.from.is_empty() && !derived.name.ends_with("Revision")
                     || self.is_pending(derived.id)
                     || derived.id == Parameter::CatalogFiles && self.moves_catalogs()
+                    || derived.id == Parameter::PublicAddressSlots && self.facts.stack.as_ref().is_some_and(public_address::exists)
                     || derived.id == Parameter::WorkersMaximum && self.has_outdated_maximum()
                     || matches!(derived.id, Parameter::WorkerThreads | Parameter::WorkerCapacity)
                         && capacity::may_change(self.inputs, self.plan)
@@ -268,8 +270,7 @@ impl<'a> DeriveContext<'a> {
             }
             Parameter::NodeGeneration => self.generation.to_string(),
             Parameter::ActiveSlots => generation::slots(self.generation).to_owned(),
-            // During an update, the old generation still has the client address.
-            Parameter::PublicAddressSlots => generation::slots(generation::of(self.stored)).to_owned(),
+            Parameter::PublicAddressSlots => self.public_address_slot(),
             Parameter::BootTimeout => format!("PT{}S", rolls::boot_timeout(inputs).seconds()),
             Parameter::DrainTimeout => rolls::drain_timeout(inputs).seconds().to_string(),
             Parameter::OnDrainTimeout => inputs.text(&ec2::ROLLING_UPDATE_ON_DRAIN_TIMEOUT)?,
@@ -357,6 +358,16 @@ impl<'a> DeriveContext<'a> {
             return text;
         }
         text.strip_suffix('|').map_or_else(|| format!("{text}|"), str::to_owned)
+    }
+
+    /// An existing association keeps the stack's value, because another one would replace it.
+    fn public_address_slot(&self) -> String {
+        let row = DERIVED.iter().find(|row| row.id == Parameter::PublicAddressSlots);
+        let associated = self.facts.stack.as_ref().filter(|stack| public_address::exists(stack));
+        let kept = row.zip(associated).and_then(|(row, stack)| row.value_in(&stack.parameters));
+        // During an update, the old generation still has the client address.
+        let first = generation::slots(generation::of(self.stored));
+        kept.or(self.facts.public_interface.as_deref()).unwrap_or(first).to_owned()
     }
 
     fn passwords_revision(&self) -> String {

@@ -88,6 +88,7 @@ HasGeneration: {Fn::Not: [{Fn::Equals: [{Ref: NodeGeneration}, 0]}]}
 IsBlueGreen: {Fn::Equals: [{Ref: UpdateStrategy}, blueGreen]}
 HasChecks: {Fn::Not: [{Fn::Equals: [{Ref: Checks}, ""]}]}
 IsGreen: {Fn::And: [{Condition: Green1}, {Fn::Equals: [{Fn::Select: [0, {Ref: SlotSets}]}, green]}]}
+PublishesBlue: {Fn::Equals: [{Fn::Select: [1, {Ref: SlotSets}]}, blue]}
 PublishesGreen: {Fn::And: [{Condition: Green1}, {Fn::Equals: [{Fn::Select: [1, {Ref: SlotSets}]}, green]}]}
 Green1: {Fn::And: [{Condition: HasZone}, {Fn::Or: [{Condition: HasGeneration}, {Condition: IsBlueGreen}]}]}
 Green2: {Fn::And: [{Condition: Green1}, {Condition: Slot2}]}

@@ -9,7 +9,7 @@ PublicAddressAssociation:
   Condition: HasPublicAddress
   Properties:
     AllocationId: {Fn::GetAtt: [PublicAddress, AllocationId]}
-    NetworkInterfaceId: {Fn::If: [PublishesGreen, {Ref: GreenSlot1}, {Ref: Slot1}]}
+    NetworkInterfaceId: {Fn::If: [PublishesGreen, {Ref: GreenSlot1}, {Fn::If: [PublishesBlue, {Ref: Slot1}, {Fn::Select: [1, {Ref: SlotSets}]}]}]}
     PrivateIpAddress: {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}
 # One tag lists each slot's interface and volume. Another references the resources that draining nodes need to reach
 # each other and AWS, so that those are deleted after the group. A third has the client address, because the slots do
