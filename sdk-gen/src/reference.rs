@@ -210,8 +210,9 @@ fn parameters() -> String {
         let hidden = if derived.secret { ", NoEcho" } else { "" };
         let kind = derived.kind.as_cloudformation();
         let default = if derived.default.is_empty() { String::new() } else { format!("`{}`", derived.default) };
+        let until = derived.until.map(|last| format!(" Up to template version {last}.")).unwrap_or_default();
         page.push_str(&format!(
-            "| `{}` | `{kind}`{hidden} | {default} | {} |\n",
+            "| `{}` | `{kind}`{hidden} | {default} | {}{until} |\n",
             derived.name,
             derived.doc.replace('|', "\\|")
         ));

@@ -13,9 +13,9 @@ pub static MODE: Field = Field::new("alluxio.mode", Kind::Choice(&["tiered", "cl
     .effect(Effect::Restart)
     .parameter(Parameter::text("AlluxioMode"))
     .doc(
-        "Where the cache runs: `embedded` in Trino 464 or later, `cluster` in Alluxio's servers, and `tiered` in \
-         both, with Alluxio holding the folders of `alluxio.preload`. If unset, a new cluster gets `tiered` if its \
-         engine supports it and otherwise `cluster`, and then keeps that mode.",
+        "Where the cache runs: `embedded` in the engine, from Trino 464 and PrestoDB 0.288 on, `cluster` in Alluxio's \
+         servers, and `tiered` in both, with Alluxio holding the folders of `alluxio.preload`. If unset, a new cluster \
+         gets `tiered` if its engine supports it and otherwise `cluster`, and then keeps that mode.",
     )
     .example("\"tiered\"");
 

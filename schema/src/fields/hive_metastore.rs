@@ -135,8 +135,8 @@ pub static GLUE_DATABASES: Field = Field::new("hiveMetastore.glueDatabases", Kin
             .encoding(ParameterEncoding::ListOr("*")),
     )
     .doc(
-        "Up to 1000 AWS Glue databases that the nodes may read and change, for `glue` only. `*` is a wildcard, \
-         as in `sales_*`. Default: all databases in the account and region.",
+        "Up to 1000 AWS Glue databases that the nodes may read and change, for `glue` and catalogs that use it. \
+         `*` is a wildcard, as in `sales_*`. Default: all databases in the account and region.",
     )
     .example("[\"sales\", \"staging_*\"]");
 

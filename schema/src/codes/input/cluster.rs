@@ -33,7 +33,7 @@ pub static OPEN_TO_EVERYONE: Code = Code::new(
     "One of the allowed networks contains all addresses. The provider cannot tell whether the port requires \
      authentication.",
     "Use smaller networks. If Trino must be public, set up HTTPS with `presto.https.certificateSecretArn`, and \
-     authentication in `presto.coordinatorConfiguration`.",
+     a login with `presto.authentication`.",
 );
 
 /// HTTPS has no certificate.
@@ -281,7 +281,7 @@ pub static SCHEDULE_OVERLAPS: Code = Code::new(
 pub static SPOT_UNUSED: Code = Code::new(
     1058,
     "the instance types have no effect",
-    "They apply to Spot Instances, but the cluster uses none.",
+    "They apply only together with `ec2.spot.percentage`.",
     "Set `ec2.spot.percentage`, or remove the instance types.",
 );
 
@@ -370,7 +370,7 @@ pub static ONE_ENDPOINT: Code = Code::new(
     "the catalog `hive` finds only tables in the root mount",
     "With template versions 1 to 4, the catalog `hive` of PrestoSQL, PrestoDB and Trino before 464 reads everything \
      through Alluxio, which contains only the root mount. Any other table appears empty, without an error.",
-    "Set `stack.templateVersion` to `5`, which reads those tables directly from S3.",
+    "Set `stack.templateVersion` to `6`, which reads those tables directly from S3.",
 );
 
 /// The metastore lacks an input.
