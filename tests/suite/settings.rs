@@ -149,6 +149,35 @@ fn all_nodes_must_agree_on_checksums() -> Result<()> {
 }
 
 #[test]
+fn all_nodes_must_agree_on_compression_and_the_regex_library() -> Result<()> {
+    let (trino, prestodb) = (Program::default(), Program::default().with("presto.distribution", "prestodb"));
+    for (program, name, value) in [
+        (&prestodb, "exchange.compression-enabled", "true"),
+        (&trino, "exchange.compression-codec", "ZSTD"),
+        (&trino, "retry-policy", "TASK"),
+        (&trino, "regex-library", "RE2J"),
+    ] {
+        on_both(|client| {
+            client.apply(program)?.success()?;
+            for (input, nodes) in [("coordinatorProperties", "coordinators and workers"), ("properties", "new nodes")] {
+                let changed = program.with(&format!("presto.{input}"), json!({ name: value }));
+                client.preview(&changed)?.success()?.shows(&format!("{nodes} differ in {name}"))?;
+            }
+            Ok(())
+        })?;
+    }
+    let same = trino
+        .with("presto.exchangeUri", "s3://analytics-data/exchange")
+        .with("presto.workerProperties", json!({ "exchange.compression-codec": "LZ4" }));
+    let (_folder, no_jwt) =
+        with_files(&prestodb, &[("config.properties", "internal-communication.jwt.enabled=false")])?;
+    on_both(|client| {
+        client.preview(&same)?.success()?.lacks("differ")?;
+        client.preview(&no_jwt)?.refused("no worker can join").map(drop)
+    })
+}
+
+#[test]
 fn system_properties_are_checked_like_other_properties() -> Result<()> {
     let base = Program::default().with("presto.properties", json!({ "query.max-history": "5" }));
     on_both(|client| {

@@ -529,7 +529,8 @@ pub static SET_BY_NODE: Code = Code::new(
     1170,
     "your Trino configuration has a node-specific setting",
     "Each node computes its role, its ID, the address of the coordinator and its heap. All nodes need the same \
-     `node.environment` and shared secret, and must agree on checksums of exchanges.",
+     `node.environment` and shared secret, and must agree on the regex library, and on the checksums and compression \
+     of exchanges.",
     "Remove the setting, or give all nodes the same value.",
 );
 

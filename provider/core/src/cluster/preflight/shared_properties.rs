@@ -15,60 +15,106 @@ use crate::ports::{LocalEntry, Ports};
 
 const ENVIRONMENT: &str = "node.environment";
 const SECRET: &str = "internal-communication.shared-secret";
+/// Source: PrestoDB, `InternalAuthenticationFilter`. Nodes set it to `true`.
+const JWT: &str = "internal-communication.jwt.enabled";
 /// With `NONE`, a node sends pages without a checksum, and refuses those with one. Source: Trino, `HttpPageBufferClient`.
 const CHECKSUMS: &str = "exchange.data-integrity-verification";
+/// Each node reads pages with its own default, unless the session sets one. Source: `PagesSerdeFactory` of both engines.
+const CODEC: &str = "exchange.compression-codec";
+const COMPRESSION: &str = "exchange.compression-enabled";
+/// With `TASK`, Trino's default codec is LZ4 (trinodb/trino#27431).
+const RETRIES: &str = "retry-policy";
+/// Each library has functions with other signatures. Source: Trino, `SystemFunctionBundle`.
+const REGEX: &str = "regex-library";
+const DEPRECATED_REGEX: &str = "deprecated.regex-library";
+
+/// One such setting of a role's nodes.
+struct Setting {
+    /// The property that sets it; `None` for the default.
+    property: Option<&'static str>,
+    value: String,
+}
+
+/// A property that one of two kinds of nodes sets, and on which they disagree.
+struct Difference {
+    property: &'static str,
+    is_set_by_second: bool,
+}
 
 /// What one role's nodes use.
-struct Shared {
-    environment: String,
-    /// Empty for the secret that the stack generates.
-    secret: String,
-    has_checksums: bool,
-}
+struct Shared([Setting; 6]);
 
 impl Shared {
     fn of(inputs: &Inputs, role: Role, folder: &[LocalEntry]) -> Self {
-        let file = effective_settings(folder);
-        let checksums = inline_property(inputs, fields_of(role).0, CHECKSUMS).or(file.get(CHECKSUMS));
-        Self {
-            // The node's own line in that file overrides the other files.
-            environment: settings_in(folder, NODE_PROPERTIES).get(ENVIRONMENT).unwrap_or("cluster").to_owned(),
-            secret: file.get(SECRET).unwrap_or_default().to_owned(),
-            has_checksums: !checksums.is_some_and(|value| value.trim().eq_ignore_ascii_case("none")),
-        }
+        let (file, of_node) = (effective_settings(folder), settings_in(folder, NODE_PROPERTIES));
+        let read = |name: &'static str, meaning: fn(&str) -> String| {
+            // The node's own line in `node.properties` overrides the other files.
+            let file = if name == ENVIRONMENT { &of_node } else { &file };
+            let text = inline_property(inputs, fields_of(role).0, name).or(file.get(name))?;
+            Some(Setting { property: Some(name), value: meaning(text.trim()) })
+        };
+        let codec = read(CODEC, str::to_lowercase)
+            .or_else(|| read(COMPRESSION, |text| default_codec(text.eq_ignore_ascii_case("true")).to_owned()))
+            .or_else(|| read(RETRIES, |text| default_codec(text.eq_ignore_ascii_case("task")).to_owned()));
+        let all = [
+            (read(ENVIRONMENT, str::to_owned), "cluster"),
+            (read(SECRET, str::to_owned), ""),
+            (read(JWT, str::to_lowercase), "true"),
+            (read(CHECKSUMS, |text| (!text.eq_ignore_ascii_case("none")).to_string()), "true"),
+            (codec, default_codec(inputs.is_written(&presto::EXCHANGE_URI))),
+            (read(DEPRECATED_REGEX, str::to_lowercase).or_else(|| read(REGEX, str::to_lowercase)), "joni"),
+        ];
+        Self(all.map(|(set, default)| set.unwrap_or_else(|| Setting { property: None, value: default.to_owned() })))
     }
 
-    fn differences(&self, other: &Self) -> impl Iterator<Item = &'static str> + use<> {
-        let all = [
-            (ENVIRONMENT, self.environment != other.environment),
-            (SECRET, self.secret != other.secret),
-            (CHECKSUMS, self.has_checksums != other.has_checksums),
-        ];
-        all.into_iter().filter_map(|(name, differs)| differs.then_some(name))
+    fn differences(&self, second: &Self) -> Vec<Difference> {
+        let differing = self.0.iter().zip(&second.0).filter(|(first, second)| first.value != second.value);
+        let difference = |(first, second): (&Setting, &Setting)| {
+            Some(Difference {
+                property: second.property.or(first.property)?,
+                is_set_by_second: second.property.is_some(),
+            })
+        };
+        differing.filter_map(difference).collect()
     }
 }
 
-/// Refuses a difference between the roles, and warns of one that lasts for a rolling update.
+const fn default_codec(compresses: bool) -> &'static str {
+    if compresses { "lz4" } else { "none" }
+}
+
+/// Returns what a difference between the roles does, and whether no query can succeed.
+fn outcome(property: &str) -> (&'static str, bool) {
+    match property {
+        ENVIRONMENT | SECRET | JWT => ("no worker can join", true),
+        CHECKSUMS => ("every query fails", true),
+        REGEX | DEPRECATED_REGEX => ("queries with regular expressions fail", false),
+        _ => ("they compress pages differently, and queries fail", false),
+    }
+}
+
+/// Reports a difference between the roles, and warns of one that lasts for a rolling update.
 pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
     if case.plan.template.is_custom() {
         return;
     }
     let Some(coordinators) = wanted(ports, case, Role::Coordinator).await else { return };
     let Some(workers) = wanted(ports, case, Role::Worker).await else { return };
-    // A bootstrap script may still correct the files.
-    let make = if case.inputs.is_written(&presto::BOOTSTRAP_SCRIPT) { Violation::warning } else { Violation::error };
-    let differences = Vec::from_iter(coordinators.differences(&workers));
-    for name in &differences {
-        let outcome = if *name == CHECKSUMS { "every query fails" } else { "no worker can join" };
-        let message = Message::new(format!("coordinators and workers differ in {name}, so {outcome}"));
+    let differences = coordinators.differences(&workers);
+    for Difference { property, is_set_by_second } in &differences {
+        let (outcome, is_fatal) = outcome(property);
+        // A bootstrap script may still correct the files.
+        let is_refused = is_fatal && !case.inputs.is_written(&presto::BOOTSTRAP_SCRIPT);
+        let make = if is_refused { Violation::error } else { Violation::warning };
+        let message = Message::new(format!("coordinators and workers differ in {property}, so {outcome}"));
         let instead = Message::new("remove the property, or set the same value for both");
-        let is_of_workers =
-            workers.differences(&Shared::of(&Inputs::default(), Role::Worker, &[])).any(|one| one == *name);
-        let role = if is_of_workers { Role::Worker } else { Role::Coordinator };
-        found.push(make(&SET_BY_NODE, origin(case.inputs, role, name), message, instead));
+        let role = if *is_set_by_second { Role::Worker } else { Role::Coordinator };
+        found.push(make(&SET_BY_NODE, origin(case.inputs, role, property), message, instead));
     }
-    if differences.is_empty() {
-        for name in running(ports, case).await.into_iter().flat_map(|running| running.differences(&workers)) {
+    if differences.is_empty()
+        && let Some(running) = running(ports, case).await
+    {
+        for Difference { property: name, .. } in running.differences(&workers) {
             let message = format!("old and new nodes differ in {name}, so queries fail until all nodes are replaced");
             let instead = Message::new("apply this change in a maintenance window");
             found.warn_at(&SET_BY_NODE, origin(case.inputs, Role::Worker, name), Message::new(message), instead);
