@@ -53,7 +53,7 @@ async fn a_change_of_the_distribution_is_a_restart_in_both_directions() -> Resul
         let program = with_superset(program);
         let preview = both.previewed(&program).await?;
         says(&preview, &["the whole cluster restarts", change, "Superset"])?;
-        assert_eq!(preview.contains("(ACID) Hive tables appear empty"), version.is_null(), "{preview}");
+        assert_eq!(preview.contains("(ACID) Hive tables cannot be read"), version.is_null(), "{preview}");
         assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Update));
         assert_eq!(both.state()?["presto"]["version"], version);
         assert_eq!(both.parameter("CatalogManagement") == "dynamic", !version.is_null());

@@ -89,6 +89,9 @@ fn life(cluster: &Cluster, engine: Presto, own_steps: impl FnOnce()) -> Result<(
         step("partial-listing", || table::unlisted_file_is_read(cluster));
     }
     step("failed-listing", || table::denied_listing_fails(cluster, "AccessDenied"));
+    if engine != Presto::Sql {
+        step("transactional", || reads::transactional_tables_fail(cluster));
+    }
     step("connect", || connects(cluster));
     own_steps();
     step("new-workers", || replaces_workers(cluster, engine));

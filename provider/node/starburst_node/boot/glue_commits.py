@@ -19,5 +19,4 @@ def configure(settings: TrinoSettings, engine: Engine) -> None:
     if settings.role != "coordinator" or not engine.overwrites_glue_commits:
         return
     with tolerated("concurrent commits to an Iceberg table in AWS Glue can overwrite each other"):
-        classes = java.compile_classes(engine.java, jar.parent.glob("*.jar"), HANDLER)
-        java.add_to_jar(jar, {**classes, java.HANDLERS: HANDLER})
+        java.add_handler(engine.java, jar, HANDLER)

@@ -22,6 +22,7 @@ from starburst_node.boot import (
     s3_routes,
     services,
     storage,
+    transactional_tables,
     trino_cache,
 )
 from starburst_node.boot.preparation import Preparation
@@ -80,8 +81,8 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     configuration.leave_out_missing_agents()
     s3_routes.configure(settings, cluster, keys.access_key)
     encryption.configure_exchange(settings, cluster.engine)
-    # Compiles while the proxy and Alluxio start. The steps above can change the plugin's jars.
-    compiled = waiting.in_background(partial(_extend_iceberg, settings, cluster.engine))
+    # Compiles while the proxy and Alluxio start. The steps above can change the plugins' jars.
+    compiled = waiting.in_background(partial(_extend_connectors, settings, cluster.engine))
     if isinstance(settings, CoordinatorSettings) and settings.has_relay:
         relay.start(cluster.trino(settings))
     if isinstance(settings, CoordinatorSettings):
@@ -106,9 +107,10 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
         start_worker(node, settings, cluster, keys, shares, started, start_engine)
 
 
-def _extend_iceberg(settings: TrinoSettings, engine: Engine) -> None:
+def _extend_connectors(settings: TrinoSettings, engine: Engine) -> None:
     iceberg_lengths.configure(settings, engine)
     glue_commits.configure(settings, engine)
+    transactional_tables.configure(settings, engine)
 
 
 def start_worker(

@@ -49,6 +49,7 @@ class Engine:
     needs_user_header: ClassVar[bool] = False
     # Whether it updates an Iceberg table in AWS Glue without checking that the table is unchanged.
     overwrites_glue_commits: ClassVar[bool] = False
+    reads_transactional_tables: ClassVar[bool] = True
     # The JMX bean with the bytes read from `Cache` or `External`. Empty if OpenMetrics has them.
     cache_bean: ClassVar[str] = ""
     # Whether catalogs that bypass Alluxio keep the defaults of the older S3 file system.

@@ -32,6 +32,7 @@ class PrestoDbEngine(Engine):
     loads_passwords_late = True
     needs_user_header = True
     overwrites_glue_commits = True
+    reads_transactional_tables = False
     cache_bean = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
 
     @staticmethod

@@ -30,3 +30,8 @@ def add_to_jar(jar: Path, entries: Mapping[str, bytes | str]) -> None:
     with zipfile.ZipFile(jar, "a") as archive:
         for name, content in entries.items():
             archive.writestr(name, content)
+
+
+def add_handler(version: int, jar: Path, name: str) -> None:
+    """Compiles a handler for version 1 of the AWS SDK into a jar, against the other jars of that plugin."""
+    add_to_jar(jar, {**compile_classes(version, jar.parent.glob("*.jar"), name), HANDLERS: name})

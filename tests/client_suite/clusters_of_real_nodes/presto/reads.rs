@@ -68,3 +68,26 @@ pub fn finds_all_files(cluster: &Cluster) -> Result<()> {
     ensure!(rows == [json!([20])], "{rows:?}");
     Ok(())
 }
+
+/// The folders are named as in Hive's `AcidUtils`.
+pub fn transactional_tables_fail(cluster: &Cluster) -> Result<()> {
+    for (name, bucket, subfolder, fails) in [
+        ("inserted", BUCKET, "delta_0000001_0000001_0000", true),
+        ("deleted", OTHER_BUCKET, "delete_delta_0000002_0000002_0000", true),
+        ("compacted", OTHER_BUCKET, "base_0000005_v0000123", true),
+        ("dated", BUCKET, "base_20260101", false),
+    ] {
+        let (store, folder) = (cluster.world.s3.store(), format!("alluxio/{name}"));
+        store.make(bucket);
+        store.put(bucket, &format!("{folder}/{subfolder}/000000_0"), b"2\n")?;
+        // The engine may already list the folder when it creates the table.
+        match one_row(cluster, name, bucket, &folder).and_then(|query| cluster.query(&query)) {
+            Ok(rows) => ensure!(!fails && rows == [json!([1])], "{subfolder}: {rows:?}"),
+            Err(error) => {
+                let is_explained = error.to_string().lines().next().is_some_and(|line| line.contains("(ACID)"));
+                ensure!(fails && is_explained, "{subfolder}: {error}");
+            }
+        }
+    }
+    Ok(())
+}

@@ -84,7 +84,7 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
         "the engine changes from {before} to {after}: clients need its driver, and views may have to be created again"
     );
     notes.add(Harm::LostAccess, [Message::new(drivers)]);
-    let hive_tables = "on PrestoDB, transactional (ACID) Hive tables appear empty, and an insert into a table with \
+    let hive_tables = "on PrestoDB, transactional (ACID) Hive tables cannot be read, and an insert into a table with \
                        bucketing_version=2 writes rows to the wrong buckets";
     notes.add(NoteTopic::Effects, after.is_prestodb().then(|| Message::new(hive_tables)));
     let files = [&presto::COORDINATOR_CONFIGURATION, &presto::WORKER_CONFIGURATION, &presto::BOOTSTRAP_SCRIPT];
