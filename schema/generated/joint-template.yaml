@@ -802,8 +802,8 @@ Parameters:
     Type: "String"
   GlueDatabases:
     Description: >-
-      Up to 1000 AWS Glue databases that the nodes may read and change, for `glue` only. `*` is a wildcard, as in
-      `sales_*`. Default: all databases in the account and region.
+      Up to 1000 AWS Glue databases that the nodes may read and change, for `glue` and catalogs that use it. `*` is a
+      wildcard, as in `sales_*`. Default: all databases in the account and region.
     Default: "*"
     Type: "CommaDelimitedList"
   S3Endpoint:
@@ -1184,7 +1184,7 @@ Parameters:
   SlotSets:
     Description: >-
       First `green` if NodeGeneration is odd, else `blue`. Then the value that this had when the cluster got its
-      Elastic IP address.
+      Elastic IP address, or the ID of the network interface that had the client address then.
     Default: "blue,blue"
     Type: "CommaDelimitedList"
   BootTimeout:
@@ -1330,7 +1330,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 96af454d1df50bf5c63f67a42a672c0fb31d569ef1b8525beed5315bbb249262 && exec bash node.sh boot
+        sha256sum node.sh | grep -q c809dddd80f17e7de9ffda05485d9da0d7d28e4f4553a47cffbf0cd9984dfe13 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -1436,6 +1436,7 @@ Conditions:
   IsBlueGreen: {Fn::Equals: [{Ref: UpdateStrategy}, blueGreen]}
   HasChecks: {Fn::Not: [{Fn::Equals: [{Ref: Checks}, ""]}]}
   IsGreen: {Fn::And: [{Condition: Green1}, {Fn::Equals: [{Fn::Select: [0, {Ref: SlotSets}]}, green]}]}
+  PublishesBlue: {Fn::Equals: [{Fn::Select: [1, {Ref: SlotSets}]}, blue]}
   PublishesGreen: {Fn::And: [{Condition: Green1}, {Fn::Equals: [{Fn::Select: [1, {Ref: SlotSets}]}, green]}]}
   Green1: {Fn::And: [{Condition: HasZone}, {Fn::Or: [{Condition: HasGeneration}, {Condition: IsBlueGreen}]}]}
   Green2: {Fn::And: [{Condition: Green1}, {Condition: Slot2}]}
@@ -2768,7 +2769,7 @@ Resources:
     Condition: HasPublicAddress
     Properties:
       AllocationId: {Fn::GetAtt: [PublicAddress, AllocationId]}
-      NetworkInterfaceId: {Fn::If: [PublishesGreen, {Ref: GreenSlot1}, {Ref: Slot1}]}
+      NetworkInterfaceId: {Fn::If: [PublishesGreen, {Ref: GreenSlot1}, {Fn::If: [PublishesBlue, {Ref: Slot1}, {Fn::Select: [1, {Ref: SlotSets}]}]}]}
       PrivateIpAddress: {Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}
   # One tag lists each slot's interface and volume. Another references the resources that draining nodes need to reach
   # each other and AWS, so that those are deleted after the group. A third has the client address, because the slots do
@@ -4365,7 +4366,7 @@ Resources:
         from starburst_node.constants import LIST_PORT, NODE_USER
         from starburst_node.render import catalogs, properties
         from starburst_node.settings import TrinoSettings
-        from starburst_node.system import files, waiting, web
+        from starburst_node.system import files, launcher, waiting, web
         from starburst_node.system.log import log
         from starburst_node.system.trino import TIMED_OUT, Trino
         from starburst_node.watch.successor import WARM_UP
@@ -4388,7 +4389,7 @@ Resources:
 
         def first_failure(trino, settings, old_coordinators):
 
-            config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+            config = launcher.effective_properties()
             error = _query_error(trino.execute) and _query_error(trino.execute)
             if error and not trino.has_login and "http-server.authentication.type" in config:
                 log.info("skipping the comparison with the old nodes: this node cannot pass the custom login")
@@ -5007,7 +5008,16 @@ Resources:
         from starburst_node.facts import Download, S3Secrets
         from starburst_node.node import Cluster, Node, tolerated
         from starburst_node.paths import S3_MAPPING, TRINO_DATA, TRINO_ETC, TRINO_UPLOADS
-        from starburst_node.render import access, catalogs, folder, prestodb_login, properties, trino, trino_cache
+        from starburst_node.render import (
+            access,
+            catalogs,
+            folder,
+            prestodb_login,
+            properties,
+            server_properties,
+            trino,
+            trino_cache,
+        )
         from starburst_node.render.memory import Shares
         from starburst_node.render.text import tidy
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
@@ -5059,7 +5069,7 @@ Resources:
                 etc |= {name: catalog_files.with_secrets(etc[name], variables) for name in etc if name.startswith("catalog/")}
             taken = None
             if isinstance(settings, CoordinatorSettings):
-                shared_secret = properties.read(etc["config.properties"])["internal-communication.shared-secret"].strip()
+                shared_secret = server_properties.effective(etc)["internal-communication.shared-secret"].strip()
                 taken = AccessFiles(node, settings, cluster.engine, shared_secret) if settings.has_https else None
                 if settings.ldap_url:
                     etc[access.GROUP_PROVIDER] = access_settings.ldap_group_provider(node, settings)
@@ -5249,8 +5259,7 @@ Resources:
             if settings.role != "coordinator" or not engine.overwrites_glue_commits:
                 return
             with tolerated("concurrent commits to an Iceberg table in AWS Glue can overwrite each other"):
-                classes = java.compile_classes(engine.java, jar.parent.glob("*.jar"), HANDLER)
-                java.add_to_jar(jar, {**classes, java.HANDLERS: HANDLER})
+                java.add_handler(engine.java, jar, HANDLER)
         EOF
         cat >starburst_node/boot/iceberg_lengths.py <<'EOF'
 
@@ -5277,10 +5286,6 @@ Resources:
                 classes = java.compile_classes(engine.java, jar.parent.glob("*.jar"), INTERCEPTOR)
                 java.add_to_jar(jar, {**classes, java.INTERCEPTORS: INTERCEPTOR})
         EOF
-  NodeScript6D:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/metastore.py <<'EOF'
 
 
@@ -5408,6 +5413,10 @@ Resources:
                 output.seek(0)
                 return output.read()
         EOF
+  NodeScript6D:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/preparation.py <<'EOF'
 
 
@@ -5530,7 +5539,7 @@ Resources:
         from starburst_node import paths, settings
         from starburst_node.boot import metastore, services, superset, trino
         from starburst_node.boot.preparation import Preparation
-        from starburst_node.constants import CACHE_PORT, PROXY_FIRST_PORT
+        from starburst_node.constants import BOOT_FAILED_STATUS, CACHE_PORT, PROXY_FIRST_PORT
         from starburst_node.errors import NodeError, ServiceError
         from starburst_node.node import BOOTED_FILE, BOOTING, CLUSTER_FILE, Node, tolerated
         from starburst_node.render import agent, log_excerpt
@@ -5556,7 +5565,7 @@ Resources:
                 if not isinstance(error, NodeError):
                     log.exception("unexpected error during the boot")
                 of_node = files.tail(node.home / "node.log", log_excerpt.LOG_BYTES)
-                node.report(f"boot failed: {node.step}: {error}")
+                node.report(f"{BOOT_FAILED_STATUS}: {node.step}: {error}")
                 node.keep_end_of_log(services.log_of(error.service) if isinstance(error, ServiceError) else of_node)
                 if not node.signal_boot("FAILURE"):
                     time.sleep(PAUSE_BEFORE_REPLACEMENT)
@@ -5904,10 +5913,6 @@ Resources:
                 shutil.chown(mounts[0], "presto")
             return folders
         EOF
-  NodeScript6E:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/superset.py <<'EOF'
 
 
@@ -6128,6 +6133,10 @@ Resources:
 
         TrinoDialect.get_indexes = _indexes
         EOF
+  NodeScript6E:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/topology.py <<'EOF'
 
 
@@ -6174,6 +6183,27 @@ Resources:
             tags = (group.tags.get("starburst:address", "") for group in groups)
             return next(filter(None, [*tags, *(slot.second_address for slot in slots)]), "")
         EOF
+        cat >starburst_node/boot/transactional_tables.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        from starburst_node import paths
+        from starburst_node.engines.base import Engine
+        from starburst_node.node import tolerated
+        from starburst_node.settings import TrinoSettings
+        from starburst_node.system import java
+
+
+        def configure(settings, engine):
+
+            jar = paths.TRINO / "plugin/hive-hadoop2/starburst-transactional-tables.jar"
+
+            jar.unlink(missing_ok=True)
+            if settings.role == "coordinator" and not engine.reads_transactional_tables:
+                with tolerated("transactional Hive tables appear empty"):
+                    java.add_handler(engine.java, jar, "TransactionalTables")
+        EOF
         cat >starburst_node/boot/trino.py <<'EOF'
 
 
@@ -6199,6 +6229,7 @@ Resources:
             s3_routes,
             services,
             storage,
+            transactional_tables,
             trino_cache,
         )
         from starburst_node.boot.preparation import Preparation
@@ -6213,7 +6244,7 @@ Resources:
         from starburst_node.proxy import service as proxy
         from starburst_node.proxy.client_path import ClientPath
         from starburst_node.relay import service as relay
-        from starburst_node.render import catalogs, log_excerpt, memory, properties
+        from starburst_node.render import catalogs, log_excerpt, memory
         from starburst_node.settings import CoordinatorSettings, TrinoSettings, WorkerSettings
         from starburst_node.system import files, launcher, machine, network, secrets, versions, waiting, web
         from starburst_node.system.trino import NO_ANSWER
@@ -6258,13 +6289,13 @@ Resources:
             s3_routes.configure(settings, cluster, keys.access_key)
             encryption.configure_exchange(settings, cluster.engine)
 
-            compiled = waiting.in_background(partial(_extend_iceberg, settings, cluster.engine))
+            compiled = waiting.in_background(partial(_extend_connectors, settings, cluster.engine))
             if isinstance(settings, CoordinatorSettings) and settings.has_relay:
                 relay.start(cluster.trino(settings))
             if isinstance(settings, CoordinatorSettings):
                 comparison.publish_custom_catalogs(node.home, settings, loaded.texts)
                 node.begin("starting the proxy")
-                engine_config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+                engine_config = launcher.effective_properties()
                 proxy.start(settings, place, engine_config, files.read(paths.KEYSTORE))
                 ClientPath(settings, place).wait()
             cluster.save(node.home)
@@ -6283,9 +6314,10 @@ Resources:
                 start_worker(node, settings, cluster, keys, shares, started, start_engine)
 
 
-        def _extend_iceberg(settings, engine):
+        def _extend_connectors(settings, engine):
             iceberg_lengths.configure(settings, engine)
             glue_commits.configure(settings, engine)
+            transactional_tables.configure(settings, engine)
 
 
         def start_worker(
@@ -6524,10 +6556,6 @@ Resources:
             files.link(paths.CACHE, folder)
             return size - settings.share_of_alluxio(size)
         EOF
-  NodeScript6F:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/catalog_files.py <<'EOF'
 
 
@@ -6861,6 +6889,7 @@ Resources:
         REMOVING_STATUS = "removing the old nodes"
 
         DEGRADED_STATUS = "ready, but "
+        BOOT_FAILED_STATUS = "boot failed"
 
         CHECK_KEYWORDS = "SELECT, WITH, VALUES, SHOW, DESCRIBE"
         CHECK_SECONDS = 300
@@ -6903,11 +6932,17 @@ Resources:
         TRINO_DOWNLOADS = "https://github.com/trinodb/trino/releases/download"
         PRESTODB_DOWNLOADS = "https://repo1.maven.org/maven2/com/facebook/presto/presto-server"
         SUPERSET_ARCHIVE = "superset-6.1.0-wheels.tar"
+
+        OWN_S3_ACCESS = "hive.s3.iam-role hive.s3.aws-access-key hive.s3.security-mapping hive.aws.security-mapping"
         EOF
         mkdir starburst_node/decide
         cat >starburst_node/decide/__init__.py <<'EOF'
 
         EOF
+  NodeScript6F:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/decide/availability.py <<'EOF'
 
 
@@ -7468,10 +7503,6 @@ Resources:
                     return create(distribution, int(found[1]))
             raise NodeError("presto.packageUri is not a package of Trino, Starburst, PrestoSQL or PrestoDB")
         EOF
-  NodeScript6G:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/engines/base.py <<'EOF'
 
 
@@ -7524,6 +7555,7 @@ Resources:
             needs_user_header: ClassVar[bool] = False
 
             overwrites_glue_commits: ClassVar[bool] = False
+            reads_transactional_tables: ClassVar[bool] = True
 
             cache_bean: ClassVar[str] = ""
 
@@ -7672,6 +7704,7 @@ Resources:
             loads_passwords_late = True
             needs_user_header = True
             overwrites_glue_commits = True
+            reads_transactional_tables = False
             cache_bean = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
 
             @staticmethod
@@ -7901,6 +7934,10 @@ Resources:
 
                 return self.uri.partition("?")[0].rpartition("/")[2]
         EOF
+  NodeScript6G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/node.py <<'EOF'
 
 
@@ -7918,9 +7955,9 @@ Resources:
         from starburst_node.engines.base import Engine
         from starburst_node.errors import NodeError
         from starburst_node.facts import Place, Slot
-        from starburst_node.render import log_excerpt, properties
+        from starburst_node.render import log_excerpt
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
-        from starburst_node.system import files, waiting
+        from starburst_node.system import files, launcher, waiting
         from starburst_node.system.aws import Aws
         from starburst_node.system.log import log, redact
         from starburst_node.system.metadata import Metadata
@@ -8075,7 +8112,7 @@ Resources:
 
             def trino(self, settings):
 
-                config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+                config = launcher.effective_properties()
                 secret = config.get("internal-communication.shared-secret", "").strip()
                 has_login = isinstance(settings, CoordinatorSettings) and settings.login
                 https = (settings.https_port, settings.internal_tls, has_login)
@@ -8296,10 +8333,6 @@ Resources:
         https://files.pythonhosted.org/packages/f6/ec/5c658b3a4d99a6d9145030cc8e003c3f7efc668d866e88544812ab0af310/PyHive-0.7.0.tar.gz 585beff9578a61b99aed47140fec97e26323e8c685a5b5d0c8550a8ebf8a24e0
         https://files.pythonhosted.org/packages/da/71/ae30dadffc90b9006d77af76b393cb9dfbfc9629f339fc1574a1c52e6806/future-1.0.0-py3-none-any.whl 929292d34f5872e70396626ef385ec22355a1fae8ad29e1a734c3e43f9fbc216
         EOF
-  NodeScript6H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/packages/reserved.txt <<'EOF'
         # Properties and files that a configuration folder cannot override. The preview lists those that a folder sets.
         # All its other lines take effect.
@@ -8539,6 +8572,10 @@ Resources:
         cat >starburst_node/preload/__init__.py <<'EOF'
 
         EOF
+  NodeScript6H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/preload/loader.py <<'EOF'
 
 
@@ -9027,10 +9064,6 @@ Resources:
                 return str(error)
             return ""
         EOF
-  NodeScript6I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/proxy/config.py <<'EOF'
 
 
@@ -9288,6 +9321,10 @@ Resources:
 
                     proxy.hold_new_queries(hold=False)
         EOF
+  NodeScript6I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/proxy/service.py <<'EOF'
 
 
@@ -9827,10 +9864,6 @@ Resources:
         def answers():
             return bool(web.answer(f"{RELAY}/alive"))
         EOF
-  NodeScript6J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/relay/tokens.py <<'EOF'
 
 
@@ -10028,6 +10061,10 @@ Resources:
         cat >starburst_node/render/__init__.py <<'EOF'
 
         EOF
+  NodeScript6J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/access.py <<'EOF'
 
 
@@ -10365,10 +10402,6 @@ Resources:
 
             return properties.lines(pair for pair in pairs.split(",") if pair)
         EOF
-  NodeScript6K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/catalogs.py <<'EOF'
 
 
@@ -10725,6 +10758,10 @@ Resources:
         def own_settings(config):
             return {name: properties.unescape(value).strip() for name, value in config.items() if name.startswith(OWN)}
         EOF
+  NodeScript6K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/folder.py <<'EOF'
 
 
@@ -10790,14 +10827,14 @@ Resources:
                 if encryption.own_settings(properties.read(kept[name])):
                     own[name] = encryption.without_clusters(settings, own[name])
             merged = {**own, **{name: _merge_file(name, own.get(name, ""), text) for name, text in kept.items()}}
-            config = properties.read(merged["config.properties"])
+            config = server_properties.effective(merged)
             if config.get("query.max-memory") == ANY_MEMORY and (total := config.get("query.max-total-memory")):
 
                 merged["config.properties"] = merged["config.properties"].replace(
                     f"max-memory={ANY_MEMORY}", f"max-memory={total}"
                 )
             name = f"presto.{settings.role}Configuration"
-            if config.get("http-server.http.enabled", "").strip() == "false":
+            if config.get("http-server.http.enabled", "").strip().lower() == "false":
                 raise NodeError(f"{name} sets http-server.http.enabled=false, but health checks need HTTP")
             if config["http-server.http.port"].strip() != str(settings.port):
                 raise NodeError(f"{name} sets http-server.http.port: set presto.httpPort instead")
@@ -11068,10 +11105,6 @@ Resources:
 
         OPENS = opens("java.lang java.nio java.util sun.nio.ch")
         EOF
-  NodeScript6L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/limits.py <<'EOF'
 
 
@@ -11406,6 +11439,10 @@ Resources:
                 )
             return Shares(trino, alluxio, proxy, cache)
         EOF
+  NodeScript6L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/metastore.py <<'EOF'
 
 
@@ -11643,11 +11680,12 @@ Resources:
         from __future__ import annotations
 
         from starburst_node import paths
+        from starburst_node.constants import OWN_S3_ACCESS
         from starburst_node.render import properties
 
         CONNECTORS = ("hive", "iceberg")
 
-        OWN_ACCESS = ("hive.s3.iam-role", "hive.s3.aws-access-key", "hive.s3.security-mapping", "hive.aws.security-mapping")
+        OWN_ACCESS = tuple(OWN_S3_ACCESS.split())
 
 
         def name_for(lines):
@@ -11766,10 +11804,6 @@ Resources:
             units = re.sub(r"\\(?:u(....)|(.))", lambda found: found[2] or chr(int(found[1], 16)), value)
             return units.encode("utf-16", "surrogatepass").decode("utf-16")
         EOF
-  NodeScript6M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/query_log.py <<'EOF'
 
 
@@ -11938,6 +11972,7 @@ Resources:
         from starburst_node.render import properties
 
         CONFIG, JVM, NODE = "config.properties", "jvm.config", "node.properties"
+        FILES = (CONFIG, JVM, NODE)
 
 
         def effective(etc):
@@ -12166,6 +12201,10 @@ Resources:
             endpoint = partitions.s3_endpoint(config["exchange.s3.region"].strip())
             return properties.write({"exchange.s3.endpoint": endpoint}) + exchange
         EOF
+  NodeScript6M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/trino_cache.py <<'EOF'
 
 
@@ -12600,10 +12639,6 @@ Resources:
             }
         }
         EOF
-  NodeScript6N:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/AlluxioListings.java <<'EOF'
         import java.net.URI;
         import java.util.ArrayList;
@@ -12892,6 +12927,10 @@ Resources:
             }
         }
         EOF
+  NodeScript6N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/AlluxioRoutes.java <<'EOF'
         import com.amazonaws.AmazonWebServiceRequest;
         import com.amazonaws.Request;
@@ -13130,10 +13169,6 @@ Resources:
             }
         }
         EOF
-  NodeScript6O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/GlueCommits.java <<'EOF'
         import com.amazonaws.AmazonServiceException;
         import com.amazonaws.AmazonWebServiceRequest;
@@ -13462,6 +13497,10 @@ Resources:
             }
         }
         EOF
+  NodeScript6O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/RootMount.java <<'EOF'
         import java.util.List;
         import java.util.Map;
@@ -13525,6 +13564,42 @@ Resources:
                     confirmedSince = System.nanoTime();
                 }
                 return confirmed;
+            }
+        }
+        EOF
+        cat >starburst_node/system/TransactionalTables.java <<'EOF'
+        import com.amazonaws.Request;
+        import com.amazonaws.Response;
+        import com.amazonaws.handlers.RequestHandler2;
+        import com.amazonaws.services.s3.model.ListObjectsV2Result;
+        import com.amazonaws.services.s3.model.ObjectListing;
+        import java.util.List;
+        import java.util.regex.Pattern;
+
+        /**
+         * A request handler for version 1 of the AWS SDK. It fails the listing of a transactional Hive table, whose rows are in
+         * folders that PrestoDB would skip.
+         */
+        public class TransactionalTables extends RequestHandler2 {
+            // Hive pads write IDs to seven digits. A folder such as base_20260101 has eight.
+            private static final Pattern FOLDER = Pattern.compile("(^|/)(base|(delete_)?delta_\\d{7})_\\d{7}(_\\d{4})?(_v\\d+)?/$");
+
+            @Override
+            public void afterResponse(Request<?> request, Response<?> response) {
+                if (response.getAwsResponse() instanceof ObjectListing) {
+                    check(((ObjectListing) response.getAwsResponse()).getCommonPrefixes());
+                } else if (response.getAwsResponse() instanceof ListObjectsV2Result) {
+                    check(((ListObjectsV2Result) response.getAwsResponse()).getCommonPrefixes());
+                }
+            }
+
+            private static void check(List<String> folders) {
+                for (String folder : folders) {
+                    if (FOLDER.matcher(folder).find()) {
+                        throw new UnsupportedOperationException(
+                            "PrestoDB cannot read a transactional (ACID) Hive table; use Trino for " + folder);
+                    }
+                }
             }
         }
         EOF
@@ -13695,10 +13770,6 @@ Resources:
                 except NodeError as error:
                     log.info("the abandoned upload of %s was not aborted: %s", key, error)
         EOF
-  NodeScript6P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/aws.py <<'EOF'
 
 
@@ -13943,6 +14014,10 @@ Resources:
             volume = volume if volume.startswith("vol-") else ""
             return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
         EOF
+  NodeScript6P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/certificates.py <<'EOF'
 
 
@@ -13989,8 +14064,8 @@ Resources:
             newest = max(leaves, key=lambda leaf: _validity(leaf)[1])
             if not KEY_OF_TRINO.search(_openssl(public_keys[newest], "pkey", "-pubin", "-noout", "-text_pub")):
                 raise NodeError("Trino cannot use its key: it needs RSA, or EC with the curve P-256, P-384 or P-521")
-            others = (certificate for certificate in chain if certificate not in leaves)
-            return "\n".join([newest, *others, keys[public_keys[newest]]])
+            others = [certificate for certificate in chain if certificate not in leaves]
+            return "\n".join([*_in_order(newest, others), keys[public_keys[newest]]])
 
 
         def flaw(pem, name):
@@ -14083,6 +14158,16 @@ Resources:
 
             own, others = (_names(one) or [_subject(one)] for one in (certificate, other))
             return not set(own).isdisjoint(others)
+
+
+        def _in_order(leaf, others):
+
+
+            best_first = sorted(others, key=lambda one: (_validity(one)[0] > time.time(), -_validity(one)[1]))
+            by_names: dict[tuple[str, str], str] = {}
+            for issuer in _signed_chain("\n".join([leaf, *best_first]))[1:]:
+                by_names.setdefault((_subject(issuer), _issuer(issuer)), issuer)
+            return [leaf, *by_names.values(), *(one for one in others if (_subject(one), _issuer(one)) not in by_names)]
 
 
         def _signed_chain(pem):
@@ -14472,10 +14557,6 @@ Resources:
         with gzip.open(sys.stdin.buffer) as archive:
             shutil.copyfileobj(archive, sys.stdout.buffer, 2**20)
         EOF
-  NodeScript6Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/java.py <<'EOF'
 
 
@@ -14509,6 +14590,11 @@ Resources:
             with zipfile.ZipFile(jar, "a") as archive:
                 for name, content in entries.items():
                     archive.writestr(name, content)
+
+
+        def add_handler(version, jar, name):
+
+            add_to_jar(jar, {**compile_classes(version, jar.parent.glob("*.jar"), name), HANDLERS: name})
         EOF
         cat >starburst_node/system/launcher.py <<'EOF'
 
@@ -14520,6 +14606,7 @@ Resources:
 
         from starburst_node import paths
         from starburst_node.engines.base import Engine
+        from starburst_node.render import server_properties
         from starburst_node.system import files, machine
 
 
@@ -14543,6 +14630,15 @@ Resources:
             commands.mkdir(exist_ok=True)
             files.link(commands / "python", Path(sys.executable))
             return {"JAVA_HOME": str(java), "PATH": f"{java}/bin:{commands}:/usr/bin:/bin", "LANG": "C.UTF-8"}
+
+
+        def server_files():
+
+            return {name: files.read(paths.TRINO_ETC / name) for name in server_properties.FILES}
+
+
+        def effective_properties():
+            return server_properties.effective(server_files())
         EOF
         cat >starburst_node/system/log.py <<'EOF'
 
@@ -14795,6 +14891,10 @@ Resources:
             def addresses(self, mac):
                 return self.get(f"network/interfaces/macs/{mac}/local-ipv4s").split()
         EOF
+  NodeScript6Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/network.py <<'EOF'
 
 
@@ -15952,7 +16052,7 @@ Resources:
         from pathlib import Path
 
         from starburst_node.facts import tls_host
-        from starburst_node.render import access, catalogs, properties, trino
+        from starburst_node.render import access, catalogs, properties, server_properties, trino
         from starburst_node.system.trino import LOCAL
 
 
@@ -16001,7 +16101,7 @@ Resources:
                 rules = {"queries": [{"user": self.user, "allow": ["execute", "view", "kill"]}]}
                 return {
                     "node.properties": properties.write(node),
-                    "config.properties": properties.write(self._config(properties.read(of_worker["config.properties"]))),
+                    "config.properties": properties.write(self._config(server_properties.effective(of_worker))),
                     "jvm.config": properties.lines([*JVM_OPTIONS, *self.context.engine.jvm_options(), *trust]),
                     "log.properties": trino.QUIET_START,
                     "rules.json": json.dumps(rules),
@@ -16084,7 +16184,7 @@ Resources:
 
         def is_possible(settings):
 
-            config = properties.read(files.read(paths.TRINO_ETC / "config.properties"))
+            config = launcher.effective_properties()
             has_own_tls = config.get("discovery.uri", "").startswith("https:") and not settings.internal_tls
             return settings.catalog_management == "dynamic" and not has_own_tls
 
@@ -16149,9 +16249,8 @@ Resources:
                 network.refuse_outgoing(self._cluster.place.client_address, port, refuse=is_hidden)
 
             def _write_files(self):
-                names = ("node.properties", "config.properties", "jvm.config")
                 files.remove(FOLDER)
-                for name, text in self._coordinator.etc({name: files.read(paths.TRINO_ETC / name) for name in names}).items():
+                for name, text in self._coordinator.etc(launcher.server_files()).items():
                     files.write(FOLDER / "etc" / name, text, reader="presto")
                 (FOLDER / "plugins").mkdir()
                 for connector in self._coordinator.connectors:
@@ -17679,6 +17778,7 @@ Resources:
         from starburst_node.blue_green import stage, worker
         from starburst_node.blue_green.handover import Handover
         from starburst_node.blue_green.takeover import Takeover
+        from starburst_node.constants import BOOT_FAILED_STATUS
         from starburst_node.facts import Place
         from starburst_node.node import BOOTED_FILE, CLUSTER_FILE, Cluster, Node, tolerated
         from starburst_node.own_queries import OwnQueries
@@ -17753,7 +17853,7 @@ Resources:
             if (node.home / BOOTED_FILE).exists() and not node.is_booted:
 
                 return
-            node.report(f"{'unhealthy' if node.is_booted else 'boot failed'}: the machine restarted")
+            node.report(f"{'unhealthy' if node.is_booted else BOOT_FAILED_STATUS}: the machine restarted")
             if node.is_booted or not node.signal_boot("FAILURE"):
                 (paths.RUN / REBOOTED).touch()
 
