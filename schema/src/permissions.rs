@@ -182,7 +182,8 @@ pub static PLUGIN: &[Permission] = &[
         of_clusters: true,
         ..need(
             "Password",
-            "Superset's password for the output, and drift of the stack's lists of users and catalogs",
+            "Superset's password for the output, drift of the stack's lists of users and catalogs, and the secrets \
+             that a replacement would lose",
             &["secretsmanager:GetSecretValue"],
         )
     },

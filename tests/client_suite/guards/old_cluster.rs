@@ -62,6 +62,8 @@ fn an_imported_secret_stops_a_replacement() -> Result<()> {
         import(cluster, &without)?;
         cluster.refuses("SB3022", &without, &[Path::DeleteFirst, Path::CreateFirst, Path::Flag])?;
         refuses_taint(cluster, "SB3022")?;
+        let others = without.with("s3", json!({ "accessKey": "AKIA", "secretKey": "other" }));
+        cluster.stops(&Path::DeleteFirst.of(&others), "SB3022")?.lacks("canary")?;
         cluster.client.apply(&Path::DeleteFirst.of(&program))?.success().map(drop)
     })
 }

@@ -13,7 +13,7 @@ use crate::ports::{Ports, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::template::NODE_SECRETS;
 
-/// The inputs that [`NODE_SECRETS`] stores. A new cluster without any other secret of the old one fails validation.
+/// The lines of [`NODE_SECRETS`]. A new cluster without any other secret of the old one fails validation.
 static OPTIONAL_SECRETS: [&Field; 3] = [&s3::ACCESS_KEY, &s3::SECRET_KEY, &alluxio::SECRET_PROPERTIES];
 
 /// Returns an error for each input that names an upload which the delete would remove.
@@ -28,32 +28,34 @@ pub fn lost_uploads(before: &Inputs, inputs: &Inputs) -> Vec<Violation> {
     lost.map(error).collect()
 }
 
-/// Returns an error if the stack has secrets that neither the old nor the new inputs show, as after an import.
+/// Returns an error for each secret of the stack that neither the old nor the new inputs show, as after an import.
 ///
 /// # Errors
-/// The stack's resources cannot be read.
+/// An AWS call failed.
 pub async fn lost_secrets(
     ports: Ports<'_>,
     stack: &Stack,
     before: &Inputs,
     inputs: &Inputs,
-) -> Result<Option<Violation>, Failure> {
-    let is_shown = |field: &&Field| {
-        let has_new_arn = secret_arn_of(field).is_some_and(|arn| before.is_absent(arn) && !inputs.is_absent(arn));
-        !before.is_absent(field) || !inputs.is_absent(field) || has_new_arn
+) -> Result<Vec<Violation>, Failure> {
+    let is_shown = |field: &Field| {
+        let mut forms = secret_arn_of(field).into_iter().chain([field]);
+        forms.any(|form| !before.is_absent(form) || !inputs.is_absent(form))
     };
-    if OPTIONAL_SECRETS.iter().any(is_shown) || inputs.uses_custom_template() {
-        return Ok(None);
+    if OPTIONAL_SECRETS.into_iter().all(is_shown) || inputs.uses_custom_template() {
+        return Ok(Vec::new());
     }
     let resources = ports.cloud_formation.stack_resources(&stack.id).await.map_err(|error| from_call(&error))?;
-    Ok(resources.iter().find(|resource| resource.logical_id == NODE_SECRETS).map(|secret| {
-        let message = Message::new(format!(
-            "the old cluster has S3 keys or secret properties of Alluxio in {}, and the new one would have none",
-            secret.physical_id
-        ));
-        let instead = Message::new("set the values that it has in ")
-            .paths(&OPTIONAL_SECRETS.map(Path::from))
-            .text("; to do without them, destroy the cluster first");
-        Violation::error(&LOST_IN_REPLACEMENT, Path::root(), message, instead)
-    }))
+    let Some(secret) = resources.iter().find(|resource| resource.logical_id == NODE_SECRETS) else {
+        return Ok(Vec::new());
+    };
+    let lines = ports.secrets.value(&secret.physical_id).await.map_err(|error| from_call(&error))?.unwrap_or_default();
+    let lost =
+        OPTIONAL_SECRETS.into_iter().zip(lines.lines()).filter(|(field, line)| !line.is_empty() && !is_shown(field));
+    let error = |(field, _): (&Field, &str)| {
+        let message = Message::new(format!("only the old cluster has this secret, in {}", secret.physical_id));
+        let instead = Message::new("set it in the program; to do without it, destroy the cluster first");
+        Violation::error(&LOST_IN_REPLACEMENT, Path::from(field), message, instead)
+    };
+    Ok(lost.map(error).collect())
 }
