@@ -3,6 +3,7 @@
 use starburst_core::cluster::{self, Inputs, StackNaming};
 use starburst_core::failure::{Message, Severity, Violation};
 use starburst_core::value::{FileSource, FileValue, Value};
+use starburst_schema::fields::s3::{ACCESS_KEY, SECRET_KEY};
 
 use super::identity;
 use super::provider::Provider;
@@ -104,6 +105,18 @@ pub fn empty_secrets(config: &Value, stored: Option<&Value>) -> Result<(), Vec<D
         }
     }
     if found.is_empty() { Ok(()) } else { Err(found) }
+}
+
+/// Warns if only one of two write-only S3 keys has a new version, because the other keeps its old value.
+pub fn half_of_key_pair(config: &Value, stored: Option<&Value>) -> Option<Diagnostic> {
+    let all = tree::forms(stored?, &CLUSTER).into_iter().zip(tree::forms(config, &CLUSTER));
+    let keys =
+        all.filter(|(_, now)| [ACCESS_KEY.path, SECRET_KEY.path].contains(&now.field.path) && !now.version.is_null());
+    let (kept, sent): (Vec<_>, Vec<_>) = keys.partition(|(was, now)| was.version == now.version);
+    let (_, kept) = kept.first().filter(|_| !sent.is_empty())?;
+    let detail = format!("The cluster keeps its {0}. For a new key pair, also change {0}_wo_version.", kept.name());
+    let warning = diagnostics::warning("Only one of the two S3 keys is sent", detail);
+    Some(diagnostics::at(warning, &kept.sibling(&kept.version_key), &CLUSTER))
 }
 
 /// Checks that each secret is set in at most one form, and that a write-only form has a version and client support.

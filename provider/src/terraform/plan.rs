@@ -108,6 +108,7 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
         of_files.extend(changed.into_iter().map(changed_since_refresh));
     }
     found.extend(diagnostics::violations(&of_files, &CLUSTER));
+    found.extend(check::half_of_key_pair(&config, stored.as_ref()).filter(|_| change.replace.is_empty()));
     diagnostics::name_stack(&mut found, &checked.inputs, prior.as_ref().map(|prior| prior.id.as_str()));
     Ok(wire::Response {
         planned_state: Some(encode(Some(&state), &CLUSTER)),

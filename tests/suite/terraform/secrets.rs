@@ -26,6 +26,14 @@ fn database(version: i64, password: &str) -> Json {
     )
 }
 
+fn s3_keys(access_version: i64, secret_version: i64) -> Json {
+    let keys = json!({
+        "access_key_wo": "AKIA", "access_key_wo_version": access_version,
+        "secret_key_wo": SECRET, "secret_key_wo_version": secret_version,
+    });
+    with(three_workers(), "/s3", keys)
+}
+
 /// Returns the stack's parameters, including the secret ones.
 fn parameters(bench: &TerraformBench) -> String {
     bench.simulator.with(|state| {
@@ -109,15 +117,10 @@ async fn an_empty_write_only_secret_keeps_the_stored_one_or_is_refused() -> Resu
 
 #[tokio::test]
 async fn a_removed_write_only_secret_leaves_the_stack() -> Result<()> {
-    let keys = json!({
-        "access_key_wo": "AKIA", "access_key_wo_version": 1, "secret_key_wo": SECRET, "secret_key_wo_version": 1,
-    });
     let properties = with(three_workers(), "/alluxio/secret_properties_wo", json!({ "some.secret.value": SECRET }));
-    for program in [
-        with(three_workers(), "/s3", keys),
-        with(properties, "/alluxio/secret_properties_wo_version", json!(1)),
-        database(1, SECRET),
-    ] {
+    for program in
+        [s3_keys(1, 1), with(properties, "/alluxio/secret_properties_wo_version", json!(1)), database(1, SECRET)]
+    {
         let mut bench = TerraformBench::instant().await?;
         bench.apply(&program).await?;
         let shown = format!("{:?}", bench.plan(&three_workers()).await?.diagnostics);
@@ -125,6 +128,17 @@ async fn a_removed_write_only_secret_leaves_the_stack() -> Result<()> {
         bench.apply(&three_workers()).await?;
         ensure!(!parameters(&bench).contains(SECRET), "the stack keeps the secret of {program}");
         assert_eq!(bench.plan(&three_workers()).await?.action, Action::NoOp);
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_new_version_of_one_s3_key_gets_a_warning() -> Result<()> {
+    let mut bench = TerraformBench::instant().await?;
+    bench.apply(&s3_keys(1, 1)).await?;
+    for (access, secret) in [(1, 1), (1, 2), (2, 1), (2, 2)] {
+        let shown = format!("{:?}", bench.plan(&s3_keys(access, secret)).await?.diagnostics);
+        assert_eq!(shown.contains("Only one of the two S3 keys"), access != secret, "{shown}");
     }
     Ok(())
 }
